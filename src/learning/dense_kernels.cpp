@@ -14,37 +14,6 @@ namespace {
 template <class T>
 constexpr std::size_t kLanes = 32 / sizeof(T);  // numbers in a vector register
 
-// Processing several rows and outputs at once shares loads and hides the latency of additions; it does not change any
-// sum.
-template <std::size_t kRows, std::size_t kOutputs, class T>
-void dots(const T* __restrict x, const T* __restrict weights, std::size_t columns, T* __restrict sums,
-          std::size_t stride) {
-  T partial[kRows][kOutputs][kLanes<T>] = {};
-  std::size_t j = 0;
-  for (; j + kLanes<T> <= columns; j += kLanes<T>)
-    for (std::size_t r = 0; r < kRows; ++r)
-      for (std::size_t c = 0; c < kOutputs; ++c)
-        for (std::size_t lane = 0; lane < kLanes<T>; ++lane)
-          partial[r][c][lane] += x[r * columns + j + lane] * weights[c * columns + j + lane];
-  for (std::size_t r = 0; r < kRows; ++r)
-    for (std::size_t c = 0; c < kOutputs; ++c) {
-      for (std::size_t half = kLanes<T> / 2; half > 0; half /= 2)
-        for (std::size_t lane = 0; lane < half; ++lane) partial[r][c][lane] += partial[r][c][lane + half];
-      T sum = partial[r][c][0];
-      for (std::size_t k = j; k < columns; ++k) sum += x[r * columns + k] * weights[c * columns + k];
-      sums[r * stride + c] += sum;
-    }
-}
-
-// All scores of kRows rows.
-template <std::size_t kRows, class T>
-void score_rows(const T* x, const T* weights, std::size_t columns, std::size_t outputs, T* scores) {
-  std::size_t c = 0;
-  for (; c + 4 <= outputs; c += 4) dots<kRows, 4>(x, weights + c * columns, columns, scores + c, outputs);
-  for (; c + 2 <= outputs; c += 2) dots<kRows, 2>(x, weights + c * columns, columns, scores + c, outputs);
-  for (; c < outputs; ++c) dots<kRows, 1>(x, weights + c * columns, columns, scores + c, outputs);
-}
-
 // Four numbers as one explicit vector: without it, the compiler vectorises these loops badly.
 template <class T>
 struct FourOf {
@@ -58,6 +27,66 @@ Four<T> load_four(const double* numbers) {
   Four<double> four;
   std::memcpy(&four, numbers, sizeof four);
   return __builtin_convertvector(four, Four<T>);
+}
+
+// Processing several rows and outputs at once shares loads and hides the latency of additions.
+template <std::size_t kRows, std::size_t kOutputs>
+void dots(const float* __restrict x, const float* __restrict weights, std::size_t columns, float* __restrict sums,
+          std::size_t stride) {
+  float partial[kRows][kOutputs][kLanes<float>] = {};
+  std::size_t j = 0;
+  for (; j + kLanes<float> <= columns; j += kLanes<float>)
+    for (std::size_t r = 0; r < kRows; ++r)
+      for (std::size_t c = 0; c < kOutputs; ++c)
+        for (std::size_t lane = 0; lane < kLanes<float>; ++lane)
+          partial[r][c][lane] += x[r * columns + j + lane] * weights[c * columns + j + lane];
+  for (std::size_t r = 0; r < kRows; ++r)
+    for (std::size_t c = 0; c < kOutputs; ++c) {
+      for (std::size_t half = kLanes<float> / 2; half > 0; half /= 2)
+        for (std::size_t lane = 0; lane < half; ++lane) partial[r][c][lane] += partial[r][c][lane + half];
+      float sum = partial[r][c][0];
+      for (std::size_t k = j; k < columns; ++k) sum += x[r * columns + k] * weights[c * columns + k];
+      sums[r * stride + c] += sum;
+    }
+}
+
+// The same for doubles, whose sums stay in registers only with explicit vectors and unrolled loops.
+template <std::size_t kRows, std::size_t kOutputs>
+void dots(const double* __restrict x, const double* __restrict weights, std::size_t columns, double* __restrict sums,
+          std::size_t stride) {
+  constexpr std::size_t kSums = kRows * kOutputs;
+  Four<double> partial[kSums];
+#pragma GCC unroll 8
+  for (Four<double>& lanes : partial) lanes = Four<double>{};
+  std::size_t j = 0;
+  const auto products = [&](std::size_t i) {
+    return load_four<double>(x + i / kOutputs * columns + j) * load_four<double>(weights + i % kOutputs * columns + j);
+  };
+  // The digests of stored runs depend on which products are rounded before they are added: these are. Adding 0 keeps
+  // the compiler from fusing them with the sum.
+  if constexpr (kOutputs > 1 && kSums < 8)
+    for (; j < columns / 8 * 8; j += 4)
+#pragma GCC unroll 8
+      for (std::size_t i = 0; i < kSums; ++i) partial[i] += products(i) + 0.0;
+  for (; j + 4 <= columns; j += 4)
+#pragma GCC unroll 8
+    for (std::size_t i = 0; i < kSums; ++i) partial[i] += products(i);
+#pragma GCC unroll 8
+  for (std::size_t i = 0; i < kSums; ++i) {
+    const std::size_t r = i / kOutputs, c = i % kOutputs;
+    double sum = (partial[i][0] + partial[i][2]) + (partial[i][1] + partial[i][3]);
+    for (std::size_t k = j; k < columns; ++k) sum += x[r * columns + k] * weights[c * columns + k];
+    sums[r * stride + c] += sum;
+  }
+}
+
+// All scores of kRows rows.
+template <std::size_t kRows, class T>
+void score_rows(const T* x, const T* weights, std::size_t columns, std::size_t outputs, T* scores) {
+  std::size_t c = 0;
+  for (; c + 4 <= outputs; c += 4) dots<kRows, 4>(x, weights + c * columns, columns, scores + c, outputs);
+  for (; c + 2 <= outputs; c += 2) dots<kRows, 2>(x, weights + c * columns, columns, scores + c, outputs);
+  for (; c < outputs; ++c) dots<kRows, 1>(x, weights + c * columns, columns, scores + c, outputs);
 }
 
 // Scores of one row for the four outputs from each of `places` on, with the same partial sums as dots(). `outputs` is a
@@ -170,7 +199,8 @@ template <class T>
 void add_all_rows(MatrixView<const T> x, const T* factors, std::size_t stride, T* sum) {
   std::size_t r = 0;
   for (; r + 4 <= x.rows; r += 4) add_rows<4>(x.data + r * x.columns, x.columns, factors + r * stride, stride, sum);
-  for (; r < x.rows; ++r) add_rows<1>(x.data + r * x.columns, x.columns, factors + r * stride, stride, sum);
+  for (; r + 2 <= x.rows; r += 2) add_rows<2>(x.data + r * x.columns, x.columns, factors + r * stride, stride, sum);
+  if (r < x.rows) add_rows<1>(x.data + r * x.columns, x.columns, factors + r * stride, stride, sum);
 }
 
 }  // namespace

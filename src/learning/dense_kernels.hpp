@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The three matrix products of a dense layer, for T = float and double. They are plain loops that the compiler
-/// vectorises. The order of every sum is explicit in the code, so results depend neither on memory alignment nor on the
-/// number of rows per call.
+/// The three matrix products of a dense layer, for T = float and double. The order of every sum is explicit in the
+/// code, so results do not depend on memory alignment. The last bits of a score can depend on the number of rows in the
+/// call, because some products are fused with their addition.
 #pragma once
 
 #include "stakemine/core/matrix.hpp"

@@ -27,6 +27,7 @@ struct Layer {
 
 std::vector<Layer> layers_of(const ModelShape& shape, const std::vector<std::uint64_t>& hidden) {
   std::vector<Layer> layers;
+  layers.reserve(hidden.size() + 1);
   std::size_t inputs = shape.features, begin = 0;
   const auto add = [&](std::size_t outputs) {
     layers.push_back({inputs, outputs, begin});
@@ -83,6 +84,7 @@ class Passes {
     } else {
       parameters_ = parameters;
     }
+    outputs_.reserve(layers.size());
     for (const Layer& layer : layers) outputs_.push_back(take(kBlockRows * layer.outputs));
     deltas_ = take(kBlockRows * widest);
     below_ = take(kBlockRows * widest);
@@ -216,6 +218,7 @@ void MultilayerPerceptron::do_gradient_sum(const ModelShape& shape, std::span<co
 
 void MultilayerPerceptron::do_add_penalty_gradient(const ModelShape& shape, std::span<const double> parameters,
                                                    std::span<double> gradient) const {
+  if (options_.l2 == 0) return;
   for (const Layer& layer : layers_of(shape, options_.hidden))
     add_l2_gradient(options_.l2, parameters.subspan(layer.begin, layer.weights()), gradient.subspan(layer.begin));
 }
