@@ -39,6 +39,8 @@ class MonotoneQueue {
       put({key, item});
     }
   }
+  /// Makes room for entries that are pushed in ascending order. A list that grows needs its memory twice for a moment.
+  void reserve(std::size_t count) { in_order_.reserve(count); }
   [[nodiscard]] bool empty() const { return size_ == 0; }
   [[nodiscard]] std::size_t size() const { return size_; }
   /// Pushes entry_of(0) … entry_of(count − 1). Each may be called up to three times.
@@ -57,28 +59,33 @@ class MonotoneQueue {
     for (std::size_t i = 0; i < count; ++i) put(entry_of(i));
   }
   /// The entry with the smallest key, then the smallest item. \pre not empty
-  [[nodiscard]] const Entry& front() {
-    return front([](std::uint32_t) {});
-  }
-  /// The same. Calls prefetch(item) for items that will soon be at the front, so that their data can be loaded.
+  [[nodiscard]] const Entry& front() { return is_in_order_first() ? in_order_[popped_] : first_of_heap(); }
+  /// The same. Calls prefetch(item) for items that will soon be at the front, so that their data can be loaded. It does
+  /// so for many at once: a single prefetch makes the processor wait until the address is translated.
   template <class Prefetch>
   [[nodiscard]] const Entry& front(Prefetch prefetch) {
-    if (is_in_order_first(prefetch)) {
-      if (popped_ + kAhead < in_order_.size()) prefetch(in_order_[popped_ + kAhead].item);
+    if (is_in_order_first()) {
+      if (fetched_in_order_ == 0)
+        for (; fetched_in_order_ < std::min(kNear, in_order_.size() - popped_); ++fetched_in_order_)
+          prefetch(in_order_[popped_ + fetched_in_order_].item);
       return in_order_[popped_];
     }
-    if (near_.size() > kAhead) prefetch(near_[near_.size() - 1 - kAhead].item);
+    if (fetched_near_ == 0)
+      for (; fetched_near_ < std::min(kNear, near_.size()); ++fetched_near_)
+        prefetch(near_[near_.size() - 1 - fetched_near_].item);
     return first_of_heap();
   }
   /// \pre not empty
   void pop() {
-    const bool is_in_order = is_in_order_first([](std::uint32_t) {});
+    const bool is_in_order = is_in_order_first();
     --size_;
     if (is_in_order) {
+      if (fetched_in_order_ > 0) --fetched_in_order_;
       if (2 * ++popped_ >= in_order_.size()) erase_popped();
       return;
     }
     if (!is_below_limit_first()) {
+      if (fetched_near_ > 0) --fetched_near_;
       near_.pop_back();
       return;
     }
@@ -109,7 +116,7 @@ class MonotoneQueue {
   }
 
  private:
-  static constexpr std::size_t kNear = 64, kMostBelowLimit = 1024, kDigits = 256, kBytes = 8, kAhead = 16;
+  static constexpr std::size_t kNear = 64, kMostBelowLimit = 1024, kDigits = 256, kBytes = 8;
   static constexpr auto kKey = [](const Entry& entry) { return entry.key; };
 
   [[nodiscard]] std::size_t heap_size() const { return size_ - (in_order_.size() - popped_); }
@@ -118,14 +125,9 @@ class MonotoneQueue {
   }
 
   // Returns whether the first entry is in the list. If not, first_of_heap() has it.
-  template <class Prefetch>
-  [[nodiscard]] bool is_in_order_first(Prefetch prefetch) {
+  [[nodiscard]] bool is_in_order_first() {
     if (heap_size() == 0) return true;
-    if (near_.empty() && below_limit_.empty()) {
-      refill();
-      for (std::size_t i = near_.size() - std::min(near_.size(), kAhead); i < near_.size(); ++i)
-        prefetch(near_[i].item);
-    }
+    if (near_.empty() && below_limit_.empty()) refill();
     return !in_order_.empty() && first_of_heap() > in_order_[popped_];
   }
 
@@ -248,6 +250,7 @@ class MonotoneQueue {
   std::array<std::uint64_t, kBytes * kDigits / 64> occupied_{};
   std::uint64_t limit_ = 0;
   std::size_t size_ = 0;
+  std::size_t fetched_in_order_ = 0, fetched_near_ = 0;  ///< entries to be popped before the next prefetch
 };
 
 }  // namespace stakemine::network

@@ -17,7 +17,7 @@ namespace stakemine::network {
 namespace {
 
 constexpr std::size_t kTransfersPerBlock = 16'384, kStoredAtOnce = 1024;
-constexpr std::size_t kFetchAhead = 16;  // transfers whose data are loaded before they are needed
+constexpr std::size_t kFetchAhead = 64;  // transfers whose data are loaded before they are needed
 
 /// Transfers of a batch in the order in which they reach the link; the key is that time.
 using Joins = std::span<const KeyedIndex>;
@@ -49,10 +49,15 @@ class NodePositions {
 class SingleBatch {
  public:
   SingleBatch(WaterFilling& links, const Latencies& latency, const FluidBatch& batch, std::span<VirtualTime> arrivals)
-      : links_(links), latency_(latency), batch_(batch), arrivals_(arrivals) {}
+      : links_(links),
+        latency_(latency),
+        batch_(batch),
+        arrivals_(arrivals),
+        has_one_size_(std::ranges::adjacent_find(batch.bytes, std::not_equal_to<>{}) == batch.bytes.end()) {}
 
   void carry() {
     if (arrive_at_own_rates() <= links_.capacity()) return;
+    if (join_together() && links_.would_all_share(batch_.node)) return carry_together();
     const std::vector<KeyedIndex> joins = sorted_joins();
     const std::vector<std::vector<Joins>> blocks = blocks_of_periods(joins);
     const NodePositions positions{batch_.node};
@@ -68,15 +73,17 @@ class SingleBatch {
   VirtualTime join_time(std::size_t i) const {
     return later(batch_.start[batch_.start.size() == 1 ? 0 : i], latency_[batch_.node[i]]);
   }
-  double bytes(std::size_t i) const { return static_cast<double>(batch_.bytes[i]); }
+  double bytes(std::size_t i) const { return static_cast<double>(batch_.bytes[has_one_size_ ? 0 : i]); }
   double own_rate(std::size_t i) const { return links_.bound(batch_.node[i]); }
 
-  // Prefetches the data of transfers that follow the first.
-  void fetch_ahead(Joins joins, WaterFilling& solver) const {
-    if (joins.size() <= 2 * kFetchAhead) return;
-    __builtin_prefetch(&batch_.node[joins[2 * kFetchAhead].index]);
-    __builtin_prefetch(&batch_.bytes[joins[kFetchAhead].index]);
-    solver.fetch(batch_.node[joins[kFetchAhead].index]);
+  // Loads the data of the next transfers, once for kFetchAhead of them. In short loops, the cache misses overlap.
+  [[gnu::always_inline]] void fetch_ahead(Joins joins, const WaterFilling& solver) const {
+    if (joins.size() % kFetchAhead != 0) return;
+    for (const KeyedIndex join : joins.first(kFetchAhead)) {
+      __builtin_prefetch(&batch_.node[join.index]);
+      if (!has_one_size_) __builtin_prefetch(&batch_.bytes[join.index]);
+    }
+    for (const KeyedIndex join : joins.first(kFetchAhead)) solver.fetch(batch_.node[join.index]);
   }
 
   // Sets all arrivals as if no transfer slowed another down. Returns the sum of the rates.
@@ -94,6 +101,22 @@ class SingleBatch {
       rates[block] = rate;
     });
     return tree_sum(rates);
+  }
+
+  bool join_together() const {
+    const VirtualTime first = join_time(0);
+    for (std::size_t i = 1; i < arrivals_.size(); ++i)
+      if (join_time(i) != first) return false;
+    return first != kNever;
+  }
+
+  void carry_together() {
+    WaterFilling solver = links_.borrow_slots();
+    LinkClock clock;
+    clock.begin(join_time(0));
+    for (const KeyedIndex finished : solver.start_together(batch_.node, batch_.bytes, batch_.runner))
+      arrivals_[finished.index] = clock.at(std::bit_cast<double>(finished.key));
+    share_the_hub({}, NodePositions{batch_.node}, solver, clock);
   }
 
   std::vector<KeyedIndex> sorted_joins() const {
@@ -118,7 +141,7 @@ class SingleBatch {
     for (std::size_t next = 1; next < joins.size(); ++next) {
       const std::uint32_t ahead = joins[std::min(next + kFetchAhead, joins.size() - 1)].index;
       __builtin_prefetch(&arrivals_[ahead]);
-      __builtin_prefetch(&batch_.bytes[ahead]);
+      if (!has_one_size_) __builtin_prefetch(&batch_.bytes[ahead]);
       own_end = std::max(own_end, arrivals_[joins[next - 1].index]);
       delay_ns += bytes(joins[next - 1].index) * ns_per_byte;
       const VirtualTime time = LinkClock::time_of(joins[next].key);
@@ -139,7 +162,7 @@ class SingleBatch {
   }
 
   // Returns whether the transfers' own rates add up to more than the hub's at any time.
-  bool fills_the_hub(Joins period, WaterFilling& solver, MonotoneQueue& ends) const {
+  bool fills_the_hub(Joins period, const WaterFilling& solver, MonotoneQueue& ends) const {
     ends.clear();
     DoubleDouble rate;
     for (; !period.empty(); period = period.subspan(1)) {
@@ -162,10 +185,10 @@ class SingleBatch {
     finished.clear();
   }
 
-  // Replaces the arrivals of a period by those of the exact solver.
-  void share_the_hub(Joins period, const NodePositions& positions, WaterFilling& solver) {
-    LinkClock clock;
+  // Replaces the arrivals of a period by those of the exact solver. If it has active slots, it needs their clock.
+  void share_the_hub(Joins period, const NodePositions& positions, WaterFilling& solver, LinkClock clock = {}) {
     std::vector<Arrival> finished;
+    solver.reserve(period.size());
     for (;;) {
       interruption_point();
       const VirtualTime joins = period.empty() ? kNever : LinkClock::time_of(period.front().key);
@@ -203,6 +226,7 @@ class SingleBatch {
   const Latencies& latency_;
   const FluidBatch& batch_;
   std::span<VirtualTime> arrivals_;
+  bool has_one_size_;  // true of most batches of updates; it saves two cache misses for each
 };
 
 }  // namespace

@@ -2,7 +2,7 @@
 #include "network/water_filling.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/core/radix_sort.hpp"
+#include "stakemine/core/interruption.hpp"
 #include "stakemine/core/time.hpp"
 
 #include <algorithm>
@@ -103,29 +103,29 @@ void WaterFilling::grow(std::span<const Variant> variants) {
     if (needs[slot] < kNever) tree_->set(slots_[slot].rank, needs[slot]);
 }
 
-double WaterFilling::need(const Slot& slot) const {
+inline double WaterFilling::need(const Slot& slot) const {
   if (slot.key_low == kWaiting) return slot.key;
   if (is_bounded(slot)) return std::max(0.0, slot.key - now_) * slot.mark;
   return std::max(0.0, service_.below(slot.key) + static_cast<double>(slot.key_low));
 }
 
 // Adds a slot to the sums of its side.
-void WaterFilling::enter(const Slot& slot) {
+inline void WaterFilling::enter(const Slot& slot) {
   if (is_bounded(slot)) {
     ++bounded_;
     bounded_rate_ += slot.bound;
   } else {
     ++sharing_;
-    sharing_weight_ += slot.bound / slot.mark;
+    sharing_weight_ += slot.weight();
   }
 }
 
-void WaterFilling::leave(const Slot& slot) {
+inline void WaterFilling::leave(const Slot& slot) {
   if (is_bounded(slot)) {
     bounded_rate_ -= slot.bound;
     if (--bounded_ == 0) bounded_rate_ = {};
   } else {
-    sharing_weight_ -= slot.bound / slot.mark;
+    sharing_weight_ -= slot.weight();
     if (--sharing_ == 0) {
       sharing_weight_ = service_ = {};
       services_.clear();
@@ -133,7 +133,7 @@ void WaterFilling::leave(const Slot& slot) {
   }
 }
 
-void WaterFilling::set_end(Slot& slot, double need) {
+inline void WaterFilling::set_end(Slot& slot, double need) {
   slot.key_low = 0;
   if (is_bounded(slot)) {
     slot.key = now_ + need / slot.mark;
@@ -199,6 +199,58 @@ void WaterFilling::start(std::uint32_t index, double work) {
   }
 }
 
+bool WaterFilling::would_all_share(std::span<const std::uint32_t> slots) const {
+  const double enough = capacity_ / slots_[by_rank_.front()].mark;
+  double weight = 0;
+  return std::ranges::any_of(slots, [&](std::uint32_t slot) { return (weight += slots_[slot].weight()) > enough; });
+}
+
+std::vector<KeyedIndex> WaterFilling::start_together(std::span<const std::uint32_t> slots,
+                                                     std::span<const std::uint64_t> work, const BlockRunner& runner) {
+  constexpr std::size_t kFetchedAtOnce = 64;
+  STAKEMINE_ASSERT(active() == 0 && now_ == 0 && !slots.empty() && slots.size() == work.size());
+  DoubleDouble weight;
+  std::vector<KeyedIndex> by_need(slots.size());
+  for (std::uint32_t i = 0; i < slots.size(); ++i) {
+    const Slot& slot = slots_[slots[i]];
+    by_need[i] = {key_of(slot.need_of(static_cast<double>(work[i]))), i};
+    weight += slot.weight();
+  }
+  radix_sort(by_need, runner);
+
+  const double least_mark = slots_[by_rank_.front()].mark;
+  std::size_t finished = 0;
+  for (; finished + 1 < slots.size(); ++finished) {
+    if (finished % kFetchedAtOnce == 0) {
+      interruption_point();
+      for (std::size_t i = finished; i < std::min(slots.size(), finished + kFetchedAtOnce); ++i)
+        __builtin_prefetch(&slots_[slots[by_need[i].index]]);
+    }
+    const double level = capacity_ / weight.value();
+    if (level >= least_mark) break;
+    KeyedIndex& first = by_need[finished];
+    const double time = now_ + std::max(0.0, service_.below(std::bit_cast<double>(first.key))) / level;
+    if (time != now_) service_.add_product(level, time - std::exchange(now_, time));
+    weight -= slots_[slots[first.index]].weight();
+    first.key = key_of(time);
+  }
+
+  for (const KeyedIndex rest : std::span{by_need}.subspan(finished)) {
+    Slot& slot = slots_[slots[rest.index]];
+    slot.key = std::bit_cast<double>(rest.key);
+    slot.key_low = 0;
+    active_.set(slot.rank);
+    services_.push(rest.key, slots[rest.index]);
+  }
+  boundary_ = 0;
+  sharing_ = slots.size() - finished;
+  sharing_weight_ = weight;
+  events_ = slots.size() + finished;
+  is_settled_ = false;
+  by_need.resize(finished);
+  return by_need;
+}
+
 double WaterFilling::stop(std::uint32_t index) {
   const Slot& slot = slots_[index];
   const double left = tree_ ? std::max(0.0, tree_->need(slot.rank)) : need(slot);
@@ -229,7 +281,7 @@ void WaterFilling::finish(std::uint32_t index) {
   }
 }
 
-double WaterFilling::level() const {
+inline double WaterFilling::level() const {
   const double rest = bounded_ == 0 ? capacity_ : bounded_rate_.below(capacity_);
   if (sharing_ == 0) return rest >= 0 ? kNever : -kNever;
   return rest / sharing_weight_.value();

@@ -2,17 +2,17 @@
 /// The solver of the star: one shared capacity, and fluids with individual bounds.
 #pragma once
 
+#include "stakemine/core/radix_sort.hpp"
+
 #include "network/bit_index.hpp"
 #include "network/double_double.hpp"
 #include "network/kinetic_tree.hpp"
 #include "network/monotone_queue.hpp"
 
-#include <array>
 #include <cstdint>
 #include <limits>
 #include <memory>
 #include <span>
-#include <utility>
 #include <vector>
 
 namespace stakemine::network {
@@ -53,8 +53,18 @@ class WaterFilling {
   /// Adds slots, numbered consecutively. O(n log n).
   void grow(std::span<const Variant> variants);
 
+  /// Prepares for so many calls of start(). This lowers the peak of memory.
+  void reserve(std::size_t starts) { services_.reserve(starts); }
   /// Starts an idle slot now, with work ≥ 0.
   void start(std::uint32_t slot, double work);
+  /// Returns whether λ is below all marks if these slots are active.
+  [[nodiscard]] bool would_all_share(std::span<const std::uint32_t> slots) const;
+  /// Starts slots in an idle solver at time 0, and finishes one after another while λ is below all marks. They then end
+  /// in the order of their needs, so one sort replaces the queues. The results equal those of start(), next(),
+  /// advance() and finish(). \param slots strictly ascending; at least one. \param work [slots]
+  /// \return the finished ones: the bits of the finish time, and the position in `slots`.
+  [[nodiscard]] std::vector<KeyedIndex> start_together(std::span<const std::uint32_t> slots,
+                                                       std::span<const std::uint64_t> work, const BlockRunner& runner);
   /// Stops an active slot now. \return the remaining work.
   double stop(std::uint32_t slot);
   /// Does the same without computing the remaining work.
@@ -72,11 +82,8 @@ class WaterFilling {
   void reset();
   [[nodiscard]] std::vector<std::uint32_t> active_slots() const;
 
-  /// Prefetches a slot that will start or stop soon, and the bit of an earlier one, whose rank is in the cache by now.
-  void fetch(std::uint32_t slot) {
-    __builtin_prefetch(&slots_[slot]);
-    active_.fetch(slots_[std::exchange(fetched_[fetches_++ % fetched_.size()], slot)].rank);
-  }
+  /// Loads the data of a slot that will start or stop soon. Call it for many slots in a row, so that the loads overlap.
+  void fetch(std::uint32_t slot) const { active_.fetch(slots_[slot].rank); }
   [[nodiscard]] double capacity() const { return capacity_; }
   [[nodiscard]] double bound(std::uint32_t slot) const { return slots_[slot].bound; }
   /// The time that a slot needs for this work at its bound.
@@ -97,6 +104,7 @@ class WaterFilling {
     float key_low;  ///< the low part of a V that `key` cannot hold; kWaiting
 
     [[nodiscard]] double need_of(double work) const { return work * mark / bound; }
+    [[nodiscard]] double weight() const { return bound / mark; }  ///< 1/p
   };
   static constexpr float kWaiting = std::numeric_limits<float>::infinity();
 
@@ -130,8 +138,7 @@ class WaterFilling {
   DoubleDouble bounded_rate_, sharing_weight_, service_;  ///< Σ b, Σ 1/p, V
   MonotoneQueue ends_, services_;                         ///< bounded slots by time, sharing slots by V
   std::vector<std::uint32_t> waiting_;                    ///< started, and not yet in a queue; some may have stopped
-  std::uint64_t events_ = 0, moves_ = 0, fetches_ = 0;
-  std::array<std::uint32_t, 8> fetched_{};  ///< the slots of the last calls of fetch()
+  std::uint64_t events_ = 0, moves_ = 0;
   std::unique_ptr<KineticTree> tree_;
   KineticTree::Shares shares_;
 };

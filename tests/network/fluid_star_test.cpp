@@ -323,6 +323,30 @@ TEST(FluidStar, CarriesLargeBatchesLikeSingleTransfersOnAnyThreads) {
   }
 }
 
+TEST(FluidStar, CarriesTransfersThatJoinTogetherExactlyLikeSingleOnes) {
+  for (std::uint64_t key = 0; key < 60; ++key) {
+    Nodes nodes = random_nodes(key < 3 ? 50'000 : 2 + key * key / 9, key);
+    if (key % 2 == 0) std::ranges::fill(nodes.penalty, 0.02);
+    // Either nearly all transfers end before any reaches its own rate, or only some of them.
+    nodes.capacity_Bps =
+        std::ranges::min(nodes.bandwidth_Bps) * (key % 5 < 2 ? 0.5 : 0.1 * static_cast<double>(nodes.latency.size()));
+    const std::uint64_t sizes = std::array{1U, 5U, 100'000U}[key % 3];
+    KeyedRandom random(key, Purpose::test);
+    Transfers transfers;
+    for (std::uint32_t node = 0; node < nodes.latency.size(); ++node)
+      if (node % 7 != 6) transfers.add(1s - nodes.latency[node], 1000 * (key % 4 + random.below(sizes)), node);
+    std::vector<VirtualTime> expected(transfers.node.size()), arrivals(expected.size());
+    for (const Arrival& arrival : run(nodes.star(), transfers)) expected[arrival.id] = arrival.time;
+    FluidStar star = nodes.star();
+    FluidBatch batch = transfers.batch();
+    for (const BlockRunner& runner : {BlockRunner{}, on_threads(3)}) {
+      batch.runner = runner;
+      ASSERT_TRUE(star.carry(batch, kNever, arrivals));
+      EXPECT_TRUE(arrivals == expected) << key;
+    }
+  }
+}
+
 TEST(FluidStar, CarryRefusesTransfersThatOnlySharingMakesEndless) {
   FluidStar star = Nodes{1, {1s, 1s}, {1, 1}, {1, 1}}.star();
   Transfers transfers;
