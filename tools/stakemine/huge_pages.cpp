@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+// Asks Linux for huge pages for large arrays, as NumPy does. With millions of miners, page faults and the translation
+// of addresses otherwise take a quarter of the time. The linker sends all calls of operator new here (--wrap), so that
+// sanitizers and other allocators can still replace that operator.
+#include <cstddef>
+#include <cstdint>
+
+#include <sys/mman.h>
+#include <unistd.h>
+
+namespace stakemine::tools {
+namespace {
+
+void* with_huge_pages(void* memory, std::size_t bytes) {
+  constexpr std::size_t kLargeBytes = std::size_t{4} << 20;
+  if (bytes < kLargeBytes) return memory;
+  const auto address = reinterpret_cast<std::uintptr_t>(memory);
+  const std::uintptr_t in_page = address % static_cast<std::uintptr_t>(::getpagesize());
+  ::madvise(reinterpret_cast<void*>(address - in_page), in_page + bytes, MADV_HUGEPAGE);  // This hint may fail.
+  return memory;
+}
+
+}  // namespace
+
+extern "C" {
+void* __real__Znwm(std::size_t bytes);  // new
+void* __real__Znam(std::size_t bytes);  // new[]
+void* __real__ZnwmSt11align_val_t(std::size_t bytes, std::size_t alignment);
+
+void* __wrap__Znwm(std::size_t bytes) {
+  return with_huge_pages(__real__Znwm(bytes), bytes);
+}
+void* __wrap__Znam(std::size_t bytes) {
+  return with_huge_pages(__real__Znam(bytes), bytes);
+}
+void* __wrap__ZnwmSt11align_val_t(std::size_t bytes, std::size_t alignment) {
+  return with_huge_pages(__real__ZnwmSt11align_val_t(bytes, alignment), bytes);
+}
+}
+
+}  // namespace stakemine::tools
