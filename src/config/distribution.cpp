@@ -32,8 +32,6 @@ const Family<Distribution>& Distribution::family() {
 }
 
 double Distribution::sample(std::uint64_t index, KeyedRandom& random) const {
-  const auto end = length();
-  STAKEMINE_ASSERT(!end || index < *end, "a group is no longer than its list of values");
   const double value = do_sample(index, random);
   STAKEMINE_ASSERT(std::isfinite(value));
   return value;

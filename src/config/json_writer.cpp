@@ -122,7 +122,8 @@ void JsonTextWriter::number(double value) {
     out_ << "-0.0";  // "-0" would be read as the integer 0, without a sign
     return;
   }
-  out_ << NumberText{value}.view();
+  char text[kNumberTextBytes];
+  out_.write(text, write_number(text, value) - text);
 }
 
 void JsonTextWriter::string(std::string_view value) {

@@ -7,6 +7,7 @@
 #include <array>
 #include <bit>
 #include <cstddef>
+#include <memory>
 #include <utility>
 
 namespace stakemine {
@@ -76,8 +77,8 @@ void sort_entries(std::span<Entry> entries, const BlockRunner& runner) {
   STAKEMINE_ASSERT(entries.size() <= UINT32_MAX, "positions have 32 bits");
   if (entries.size() <= kSmall) return sort_by_insertion(entries, entries.data());
   if (needs_no_digits(entries)) return;
-  std::vector<Entry> spare(entries.size());
-  sort_by_digits(entries, spare.data(), entries.data(), entries.size() < kWorthThreads ? BlockRunner{} : runner);
+  const auto spare = std::make_unique_for_overwrite<Entry[]>(entries.size());
+  sort_by_digits(entries, spare.get(), entries.data(), entries.size() < kWorthThreads ? BlockRunner{} : runner);
 }
 
 }  // namespace

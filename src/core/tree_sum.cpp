@@ -4,28 +4,13 @@
 #include "stakemine/core/interruption.hpp"
 
 #include <algorithm>
-#include <array>
 #include <bit>
-#include <limits>
 #include <vector>
 
 namespace stakemine {
 
-// Gives the same bits as the general function below, without a function call for each term.
 double tree_sum(std::span<const double> terms) {
-  std::array<double, std::numeric_limits<std::size_t>::digits> pending{};
-  std::size_t depth = 0;
-  for (std::size_t block = 0; block * kTreeLeaf < terms.size(); ++block) {
-    const std::size_t first = block * kTreeLeaf;
-    double sum = 0.0;
-    for (const double term : terms.subspan(first, std::min(kTreeLeaf, terms.size() - first))) sum += term;
-    for (int merges = std::countr_one(block); merges > 0; --merges) sum = pending[--depth] + sum;
-    pending[depth++] = sum;
-  }
-  if (depth == 0) return 0.0;
-  double total = pending[--depth];
-  while (depth > 0) total = pending[--depth] + total;
-  return total;
+  return tree_sum_of(terms.size(), [terms](std::size_t i) { return terms[i]; });
 }
 
 void tree_sum(std::size_t count, std::span<double> out,

@@ -11,18 +11,17 @@
 namespace stakemine::experiment {
 namespace {
 
-std::optional<Agreement> agreement(const std::vector<double>& pay, const incentive::Ranks& ranks,
+std::optional<Agreement> agreement(const std::vector<double>& pay, const incentive::RankCorrelation& correlation,
                                    const std::vector<double>& other) {
   const auto is_positive = [](double value) { return value > 0; };
   if (std::ranges::none_of(pay, is_positive) || std::ranges::none_of(other, is_positive)) return std::nullopt;
   std::vector<double> shares = other;
   for (double& share : shares) share = std::max(0.0, share);  // negative contributions deserve no pay
-  return Agreement{.distance = incentive::share_distance(pay, shares), .rank_correlation = ranks.correlation(other)};
+  return Agreement{.distance = incentive::share_distance(pay, shares), .rank_correlation = correlation.with(other)};
 }
 
-std::vector<GroupPay> pay_by_group(const MinerTable& miners) {
+std::vector<GroupPay> pay_by_group(const MinerTable& miners, const std::vector<double>& pay) {
   constexpr std::size_t kMostGroups = 30;
-  const std::vector<double> pay(miners.reward.begin(), miners.reward.end());
   const double all_work = tree_sum(miners.shards_done), all_pay = tree_sum(pay);
   std::vector<GroupPay> groups;
   if (miners.group_names.size() < 2 || miners.group_names.size() > kMostGroups || all_work <= 0 || all_pay <= 0)
@@ -106,6 +105,7 @@ incentive::PayrollSetup payroll_setup(const ExperimentConfig& config, const prot
 }
 
 MoneyReport report_money(const NetworkRun& run, const MinerTable& miners) {
+  const std::vector<double> pay(miners.reward.begin(), miners.reward.end());
   MoneyReport report{.ledger = run.ledger,
                      .flows = run.flows,
                      .stakes_moved = !miners.stake_at_end.empty(),
@@ -113,14 +113,13 @@ MoneyReport report_money(const NetworkRun& run, const MinerTable& miners) {
                      .pay_work = std::nullopt,
                      .pay_stake = std::nullopt,
                      .pay_contribution = std::nullopt,
-                     .groups = pay_by_group(miners),
+                     .groups = pay_by_group(miners, pay),
                      .contribution_error = std::nullopt,
                      .evaluations = run.evaluations};
-  const std::vector<double> pay(miners.reward.begin(), miners.reward.end());
-  const incentive::Ranks ranks{pay};
-  report.pay_work = agreement(pay, ranks, miners.shards_done);
-  report.pay_stake = agreement(pay, ranks, miners.stake);
-  if (!miners.contribution.empty()) report.pay_contribution = agreement(pay, ranks, miners.contribution);
+  const incentive::RankCorrelation correlation{pay};
+  report.pay_work = agreement(pay, correlation, miners.shards_done);
+  report.pay_stake = agreement(pay, correlation, miners.stake);
+  if (!miners.contribution.empty()) report.pay_contribution = agreement(pay, correlation, miners.contribution);
   if (!miners.contribution_error.empty()) {
     const double usual = statistics::median(absolute(miners.contribution));
     if (usual > 0) report.contribution_error = statistics::median(miners.contribution_error) / usual;

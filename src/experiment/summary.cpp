@@ -71,9 +71,8 @@ void report_distributions(const Network& network, const NetworkRun& run, RunResu
       [&] { summary.rewards = concentration(run.rewards); },
       [&] { summary.work_share = concentration(run.shards); },
       [&] {
-        const double work_flop = tree_sum(run.work_flops);
-        if (run.hub && summary.virtual_time_s > 0 && work_flop > 0)
-          summary.speed_up = work_flop / summary.virtual_time_s / statistics::median(result.miners.speed_flops);
+        if (run.hub && summary.virtual_time_s > 0 && run.work_flops > 0)
+          summary.speed_up = run.work_flops / summary.virtual_time_s / statistics::median(result.miners.speed_flops);
       },
   };
   const unsigned threads = network.population.size() < kManyMiners ? 1 : engine::worker_count(run.report.threads);

@@ -24,17 +24,17 @@ void check_finite(std::span<const double> values, std::string_view name) {
       throw UserError(fmt::format("{}: entry {} is {}; all must be finite", name, i, values[i]));
 }
 
-std::vector<double> shares(std::span<const double> values, std::string_view name) {
-  check_finite(values, name);
-  for (std::size_t i = 0; i < values.size(); ++i)
-    if (values[i] < 0) throw UserError(fmt::format("{}: entry {} is {}; all must be ≥ 0", name, i, values[i]));
-  const double largest = values.empty() ? 0 : *std::max_element(values.begin(), values.end());
+// Returns a function from an index to the share of that value.
+auto shares(std::span<const double> values, std::string_view name) {
+  double largest = 0;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (!(values[i] >= 0 && std::isfinite(values[i])))
+      throw UserError(fmt::format("{}: entry {} is {}; all must be finite and ≥ 0", name, i, values[i]));
+    largest = std::max(largest, values[i]);
+  }
   if (largest == 0) throw UserError(fmt::format("{}: the total is 0; at least one must be positive", name));
-  std::vector<double> result(values.begin(), values.end());
-  for (double& value : result) value /= largest;  // scaled first, so that no sum overflows
-  const double total = tree_sum(result);
-  for (double& value : result) value /= total;
-  return result;
+  const auto scaled = [=](std::size_t i) { return values[i] / largest; };  // so that no sum overflows
+  return [scaled, total = tree_sum_of(values.size(), scaled)](std::size_t i) { return scaled(i) / total; };
 }
 
 /// Twice each rank minus (n + 1): an integer even for averaged ties, with sum 0.
@@ -54,22 +54,16 @@ std::vector<double> centered_ranks(std::span<const double> values) {
 
 double share_distance(std::span<const double> x, std::span<const double> y) {
   STAKEMINE_ASSERT(x.size() == y.size(), "expected one entry per holder");
-  std::vector<double> apart = shares(x, "x");
-  const std::vector<double> other = shares(y, "y");
-  for (std::size_t i = 0; i < apart.size(); ++i) apart[i] = std::abs(apart[i] - other[i]);
-  return tree_sum(apart);
+  const auto share_of_x = shares(x, "x"), share_of_y = shares(y, "y");
+  return tree_sum_of(x.size(), [&](std::size_t i) { return std::abs(share_of_x(i) - share_of_y(i)); });
 }
 
-double rank_correlation(std::span<const double> x, std::span<const double> y) {
-  return Ranks{x}.correlation(y);
-}
-
-Ranks::Ranks(std::span<const double> x) {
+RankCorrelation::RankCorrelation(std::span<const double> x) {
   check_finite(x, "x");
   centered_ = centered_ranks(x);
 }
 
-double Ranks::correlation(std::span<const double> y) const {
+double RankCorrelation::with(std::span<const double> y) const {
   STAKEMINE_ASSERT(centered_.size() == y.size(), "expected one entry per holder");
   check_finite(y, "y");
   const std::vector<double>& a = centered_;

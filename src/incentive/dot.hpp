@@ -4,18 +4,13 @@
 
 #include "stakemine/core/tree_sum.hpp"
 
-#include <algorithm>
-#include <functional>
 #include <span>
-#include <vector>
 
 namespace stakemine::incentive {
 
 /// Σ a_i · b_i by tree_sum. Both vectors have the same length.
 [[nodiscard]] inline double dot(std::span<const double> a, std::span<const double> b) {
-  std::vector<double> products(a.size());
-  std::transform(a.begin(), a.end(), b.begin(), products.begin(), std::multiplies<>{});
-  return tree_sum(products);
+  return tree_sum_of(a.size(), [&](std::size_t i) { return a[i] * b[i]; });
 }
 
 }  // namespace stakemine::incentive

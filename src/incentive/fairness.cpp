@@ -34,18 +34,19 @@ class SortedValues {
   [[nodiscard]] std::span<const double> values() const { return values_; }
   [[nodiscard]] double total() const { return total_; }
 
-  /// Σ term(value) over all values.
+  /// Σ term(value) over all values. Many miners have the same work or pay, whose term is computed once.
   template <class Term>
   double sum_over(const Term& term) const {
-    terms_.resize(values_.size());
-    std::ranges::transform(values_, terms_.begin(), term);
-    return tree_sum(terms_);
+    double latest = 0;
+    return tree_sum_of(values_.size(), [&](std::size_t i) {
+      if (i == 0 || values_[i] != values_[i - 1]) latest = term(values_[i]);
+      return latest;
+    });
   }
 
   double gini() const {
-    terms_.resize(values_.size());
-    for (std::size_t i = 0; i < terms_.size(); ++i) terms_[i] = (2 * static_cast<double>(i) + 1 - count()) * values_[i];
-    return std::max(0.0, tree_sum(terms_) / (count() * total_));
+    const auto term = [&](std::size_t i) { return (2 * static_cast<double>(i) + 1 - count()) * values_[i]; };
+    return std::max(0.0, tree_sum_of(values_.size(), term) / (count() * total_));
   }
   double hhi() const {
     return sum_over([&](double x) { return (x / total_) * (x / total_); });
@@ -75,7 +76,6 @@ class SortedValues {
   double count() const { return static_cast<double>(values_.size()); }
 
   std::vector<double> values_;
-  mutable std::vector<double> terms_;  // All sums reuse this memory.
   double total_ = 0;
 };
 

@@ -16,16 +16,22 @@ std::uint64_t split(std::uint64_t amount, std::span<const std::uint64_t> weights
   STAKEMINE_ASSERT(amount <= kMaxEmission);
   Uint128 total = 0;
   for (const std::uint64_t weight : weights) total += weight;
-  std::fill(pay.begin(), pay.end(), 0);
-  if (total == 0) return amount;
-  // Long division with a running remainder: it stays below W < 2^96 and each product below 2^127, so their sum fits.
-  Uint128 remainder = 0;
+  if (total == 0) {
+    std::ranges::fill(pay, 0);
+    return amount;
+  }
+  // The remainders of the divisions are carried on. No division needs the one before, so they overlap in the processor.
+  Uint128 carry = 0;
   for (std::size_t i = 0; i < weights.size(); ++i) {
-    const Uint128 due = remainder + Uint128{amount} * weights[i];
-    pay[i] = (due | total) >> 64 == 0
-                 ? static_cast<std::uint64_t>(due) / static_cast<std::uint64_t>(total)  // is faster
-                 : static_cast<std::uint64_t>(due / total);
-    remainder = due - pay[i] * total;
+    const Uint128 due = Uint128{amount} * weights[i];
+    const std::uint64_t whole = (due | total) >> 64 == 0
+                                    ? static_cast<std::uint64_t>(due) / static_cast<std::uint64_t>(total)  // is faster
+                                    : static_cast<std::uint64_t>(due / total);
+    carry += due - whole * total;
+    const std::uint64_t extra =
+        1 - static_cast<std::uint64_t>((carry - total) >> 127);  // carry ≥ total, without a branch
+    pay[i] = whole + extra;
+    carry -= extra * total;
   }
   return 0;
 }

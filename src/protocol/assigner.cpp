@@ -111,7 +111,7 @@ void Assigner::assign_by_weight(Round round, WorkPlan& plan, Assignments& assign
              [&](std::size_t task) { task == 0 ? add_ranges(plan, assignments) : draw(round + 1); });
 }
 
-void Assigner::add_ranges(WorkPlan& plan, Assignments& assignments) {
+[[gnu::flatten]] void Assigner::add_ranges(WorkPlan& plan, Assignments& assignments) {
   const auto reserve = [&](auto&... columns) { (columns.reserve(std::min(shards_.size(), workload_.shards())), ...); };
   reserve(plan.miner, plan.shards, plan.weight, assignments.actor, assignments.bytes);
   std::uint64_t first = 0;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/work_exchange.hpp"
 
+#include "stakemine/core/tree_sum.hpp"
 #include "stakemine/protocol/run_outcome.hpp"
 
 #include "protocol/shared_metrics.hpp"
@@ -18,8 +19,9 @@ const MetricId kLastComputeS{"last_compute_s"}, kLastTransferS{"last_transfer_s"
 // engine's order.
 std::size_t last_of(std::span<const VirtualTime> arrivals) {
   std::size_t last = 0;
-  for (std::size_t i = 1; i < arrivals.size(); ++i)
-    if (arrivals[i] != kNever && (arrivals[last] == kNever || arrivals[i] >= arrivals[last])) last = i;
+  VirtualTime latest = VirtualTime::min();
+  for (std::size_t i = 0; i < arrivals.size(); ++i)
+    if (arrivals[i] >= latest && arrivals[i] != kNever) latest = arrivals[last = i];
   return last;
 }
 
@@ -97,7 +99,8 @@ AssignedWork WorkExchange::work_of(const RoundState& round, std::size_t assignme
   return work;
 }
 
-std::optional<Duration> WorkExchange::respond(RoundState& round, std::size_t assignment, VirtualTime now) {
+[[gnu::flatten]] std::optional<Duration> WorkExchange::respond(RoundState& round, std::size_t assignment,
+                                                               VirtualTime now) {
   Assignments& assignments = round.assignments;
   const AssignedWork assigned = work_of(round, assignment);
   if (!assignments.began.empty()) assignments.began[assignment] = now;
@@ -154,7 +157,7 @@ void WorkExchange::report(RunOutcome& outcome) const {
   outcome.shards = shards_assigned_;
   outcome.results = updates_computed_;
   outcome.compute_s = compute_s_;
-  outcome.work_flops = work_flops_;
+  outcome.work_flops = tree_sum(work_flops_);
   outcome.shards_done = shards_done_;
 }
 

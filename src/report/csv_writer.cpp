@@ -6,17 +6,24 @@
 #include "report/formula_text.hpp"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <limits>
 #include <utility>
 
 namespace stakemine::report {
 
+inline char* CsvWriter::begin_cell(std::size_t most_bytes) {
+  if (row_.size() <= size_ + most_bytes) row_.resize(2 * (size_ + most_bytes + 1));
+  return row_.data() + size_;
+}
+
+inline void CsvWriter::end_cell(char* end) {
+  size_ = static_cast<std::size_t>(end - row_.data()) + 1;
+  *end = ',';
+}
+
 inline void CsvWriter::append(std::string_view text) {
-  const std::size_t begin = std::exchange(size_, size_ + text.size() + 1);
-  if (row_.size() < size_) row_.resize(2 * size_);
-  *std::ranges::copy(text, row_.data() + begin).out = ',';
+  end_cell(std::ranges::copy(text, begin_cell(text.size())).out);
 }
 
 void CsvWriter::header(std::initializer_list<std::string_view> names) {
@@ -34,7 +41,7 @@ void CsvWriter::cell(std::string_view text) {
 }
 
 void CsvWriter::cell(double number) {
-  append(config::NumberText{number}.view());
+  end_cell(config::write_number(begin_cell(config::kNumberTextBytes), number));
 }
 
 void CsvWriter::cell(std::optional<double> number) {
@@ -42,8 +49,9 @@ void CsvWriter::cell(std::optional<double> number) {
 }
 
 void CsvWriter::integer(std::uint64_t number) {
-  std::array<char, std::numeric_limits<std::uint64_t>::digits10 + 1> digits;
-  append({digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr});
+  constexpr std::size_t kMostDigits = std::numeric_limits<std::uint64_t>::digits10 + 1;
+  char* const digits = begin_cell(kMostDigits);
+  end_cell(std::to_chars(digits, digits + kMostDigits, number).ptr);
 }
 
 void CsvWriter::end_row() {

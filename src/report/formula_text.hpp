@@ -11,6 +11,7 @@ namespace stakemine::report {
 /// Whether a spreadsheet computes this text. Apostrophes in front are ignored, so that text_of_cell() is exact.
 [[nodiscard]] inline bool is_formula(std::string_view text) {
   constexpr std::string_view kBegins = "=@\t\r", kSigns = "+-", kOfNumbers = "0123456789.", kOperators = "+-*^&(|!=";
+  if (text.empty() || text[0] >= 'A') return false;  // Most texts begin with a letter.
   text.remove_prefix(std::min(text.find_first_not_of('\''), text.size()));
   if (text.size() < 2) return false;
   if (kBegins.find(text[0]) != std::string_view::npos) return true;

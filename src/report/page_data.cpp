@@ -142,8 +142,10 @@ std::vector<GroupShares> shares_of_groups(const MinerTable& miners, const Shares
 }
 
 Selection select(const MinerTable& miners, const std::vector<GroupShares>& groups) {
+  constexpr std::string_view kHonest = "honest";
   std::vector<bool> dishonest(miners.size());
-  for (std::size_t i = 0; i < miners.size(); ++i) dishonest[i] = miners.behavior_names[miners.group[i]] != "honest";
+  for (std::size_t i = 0; i < miners.size(); ++i)
+    if (miners.behavior_names[miners.group[i]] != kHonest) dishonest[i] = true;
   Selection selection;
   selection.top = by_stake(miners.stake);
   selection.scatter = sample(selection.top, dishonest, kMostMiners);

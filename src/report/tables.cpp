@@ -26,20 +26,26 @@ void write_holder(CsvWriter& csv, const learning::HolderScores& holder) {
   csv.cell(holder.auc);
 }
 
-// Formats blocks of rows in parallel, and writes them in order.
+// Formats blocks of rows in parallel. Meanwhile, one thread writes the blocks before them.
 void write_rows(std::ostream& out, std::size_t count, const BlockRunner& runner, const auto& write_row) {
   constexpr std::size_t kRows = 4096, kBlocks = 16;
-  std::vector<std::ostringstream> texts(std::min(kBlocks, count / kRows + 1));
+  std::vector<std::ostringstream> texts(std::min(kBlocks, count / kRows + 1)), formatted(texts.size());
+  const auto write_formatted = [&] {
+    for (const std::ostringstream& text : formatted) out << text.view();
+  };
+  const auto format = [&](std::size_t first, std::ostringstream& text) {
+    text.exceptions(std::ios::badbit);
+    text.str("");
+    CsvWriter csv{text};
+    for (std::size_t row = first; row < std::min(count, first + kRows); ++row) write_row(csv, row);
+  };
   for (std::size_t first = 0; first < count; first += texts.size() * kRows) {
-    run_blocks(runner, texts.size(), [&](std::size_t block) {
-      texts[block].exceptions(std::ios::badbit);
-      texts[block].str({});
-      CsvWriter csv{texts[block]};
-      const std::size_t begin = first + block * kRows;
-      for (std::size_t row = begin; row < std::min(count, begin + kRows); ++row) write_row(csv, row);
+    run_blocks(count < kRows ? BlockRunner{} : runner, 1 + texts.size(), [&](std::size_t task) {
+      task == 0 ? write_formatted() : format(first + (task - 1) * kRows, texts[task - 1]);
     });
-    for (const std::ostringstream& text : texts) out << text.view();
+    texts.swap(formatted);
   }
+  write_formatted();
 }
 
 }  // namespace

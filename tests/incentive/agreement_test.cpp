@@ -14,6 +14,10 @@ namespace {
 
 using Numbers = std::vector<double>;
 
+double rank_correlation(const Numbers& x, const Numbers& y) {
+  return RankCorrelation{x}.with(y);
+}
+
 TEST(ShareDistance, SumsTheDifferencesOfShares) {
   EXPECT_DOUBLE_EQ(share_distance(Numbers{1, 2, 1}, Numbers{3, 6, 3}), 0);
   EXPECT_DOUBLE_EQ(share_distance(Numbers{1, 0}, Numbers{0, 5}), 2);

@@ -2,23 +2,14 @@
 /// Numbers as text, for files of many numbers.
 #pragma once
 
-#include <array>
 #include <cstddef>
-#include <string_view>
 
 namespace stakemine::config {
 
-/// The shortest text that reads back as the same double, as fmt writes "{}"; also "inf", "-inf" and "nan". About 50 ns,
-/// without allocation.
-class NumberText {
- public:
-  explicit NumberText(double number);
-  [[nodiscard]] std::string_view view() const { return {text_.data(), size_}; }
+inline constexpr std::size_t kNumberTextBytes = 32;
 
- private:
-  static constexpr std::size_t kLongest = 32;
-  std::array<char, kLongest> text_;
-  std::size_t size_;
-};
+/// Writes the shortest text that reads back as the same double, as fmt writes "{}"; also "inf", "-inf" and "nan".
+/// \param out has room for kNumberTextBytes. \return the end of the text.
+[[nodiscard]] char* write_number(char* out, double number);
 
 }  // namespace stakemine::config

@@ -11,8 +11,8 @@
 namespace stakemine {
 
 struct [[gnu::packed, gnu::aligned(4)]] KeyedIndex {
-  std::uint64_t key = 0;
-  std::uint32_t index = 0;
+  std::uint64_t key;
+  std::uint32_t index;
 };
 
 /// Sorts by key; equal keys keep their order. It splits by the most significant digit in which keys differ (Knuth, The

@@ -15,13 +15,11 @@ namespace stakemine::incentive {
 
 /// Spearman's rank correlation (Spearman 1904), in [−1, 1]: Pearson's correlation of the ranks, with averaged ranks for
 /// ties; 0 if all x or all y are equal. \throws UserError naming `x` or `y` if an entry is not finite.
-[[nodiscard]] double rank_correlation(std::span<const double> x, std::span<const double> y);
-
-/// Sorts x once for its rank correlations with several y.
-class Ranks {
+class RankCorrelation {
  public:
-  explicit Ranks(std::span<const double> x);
-  [[nodiscard]] double correlation(std::span<const double> y) const;
+  /// Sorts x once, for any number of y.
+  explicit RankCorrelation(std::span<const double> x);
+  [[nodiscard]] double with(std::span<const double> y) const;
 
  private:
   std::vector<double> centered_;

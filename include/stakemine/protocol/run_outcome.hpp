@@ -45,7 +45,8 @@ struct RunOutcome {
   std::vector<std::uint64_t> shards;   ///< number of assigned shards
   std::vector<double> quota;           ///< exact number of shards to which the weights entitled each
   std::vector<std::uint64_t> results;  ///< number of completed assignments
-  std::vector<double> compute_s, work_flops;
+  std::vector<double> compute_s;
+  double work_flops = 0;                     ///< of all miners together
   std::vector<double> shards_done;           ///< number of shards that each really worked on, with copies
   std::vector<std::uint64_t> failed_checks;  ///< number of updates that were found wrong; empty without verification
   std::vector<std::uint64_t> rewards, stakes_at_end;  ///< in units; stakes_at_end is empty if stakes did not change

@@ -14,8 +14,7 @@
 namespace stakemine::report {
 
 /// Writes cell after cell; end_row() ends the record. Numbers are the shortest text that reads back as the same
-/// double ("inf", "-inf" and "nan" if they are not finite); text is quoted if necessary. Takes about 60 ns per number.
-/// Not thread-safe.
+/// double ("inf", "-inf" and "nan" if they are not finite); text is quoted if necessary. Not thread-safe.
 class CsvWriter {
  public:
   /// \param out must outlive the writer.
@@ -38,6 +37,9 @@ class CsvWriter {
   void integer(std::uint64_t number);
   /// Appends a cell as it is.
   void append(std::string_view text);
+  /// Returns the place for the text of the next cell; end_cell() takes the end of that text.
+  char* begin_cell(std::size_t most_bytes);
+  void end_cell(char* end);
 
   std::ostream& out_;
   std::string row_;       // a buffer for the row, with a comma after each cell; written to out_ when it is complete

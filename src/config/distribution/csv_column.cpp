@@ -2,6 +2,7 @@
 #include "stakemine/config/csv.hpp"
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/distributions.hpp"
+#include "stakemine/core/assert.hpp"
 
 #include <cmath>
 
@@ -39,6 +40,7 @@ std::shared_ptr<const std::vector<double>> CsvColumn::load(const Options& option
 }
 
 double CsvColumn::do_sample(std::uint64_t index, KeyedRandom&) const {
+  STAKEMINE_ASSERT(index < length(), "a group is no longer than its list of values");
   return (*values_)[index];
 }
 

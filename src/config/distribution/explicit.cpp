@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/distributions.hpp"
+#include "stakemine/core/assert.hpp"
 
 namespace stakemine::config {
 
@@ -13,6 +14,7 @@ const ObjectDescription& Explicit::Options::description() {
 }
 
 double Explicit::do_sample(std::uint64_t index, KeyedRandom&) const {
+  STAKEMINE_ASSERT(index < length(), "a group is no longer than its list of values");
   return values_[index];
 }
 

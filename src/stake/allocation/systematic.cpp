@@ -14,8 +14,9 @@ void Systematic::do_apportion(std::uint64_t seats, std::span<const std::uint64_t
   const Uint128 total = sum_of(weights);
   const ProductDivider divider(seats, total);
   Uint128 carry = floor_of_share(draw.offset, total);
+  std::ranges::copy(weights, out.begin());  // Each step then needs one place in memory instead of two.
   const auto assign = [&](std::size_t index) {
-    const auto [quotient, remainder] = divider.divide(weights[index], carry);
+    const auto [quotient, remainder] = divider.divide(out[index], carry);
     out[index] = quotient;
     carry = remainder;
   };
@@ -23,11 +24,10 @@ void Systematic::do_apportion(std::uint64_t seats, std::span<const std::uint64_t
     for (std::size_t index = 0; index < weights.size(); ++index) assign(index);
   } else {
     // A random order misses the caches at each step, so the data of a later step is fetched in advance.
-    constexpr std::size_t kAhead = 16;
+    constexpr std::size_t kAhead = 32;
     const std::size_t count = draw.order.size();
     for (std::size_t step = 0; step < count; ++step) {
       const std::uint32_t later = draw.order[std::min(step + kAhead, count - 1)];
-      __builtin_prefetch(&weights[later]);
       __builtin_prefetch(&out[later], 1);
       assign(draw.order[step]);
     }
