@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/engine/message.hpp"
 
+#include "stakemine/core/digest.hpp"
 #include "stakemine/engine/event_log.hpp"
 
 #include <cstring>
@@ -55,7 +56,10 @@ TEST(EventHash, DependsOnEveryField) {
   changed[6].origin = Origin::timer;
   changed[7].body.bytes.front() = std::byte{1};
   changed[8].body.bytes.back() = std::byte{1};
-  for (const Message& message : changed) EXPECT_NE(event_hash(message), event_hash(plain)) << describe(message);
+  for (const Message& message : changed) {
+    EXPECT_NE(event_hash(message), event_hash(plain)) << describe(message);
+    EXPECT_EQ(event_hash(message), hash_bytes(std::as_bytes(std::span{&message, 1})));
+  }
 }
 
 TEST(CommitOrder, IsTimeThenSourceThenSequence) {
