@@ -183,12 +183,12 @@ void compare_ranks(Ranks& ranks, const engine::RunReport& report) {
 
 // Says why an unfinished run has no further rounds. A run without a single round has no result.
 void check_end(NetworkRun& run, Round rounds) {
-  if (run.report.interrupted() || run.totals.rounds() == rounds) return;
+  if (run.report.interrupted() || run.totals.rounds() == rounds) return run.failure.clear();
   if (run.report.ending == engine::Ending::quiescent)
-    run.last_refusal =
+    run.failure =
         "a message or a computation would end after 292 years, the limit of simulated time; check latencies, "
         "bandwidths, speeds and deadlines";
-  if (run.totals.rounds() == 0) throw RunError(fmt::format("no round could be finished: {}", run.last_refusal));
+  if (run.totals.rounds() == 0) throw RunError(fmt::format("no round could be finished: {}", run.failure));
 }
 
 }  // namespace
@@ -288,6 +288,8 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   compare_ranks(*options.ranks, run.report);
   static_cast<protocol::RunOutcome&>(run) = protocol.outcome();
   check_end(run, config.rounds);
+  if (!run.failure.empty() && run.totals.rounds() < setup.first_evaluated_round)
+    run.rounds.back().metrics.set(protocol::MetricId{"test_accuracy"}, parts.workload->evaluate({}).test_accuracy);
   run.messages = faulty.tally();
   run.faults_by_request = faulty.faults_by_request();
   for (RoundRecord& round : run.rounds) protocol::note(run.faults_by_request, round);

@@ -143,6 +143,7 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   summary.metrics = run.totals.combined();
   if (run.rounds.size() < run.totals.rounds()) summary.rounds_kept = static_cast<double>(run.rounds.size());
   summary.rounds_configured = config.rounds;
+  summary.failure = run.failure;
   summary.interrupted = run.report.interrupted();
   summary.clock = config.runtime.clock == Clock::wall ? "wall" : "virtual";
   summary.threads = run.report.threads;

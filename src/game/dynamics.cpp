@@ -176,7 +176,9 @@ class Dynamics {
         return true;
       }
       if (next->deviation.group != group || differing_parameter(strategy, next->deviation.strategy) != axis) break;
-      (next->points[static_cast<std::size_t>(described - axes.begin())].number > value.number() ? low : high) = value;
+      const config::Value& response = next->deviation.strategy.parameters[*axis].second;
+      if (!response.is_number()) break;
+      (response.number() > value.number() ? low : high) = value;
     }
     strategy_of(group) = last.deviation.strategy;
     return false;

@@ -91,6 +91,24 @@ void add_validators(const experiment::ValidatorGroupConfig& group, std::vector<O
   built_in.add_leave();
 }
 
+// The first value of a rule stands for the present rules. If the config has another number, the search begins there.
+void begin_at_present_value(const Value& document, AxisConfig& rule) {
+  const Value* present = &document;
+  for (const std::string& key : config::pointer_tokens(rule.pointer))
+    present = present != nullptr && present->is_object() ? present->find(key) : nullptr;
+  Value& first = rule.range ? rule.range->from : rule.values.front();
+  const auto is_present = [&](const Value& value) { return value.is_number() && value.number() == present->number(); };
+  if (present == nullptr || !present->is_number() || !first.is_number() || is_present(first)) return;
+  if (rule.range) {
+    first = *present;
+    if (present->number() <= 0) rule.range->spacing = config::Spacing::linear;
+  } else if (const auto listed = std::ranges::find_if(rule.values, is_present); listed != rule.values.end()) {
+    rule.values.erase(rule.values.begin(), listed);
+  } else {
+    rule.values.insert(rule.values.begin(), *present);
+  }
+}
+
 }  // namespace
 
 std::vector<Option> options_of(const ExperimentConfig& config) {
@@ -106,8 +124,12 @@ std::vector<Option> options_of(const ExperimentConfig& config) {
 }
 
 std::vector<AxisConfig> repairs_of(const ExperimentConfig& config, double stake) {
-  if (config.game.repairs) return *config.game.repairs;
   std::vector<AxisConfig> repairs;
+  if (config.game.repairs) {
+    const Value document = config::parse_json(experiment::resolved_text(config), config.file);
+    for (const AxisConfig& rule : *config.game.repairs) begin_at_present_value(document, repairs.emplace_back(rule));
+    return repairs;
+  }
   const auto& verification = config.protocol.verification;
   if (const auto* audit = verification ? verification.options_as<protocol::AuditVerification::Options>() : nullptr)
     if (audit->probability < 1) repairs.push_back(range("/protocol/verification/probability", audit->probability, 1));

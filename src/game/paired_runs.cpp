@@ -170,7 +170,7 @@ PairedRuns::PairedRuns(const experiment::ExperimentConfig& config, Options optio
     run_threads_ = options_.threads;
     options_.threads = 1;
   }
-  simulate_ = {.stop = options_.stop, .data = &data_, .needs_curves = false};
+  simulate_ = {.stop = options_.stop, .data = options_.data.get(), .needs_curves = false};
   if (options_.journal != nullptr) stored_ = options_.journal->records();
 }
 
@@ -248,7 +248,10 @@ PairedRuns::Honest PairedRuns::run_honest(const Setting& setting, experiment::Se
   if (!run) return {.failure = failure};
   const experiment::RunResult& result = *run;
   const std::size_t holders = result.holders.profit.size();
-  Honest honest{.groups = {}, .test_accuracy = result.summary.test_accuracy, .digest = result.summary.digest};
+  Honest honest{.groups = {},
+                .test_accuracy = result.summary.test_accuracy,
+                .digest = result.summary.digest,
+                .early_end = result.summary.failure};
   if (const double pay = tree_sum(result.holders.pay); pay > 0)
     honest.costs = {.extra_work = result.summary.verification ? result.summary.verification->overhead : 0,
                     .profit = tree_sum(result.holders.profit) / pay};

@@ -76,6 +76,7 @@ class PairedRuns {
     std::stop_token stop;
     study::Journal* journal = nullptr;  ///< stores finished pairs, and returns those of an earlier process; may be null
     std::function<void(std::uint64_t runs)> progress;  ///< called after each pair; may be empty
+    std::shared_ptr<tasks::LoadedData> data = std::make_shared<tasks::LoadedData>();
   };
   /// \param config determines how many runs fit into memory side by side. \throws UserError if not even one fits.
   PairedRuns(const experiment::ExperimentConfig& config, Options options);
@@ -92,9 +93,13 @@ class PairedRuns {
   /// Mean test accuracy without a deviation; absent if the task has none.
   [[nodiscard]] std::optional<double> test_accuracy(const Setting& setting, std::uint64_t first, std::uint64_t last);
 
-  /// Whether the network runs to its end under the seed with this number.
+  /// Whether the network can run under the seed with this number.
   [[nodiscard]] bool can_run(const Setting& setting, std::uint64_t number) {
     return honest_runs(setting, number, number + 1).front()->failure.empty();
+  }
+  /// Why the network stops before its last round under the seed with this number; empty if it does not.
+  [[nodiscard]] std::string early_end(const Setting& setting, std::uint64_t number) {
+    return honest_runs(setting, number, number + 1).front()->early_end;
   }
   /// Mean costs without a deviation; absent if the network cannot run or pays nobody.
   [[nodiscard]] std::optional<RuleCosts> costs(const Setting& setting, std::uint64_t first, std::uint64_t last);
@@ -116,6 +121,7 @@ class PairedRuns {
     std::optional<double> test_accuracy{};
     std::optional<RuleCosts> costs{};
     std::string digest{};
+    std::string early_end{};
     std::string failure{};  // why the run was impossible; all other members are then empty
   };
   using HonestKey = std::pair<std::uint64_t, std::uint64_t>;  // setting, seed
@@ -151,7 +157,6 @@ class PairedRuns {
   void store(const Bundle& bundle);
 
   Options options_;
-  tasks::LoadedData data_;
   experiment::SimulateOptions simulate_;
   unsigned run_threads_ = 1;  // threads of a single run
   std::map<HonestKey, std::shared_ptr<const Honest>> honest_;

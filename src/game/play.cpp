@@ -41,7 +41,8 @@ class Play {
                        .threads = options.threads,
                        .stop = options.stop,
                        .journal = options.journal,
-                       .progress = options.progress}),
+                       .progress = options.progress,
+                       .data = options.data}),
         study_{.rules = rules_,
                .honest = std::make_shared<const Setting>(Setting{.id = 0, .config = rules_, .honest = nullptr}),
                .options = options_of(rules_),
@@ -129,9 +130,13 @@ class Play {
 
 }  // namespace
 
-void check_pay(const experiment::ExperimentConfig& config, const std::stop_token& stop) {
+void check_pay(const experiment::ExperimentConfig& config, const PlayOptions& options) {
   const Setting honest{.id = 0, .config = plain(config), .honest = nullptr};
-  PairedRuns runs{honest.config, {.seed = config.seed, .stop = stop, .progress = {}}};
+  PairedRuns runs{
+      honest.config,
+      {.seed = config.seed, .threads = options.threads, .stop = options.stop, .progress = {}, .data = options.data}};
+  if (const std::string reason = runs.early_end(honest, 0); !reason.empty())
+    throw UserError(fmt::format("{}: /rounds: the network stops before its last round: {}", config.file, reason));
   if (!runs.costs(honest, 0, 1))
     throw UserError(
         fmt::format("{}: /incentives: nobody is paid in this network, and gains are shares of honest pay; "

@@ -45,7 +45,8 @@ class RepairSearch {
       report.low = low;
       const auto setting = setting_at(high);
       const auto costs = setting ? costs_of(*setting) : std::nullopt;
-      if (!costs) break;  // A rule that stops the network is no repair.
+      // A rule that stops the network is no repair.
+      if (!costs || !study_.runs.early_end(*setting, kFirstCertifyingSeed).empty()) break;
       const Verdict verdict = judge_all(setting);
       if (verdict == Verdict::profitable) report.low = low = high;
       if (verdict != Verdict::not_profitable) continue;

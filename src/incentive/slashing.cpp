@@ -31,8 +31,8 @@ double stake_at_fault(std::span<const Offence> offences, std::span<const std::ui
 }
 
 double total_of(std::span<const std::uint64_t> stakes) {
-  __extension__ using Product = unsigned __int128;
-  Product total = 0;
+  __extension__ using Sum = unsigned __int128;
+  Sum total = 0;
   for (const std::uint64_t stake : stakes) total += stake;
   return static_cast<double>(total);
 }

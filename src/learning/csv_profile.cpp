@@ -120,7 +120,9 @@ void choose_format(const std::vector<Readings>& columns, FieldFormat& format) {
 void choose_kind(const Readings& readings, const FieldFormat& format, ColumnProfile& column,
                  std::set<std::string>& missing_texts) {
   const std::uint64_t numbers = format.decimal_comma ? readings.with_comma : readings.with_point;
-  const double part = column.values.size() > kMostCategories ? kHalf : kNearlyAll;
+  // Measurements have a few texts such as "<5". Codes such as those of ICD-9 have many.
+  const bool has_few_texts = 5 * readings.others.size() <= column.values.size();
+  const double part = column.values.size() > kMostCategories && has_few_texts ? kHalf : kNearlyAll;
   if (readings.are_mostly(numbers, part)) {
     column.kind = FieldKind::number;
   } else if (readings.are_mostly(readings.dates[static_cast<std::size_t>(format.date_order)], part)) {

@@ -2,6 +2,7 @@
 #include "stakemine/protocol/asynchronous_coordinator.hpp"
 
 #include "stakemine/core/assert.hpp"
+#include "stakemine/core/error.hpp"
 #include "stakemine/protocol/messages.hpp"
 
 #include "protocol/in_flight_work.hpp"
@@ -79,6 +80,8 @@ engine::ActorGroup& AsynchronousCoordinator::miners() {
 void AsynchronousCoordinator::start(engine::Context& context) {
   if (round_.finished == parts_.setup.rounds) return context.stop();
   parts_.assigner.assign(1, work_->plan, work_->assignments);
+  if (work_->plan.size() == 0)
+    throw RunError("no miner was drawn, and an asynchronous run draws only once; choose more \"clients_per_round\"");
   parts_.workload.begin_round(1, work_->plan);
   work_->begin();
   begin_round(context.now());
@@ -150,7 +153,7 @@ void AsynchronousCoordinator::time_out(const engine::ScatterItem& item, engine::
   if (!work_->is_awaited(item)) return;
   if (std::string reason = work_->count_timeout(item.index); !reason.empty()) {
     round_.ends_run = true;
-    round_.last_refusal = std::move(reason);
+    round_.failure = std::move(reason);
     return context.stop();
   }
   if (!observers_.empty()) show_work(item.index, {.ended = context.now()});

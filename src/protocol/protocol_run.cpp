@@ -66,6 +66,7 @@ void ProtocolRun::serialize(Archive& archive) {
 RunOutcome ProtocolRun::outcome() const {
   const State& run = *state_;
   RunOutcome outcome;
+  outcome.failure = run.round.failure;
   run.parts.exchange.report(outcome);
   for (std::size_t stage = 0; stage < run.stages.size(); ++stage) {
     run.stages[stage]->report(run.round, outcome);

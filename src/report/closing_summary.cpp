@@ -82,7 +82,7 @@ std::string rounds_text(const Summary& summary) {
                                          : format_count(summary.rounds);
   if (!summary.interrupted && summary.rounds < summary.rounds_configured)
     text += fmt::format(" of {}{}", format_count(summary.rounds_configured),
-                        summary.privacy ? "; the privacy budget is spent" : "");
+                        summary.failure.empty() ? "; the privacy budget is spent" : "");
   if (summary.clock != "wall") text += fmt::format("; {} of simulated time", format_duration(summary.virtual_time_s));
   return text + fmt::format("; took {} on {}", format_duration(summary.wall_time_s), plural(summary.threads, "thread"));
 }
@@ -235,9 +235,9 @@ std::string delegation_text(const experiment::DelegationReport& delegation) {
 }  // namespace
 
 std::string dead_end(const Summary& summary) {
-  if (summary.interrupted || summary.privacy || summary.rounds == summary.rounds_configured) return {};
+  if (summary.failure.empty()) return {};
   return fmt::format("ended after {} of {} rounds: {}", format_count(summary.rounds),
-                     format_count(summary.rounds_configured), summary.last_refusal);
+                     format_count(summary.rounds_configured), summary.failure);
 }
 
 std::string terminal_text(const Answer& answer) {

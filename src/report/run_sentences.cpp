@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "report/privacy_words.hpp"
@@ -70,10 +71,9 @@ std::string ignored_updates(const RunResult& result) {
 std::string unchanged_model(const Summary& summary) {
   const std::uint64_t given_up = rounds_given_up(summary);
   if (summary.rounds_without_update <= given_up) return {};
-  return fmt::format(
-      "In {} the aggregation rule had no result, because too much of the weight counts as hostile, and the model did "
-      "not change.",
-      plural(summary.rounds_without_update - given_up, "round"));
+  return fmt::format("In {} the aggregation rule had no result, and the model did not change{}{}.",
+                     plural(summary.rounds_without_update - given_up, "round"),
+                     summary.last_refusal.empty() ? "" : ". The last reason: ", summary.last_refusal);
 }
 
 std::string rounds_in_curves(const Summary& summary) {
@@ -105,9 +105,7 @@ std::vector<std::string> describe(const RunResult& result) {
         fmt::format("The run was interrupted: {} of {} rounds were finished, and all results are of these.",
                     format_count(summary.rounds), format_count(summary.rounds_configured)));
   }
-  if (!summary.interrupted && !summary.privacy && summary.rounds < summary.rounds_configured)
-    sentences.push_back(fmt::format("The run ended after {} of {} rounds, because no further round was possible.",
-                                    format_count(summary.rounds), format_count(summary.rounds_configured)));
+  if (!summary.failure.empty()) sentences.push_back(fmt::format("The run {}.", dead_end(summary)));
   sentences.push_back(rounds_in_curves(summary));
   sentences.erase(std::remove(sentences.begin(), sentences.end(), std::string{}), sentences.end());
   return sentences;

@@ -113,8 +113,8 @@ class StudyLoop {
       }
       if (result.summary.interrupted) return std::nullopt;
       const experiment::Summary& summary = result.summary;
-      if (summary.rounds < summary.rounds_configured && !summary.privacy)
-        throw RunError(fmt::format("ended after round {}: {}", summary.rounds, summary.last_refusal));
+      if (!summary.failure.empty())
+        throw RunError(fmt::format("ended after round {}: {}", summary.rounds, summary.failure));
       record.digest = result.summary.digest;
       record.values = study_.measure(trial, config, result);
     } catch (const UserError& error) {

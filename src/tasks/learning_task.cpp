@@ -205,12 +205,13 @@ TaskNeeds LearningTask::needs() const {
   const double narrow = options_.precision == learning::Precision::float32 ? numbers * sizeof(float) : 0.0;
   TaskNeeds needs{.data = {{"/task/data/" + estimate.field, estimate.bytes + narrow}}, .most_updates = estimate.rows};
   needs.divides_data = miners_hold_data() && options_.data.make()->can_read_rows();
+  const auto training = options_.training.make();
+  if (const auto clients = training->clients()) needs.clients = static_cast<double>(clients->count);
   if (estimate.rows == 0) return needs;
   const bool has_classes = model->target() == learning::Target::classes;
   const std::size_t parameters = model->parameter_count(
       {.features = std::max<std::size_t>(1, static_cast<std::size_t>(estimate.features)),
        .classes = has_classes ? std::max<std::size_t>(1, static_cast<std::size_t>(estimate.classes)) : 1});
-  const auto training = options_.training.make();
   needs.update_bytes = sizeof(double) * static_cast<double>(training->update_size(parameters));
   needs.state_bytes = sizeof(double) * static_cast<double>(training->memory_size(parameters));
   return needs;

@@ -158,7 +158,7 @@ TEST(Asynchronous, EndsIfNoMinerCanRespondAnyMore) {
   const auto end_of = [](std::string_view protocol, std::string_view rest) -> std::string {
     const RunResult result = simulate(config_of(kSynthetic, protocol, rest));
     EXPECT_GT(result.summary.rounds, 0U);
-    return result.summary.rounds < 200 ? result.summary.last_refusal : "200 updates";
+    return result.summary.rounds < 200 ? result.summary.failure : "200 updates";
   };
   EXPECT_THAT(end_of(R"("deadline": "1500 ms")", R"(, "faults": {"churn": [{"type": "lifetime", "mean": "2 s"}]})"),
               testing::HasSubstr("no miner can work any more"));

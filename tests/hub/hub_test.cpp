@@ -139,7 +139,8 @@ TEST_F(HubTest, ListsRunsAndOnlyTheFieldsThatDiffer) {
   EXPECT_EQ(rate["of"], json({0, 1}));
   store("three", {{{"allocation"}, "webster"}});  // another process finishes a run
   EXPECT_EQ(json::parse(get("/api/runs").body)["runs"].size(), 3U);
-  folder_.write("three/summary.json", R"({"digest": "0", "rounds": 3, "rounds_configured": 12})");
+  folder_.write("three/summary.json",
+                R"({"digest": "0", "rounds": 3, "rounds_configured": 12, "failure": "no miner"})");
   EXPECT_EQ(json::parse(get("/api/runs").body)["runs"][0]["state"], "failed");
 }
 

@@ -211,5 +211,35 @@ TEST(Hospital, TenLinesOfPythonReadTheModel) {
   EXPECT_EQ(rows, 200);
 }
 
+TEST(Hospital, InspectKeepsCodesOfWhichManyAreNumbers) {
+  std::ostringstream csv;
+  csv << "icd,died\n";
+  for (int row = 0; row < 300; ++row) csv << (row % 30 < 18 ? "4" : "V") << row % 30 << ',' << row % 7 % 2 << '\n';
+  const ScratchFolder folder;
+  const Outcome outcome = run_program({"inspect", folder.write("codes.csv", csv.str()), "--label", "died"});
+  EXPECT_EQ(outcome.status, 0);
+  EXPECT_THAT(outcome.out + outcome.err, testing::ContainsRegex("icd +(text|categor)"));
+}
+
+TEST(Hospital, APrivateRunThatFailsDoesNotBlameThePrivacyBudget) {
+  const ScratchFolder folder;
+  const Outcome outcome = run_program({"run", STAKEMINE_SOURCE_DIR "/configs/private-clinics.json", "--set",
+                                       "/network/link/latency=100000000", "--out", (folder / "run").string()});
+  EXPECT_EQ(outcome.status, 1);
+  EXPECT_THAT(outcome.out + outcome.err, testing::Not(HasSubstr("budget is spent")));
+  EXPECT_THAT(json::parse(read_file(folder / "run" / "summary.json")).value("failure", ""), HasSubstr("292 years"));
+}
+
+TEST(Hospital, OnlyTheMinersOfARoundNeedMemoryForTheirDistances) {
+  const ScratchFolder folder;
+  json config = json::parse(R"({"seed": 1, "rounds": 1, "miners": [{"name": "a", "count": 20000}],
+    "task": {"type": "learning", "placement": "iid", "training": {"type": "federated_averaging"},
+             "data": {"type": "make_classification", "n_samples": 24000, "n_features": 4, "test_share": 0.1}},
+    "aggregation": "krum", "runtime": {"memory_limit": "1 GB"}})");
+  EXPECT_THAT(run_program({"validate", folder.write("all.json", config.dump())}).err, HasSubstr("/aggregation"));
+  config["task"]["training"]["clients_per_round"] = 20;
+  EXPECT_EQ(run_program({"validate", folder.write("few.json", config.dump())}).status, 0);
+}
+
 }  // namespace
 }  // namespace stakemine::test::hospital_test

@@ -81,5 +81,46 @@ TEST_F(Incentives, RefusesMistakesBeforeItWritesAnything) {
   }
 }
 
+// Free riding pays, because audits are rare.
+constexpr const char* kRareAudits = R"({"seed": 1, "rounds": 3,
+  "task": {"type": "learning", "placement": {"type": "coordinator", "shards": 8},
+           "data": {"type": "make_classification", "n_samples": 60, "n_features": 4, "test_share": 0.3}},
+  "miners": [{"name": "a", "count": 4, "stake": 100, "work_cost": 50000000}],
+  "protocol": {"verification": {"type": "audit", "probability": 0.05}},
+  "incentives": {"emission_per_epoch": 1000000000, "reward": "work"},
+  "game": {"coalitions": false, "dynamics": false, "pairs": 64, "repairs": [],
+           "deviations": [{"name": "free", "group": "a", "set": {"/behavior": "free_rider"}}]}})";
+
+TEST_F(Incentives, RefusesANetworkThatStopsEarly) {
+  config_ = json::parse(kRareAudits);
+  const Outcome outcome = play("none", {"--set", "/rounds=20", "--set", "/miners/0/speed=2e-7"});
+  EXPECT_EQ(outcome.status, 2);
+  EXPECT_THAT(outcome.err, HasSubstr("stops before its last round"));
+}
+
+TEST_F(Incentives, RepairsBeginAtThePresentValue) {
+  config_ = json::parse(kRareAudits);
+  config_["game"]["repairs"] = json::parse(R"([
+    {"pointer": "/protocol/verification/probability", "values": [0.9, 1]},
+    {"pointer": "/protocol/verification/probability", "values": [0, 0.05, 0.9, 1]},
+    {"pointer": "/protocol/verification/probability", "range": {"from": 0.9, "to": 1}}])");
+  ASSERT_EQ(play("all").status, 0);
+  const json repairs = summary("all").at("repairs");
+  ASSERT_EQ(repairs.size(), 3U);
+  for (const json& repair : repairs) {
+    EXPECT_EQ(repair.at("present"), 0.05);
+    EXPECT_LE(repair.at("high").get<double>(), 0.9);
+  }
+}
+
+TEST_F(Incentives, ANetworkWhoseMinersAreAllExcludedStillHasAnAccuracy) {
+  config_ = json::parse(kRareAudits);
+  config_.merge_patch(json::parse(R"({"rounds": 40, "game": {"dynamics": true}, "identity": {"minimum_stake": 99.5},
+    "protocol": {"verification": {"probability": 0.3}}, "incentives": {"slashing": {"wrong_result": 0.002}}})"));
+  config_["miners"][0]["work_cost"] = 120000000;
+  ASSERT_EQ(play("all").status, 0);
+  EXPECT_LT(summary("all").at("dynamics").at("test_accuracy").get<double>(), 0.6);
+}
+
 }  // namespace
 }  // namespace stakemine::test::incentives_command_test

@@ -76,8 +76,11 @@ int incentives_command(const IncentivesArguments& arguments) {
   game::check_changes(config);
   std::stop_source interrupt;
   const engine::InterruptHandler handler{interrupt};
+  game::PlayOptions options;
+  options.threads = engine::worker_count(arguments.threads.value_or(config.runtime.threads));
+  options.stop = interrupt.get_token();
   try {
-    game::check_pay(config, interrupt.get_token());
+    game::check_pay(config, options);
   } catch (const Interrupted&) {
     return kInterrupted;
   }
@@ -91,9 +94,6 @@ int incentives_command(const IncentivesArguments& arguments) {
   study::Journal journal = directory.open(std::move(identity));
 
   Printer printer{arguments.study, arguments.json ? stderr : stdout};
-  game::PlayOptions options;
-  options.threads = engine::worker_count(arguments.threads.value_or(config.runtime.threads));
-  options.stop = interrupt.get_token();
   options.journal = &journal;
   options.found = [&](const game::Report& report) { printer.found(report); };
   options.progress = [&](std::uint64_t runs) { printer.show_progress(runs); };

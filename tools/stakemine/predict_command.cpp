@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/commands.hpp"
+#include "stakemine/core/error.hpp"
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/learning/trained_model.hpp"
 #include "stakemine/report/csv_writer.hpp"
@@ -45,6 +46,8 @@ void write_predictions(std::ostream& out, const learning::TrainedModel& trained,
 }  // namespace
 
 int predict_command(const PredictArguments& arguments) {
+  if (std::error_code ignored; !arguments.id.empty() && std::filesystem::is_fifo(arguments.file, ignored))
+    throw UserError(fmt::format("{}: is a pipe, but --id reads the rows twice; save them in a file", arguments.file));
   const std::filesystem::path run = arguments.run;
   const learning::TrainedModel trained =
       learning::read_trained_model(std::filesystem::is_directory(run) ? run / "model.json" : run);

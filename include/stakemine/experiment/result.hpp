@@ -350,6 +350,7 @@ struct Summary {
   /// If not all rounds were kept: the number of evenly spaced rounds that the page's curves and medians are based on.
   std::optional<double> rounds_kept;
   std::uint64_t rounds_configured = 0;
+  std::string failure;  ///< why the run ended early; empty if it did not, was interrupted, or spent its privacy budget
   bool interrupted = false;
   std::string clock;  ///< "virtual" or "wall"
   std::uint64_t threads = 0;

@@ -45,7 +45,7 @@ struct SimulateOptions {
   /// Wall clock only: random delays of threads, for tests; no effect on results.
   std::optional<engine::ChaosOptions> chaos = {};
   bool measures_leakage = false;  ///< also without the config section "privacy", for comparison
-  bool needs_curves = true;       ///< false: loss and accuracy are needed only after the last round
+  bool needs_curves = true;       ///< false: only the accuracy after the last round is needed
   std::uint32_t lp_size = 0;      ///< for tests: actors per logical process, 0: automatic; no effect on results
   /// For tests: `stored` forces the storage of updates even if it is not necessary; no effect on results.
   protocol::UpdateStorage storage = protocol::UpdateStorage::streamed;

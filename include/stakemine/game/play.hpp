@@ -6,9 +6,11 @@
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/game/report.hpp"
 #include "stakemine/study/journal.hpp"
+#include "stakemine/tasks/loaded_data.hpp"
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <stop_token>
 
 namespace stakemine::game {
@@ -20,14 +22,16 @@ struct PlayOptions {
   /// Called after the table of deviations, after each coalition, after the dynamics and after each repair.
   std::function<void(const Report& report)> found{};
   std::function<void(std::uint64_t runs)> progress{};  ///< called after each pair of runs
+  /// check_pay() and play() share the data, because a pipe can be read only once.
+  std::shared_ptr<tasks::LoadedData> data = std::make_shared<tasks::LoadedData>();
 };
 
 /// Applies every deviation and repair of the section "game" to the config, without running anything. \throws UserError
 /// with a line for each one that is not legal.
 void check_changes(const experiment::ExperimentConfig& config);
 
-/// Runs the network once. \throws Interrupted, and UserError if it cannot run or pays nobody.
-void check_pay(const experiment::ExperimentConfig& config, const std::stop_token& stop);
+/// Runs the network once. \throws Interrupted, and UserError if it cannot run to its end or pays nobody.
+void check_pay(const experiment::ExperimentConfig& config, const PlayOptions& options);
 
 /// Plays the network of a config. If it is interrupted, the report has the parts that were found. \throws UserError if
 /// the config or one of its deviations is impossible.

@@ -78,6 +78,7 @@ struct RoundState {
   std::vector<std::uint64_t> checks_passed;
   std::string last_refusal;  ///< why the latest round that left the model unchanged did so
   bool ends_run = false;     ///< the privacy budget allows no further round, or nobody can work any more
+  std::string failure;       ///< why the run ends early; empty if the privacy budget ends it
 
   RoundRecord record;  ///< this round's row of rounds.csv; the stages add their metrics
 
@@ -85,7 +86,7 @@ struct RoundState {
   void begin_next(VirtualTime now);
   /// Saves or restores the state between rounds.
   void serialize(Archive& archive) {
-    archive(finished, stage_s, aggregate.result, last_refusal, checks_passed, ends_run);
+    archive(finished, stage_s, aggregate.result, last_refusal, checks_passed, ends_run, failure);
   }
   [[nodiscard]] bool is_paused_attacker(MinerIndex miner) const {
     return !paused_attackers.empty() && paused_attackers[miner] != 0;

@@ -64,6 +64,7 @@ struct RunOutcome {
   std::optional<CommitTotals> commits;          ///< absent if validators do not vote
   std::optional<PrivacyOutcome> privacy;        ///< absent without differential privacy
   std::optional<SecureAggregationOutcome> secure_aggregation;
+  std::string failure;       ///< why no further round was possible; may be empty
   std::string last_refusal;  ///< why the model did not change in the last round in which it did not; may be empty
 
   std::vector<RoundRecord> rounds;  ///< the kept rounds (round_history.hpp)

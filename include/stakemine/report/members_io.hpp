@@ -55,9 +55,9 @@ class MembersWriter {
     }
     json_.end_array();
   }
-  /// Writes a list, and nothing if it is empty.
-  template <class Report>
-  void unless_empty(std::string_view key, const std::vector<Report>& list) {
+  /// Writes a list or a text, and nothing if it is empty.
+  template <class List>
+  void unless_empty(std::string_view key, const List& list) {
     if (!list.empty()) (*this)(key, list);
   }
   /// Writes the report only if `flag` is true.
@@ -115,9 +115,9 @@ class MembersReader {
   void operator()(std::string_view key, std::vector<Report>& list) {
     for (MembersReader& item : objects(key)) members_of(item, list.emplace_back());
   }
-  template <class Report>
-  void unless_empty(std::string_view key, std::vector<Report>& list) {
-    (*this)(key, list);
+  template <class List>
+  void unless_empty(std::string_view key, List& list) {
+    if (object_.find(key) != nullptr) (*this)(key, list);
   }
   template <class Report>
   void only_if(bool& flag, std::string_view key, Report& report) {

@@ -355,6 +355,8 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
   io("rounds_kept", summary.rounds_kept);
   io("rounds_configured", summary.rounds_configured);
   io("rounds_without_update", summary.rounds_without_update);
+  io.unless_empty("last_refusal", summary.last_refusal);
+  io.unless_empty("failure", summary.failure);
   io("miners", summary.miners);
   io("task", summary.task);
   io("data", summary.skew);

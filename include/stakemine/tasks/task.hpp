@@ -61,11 +61,12 @@ struct MemoryNeed {
 
 /// Estimated memory of a task.
 struct TaskNeeds {
-  std::vector<MemoryNeed> data;  ///< memory that build() needs
-  double update_bytes = 0;       ///< size of an update in memory
-  double state_bytes = 0;        ///< size of what a miner remembers between rounds
-  double most_updates = 0;       ///< maximum number of updates in a round, regardless of the number of miners
-  bool divides_data = false;     ///< whether each of several ranks loads only its part of the data
+  std::vector<MemoryNeed> data;     ///< memory that build() needs
+  double update_bytes = 0;          ///< size of an update in memory
+  double state_bytes = 0;           ///< size of what a miner remembers between rounds
+  double most_updates = 0;          ///< maximum number of updates in a round, regardless of the number of miners
+  std::optional<double> clients{};  ///< number of miners that are drawn for a round; absent if all take part
+  bool divides_data = false;        ///< whether each of several ranks loads only its part of the data
 };
 
 /// The final model and how good it is.

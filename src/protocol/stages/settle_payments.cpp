@@ -64,7 +64,7 @@ std::optional<Request> SettlePayments::begin(RoundState& round, engine::Context&
     parts_.assigner.reweigh(standing(), round.number);
     if (!somebody_can_work()) {
       round.ends_run = true;
-      round.last_refusal = kNobodyCanWork;
+      round.failure = kNobodyCanWork;
     }
   }
   record_fairness(round.record);

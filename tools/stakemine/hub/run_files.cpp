@@ -39,13 +39,10 @@ void collect_fields(const config::Value& value, const std::string& pointer,
   }
 }
 
-// A run that ended early has failed, unless it was interrupted or had a privacy budget (report::dead_end).
 const char* state_of(const config::Value& summary) {
-  const config::Value *const interrupted = summary.find("interrupted"), *const wanted =
-                                                                            summary.find("rounds_configured");
+  const config::Value* const interrupted = summary.find("interrupted");
   if (interrupted != nullptr && interrupted->is_bool() && interrupted->boolean()) return "interrupted";
-  const bool is_short = wanted != nullptr && wanted->is_number() && summary.find("rounds")->number() < wanted->number();
-  return is_short && summary.find("privacy") == nullptr ? "failed" : "done";
+  return summary.find("failure") != nullptr ? "failed" : "done";
 }
 
 config::Value row_of(const StartedRun& run) {
