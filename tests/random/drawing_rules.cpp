@@ -64,6 +64,7 @@ std::optional<Span> drawn_range(const std::string& name) {
       {"compression.block", {1, 40}},
       {"schedule.warm_up", {0, 3}},
       {"schedule.every", {1, 4}},
+      {"slowdown.sigma", {0, 2}},  // With more, a round can pass the end of simulated time.
       {"schedule.rounds", {1, 10}},
       {"behavior.features", {1, 2}},
       {"behavior.features[]", {0, 2}},

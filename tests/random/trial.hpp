@@ -53,7 +53,7 @@ class Trial {
   std::filesystem::path folder_;
   const Builds& builds_;
   std::uint64_t rounds_;
-  bool is_asynchronous_;
+  bool is_asynchronous_, noise_depends_on_rounds_;
   std::chrono::milliseconds duration_{0};  ///< of the reference
   int signals_sent_ = 0;
 };

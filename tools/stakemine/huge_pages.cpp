@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Asks Linux for huge pages for large arrays, as NumPy does. With millions of miners, page faults and the translation
-// of addresses otherwise take a quarter of the time. The linker sends all calls of operator new here (--wrap), so that
+// of addresses otherwise take much of the time. The linker sends all calls of operator new here (--wrap), so that
 // sanitizers and other allocators can still replace that operator.
 #include <cstddef>
 #include <cstdint>
