@@ -288,6 +288,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   compare_ranks(*options.ranks, run.report);
   static_cast<protocol::RunOutcome&>(run) = protocol.outcome();
   check_end(run, config.rounds);
+  // A run without curves evaluates only its last configured round, which a failed run has not reached.
   if (!run.failure.empty() && run.totals.rounds() < setup.first_evaluated_round)
     run.rounds.back().metrics.set(protocol::MetricId{"test_accuracy"}, parts.workload->evaluate({}).test_accuracy);
   run.messages = faulty.tally();

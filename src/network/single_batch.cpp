@@ -77,6 +77,7 @@ class SingleBatch {
   double own_rate(std::size_t i) const { return links_.bound(batch_.node[i]); }
 
   // Loads the data of the next transfers, once for kFetchAhead of them. In short loops, the cache misses overlap.
+  // It must be inlined, because g++ may remove calls of a function that only prefetches.
   [[gnu::always_inline]] void fetch_ahead(Joins joins, const WaterFilling& solver) const {
     if (joins.size() % kFetchAhead != 0) return;
     for (const KeyedIndex join : joins.first(kFetchAhead)) {
@@ -226,7 +227,7 @@ class SingleBatch {
   const Latencies& latency_;
   const FluidBatch& batch_;
   std::span<VirtualTime> arrivals_;
-  bool has_one_size_;  // true of most batches of updates; it saves two cache misses for each
+  bool has_one_size_;  // If all transfers have the same size, only the first is read, which saves cache misses.
 };
 
 }  // namespace

@@ -11,7 +11,7 @@
 namespace stakemine {
 
 struct [[gnu::packed, gnu::aligned(4)]] KeyedIndex {
-  std::uint64_t key;
+  std::uint64_t key;  // There are no default values, so that a sort need not clear its spare memory.
   std::uint32_t index;
 };
 
