@@ -33,9 +33,10 @@ class LoadState {
   /// Must enclose everything that an actor does.
   void begin_turn(std::uint32_t actor);
   void end_turn(std::uint32_t actor) noexcept { turns_.end(actor); }
-  /// Whether another round may start. \param round its number, from 1.
+  /// Whether another round may start. The first always may, so that a late start cannot leave a run without any check.
+  /// \param round its number, from 1.
   [[nodiscard]] bool may_begin(std::uint64_t round, std::int64_t now_ns) const noexcept {
-    return (request_.rounds == 0 || round <= request_.rounds) && now_ns < request_.duration.count();
+    return round == 1 || ((request_.rounds == 0 || round <= request_.rounds) && now_ns < request_.duration.count());
   }
   /// Adds a value to the result of an actor. The order of the values does not matter.
   void fold(std::uint32_t actor, std::uint64_t value) noexcept { state_[actor].fold += value; }

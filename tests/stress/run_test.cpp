@@ -41,6 +41,14 @@ TEST_P(ShippedStress, ViolatesNothingOnMoreThreadsThanCores) {
             config.runtime.mailbox.when_full == experiment::WhenFull::block);
 }
 
+TEST_P(ShippedStress, PlaysARoundEvenIfItsTimeIsOverAtTheStart) {
+  StressConfig config = read_stress_config(GetParam(), {{{"actors"}, std::uint64_t{10}}});
+  config.duration_s = 1e-9;
+  const StressCell cell = run_load(config, {});
+  EXPECT_TRUE(cell.clean()) << broken_text(cell);
+  EXPECT_GT(cell.messages, 0U);
+}
+
 TEST_P(ShippedStress, ViolatesNothingUnderChaos) {
   const StressConfig config = read_stress_config(
       GetParam(), {{{"duration"}, 0.15}, {{"actors"}, std::uint64_t{60}}, {{"runtime", "threads"}, std::uint64_t{4}}});
