@@ -97,8 +97,8 @@ TEST(WallRuntime, TimersFireWhenDueAndKeepTheRunAlive) {
         },
         [&](Context& context) {
           to_cancel = context.set_timer(std::chrono::hours{2}, 9, Body{});
-          context.set_timer(milliseconds{30}, 2, Body{});
           first = context.set_timer(milliseconds{5}, 1, Body{});
+          context.set_timer(milliseconds{30}, 2, Body{});
         });
     const RunReport report = run_alone(actor, placement);
     EXPECT_EQ(report.ending, Ending::quiescent);

@@ -49,7 +49,7 @@ TEST_P(Workers, StartNoJobAfterAStopRequest) {
 TEST_P(Workers, RethrowWhatAJobThrows) {
   std::atomic<std::uint64_t> begun{0};
   const auto run = [&] {
-    (void)run_jobs(1000, GetParam(), {}, [&](std::uint64_t index) -> std::function<void()> {
+    (void)run_jobs(50'000, GetParam(), {}, [&](std::uint64_t index) -> std::function<void()> {
       ++begun;
       if (index == 3) throw std::runtime_error("the third");
       if (index > 3) std::this_thread::sleep_for(std::chrono::milliseconds{1});  // so that not all jobs are done first
@@ -57,7 +57,7 @@ TEST_P(Workers, RethrowWhatAJobThrows) {
     });
   };
   EXPECT_THROW(run(), std::runtime_error);
-  EXPECT_LT(begun, 1000U);
+  EXPECT_LT(begun, 50'000U);
 }
 
 TEST_P(Workers, AcceptZeroJobs) {

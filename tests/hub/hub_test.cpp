@@ -209,7 +209,7 @@ TEST_F(HubTest, AnswersAQuestionAndWritesNothing) {
 
   json longer = body;
   longer["config"]["rounds"] = 100'000'000;
-  longer["within_s"] = 0.2;
+  longer["within_s"] = 2;
   const json part = json::parse(post("/api/try", longer).body);
   EXPECT_EQ(part["interrupted"], true);
   EXPECT_GT(part["rounds"], 0);

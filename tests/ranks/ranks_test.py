@@ -156,11 +156,11 @@ class Failures(RanksTest):
         self.kill_and_resume(1)
 
     def test_the_watchdog_names_a_stopped_rank(self):
-        status, lines = self.signal_during_run(2, signal.SIGSTOP, "--rounds", 4000, "--watchdog", 1.5)
+        status, lines = self.signal_during_run(2, signal.SIGSTOP, "--rounds", 100_000, "--watchdog", 1.5)
         self.assertEqual((status, [line.split(";")[0] for line in lines]), (1, ["stakemine: rank 2 has not answered for 1.5 s (--watchdog)"]))
 
     def test_interrupting_any_rank_keeps_the_finished_rounds(self):
-        status, lines = self.signal_during_run(1, signal.SIGTERM, "--rounds", 4000)
+        status, lines = self.signal_during_run(1, signal.SIGTERM, "--rounds", 100_000)
         self.assertEqual((status, len(lines)), (130, 1))
         self.assertTrue((self.out / "rounds.csv").exists())
 

@@ -52,7 +52,7 @@ TEST(RunJob, ConcurrentJobsDoNotAffectEachOther) {
 TEST(RunJob, EndsAtItsTimeLimitAndKeepsTheFinishedRounds) {
   const ScratchFolder scratch;
   const experiment::ExperimentConfig config = network(1, 100'000'000);
-  const RunJobResult job = RunJob{config, {.out = scratch.path() / "run", .time_limit_s = 0.5}}.run();
+  const RunJobResult job = RunJob{config, {.out = scratch.path() / "run", .time_limit_s = 2}}.run();
   EXPECT_TRUE(job.result.summary.interrupted);
   EXPECT_TRUE(job.has_checkpoints);
   EXPECT_LT(job.result.summary.rounds, config.rounds);

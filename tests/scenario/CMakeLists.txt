@@ -3,8 +3,12 @@
 add_library(stakemine_test_program STATIC ${PROJECT_SOURCE_DIR}/tests/support/program.cpp)
 target_include_directories(stakemine_test_program PUBLIC ${PROJECT_SOURCE_DIR}/tests)
 target_link_libraries(stakemine_test_program PUBLIC stakemine::options GTest::gtest PRIVATE stakemine_test_options)
-target_compile_definitions(stakemine_test_program PUBLIC STAKEMINE_PROGRAM="$<TARGET_FILE:stakemine>")
-add_dependencies(stakemine_test_program stakemine)
+target_compile_definitions(stakemine_test_program PUBLIC STAKEMINE_PROGRAM="$<TARGET_FILE:stakemine>"
+  STAKEMINE_FAULTY_DISK="$<TARGET_FILE:faulty_disk>")
+add_dependencies(stakemine_test_program stakemine faulty_disk)
+# Tests load this library into the program.
+add_library(faulty_disk MODULE ${PROJECT_SOURCE_DIR}/tests/support/faulty_disk.cpp)
+target_link_libraries(faulty_disk PRIVATE stakemine::options ${CMAKE_DL_LIBS})
 
 stakemine_test(NAME commands_test
   SOURCES bad_input_test.cpp calc_flows_test.cpp calc_refusals_test.cpp commands_test.cpp compare_commands_test.cpp
@@ -31,14 +35,9 @@ stakemine_test(NAME user_files_test
 stakemine_test(NAME tamper_test
   SOURCES tamper_test.cpp
   LIBRARIES stakemine_test_program stakemine::core fmt::fmt nlohmann_json::nlohmann_json)
-# Loaded into the program by faulty_disk_test.
-add_library(faulty_disk MODULE ${PROJECT_SOURCE_DIR}/tests/support/faulty_disk.cpp)
-target_link_libraries(faulty_disk PRIVATE stakemine::options ${CMAKE_DL_LIBS})
 stakemine_test(NAME faulty_disk_test
   SOURCES faulty_disk_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/disk_record.cpp
-  LIBRARIES stakemine_test_program stakemine::core
-  DEFINITIONS STAKEMINE_FAULTY_DISK="$<TARGET_FILE:faulty_disk>")
-add_dependencies(faulty_disk_test faulty_disk)
+  LIBRARIES stakemine_test_program stakemine::core)
 stakemine_test(NAME soak_test
   SOURCES soak_test.cpp
   LIBRARIES stakemine_test_program)

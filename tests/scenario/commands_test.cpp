@@ -139,9 +139,9 @@ TEST(Run, WritesTheTableOfTheDemonstration) {
 
 TEST(Run, KeepsFinishedRoundsAfterCtrlC) {
   const ScratchFolder folder;
-  const Outcome outcome = run_program(
-      {"run", kConfigs + "star-scaling.json", "--rounds", "1000000", "--json", "--out", (folder / "run").string()}, "",
-      1500);
+  const Outcome outcome = run_until(
+      {"write:2", folder / "run.checkpoints/run.rounds"}, SIGINT,
+      {"run", kConfigs + "star-scaling.json", "--rounds", "1000000", "--json", "--out", (folder / "run").string()});
   EXPECT_EQ(outcome.status, 130) << outcome.err;
   const json summary = json::parse(outcome.out);
   EXPECT_EQ(summary["interrupted"], true);
@@ -155,9 +155,12 @@ TEST(Run, KeepsFinishedRoundsAfterCtrlC) {
 
 TEST(Run, StopsAWallClockRunAfterCtrlC) {
   const ScratchFolder folder;
-  const Outcome outcome = run_program({"run", kConfigs + "star-scaling.json", "--rounds", "1000000", "--clock", "wall",
-                                       "--json", "--out", (folder / "run").string()},
-                                      "", 1500);
+  RunningProgram program{{"run", kConfigs + "star-scaling.json", "--rounds", "1000000", "--clock", "wall", "--json",
+                          "--out", (folder / "run").string()}};
+  while (std::filesystem::is_empty(folder.path())) ASSERT_FALSE(program.ends_within(std::chrono::milliseconds{5}));
+  ASSERT_FALSE(program.ends_within(std::chrono::milliseconds{1500}));
+  program.send(SIGINT);
+  const Outcome outcome = program.wait();
   EXPECT_EQ(outcome.status, 130) << outcome.err;
   EXPECT_EQ(json::parse(outcome.out)["interrupted"], true);
 }

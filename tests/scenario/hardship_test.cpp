@@ -98,17 +98,20 @@ TEST_F(Hardship, TenThousandThreads) {
   EXPECT_THAT(left(), IsEmpty());
 }
 
+// Starts process $K and waits until it has written some rounds.
+const std::string kStartLongRun =
+    "$P run $C --rounds 1000000 --set /report/attack_baselines=false --checkpoint-every 1h --quiet --out $D/r & K=$!; "
+    "while kill -0 $K && [ ! -s $D/r.checkpoints/run.rounds ]; do sleep 0.01; done; ";
+
 TEST_F(Hardship, TheNextRunRemovesTheFilesOfAKilledOne) {
-  shell(
-      "$P run $C --rounds 1000000 --set /report/attack_baselines=false --quiet --out $D/r & K=$!; sleep 0.5; kill -9 "
-      "$K; wait $K");
+  shell(kStartLongRun + "kill -9 $K; wait $K");
   EXPECT_THAT(left(), testing::Contains(HasSubstr("r.partial-")));
   EXPECT_EQ(shell("mkdir $D/r.partial-mine; $P run $C --rounds 2 --quiet --out $D/r"), 0) << said();
   EXPECT_THAT(left(), ElementsAre("r", "r.partial-mine"));
 }
 
 TEST_F(Hardship, TheNextRunKeepsTheFilesOfARunningOne) {
-  EXPECT_EQ(shell("$P run $C --rounds 1000000 --set /report/attack_baselines=false --quiet --out $D/r & K=$!; sleep 1; "
+  EXPECT_EQ(shell(kStartLongRun +
                   "$P run $C --rounds 2 --quiet --out $D/r; ls $D; ls $D/r.checkpoints; kill -9 $K; wait $K; true"),
             0);
   EXPECT_THAT(said(), HasSubstr("r.partial-"));

@@ -23,11 +23,14 @@ class Incentives : public testing::Test {
     for (const json& one : all["cases"])
       if (one["id"] == "identities_square_root") config_ = one["config"];
   }
-  Outcome play(const std::string& out, std::vector<std::string> more = {}, int interrupt_after_ms = 0) {
+  std::vector<std::string> command(const std::string& out, const std::vector<std::string>& more) const {
     std::vector<std::string> arguments{"incentives", folder_.write("network.json", config_.dump()), "--out",
                                        (folder_ / out).string()};
     arguments.insert(arguments.end(), more.begin(), more.end());
-    return run_program(arguments, "", interrupt_after_ms);
+    return arguments;
+  }
+  Outcome play(const std::string& out, const std::vector<std::string>& more = {}) {
+    return run_program(command(out, more));
   }
   json summary(const std::string& out) const { return json::parse(read_file(folder_ / out / "summary.json")); }
 
@@ -58,9 +61,8 @@ TEST_F(Incentives, WritesTablesPageAndSummary) {
 TEST_F(Incentives, AnInterruptedStudyResumesToTheSameDigest) {
   config_["game"]["dynamics"] = true;
   ASSERT_EQ(play("whole", {"--threads", "1"}).status, 0);
-  const int status = play("cut", {"--threads", "2"}, 60).status;
-  // On a busy machine, the signal may end the program before it has read its config.
-  ASSERT_TRUE(status == 130 || status == 0 || status == -SIGINT) << status;
+  ASSERT_EQ(run_until({"write:4", folder_ / "cut/trials.journal"}, SIGINT, command("cut", {"--threads", "2"})).status,
+            130);
   ASSERT_EQ(play("cut", {"--threads", "3", "--resume"}).status, 0);
   EXPECT_EQ(summary("cut"), summary("whole"));
 }

@@ -2,9 +2,7 @@
 // --resume must refuse a run or study if the content of a file that the config names has changed.
 #include "support/program.hpp"
 
-#include <chrono>
 #include <csignal>
-#include <thread>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -26,7 +24,7 @@ class Inputs : public testing::Test {
     write("stakes.csv", kStakes);
     write("other.csv", kStakes);
     write("outages.csv", "miner,down_from,up_at\n0,0.5,1\n");
-    write("network.json", R"({"seed": 3, "rounds": 30000, "task": "synthetic",
+    write("network.json", R"({"seed": 3, "rounds": 30, "task": "synthetic",
       "miners": [{"stake": {"type": "csv", "path": "stakes.csv", "column": "stake"},
                   "speed": {"type": "csv", "path": "stakes.csv", "column": "speed"}}],
       "protocol": {"deadline": "60 s"},
@@ -40,12 +38,10 @@ class Inputs : public testing::Test {
 
   // Runs until there is a checkpoint, then kills the process.
   void cut_off() const {
-    const RunningProgram program{
-        {"run", path("network.json"), "--out", path("r"), "--checkpoint-every", "0", "--quiet"}};
-    const fs::path checkpoint = path("r.checkpoints/run-0.checkpoint");
-    while (!fs::exists(checkpoint) && program.holdings())  // stop if the program ends
-      std::this_thread::sleep_for(std::chrono::milliseconds{1});
-    ASSERT_TRUE(fs::exists(checkpoint));
+    const Outcome outcome =
+        run_until({"rename:2", path("r.checkpoints/run-")}, SIGKILL,
+                  {"run", path("network.json"), "--out", path("r"), "--checkpoint-every", "0", "--quiet"});
+    ASSERT_EQ(outcome.status, -SIGKILL);
   }
   Outcome resume_run() const {
     return run_program({"run", path("network.json"), "--out", path("r"), "--resume", "--quiet"});

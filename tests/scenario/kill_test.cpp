@@ -23,14 +23,20 @@ const std::string kConfigs = std::string{STAKEMINE_SOURCE_DIR} + "/configs/";
 
 class Kill : public testing::Test {
  protected:
-  Outcome run(const std::string& name, std::vector<std::string> more = {}, int kill_after_ms = 0) const {
+  std::vector<std::string> command(const std::string& name, const std::vector<std::string>& more = {}) const {
     std::vector<std::string> arguments{"run",     kConfigs + "validators.json", "--rounds", "40",    "--threads", "2",
                                        "--quiet", "--checkpoint-every",         "0",        "--out", path(name)};
     arguments.insert(arguments.end(), more.begin(), more.end());
-    return run_program(arguments, "", kill_after_ms, SIGKILL);
+    return arguments;
+  }
+  Outcome run(const std::string& name, const std::vector<std::string>& more = {}, int kill_after_ms = 0) const {
+    return run_at_most(kill_after_ms, command(name, more));
+  }
+  Outcome kill_after_two_checkpoints(const std::string& name) const {
+    return run_until({"rename:3", path(name) + ".checkpoints/run-"}, SIGKILL, command(name));
   }
   [[nodiscard]] std::string path(const std::string& name) const { return (folder_ / name).string(); }
-  // Kills the run the given number of times, then lets it end. Returns how often it resumed from a checkpoint.
+  // Kills the run the given number of times, then lets it end.
   void survive(int kills) const {
     ASSERT_EQ(run("whole").status, 0);
     KeyedRandom random{1, Purpose::test};
@@ -70,13 +76,9 @@ TEST_F(Kill, DISABLED_OfTwoHundred) {
 
 TEST_F(Kill, ADamagedCheckpointIsSkipped) {
   ASSERT_EQ(run("whole").status, 0);
-  Outcome outcome = run("r", {}, 60);
-  for (int ms = 80; outcome.status == -SIGKILL && !std::filesystem::exists(path("r.checkpoints/run-1.checkpoint"));
-       ms += 20)
-    outcome = run("r", {"--resume"}, ms);
-  ASSERT_EQ(outcome.status, -SIGKILL) << "the run ended before it had two checkpoints";
+  ASSERT_EQ(kill_after_two_checkpoints("r").status, -SIGKILL);
   std::filesystem::resize_file(path("r.checkpoints/run-1.checkpoint"), 100);
-  outcome = run("r", {"--resume"});
+  const Outcome outcome = run("r", {"--resume"});
   EXPECT_EQ(outcome.status, 0);
   EXPECT_THAT(outcome.err, HasSubstr("run-1.checkpoint: damaged"));
   EXPECT_THAT(outcome.err, HasSubstr("is used"));
@@ -84,12 +86,8 @@ TEST_F(Kill, ADamagedCheckpointIsSkipped) {
 }
 
 TEST_F(Kill, AnInterruptedRunIsNotRestartedByAccident) {
-  Outcome outcome = run("r", {}, 60);
-  for (int ms = 80; outcome.status == -SIGKILL && !std::filesystem::exists(path("r.checkpoints/run-0.checkpoint"));
-       ms += 20)
-    outcome = run("r", {"--resume"}, ms);
-  ASSERT_EQ(outcome.status, -SIGKILL);
-  outcome = run("r");
+  ASSERT_EQ(kill_after_two_checkpoints("r").status, -SIGKILL);
+  Outcome outcome = run("r");
   EXPECT_EQ(outcome.status, 2);
   EXPECT_THAT(outcome.err, HasSubstr("--resume"));
   outcome = run("r", {"--resume", "--seed", "77"});
@@ -128,7 +126,7 @@ class KillStudy : public testing::TestWithParam<StudyCase> {
     std::vector<std::string> arguments = GetParam().arguments;
     arguments.insert(arguments.end(), {"--quiet", "--out", (folder_ / name).string()});
     arguments.insert(arguments.end(), more.begin(), more.end());
-    return run_program(arguments, "", kill_after_ms, SIGKILL);
+    return run_at_most(kill_after_ms, arguments);
   }
   void survive(int kills) const {
     ASSERT_EQ(run("whole").status, 0);

@@ -18,7 +18,7 @@ constexpr std::uint64_t kRounds = 20'001, kStride = 8;
 
 class LongRun : public testing::Test {
  protected:
-  Outcome run(const std::string& name, std::vector<std::string> more = {}, int kill_after_ms = 0) const {
+  std::vector<std::string> command(const std::string& name, const std::vector<std::string>& more) const {
     const std::string config = folder_.write("tiny.json", R"({
       "description": "Three miners and next to nothing to do.", "seed": 3, "rounds": 20001,
       "task": {"type": "synthetic", "shards": 5}, "miners": [{"count": 3, "stake": 2}],
@@ -26,7 +26,10 @@ class LongRun : public testing::Test {
       "incentives": {"emission_per_epoch": 1000, "reward": "work"}})");
     std::vector<std::string> arguments{"run", config, "--quiet", "--out", (folder_ / name).string()};
     arguments.insert(arguments.end(), more.begin(), more.end());
-    return run_program(arguments, "", kill_after_ms, SIGKILL);
+    return arguments;
+  }
+  Outcome run(const std::string& name, const std::vector<std::string>& more = {}) const {
+    return run_program(command(name, more));
   }
   [[nodiscard]] nlohmann::json summary(const std::string& name) const {
     auto json = nlohmann::json::parse(read_file(folder_ / name / "summary.json"));
@@ -67,11 +70,11 @@ TEST_F(LongRun, KeepsAllRoundsOnDiskAndFewInMemory) {
 
 TEST_F(LongRun, GivesTheSameResultAfterKills) {
   ASSERT_EQ(run("whole").status, 0);
-  Outcome outcome = run("cut", {"--checkpoint-every", "0"}, 150);
-  int kills = 0;
-  for (int ms = 100; outcome.status == -SIGKILL && kills < 4; ++kills, ms += 70)
-    outcome = run("cut", {"--resume", "--checkpoint-every", "10ms"}, ms);
-  EXPECT_GT(kills, 0);
+  Outcome outcome =
+      run_until({"rename:50", folder_ / "cut.checkpoints/run-"}, SIGKILL, command("cut", {"--checkpoint-every", "0"}));
+  ASSERT_EQ(outcome.status, -SIGKILL);
+  for (int ms = 100; outcome.status == -SIGKILL && ms < 350; ms += 70)
+    outcome = run_at_most(ms, command("cut", {"--resume", "--checkpoint-every", "10ms"}));
   if (outcome.status == -SIGKILL) outcome = run("cut", {"--resume"});
   ASSERT_EQ(outcome.status, 0) << outcome.err;
   EXPECT_EQ(rounds("cut"), rounds("whole"));

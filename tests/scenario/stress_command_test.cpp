@@ -71,7 +71,7 @@ TEST_F(Stress, FailsIfALimitIsExceeded) {
 }
 
 TEST_F(Stress, ReportsCoresAndSpeedOverTimeAndLeavesOutWhatANetworkDoesNotMeasure) {
-  ASSERT_EQ(stress("stress/burst.json", {"--duration", "0.5 s", "--nodes", "10"}).status, 0);
+  ASSERT_EQ(stress("stress/burst.json", {"--duration", "2 s", "--nodes", "10"}).status, 0);
   const json load = json::parse(read_file(folder_ / "s" / "summary.json"));
   EXPECT_GE(load["cores"], 1);
   EXPECT_GE(load["cells"][0]["course"].size(), 2U);

@@ -46,13 +46,20 @@ std::vector<std::string> names_in(const std::filesystem::path& folder) {
   return names;
 }
 
+// The step at which a process writes its n-th line to the journal of a study.
+Step journal_line(int n, const std::filesystem::path& study) {
+  return {"write:" + std::to_string(n), study / "trials.journal"};
+}
+
 class Scale : public testing::Test {
  protected:
-  Outcome scale(const std::string& out, std::vector<std::string> more = {}, int interrupt_after_ms = 0,
-                int signal = SIGINT) {
+  std::vector<std::string> command(const std::string& out, const std::vector<std::string>& more) const {
     std::vector<std::string> arguments{"scale", kConfigs + "star-scaling.json", "--out", (folder_ / out).string()};
     arguments.insert(arguments.end(), more.begin(), more.end());
-    return run_program(arguments, "", interrupt_after_ms, signal);
+    return arguments;
+  }
+  Outcome scale(const std::string& out, const std::vector<std::string>& more = {}) {
+    return run_program(command(out, more));
   }
   // Returns a bool, since a failing matcher would print the whole page.
   bool page_has(const std::string& part) const {
@@ -105,12 +112,12 @@ TEST_F(Scale, KeepsFinishedRunsAfterAnInterruptionAndResumes) {
   ASSERT_EQ(scale("whole", arguments).status, 0);
   std::vector<std::string> resumed = arguments;
   resumed.emplace_back("--resume");
-  Outcome outcome = scale("s", arguments, 150);
+  Outcome outcome = run_until(journal_line(3, folder_ / "s"), SIGINT, command("s", arguments));
   EXPECT_EQ(outcome.status, 130) << outcome.err;
   EXPECT_THAT(outcome.err, HasSubstr("--resume"));
   EXPECT_TRUE(std::filesystem::exists(folder_ / "s" / "report.html"));
-  for (int attempt = 0; attempt < 20 && outcome.status != 0; ++attempt)
-    outcome = scale("s", resumed, attempt < 3 ? 100 + 60 * attempt : 0, SIGKILL);
+  EXPECT_EQ(run_until(journal_line(2, folder_ / "s"), SIGKILL, command("s", resumed)).status, -SIGKILL);
+  outcome = scale("s", resumed);
   ASSERT_EQ(outcome.status, 0) << outcome.err;
   for (const char* file : {"scale.csv", "summary.csv", "limits.csv", "fits.csv"})
     EXPECT_EQ(read_file(folder_ / "s" / file), read_file(folder_ / "whole" / file)) << file;
@@ -162,11 +169,14 @@ class Sweep : public testing::Test {
                              R"(, "metrics": ["virtual_time_s", "/stake/gini", {"column": "duration_s", "round": 2}])" +
                              more + "}");
   }
-  Outcome sweep(const std::string& file, const std::string& out, std::vector<std::string> more = {},
-                int interrupt_after_ms = 0, int signal = SIGINT) {
+  std::vector<std::string> command(const std::string& file, const std::string& out,
+                                   const std::vector<std::string>& more = {}) const {
     std::vector<std::string> arguments{"sweep", file, "--out", (folder_ / out).string()};
     arguments.insert(arguments.end(), more.begin(), more.end());
-    return run_program(arguments, "", interrupt_after_ms, signal);
+    return arguments;
+  }
+  Outcome sweep(const std::string& file, const std::string& out, const std::vector<std::string>& more = {}) {
+    return run_program(command(file, out, more));
   }
   // Returns a bool, since a failing matcher would print the whole page.
   bool page_has(const std::string& part) const {
@@ -221,17 +231,13 @@ TEST_F(Sweep, DoesNotDependOnThreadsAndKills) {
       R"(, "repetitions": 5)");
   ASSERT_EQ(sweep(file, "whole", {"--threads", "1", "--quiet"}).status, 0);
   ASSERT_EQ(sweep(file, "beside", {"--threads", "3", "--quiet"}).status, 0);
-  // Kill the sweep at early and late moments, then let it end.
-  Outcome outcome;
-  int kills = 0;
-  for (const int after_ms : {3, 11, 230, 70, 25, 160, 40, 310, 7, 120, 0}) {
-    outcome = sweep(file, "killed", {"--threads", "2", "--quiet", "--resume"}, after_ms, SIGKILL);
-    if (outcome.status == 0) break;
-    ASSERT_EQ(outcome.status, -SIGKILL) << outcome.err;
-    ++kills;
-  }
-  EXPECT_EQ(outcome.status, 0);
-  EXPECT_GE(kills, 2);
+  // Kill the sweep at certain steps and after various times, then let it end.
+  const std::vector<std::string> resumed = command(file, "killed", {"--threads", "2", "--quiet", "--resume"});
+  for (const int line : {1, 2, 20})
+    ASSERT_EQ(run_until(journal_line(line, folder_ / "killed"), SIGKILL, resumed).status, -SIGKILL) << line;
+  for (const int after_ms : {3, 11, 70, 25, 160, 40, 7, 120})
+    ASSERT_THAT(run_at_most(after_ms, resumed).status, testing::AnyOf(0, -SIGKILL));
+  EXPECT_EQ(run_program(resumed).status, 0);
   for (const char* name : {"sweep.csv", "summary.csv"}) {
     EXPECT_EQ(read_file(folder_ / "whole" / name), read_file(folder_ / "beside" / name)) << name;
     EXPECT_EQ(read_file(folder_ / "whole" / name), read_file(folder_ / "killed" / name)) << name;
@@ -249,20 +255,20 @@ TEST_F(Sweep, RunsInPartsWithTheResultsOfOneProcess) {
           {"name": "count", "pointer": "/miners/0/count", "values": [10, 300, 20000]}])",
       R"(, "repetitions": 3)");
   ASSERT_EQ(sweep(file, "whole", {"--quiet"}).status, 0);
-  const auto part = [&](const std::string& name, int after_ms = 0) {
-    return sweep(file, "parts", {"--quiet", "--threads", "1", "--part", name}, after_ms, SIGKILL);
+  const auto part = [&](const std::string& name) {
+    return command(file, "parts", {"--quiet", "--threads", "1", "--part", name});
   };
-  EXPECT_EQ(part("1/5", 40).status, -SIGKILL);
+  EXPECT_EQ(run_until(journal_line(6, folder_ / "parts/parts/1-of-5"), SIGKILL, part("1/5")).status, -SIGKILL);
   std::vector<std::future<Outcome>> at_once;
   for (int number = 1; number <= 4; ++number)
-    at_once.push_back(std::async(std::launch::async, part, std::to_string(number) + "/5", 0));
+    at_once.push_back(std::async(std::launch::async, run_program, part(std::to_string(number) + "/5"), ""));
   for (auto& one : at_once) {
     const Outcome outcome = one.get();
     EXPECT_EQ(outcome.status, 0) << outcome.err;
   }
   const auto join = [&] { return run_program({"report", (folder_ / "parts").string()}); };
   EXPECT_THAT(join().err, HasSubstr("some runs have no result yet"));
-  EXPECT_EQ(part("5/5").status, 0);
+  EXPECT_EQ(run_program(part("5/5")).status, 0);
   const Outcome joined = join();
   EXPECT_EQ(joined.status, 0);
   EXPECT_EQ(joined.err, "");
@@ -296,7 +302,7 @@ TEST_F(Sweep, FinishesWhatOtherPartsLeft) {
 TEST_F(Sweep, KeepsFinishedRunsAfterCtrlC) {
   const std::string file = sweep_file(
       R"([{"pointer": "/miners/0/count", "range": {"from": 3000, "to": 9000, "count": 200, "whole": true}}])");
-  Outcome outcome = sweep(file, "s", {}, 700);
+  const Outcome outcome = run_until(journal_line(10, folder_ / "s"), SIGINT, command(file, "s"));
   ASSERT_EQ(outcome.status, 130) << outcome.err;
   const auto rows = rows_of(folder_ / "s" / "sweep.csv");
   EXPECT_GT(rows.size(), 0U);

@@ -298,7 +298,7 @@ class AnyCommand : public UserFiles {
         arguments.emplace_back(choice == 1 ? "--resume" : "--force");
       if (arguments.front() == "run") arguments.insert(arguments.end(), {"--checkpoint-every", "0"});
       const int kill_after_ms = random_.below(2) == 0 ? 1 + static_cast<int>(random_.below(80)) : 0;
-      const Outcome outcome = run_program(arguments, "", kill_after_ms, SIGKILL);
+      const Outcome outcome = run_at_most(kill_after_ms, arguments);
       ASSERT_THAT(outcome.status, testing::AnyOf(0, 2, -SIGKILL)) << outcome.err;
       expect_all_there();
       if (HasFailure()) return;

@@ -26,7 +26,7 @@ void wait_for(const std::stop_token& stop) {
 
 TEST(Watchdog, StopsARunWithoutProgress) {
   StressOptions options;
-  options.patience = std::chrono::milliseconds{300};
+  options.patience = std::chrono::milliseconds{1500};
   Verdicts verdicts;
   {
     const Watchdog watchdog{options, verdicts, [] { return std::uint64_t{17}; }};

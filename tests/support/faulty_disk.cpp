@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // A library that tests load into the program with LD_PRELOAD. It makes a call fail, or records how a folder changes.
-//   FAULTY_DISK  the folder; other files are left alone
-//   FAULTY_CALL  for example write:3, the third write to a file in the folder; also sync, rename, open, and allocate
-//   (an
-//                allocation with `new` after the first file in the folder was opened)
-//   FAULTY_LOG   a file to which every change of the folder is appended (support/disk_record.hpp), or "failed" when the
-//                call has failed
+//   FAULTY_DISK    the folder, or the beginning of the paths of some files; other files are left alone
+//   FAULTY_CALL    for example write:3, the third write to a file in the folder; also sync, rename, open, and allocate
+//                  (an allocation with `new` after the first file in the folder was opened)
+//   FAULTY_SIGNAL  the number of a signal; the program gets it before the call, and the call does not fail
+//   FAULTY_LOG     a file to which every change of the folder is appended (support/disk_record.hpp), or "failed" when
+//                  the call has failed
 #include <atomic>
 #include <cerrno>
+#include <chrono>
+#include <csignal>
 #include <cstdarg>
 #include <cstdio>
 #include <cstdlib>
@@ -15,6 +17,7 @@
 #include <mutex>
 #include <new>
 #include <string>
+#include <thread>
 
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -52,6 +55,11 @@ bool fails(const char* kind) {
   if (std::strncmp(wanted, kind, length) != 0 || wanted[length] != ':') return false;
   static const long number = std::atol(wanted + length + 1);
   if (++g_calls != number) return false;
+  if (const int signal = std::atoi(variable("FAULTY_SIGNAL")); signal != 0) {
+    kill(getpid(), signal);
+    std::this_thread::sleep_for(std::chrono::milliseconds{500});  // another thread of the program handles the signal
+    return false;
+  }
   log("failed\n", 7);
   return true;
 }

@@ -6,7 +6,6 @@
 #include <cstdlib>
 #include <fstream>
 #include <sstream>
-#include <thread>
 
 #include <fcntl.h>
 #include <gtest/gtest.h>
@@ -104,13 +103,21 @@ Outcome RunningProgram::wait() {
   return outcome;
 }
 
-Outcome run_program(const std::vector<std::string>& arguments, const std::string& input, int interrupt_after_ms,
-                    int signal) {
-  RunningProgram program{arguments, input};
-  if (interrupt_after_ms > 0) {
-    std::this_thread::sleep_for(std::chrono::milliseconds{interrupt_after_ms});
-    program.send(signal);
-  }
+Outcome run_program(const std::vector<std::string>& arguments, const std::string& input) {
+  return RunningProgram{arguments, input}.wait();
+}
+
+Outcome run_until(const Step& step, int signal, const std::vector<std::string>& arguments) {
+  std::vector<std::string> words{"LD_PRELOAD=" STAKEMINE_FAULTY_DISK, "FAULTY_DISK=" + step.path.string(),
+                                 "FAULTY_CALL=" + step.call, "FAULTY_SIGNAL=" + std::to_string(signal),
+                                 STAKEMINE_PROGRAM};
+  words.insert(words.end(), arguments.begin(), arguments.end());
+  return RunningProgram{words, "", "/usr/bin/env"}.wait();
+}
+
+Outcome run_at_most(int limit_ms, const std::vector<std::string>& arguments) {
+  RunningProgram program{arguments};
+  if (limit_ms > 0 && !program.ends_within(std::chrono::milliseconds{limit_ms})) program.send(SIGKILL);
   return program.wait();
 }
 
@@ -125,7 +132,7 @@ std::string read_file(const std::filesystem::path& path) {
 ScratchFolder::ScratchFolder() {
   std::string pattern = (std::filesystem::temp_directory_path() / "stakemine_test_XXXXXX").string();
   EXPECT_NE(mkdtemp(pattern.data()), nullptr);
-  path_ = pattern;
+  path_ = std::filesystem::canonical(pattern);  // support/faulty_disk.cpp compares paths as text
 }
 
 ScratchFolder::~ScratchFolder() {

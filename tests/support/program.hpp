@@ -20,9 +20,20 @@ struct Outcome {
   [[nodiscard]] std::vector<std::string> error_lines() const;
 };
 
-/// \param input standard input of the program. \param interrupt_after_ms time after which it gets the signal; 0: never.
-[[nodiscard]] Outcome run_program(const std::vector<std::string>& arguments, const std::string& input = "",
-                                  int interrupt_after_ms = 0, int signal = SIGINT);
+/// \param input standard input of the program.
+[[nodiscard]] Outcome run_program(const std::vector<std::string>& arguments, const std::string& input = "");
+
+/// A step of the program's work. Unlike a time, it is the same on a fast and on a slow machine.
+struct Step {
+  std::string call;            ///< for example "write:3", the third write (support/faulty_disk.cpp)
+  std::filesystem::path path;  ///< only calls for files whose path begins with this are counted
+};
+
+/// Runs the program and sends it the signal just before the step.
+[[nodiscard]] Outcome run_until(const Step& step, int signal, const std::vector<std::string>& arguments);
+
+/// Runs the program and kills it after the time; 0: never. The test must also pass if the program ends earlier.
+[[nodiscard]] Outcome run_at_most(int limit_ms, const std::vector<std::string>& arguments);
 
 /// A running program.
 class RunningProgram {
