@@ -3,6 +3,8 @@
 
 #include "stakemine/core/random.hpp"
 
+#include "support/block_runners.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <limits>
@@ -27,6 +29,21 @@ TEST(RadixSort, SortsByKeyAndIsStable) {
         ASSERT_EQ(std::uint64_t{entries[i].key}, std::uint64_t{expected[i].key});
         ASSERT_EQ(entries[i].index, expected[i].index) << size << ' ' << range;
       }
+    }
+  }
+}
+
+TEST(RadixSort, IsStableOnThreadsEvenIfOutliersLeaveMostEntriesInOnePart) {
+  for (const std::uint64_t range : {1ULL, 2ULL, 3000ULL, ~0ULL}) {
+    KeyedRandom random(1, Purpose::test, range);
+    std::vector<KeyedIndex> entries;
+    for (std::uint32_t i = 0; i < 100'003; ++i) entries.push_back({i < 64 ? 1ULL << i : random.below(range), i});
+    std::vector<KeyedIndex> expected = entries;
+    std::ranges::stable_sort(expected, {}, [](const KeyedIndex& entry) { return entry.key; });
+    for (const BlockRunner& runner : {on_threads(3), backwards()}) {
+      std::vector<KeyedIndex> sorted = entries;
+      radix_sort(sorted, runner);
+      EXPECT_TRUE(std::ranges::equal(sorted, expected, {}, &KeyedIndex::index, &KeyedIndex::index)) << range;
     }
   }
 }
