@@ -8,6 +8,23 @@
 #include <vector>
 
 namespace stakemine::incentive {
+namespace {
+
+// The remainders of the divisions are carried on. No division needs the one before, so they overlap in the processor.
+template <class Word>
+void split_by_total(std::uint64_t amount, std::span<const std::uint64_t> weights, Word total,
+                    std::span<std::uint64_t> pay) {
+  Word carry = 0;
+  for (std::size_t i = 0; i < weights.size(); ++i) {
+    const Word due = Word{amount} * weights[i], whole = due / total;
+    carry += due - whole * total;
+    const Word extra = 1 - ((carry - total) >> (8 * sizeof(Word) - 1));  // carry ≥ total, without a branch
+    pay[i] = static_cast<std::uint64_t>(whole + extra);
+    carry -= extra * total;
+  }
+}
+
+}  // namespace
 
 __extension__ typedef unsigned __int128 Uint128;
 
@@ -20,18 +37,10 @@ std::uint64_t split(std::uint64_t amount, std::span<const std::uint64_t> weights
     std::ranges::fill(pay, 0);
     return amount;
   }
-  // The remainders of the divisions are carried on. No division needs the one before, so they overlap in the processor.
-  Uint128 carry = 0;
-  for (std::size_t i = 0; i < weights.size(); ++i) {
-    const Uint128 due = Uint128{amount} * weights[i];
-    const std::uint64_t whole = (due | total) >> 64 == 0
-                                    ? static_cast<std::uint64_t>(due) / static_cast<std::uint64_t>(total)  // is faster
-                                    : static_cast<std::uint64_t>(due / total);
-    carry += due - whole * total;
-    const std::uint64_t extra =
-        1 - static_cast<std::uint64_t>((carry - total) >> 127);  // carry ≥ total, without a branch
-    pay[i] = whole + extra;
-    carry -= extra * total;
+  if (total >> 63 == 0 && (amount * total) >> 64 == 0) {
+    split_by_total(amount, weights, static_cast<std::uint64_t>(total), pay);  // 64 bits are faster
+  } else {
+    split_by_total(amount, weights, total, pay);
   }
   return 0;
 }

@@ -46,10 +46,12 @@ struct Ratio {
 /// estimates the quotient, integers correct it.
 class ProductDivider {
  public:
+  template <class Word>
   struct Result {
     std::uint64_t quotient;
-    Uint128 remainder;
+    Word remainder;
   };
+  static constexpr std::uint64_t kLargestDivisorOf64Bits = std::uint64_t{1} << 58;
 
   /// \param factor at most 2^62. \param divisor in [1, 2^120].
   ProductDivider(std::uint64_t factor, Uint128 divisor)
@@ -59,26 +61,30 @@ class ProductDivider {
         ratio_(static_cast<double>(exact_ratio_)) {}
 
   /// \param weight at most the divisor. \param carry less than the divisor.
-  [[nodiscard]] Result divide(std::uint64_t weight, Uint128 carry) const {
+  /// \tparam Word Uint128, or the faster std::uint64_t up to kLargestDivisorOf64Bits.
+  template <class Word>
+  [[nodiscard]] Result<Word> divide(std::uint64_t weight, Word carry) const {
+    constexpr int kTopBit = 8 * sizeof(Word) - 1;
+    const auto divisor = static_cast<Word>(divisor_);
     // An estimate below 2^49 is wrong by less than 1 because of its four roundings and by less than 1 because it
     // ignores the carry; the long double (64 bits) is wrong by less than 2 even at 2^62. The remainder is therefore off
-    // by a few divisors at most, and arithmetic modulo 2^128 gives it correctly.
+    // by a few divisors at most, and arithmetic that wraps around gives it correctly.
     static_assert(std::numeric_limits<long double>::digits >= 64);
     const double guess = static_cast<double>(weight) * ratio_;
     auto quotient = guess < 0x1p49 ? static_cast<std::uint64_t>(static_cast<std::int64_t>(guess))
                                    : static_cast<std::uint64_t>(static_cast<long double>(weight) * exact_ratio_);
-    Uint128 remainder = Uint128{factor_} * weight + carry - quotient * divisor_;
-    while (static_cast<Int128>(remainder) < 0) {
+    Word remainder = Word{factor_} * weight + carry - quotient * divisor;
+    while (remainder >> kTopBit != 0) {
       --quotient;
-      remainder += divisor_;
+      remainder += divisor;
     }
     // The carry often adds one, which a branch could not predict.
-    const std::uint64_t fits = 1 - static_cast<std::uint64_t>((remainder - divisor_) >> 127);
+    const std::uint64_t fits = 1 - static_cast<std::uint64_t>((remainder - divisor) >> kTopBit);
     quotient += fits;
-    remainder -= fits * divisor_;
-    while (remainder >= divisor_) {
+    remainder -= fits * divisor;
+    while (remainder >= divisor) {
       ++quotient;
-      remainder -= divisor_;
+      remainder -= divisor;
     }
     return {quotient, remainder};
   }

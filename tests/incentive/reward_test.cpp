@@ -48,6 +48,17 @@ TEST(Split, EqualsTheDifferenceOfFloors) {
   }
 }
 
+TEST(Split, IsExactOnBothSidesOfTheLimitOf64Bits) {
+  for (int bits = 58; bits < 64; ++bits) {
+    const std::uint64_t weight = (std::uint64_t{1} << bits) - 1;
+    for (std::uint64_t amount = 1; amount < 70; ++amount) {
+      Numbers pay(3);
+      EXPECT_EQ(split(amount, Numbers(3, weight), pay), 0U);
+      EXPECT_EQ(pay, (Numbers{amount / 3, 2 * amount / 3 - amount / 3, amount - 2 * amount / 3})) << bits;
+    }
+  }
+}
+
 TEST(Split, AcceptsTheLargestEmissionAndWeights) {
   const Numbers weights(1000, ~std::uint64_t{0});
   Numbers pay(weights.size());

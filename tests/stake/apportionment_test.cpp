@@ -262,6 +262,20 @@ TEST(Systematic, SplittingAStakeInPlaceGainsNothing) {
   }
 }
 
+TEST(Systematic, IsExactOnBothSidesOfTheLimitOf64Bits) {
+  for (std::uint64_t seed = 0; seed < 3000; ++seed) {
+    KeyedRandom random(seed, Purpose::test);
+    Weights weights(4);
+    for (std::uint64_t& weight : weights) weight = random.bits() >> seed % 10;
+    const std::uint64_t seats = random.bits() >> (2 + random.below(30));
+    const auto order = random_order(random, weights.size());
+    const double offset = random.uniform();
+    ASSERT_EQ(apportion("systematic", seats, weights, {offset, order}),
+              reference::apportion("systematic", seats, weights, offset, order))
+        << seed;
+  }
+}
+
 TEST(Systematic, UsesTinyOffsetsExactly) {
   // Two quotas of 1/2: the first miner gets the seat if 1/2 + U ≥ 1.
   EXPECT_THAT(apportion("systematic", 1, {1, 1}, {0.5, {}}), ElementsAre(1, 0));

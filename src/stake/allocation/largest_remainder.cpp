@@ -14,7 +14,7 @@ void LargestRemainder::do_apportion(std::uint64_t seats, std::span<const std::ui
   std::vector<Uint128> remainders(weights.size());
   std::uint64_t left = seats;
   for (std::size_t i = 0; i < weights.size(); ++i) {
-    const auto [quotient, remainder] = divider.divide(weights[i], 0);
+    const auto [quotient, remainder] = divider.divide(weights[i], Uint128{0});
     out[i] = quotient;
     remainders[i] = remainder;
     left -= quotient;
