@@ -67,6 +67,12 @@ void RunKeeper::save(Round finished, const engine::RunState& state) {
   engine::RunState engine_state = state;
   const auto write_state = [&](Archive& archive) { serialize(archive, engine_state); };
   const bool is_due = checkpoints_->is_due();
+  if (saved_ == 0) {  // Counting the bytes is much faster than beginning a copy that does not fit.
+    Archive counter{[&](std::string_view piece) { state_bytes_ += piece.size(); }};
+    write_state(counter);
+    counter.finish();
+    fits_in_memory_ = state_bytes_ <= kMostBytesInMemory;
+  }
   if (!is_due && fits_in_memory_) {
     checkpoints_->discard_in_memory(run_);  // so that there are never two copies of the state
     std::string copy;

@@ -71,12 +71,17 @@ WaterFilling WaterFilling::borrow_slots() {
 // Sorts slots by mark.
 void WaterFilling::rank() {
   slots_ = own_slots_;
-  std::vector<double> marks(slots_.size());
-  std::ranges::transform(slots_, marks.begin(), &Slot::mark);
   const double all_bounds =
       std::accumulate(slots_.begin(), slots_.end(), 0.0, [](double sum, const Slot& slot) { return sum + slot.bound; });
-  if (2 * all_bounds < capacity_) std::ranges::fill(marks, 0);  // No slot ever shares, so any order will do.
-  by_rank_ = own_by_rank_ = ascending_order(marks);
+  if (2 * all_bounds < capacity_) {  // No slot ever shares, so any order will do.
+    own_by_rank_.resize(slots_.size());
+    std::iota(own_by_rank_.begin(), own_by_rank_.end(), 0U);
+  } else {
+    std::vector<double> marks(slots_.size());
+    std::ranges::transform(slots_, marks.begin(), &Slot::mark);
+    own_by_rank_ = ascending_order(marks);
+  }
+  by_rank_ = own_by_rank_;
   active_ = BitIndex(slots_.size());
   for (std::uint32_t rank = 0; rank < by_rank_.size(); ++rank) {
     Slot& slot = slots_[by_rank_[rank]];

@@ -74,9 +74,19 @@ double Assigner::quota(MinerIndex miner, Round rounds) const {
 double Assigner::quota(MinerIndex miner) const {
   if (const auto owned = workload_.shards_of_miners(); !owned.empty())
     return is_excluded(miner) ? 0 : participation_ * static_cast<double>(owned[miner].count);
-  if (total_weight_ == 0) return 0;
-  return static_cast<double>(workload_.shards()) *
-         (static_cast<double>(setup_.allocation_weights[miner]) / total_weight_);
+  return static_cast<double>(workload_.shards()) * weight_share(miner);
+}
+
+double Assigner::weight_share(MinerIndex miner) const {
+  return total_weight_ == 0 ? 0 : static_cast<double>(setup_.allocation_weights[miner]) / total_weight_;
+}
+
+void Assigner::record_deviations() {
+  const auto shards = static_cast<double>(workload_.shards());
+  double largest = largest_deviation_;
+  for (MinerIndex miner = 0; miner < shards_.size(); ++miner)
+    largest = std::max(largest, std::abs(static_cast<double>(shards_[miner]) - shards * weight_share(miner)));
+  largest_deviation_ = largest;
 }
 
 double Assigner::weight_of(MinerIndex miner, ShardRange range) const {
@@ -117,12 +127,12 @@ void Assigner::assign_by_weight(Round round, WorkPlan& plan, Assignments& assign
   std::uint64_t first = 0;
   for (MinerIndex miner = 0; miner < setup_.population->size(); ++miner) {
     const std::uint64_t count = shards_[miner];
-    largest_deviation_ = std::max(largest_deviation_, std::abs(static_cast<double>(count) - quota(miner)));
     if (count == 0) continue;
     add(miner, {first, count}, plan, assignments);
     first += count;
   }
   STAKEMINE_ASSERT(first == workload_.shards(), "every shard is assigned exactly once");
+  record_deviations();
 }
 
 std::vector<MinerIndex> Assigner::able_miners() const {

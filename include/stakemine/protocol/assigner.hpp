@@ -83,6 +83,8 @@ class Assigner {
   void draw(Round round);
   /// Gives each miner a range with its number of shards.
   void add_ranges(WorkPlan& plan, Assignments& assignments);
+  void record_deviations();
+  [[nodiscard]] double weight_share(MinerIndex miner) const;
   /// The miners that can take part if miners hold the data, ascending: those with shards, and attackers that need none.
   [[nodiscard]] std::vector<MinerIndex> able_miners() const;
   /// Those that take part in the round.

@@ -7,6 +7,8 @@
 #include "protocol/shared_metrics.hpp"
 #include "protocol/stopwatch.hpp"
 
+#include <algorithm>
+
 namespace stakemine::protocol {
 namespace {
 
@@ -39,7 +41,9 @@ void AggregateUpdates::merge_and_weight(RoundState& round) const {
 std::vector<bool> AggregateUpdates::find_attacks(RoundState& round) const {
   std::vector<bool> is_attack;
   double attackers = 0;
-  for (std::size_t update = 0; update < round.plan.size(); ++update) {
+  const bool all_are_honest =
+      std::ranges::all_of(parts_.population.groups, [](const auto& group) { return group.behavior->is_honest(); });
+  for (std::size_t update = 0; !all_are_honest && update < round.plan.size(); ++update) {
     const MinerIndex miner = round.plan.miner[update];
     if (parts_.population.behavior(miner).is_honest()) continue;
     attackers += round.plan.weight[update];
@@ -47,8 +51,7 @@ std::vector<bool> AggregateUpdates::find_attacks(RoundState& round) const {
     is_attack.resize(round.plan.size());
     is_attack[update] = true;
   }
-  const double total = tree_sum(round.plan.weight);
-  round.record.metrics.set(kAttackerWeightShare, total > 0 ? attackers / total : 0.0);
+  round.record.metrics.set(kAttackerWeightShare, attackers > 0 ? attackers / tree_sum(round.plan.weight) : 0.0);
   return is_attack;
 }
 
