@@ -63,7 +63,7 @@ class RunKeeper final : public protocol::CheckpointSink {
   Parts parts_;
   std::optional<engine::RunState> restored_;
   std::uint64_t saved_ = 0;      // number of saved states
-  std::size_t state_bytes_ = 0;  // size of the latest in memory
+  std::size_t state_bytes_ = 0;  // expected size of the next copy in memory
   bool fits_in_memory_ = true;
   SteadyClock::time_point next_{};  // when to save the next state in memory
 };

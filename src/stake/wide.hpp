@@ -61,7 +61,7 @@ class ProductDivider {
         ratio_(static_cast<double>(exact_ratio_)) {}
 
   /// \param weight at most the divisor. \param carry less than the divisor.
-  /// \tparam Word Uint128, or the faster std::uint64_t up to kLargestDivisorOf64Bits.
+  /// \tparam Word Uint128, or the faster std::uint64_t if the divisor is at most kLargestDivisorOf64Bits.
   template <class Word>
   [[nodiscard]] Result<Word> divide(std::uint64_t weight, Word carry) const {
     constexpr int kTopBit = 8 * sizeof(Word) - 1;

@@ -80,12 +80,12 @@ TEST_F(Interrupt, KeepsFinishedRoundsAndResumesToTheSameResult) {
   std::vector<std::string> resumed = arguments;
   resumed.emplace_back("--resume");
   std::uint64_t rounds = 0;
-  int interrupted = 0;
+  int interrupted = 0, unhandled = 0;
   // Each signal comes later than the last, so that it hits different moments of a round and the run finally ends.
   for (std::chrono::milliseconds after{50};; after = after * 3 / 2) {
     const Outcome outcome = interrupt(resumed, after);
     if (outcome.status == 0) break;
-    if (outcome.status == -SIGINT) continue;  // the signal came just before or after the run
+    if (outcome.status == -SIGINT && ++unhandled == 1) continue;  // the signal came just before or after the run
     ASSERT_EQ(outcome.status, 130) << outcome.err;
     ++interrupted;
     if (!std::filesystem::exists(path("run"))) continue;

@@ -46,7 +46,7 @@ std::vector<std::string> names_in(const std::filesystem::path& folder) {
   return names;
 }
 
-// The step at which a process writes its n-th line to the journal of a study.
+// The step at which a process writes its n-th line to the journal of a study. A new journal begins with a header line.
 Step journal_line(int n, const std::filesystem::path& study) {
   return {"write:" + std::to_string(n), study / "trials.journal"};
 }

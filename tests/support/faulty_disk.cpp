@@ -48,7 +48,7 @@ void log(const char* text, std::size_t bytes) {
   syscall(SYS_close, file);
 }
 
-// Counts calls of this kind, and returns true for the one that must fail.
+// Counts calls of this kind, and returns true for the one that must fail, or sends the signal instead.
 bool fails(const char* kind) {
   static const char* const wanted = variable("FAULTY_CALL");
   const std::size_t length = std::strlen(kind);

@@ -108,9 +108,11 @@ Outcome run_program(const std::vector<std::string>& arguments, const std::string
 }
 
 Outcome run_until(const Step& step, int signal, const std::vector<std::string>& arguments) {
-  std::vector<std::string> words{"LD_PRELOAD=" STAKEMINE_FAULTY_DISK, "FAULTY_DISK=" + step.path.string(),
-                                 "FAULTY_CALL=" + step.call, "FAULTY_SIGNAL=" + std::to_string(signal),
-                                 STAKEMINE_PROGRAM};
+  // The address sanitizer must accept a library that is loaded before it and replaces operator new.
+  std::vector<std::string> words{
+      "LD_PRELOAD=" STAKEMINE_FAULTY_DISK,       "ASAN_OPTIONS=verify_asan_link_order=0:alloc_dealloc_mismatch=0",
+      "FAULTY_DISK=" + step.path.string(),       "FAULTY_CALL=" + step.call,
+      "FAULTY_SIGNAL=" + std::to_string(signal), STAKEMINE_PROGRAM};
   words.insert(words.end(), arguments.begin(), arguments.end());
   return RunningProgram{words, "", "/usr/bin/env"}.wait();
 }

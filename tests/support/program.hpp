@@ -29,10 +29,11 @@ struct Step {
   std::filesystem::path path;  ///< only calls for files whose path begins with this are counted
 };
 
-/// Runs the program and sends it the signal just before the step.
+/// Runs the program and sends it the signal just before the step. The step then waits half a second for the handler.
 [[nodiscard]] Outcome run_until(const Step& step, int signal, const std::vector<std::string>& arguments);
 
-/// Runs the program and kills it after the time; 0: never. The test must also pass if the program ends earlier.
+/// Runs the program and kills it after `limit_ms`; 0 means no limit. The test must also pass if the program ends
+/// earlier.
 [[nodiscard]] Outcome run_at_most(int limit_ms, const std::vector<std::string>& arguments);
 
 /// A running program.
