@@ -45,6 +45,10 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:-Wno-stringop-overflow>
     $<BUILD_INTERFACE:-Wno-restrict> $<BUILD_INTERFACE:-Wno-array-bounds>
     $<BUILD_INTERFACE:-Wno-stringop-overread>)
+  if(STAKEMINE_SANITIZE)
+    # With sanitizers, it also gives a false warning about the constructor of std::stop_source.
+    target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:-Wno-maybe-uninitialized>)
+  endif()
 endif()
 if(STAKEMINE_SANITIZE)
   target_compile_options(stakemine_options INTERFACE
