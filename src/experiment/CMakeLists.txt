@@ -1,10 +1,38 @@
 # SPDX-License-Identifier: Apache-2.0
 stakemine_module(NAME experiment
-  SOURCES baselines.cpp check_faults.cpp check_incentives.cpp check_network.cpp check_workload.cpp checkpoints.cpp
-          config.cpp delegation_report.cpp faulty_network.cpp first_event.cpp identity_config.cpp memory.cpp
-          money.cpp population.cpp round_spool.cpp round_times.cpp run_keeper.cpp run_network.cpp simulate.cpp
-          splitting.cpp streaming.cpp summary.cpp validator_config.cpp validator_report.cpp variants.cpp
-           verification_report.cpp check_exchange.cpp check_privacy.cpp divide_rows.cpp game_config.cpp privacy_run.cpp
-          profits.cpp outside_behaviors.cpp
+  SOURCES
+    config/check_exchange.cpp
+    config/check_faults.cpp
+    config/check_incentives.cpp
+    config/check_network.cpp
+    config/check_privacy.cpp
+    config/check_workload.cpp
+    config/config.cpp
+    config/game_config.cpp
+    config/identity_config.cpp
+    config/outside_behaviors.cpp
+    config/validator_config.cpp
+    run/baselines.cpp
+    run/checkpoints.cpp
+    run/divide_rows.cpp
+    run/faulty_network.cpp
+    run/first_event.cpp
+    run/memory.cpp
+    run/population.cpp
+    run/privacy_run.cpp
+    run/round_spool.cpp
+    run/round_times.cpp
+    run/run_keeper.cpp
+    run/run_network.cpp
+    run/simulate.cpp
+    run/splitting.cpp
+    run/streaming.cpp
+    run/variants.cpp
+    summary/delegation_report.cpp
+    summary/money.cpp
+    summary/profits.cpp
+    summary/summary.cpp
+    summary/validator_report.cpp
+    summary/verification_report.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy protocol statistics
           tasks)

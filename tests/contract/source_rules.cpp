@@ -255,7 +255,7 @@ Violations habit_violations(const SourceFile& file) {
   static const std::regex time_of_day(R"re(\b(system_clock|utc_clock|gettimeofday|CLOCK_REALTIME)\b|std::time\()re");
   const auto lines = lines_of(file.text);
   const bool may_tell_time =
-      !starts_with_any(file.path, {"include/", "src/", "tools/stakemine/"}) || file.path == "src/report/manifest.cpp";
+      !starts_with_any(file.path, {"include/", "src/", "tools/stakemine/"}) || file.path == "src/report/store/manifest.cpp";
   const bool is_product = starts_with_any(file.path, {"include/", "src/"}) && is_code(file.path);
 
   Violations found;

@@ -183,7 +183,7 @@ TEST(HabitRule, RefusesTheTimeOfDay) {
   EXPECT_EQ(violations("tools/stakemine/a.cpp", "const auto now = std::time(nullptr);"), 1U);
   EXPECT_EQ(violations("src/core/a.cpp", "clock_gettime(CLOCK_REALTIME, &now);"), 1U);
   EXPECT_EQ(violations("src/engine/a.cpp", "const auto now = std::chrono::steady_clock::now();"), 0U);
-  EXPECT_EQ(violations("src/report/manifest.cpp", "const std::time_t now = std::time(nullptr);"), 0U);
+  EXPECT_EQ(violations("src/report/store/manifest.cpp", "const std::time_t now = std::time(nullptr);"), 0U);
 }
 
 TEST(HabitRule, RefusesRandomNumbersWithoutAKey) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares runs with streamed updates with the same runs with stored updates.
-#include "experiment/streaming.hpp"
+#include "experiment/run/streaming.hpp"
 
 #include "stakemine/core/random.hpp"
 #include "stakemine/experiment/memory.hpp"

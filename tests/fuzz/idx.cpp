@@ -4,7 +4,7 @@
 
 #include "fuzz/memory_file.hpp"
 #include "fuzz/targets.hpp"
-#include "learning/idx_file.hpp"
+#include "learning/data/idx_file.hpp"
 
 #include <algorithm>
 #include <array>

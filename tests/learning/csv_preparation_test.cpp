@@ -4,7 +4,7 @@
 #include "stakemine/learning/csv_profile.hpp"
 #include "stakemine/learning/csv_source.hpp"
 
-#include "learning/dates.hpp"
+#include "learning/data/dates.hpp"
 
 #include <cmath>
 #include <filesystem>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares the kernels for a few rows with those for many rows and with plain loops. The order of the sums is the same,
 // but the compiler may fuse a multiplication and an addition in one of them only.
-#include "learning/dense_kernels.hpp"
+#include "learning/model/dense_kernels.hpp"
 
 #include "stakemine/core/random.hpp"
 

@@ -9,7 +9,7 @@
 #include "stakemine/learning/softmax_regression.hpp"
 
 #include "learning/gradient_checks.hpp"
-#include "learning/sparse_scores.hpp"
+#include "learning/model/sparse_scores.hpp"
 #include "support/block_runners.hpp"
 #include "support/dense_features.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "report/shares.hpp"
+#include "report/page_data/shares.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -6,7 +6,7 @@
 #include "stakemine/report/csv_writer.hpp"
 
 #include "report/example_result.hpp"
-#include "report/formula_text.hpp"
+#include "report/store/formula_text.hpp"
 #include "report/scratch_folder.hpp"
 
 #include <limits>

@@ -3,7 +3,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/learning/miner_held_placements.hpp"
 
-#include "learning/text_classes.hpp"
+#include "learning/data/text_classes.hpp"
 
 #include <algorithm>
 #include <numeric>

@@ -2,8 +2,8 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/learning/miner_held_placements.hpp"
 
-#include "learning/class_rows.hpp"
-#include "learning/shares.hpp"
+#include "learning/data/class_rows.hpp"
+#include "learning/placement/shares.hpp"
 
 namespace stakemine::learning {
 

@@ -3,7 +3,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/learning/miner_held_placements.hpp"
 
-#include "learning/class_rows.hpp"
+#include "learning/data/class_rows.hpp"
 
 #include <fmt/core.h>
 

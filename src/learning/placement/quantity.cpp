@@ -4,7 +4,7 @@
 #include "stakemine/core/random.hpp"
 #include "stakemine/learning/miner_held_placements.hpp"
 
-#include "learning/shares.hpp"
+#include "learning/placement/shares.hpp"
 
 #include <numeric>
 

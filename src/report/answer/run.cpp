@@ -3,7 +3,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
-#include "report/privacy_words.hpp"
+#include "report/text/privacy_words.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/core/error.hpp"
+#include "stakemine/experiment/population.hpp"
+
+#include "experiment/config/check_config.hpp"
+
+#include <cstdint>
+#include <vector>
+
+namespace stakemine::experiment {
+namespace {
+
+// This check allocates memory for each node. Larger networks are checked when they are built, after the check of their
+// memory.
+constexpr std::uint64_t kMaxPlacedAhead = 100'000'000;
+
+}  // namespace
+
+void check_network(const ExperimentConfig& config, config::Reader& reader) {
+  const auto model = config.network.make();
+  if (model->places().empty() || config.miner_count() + config.validator_count() > kMaxPlacedAhead) return;
+  const NodeColumns nodes{config};
+  // The places depend only on the number of nodes and their groups, so latency and bandwidth do not matter here.
+  const std::vector<double> zeros(nodes.group.size());
+  try {
+    (void)model->place_of_nodes(
+        {.latency_s = zeros, .bandwidth_bps = zeros, .group = nodes.group, .groups = nodes.names});
+  } catch (const UserError& error) {
+    reader.error_at("network", config::Value{}, error.lines().front());
+  }
+}
+
+}  // namespace stakemine::experiment

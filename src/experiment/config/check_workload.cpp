@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/config/check_workload.hpp"
+
+#include "stakemine/core/digest.hpp"
+#include "stakemine/core/error.hpp"
+
+#include "experiment/config/check_config.hpp"
+
+#include <vector>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+namespace {
+
+// Some reward rules need updates or test rows, which not every task has.
+void check_reward(const ExperimentConfig& config, const incentive::RewardRule& rule,
+                  const protocol::Workload& workload) {
+  const auto refuse = [&](std::string_view what) {
+    throw UserError(fmt::format("{}: /incentives/reward: \"{}\" is impossible: {}", config.file,
+                                config.incentives.reward.name(), what));
+  };
+  const bool needs_updates = rule.reads() == incentive::Evidence::quality || rule.measure() != nullptr;
+  if (needs_updates && workload.update_size() == 0) refuse("the task has no updates; choose a learning task");
+  const bool evaluates =
+      rule.measure() != nullptr && rule.measure()->method != incentive::ContributionMethod::gradient_similarity;
+  if (evaluates && workload.held_out(0, KeyedRandom{config.seed, Purpose::held_out}) == nullptr)
+    refuse("the task has no test rows; add some, or choose the method \"gradient_similarity\"");
+}
+
+// Verification compares updates bit by bit, so recomputing one must give the same bits.
+void check_verification(const ExperimentConfig& config, const protocol::Verification& rule,
+                        const protocol::Workload& workload) {
+  const auto refuse = [&](std::string_view what) {
+    throw UserError(fmt::format("{}: /protocol/verification: \"{}\" is impossible: {}", config.file,
+                                config.protocol.verification.name(), what));
+  };
+  if (!workload.can_recompute())
+    refuse("the task's updates cannot be recomputed; choose a learning task without match_speed");
+  if (rule.maximum_copies() == 1) return;
+  std::vector<double> first(workload.update_size()), second(workload.update_size());
+  workload.recompute(0, {0, workload.shards()}, first);
+  workload.recompute(1, {0, workload.shards()}, second);
+  if (hash_numbers(first) != hash_numbers(second))
+    refuse(
+        "miners draw different rows, so their updates on the same shards differ; choose training on full batches, or "
+        "the type \"audit\"");
+}
+
+// The number of records is only known when they have been read.
+void check_records(const ExperimentConfig& config, const protocol::Workload& workload) {
+  if (!config.privacy || config.privacy->unit != privacy::Unit::record || workload.update_size() == 0) return;
+  config::Reader reader{config.file, {}};
+  check_delta(config, static_cast<std::uint64_t>(workload.samples({0, workload.shards()})), "records", reader);
+  reader.throw_if_errors();
+}
+
+}  // namespace
+
+void check_workload(const ExperimentConfig& config, const incentive::RewardRule& reward,
+                    const protocol::Verification* verification, const protocol::Workload& workload) {
+  check_reward(config, reward, workload);
+  if (verification != nullptr) check_verification(config, *verification, workload);
+  check_records(config, workload);
+}
+
+protocol::ValidatorPopulation choose_evaluations(const ExperimentConfig& config, const protocol::Workload& workload,
+                                                 protocol::ValidatorPopulation validators) {
+  using Method = protocol::EvaluationMethod;
+  const bool has_test_rows = workload.held_out(0, KeyedRandom{config.seed, Purpose::held_out}) != nullptr;
+  const bool has_updates = workload.update_size() > 0;
+  // If a miner computes several ranges of shards in a round, its updates are merged and cannot be recomputed as one.
+  const protocol::ProtocolConfig& protocol = config.protocol;
+  const bool merges_updates = protocol.replication.copies > 1 || protocol.reassign > 0 ||
+                              (protocol.verification && protocol.verification.make()->maximum_copies() > 1);
+  for (std::size_t index = 0; index < config.validators.size(); ++index) {
+    Method& method = validators.groups[index].evaluation;
+    const ValidatorGroupConfig& group = config.validators[index];
+    // Recomputing pays equal miners equally. It needs the miners' rows, so it is not the default if miners hold them.
+    const bool recomputes = !has_updates || (workload.can_recompute() && !merges_updates && !group.evaluation_rows);
+    if (!group.evaluation)
+      method = recomputes ? Method::recomputation : has_test_rows ? Method::loss_improvement : Method::similarity;
+    if ((method == Method::loss_improvement && !has_test_rows) || (method == Method::similarity && !has_updates))
+      throw UserError(fmt::format("{}: /validators/{}/evaluation: the task has no {}; choose another evaluation",
+                                  config.file, index, has_updates ? "test rows" : "updates"));
+    if (method == Method::recomputation && has_updates && merges_updates)
+      throw UserError(fmt::format(
+          "{}: /validators/{}/evaluation: \"recomputation\" is impossible if miners also work on the shards of others; "
+          "choose another evaluation, or remove replication, reassign and copies for verification from /protocol",
+          config.file, index));
+  }
+  return validators;
+}
+
+}  // namespace stakemine::experiment

@@ -1,0 +1,494 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/experiment/config.hpp"
+
+#include "stakemine/adversary/behaviors.hpp"
+#include "stakemine/config/description.hpp"
+#include "stakemine/config/distributions.hpp"
+#include "stakemine/config/json_writer.hpp"
+#include "stakemine/core/error.hpp"
+#include "stakemine/core/ids.hpp"
+
+#include "experiment/config/check_config.hpp"
+#include "experiment/config/outside_behaviors.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <filesystem>
+#include <set>
+#include <sstream>
+#include <utility>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+namespace {
+
+using config::Description;
+using config::Dimension;
+using config::ReportError;
+
+// The quantities of a group that may list a value for each miner.
+std::array<std::pair<const char*, config::Quantity>, 7> quantities_of(const MinerGroup& group) {
+  return {{{"stake", group.stake.value_or(1)},
+           {"speed", group.speed},
+           {"latency", group.latency.value_or(0)},
+           {"bandwidth", group.bandwidth.value_or(0)},
+           {"upload", group.upload.value_or(0)},
+           {"download", group.download.value_or(0)},
+           {"work_cost", group.work_cost}}};
+}
+
+// Number of miners in a group: as the config says, or the length of its first list (or its share of them), or one. If
+// other groups read the same file of stakes, divide_rows() determines it.
+std::uint64_t count_of(const MinerGroup& group) {
+  if (group.count) return *group.count;
+  for (const auto& [field, quantity] : quantities_of(group))
+    if (const auto length = quantity.length())
+      return static_cast<std::uint64_t>(std::llround(group.share.value_or(1) * static_cast<double>(*length)));
+  return 1;
+}
+
+void check_group(const MinerGroup& group, const ReportError& report_error) {
+  const auto* search = group.behavior.options_as<adversary::StrengthSearch>();
+  if (search != nullptr && search->against)
+    report_error("behavior", "has a rule \"against\"; remove it: a run always attacks its own aggregation rule");
+  if (group.share && (!group.stake || group.stake->is_constant() ||
+                      group.stake->distribution().options_as<config::CsvColumn::Options>() == nullptr))
+    report_error("share", "is a part of the rows of a CSV file with stakes; set \"stake\" to {\"type\": \"csv\", …}");
+  const std::uint64_t count = count_of(group);
+  for (const auto& [field, quantity] : quantities_of(group))
+    config::check_length(field, quantity, count, "miners", report_error);
+}
+
+void complete(ExperimentConfig& config, config::Reader& reader) {
+  // Miners that hold the data count by stake if the config gives them stakes, else by rows.
+  if (!config.aggregation.weighting && config.exchange.pattern.name() == "gossip")
+    config.aggregation.weighting = aggregation::WeightSource::equal;  // groups average their members' models
+  if (!config.aggregation.weighting && config.task.make()->miners_hold_data())
+    config.aggregation.weighting =
+        std::ranges::any_of(config.miners, [](const MinerGroup& group) { return group.stake.has_value(); })
+            ? aggregation::WeightSource::stake
+            : aggregation::WeightSource::samples;
+  for (MinerGroup& group : config.miners)
+    if (!group.stake) group.stake = 1;
+  divide_rows(config, reader);
+  std::size_t delegators = 0;
+  for (incentive::DelegationConfig& delegation : config.incentives.delegation)
+    for (incentive::DelegatorGroup& group : delegation.delegators) {
+      if (group.name.empty()) group.name = fmt::format("delegators{}", delegators);
+      ++delegators;
+    }
+  for (std::size_t index = 0; index < config.validators.size(); ++index)
+    if (config.validators[index].name.empty()) config.validators[index].name = fmt::format("validators{}", index);
+  for (std::size_t index = 0; index < config.miners.size(); ++index) {
+    MinerGroup& group = config.miners[index];
+    if (group.name.empty()) group.name = fmt::format("group{}", index);
+    group.count = count_of(group);
+  }
+  config.aggregation.assume_hostile_share(config.miner_count());
+}
+
+template <class Group>
+bool has_group(const std::vector<Group>& groups, std::string_view name) {
+  return std::ranges::any_of(groups, [&](const Group& group) { return group.name == name; });
+}
+
+struct ValidatorTasks {
+  bool rate = false, vote = false;
+  bool may_be_silent = false;  // the coordinator does not wait forever for a rating
+};
+
+// Reports behaviours and options of validator groups that have no effect or would block the run.
+void check_validator_groups(const ExperimentConfig& config, const ValidatorTasks& tasks, config::Reader& reader) {
+  const config::Value place;
+  const auto list = reader.enter("validators");
+  for (std::size_t index = 0; index < config.validators.size(); ++index) {
+    const ValidatorGroupConfig& group = config.validators[index];
+    const auto item = reader.enter(index);
+    const auto rater = group.behavior.make();
+    if (!tasks.vote && rater->voting() == consensus::VotingBehavior::equivocating)
+      reader.error_at("behavior", place, "equivocates, but validators do not vote; set \"quorum\" in the consensus");
+    if (!tasks.may_be_silent && rater->voting() == consensus::VotingBehavior::silent)
+      reader.error_at("behavior", place,
+                      "would block the run, because the coordinator waits for all ratings; set \"rating_deadline\" in "
+                      "the consensus");
+    if (tasks.rate) continue;
+    const auto refuse = [&](const char* field) {
+      reader.error_at(field, place, "has no effect, because these validators vote but do not rate; remove it");
+    };
+    if (!rater->evaluates() && rater->voting() == consensus::VotingBehavior::faithful) refuse("behavior");
+    if (group.evaluation) refuse("evaluation");
+    if (group.evaluation_rows) refuse("evaluation_rows");
+    if (group.evaluation_noise > 0) refuse("evaluation_noise");
+    if (group.evaluation_time_s > 0) refuse("evaluation_time");
+    if (group.evaluation_cost > 0) refuse("evaluation_cost");
+    if (group.sample) refuse("sample");
+  }
+}
+
+// Checks that validators, the consensus and the reward rule fit together.
+void check_validators(const ExperimentConfig& config, config::Reader& reader) {
+  const config::Value place;
+  const bool has_consensus = static_cast<bool>(config.consensus);
+  if (has_consensus && config.validators.empty())
+    reader.error_at("consensus", place, "needs validators; add a section \"validators\"");
+  if (!has_consensus && !config.validators.empty())
+    reader.error_at("validators", place, "have no effect without a consensus; add a section \"consensus\"");
+  for (std::size_t index = 0; index < config.validators.size(); ++index) {
+    const std::string favoured = config.validators[index].behavior.make()->favours();
+    if (favoured.empty() || has_group(config.miners, favoured)) continue;
+    const auto list = reader.enter("validators");
+    const auto item = reader.enter(index);
+    reader.error_at("behavior", place, fmt::format("no group of miners has the name \"{}\"", favoured));
+  }
+  const auto rule = has_consensus ? config.consensus.make() : nullptr;
+  const auto ratings = has_consensus ? rule->ratings() : std::nullopt;
+  const bool votes = has_consensus && rule->vote_options().has_value();
+  if (ratings && ratings->rounds_per_epoch > config.rounds)
+    reader.error_at(
+        "consensus", place,
+        fmt::format("an epoch is longer than the run; expected at most {} rounds per epoch", config.rounds));
+  if (votes && config.runtime.clock == Clock::wall)
+    reader.error_at("consensus", place, "votes need timeouts in simulated time; expected the clock \"virtual\"");
+  if (has_consensus)
+    check_validator_groups(
+        config, {.rate = ratings.has_value(), .vote = votes, .may_be_silent = !ratings || ratings->deadline}, reader);
+  const auto section = reader.enter("incentives");
+  const bool by_consensus = config.incentives.reward.name() == "consensus";
+  if (by_consensus && !ratings)
+    reader.error_at("reward", place, "\"consensus\" needs ratings; add a section \"consensus\" of the type \"yuma\"");
+  if (!by_consensus && ratings)
+    reader.error_at(
+        "reward", place,
+        fmt::format(
+            "with \"{}\", the validators' ratings have no effect; expected \"consensus\", which is not the default",
+            config.incentives.reward.name()));
+  if (ratings && config.incentives.rounds_per_epoch)
+    reader.error_at("rounds_per_epoch", place, "has no effect; set it only in the section \"consensus\"");
+  if (!config.incentives.slashing) return;
+  const auto slashing = reader.enter("slashing");
+  if (config.incentives.slashing->equivocation > 0 && !votes)
+    reader.error_at("equivocation", place, "has no effect without votes; set \"quorum\" in the consensus");
+  if (config.incentives.slashing->wrong_result > 0 && !config.protocol.verification)
+    reader.error_at("wrong_result", place, "has no effect without a \"verification\" in the section \"protocol\"");
+}
+
+void check_sections(const ExperimentConfig& config, config::Reader& reader) {
+  const config::Value place;
+  if (reader.error_count() > 0) return;
+  std::uint64_t total = 0;
+  for (std::size_t index = 0; index < config.miners.size(); ++index) {
+    total += config.miners[index].nodes();  // each below 2^52
+    if (total > kMaximumMiners) {
+      const auto list = reader.enter("miners");
+      const auto item = reader.enter(index);
+      reader.error_at("count", place,
+                      fmt::format("makes {} miners in all; expected at most {}", total, kMaximumMiners));
+      return;
+    }
+  }
+  if (total == 0) reader.error_at("miners", place, "the groups have no miners; expected at least one");
+  if (config.allocation && config.task.make()->miners_hold_data())
+    reader.error_at("allocation", place,
+                    "has no effect if miners hold the data; remove it, or choose the placement \"coordinator\"");
+  const std::size_t errors = reader.error_count();
+  check_privacy(config, total, reader);
+  if (reader.error_count() > errors) return;  // Others would refuse the same fields, and suggest what is illegal here.
+  check_network(config, reader);
+  check_exchange(config, reader);
+  check_faults(config, total, reader);
+  check_incentives(config, reader);
+  check_game(config, reader);
+  check_validators(config, reader);
+}
+
+// Returns the files of a config, and those that only the same config with edits names. A file that both name keeps its
+// name and stamp; in the edited config, its path is absolute.
+std::vector<config::NamedFile> joined_files(std::vector<config::NamedFile> files,
+                                            std::vector<config::NamedFile> edited) {
+  const auto path_of = [](const config::NamedFile& named) {
+    return std::filesystem::absolute(named.file.path).lexically_normal();
+  };
+  std::set<std::filesystem::path> known;
+  for (const config::NamedFile& named : files) known.insert(path_of(named));
+  for (config::NamedFile& named : edited)
+    if (known.insert(path_of(named)).second) files.push_back(std::move(named));
+  return files;
+}
+
+template <class Read>
+ExperimentConfig read_with(const std::string& name, const std::string& directory, const Read& read) {
+  ExperimentConfig config;
+  config.file = name;
+  config::Reader reader{name, directory};
+  read(config, reader);
+  if (reader.error_count() == 0) {
+    complete(config, reader);
+    check_sections(config, reader);
+  }
+  reader.throw_if_errors();
+  config.files = std::move(reader.files);
+  return config;
+}
+
+}  // namespace
+
+std::span<const std::pair<std::string_view, Clock>> enum_names(Clock) {
+  static constexpr std::pair<std::string_view, Clock> kNames[] = {{"virtual", Clock::simulated}, {"wall", Clock::wall}};
+  return kNames;
+}
+
+std::span<const std::pair<std::string_view, WhenFull>> enum_names(WhenFull) {
+  static constexpr std::pair<std::string_view, WhenFull> kNames[] = {
+      {"block", WhenFull::block}, {"refuse", WhenFull::refuse}, {"drop_oldest", WhenFull::drop_oldest}};
+  return kNames;
+}
+
+const config::ObjectDescription& MinerGroup::description() {
+  static const auto described =
+      Description<MinerGroup>("miner_group",
+                              "A group of miners with a common description. Each miner draws its own values.")
+          .field("name", &MinerGroup::name, "Name in tables and charts. Default: \"group<index>\".")
+          .field(
+              "count", &MinerGroup::count,
+              "Number of miners. Default: the number of explicit or CSV values, or 1. Groups may be empty if at least "
+              "one miner remains.",
+              {.range = config::between(0, static_cast<double>(kMaximumMiners))})
+          .field(
+              "identities", &MinerGroup::identities,
+              "Number of identities of each owner (Sybils). Each identity is a miner with an equal part of the owner's "
+              "stake and the owner's other values.",
+              {.range = config::between(1, 1e6)})
+          .field("share", &MinerGroup::share,
+                 "Share of the rows of the CSV file with the stakes, drawn at random. Groups that read the same column "
+                 "divide its rows; one of them may have neither \"share\" nor \"count\" and gets the rest.",
+                 {.dimension = Dimension::share, .range = {.minimum = 0, .maximum = 1, .open_minimum = true}})
+          .field("stake", &MinerGroup::stake,
+                 "Stake of each, in tokens. Default: 1. If miners hold the data and a group has this field, updates "
+                 "count by stake.",
+                 {.range = config::at_least(0)})
+          .field("speed", &MinerGroup::speed, "Computing speed of each core.",
+                 {.dimension = Dimension::speed, .range = config::above(0)})
+          .field("cores", &MinerGroup::cores, "Cores of each miner. Each core computes one shard at a time.",
+                 {.range = config::between(1, 1e6)})
+          .field("background", &MinerGroup::background, "Share of each core that other programs use.",
+                 {.range = config::between(0, 0.999)})
+          .field("slowdown", &MinerGroup::slowdown, "Random slowdown factor per round (stragglers).")
+          .field("latency", &MinerGroup::latency,
+                 "Latency of each miner's link. Default: as the network model defines.",
+                 {.dimension = Dimension::duration, .range = config::at_least(0)})
+          .field("bandwidth", &MinerGroup::bandwidth,
+                 "Bandwidth of each miner's link. Default: as the network model defines.",
+                 {.dimension = Dimension::bandwidth, .range = config::above(0)})
+          .field("upload", &MinerGroup::upload,
+                 "Bandwidth of each miner's link from the miner. Default: bandwidth, or as the network model defines.",
+                 {.dimension = Dimension::bandwidth, .range = config::above(0)})
+          .field("download", &MinerGroup::download,
+                 "Bandwidth of each miner's link to the miner. Default: bandwidth, or as the network model defines.",
+                 {.dimension = Dimension::bandwidth, .range = config::above(0)})
+          .field("behavior", &MinerGroup::behavior,
+                 "How the miners compute and change their updates: honestly, or as an attack.")
+          .field("work_cost", &MinerGroup::work_cost,
+                 "Cost of working on one shard, in units of 10^-9 token, such as electricity. It reduces the miner's "
+                 "profit, but does not change its balance.",
+                 {.range = config::at_least(0)})
+          .field("whitewash", &MinerGroup::whitewash,
+                 "Whether a miner takes a new identity when verification finds its update wrong. It keeps its stake, "
+                 "minus the registration cost, and starts with the reputation of a new miner.")
+          .check(check_group);
+  return described;
+}
+
+const config::ObjectDescription& MailboxConfig::description() {
+  static const auto described =
+      Description<MailboxConfig>("mailbox", "Limits the messages that wait for a logical process. Wall clock only.")
+          .field("capacity", &MailboxConfig::capacity, "Maximum number of waiting messages.",
+                 {.range = config::between(64, 1e12)})
+          .field(
+              "when_full", &MailboxConfig::when_full,
+              "What happens if it is full. block: the sender's logical process waits. refuse: the message is not sent, "
+              "and the sender is told. drop_oldest: the oldest waiting message is lost, so a round may never end.");
+  return described;
+}
+
+const config::ObjectDescription& RuntimeConfig::description() {
+  static const auto described =
+      Description<RuntimeConfig>("runtime",
+                                 "How the simulator itself runs. With the virtual clock, results do not depend on it.")
+          .field("clock", &RuntimeConfig::clock,
+                 "virtual: simulated time, deterministic. wall: real time at full speed, without a network model.")
+          .field("threads", &RuntimeConfig::threads, "Number of threads; 0: one per core.",
+                 {.range = config::between(0, 1024)})
+          .field("memory_limit", &RuntimeConfig::memory_limit_bytes,
+                 "Runs that would need more memory are refused. Default: 80 % of the free memory.",
+                 {.dimension = Dimension::size, .range = config::above(0)})
+          .field("mailbox", &RuntimeConfig::mailbox, "Limits of mailboxes. Wall clock only.")
+          .field("delay_scale", &RuntimeConfig::delay_scale,
+                 "Wall clock only: delays each message by this factor times the time on its miner's link (latency plus "
+                 "size / bandwidth; the hub's link has no effect). 0: no delays.",
+                 {.range = config::between(0, 1e6)});
+  return described;
+}
+
+const config::ObjectDescription& ReportConfig::description() {
+  static const auto described =
+      Description<ReportConfig>("report", "Additional runs for comparison.")
+          .field(
+              "attack_baselines", &ReportConfig::attack_baselines,
+              "If there are attackers: also run the network with only honest miners, and with the attack under `mean` "
+              "and `trimmed_mean`, to show the cost of the attack.")
+          .field("fault_baselines", &ReportConfig::fault_baselines,
+                 "If there are faults: also run the network without any, and without each kind of them, to show their "
+                 "cost in time and accuracy.")
+          .field(
+              "privacy_costs", &ReportConfig::privacy_costs,
+              "If there is a section \"privacy\": also run the network without it, to show what protection costs and "
+              "prevents.")
+          .field("split_pairs", &ReportConfig::split_pairs,
+                 "If miners have several identities: number of pairs of runs with and without them, each pair with its "
+                 "own seed, to show the gain from splitting.",
+                 {.range = config::between(0, 1000)});
+  return described;
+}
+
+const config::ObjectDescription& ExperimentConfig::description() {
+  static const auto described =
+      Description<ExperimentConfig>("experiment", "A network, its task and how long it runs.")
+          .field("$schema", &ExperimentConfig::schema, "Location of the JSON Schema, for editors only.")
+          .field("description", &ExperimentConfig::description_text, "A short description of the network.")
+          .field("seed", &ExperimentConfig::seed, "Seed of all random numbers.", {.required = true})
+          .field("rounds", &ExperimentConfig::rounds, "Number of rounds.",
+                 {.range = config::between(1, 1e12), .required = true})
+          .field("task", &ExperimentConfig::task, "The task on which the miners work.", {.required = true})
+          .field(
+              "miners", &ExperimentConfig::miners,
+              "Groups of miners, numbered from 0 in the order of the file; a miner's index is its row in miners.csv.",
+              {.required = true})
+          .field("identity", &ExperimentConfig::identity, "Cost and minimum stake of an identity.")
+          .field("validators", &ExperimentConfig::validators,
+                 "Groups of validators, which rate the miners' updates and vote on aggregates. They are numbered after "
+                 "the miners.")
+          .field("consensus", &ExperimentConfig::consensus,
+                 "How validators' ratings determine rewards, and how they vote. Default: no consensus.")
+          .field("network", &ExperimentConfig::network, "The network model, which determines how long messages take.")
+          .field("faults", &ExperimentConfig::faults, "Faults of the network and the miners. Default: none.")
+          .field("protocol", &ExperimentConfig::protocol,
+                 "How long the coordinator waits for updates, and how it handles missing and wrong ones. Default: it "
+                 "waits for all of them.")
+          .field("exchange", &ExperimentConfig::exchange,
+                 "How updates travel, and how they are compressed. Default: uncompressed, to the coordinator.")
+          .field("allocation", &ExperimentConfig::allocation,
+                 "How shards are allocated to miners. Default: by stake, with systematic sampling. Not allowed if "
+                 "miners hold the data.")
+          .field("aggregation", &ExperimentConfig::aggregation, "How updates are combined.")
+          .field("privacy", &ExperimentConfig::privacy,
+                 "Limits what the coordinator or a reader of the model learns about the miners' data. Default: nothing "
+                 "is protected.")
+          .field("incentives", &ExperimentConfig::incentives, "Rewards, fees and slashing.")
+          .field("game", &ExperimentConfig::game,
+                 "How `stakemine incentives` searches for strategies that earn more than honest work.")
+          .field("runtime", &ExperimentConfig::runtime, "How the simulator itself runs.")
+          .field("report", &ExperimentConfig::report, "Additional runs for comparison.");
+  return described;
+}
+
+std::uint64_t ExperimentConfig::miner_count() const {
+  std::uint64_t total = 0;
+  for (const MinerGroup& group : miners) total += group.nodes();
+  return total;
+}
+
+std::uint64_t ExperimentConfig::validator_count() const {
+  std::uint64_t total = 0;
+  for (const ValidatorGroupConfig& group : validators) total += group.count;
+  return total;
+}
+
+std::uint64_t ExperimentConfig::members_of(std::string_view group) const {
+  std::uint64_t total = 0;
+  for (const MinerGroup& one : miners)
+    if (one.name == group) total += one.nodes();
+  for (const ValidatorGroupConfig& one : validators)
+    if (one.name == group) total += one.count;
+  return total;
+}
+
+ExperimentConfig read_config(const std::string& file, const std::vector<config::Override>& overrides) {
+  return read_with(file, std::filesystem::path{file}.parent_path(),
+                   [&](ExperimentConfig& config, config::Reader& reader) {
+                     config::read_document_file(file, overrides, ExperimentConfig::description(), &config, reader);
+                   });
+}
+
+ExperimentConfig read_config_text(std::string_view text, const std::string& name, const std::string& directory,
+                                  const std::vector<config::Override>& overrides) {
+  return read_with(name, directory, [&](ExperimentConfig& config, config::Reader& reader) {
+    config::read_document_text(text, overrides, ExperimentConfig::description(), &config, reader);
+  });
+}
+
+ExperimentConfig read_config_value(const config::Value& document, const std::string& name,
+                                   const std::string& directory) {
+  return read_with(name, directory, [&](ExperimentConfig& config, config::Reader& reader) {
+    ExperimentConfig::description().read(&config, document, reader);
+  });
+}
+
+ExperimentConfig edit_config(const ExperimentConfig& config, const std::vector<config::Override>& edits) {
+  if (edits.empty()) return config;
+  ExperimentConfig rest = config;
+  if (std::exchange(rest.aggregation.share_is_assumed, false)) rest.aggregation.byzantine_share.reset();
+  // complete() never assumes equal weights if miners hold the data. What it assumes is kept only if they still do.
+  std::optional<aggregation::WeightSource> assumed;
+  if (config.task.make()->miners_hold_data() && config.aggregation.weighting != aggregation::WeightSource::equal)
+    assumed = std::exchange(rest.aggregation.weighting, std::nullopt);
+  const auto read = [&](ExperimentConfig& edited, config::Reader& reader) {
+    const auto keep = [&](auto ExperimentConfig::*member, std::string_view key) {
+      if (std::ranges::any_of(edits, [&](const config::Override& edit) { return edit.path.front() == key; })) return;
+      edited.*member = std::exchange(rest.*member, {});
+      reader.already_read.emplace_back(key);
+    };
+    keep(&ExperimentConfig::task, "task");
+    keep(&ExperimentConfig::miners, "miners");
+    keep(&ExperimentConfig::validators, "validators");
+    keep(&ExperimentConfig::aggregation, "aggregation");
+    keep(&ExperimentConfig::incentives, "incentives");
+    const OutsideBehaviors outside{rest.miners};
+    config::read_document_again(&rest, edits, ExperimentConfig::description(), &edited, reader);
+    outside.put_back(edits, edited.miners);
+    if (reader.error_count() == 0 && !edited.aggregation.weighting && edited.exchange.pattern.name() != "gossip" &&
+        edited.task.make()->miners_hold_data())
+      edited.aggregation.weighting = assumed;
+  };
+  ExperimentConfig edited = read_with(config.file, std::filesystem::path{config.file}.parent_path(), read);
+  edited.files = joined_files(config.files, std::move(edited.files));
+  return edited;
+}
+
+void check_lists(const ExperimentConfig& config) {
+  config::Reader reader{config.file, {}};
+  const config::Value place;
+  for (std::size_t index = 0; index < config.miners.size(); ++index)
+    check_group(config.miners[index], [&](std::string_view field, std::string_view message) {
+      const auto list = reader.enter("miners");
+      const auto item = reader.enter(index);
+      reader.error_at(field, place, message);
+    });
+  check_sections(config, reader);
+  reader.throw_if_errors();
+}
+
+void write_config(const ExperimentConfig& config, config::JsonWriter& writer) {
+  ExperimentConfig::description().write(&config, writer);
+}
+
+std::string resolved_text(const ExperimentConfig& config) {
+  std::ostringstream text;
+  config::JsonTextWriter writer{text, config::Layout::indented};
+  write_config(config, writer);
+  text << '\n';
+  return std::move(text).str();
+}
+
+}  // namespace stakemine::experiment

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/config/csv.hpp"
+#include "stakemine/config/distributions.hpp"
+
+#include "experiment/config/check_config.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <string>
+#include <utility>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+namespace {
+
+using Identifiers = std::shared_ptr<const std::vector<std::string>>;
+
+const config::CsvColumn::Options* stake_column(const config::Quantity& stake) {
+  return stake.is_constant() ? nullptr : stake.distribution().options_as<config::CsvColumn::Options>();
+}
+
+// Reads the column "id", or else the first column if none of its cells is a number. Returns null if there is neither,
+// and for pipes, which can be read only once.
+Identifiers read_identifiers(const std::string& path) {
+  if (!config::FileStamp::of(path).is_regular) return nullptr;
+  config::CsvReader reader{path};
+  const auto& header = reader.header();
+  const auto found = std::ranges::find(header, "id");
+  const std::size_t column = found == header.end() ? 0 : static_cast<std::size_t>(found - header.begin());
+  auto identifiers = std::make_shared<std::vector<std::string>>();
+  for (double number = 0; reader.next(); identifiers->emplace_back(reader.row()[column]))
+    if (found == header.end() && config::parse_number(reader.row()[column], number)) return nullptr;
+  return identifiers;
+}
+
+// A group that reads the column.
+struct Taker {
+  const char* list;  // "miners" or "validators"
+  std::size_t index;
+  TakenRows* rows;
+  std::optional<double> share;
+  std::optional<std::uint64_t> count;
+};
+
+// Divides the rows of one column among its groups, in the order of the config.
+class Division {
+ public:
+  Division(std::uint64_t total, config::Reader& reader) : total_(total), reader_(reader) {}
+
+  void divide(std::vector<Taker>& takers) {
+    Taker* rest = nullptr;
+    for (Taker& taker : takers) {
+      if (taker.share) take_share(taker);
+      if (!taker.count && rest != nullptr)
+        return report(
+            taker, "count",
+            fmt::format("another group already takes the rest of the {} rows; set a \"share\" or a \"count\"", total_));
+      if (!taker.count) rest = &taker;
+      taken_ += taker.count.value_or(0);
+      if (taken_ > total_)
+        return report(taker, taker.share ? "share" : "count",
+                      fmt::format("the groups that read this column of stakes need {} rows, but the file has {}; lower "
+                                  "a \"share\" or a \"count\"",
+                                  taken_, total_));
+    }
+    if (rest != nullptr) rest->count = total_ - taken_;
+    std::uint64_t place = 0;
+    for (Taker& taker : takers) {
+      taker.rows->first_place = place;
+      place += *taker.count;
+    }
+  }
+
+ private:
+  // The shares of all groups are rounded together, so that shares of 100 % take every row once.
+  void take_share(Taker& taker) {
+    shares_ += *taker.share;
+    const auto until = static_cast<std::uint64_t>(std::llround(shares_ * static_cast<double>(total_)));
+    const std::uint64_t own = until - std::exchange(by_share_, until);
+    if (taker.count && *taker.count != own)
+      report(taker, "count", fmt::format("is {}, but \"share\" makes it {}; remove one of them", *taker.count, own));
+    taker.count = own;
+  }
+  void report(const Taker& taker, const char* field, std::string_view message) {
+    const auto list = reader_.enter(taker.list);
+    const auto item = reader_.enter(taker.index);
+    reader_.error_at(field, config::Value{}, message);
+  }
+
+  std::uint64_t total_, taken_ = 0, by_share_ = 0;
+  double shares_ = 0;
+  config::Reader& reader_;
+};
+
+// A divided column and the groups that read it.
+struct Column {
+  std::vector<Taker> takers;
+  bool has_new_groups = false;  // groups that were not divided before
+};
+
+// The other values of an owner come from the same row as its stake, also if they are in another file.
+void check_other_columns(const ExperimentConfig& config, config::Reader& reader) {
+  const auto check = [&](const char* field, const auto& group, const std::optional<config::Quantity>& quantity) {
+    if (!group.rows.first_place || !quantity || stake_column(*quantity) == nullptr) return;
+    if (const std::uint64_t length = *quantity->length(); length < group.rows.total)
+      reader.error_at(field, config::Value{},
+                      fmt::format("has {} rows, but the file with the stakes has {}; expected a row for each of these",
+                                  length, group.rows.total));
+  };
+  const auto check_links = [&](const char* key, const auto& groups) {
+    const auto list = reader.enter(key);
+    for (std::size_t index = 0; index < groups.size(); ++index) {
+      const auto item = reader.enter(index);
+      check("latency", groups[index], groups[index].latency);
+      check("bandwidth", groups[index], groups[index].bandwidth);
+      if constexpr (requires { groups[index].speed; }) check("speed", groups[index], groups[index].speed);
+    }
+  };
+  check_links("miners", config.miners);
+  check_links("validators", config.validators);
+}
+
+}  // namespace
+
+void divide_rows(ExperimentConfig& config, config::Reader& reader) {
+  std::map<std::pair<std::string, std::string>, Column> columns;
+  std::map<std::string, Identifiers> identifiers;
+  const auto add = [&](const config::Quantity& stake, Taker taker) {
+    const auto* options = stake_column(stake);
+    if (options == nullptr) return;
+    Column& column = columns[{options->path.path, options->column}];
+    column.takers.push_back(taker);
+    if (taker.rows->total > 0) return;
+    column.has_new_groups = true;
+    const auto [names, is_new] = identifiers.try_emplace(options->path.path);
+    if (is_new) names->second = read_identifiers(options->path.path);
+    *taker.rows = {.total = options->values->size(), .first_place = std::nullopt, .names = names->second};
+  };
+  for (std::size_t index = 0; index < config.miners.size(); ++index) {
+    MinerGroup& group = config.miners[index];
+    add(*group.stake, {"miners", index, &group.rows, group.share, group.count});
+  }
+  for (std::size_t index = 0; index < config.validators.size(); ++index) {
+    ValidatorGroupConfig& group = config.validators[index];
+    add(group.stake, {"validators", index, &group.rows, std::nullopt, group.count});
+  }
+  if (columns.empty()) return;
+  for (auto& [key, column] : columns) {
+    std::vector<Taker>& takers = column.takers;
+    if (!column.has_new_groups || (takers.size() == 1 && !takers.front().share)) continue;
+    Division{takers.front().rows->total, reader}.divide(takers);
+    for (const Taker& taker : takers)
+      if (std::string_view{taker.list} == "miners") config.miners[taker.index].count = taker.count;
+  }
+  check_other_columns(config, reader);
+}
+
+}  // namespace stakemine::experiment

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/experiment/memory.hpp"
+
+#include "stakemine/core/branched_sum.hpp"
+#include "stakemine/core/error.hpp"
+#include "stakemine/core/free_memory.hpp"
+#include "stakemine/core/tree_sum.hpp"
+#include "stakemine/protocol/round_history.hpp"
+
+#include "experiment/run/streaming.hpp"
+
+#include <algorithm>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+namespace {
+
+// Columns of the population, the coordinator and the result, and buffers for messages.
+constexpr double kBytesPerMiner = 700;
+constexpr double kBytesPerRound = 600;
+constexpr double kBytesPerDelegator = 160;
+constexpr double kBytesPerTally = 110;
+constexpr double kBytesPerCopy = 100;       // of an entry in the round's plan
+constexpr double kBytesPerWithdrawal = 40;  // of one holder or delegator, until it has ended
+// Parameters, the aggregate, and buffers for training, aggregation and evaluation, each as large as an update.
+constexpr double kModelVectors = 16;
+constexpr double kUpdateCopies = 2;  // attackers may need a second copy of the honest updates
+constexpr std::size_t kMostGroupsNamed = 1000;
+constexpr double kDefaultShare = 0.8;
+
+// The largest number of holders and delegators whose withdrawals are pending at the same time.
+double most_pending_withdrawals(const ExperimentConfig& config) {
+  std::vector<std::pair<double, double>> changes;  // round, change of the number
+  for (const incentive::WithdrawalConfig& withdrawal : config.incentives.withdrawals) {
+    auto members = static_cast<double>(config.members_of(withdrawal.group));
+    for (const incentive::DelegationConfig& delegation : config.incentives.delegation)
+      for (const incentive::DelegatorGroup& group : delegation.delegators)
+        if (group.name == withdrawal.group)
+          members += static_cast<double>(group.size()) * static_cast<double>(config.members_of(delegation.to));
+    const auto begins = static_cast<double>(withdrawal.round);
+    changes.emplace_back(begins, members);
+    changes.emplace_back(begins + static_cast<double>(config.incentives.unbonding_rounds) + 0.5, -members);
+  }
+  std::ranges::sort(changes);
+  double pending = 0, most = 0;
+  for (const auto& [round, change] : changes) most = std::max(most, pending += change);
+  return most;
+}
+
+}  // namespace
+
+std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, const tasks::TaskNeeds& task) {
+  std::vector<tasks::MemoryNeed> needs = task.data;
+  const auto miners = static_cast<double>(config.miner_count());
+  const protocol::ProtocolConfig& protocol = config.protocol;
+  const bool keeps = update_storage(config) == protocol::UpdateStorage::stored;
+  const double copies = protocol.reassign + (protocol.verification ? protocol.verification.make()->maximum_copies()
+                                                                   : protocol.replication.copies);
+  const bool has_own_models = config.exchange.sharing().has_own_models() || config.exchange.pattern.name() == "gossip";
+  const double state_bytes = task.state_bytes +
+                             (config.exchange.compressor().has_residual() ? task.update_bytes : 0.0) +
+                             (has_own_models ? task.update_bytes : 0.0);
+  const double bytes_per_worker = state_bytes + (keeps ? copies * kUpdateCopies * task.update_bytes : 0.0);
+  const double bytes_per_miner =
+      kBytesPerMiner + bytes_per_worker * std::min(miners, task.most_updates) / std::max(1.0, miners);
+  // The sum over updates uses one vector per branch, whether or not updates are stored.
+  const double branches = std::min<double>(kMostBranches, 1 + miners / kTreeLeaf);
+  needs.push_back({"/task", (kModelVectors + branches) * task.update_bytes});
+  if (config.miners.size() > kMostGroupsNamed) {
+    needs.push_back({"/miners", miners * bytes_per_miner});
+  } else {
+    for (std::size_t index = 0; index < config.miners.size(); ++index)
+      needs.push_back({fmt::format("/miners/{}/count", index),
+                       static_cast<double>(config.miners[index].nodes()) * bytes_per_miner});
+  }
+  const double workers =
+      std::min({miners, task.clients.value_or(miners), task.most_updates > 0 ? task.most_updates : miners});
+  if (copies > 1) needs.push_back({"/protocol", (copies - 1) * workers * kBytesPerCopy});
+  const double buffered = protocol.asynchronous ? static_cast<double>(protocol.asynchronous->buffer) : 1;
+  if (protocol.is_asynchronous())
+    needs.push_back(
+        {"/protocol/asynchronous/buffer", buffered * ((1 + kUpdateCopies) * task.update_bytes + kBytesPerCopy)});
+  if (const double pairs = config.aggregation.pair_bytes(protocol.is_asynchronous() ? buffered : workers); pairs > 0)
+    needs.push_back({"/aggregation", pairs});
+  if (const double pending = most_pending_withdrawals(config); pending > 0)
+    needs.push_back({"/incentives/withdrawals", pending * kBytesPerWithdrawal});
+  // Bonds, ratings and buffers of the consensus.
+  const auto validators = static_cast<double>(config.validator_count());
+  if (validators > 0) needs.push_back({"/validators", 24 * validators * (miners + validators)});
+  double delegators = 0;
+  for (const incentive::DelegationConfig& delegation : config.incentives.delegation)
+    for (const incentive::DelegatorGroup& group : delegation.delegators)
+      delegators += static_cast<double>(group.size()) * static_cast<double>(config.members_of(delegation.to));
+  if (delegators > 0) needs.push_back({"/incentives/delegation", delegators * kBytesPerDelegator});
+  const auto kept = static_cast<double>(std::min<Round>(config.rounds, protocol::RoundHistory::kMaximum));
+  // The counts of message faults are kept for each request.
+  const double requests = protocol.is_asynchronous() ? buffered : 1;
+  const double tallies =
+      config.faults.concern_messages() ? kBytesPerTally * requests * static_cast<double>(config.rounds) : 0;
+  needs.push_back({"/rounds", kept * kBytesPerRound + tallies});
+  return needs;
+}
+
+void refuse_if_too_large(const ExperimentConfig& config, const tasks::Task& task, std::size_t ranks) {
+  const auto free = free_memory_bytes();
+  if (!config.runtime.memory_limit_bytes && !free) return;
+  const double limit = config.runtime.memory_limit_bytes.value_or(kDefaultShare * free.value_or(0));
+  tasks::TaskNeeds of_task = task.needs();
+  if (of_task.divides_data)
+    for (tasks::MemoryNeed& need : of_task.data) need.bytes /= static_cast<double>(ranks);
+  const auto needs = memory_needs(config, of_task);
+  double total = 0;
+  for (const tasks::MemoryNeed& need : needs) total += need.bytes;
+  if (total <= limit) return;
+  const auto& largest = *std::ranges::max_element(needs, {}, &tasks::MemoryNeed::bytes);
+  const auto gigabytes = [](double bytes) { return fmt::format("{:.3g} GB", bytes / 1e9); };
+  throw UserError(fmt::format("{}: {}: the run would need about {} of memory ({} for this field); {} may be used ({})",
+                              config.file, largest.pointer, gigabytes(total), gigabytes(largest.bytes),
+                              gigabytes(limit),
+                              config.runtime.memory_limit_bytes ? "/runtime/memory_limit" : "80 % of the free memory"));
+}
+
+}  // namespace stakemine::experiment

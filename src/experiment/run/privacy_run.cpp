@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/core/tree_sum.hpp"
+#include "stakemine/learning/config.hpp"
+#include "stakemine/privacy/accounting.hpp"
+#include "stakemine/statistics/statistics.hpp"
+
+#include "experiment/run/network_run.hpp"
+
+#include <algorithm>
+#include <array>
+#include <limits>
+
+namespace stakemine::experiment {
+namespace {
+
+double record_rate_of(const ExperimentConfig& config) {
+  const auto* const learning = config.task.options_as<learning::LearningTaskConfig>();
+  return learning != nullptr ? learning->training.make()->record_rate().value_or(1) : 1;
+}
+
+// The mean weighted with stake.
+double mean_by_stake(const std::vector<double>& epsilons, const protocol::Population& population) {
+  std::vector<double> stakes, weighted;
+  for (MinerIndex miner = 0; miner < epsilons.size(); ++miner) {
+    const double stake = population.stake.tokens(miner);
+    if (stake == 0) continue;
+    stakes.push_back(stake);
+    weighted.push_back(stake * epsilons[miner]);
+  }
+  return stakes.empty() ? 0 : tree_sum(weighted) / tree_sum(stakes);
+}
+
+void report_phases(const Network& network, const protocol::SecureAggregationOutcome& outcome, PrivacyReport& report) {
+  static constexpr std::array<const char*, privacy::kAggregationPhases> kNames{"keys", "shares", "update", "unmasking"};
+  for (std::size_t phase = 0; phase < kNames.size(); ++phase) {
+    const protocol::PhaseTotals& totals = outcome.phases[phase];
+    report.phases.push_back({kNames[phase], totals.bytes_to_miners, totals.bytes_to_coordinator, totals.seconds});
+  }
+  report.rounds_given_up = outcome.rounds_given_up;
+  const protocol::Population& population = network.population;
+  for (const protocol::GivenUpRound& round : outcome.given_up) {
+    report.given_up.push_back({.round = round.round, .missing = {}});
+    for (const MinerIndex miner : round.missing) {
+      const protocol::PopulationGroup& group = population.groups[population.group[miner]];
+      report.given_up.back().missing.push_back(group.name + " " + std::to_string(miner));
+    }
+  }
+}
+
+}  // namespace
+
+std::optional<protocol::PrivacySetup> privacy_setup(const ExperimentConfig& config) {
+  if (!config.privacy) return std::nullopt;
+  return protocol::PrivacySetup{.config = *config.privacy, .record_rate = record_rate_of(config)};
+}
+
+std::optional<tasks::UpdateProtection> update_protection(const ExperimentConfig& config) {
+  if (!config.privacy || !config.privacy->clip) return std::nullopt;
+  const privacy::PrivacyConfig& privacy = *config.privacy;
+  tasks::UpdateProtection protection{.unit = privacy.unit, .clip = *privacy.clip};
+  if (!privacy.protects_single_updates()) return protection;
+  const double rate = privacy.unit == privacy::Unit::record ? record_rate_of(config) : 1;
+  if (privacy.noise_multiplier) {
+    protection.noise_multiplier = *privacy.noise_multiplier;
+  } else if (privacy.budget) {
+    protection.noise_multiplier =
+        privacy::required_noise(rate, static_cast<double>(config.rounds), *privacy.budget, privacy.delta);
+  }
+  return protection;
+}
+
+std::optional<PrivacyReport> report_privacy(const Network& network, const NetworkRun& run) {
+  if (!network.config.privacy) return std::nullopt;
+  constexpr double kInfinity = std::numeric_limits<double>::infinity();
+  const privacy::PrivacyConfig& config = *network.config.privacy;
+  PrivacyReport report;
+  report.unit = config.unit == privacy::Unit::record ? "record" : "miner";
+  report.trusts_coordinator = config.noise_by == privacy::NoiseBy::coordinator;
+  report.epsilon = report.epsilon_median = report.epsilon_by_stake = kInfinity;
+  report.budget = config.budget;
+  report.delta = config.delta;
+  if (run.privacy) {
+    report.epsilon = run.privacy->epsilon;
+    report.epsilon_median = statistics::median(run.privacy->epsilons);
+    report.epsilon_by_stake = mean_by_stake(run.privacy->epsilons, network.population);
+    report.epsilon_at_mean_rate = run.privacy->epsilon_at_mean_rate;
+    report.noise_multiplier = run.privacy->noise_multiplier;
+    report.best_guess = run.privacy->best_guess;
+  }
+  if (run.secure_aggregation) report_phases(network, *run.secure_aggregation, report);
+  if (run.leakage) {
+    report.records = run.leakage->records;
+    report.records_read = run.leakage->records_read;
+    report.membership_auc = run.leakage->membership_auc;
+  }
+  return report;
+}
+
+std::optional<UnprotectedRun> run_unprotected(const Network& network, const RunResult& run,
+                                              const SimulateOptions& options) {
+  const ExperimentConfig& config = network.config;
+  if (!config.privacy || !config.report.privacy_costs || run.summary.interrupted) return std::nullopt;
+  SimulateOptions measuring = options;
+  measuring.measures_leakage = true;
+  const Variant variant{.name = "without privacy", .edits = {{{"privacy"}, nullptr}}};
+  std::optional<UnprotectedRun> unprotected;
+  run_variants(config, network.task, {&variant, 1}, {&config.seed, 1}, measuring,
+               [&](std::size_t, std::uint64_t, const RunResult& other) {
+                 const protocol::Leakage leakage = other.leakage.value_or(protocol::Leakage{});
+                 unprotected = UnprotectedRun{.test_accuracy = other.summary.test_accuracy,
+                                              .train_loss = other.summary.train_loss,
+                                              .rounds = other.summary.rounds,
+                                              .bytes = other.summary.bytes,
+                                              .virtual_time_s = other.summary.virtual_time_s,
+                                              .records_read = leakage.records_read,
+                                              .membership_auc = leakage.membership_auc};
+                 if (const auto scores = network.task->final_model(other.parameters, {}).scores)
+                   unprotected->test_auc = scores->figures.auc;
+               });
+  return unprotected;
+}
+
+}  // namespace stakemine::experiment

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/run/run_keeper.hpp"
+
+#include "stakemine/core/error.hpp"
+#include "stakemine/core/interruption.hpp"
+
+#include <utility>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+namespace {
+
+constexpr int kPause = 100;  // minimum time between states in memory, as a multiple of the time to save one
+constexpr std::size_t kMostBytesInMemory = std::size_t{32} << 20;  // of a copy of the state
+
+}  // namespace
+
+bool RunKeeper::saves() const {
+  return ranks_.broadcast(checkpoints_ != nullptr ? "yes" : "no") == "yes";
+}
+
+const engine::RunState* RunKeeper::begin(const Parts& parts) {
+  parts_ = parts;
+  Checkpoint checkpoint = latest();
+  checkpoint.state = ranks_.broadcast(std::move(checkpoint.state));
+  return restore(checkpoint);
+}
+
+void RunKeeper::restore_latest(engine::RunReport& report) {
+  const Interruptible to_the_end{nullptr};
+  const engine::RunState* const state = restore(latest());
+  if (state == nullptr) return;
+  report.totals = state->totals;
+  report.end_time = state->time;
+  report.dropped = state->totals.sent - state->totals.delivered;
+  report.undelivered = 0;
+}
+
+Checkpoint RunKeeper::latest() const {
+  return checkpoints_ == nullptr ? Checkpoint{} : checkpoints_->load_latest(run_).value_or(Checkpoint{});
+}
+
+const engine::RunState* RunKeeper::restore(const Checkpoint& checkpoint) {
+  if (checkpoint.state.empty()) return nullptr;
+  try {
+    Archive archive{checkpoint.state};
+    serialize(archive, restored_.emplace());
+    if (ranks_.is_first()) archive.finish();  // The other ranks have no spool, which comes last.
+  } catch (const UserError& error) {
+    throw UserError(
+        fmt::format("the checkpoint of round {}: {}; start again with --force", checkpoint.round, error.what()));
+  }
+  return &*restored_;
+}
+
+bool RunKeeper::is_due() const {
+  const bool is_due =
+      checkpoints_ != nullptr && (stop_.is_requested() || checkpoints_->is_due() || SteadyClock::now() >= next_);
+  return ranks_.broadcast(is_due ? "yes" : "no") == "yes";
+}
+
+void RunKeeper::save(Round finished, const engine::RunState& state) {
+  const auto began = SteadyClock::now();
+  parts_.workload->gather_state();
+  if (!ranks_.is_first()) return;
+  engine::RunState engine_state = state;
+  const auto write_state = [&](Archive& archive) { serialize(archive, engine_state); };
+  const bool is_due = checkpoints_->is_due();
+  if (saved_ == 0) {  // Counting the bytes is much faster than beginning a copy that does not fit.
+    Archive counter{[&](std::string_view piece) { state_bytes_ += piece.size(); }};
+    write_state(counter);
+    counter.finish();
+    fits_in_memory_ = state_bytes_ <= kMostBytesInMemory;
+  }
+  if (!is_due && fits_in_memory_) {
+    checkpoints_->discard_in_memory(run_);  // so that there are never two copies of the state
+    std::string copy;
+    copy.reserve(state_bytes_);
+    Archive archive{[&](std::string_view piece) {
+      fits_in_memory_ = fits_in_memory_ && copy.size() + piece.size() <= kMostBytesInMemory;
+      if (fits_in_memory_) copy += piece;
+    }};
+    write_state(archive);
+    archive.finish();
+    state_bytes_ = copy.size();
+    if (fits_in_memory_) checkpoints_->store_in_memory(run_, {finished, std::move(copy)});
+  }
+  if (is_due || !fits_in_memory_) {
+    if (parts_.spool != nullptr) parts_.spool->sync();
+    checkpoints_->write(run_, finished, write_state);
+  }
+  // The first save takes longer than the next ones, because it allocates memory and hashes the data.
+  // On the disk, every save is slow.
+  if (saved_++ > 0 || !fits_in_memory_) next_ = SteadyClock::now() + kPause * (SteadyClock::now() - began);
+  if (stop_.is_requested()) stop_.end_now();
+}
+
+void RunKeeper::serialize(Archive& archive, engine::RunState& state) {
+  state.serialize(archive);
+  parts_.protocol->serialize(archive);
+  archive.section("workload");
+  parts_.workload->serialize(archive);
+  archive.section("network");
+  parts_.links->serialize(archive);
+  parts_.faulty->serialize(archive);
+  for (protocol::WorkObserver* observer : parts_.observers) observer->serialize(archive);
+  if (parts_.spool != nullptr) parts_.spool->serialize(archive);
+}
+
+}  // namespace stakemine::experiment

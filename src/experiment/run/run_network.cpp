@@ -1,0 +1,307 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/config/input_files.hpp"
+#include "stakemine/config/units.hpp"
+#include "stakemine/core/assert.hpp"
+#include "stakemine/core/error.hpp"
+#include "stakemine/core/interruption.hpp"
+#include "stakemine/engine/workers.hpp"
+#include "stakemine/experiment/population.hpp"
+#include "stakemine/protocol/link_delay.hpp"
+#include "stakemine/protocol/network_transport.hpp"
+#include "stakemine/protocol/protocol_run.hpp"
+#include "stakemine/tasks/learning_workload.hpp"
+
+#include "experiment/config/check_workload.hpp"
+#include "experiment/run/faulty_network.hpp"
+#include "experiment/run/network_run.hpp"
+#include "experiment/run/run_keeper.hpp"
+#include "experiment/run/run_stop.hpp"
+#include "experiment/run/streaming.hpp"
+
+#include <algorithm>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+namespace {
+
+// Time that the current round may still take after a stop request.
+constexpr Duration kPatience = std::chrono::milliseconds{250};
+
+engine::MailboxPolicy policy_of(WhenFull when_full) {
+  switch (when_full) {
+    case WhenFull::block:
+      return engine::MailboxPolicy::block;
+    case WhenFull::refuse:
+      return engine::MailboxPolicy::refuse;
+    case WhenFull::drop_oldest:
+      return engine::MailboxPolicy::drop_oldest;
+  }
+  STAKEMINE_ASSERT(false, "all values of WhenFull are handled");
+}
+
+// A deadline shorter than the minimum latency could never be met.
+void check_deadline(const ExperimentConfig& config, std::string_view field, std::optional<double> deadline_s,
+                    const network::Network& links) {
+  if (!deadline_s || duration_from_seconds(*deadline_s) >= links.lookahead()) return;
+  throw UserError(fmt::format("{}: {}: {} is below the minimum latency of the network; expected at least {}",
+                              config.file, field, config::format_quantity(*deadline_s, config::Dimension::duration),
+                              config::format_quantity(seconds(links.lookahead()), config::Dimension::duration)));
+}
+
+void check_deadlines(const ExperimentConfig& config, const consensus::ConsensusRule* consensus,
+                     const network::Network& links) {
+  check_deadline(config, "/protocol/deadline", config.protocol.deadline_s, links);
+  if (consensus == nullptr) return;
+  const bool has_ratings = consensus->ratings().has_value();
+  if (has_ratings && consensus->ratings()->deadline)
+    check_deadline(config, "/consensus/rating_deadline", seconds(*consensus->ratings()->deadline), links);
+  if (consensus->vote_options())
+    check_deadline(config, has_ratings ? "/consensus/quorum/timeout" : "/consensus/timeout",
+                   consensus->vote_options()->timeout_s, links);
+}
+
+// If both directions share a link, messages and responses slow each other down, and a request cannot be cancelled.
+void check_ways(const ExperimentConfig& config, const consensus::ConsensusRule* consensus,
+                const network::Network& links) {
+  if (links.carries_batches() || config.protocol.is_asynchronous()) return;
+  const auto refuse = [&](std::string_view what, std::string_view remedy) {
+    throw UserError(fmt::format(
+        "{}: /network/links: both directions share a link, so {} cannot end early; choose \"split_duplex\", or {}",
+        config.file, what, remedy));
+  };
+  if (config.protocol.may_end_early()) refuse("a round", "remove deadline and quorum from /protocol");
+  if (config.exchange.has_own_clocks())
+    throw UserError(
+        fmt::format("{}: /network/links: both directions share a link, which this exchange does not support; choose "
+                    "\"split_duplex\", or the type \"hub\" without overlap in /exchange",
+                    config.file));
+  if (consensus == nullptr) return;
+  if (consensus->vote_options()) refuse("a vote", "remove the votes from /consensus");
+  if (consensus->ratings() && consensus->ratings()->deadline) refuse("an epoch", "remove /consensus/rating_deadline");
+}
+
+std::unique_ptr<network::Network> build_links(const Network& network) {
+  const protocol::Population& population = network.population;
+  network::LinkColumns links{.latency_s = population.latency_s,
+                             .bandwidth_bps = population.bandwidth_bps,
+                             .upload_bps = population.upload_bps,
+                             .seed = network.config.seed};
+  if (network.model->places().empty()) return network.model->build(links);
+  const NodeColumns nodes{population};
+  links.group = nodes.group;
+  links.groups = nodes.names;
+  return network.model->build(links);
+}
+
+engine::RuntimeOptions runtime_options(const ExperimentConfig& config, const SimulateOptions& options) {
+  engine::RuntimeOptions runtime;
+  runtime.threads = config.runtime.threads;
+  runtime.seed = config.seed;
+  runtime.lp_size = options.lp_size;
+  runtime.observer = options.events;
+  runtime.mailbox = {.capacity = config.runtime.mailbox.capacity,
+                     .policy = policy_of(config.runtime.mailbox.when_full)};
+  runtime.delay_scale = config.runtime.delay_scale;
+  return runtime;
+}
+
+/// The objects that the protocol of one run uses.
+struct Parts {
+  std::unique_ptr<protocol::Workload> workload;
+  std::unique_ptr<protocol::Verification> verification;
+  std::unique_ptr<consensus::ConsensusRule> consensus;
+  std::unique_ptr<aggregation::Aggregator> aggregator;
+  protocol::ValidatorPopulation validators;
+  std::optional<protocol::PrivacySetup> privacy;
+};
+
+Parts build_parts(const Network& network, const SimulateOptions& options) {
+  const ExperimentConfig& config = network.config;
+  Parts parts{.workload = build_workload(network, options),
+              .verification = config.protocol.verification ? config.protocol.verification.make() : nullptr,
+              .consensus = config.consensus ? config.consensus.make() : nullptr,
+              .aggregator = config.aggregation.make(),
+              .validators = {},
+              .privacy = privacy_setup(config)};
+  if (options.inputs != nullptr) options.inputs->check_unchanged();
+  check_workload(config, *network.reward, parts.verification.get(), *parts.workload);
+  parts.validators = choose_evaluations(config, *parts.workload, network.population.validators);
+  return parts;
+}
+
+protocol::ProtocolSetup setup_of(const Network& network, const Parts& parts, const SimulateOptions& options) {
+  const ExperimentConfig& config = network.config;
+  return {.seed = config.seed,
+          .rounds = config.rounds,
+          .population = &network.population,
+          .validators = &parts.validators,
+          .apportionment = network.apportionment.get(),
+          .allocation_weights = network.allocation_weights(),
+          .stake_weighting = network.stake_weighting.get(),
+          .aggregator = parts.aggregator.get(),
+          .aggregation_weight_source = config.aggregation.weight_source(),
+          .hostile = config.aggregation.hostile(),
+          .payroll = payroll_setup(config, network.population, *network.reward),
+          .protocol = config.protocol,
+          .exchange = config.exchange,
+          .verification = parts.verification.get(),
+          .privacy = parts.privacy ? &*parts.privacy : nullptr,
+          .consensus = parts.consensus.get(),
+          .attack_meter = config.report.attack_baselines ? protocol::AttackMeter::on : protocol::AttackMeter::off,
+          .storage = options.storage == protocol::UpdateStorage::stored ? options.storage : update_storage(config),
+          .observers = options.observers,
+          .work_observers = options.work_observers,
+          .wanted_rounds = options.wanted_rounds,
+          // A privacy budget can make any round the last one.
+          .first_evaluated_round = options.needs_curves || config.privacy ? 1 : config.rounds};
+}
+
+// Some errors can only be found with the data. They name the field, and this function adds the file.
+protocol::ProtocolRun build_protocol(const ExperimentConfig& config, const protocol::ProtocolSetup& setup,
+                                     protocol::Workload& workload) {
+  try {
+    return protocol::ProtocolRun{setup, workload};
+  } catch (const UserError& error) {
+    throw UserError(fmt::format("{}: {}", config.file, error.what()));
+  }
+}
+
+// The digest covers all events and the model of every round, so it shows if any rank has computed other bits.
+void compare_ranks(Ranks& ranks, const engine::RunReport& report) {
+  if (report.interrupted()) return ranks.disconnect();
+  const std::string own = report.totals.digest.text();
+  ranks.share(
+      [&](std::size_t rank, Archive& archive) {
+        std::string digest = own;
+        archive(digest);
+        if (digest != own)
+          throw RunError(fmt::format("rank {} has computed other numbers than rank 0; use equal machines", rank));
+      },
+      ShareWith::first_rank);
+}
+
+// Says why an unfinished run has no further rounds. A run without a single round has no result.
+void check_end(NetworkRun& run, Round rounds) {
+  if (run.report.interrupted() || run.totals.rounds() == rounds) return run.failure.clear();
+  if (run.report.ending == engine::Ending::quiescent)
+    run.failure =
+        "a message or a computation would end after 292 years, the limit of simulated time; check latencies, "
+        "bandwidths, speeds and deadlines";
+  if (run.totals.rounds() == 0) throw RunError(fmt::format("no round could be finished: {}", run.failure));
+}
+
+}  // namespace
+
+std::unique_ptr<protocol::Workload> build_workload(const Network& network, const SimulateOptions& options) {
+  const protocol::Population& population = network.population;
+  std::vector<double> stakes;
+  for (MinerIndex miner = 0; miner < population.size(); ++miner) stakes.push_back(population.stake.tokens(miner));
+  auto workload = network.task->build(
+      {.file = network.config.file,
+       .seed = network.config.seed,
+       .miners = population.size(),
+       .stakes = stakes,
+       .population = &population,
+       .runner = engine::block_runner(network.config.runtime.threads),
+       .loaded = options.data,
+       .compressor = network.config.exchange.compressor(),
+       .sharing = network.config.exchange.sharing(),
+       .protection = update_protection(network.config),
+       .measures_leakage = options.measures_leakage || network.config.privacy,
+       .memory_limit_bytes = network.config.runtime.memory_limit_bytes,
+       .ranks = options.ranks,
+       .work_weights = network.allocation_weights(),
+       .draws_test_rows = !network.config.validators.empty() || network.reward->measure() != nullptr});
+  if (const auto* const groups = network.config.exchange.pattern.options_as<network::GossipOptions>())
+    if (auto* const learning = dynamic_cast<tasks::LearningWorkload*>(workload.get()))
+      learning->average_in_groups(*groups);  // other tasks have no models
+  return workload;
+}
+
+void check_run(const Network& network) {
+  const ExperimentConfig& config = network.config;
+  const Parts parts = build_parts(network, {});
+  const FaultyNetwork faulty{config.faults, *network.model, network.population};
+  (void)build_protocol(config, setup_of(network, parts, {}), *parts.workload);
+  if (config.runtime.clock == Clock::wall) return;
+  const auto links = build_links(network);
+  check_deadlines(config, parts.consensus.get(), *links);
+  check_ways(config, parts.consensus.get(), *links);
+}
+
+NetworkRun run_network(const Network& network, const SimulateOptions& options, const std::string& name) {
+  const ExperimentConfig& config = network.config;
+  const protocol::Population& population = network.population;
+  // Asynchronous runs always have messages in transit, and the wall clock cannot be set back, so neither has
+  // checkpoints.
+  const bool has_checkpoints = config.runtime.clock == Clock::simulated && !config.protocol.is_asynchronous();
+  Checkpoints* const checkpoints = has_checkpoints ? options.checkpoints : nullptr;
+  RunStop stop{options.stop, checkpoints != nullptr ? kPatience : Duration{0}};
+  const Interruptible interruptible{stop.abandoned()};
+  const Parts parts = build_parts(network, options);
+  FaultyNetwork faulty{config.faults, *network.model, population};
+  protocol::RunInfo info = faulty.run_info();
+  info.is_synchronous = !config.protocol.is_asynchronous();
+  for (protocol::WorkObserver* observer : options.work_observers) observer->run_begins(info);
+  RunKeeper keeper{checkpoints, name, stop, *options.ranks};
+
+  protocol::ProtocolSetup setup = setup_of(network, parts, options);
+  setup.availability = faulty.of_miners();
+  setup.known_availability = faulty.known();
+  setup.message_faults = &faulty.faults_by_request();
+  // The spool is first, so that it has the round when a checkpoint is saved.
+  if (options.spool != nullptr) setup.observers.insert(setup.observers.begin(), options.spool);
+  if (keeper.saves()) setup.checkpoints = &keeper;
+  protocol::ProtocolRun protocol = build_protocol(config, setup, *parts.workload);
+  engine::Program program;
+  protocol.add_actors(program);
+
+  engine::RuntimeOptions runtime = runtime_options(config, options);
+  runtime.stop = stop.token();
+  const protocol::LinkDelay delay{population};
+  NetworkRun run;
+  run.clock = config.runtime.clock;
+  run.weighting = setup.aggregation_weight_source;
+  if (config.runtime.clock == Clock::wall) {
+    if (config.runtime.delay_scale > 0) runtime.delay = &delay;
+    const auto wall =
+        options.chaos ? engine::make_chaotic_wall_runtime(runtime, *options.chaos) : engine::make_wall_runtime(runtime);
+    run.report = wall->run(program);
+  } else {
+    const auto links = build_links(network);
+    protocol::NetworkTransport transport{*links};
+    check_deadlines(config, parts.consensus.get(), *links);
+    check_ways(config, parts.consensus.get(), *links);
+    engine::Transport& faulty_transport = faulty.around(transport);
+    runtime.begin = keeper.begin({.workload = parts.workload.get(),
+                                  .protocol = &protocol,
+                                  .faulty = &faulty,
+                                  .links = links.get(),
+                                  .observers = options.work_observers,
+                                  .spool = options.spool});
+    run.report = engine::make_virtual_runtime(runtime, faulty_transport)->run(program);
+    if (run.report.interrupted()) keeper.restore_latest(run.report);
+    run.hub = links->traffic();
+  }
+  const Interruptible to_the_end{nullptr};
+  compare_ranks(*options.ranks, run.report);
+  static_cast<protocol::RunOutcome&>(run) = protocol.outcome();
+  check_end(run, config.rounds);
+  // A run without curves evaluates only its last configured round, which a failed run has not reached.
+  if (!run.failure.empty() && run.totals.rounds() < setup.first_evaluated_round)
+    run.rounds.back().metrics.set(protocol::MetricId{"test_accuracy"}, parts.workload->evaluate({}).test_accuracy);
+  run.messages = faulty.tally();
+  run.faults_by_request = faulty.faults_by_request();
+  for (RoundRecord& round : run.rounds) protocol::note(run.faults_by_request, round);
+  for (const protocol::ValidatorGroup& group : parts.validators.groups) run.rating_methods.push_back(group.evaluation);
+  run.holders = report_holders(population, run);
+  run.delegation = report_delegation(config, population, *run.payroll);
+  run.payroll = nullptr;  // it ends with the protocol
+  run.parameters.assign(parts.workload->parameters().begin(), parts.workload->parameters().end());
+  run.results_table = parts.workload->results();
+  run.leakage = parts.workload->leakage();
+  return run;
+}
+
+}  // namespace stakemine::experiment

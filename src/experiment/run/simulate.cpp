@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/experiment/simulate.hpp"
+
+#include "stakemine/core/error.hpp"
+#include "stakemine/core/interruption.hpp"
+#include "stakemine/engine/workers.hpp"
+#include "stakemine/experiment/memory.hpp"
+#include "stakemine/experiment/population.hpp"
+#include "stakemine/tasks/loaded_data.hpp"
+
+#include "experiment/run/network_run.hpp"
+#include "experiment/run/round_times.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+namespace {
+
+using SteadyClock = std::chrono::steady_clock;
+
+constexpr const char* kMainRun = "run";  // its name among the checkpoints
+
+double seconds_since(SteadyClock::time_point began) {
+  return std::chrono::duration<double>(SteadyClock::now() - began).count();
+}
+
+RoundSource rounds_of(RoundSpool& spool, protocol::RequestFaults tallies) {
+  return [&spool, tallies = std::move(tallies)](const std::function<void(const RoundRecord&)>& see) {
+    spool.for_each([&](const RoundRecord& record) {
+      RoundRecord noted = record;
+      protocol::note(tallies, noted);
+      see(noted);
+    });
+  };
+}
+
+/// The coordinator runs on one of the engine's threads, so the engine's times contain those of its stages. They are
+/// subtracted here.
+std::vector<Phase> phases_of(const NetworkRun& run, double run_s) {
+  double coordinator_s = 0;
+  for (const protocol::StageTime& stage : run.stage_times) coordinator_s += stage.wall_s;
+  std::vector<Phase> phases;
+  if (run.clock == Clock::wall) {
+    phases.push_back({"messages and computing", std::max(0.0, run_s - coordinator_s)});
+  } else {
+    const engine::RunPhases& engine = run.report.phases;
+    phases.push_back({"messages to nodes", engine.deliver_s});
+    phases.push_back({"nodes compute", std::max(0.0, engine.compute_s - coordinator_s) + run.streamed_compute_s});
+    phases.push_back({"messages to the coordinator", engine.gather_s});
+  }
+  for (const protocol::StageTime& stage : run.stage_times) {
+    const bool contains_computing = stage.stage == "aggregate_updates";
+    phases.push_back({std::string{stage.stage}, stage.wall_s - (contains_computing ? run.streamed_compute_s : 0)});
+  }
+  return phases;
+}
+
+}  // namespace
+
+Network build_network(const ExperimentConfig& config, std::shared_ptr<tasks::Task> task) {
+  Network network{.config = config,
+                  .model = nullptr,
+                  .population = {},
+                  .weights = {},
+                  .stake_weighting = config.allocation_or_default().weighting.make(),
+                  .apportionment = config.allocation_or_default().rule.make(),
+                  .reward = config.incentives.reward.make(),
+                  .task = std::move(task)};
+  network.model = config.network.make();
+  network.population = build_population(config, network.model->link());
+  network.weights.resize(network.population.size());
+  network.stake_weighting->weigh(network.population.stake.units, network.weights, network.population.refused);
+  if (const auto& refused = network.population.refused;
+      !refused.empty() && std::ranges::find(refused, 0) == refused.end())
+    throw UserError(
+        fmt::format("{}: /identity: no miner has enough stake for these rules; lower \"registration_cost\" or "
+                    "\"minimum_stake\", or raise the stakes in /miners",
+                    config.file));
+  const bool stake_counts =
+      !network.task->miners_hold_data() || config.aggregation.weight_source() == aggregation::WeightSource::stake;
+  if (stake_counts && std::ranges::all_of(network.weights, [](std::uint64_t weight) { return weight == 0; }))
+    throw UserError(
+        fmt::format("{}: /miners/0/stake: the total stake of all miners is zero; expected at least one positive "
+                    "stake, or the weighting \"equal\"",
+                    config.file));
+  if (network.weights == network.population.stake.units) network.weights = std::vector<std::uint64_t>();
+  return network;
+}
+
+RunResult run_once(const Network& network, const SimulateOptions& options, const std::string& name) {
+  const auto began = SteadyClock::now();
+  RoundTimes times{network.config};
+  SimulateOptions watched = options;
+  if (options.progress != nullptr) watched.observers.push_back(options.progress);
+  if (network.config.runtime.clock == Clock::simulated) watched.work_observers.push_back(&times);
+  NetworkRun run = run_network(network, watched, name);
+  RunResult result;
+  result.phases = phases_of(run, seconds_since(began));
+  summarise(network, run, result);
+  if (options.target_accuracy) {
+    const protocol::AccuracyRecord* const reached = result.totals.first_with_accuracy(*options.target_accuracy);
+    result.summary.time_to_target_s = reached ? std::optional{reached->virtual_time_s} : std::nullopt;
+    result.summary.bytes_to_target = reached ? std::optional{reached->bytes} : std::nullopt;
+  }
+  if (options.spool != nullptr) result.all_rounds = rounds_of(*options.spool, run.faults_by_request);
+  result.timeline = times.take(result.summary);
+  return result;
+}
+
+namespace {
+
+void report_model(const Network& network, RunResult& result) {
+  if (result.parameters.empty()) return;
+  tasks::FinalModel final =
+      network.task->final_model(result.parameters, engine::block_runner(network.config.runtime.threads));
+  result.model = std::move(final.trained);
+  result.summary.scores = std::move(final.scores);
+  result.miners.holders = std::move(final.holders);
+  result.miners.names.resize(std::max(result.miners.names.size(), result.miners.holders.size()));
+  for (std::size_t miner = 0; miner < result.miners.holders.size(); ++miner)
+    if (const std::string& name = result.miners.holders[miner].name; !name.empty()) result.miners.names[miner] = name;
+  const std::size_t shown = std::min(result.miners.holders.size(), Summary::kMostHolders);
+  result.summary.holders.assign(result.miners.holders.begin(),
+                                result.miners.holders.begin() + static_cast<std::ptrdiff_t>(shown));
+}
+
+void run_and_compare(const ExperimentConfig& config, const SimulateOptions& options, RunResult& result) {
+  const auto began = SteadyClock::now();
+  std::shared_ptr<tasks::Task> task = config.task.make();
+  refuse_if_too_large(config, *task, options.ranks->count());
+  const Network network = build_network(config, std::move(task));
+  const double build_s = seconds_since(began);
+
+  tasks::LoadedData own_data;  // Runs with other seeds read the same files.
+  SimulateOptions shared = options;
+  if (shared.data == nullptr && compares_splitting(config)) shared.data = &own_data;
+  result = run_once(network, shared, kMainRun);
+  report_model(network, result);
+
+  const auto baselines_began = SteadyClock::now();
+  const SimulateOptions quiet{.stop = options.stop,
+                              .progress = options.progress,
+                              .checkpoints = options.checkpoints,
+                              .data = shared.data,
+                              .ranks = options.ranks,
+                              .lp_size = options.lp_size};
+  try {
+    result.summary.attack = report_attack(network, result, quiet);
+    if (result.summary.faults) result.summary.faults->baselines = report_fault_costs(network, result, quiet);
+    result.summary.splitting = report_splits(network, result, quiet);
+    if (result.summary.privacy) result.summary.privacy->unprotected = run_unprotected(network, result, quiet);
+  } catch (const Interrupted&) {
+    result.summary.interrupted = true;
+  }
+  result.phases.insert(result.phases.begin(), {"build: data, population", build_s});
+  result.phases.push_back({"baselines", seconds_since(baselines_began)});
+  result.summary.wall_time_s = seconds_since(began);
+}
+
+}  // namespace
+
+void check_data(const ExperimentConfig& config) {
+  const auto is_regular = [](const config::NamedFile& file) { return file.stamp.is_regular; };
+  if (!std::ranges::all_of(config.files, is_regular)) return;
+  std::shared_ptr<tasks::Task> task = config.task.make();
+  refuse_if_too_large(config, *task);
+  check_run(build_network(config, std::move(task)));
+}
+
+RunResult simulate(const ExperimentConfig& config, const SimulateOptions& options) {
+  RunResult result;
+  try {
+    run_and_compare(config, options, result);
+  } catch (const Interrupted&) {  // Interrupted while loading data.
+    result.summary.interrupted = true;
+  }
+  if (options.checkpoints == nullptr || !options.checkpoints->has_pending()) return result;
+  if (!result.summary.interrupted) {
+    options.checkpoints->discard_in_memory(kMainRun);
+  } else {
+    if (options.spool != nullptr) options.spool->sync();
+    options.checkpoints->write_pending();
+  }
+  return result;
+}
+
+}  // namespace stakemine::experiment

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/core/assert.hpp"
+
+#include "experiment/run/network_run.hpp"
+
+#include <numeric>
+
+namespace stakemine::experiment {
+namespace {
+
+constexpr double kUnitsPerToken = 1e9;
+
+// [holders] own stake at the beginning, in units of stake.
+std::vector<std::uint64_t> opening_stakes(const protocol::Population& population) {
+  std::vector<std::uint64_t> stakes = population.stake.units;
+  const std::vector<std::uint64_t>& validators = population.validators.stake_units;
+  stakes.insert(stakes.end(), validators.begin(), validators.end());
+  for (const protocol::DelegatedStake& delegated : population.delegated)
+    stakes[delegated.holder] -= std::accumulate(delegated.units.begin(), delegated.units.end(), std::uint64_t{0});
+  return stakes;
+}
+
+// [holders] the change of what each owns, in units of money.
+std::vector<double> gains_since(std::span<const std::uint64_t> stakes, const incentive::Ledger& ledger) {
+  const std::vector<incentive::Money> worth = ledger.worth();
+  std::vector<double> gains(stakes.size());
+  for (std::size_t holder = 0; holder < gains.size(); ++holder) {
+    const incentive::Money before = incentive::Money{stakes[holder]} * ledger.stake_unit(), after = worth[holder];
+    gains[holder] = after >= before ? static_cast<double>(after - before) : -static_cast<double>(before - after);
+  }
+  return gains;
+}
+
+}  // namespace
+
+HolderTable report_holders(const protocol::Population& population, const protocol::RunOutcome& run) {
+  const incentive::Ledger& ledger = run.payroll->ledger();
+  const std::vector<std::uint64_t> stakes = opening_stakes(population);
+  const std::size_t holders = run.payroll->holders(), miners = population.size();
+  STAKEMINE_ASSERT(stakes.size() == holders && ledger.size() >= holders, "one account for each miner and validator");
+  HolderTable table;
+  table.profit = gains_since(stakes, ledger);
+  const auto earned = run.payroll->earned();
+  table.pay.assign(earned.begin(), earned.end());
+  table.stake.reserve(holders);
+  for (const incentive::Money stake : stakes)
+    table.stake.push_back(static_cast<double>(stake * ledger.stake_unit()) / kUnitsPerToken);
+  for (std::size_t miner = 0; miner < population.registration_paid.size(); ++miner)
+    table.profit[miner] -= kUnitsPerToken * population.registration_paid[miner];
+  for (std::size_t miner = 0; miner < population.work_cost.size(); ++miner)
+    table.profit[miner] -= population.work_cost[miner] * run.shards_done[miner];
+  for (std::uint32_t validator = 0; validator < run.validator_totals.evaluated.size(); ++validator)
+    table.profit[miners + validator] -= population.validators.group_of(validator).evaluation_cost *
+                                        static_cast<double>(run.validator_totals.evaluated[validator]);
+  table.failed_checks = run.failed_checks;
+  return table;
+}
+
+}  // namespace stakemine::experiment

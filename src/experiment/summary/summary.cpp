@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/core/assert.hpp"
+#include "stakemine/core/digest.hpp"
+#include "stakemine/core/tree_sum.hpp"
+#include "stakemine/engine/workers.hpp"
+#include "stakemine/incentive/fairness.hpp"
+#include "stakemine/statistics/statistics.hpp"
+
+#include "experiment/run/network_run.hpp"
+
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <numeric>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+namespace {
+
+template <class T>
+Concentration concentration(const std::vector<T>& amounts) {
+  return incentive::fairness_figures(std::vector<double>(amounts.begin(), amounts.end()));
+}
+
+MinerTable miner_table(const protocol::Population& population, NetworkRun& run) {
+  MinerTable table;
+  for (const protocol::PopulationGroup& group : population.groups) {
+    table.group_names.push_back(group.name);
+    table.behavior_names.push_back(group.behavior_name);
+  }
+  table.group = population.group;
+  table.names = population.names;
+  table.stake.resize(population.size());
+  for (MinerIndex miner = 0; miner < population.size(); ++miner) table.stake[miner] = population.stake.tokens(miner);
+  table.speed_flops = population.speed_flops;
+  table.latency_s.assign(population.latency_s.begin(), population.latency_s.begin() + population.size());
+  table.bandwidth_bps.assign(population.bandwidth_bps.begin(), population.bandwidth_bps.begin() + population.size());
+  table.shards = run.shards;
+  table.shards_done = std::move(run.shards_done);
+  table.quota = std::move(run.quota);
+  table.results = std::move(run.results);
+  table.compute_s = std::move(run.compute_s);
+  table.reward = run.rewards;
+  if (!run.stakes_at_end.empty()) {
+    const stake::StakeTable at_end{run.stakes_at_end, population.stake.decimals};
+    for (MinerIndex miner = 0; miner < population.size(); ++miner) table.stake_at_end.push_back(at_end.tokens(miner));
+  }
+  if (!population.work_cost.empty())
+    table.profit.assign(run.holders.profit.begin(), run.holders.profit.begin() + population.size());
+  table.contribution = run.contributions;
+  table.contribution_error = run.contribution_errors;
+  table.reputation = run.reputations;
+  if (run.privacy) table.epsilon = run.privacy->epsilons;
+  if (!population.delegated.empty()) table.delegated.resize(population.size());
+  for (const protocol::DelegatedStake& delegated : population.delegated) {
+    if (delegated.holder >= population.size()) continue;
+    const std::uint64_t units = std::accumulate(delegated.units.begin(), delegated.units.end(), std::uint64_t{0});
+    table.delegated[delegated.holder] = stake::StakeTable{{units}, population.stake.decimals}.tokens(0);
+  }
+  return table;
+}
+
+// Each part sorts all miners, so large networks compute the parts on several threads.
+void report_distributions(const Network& network, const NetworkRun& run, RunResult& result) {
+  constexpr std::uint32_t kManyMiners = 10'000;
+  Summary& summary = result.summary;
+  const std::array<std::function<void()>, 5> parts{
+      [&] { summary.money = report_money(run, result.miners); },
+      [&] { summary.stake = concentration(network.population.stake.units); },
+      [&] { summary.rewards = concentration(run.rewards); },
+      [&] { summary.work_share = concentration(run.shards); },
+      [&] {
+        if (run.hub && summary.virtual_time_s > 0 && run.work_flops > 0)
+          summary.speed_up = run.work_flops / summary.virtual_time_s / statistics::median(result.miners.speed_flops);
+      },
+  };
+  const unsigned threads = network.population.size() < kManyMiners ? 1 : engine::worker_count(run.report.threads);
+  (void)engine::run_jobs(parts.size(), threads, {}, [&](std::uint64_t part) {
+    parts[part]();
+    return [] {};
+  });
+}
+
+FaultReport fault_report(const NetworkRun& run) {
+  return FaultReport{.lost_shards = run.totals["lost_shards"].count(),
+                     .reassigned_shards = run.totals["reassigned_shards"].count(),
+                     .late_messages = run.totals["late_messages"].count(),
+                     .retransmissions = run.messages.retransmissions,
+                     .duplicates = run.messages.duplicates,
+                     .reordered = run.messages.reordered,
+                     .incomplete_rounds = run.totals["lost_shards"].nonzero,
+                     .idle_wait_s = run.totals["idle_wait_s"].sum.value(),
+                     .reassign_s = run.totals["reassign_s"].sum.value(),
+                     .retransmission_s = seconds(run.messages.retransmission_delay),
+                     .reordering_s = seconds(run.messages.reordering_delay),
+                     .baselines = {}};
+}
+
+std::string_view weighting_text(aggregation::WeightSource weighting) {
+  switch (weighting) {
+    case aggregation::WeightSource::samples:
+      return "by rows of data";
+    case aggregation::WeightSource::stake:
+      return "by stake";
+    case aggregation::WeightSource::equal:
+      return "equally";
+  }
+  STAKEMINE_ASSERT(false, "all values of WeightSource are handled");
+}
+
+std::string aggregation_text(const aggregation::AggregationConfig& config, aggregation::WeightSource weighting) {
+  std::string text = config.rule.name();
+  for (const auto& step : config.pre)
+    text += fmt::format("{}{}", &step == &config.pre.front() ? " after " : ", ", step.name());
+  text += fmt::format("; updates count {}", weighting_text(weighting));
+  if (config.byzantine_share) text += fmt::format("; {:.3g} % assumed hostile", *config.byzantine_share * 100);
+  if (config.byzantine_weight) text += fmt::format("; weight {} assumed hostile", *config.byzantine_weight);
+  return text;
+}
+
+}  // namespace
+
+void summarise(const Network& network, NetworkRun& run, RunResult& result) {
+  const ExperimentConfig& config = network.config;
+  result.rounds = run.rounds;
+  result.totals = run.totals;
+  result.miners = miner_table(network.population, run);
+  result.holders = std::move(run.holders);
+  result.parameters = run.parameters;
+  result.results = run.results_table;
+  result.leakage = run.leakage;
+
+  Summary& summary = result.summary;
+  summary.description = config.description_text;
+  EventDigest digest = run.report.totals.digest;
+  digest.add(hash_numbers(run.parameters));
+  digest.add(hash_bytes(std::as_bytes(std::span{run.rewards})));
+  if (run.delegation) digest.add(run.delegation->hash);
+  summary.digest = digest.text();
+  summary.seed = config.seed;
+  summary.rounds = run.totals.rounds();
+  summary.metrics = run.totals.combined();
+  if (run.rounds.size() < run.totals.rounds()) summary.rounds_kept = static_cast<double>(run.rounds.size());
+  summary.rounds_configured = config.rounds;
+  summary.failure = run.failure;
+  summary.interrupted = run.report.interrupted();
+  summary.clock = config.runtime.clock == Clock::wall ? "wall" : "virtual";
+  summary.threads = run.report.threads;
+  summary.miners = network.population.size();
+  if (config.faults.any() || config.protocol.may_end_early()) summary.faults = fault_report(run);
+  summary.lost_messages = run.hub ? run.messages.lost : run.report.dropped;
+  summary.messages = run.totals["messages"].count();
+  summary.bytes = run.totals["bytes"].count();
+  summary.work_total = run.totals["shards"].count();
+  if (!run.parameters.empty()) summary.rounds_without_update = summary.rounds - run.totals["updated"].nonzero;
+  if (!run.rounds.empty()) {
+    summary.virtual_time_s = run.rounds.back()["virtual_time_s"].value_or(0);
+    summary.train_loss = run.rounds.back()["train_loss"];
+    summary.test_accuracy = run.rounds.back()["test_accuracy"];
+    summary.test_rmse = run.rounds.back()["test_rmse"];
+  }
+  if (run.hub && summary.virtual_time_s > 0)
+    summary.compute_utilisation =
+        tree_sum(result.miners.compute_s) / (static_cast<double>(summary.miners) * summary.virtual_time_s);
+  if (run.hub && summary.virtual_time_s > 0)
+    summary.hub = HubUse{.bytes_to_nodes = run.hub->bytes_to_nodes,
+                         .bytes_to_hub = run.hub->bytes_to_hub,
+                         .utilisation_to_nodes = run.hub->busy_to_nodes_s / summary.virtual_time_s,
+                         .utilisation_to_hub = run.hub->busy_to_hub_s / summary.virtual_time_s};
+  summary.last_refusal = run.last_refusal;
+  summary.work_largest_deviation = run.largest_deviation;
+  summary.task = network.task->summary();
+  summary.skew = network.task->skew();
+  summary.test_rows = network.task->test_rows();
+  summary.allocation = summary.skew ? "none: miners hold the data"
+                                    : fmt::format("{} by {}", config.allocation_or_default().rule.name(),
+                                                  config.allocation_or_default().weighting.name());
+  summary.aggregation = run.parameters.empty() ? "none" : aggregation_text(config.aggregation, run.weighting);
+  summary.not_modelled = {"packets, queues and slow start (bandwidth is shared as a fluid)"};
+  if (!run.commits) summary.not_modelled.emplace_back("votes on aggregates");
+  if (!config.faults.any()) summary.not_modelled.emplace_back("lost messages and miners that leave");
+  if (config.runtime.clock == Clock::wall)
+    summary.not_modelled.front() = "the network (the wall clock measures the simulator)";
+  report_distributions(network, run, result);
+  summary.delegation = run.delegation;
+  summary.consensus = report_consensus(network, run);
+  summary.quorum = report_quorum(network, run);
+  summary.verification = report_verification(config, run);
+  summary.reputation = report_reputation(network, run);
+  summary.privacy = report_privacy(network, run);
+}
+
+}  // namespace stakemine::experiment

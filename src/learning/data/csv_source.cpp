@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/learning/csv_source.hpp"
+
+#include "stakemine/config/csv.hpp"
+#include "stakemine/core/error.hpp"
+#include "stakemine/core/free_memory.hpp"
+#include "stakemine/learning/describe_preparation.hpp"
+
+#include "learning/data/csv_rows.hpp"
+#include "learning/data/describe_field_format.hpp"
+#include "learning/data/text_classes.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <filesystem>
+#include <optional>
+#include <set>
+#include <string_view>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include <fmt/core.h>
+
+namespace stakemine::learning {
+namespace {
+
+using config::CsvReader;
+
+CsvColumns find_columns(const CsvReader& reader, const CsvSource::Options& options,
+                        const std::string& placement_column) {
+  CsvColumns columns;
+  columns.label = reader.column_index(options.label);
+  if (options.split_column) columns.split = reader.column_index(*options.split_column);
+  if (!placement_column.empty()) columns.placement = reader.column_index(placement_column);
+  std::vector<std::size_t> taken{columns.label, columns.split, columns.placement};
+  for (const std::string& name : options.ignore) taken.push_back(reader.column_index(name));
+  std::vector<FieldKind> kinds(reader.header().size(), FieldKind::number);
+  for (const std::string& name : options.text_columns) kinds[reader.column_index(name)] = FieldKind::text;
+  for (const std::string& name : options.date_columns) kinds[reader.column_index(name)] = FieldKind::date;
+  for (std::size_t column = 0; column < kinds.size(); ++column)
+    if (std::ranges::find(taken, column) == taken.end()) columns.features.push_back({column, kinds[column]});
+  if (columns.features.empty()) throw UserError(fmt::format("{}:1: no column is left for features", options.path.path));
+  return columns;
+}
+
+/// Checks the columns that the options name against the file's header, so that an error is found before the run.
+void check_columns(const CsvSource::Options& options, const config::ReportError& report_error) {
+  std::error_code failure;
+  if (!std::filesystem::is_regular_file(options.path.path, failure)) return;  // a pipe is read only once
+  std::optional<CsvReader> reader;
+  try {
+    reader.emplace(options.path.path, csv_format(options));
+  } catch (const UserError& error) {
+    return report_error("path", error.lines().front());
+  }
+  const auto check = [&](std::string_view field, const std::string& column) {
+    try {
+      (void)reader->column_index(column);
+    } catch (const UserError& error) {
+      report_error(field, error.lines().front());
+    }
+  };
+  check("label", options.label);
+  if (options.split_column) check("split_column", *options.split_column);
+  for (const std::string& name : options.ignore) check("ignore", name);
+  for (const std::string& name : options.text_columns) check("text_columns", name);
+  for (const std::string& name : options.date_columns) check("date_columns", name);
+}
+
+void check_options(const CsvSource::Options& options, const config::ReportError& report_error) {
+  for (const std::string& name : options.date_columns)
+    if (std::ranges::find(options.text_columns, name) != options.text_columns.end())
+      report_error("date_columns", fmt::format("\"{}\" is also in text_columns; remove it from one of the two", name));
+  if (options.decimal_comma && options.separator == Separator::comma)
+    report_error("decimal_comma", "needs another separator than \",\", such as \"separator\": \";\"");
+  if (!options.missing_texts.empty() && options.missing == MissingValues::refuse)
+    report_error("missing_texts", "has no effect without \"missing\"; set it to \"drop_row\" or \"fill\"");
+  if (!options.split_column) return;
+  constexpr std::string_view kWhy = "has no effect with split_column, which marks the test rows; remove one of the two";
+  if (options.test_share) report_error("test_share", kWhy);
+  if (options.split_random_state) report_error("split_random_state", kWhy);
+  if (options.stratify) report_error("stratify", kWhy);
+}
+
+/// Size of a file, estimated from its size in bytes and its first records; all 0 for a pipe, which can be read only
+/// once.
+struct Extent {
+  double rows = 0.0;
+  std::size_t columns = 0;
+  std::size_t classes = 0;
+};
+
+Extent estimated_extent(const CsvSource::Options& options) {
+  constexpr int kSampledRows = 200;
+  const std::filesystem::path path = options.path.path;
+  std::error_code failure;
+  if (!std::filesystem::is_regular_file(path, failure)) return {};
+  const std::uintmax_t bytes = std::filesystem::file_size(path, failure);
+  CsvReader reader{path, csv_format(options)};
+  const std::size_t label_column = reader.column_index(options.label);
+  std::set<std::string, std::less<>> labels;
+  std::set<std::pair<std::size_t, std::string>> texts;  // with their column
+  std::vector<std::size_t> text_columns;
+  for (const std::string& name : options.text_columns) text_columns.push_back(reader.column_index(name));
+  double sampled_bytes = 0.0;
+  int rows = 0;
+  try {
+    for (; rows < kSampledRows && reader.next(); ++rows) {
+      for (const std::string_view field : reader.row()) sampled_bytes += static_cast<double>(field.size() + 1);
+      labels.emplace(reader.row()[label_column]);
+      for (const std::size_t column : text_columns) texts.emplace(column, reader.row()[column]);
+    }
+  } catch (const UserError&) {
+    // do_load() reports this problem together with all others.
+  }
+  if (failure || rows == 0) return {};
+  return {static_cast<double>(bytes) / sampled_bytes * rows,
+          reader.header().size() - text_columns.size() + texts.size(), labels.size()};
+}
+
+std::vector<RawColumn> raw_columns(const CsvColumns& columns, const std::vector<std::string>& names,
+                                   const std::vector<LabelIndex>& texts) {
+  std::vector<RawColumn> result;
+  for (std::size_t i = 0; i < names.size(); ++i)
+    result.push_back({names[i], columns.features[i].kind, texts[i].names()});
+  return result;
+}
+
+}  // namespace
+
+const config::ObjectDescription& CsvSource::Options::description() {
+  using Self = Options;
+  static const auto described =
+      describe_field_format(
+          describe_preparation(
+              config::Description<Self>(
+                  "csv_data", "A CSV file with a header. All columns that are not named here are numeric features.")
+                  .field("path", &Self::path, "The file.", {.required = true})
+                  .field(
+                      "label", &Self::label,
+                      "The column to predict: any text, each distinct value is a class; a number if the model predicts "
+                      "numbers.",
+                      {.required = true})
+                  .field("split_column", &Self::split_column, "The column that marks test rows with 1 or true.")
+                  .field("ignore", &Self::ignore, "Columns that are not used."))
+              .field("text_columns", &Self::text_columns,
+                     "Columns of texts, such as \"sex\". Each distinct text of the training rows becomes a feature "
+                     "that is "
+                     "1 or 0.")
+              .field("date_columns", &Self::date_columns, "Columns of dates. They become numbers of days.")
+              .field("missing", &Self::missing,
+                     "What happens if a value is missing: an error, the row is left out, or the value is filled. A "
+                     "missing number becomes the mean over the training rows that have it; a missing text counts as a "
+                     "text of its own. Rows without a label are left out in both cases."))
+          .check(check_columns)
+          .check(check_options);
+  return described;
+}
+
+DataSource::Raw CsvSource::do_load(const DataRequest& request) const {
+  CsvReader reader{options_.path.path, csv_format(options_)};
+  const CsvLoad load{.columns = find_columns(reader, options_, request.placement_column),
+                     .target = request.target,
+                     .missing = options_.missing,
+                     .format = options_,
+                     .memory_bytes = request.memory_limit_bytes.value_or(usable_memory_bytes()),
+                     .runner = request.runner,
+                     .block_bytes = request.block_bytes};
+  Raw raw;
+  Dataset& data = raw.data;
+  data.name = std::filesystem::path{options_.path.path}.filename().string();
+  for (const FieldColumn& column : load.columns.features) data.feature_names.push_back(reader.header()[column.index]);
+  CsvRows rows = load_rows(reader, load, data.features);
+  data.preparation.format = options_;
+  data.preparation.rows_left_out = rows.count - data.rows();
+  const auto is_number = [](const FieldColumn& column) { return column.kind == FieldKind::number; };
+  if (options_.missing == MissingValues::fill || !std::ranges::all_of(load.columns.features, is_number))
+    raw.columns = raw_columns(load.columns, data.feature_names, rows.texts);
+  raw.missing = options_.missing;
+  data.labels = std::move(rows.classes.labels);
+  data.targets = std::move(rows.targets);
+  data.placement_values = std::move(rows.placement_values);
+  if (options_.split_column) raw.is_test = std::move(rows.is_test);
+  if (request.target == Target::numbers) {
+    if (data.rows() == 0) throw UserError(fmt::format("{}: has no rows", options_.path.path));
+    return raw;
+  }
+  name_classes(rows.classes.index.names(), data);
+  if (data.class_names.size() < 2)
+    throw UserError(fmt::format("{}: column \"{}\": {} row(s), {} different label(s); expected at least two labels",
+                                options_.path.path, options_.label, data.labels.size(), data.class_names.size()));
+  return raw;
+}
+
+MemoryEstimate CsvSource::do_memory_estimate(Storage) const {
+  constexpr double kBytesPerRow = 64;  // label, source row, permutations, a short placement text
+  const Extent extent = estimated_extent(options_);
+  const auto columns = static_cast<double>(extent.columns);
+  return {.bytes = extent.rows * (8.0 * columns + kBytesPerRow),
+          .field = "path",
+          .rows = extent.rows,
+          .features = columns,
+          .classes = static_cast<double>(extent.classes)};
+}
+
+}  // namespace stakemine::learning

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "learning/data/encode_columns.hpp"
+
+#include "stakemine/core/assert.hpp"
+#include "stakemine/core/branched_sum.hpp"
+#include "stakemine/core/error.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <fmt/core.h>
+
+namespace stakemine::learning {
+namespace {
+
+// Where a feature comes from.
+struct FeatureOrigin {
+  std::size_t column = 0;
+  double code = -1;  // of the feature's text; -1: no field has it
+};
+
+std::vector<FeatureOrigin> origins_of(std::span<const RawColumn> columns, std::span<const Feature> features) {
+  std::vector<FeatureOrigin> origins;
+  for (const Feature& feature : features) {
+    const auto column = std::ranges::find(columns, feature.column, &RawColumn::name);
+    STAKEMINE_ASSERT(column != columns.end(), "every feature has a column");
+    FeatureOrigin& origin = origins.emplace_back();
+    origin.column = static_cast<std::size_t>(column - columns.begin());
+    if (const auto text = std::ranges::find(column->texts, feature.text); text != column->texts.end())
+      origin.code = static_cast<double>(text - column->texts.begin());
+  }
+  return origins;
+}
+
+// The texts of a column that training rows have, sorted.
+std::vector<std::string> training_texts(const Dataset& data, std::size_t column,
+                                        const std::vector<std::string>& texts) {
+  std::vector<bool> occurs(texts.size());
+  for (std::size_t row = 0; row < data.train_count; ++row)
+    occurs[static_cast<std::size_t>(data.features.row(row)[column])] = true;
+  std::vector<std::string> found;
+  for (std::size_t code = 0; code < texts.size(); ++code)
+    if (occurs[code]) found.push_back(texts[code]);
+  std::ranges::sort(found);
+  return found;
+}
+
+// The mean of each column over the training rows that have a value; NaN if none has.
+std::vector<double> means_of_present(const Dataset& data, const BlockRunner& runner) {
+  const std::size_t columns = data.features.columns;
+  std::vector<double> sums(2 * columns);  // of the values, then of their number
+  branched_sum(data.train_count, sums, runner, [&](std::size_t row, std::span<double> sum) {
+    const std::span<const double> fields = std::as_const(data.features).row(row);
+    for (std::size_t column = 0; column < columns; ++column) {
+      if (std::isnan(fields[column])) continue;
+      sum[column] += fields[column];
+      sum[columns + column] += 1;
+    }
+  });
+  for (std::size_t column = 0; column < columns; ++column) sums[column] /= sums[columns + column];
+  sums.resize(columns);
+  return sums;
+}
+
+}  // namespace
+
+Matrix compute_features(const Matrix& fields, std::span<const RawColumn> columns, std::span<const Feature> features,
+                        const BlockRunner& runner) {
+  constexpr std::size_t kBlock = 4096;
+  const std::vector<FeatureOrigin> origins = origins_of(columns, features);
+  Matrix result{fields.rows, features.size()};
+  run_blocks(runner, (fields.rows + kBlock - 1) / kBlock, [&](std::size_t block) {
+    for (std::size_t row = block * kBlock; row < std::min(fields.rows, (block + 1) * kBlock); ++row) {
+      const std::span<const double> from = fields.row(row);
+      const std::span<double> to = result.row(row);
+      for (std::size_t i = 0; i < to.size(); ++i) {
+        const double field = from[origins[i].column];
+        if (features[i].kind == FieldKind::text) {
+          to[i] = field == origins[i].code ? 1 : 0;
+        } else {
+          to[i] = std::isnan(field) ? features[i].if_missing.value_or(field) : field;
+        }
+      }
+    }
+  });
+  return result;
+}
+
+void encode_columns(Dataset& data, std::span<const RawColumn> columns, MissingValues missing,
+                    const BlockRunner& runner) {
+  std::vector<Feature>& features = data.preparation.features;
+  std::vector<std::uint64_t> missing_counts(columns.size());
+  for (std::size_t row = 0; row < data.rows(); ++row)
+    for (std::size_t column = 0; column < columns.size(); ++column)
+      missing_counts[column] += std::isnan(data.features.row(row)[column]) ? 1 : 0;
+  const std::vector<double> means =
+      missing == MissingValues::fill ? means_of_present(data, runner) : std::vector<double>(columns.size());
+  for (std::size_t column = 0; column < columns.size(); ++column) {
+    const auto& [name, kind, texts] = columns[column];
+    if (kind == FieldKind::text) {
+      for (std::string& text : training_texts(data, column, texts))
+        features.push_back({.column = name, .kind = kind, .text = std::move(text), .if_missing = {}});
+      continue;
+    }
+    Feature& feature = features.emplace_back(Feature{.column = name, .kind = kind, .text = {}, .if_missing = {}});
+    if (missing != MissingValues::fill) continue;
+    if (std::isnan(means[column]))
+      throw UserError(
+          fmt::format("{}: column \"{}\" has no value in the training rows; add it to \"ignore\"", data.name, name));
+    feature.if_missing = means[column];
+    feature.filled = missing_counts[column];
+  }
+  data.features = compute_features(data.features, columns, features, runner);
+  data.feature_names.clear();
+  for (const Feature& feature : features) data.feature_names.push_back(feature.name());
+}
+
+}  // namespace stakemine::learning

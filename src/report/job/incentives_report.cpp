@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/report/incentives_report.hpp"
+
+#include "stakemine/config/json.hpp"
+#include "stakemine/config/json_writer.hpp"
+#include "stakemine/report/csv_writer.hpp"
+
+#include "report/store/incentives_json.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace stakemine::report {
+namespace {
+
+using game::GainRow;
+using game::StrategyReport;
+
+std::string parameters_text(const StrategyReport& strategy) {
+  std::string text;
+  for (const auto& [pointer, value] : strategy.parameters)
+    text +=
+        (text.empty() ? "" : "; ") + pointer + " = " + (value.is_string() ? value.string() : config::to_json(value));
+  return text;
+}
+
+void gain_cells(CsvWriter& csv, const statistics::PairedGain& gain, std::uint64_t pairs) {
+  csv.cell(pairs);
+  csv.cell(gain.gain);
+  csv.cell(gain.interval.low);
+  csv.cell(gain.interval.high);
+  csv.cell(name_of(gain.verdict));
+}
+
+std::string text_of(const config::Value& value) {
+  return value.is_string() ? value.string() : config::to_json(value);
+}
+
+}  // namespace
+
+void write_deviations_csv(std::ostream& out, const game::Report& report) {
+  CsvWriter csv{out};
+  csv.header({"group", "name", "parameters", "member", "pairs", "gain", "low", "high", "verdict", "network", "step"});
+  for (const GainRow& row : report.tried) {
+    csv.cell(row.group);
+    csv.cell(row.strategy.name);
+    csv.cell(parameters_text(row.strategy));
+    csv.cell(row.member);
+    gain_cells(csv, row.gain, row.pairs);
+    csv.cell(row.network);
+    csv.cell(std::string_view{row.is_certified ? "certification" : "search"});
+    csv.end_row();
+  }
+}
+
+void write_pairs_csv(std::ostream& out, const game::Report& report) {
+  CsvWriter csv{out};
+  csv.header({"network", "seed", "group", "name", "parameters", "member", "members", "weight", "stake", "honest",
+              "deviating", "pay"});
+  for (const game::PairRow& row : report.pairs) {
+    csv.cell(row.network);
+    csv.cell(row.seed);
+    csv.cell(row.group);
+    csv.cell(row.strategy.name);
+    csv.cell(parameters_text(row.strategy));
+    csv.cell(row.member);
+    csv.cell(row.members);
+    csv.cell(row.weight);
+    csv.cell(row.stake);
+    csv.cell(row.honest);
+    csv.cell(row.deviating);
+    csv.cell(row.pay);
+    csv.end_row();
+  }
+}
+
+void write_coalitions_csv(std::ostream& out, const game::Report& report) {
+  CsvWriter csv{out};
+  csv.header({"group", "name", "order", "members", "stake_share", "pairs", "gain", "low", "high", "verdict"});
+  for (const game::CoalitionReport& coalition : report.coalitions)
+    for (const game::CoalitionTest& test : coalition.tests) {
+      csv.cell(coalition.group);
+      csv.cell(coalition.strategy.name);
+      csv.cell(coalition.order);
+      csv.cell(test.members);
+      csv.cell(test.stake_share);
+      gain_cells(csv, test.gain, test.pairs);
+      csv.end_row();
+    }
+}
+
+void write_path_csv(std::ostream& out, const game::Report& report) {
+  CsvWriter csv{out};
+  csv.header({"state", "group", "name", "parameters", "test_accuracy"});
+  if (!report.dynamics) return;
+  for (std::size_t state = 0; state < report.dynamics->path.size(); ++state)
+    for (const auto& [group, strategy] : report.dynamics->path[state].strategies) {
+      csv.cell(state);
+      csv.cell(group);
+      csv.cell(strategy.name);
+      csv.cell(parameters_text(strategy));
+      csv.cell(report.dynamics->path[state].test_accuracy);
+      csv.end_row();
+    }
+}
+
+void write_repairs_csv(std::ostream& out, const game::Report& report) {
+  CsvWriter csv{out};
+  csv.header(
+      {"pointer", "present", "low", "high", "extra_work_before", "extra_work_after", "profit_before", "profit_after"});
+  for (const game::RepairReport& repair : report.repairs) {
+    csv.cell(repair.pointer);
+    csv.cell(text_of(repair.present));
+    csv.cell(text_of(repair.low));
+    csv.cell(repair.high ? text_of(*repair.high) : std::string{});
+    for (const double cost : {repair.costs_before.extra_work, repair.costs_after.extra_work, repair.costs_before.profit,
+                              repair.costs_after.profit})
+      csv.cell(repair.high ? std::optional{cost} : std::nullopt);
+    csv.end_row();
+  }
+}
+
+void write_incentives_json(std::ostream& out, const game::Report& report) {
+  config::JsonTextWriter json{out, config::Layout::indented};
+  json.begin_object();
+  write_incentives_members(json, report);
+  json.end_object();
+  out << '\n';
+}
+
+void write_incentives_files(const StudyDirectory& directory, const game::Report& report,
+                            std::string_view resolved_config, const Manifest& manifest) {
+  Manifest whole = manifest;
+  whole.digest = report.digest;
+  const auto write = [&](const char* name, const std::function<void(std::ostream&)>& content) {
+    whole.files.push_back(directory.write(name, content));
+  };
+  write("config.json", [&](std::ostream& out) { out << resolved_config; });
+  write("summary.json", [&](std::ostream& out) { write_incentives_json(out, report); });
+  constexpr std::pair<const char*, void (*)(std::ostream&, const game::Report&)> kTables[] = {
+      {"deviations.csv", write_deviations_csv},
+      {"pairs.csv", write_pairs_csv},
+      {"coalitions.csv", write_coalitions_csv},
+      {"path.csv", write_path_csv},
+      {"repairs.csv", write_repairs_csv}};
+  for (const auto& [name, table] : kTables) write(name, [&, table = table](std::ostream& out) { table(out, report); });
+  (void)directory.write("manifest.json", [&](std::ostream& out) { write_manifest(out, whole); });
+  (void)directory.write("report.html",
+                        [&](std::ostream& out) { render_incentives_page(out, report, resolved_config, whole); });
+}
+
+}  // namespace stakemine::report

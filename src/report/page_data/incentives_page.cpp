@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/config/json_writer.hpp"
+#include "stakemine/report/answer.hpp"
+#include "stakemine/report/incentives_report.hpp"
+#include "stakemine/report/json_members.hpp"
+#include "stakemine/report/wording.hpp"
+
+#include "report/store/incentives_json.hpp"
+#include "report/page_data/page_json.hpp"
+#include "report/page_data/page_parts.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <sstream>
+#include <string>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+using config::JsonTextWriter;
+
+constexpr std::size_t kMostPoints = 1500;
+
+// Each point is a pair of runs with the deviation that gains most: the stake of the member, and its gain.
+void write_members(JsonTextWriter& json, const game::Report& report) {
+  const auto most = std::ranges::max_element(report.deviations, {}, [](const auto& row) { return row.gain.gain; });
+  json.key("members");
+  json.begin_array();
+  std::size_t points = 0;
+  for (const game::PairRow& pair : report.pairs) {
+    if (most == report.deviations.end() || pair.strategy != most->strategy || pair.group != most->group) continue;
+    if (pair.network != 0 || pair.members != 1 || pair.pay <= 0 || ++points > kMostPoints) continue;
+    json.begin_array();
+    json.number(pair.stake);
+    json.number((pair.deviating - pair.honest) / pair.pay);
+    json.end_array();
+  }
+  json.end_array();
+}
+
+void write_coalition_tests(JsonTextWriter& json, const game::Report& report) {
+  JsonMembers members{json};
+  json.key("coalition_tests");
+  json.begin_array();
+  for (const game::CoalitionReport& coalition : report.coalitions) {
+    const auto column = [&](std::string_view key, const auto& value_of) {
+      json.key(key);
+      json.begin_array();
+      for (const game::CoalitionTest& test : coalition.tests) json.number(value_of(test));
+      json.end_array();
+    };
+    json.begin_object();
+    members.text("text", describe_coalition(coalition));
+    column("stake_share", [](const auto& test) { return test.stake_share; });
+    column("gain", [](const auto& test) { return test.gain.gain; });
+    column("low", [](const auto& test) { return test.gain.interval.low; });
+    column("high", [](const auto& test) { return test.gain.interval.high; });
+    json.end_object();
+  }
+  json.end_array();
+}
+
+void write_path(JsonTextWriter& json, const game::Report& report) {
+  if (!report.dynamics) return;
+  JsonMembers members{json};
+  members.text("end_text", describe_end(report));
+  json.key("accuracies");
+  json.begin_array();
+  for (const game::State& state : report.dynamics->path)
+    state.test_accuracy ? json.number(*state.test_accuracy) : json.null();
+  json.end_array();
+}
+
+// The sentence about honesty. If single members gain nothing, a second one names the smallest coalition that gains.
+std::string answer_text(const game::Report& report) {
+  std::string text = fmt::format("Honest work {}.", describe_honesty(report));
+  std::optional<double> least;
+  for (const game::CoalitionReport& coalition : report.coalitions)
+    if (coalition.high && (!least || *coalition.high < *least)) least = coalition.high;
+  if (least && report.honesty != game::Honesty::exploitable)
+    text += fmt::format(" But a coalition with {} of the stake gains.", format_percent(*least));
+  return text;
+}
+
+}  // namespace
+
+void render_incentives_page(std::ostream& out, const game::Report& report, std::string_view resolved_config,
+                            const Manifest& manifest) {
+  std::ostringstream text;
+  JsonTextWriter json{text, config::Layout::compact};
+  JsonMembers members{json};
+  json.begin_object();
+  write_incentives_members(json, report);
+  write_page_answer(
+      json,
+      {.text = answer_text(report),
+       .basis = fmt::format("Measured in {}; all intervals hold together with 95 %. Only {} tried, so others may "
+                            "gain more.",
+                            plural(report.runs, "run"),
+                            report.deviations.size() == 1 ? "one deviation was"
+                                                          : plural(report.deviations.size(), "deviation") + " were")});
+  members.flag("work_is_free", report.work_is_free);
+  write_members(json, report);
+  write_coalition_tests(json, report);
+  write_path(json, report);
+  write_page_config(json, resolved_config);
+  write_page_origin(json, manifest);
+  json.end_object();
+  assemble_page(out, PageKind::incentives, without_markup(std::move(text).str()));
+}
+
+}  // namespace stakemine::report

@@ -1,0 +1,290 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/page_data/page_data.hpp"
+
+#include "stakemine/config/json_writer.hpp"
+#include "stakemine/report/answer.hpp"
+#include "stakemine/report/json_members.hpp"
+#include "stakemine/report/tables.hpp"
+#include "stakemine/report/wording.hpp"
+
+#include "report/page_data/page_json.hpp"
+#include "report/page_data/shares.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <numeric>
+#include <set>
+#include <sstream>
+#include <vector>
+
+namespace stakemine::report {
+namespace {
+
+using config::JsonTextWriter;
+using experiment::MinerTable;
+using experiment::RunResult;
+
+constexpr std::size_t kMostMiners = 2000, kMostRounds = 2000, kTopMiners = 50, kMostGroups = 30;
+
+void write_rounds(JsonTextWriter& json, const RunResult& result) {
+  JsonMembers members{json};
+  const auto& rounds = result.rounds;
+  const auto steps = even_steps(rounds.size(), kMostRounds);
+  const auto column = [&](std::string_view name, std::string_view metric) {
+    const protocol::MetricId id{metric};
+    json.key(name);
+    json.begin_array();
+    for (const std::size_t step : steps) {
+      const auto value = rounds[step].metrics[id];
+      value ? json.number(*value) : json.null();
+    }
+    json.end_array();
+  };
+  std::vector<std::uint64_t> numbers;
+  for (const std::size_t step : steps) numbers.push_back(rounds[step].round);
+  json.key("rounds");
+  json.begin_object();
+  members.count("total", result.summary.rounds);
+  members.counts("round", numbers);
+  column("time_s", "virtual_time_s");
+  for (const char* metric : {"duration_s", "last_compute_s", "bytes", "train_loss", "test_accuracy", "reward_gini",
+                             "stake_gini", "commit_latency_s", "epsilon"})
+    column(metric, metric);
+  json.end_object();
+
+  // The curves use the same rounds; a baseline has one entry per round, beginning with the first.
+  json.key("baseline_curves");
+  json.begin_array();
+  if (result.summary.attack) {
+    for (const auto& baseline : result.summary.attack->baselines) {
+      const auto curve = [&](std::string_view name, const std::vector<double>& by_round) {
+        std::vector<double> values;
+        for (const std::size_t step : steps) {
+          if (step < by_round.size()) values.push_back(by_round[step]);
+        }
+        members.numbers(name, values);
+      };
+      json.begin_object();
+      curve("test_accuracy", baseline.accuracy_by_round);
+      curve("train_loss", baseline.loss_by_round);
+      json.end_object();
+    }
+  }
+  json.end_array();
+}
+
+// Writes the value of each round metric for the whole run, including metrics of stages that this page does not know.
+void write_metrics(JsonTextWriter& json, const experiment::Summary& summary) {
+  static constexpr const char* kCombined[] = {"sum", "mean", "last value", "maximum"};  // by protocol::Combine
+  JsonMembers members{json};
+  json.key("metrics");
+  json.begin_array();
+  for (std::size_t i = 0; i < summary.metrics.size(); ++i) {
+    if (!summary.metrics[i]) continue;
+    const protocol::Metric& metric = protocol::round_metrics()[i];
+    json.begin_object();
+    members.text("name", std::string{metric.name});
+    members.text("unit", std::string{metric.unit});
+    members.text("combined", kCombined[static_cast<std::size_t>(metric.combine)]);
+    members.number("value", *summary.metrics[i]);
+    json.end_object();
+  }
+  json.end_array();
+}
+
+struct Shares {
+  std::vector<double> stake, work, done, rewards, contribution;  // work: assigned; done: really done
+};
+
+void write_lorenz(JsonTextWriter& json, const Shares& shares) {
+  JsonMembers members{json};
+  const auto curve = [&](std::string_view name, const std::vector<double>& of) {
+    const LorenzCurve points = lorenz_curve(of);
+    if (points.held.empty()) return;
+    json.key(name);
+    json.begin_object();
+    members.numbers("population", points.population);
+    members.numbers("held", points.held);
+    json.end_object();
+  };
+  json.key("lorenz");
+  json.begin_object();
+  curve("stake", shares.stake);
+  curve("work", shares.work);
+  curve("rewards", shares.rewards);
+  json.end_object();
+}
+
+// The miners and groups that the page shows. There may be as many groups as miners.
+struct Selection {
+  std::vector<std::uint32_t> scatter, top;       // miners
+  std::vector<std::uint32_t> groups;             // ascending
+  std::map<std::uint32_t, std::uint32_t> place;  // from a group to its index in `groups`
+};
+
+struct GroupShares {
+  std::uint64_t miners = 0;
+  double stake = 0, work = 0, done = 0, rewards = 0;
+};
+
+std::vector<GroupShares> shares_of_groups(const MinerTable& miners, const Shares& shares) {
+  std::vector<GroupShares> groups(miners.group_names.size());
+  for (std::size_t i = 0; i < miners.size(); ++i) {
+    GroupShares& group = groups[miners.group[i]];
+    ++group.miners;
+    group.stake += shares.stake[i];
+    group.work += shares.work[i];
+    group.done += shares.done[i];
+    group.rewards += shares.rewards[i];
+  }
+  return groups;
+}
+
+Selection select(const MinerTable& miners, const std::vector<GroupShares>& groups) {
+  constexpr std::string_view kHonest = "honest";
+  std::vector<bool> dishonest(miners.size());
+  for (std::size_t i = 0; i < miners.size(); ++i)
+    if (miners.behavior_names[miners.group[i]] != kHonest) dishonest[i] = true;
+  Selection selection;
+  selection.top = by_stake(miners.stake);
+  selection.scatter = sample(selection.top, dishonest, kMostMiners);
+  selection.top.resize(std::min(selection.top.size(), kTopMiners));
+
+  std::vector<std::uint32_t> largest(groups.size());
+  std::iota(largest.begin(), largest.end(), 0U);
+  if (largest.size() > kMostGroups) {
+    std::ranges::stable_sort(largest, std::greater<>{}, [&](std::uint32_t group) { return groups[group].stake; });
+    largest.resize(kMostGroups);
+  }
+  std::set<std::uint32_t> needed(largest.begin(), largest.end());
+  for (const auto* shown : {&selection.scatter, &selection.top})
+    for (const std::uint32_t miner : *shown) needed.insert(miners.group[miner]);
+  selection.groups.assign(needed.begin(), needed.end());
+  for (const std::uint32_t group : selection.groups)
+    selection.place[group] = static_cast<std::uint32_t>(selection.place.size());
+  return selection;
+}
+
+void write_groups(JsonTextWriter& json, const MinerTable& miners, const std::vector<GroupShares>& groups,
+                  const Selection& selection) {
+  JsonMembers members{json};
+  members.count("groups_total", groups.size());
+  json.key("groups");
+  json.begin_array();
+  for (const std::uint32_t i : selection.groups) {
+    json.begin_object();
+    members.text("name", miners.group_names[i]);
+    members.text("behavior", miners.behavior_names[i]);
+    members.flag("honest", miners.behavior_names[i] == "honest");
+    members.count("miners", groups[i].miners);
+    members.number("stake", groups[i].stake);
+    members.number("work", groups[i].work);
+    members.number("done", groups[i].done);
+    members.number("rewards", groups[i].rewards);
+    json.end_object();
+  }
+  json.end_array();
+}
+
+template <typename Column>
+auto picked(const Column& column, const std::vector<std::uint32_t>& indices) {
+  std::vector<typename Column::value_type> values;
+  values.reserve(indices.size());
+  for (const std::uint32_t index : indices) values.push_back(column[index]);
+  return values;
+}
+
+std::vector<std::uint32_t> group_places(const MinerTable& miners, const std::vector<std::uint32_t>& shown,
+                                        const Selection& selection) {
+  std::vector<std::uint32_t> places;
+  places.reserve(shown.size());
+  for (const std::uint32_t miner : shown) places.push_back(selection.place.at(miners.group[miner]));
+  return places;
+}
+
+void write_miners(JsonTextWriter& json, const MinerTable& miners, const Shares& shares, const Selection& selection) {
+  const auto& shown = selection.scatter;
+  const auto& ranked = selection.top;
+  JsonMembers members{json};
+  json.key("scatter");
+  json.begin_object();
+  members.count("total", miners.size());
+  members.counts("miner", shown);
+  members.counts("group", group_places(miners, shown, selection));
+  members.numbers("stake", picked(shares.stake, shown));
+  members.numbers("work", picked(shares.work, shown));
+  members.numbers("done", picked(shares.done, shown));
+  members.numbers("rewards", picked(shares.rewards, shown));
+  if (!shares.contribution.empty()) members.numbers("contribution", picked(shares.contribution, shown));
+  if (!miners.epsilon.empty()) members.numbers("epsilon", picked(miners.epsilon, shown));
+  json.end_object();
+
+  json.key("top");
+  json.begin_object();
+  members.counts("miner", ranked);
+  if (!miners.names.empty()) members.texts("name", picked(miners.names, ranked));
+  members.counts("group", group_places(miners, ranked, selection));
+  members.numbers("stake", picked(miners.stake, ranked));
+  members.numbers("stake_share", picked(shares.stake, ranked));
+  members.counts("shards", picked(miners.shards, ranked));
+  members.numbers("quota", picked(miners.quota, ranked));
+  members.numbers("work_share", picked(shares.work, ranked));
+  members.counts("results", picked(miners.results, ranked));
+  members.numbers("compute_s", picked(miners.compute_s, ranked));
+  members.counts("reward", picked(miners.reward, ranked));
+  members.numbers("speed_flops", picked(miners.speed_flops, ranked));
+  members.numbers("latency_s", picked(miners.latency_s, ranked));
+  members.numbers("bandwidth_bps", picked(miners.bandwidth_bps, ranked));
+  json.end_object();
+}
+
+}  // namespace
+
+std::string page_data(const RunResult& result, std::string_view resolved_config, const Manifest& manifest) {
+  std::vector<double> contribution = result.miners.contribution;
+  for (double& one : contribution) one = std::max(0.0, one);  // a harmful miner deserves no reward
+  const Shares shares{.stake = shares_of(result.miners.stake),
+                      .work = shares_of(result.miners.shards),
+                      .done = shares_of(result.miners.shards_done),
+                      .rewards = shares_of(result.miners.reward),
+                      .contribution = shares_of(contribution)};
+  std::ostringstream text;
+  JsonTextWriter json{text, config::Layout::compact};
+  JsonMembers members{json};
+  json.begin_object();
+  json.key("summary");
+  write_summary(json, result.summary);
+  write_page_answer(json, answer_of(result));
+  members.texts("story", describe(result));
+  if (result.summary.attack) members.text("attack_cost", attack_cost(*result.summary.attack));
+  write_rounds(json, result);
+  write_metrics(json, result.summary);
+  write_lorenz(json, shares);
+  const auto groups = shares_of_groups(result.miners, shares);
+  const Selection selection = select(result.miners, groups);
+  write_groups(json, result.miners, groups, selection);
+  write_miners(json, result.miners, shares, selection);
+  if (result.timeline) {
+    json.key("timeline");
+    write_timeline(json, *result.timeline);
+  }
+  json.key("phases");
+  json.begin_array();
+  for (const auto& phase : result.phases) {
+    json.begin_object();
+    members.text("name", phase.name);
+    members.number("wall_s", phase.wall_s);
+    json.end_object();
+  }
+  json.end_array();
+  write_page_config(json, resolved_config);
+  members.count("results_rows", result.results.rows.rows);
+  members.count("results_columns", result.results.columns.size());
+  write_page_origin(json, manifest);
+  members.count("threads", result.summary.threads);
+  json.end_object();
+  return without_markup(std::move(text).str());
+}
+
+}  // namespace stakemine::report

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/store/incentives_json.hpp"
+
+#include "stakemine/report/json_members.hpp"
+
+#include <optional>
+#include <vector>
+
+namespace stakemine::report {
+namespace {
+
+class IncentivesJson {
+ public:
+  explicit IncentivesJson(config::JsonWriter& json) : json_(json), members_(json) {}
+
+  void write(const game::Report& report) {
+    members_.text("description", report.description);
+    members_.count("seed", report.seed);
+    members_.flag("interrupted", !report.is_complete);
+    json_.key("honesty");
+    report.honesty ? json_.string(name_of(*report.honesty)) : json_.null();
+    members_.number("tolerance", report.tolerance);
+    members_.number("test_accuracy", report.test_accuracy);
+    list("deviations", report.deviations, [&](const game::GainRow& row) { write_row(row); });
+    list("coalitions", report.coalitions, [&](const game::CoalitionReport& coalition) { write_coalition(coalition); });
+    if (report.dynamics) write_dynamics(*report.dynamics);
+    list("repairs", report.repairs, [&](const game::RepairReport& repair) {
+      members_.text("pointer", repair.pointer);
+      value("present", repair.present);
+      value("low", repair.low);
+      value("high", repair.high.value_or(config::Value{}));
+      if (!repair.high) return;
+      members_.number("extra_work_before", repair.costs_before.extra_work);
+      members_.number("extra_work_after", repair.costs_after.extra_work);
+      members_.number("profit_before", repair.costs_before.profit);
+      members_.number("profit_after", repair.costs_after.profit);
+    });
+    members_.count("runs", report.runs);
+    members_.text("digest", report.digest);
+  }
+
+ private:
+  template <class Items, class Write>
+  void list(std::string_view key, const Items& items, const Write& write) {
+    json_.key(key);
+    json_.begin_array();
+    for (const auto& item : items) {
+      json_.begin_object();
+      write(item);
+      json_.end_object();
+    }
+    json_.end_array();
+  }
+
+  void value(std::string_view key, const config::Value& value) {
+    json_.key(key);
+    json_.value(value);
+  }
+
+  void write_strategy(const game::StrategyReport& strategy) {
+    members_.text("name", strategy.name);
+    json_.key("parameters");
+    json_.begin_object();
+    for (const auto& [pointer, parameter] : strategy.parameters) value(pointer, parameter);
+    json_.end_object();
+  }
+
+  void write_gain(const statistics::PairedGain& gain, std::uint64_t pairs) {
+    members_.number("gain", gain.gain);
+    members_.number("low", gain.interval.low);
+    members_.number("high", gain.interval.high);
+    members_.count("pairs", pairs);
+    members_.text("verdict", name_of(gain.verdict));
+  }
+
+  void write_row(const game::GainRow& row) {
+    members_.text("group", row.group);
+    write_strategy(row.strategy);
+    members_.text("member", row.member);
+    write_gain(row.gain, row.pairs);
+  }
+
+  void write_coalition(const game::CoalitionReport& coalition) {
+    members_.text("group", coalition.group);
+    write_strategy(coalition.strategy);
+    members_.text("order", coalition.order);
+    members_.number("low", coalition.low);
+    json_.key("high");
+    coalition.high ? json_.number(*coalition.high) : json_.null();
+    json_.key("members");
+    coalition.members ? json_.unsigned_integer(*coalition.members) : json_.null();
+  }
+
+  void write_dynamics(const game::DynamicsReport& dynamics) {
+    json_.key("dynamics");
+    json_.begin_object();
+    members_.text("status", name_of(dynamics.status));
+    json_.key("path");
+    json_.begin_array();
+    for (const game::State& state : dynamics.path) {
+      json_.begin_object();
+      for (const auto& [group, strategy] : state.strategies) {
+        json_.key(group);
+        json_.begin_object();
+        write_strategy(strategy);
+        json_.end_object();
+      }
+      json_.end_object();
+    }
+    json_.end_array();
+    list("shares", dynamics.shares, [&](const auto& entry) {
+      members_.text("group", dynamics.mixed_group);
+      write_strategy(entry.first);
+      members_.number("share", entry.second);
+    });
+    members_.number("test_accuracy", dynamics.test_accuracy);
+    json_.end_object();
+  }
+
+  config::JsonWriter& json_;
+  JsonMembers members_;
+};
+
+}  // namespace
+
+void write_incentives_members(config::JsonWriter& json, const game::Report& report) {
+  IncentivesJson{json}.write(report);
+}
+
+}  // namespace stakemine::report

@@ -1,0 +1,275 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/report/run_directory.hpp"
+
+#include "stakemine/core/assert.hpp"
+#include "stakemine/core/error.hpp"
+#include "stakemine/engine/workers.hpp"
+#include "stakemine/report/output_file.hpp"
+#include "stakemine/report/page.hpp"
+#include "stakemine/report/tables.hpp"
+
+#include "report/store/create_parents.hpp"
+#include "report/page_data/page_json.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <fstream>
+#include <functional>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <system_error>
+
+#include <fcntl.h>
+#include <fmt/core.h>
+#include <unistd.h>
+
+namespace stakemine::report {
+namespace {
+
+namespace fs = std::filesystem;
+
+// All files that `run` and `stress` write. Other files belong to the user.
+constexpr std::array<std::string_view, 12> kRunFiles{"config.json", "manifest.json", "summary.json", "timeline.json",
+                                                     "rounds.csv",  "miners.csv",    "results.csv",  "baselines.csv",
+                                                     "stress.csv",  "trace.json",    "report.html",  "model.json"};
+
+bool is_run_file(std::string_view name) {
+  return std::ranges::find(kRunFiles, name) != kRunFiles.end();
+}
+
+// Returns an absolute path, which does not depend on later changes of the working directory, without a trailing slash.
+fs::path normal_path(const fs::path& path) {
+  if (path.empty()) throw UserError("--out: the run directory's name is empty");
+  std::error_code error;
+  fs::path normal = fs::absolute(path, error).lexically_normal();
+  if (error) throw UserError(fmt::format("{}: {}", path.string(), error.message()));
+  if (!normal.has_filename()) normal = normal.parent_path();
+  if (!normal.has_filename()) throw UserError(fmt::format("{}: not a name for a run directory", path.string()));
+  return normal;
+}
+
+// Includes symbolic links without a target, and paths that cannot be examined.
+bool is_name_taken(const fs::path& path) {
+  std::error_code error;
+  return fs::symlink_status(path, error).type() != fs::file_type::not_found &&
+         error != std::errc::no_such_file_or_directory && error != std::errc::not_a_directory;
+}
+
+// Other programs write a manifest.json, too. Only that of a run contains the source's "git_id".
+bool is_manifest(const fs::path& file) {
+  std::error_code ignored;
+  if (!fs::is_regular_file(file, ignored)) return false;
+  std::ifstream in{file, std::ios::binary};
+  std::string beginning(512, ' ');
+  in.read(beginning.data(), static_cast<std::streamsize>(beginning.size()));
+  return beginning.find("\"git_id\"") != std::string::npos;
+}
+
+// Protects the user's files from a mistaken `--force`: only run directories and empty folders may be replaced.
+bool may_be_replaced(const fs::path& path) {
+  std::error_code ignored;
+  if (fs::symlink_status(path, ignored).type() != fs::file_type::directory) return false;
+  if (OwnedFolder::is_empty(path)) return true;
+  return fs::is_regular_file(path / "summary.json", ignored) && is_manifest(path / "manifest.json");
+}
+
+int rename_with(const fs::path& from, const fs::path& to, unsigned flags) {
+  if (::renameat2(AT_FDCWD, from.c_str(), AT_FDCWD, to.c_str(), flags) == 0) return 0;
+  return errno;
+}
+
+bool is_unsupported(int reason) {
+  return reason == EINVAL || reason == ENOSYS || reason == ENOTSUP;
+}
+
+// rename(2) alone would silently replace a file or an empty folder.
+int rename_to_free_name(const fs::path& from, const fs::path& to) {
+  const int reason = rename_with(from, to, RENAME_NOREPLACE);
+  if (!is_unsupported(reason)) return reason;
+  return is_name_taken(to) ? EEXIST : rename_with(from, to, 0);
+}
+
+// Replaces `old` by `fresh`. Returns the new path of the old folder, or nullopt if nothing was changed.
+std::optional<fs::path> swap_folders(const fs::path& fresh, const fs::path& old) {
+  const int reason = rename_with(fresh, old, RENAME_EXCHANGE);
+  if (reason == 0) return fresh;
+  if (!is_unsupported(reason)) return std::nullopt;
+  fs::path aside;
+  for (int number = 1; aside.empty() || is_name_taken(aside); ++number)
+    aside = old.string() + fmt::format(".replaced-{}", number);
+  if (rename_to_free_name(old, aside) != 0) return std::nullopt;
+  if (rename_to_free_name(fresh, old) == 0) return aside;
+  rename_to_free_name(aside, old);
+  return std::nullopt;
+}
+
+void move_user_files(const fs::path& from, const fs::path& to) {
+  std::vector<fs::path> names;
+  std::error_code error;
+  for (fs::directory_iterator entry{from, error}, end; !error && entry != end; entry.increment(error))
+    names.push_back(entry->path().filename());
+  for (const fs::path& name : names)
+    if (name != OwnedFolder::kMark && !is_run_file(name.string())) rename_to_free_name(from / name, to / name);
+}
+
+// Returns the file's name and hash.
+template <typename Content>
+NamedHash write_file(const fs::path& path, Content&& content) {
+  OutputFile file{path};
+  content(static_cast<std::ostream&>(file));
+  file.finish();
+  return {path.filename().string(), file.hash()};
+}
+
+}  // namespace
+
+RunDirectory::RunDirectory(const fs::path& target) : target_(normal_path(target)) {
+  std::string reason;
+  OwnedFolder::Claim claim = OwnedFolder::Claim::foreign;
+  try {
+    created_parents_ = create_parents(target_);
+    // If the user has a folder of that name, every run to this target uses the next number.
+    for (int number = 1; claim == OwnedFolder::Claim::foreign; ++number)
+      claim = partial_.claim(target_.string() + fmt::format(".partial-{}", number));
+  } catch (const RunError& failure) {
+    reason = failure.what();
+  }
+  if (claim == OwnedFolder::Claim::taken) {
+    partial_.remove_files(is_run_file);  // a killed run may have left some
+    return;
+  }
+  for (const fs::path& parent : created_parents_) ::rmdir(parent.c_str());
+  if (claim == OwnedFolder::Claim::in_use)
+    throw InUseError(fmt::format("{}: another process is writing this run; wait until it ends, or name another --out",
+                                 target_.string()));
+  throw UserError(fmt::format("{}: the run directory cannot be written: {}", target_.string(), reason));
+}
+
+RunDirectory::RunDirectory(const fs::path& target, Overwrite overwrite) : RunDirectory(target) {
+  check_target(overwrite);
+}
+
+RunDirectory::~RunDirectory() {
+  if (!partial_.is_held()) return;
+  partial_.remove_files(is_run_file);
+  partial_.release();
+  for (const fs::path& parent : created_parents_) ::rmdir(parent.c_str());
+}
+
+void RunDirectory::check_target(Overwrite overwrite) {
+  overwrite_ = overwrite;
+  if (!is_name_taken(target_)) return;
+  if (overwrite == Overwrite::refuse)
+    throw UserError(
+        fmt::format("{}: exists already; name another --out, or replace it with --force", target_.string()));
+  if (!may_be_replaced(target_))
+    throw UserError(
+        fmt::format("{}: is something else than a run directory, which --force does not replace; name another --out",
+                    target_.string()));
+}
+
+void RunDirectory::write(const experiment::RunResult& result, std::string_view resolved_config,
+                         const Manifest& manifest) {
+  STAKEMINE_ASSERT(partial_.is_held());
+  const unsigned threads = engine::worker_count(static_cast<unsigned>(result.summary.threads));
+  Manifest complete = manifest;
+  complete.phases = result.phases;
+  std::vector<std::pair<const char*, std::function<void(std::ostream&)>>> files;
+  files.emplace_back("config.json", [&](std::ostream& out) {
+    out << resolved_config;
+    if (!resolved_config.ends_with('\n')) out << '\n';
+  });
+  files.emplace_back("summary.json", [&](std::ostream& out) { write_summary_json(out, result.summary); });
+  if (result.timeline)
+    files.emplace_back("timeline.json", [&](std::ostream& out) {
+      config::JsonTextWriter json{out, config::Layout::indented};
+      write_timeline(json, *result.timeline);
+      out << '\n';
+    });
+  files.emplace_back("rounds.csv", [&](std::ostream& out) {
+    result.all_rounds ? write_rounds_csv(out, result.all_rounds) : write_rounds_csv(out, result.rounds);
+  });
+  files.emplace_back("miners.csv",
+                     [&](std::ostream& out) { write_miners_csv(out, result.miners, engine::block_runner(threads)); });
+  if (result.summary.attack && result.summary.attack->baselines.size() > 1)
+    files.emplace_back("baselines.csv", [&](std::ostream& out) { write_baselines_csv(out, *result.summary.attack); });
+  if (result.model)
+    files.emplace_back("model.json", [&](std::ostream& out) { learning::write_trained_model(out, *result.model); });
+  if (!result.results.columns.empty())
+    files.emplace_back("results.csv", [&](std::ostream& out) { write_results_csv(out, result.results); });
+  complete.files.resize(files.size());
+  // The manifest does not list the page, because the page contains the manifest.
+  files.emplace_back("report.html", [&](std::ostream& out) { render_report(out, result, resolved_config, manifest); });
+
+  (void)engine::run_jobs(files.size(), threads, {}, [&](std::uint64_t index) {
+    const NamedHash written = write_file(partial() / files[index].first, files[index].second);
+    if (index < complete.files.size()) complete.files[index] = written;
+    return [] {};
+  });
+  write_file(partial() / "manifest.json", [&](std::ostream& out) { write_manifest(out, complete); });
+}
+
+fs::path RunDirectory::publish() {
+  STAKEMINE_ASSERT(partial_.is_held());
+  sync_directory(partial());
+  fs::path place = target_;
+  if (overwrite_ == Overwrite::refuse || !may_be_replaced(target_) || !replace_target()) {
+    int reason = rename_to_free_name(partial(), place);
+    for (int number = 2; reason == EEXIST; ++number) {
+      place = target_.string() + fmt::format("-{}", number);
+      reason = rename_to_free_name(partial(), place);
+    }
+    if (reason != 0) {
+      partial_.give_to_user();
+      throw RunError(fmt::format("{}: the run directory cannot get this name ({}); the result is in {}",
+                                 target_.string(), std::strerror(reason), partial().string()));
+    }
+    partial_.give_to_user();
+    sync_directory(place.parent_path());
+  }
+  return place;
+}
+
+bool RunDirectory::replace_target() {
+  // The mark on the old folder lets the next run finish the replacement if this process is killed.
+  OwnedFolder old;
+  try {
+    if (old.adopt(target_) != OwnedFolder::Claim::taken) return false;
+  } catch (const std::runtime_error&) {
+    return false;
+  }
+  const auto aside = swap_folders(partial(), target_);
+  if (!aside) return false;
+  old.set_path(*aside);
+  partial_.give_to_user();
+  sync_directory(target_.parent_path());
+  move_user_files(*aside, target_);
+  old.remove_files(is_run_file);
+  old.release();
+  if (::rmdir(aside->c_str()) != 0) left_behind_ = *aside;
+  return true;
+}
+
+void write_run_directory(const fs::path& target, Overwrite overwrite, const experiment::RunResult& result,
+                         std::string_view resolved_config, const Manifest& manifest) {
+  RunDirectory directory{target, overwrite};
+  directory.write(result, resolved_config, manifest);
+  if (const fs::path place = directory.publish(); place != directory.target())
+    throw RunError(fmt::format("{}: something else took this name during the run; the result is in {}",
+                               directory.target().string(), place.string()));
+}
+
+void remove_run_directory(const fs::path& folder) {
+  OwnedFolder old;
+  if (!OwnedFolder::is_marked(folder) && !may_be_replaced(folder)) return;
+  if (old.adopt(folder) != OwnedFolder::Claim::taken) return;
+  old.remove_files(is_run_file);
+  old.release();
+  ::rmdir(folder.c_str());
+}
+
+}  // namespace stakemine::report

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/store/stored_summary.hpp"
+
+#include "stakemine/config/json.hpp"
+#include "stakemine/core/digest.hpp"
+#include "stakemine/core/error.hpp"
+#include "stakemine/report/result_members.hpp"
+
+#include <fstream>
+#include <iterator>
+#include <system_error>
+#include <vector>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+template <class Report>
+Report read(const config::Value& document, const std::string& file) {
+  MembersReader io{document, file};
+  Report report;
+  members_of(io, report);
+  return report;
+}
+
+}  // namespace
+
+std::string text_of(const std::filesystem::path& file) {
+  std::error_code ignored;
+  std::ifstream in{file, std::ios::binary};
+  if (!in || !std::filesystem::is_regular_file(file, ignored))
+    throw UserError(fmt::format("{}: no such file, or it can't be read", file.string()));
+  return {std::istreambuf_iterator<char>(in), std::istreambuf_iterator<char>()};
+}
+
+experiment::Summary summary_from(const config::Value& document, const std::string& file) {
+  return read<experiment::Summary>(document, file);
+}
+
+experiment::Timeline timeline_from(const config::Value& document, const std::string& file) {
+  return read<experiment::Timeline>(document, file);
+}
+
+Manifest manifest_from(const config::Value& document, const std::string& file) {
+  return read<Manifest>(document, file);
+}
+
+std::string hash_of_manifest(const config::Value& document) {
+  config::Value others = document;
+  std::erase_if(others.object(), [](const config::Entry& entry) { return entry.key == kManifestHash; });
+  return fmt::format("{:016x}", hash_text(config::to_json(others)));
+}
+
+}  // namespace stakemine::report

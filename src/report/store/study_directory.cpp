@@ -1,0 +1,255 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/report/study_directory.hpp"
+
+#include "stakemine/core/error.hpp"
+#include "stakemine/core/owned_folder.hpp"
+#include "stakemine/report/manifest.hpp"
+#include "stakemine/report/output_file.hpp"
+#include "stakemine/report/run_directory.hpp"
+
+#include "report/store/create_parents.hpp"
+
+#include <algorithm>
+#include <array>
+#include <fstream>
+#include <map>
+#include <stdexcept>
+#include <string>
+#include <system_error>
+#include <vector>
+
+#include <fcntl.h>
+#include <fmt/core.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+namespace stakemine::report {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::string_view kPartial = ".partial-";
+
+// All files that `sweep` and `scale` write, except the journal and runs/. Other files belong to the user.
+constexpr std::array<std::string_view, 14> kStudyFiles{
+    "sweep.json", "scale.json", "config.json", "manifest.json",     "sweep.csv",      "scale.csv",    "summary.csv",
+    "limits.csv", "fits.csv",   "times.csv",   "times_summary.csv", "times_fits.csv", "failures.csv", "report.html"};
+
+bool is_study_file(std::string_view name) {
+  return std::ranges::find(kStudyFiles, name) != kStudyFiles.end();
+}
+
+// Returns a free name for the unfinished version of a file.
+fs::path partial_name(const fs::path& file) {
+  fs::path name;
+  for (int number = 0; name.empty() || path_exists(name); ++number)
+    name = fmt::format("{}{}{}-{}", file.string(), kPartial, ::getpid(), number);
+  return name;
+}
+
+bool is_partial_file(std::string_view name) {
+  const std::size_t end = name.find(kPartial);
+  if (end == std::string_view::npos || !(is_study_file(name.substr(0, end)) || name.substr(0, end) == kJournalName))
+    return false;
+  return name.substr(end + kPartial.size()).find_first_not_of("0123456789-") == std::string_view::npos;
+}
+
+void rename_file(const fs::path& from, const fs::path& to) {
+  if (::rename(from.c_str(), to.c_str()) != 0) throw_errno("name", to);
+}
+
+constexpr const char* kParts = "parts";
+
+bool contains_study(const fs::path& folder) {
+  return has_journal(folder) || !part_folders(folder).empty();
+}
+
+// Follows a symbolic link only if it belongs to this user, since another user's link may lead anywhere.
+fs::path resolve_own_link(const fs::path& path) {
+  struct stat status {};
+  std::error_code error;
+  if (::lstat(path.c_str(), &status) != 0 || !S_ISLNK(status.st_mode) || status.st_uid != ::geteuid()) return path;
+  fs::path folder = fs::canonical(path, error);
+  return error ? path : folder;
+}
+
+// Removes the unfinished files of killed processes. A process that is still writing holds a lock on its file.
+void remove_partial_files(const fs::path& folder) {
+  std::vector<fs::path> partial;
+  std::error_code ignored;
+  for (const auto& entry : fs::directory_iterator(folder, ignored))
+    if (is_partial_file(entry.path().filename().string())) partial.push_back(entry.path());
+  for (const fs::path& file : partial)
+    if (const auto opened = FileDescriptor::try_open(file, O_RDWR | O_NOFOLLOW | O_NONBLOCK);
+        opened.is_open() && opened.try_lock())
+      fs::remove(file, ignored);
+}
+
+void remove_kept_runs(const fs::path& runs) {
+  std::vector<fs::path> folders;
+  std::error_code ignored;
+  if (!fs::is_directory(fs::symlink_status(runs, ignored))) return;
+  for (const auto& entry : fs::directory_iterator(runs, ignored))
+    if (entry.path().filename().string().starts_with("cell-")) folders.push_back(entry.path());
+  for (const fs::path& folder : folders) remove_run_directory(folder);
+  ::rmdir(runs.c_str());
+}
+
+void remove_parts(const fs::path& study) {
+  std::vector<OwnedFolder> parts;
+  for (const fs::path& part : part_folders(study))
+    if (parts.emplace_back().adopt(part) != OwnedFolder::Claim::taken)
+      throw InUseError(fmt::format("{}: another process is writing this part; wait until it ends", part.string()));
+  for (OwnedFolder& part : parts) {
+    (void)part.remove_files([](std::string_view name) { return is_study_file(name) || name == kJournalName; });
+    const fs::path path = part.path();
+    part.release();
+    ::rmdir(path.c_str());
+  }
+  ::rmdir((study / kParts).c_str());
+}
+
+// Appends what the journal does not have yet: results, and failures of trials without any record.
+void add_parts(const fs::path& study, std::string_view identity, study::Journal& journal) {
+  std::map<std::uint64_t, bool> has_result;
+  for (const study::TrialRecord& record : journal.records()) has_result[record.trial] = record.failure.empty();
+  const std::vector<NamedHash> own = parse_hashes(identity);
+  for (const fs::path& part : part_folders(study)) {
+    const fs::path file = part / kJournalName;
+    study::StoredTrials stored = study::Journal::read(file);
+    for (const NamedHash& hash : stored.identity)
+      if (const auto same = std::ranges::find(own, hash.name, &NamedHash::name); same != own.end() && *same != hash)
+        throw UserError(
+            fmt::format("{}: belongs to another study (changed since: {}), and the results must not be "
+                        "mixed; undo the change, or start again with --force",
+                        file.string(), hash.name));
+    for (study::TrialRecord& record : stored.records) {
+      const auto known = has_result.find(record.trial);
+      if (known != has_result.end() && (known->second || !record.failure.empty())) continue;
+      has_result[record.trial] = record.failure.empty();
+      journal.append(std::move(record));
+    }
+  }
+}
+
+// An InUseError, because another process may have created the folder a moment ago.
+InUseError exists_already(const fs::path& target) {
+  return InUseError(fmt::format(
+      "{}: exists already; resume it with --resume, start again with --force, or name another --out", target.string()));
+}
+
+UserError not_a_study(const fs::path& target) {
+  return UserError(fmt::format("{}: not the folder of a study; name another --out", target.string()));
+}
+
+}  // namespace
+
+fs::path part_folder(const fs::path& study, const study::Part& part) {
+  return study / kParts / fmt::format("{}-of-{}", part.number, part.of);
+}
+
+std::vector<fs::path> part_folders(const fs::path& study) {
+  std::vector<fs::path> folders;
+  std::error_code ignored;
+  for (const auto& entry : fs::directory_iterator(study / kParts, ignored))
+    if (has_journal(entry.path())) folders.push_back(entry.path());
+  std::ranges::sort(folders);
+  return folders;
+}
+
+// A killed process may have left a journal that ends within its first word.
+bool has_journal(const fs::path& folder) {
+  constexpr std::string_view kBeginning = "stakemine-trials";
+  std::error_code ignored;
+  const fs::path journal = folder / kJournalName;
+  if (!fs::is_regular_file(fs::symlink_status(journal, ignored))) return false;
+  std::ifstream in{journal, std::ios::binary};
+  std::string beginning(kBeginning.size(), ' ');
+  in.read(beginning.data(), static_cast<std::streamsize>(beginning.size()));
+  return kBeginning.starts_with(std::string_view{beginning}.substr(0, static_cast<std::size_t>(in.gcount())));
+}
+
+StudyDirectory::StudyDirectory(const fs::path& path, StudyStart start) : start_(start) {
+  fs::path target = fs::absolute(path).lexically_normal();
+  if (!target.has_filename()) target = target.parent_path();
+  target = resolve_own_link(target);
+  if (path_exists(target) && !OwnedFolder::is_empty(target) && !contains_study(target)) {
+    if (start == StudyStart::fresh) throw exists_already(target);
+    throw not_a_study(target);
+  }
+  OwnedFolder::Claim claim{};
+  try {
+    (void)create_parents(target);
+    claim = folder_.adopt(target);
+  } catch (const std::runtime_error& error) {
+    throw UserError(fmt::format("{}: cannot be written: {}", target.string(), error.what()));
+  }
+  if (claim == OwnedFolder::Claim::in_use)
+    throw InUseError(fmt::format("{}: another process is writing this study; wait until it ends, or name another --out",
+                                 target.string()));
+  if (claim == OwnedFolder::Claim::foreign) throw not_a_study(target);
+  if (start == StudyStart::fresh && contains_study(target)) throw exists_already(target);
+}
+
+study::Journal StudyDirectory::open(std::vector<NamedHash> identity) {
+  identity.push_back(hash_of(begin_manifest({})));
+  const std::string identity_text = join_hashes(identity);
+  const fs::path file = path() / kJournalName;
+  if (start_ == StudyStart::resume || !contains_study(path())) {
+    const bool is_begun = has_journal(path());
+    auto journal = is_begun ? study::Journal::resume(file, identity_text) : study::Journal::begin(file, identity_text);
+    if (is_begun) remove_partial_files(path());
+    folder_.sync();
+    add_parts(path(), identity_text, journal);
+    return journal;
+  }
+  remove_parts(path());
+  remove_partial_files(path());
+  remove_kept_runs(path() / "runs");
+  folder_.remove_files(is_study_file);
+  // The old journal is replaced last and in one step, so that the study can be resumed if the process is killed.
+  const fs::path partial = partial_name(file);
+  auto journal = study::Journal::begin(partial, identity_text);
+  rename_file(partial, file);
+  folder_.sync();
+  return journal;
+}
+
+NamedHash StudyDirectory::write(const fs::path& name, const std::function<void(std::ostream&)>& content) const {
+  return write_file_atomically(path() / name, content);
+}
+
+void StudyDirectory::remove(const fs::path& name) const {
+  std::error_code ignored;
+  fs::remove(path() / name, ignored);
+}
+
+NamedHash write_file_atomically(const fs::path& file, const std::function<void(std::ostream&)>& content) {
+  // Renaming would replace a device or a pipe.
+  std::error_code error;
+  if (const fs::file_status there = fs::status(file, error); fs::exists(there) && !fs::is_regular_file(there))
+    throw UserError(fmt::format("{}: not a regular file; name another one", file.string()));
+  const fs::path partial = partial_name(file);
+  NamedHash written{file.filename().string(), ""};
+  OutputFile out{partial};
+  try {
+    content(out);
+    out.finish();
+    written.hash = out.hash();
+    rename_file(partial, file);
+  } catch (...) {
+    ::unlink(partial.c_str());
+    throw;
+  }
+  sync_directory(fs::absolute(file).parent_path());
+  return written;
+}
+
+fs::path numbered_directory(const fs::path& folder, std::string_view name, StudyStart start) {
+  const auto numbered = [&](std::uint64_t k) { return folder / fmt::format("{}-{}", name, k); };
+  std::uint64_t first_free = 1;
+  while (path_exists(numbered(first_free))) ++first_free;
+  return numbered(start == StudyStart::resume && first_free > 1 ? first_free - 1 : first_free);
+}
+
+}  // namespace stakemine::report

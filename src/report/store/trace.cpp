@@ -1,0 +1,270 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/report/trace.hpp"
+
+#include "stakemine/protocol/messages.hpp"
+
+#include "report/store/trace_events.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <vector>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+constexpr std::uint32_t kNetworkProcess = 1, kMinersProcess = 2;
+constexpr TraceLane kRounds{kNetworkProcess, 0}, kNetworkFaults{kNetworkProcess, 1};
+constexpr std::string_view kTransfer = "transfer", kCompute = "compute", kIdle = "idle", kFault = "fault";
+// The largest number of slices that one request adds to a lane.
+constexpr std::uint64_t kMostSlices = 5;
+
+std::uint64_t shards_of(const protocol::EndedRequest& request, std::size_t assignment) {
+  std::uint64_t shards = 0;
+  const std::size_t end = request.assignments.end_of(assignment);
+  for (std::size_t update = request.assignments.first_update_of(assignment); update < end; ++update)
+    shards += request.plan.shards[update].count;
+  return shards;
+}
+
+}  // namespace
+
+class Trace::Picture {
+ public:
+  Picture(std::ostream& out, const TraceLimits& limits) : events_(out), limits_(limits) {}
+
+  void begin(const protocol::RunInfo& run);
+  [[nodiscard]] bool observes(Round round);
+  void draw(const protocol::EndedRequest& request);
+  void draw(const protocol::EndedWork& work);
+  void draw(const protocol::RoundRecord& record);
+  std::string finish();
+
+ private:
+  /// Times of one kind in a group. kNever, for events that did not happen, is ignored.
+  class Times {
+   public:
+    void clear() { times_.clear(); }
+    void add(VirtualTime time) {
+      if (time != kNever) times_.push_back(time);
+    }
+    [[nodiscard]] std::uint64_t count() const { return times_.size(); }
+    /// The (lower) median; nullopt if there are no times.
+    [[nodiscard]] std::optional<VirtualTime> median() {
+      if (times_.empty()) return std::nullopt;
+      const auto middle = times_.begin() + static_cast<std::ptrdiff_t>((times_.size() - 1) / 2);
+      std::ranges::nth_element(times_, middle);
+      return *middle;
+    }
+    [[nodiscard]] VirtualTime last() const { return *std::ranges::max_element(times_); }
+
+   private:
+    std::vector<VirtualTime> times_;
+  };
+
+  void draw_miners(const protocol::EndedRequest& request);
+  void draw_work(const protocol::EndedRequest& request, std::size_t assignment, TraceLane lane);
+  void draw_groups(const protocol::EndedRequest& request);
+  void draw_group(const protocol::EndedRequest& request, std::uint32_t group, std::uint64_t asked);
+  void draw_faults(VirtualTime until);
+  /// Each miner has two lanes: one for its work, and one for the times when it is down.
+  [[nodiscard]] TraceLane lane_of(std::uint32_t index) const { return {kMinersProcess, 2 * index + 1}; }
+  [[nodiscard]] TraceLane down_lane_of(std::uint32_t index) const { return {kMinersProcess, 2 * index + 2}; }
+
+  TraceEvents events_;
+  TraceLimits limits_;
+  std::optional<protocol::RunInfo> run_;
+  bool by_group_ = false;
+  std::uint32_t lanes_ = 0;
+  VirtualTime faults_drawn_{};
+  std::optional<Round> first_left_out_;
+  std::string lanes_left_out_;
+  Times began_, done_, arrived_;
+};
+
+void Trace::Picture::begin(const protocol::RunInfo& run) {
+  run_.emplace(run);
+  const protocol::Population& population = run.population;
+  by_group_ = run.is_synchronous && population.size() > limits_.lanes;
+  const std::uint64_t wanted = by_group_ ? population.groups.size() : population.size();
+  lanes_ = static_cast<std::uint32_t>(std::min(wanted, limits_.lanes));
+  if (lanes_ < wanted)
+    lanes_left_out_ =
+        fmt::format("{} after the first {} of {}", by_group_ ? "groups of miners" : "miners", lanes_, wanted);
+  events_.name_process(kNetworkProcess, "network");
+  events_.name_lane(kRounds, "rounds");
+  if (run.messages != nullptr) events_.name_lane(kNetworkFaults, "faults");
+  events_.name_process(kMinersProcess, by_group_ ? "groups of miners (times of the median miner)" : "miners");
+  for (std::uint32_t index = 0; index < lanes_; ++index) {
+    const protocol::PopulationGroup& group = population.groups[by_group_ ? index : population.group[index]];
+    events_.name_lane(lane_of(index), by_group_ ? fmt::format("{} ({} miners)", group.name, group.count)
+                                                : fmt::format("miner {} ({})", index, group.name));
+    if (run.availability != nullptr && !by_group_)
+      events_.name_lane(down_lane_of(index), fmt::format("miner {} down", index));
+  }
+}
+
+// Returns whether the next request of the round fits the limit of events. From the first one that does not, all rounds
+// are left out.
+bool Trace::Picture::observes(Round round) {
+  if (first_left_out_) return false;
+  if (events_.count() + kMostSlices * lanes_ + 2 <= limits_.events) return true;
+  first_left_out_ = round;
+  return false;
+}
+
+void Trace::Picture::draw(const protocol::EndedRequest& request) {
+  events_.slice(kRounds,
+                {request.is_repeated_work ? "reassignment" : "request", kTransfer, request.sent, request.ended},
+                {{"round", request.round},
+                 {"requests", request.assignments.actor.size()},
+                 {"responses", request.responses.count},
+                 {"cancelled", request.responses.cancelled}});
+  by_group_ ? draw_groups(request) : draw_miners(request);
+  draw_faults(request.ended);
+}
+
+void Trace::Picture::draw_miners(const protocol::EndedRequest& request) {
+  std::size_t assignment = 0;
+  for (MinerIndex miner = 0; miner < lanes_; ++miner) {
+    const auto& actors = request.assignments.actor;
+    if (assignment < actors.size() && protocol::miner_of(actors[assignment]) == miner) {
+      draw_work(request, assignment++, lane_of(miner));
+    } else {
+      events_.slice(lane_of(miner), {"idle", kIdle, request.sent, request.ended}, {{"round", request.round}});
+    }
+  }
+}
+
+// No slice lasts longer than the request: a miner whose update is late does no work after the end of the request.
+void Trace::Picture::draw_work(const protocol::EndedRequest& request, std::size_t assignment, TraceLane lane) {
+  const protocol::Assignments& assignments = request.assignments;
+  const VirtualTime ended = request.ended;
+  const VirtualTime began = assignments.began[assignment], done = assignments.done[assignment],
+                    arrived = request.responses.arrivals[assignment];
+  if (began >= ended)
+    return events_.slice(lane, {"no assignment", kFault, request.sent, ended}, {{"round", request.round}});
+  events_.slice(lane, {"assignment", kTransfer, request.sent, began},
+                {{"round", request.round}, {"bytes", assignments.bytes[assignment]}});
+  if (done == kNever) return events_.slice(lane, {"no result", kFault, began, ended});
+  events_.slice(lane, {"compute", kCompute, began, std::min(done, ended)},
+                {{"shards", shards_of(request, assignment)}});
+  if (done >= ended) return;
+  if (arrived == kNever) return events_.slice(lane, {"no result", kFault, done, ended});
+  events_.slice(lane, {"result", kTransfer, done, arrived});
+  if (arrived < ended) events_.slice(lane, {"waiting", kIdle, arrived, ended});
+}
+
+void Trace::Picture::draw(const protocol::EndedWork& work) {
+  draw_faults(work.ended);
+  if (work.miner >= lanes_) return;
+  const TraceLane lane = lane_of(work.miner);
+  if (work.arrived == kNever)
+    return events_.slice(lane, {"no result", kFault, work.sent, work.ended}, {{"round", work.round}});
+  events_.slice(lane, {"assignment", kTransfer, work.sent, work.began}, {{"round", work.round}, {"bytes", work.bytes}});
+  events_.slice(lane, {"compute", kCompute, work.began, work.done}, {{"shards", work.shards}});
+  events_.slice(lane, {"result", kTransfer, work.done, work.arrived});
+}
+
+void Trace::Picture::draw_groups(const protocol::EndedRequest& request) {
+  const protocol::Assignments& assignments = request.assignments;
+  std::size_t assignment = 0;
+  for (std::uint32_t group = 0; group < lanes_; ++group) {
+    const protocol::PopulationGroup& members = run_->population.groups[group];
+    std::uint64_t asked = 0;
+    for (Times* times : {&began_, &done_, &arrived_}) times->clear();
+    for (; assignment < assignments.actor.size(); ++assignment, ++asked) {
+      if (protocol::miner_of(assignments.actor[assignment]) >= members.first + members.count) break;
+      began_.add(assignments.began[assignment]);
+      done_.add(assignments.done[assignment]);
+      arrived_.add(request.responses.arrivals[assignment]);
+    }
+    draw_group(request, group, asked);
+  }
+}
+
+void Trace::Picture::draw_group(const protocol::EndedRequest& request, std::uint32_t group, std::uint64_t asked) {
+  const TraceLane lane = lane_of(group);
+  const VirtualTime ended = request.ended;
+  if (asked == 0) return events_.slice(lane, {"idle", kIdle, request.sent, ended}, {{"round", request.round}});
+  const auto clip = [&](std::optional<VirtualTime> time, VirtualTime at_least) {
+    return std::clamp(time.value_or(ended), at_least, ended);
+  };
+  const VirtualTime began = clip(began_.median(), request.sent);
+  const VirtualTime done = clip(done_.median(), began);
+  const VirtualTime arrived = clip(arrived_.median(), done);
+  const VirtualTime last = arrived_.count() > 0 ? clip(arrived_.last(), arrived) : arrived;
+  events_.slice(lane, {"assignment", kTransfer, request.sent, began}, {{"round", request.round}, {"requests", asked}});
+  events_.slice(lane, {"compute", kCompute, began, done}, {{"began", began_.count()}, {"done", done_.count()}});
+  events_.slice(lane, {"result", kTransfer, done, arrived}, {{"arrived", arrived_.count()}});
+  events_.slice(lane, {"last results", kTransfer, arrived, last});
+  if (last < ended) events_.slice(lane, {"waiting", kIdle, last, ended});
+}
+
+// Draws the outages that began since the last call, so that each is drawn once.
+void Trace::Picture::draw_faults(VirtualTime until) {
+  const auto draw = [&](TraceLane lane, std::string_view what, const network::Outage& outage) {
+    if (outage.from < faults_drawn_ || outage.from >= until) return;
+    if (events_.count() >= limits_.events) return;
+    if (outage.until == kNever) return events_.instant(lane, fmt::format("{} until the end", what), outage.from);
+    events_.slice(lane, {what, kFault, outage.from, outage.until});
+  };
+  if (run_->messages != nullptr)
+    for (const network::CutWindow& cut : run_->messages->cuts(faults_drawn_, until))
+      draw(kNetworkFaults, cut.what, cut.outage);
+  if (run_->availability != nullptr && !by_group_)
+    for (MinerIndex miner = 0; miner < lanes_; ++miner)
+      for (const network::Outage& outage : run_->availability->outages(miner, faults_drawn_, until))
+        draw(down_lane_of(miner), "down", outage);
+  faults_drawn_ = until;
+}
+
+void Trace::Picture::draw(const protocol::RoundRecord& record) {
+  if (first_left_out_) return;
+  const VirtualTime ended{duration_from_seconds(record["virtual_time_s"].value_or(0))};
+  const VirtualTime began =
+      ended - std::min(ended.time_since_epoch(), duration_from_seconds(record["duration_s"].value_or(0)));
+  const auto count = [&](std::string_view metric) { return static_cast<std::uint64_t>(record[metric].value_or(0)); };
+  events_.slice(kRounds, {"round", "round", began, ended},
+                {{"round", record.round}, {"results", count("results")}, {"lost_shards", count("lost_shards")}});
+}
+
+std::string Trace::Picture::finish() {
+  std::string left_out = lanes_left_out_;
+  if (first_left_out_)
+    left_out += fmt::format("{}all rounds from round {} on (the limit is {} events)", left_out.empty() ? "" : ", ",
+                            *first_left_out_, limits_.events);
+  events_.finish(left_out);
+  return left_out;
+}
+
+Trace::Trace(std::ostream& out, const TraceLimits& limits) : picture_(std::make_unique<Picture>(out, limits)) {}
+
+Trace::~Trace() = default;
+
+void Trace::run_begins(const protocol::RunInfo& run) {
+  picture_->begin(run);
+}
+
+bool Trace::observes(Round round) {
+  return picture_->observes(round);
+}
+
+void Trace::request_ended(const protocol::EndedRequest& request) {
+  picture_->draw(request);
+}
+
+void Trace::work_ended(const protocol::EndedWork& work) {
+  picture_->draw(work);
+}
+
+void Trace::round_finished(const protocol::RoundRecord& record) {
+  picture_->draw(record);
+}
+
+std::string Trace::finish() {
+  return picture_->finish();
+}
+
+}  // namespace stakemine::report

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/report/closing_summary.hpp"
+#include "stakemine/report/wording.hpp"
+
+#include "report/text/privacy_words.hpp"
+
+#include <algorithm>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+using experiment::AttackReport;
+using experiment::Baseline;
+using experiment::RunResult;
+using experiment::Summary;
+
+std::string_view kind_of_time(const Summary& summary) {
+  return summary.clock == "wall" ? "of real time" : "of simulated time";
+}
+
+std::string outcome(const Summary& summary) {
+  std::string done = summary.train_loss ? "trained one model together for " : "completed ";
+  done = fmt::format("{} {}{} ({} {})", plural(summary.miners, "miner"), done, plural(summary.rounds, "round"),
+                     format_duration(summary.virtual_time_s), kind_of_time(summary));
+  if (summary.test_accuracy) {
+    return fmt::format("{} and reached an accuracy of {} on rows that they had not trained on.", done,
+                       format_percent(*summary.test_accuracy));
+  }
+  if (summary.test_rmse) {
+    return fmt::format("{} and reached a root mean squared error of {} on rows that they had not trained on.", done,
+                       format_significant(*summary.test_rmse));
+  }
+  if (summary.train_loss) {
+    return fmt::format("{} and reduced the training loss to {}.", done, format_significant(*summary.train_loss));
+  }
+  return fmt::format("{}, exchanging {} and {}.", done, plural(summary.messages, "message"),
+                     format_bytes(summary.bytes));
+}
+
+std::string attackers(const AttackReport& attack) {
+  const std::string cost = attack_cost(attack);
+  const std::string who =
+      fmt::format("{} of them {} dishonest and held {} of the stake", format_count(attack.attackers),
+                  attack.attackers == 1 ? "was" : "were", format_percent(attack.stake_share));
+  return cost.empty() ? who + "." : fmt::format("{}; their attack {}.", who, cost);
+}
+
+// A sentence about the attacked baseline with the lowest accuracy, if it is clearly worse than this run.
+std::string worse_rule(const AttackReport& attack) {
+  if (attack.baselines.empty() || !attack.baselines.front().test_accuracy) return {};
+  const Baseline& own = attack.baselines.front();
+  const Baseline* worst = nullptr;
+  for (const Baseline& other : attack.baselines) {
+    if (!other.attacked || !other.test_accuracy || other.aggregation == own.aggregation) continue;
+    if (worst == nullptr || *other.test_accuracy < *worst->test_accuracy) worst = &other;
+  }
+  if (worst == nullptr || *worst->test_accuracy > *own.test_accuracy - 0.005) return {};
+  return fmt::format("Under the rule {} the same attack would have left an accuracy of {}.", worst->aggregation,
+                     format_percent(*worst->test_accuracy));
+}
+
+std::string ignored_updates(const RunResult& result) {
+  const std::uint64_t rejected = result.totals["rejected"].count();
+  if (rejected == 0) return {};
+  return fmt::format("{} contained numbers that are not finite and {} ignored.", plural(rejected, "update"),
+                     rejected == 1 ? "was" : "were");
+}
+
+std::string unchanged_model(const Summary& summary) {
+  const std::uint64_t given_up = rounds_given_up(summary);
+  if (summary.rounds_without_update <= given_up) return {};
+  return fmt::format("In {} the aggregation rule had no result, and the model did not change{}{}.",
+                     plural(summary.rounds_without_update - given_up, "round"),
+                     summary.last_refusal.empty() ? "" : ". The last reason: ", summary.last_refusal);
+}
+
+std::string rounds_in_curves(const Summary& summary) {
+  if (!summary.rounds_kept) return {};
+  return fmt::format(
+      "Curves and medians over rounds use {} evenly spaced rounds. Sums use all rounds, which are in rounds.csv.",
+      format_count(static_cast<std::uint64_t>(*summary.rounds_kept)));
+}
+
+}  // namespace
+
+std::vector<std::string> describe(const RunResult& result) {
+  const Summary& summary = result.summary;
+  std::vector<std::string> sentences;
+  sentences.push_back(outcome(summary));
+  if (summary.attack) {
+    sentences.push_back(attackers(*summary.attack));
+    sentences.push_back(worse_rule(*summary.attack));
+  }
+  if (const std::string pay = pay_for_work(summary.money); !pay.empty())
+    sentences.push_back(fmt::format("By group, {}.", pay));
+  if (const std::string lottery = pay_lottery(summary); !lottery.empty()) sentences.push_back(lottery + ".");
+  sentences.push_back(unchanged_model(summary));
+  sentences.push_back(ignored_updates(result));
+  if (summary.interrupted && summary.rounds == summary.rounds_configured) {
+    sentences.emplace_back("The run was interrupted after its last round: comparisons with other runs are missing.");
+  } else if (summary.interrupted) {
+    sentences.push_back(
+        fmt::format("The run was interrupted: {} of {} rounds were finished, and all results are of these.",
+                    format_count(summary.rounds), format_count(summary.rounds_configured)));
+  }
+  if (!summary.failure.empty()) sentences.push_back(fmt::format("The run {}.", dead_end(summary)));
+  sentences.push_back(rounds_in_curves(summary));
+  sentences.erase(std::remove(sentences.begin(), sentences.end(), std::string{}), sentences.end());
+  return sentences;
+}
+
+}  // namespace stakemine::report
