@@ -4,11 +4,29 @@
 #include "stakemine/config/quantity.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
+#include "config/old_names.hpp"
+
 #include <algorithm>
 
 #include <fmt/core.h>
 
 namespace stakemine::config {
+namespace {
+
+bool is_listed(std::string_view key, const std::vector<std::string_view>& keys) {
+  return std::ranges::find(keys, key) != keys.end();
+}
+
+void refuse_key(const Entry& entry, Reader& reader, const std::vector<std::string_view>& legal) {
+  constexpr std::size_t kMostSuggestions = 50;  // finding them takes long, and the reader shows no more errors
+  if (reader.error_count() >= kMostSuggestions) return reader.error(entry.value, "unknown key");
+  const auto near = nearest_name(entry.key, legal);
+  reader.error_at(entry.key, entry.value,
+                  near ? fmt::format("unknown key; did you mean \"{}\"?", *near)
+                       : fmt::format("unknown key; legal here: {}", quoted_list(legal)));
+}
+
+}  // namespace
 
 template class MemberField<bool>;
 template class MemberField<double>;
@@ -64,17 +82,15 @@ void ObjectDescription::read(void* object, const Value& value, Reader& reader) c
     member_known = type == nullptr || reader.error_count() == errors_of_fields ||
                    (type->is_string() && inline_.family->index_of(type->string()) < inline_.family->size());
   }
-  if (member_known) refuse_unknown(source, reader, legal_keys(member));
+  if (member_known) refuse_unknown(source, reader, member, legal_keys(member));
   if (reader.error_count() == errors_before) check(object, source, reader);
 }
 
 void ObjectDescription::read_own(void* object, const Value& value, Reader& reader) const {
   for (const auto& field : fields_) {
     if (reader.was_read(field->name())) continue;
-    const Value* given = value.find(field->name());
-    if (given != nullptr) {
-      const auto step = reader.enter(field->name());
-      field->read(object, *given, reader);
+    if (const Entry* given = entry_of(*field, value)) {
+      read_entry(*field, *given, value, object, reader);
     } else if (field->options().required) {
       reader.error_at(field->name(), value, fmt::format("is required: {}", field->type_text()));
     }
@@ -96,25 +112,26 @@ void ObjectDescription::check(const void* object, const Value& value, Reader& re
 std::vector<std::string_view> ObjectDescription::legal_keys(const MemberInfo* member) const {
   std::vector<std::string_view> legal;
   if (inline_.family != nullptr) legal.emplace_back("type");
-  for (const auto& field : fields_) legal.emplace_back(field->name());
-  if (member != nullptr)
-    for (const auto& field : member->options->fields()) legal.emplace_back(field->name());
+  const auto add_keys = [&](const ObjectDescription& description) {
+    for (const auto& field : description.fields())
+      if (!field->options().is_deprecated) legal.emplace_back(field->name());
+  };
+  add_keys(*this);
+  if (member != nullptr) add_keys(*member->options);
   return legal;
 }
 
+void ObjectDescription::refuse_unknown(const Value& value, Reader& reader, const MemberInfo* member,
+                                       const std::vector<std::string_view>& legal) const {
+  for (const Entry& entry : value.object())
+    if (!is_listed(entry.key, legal) && !is_old_key(*this, entry.key) &&
+        (member == nullptr || !is_old_key(*member->options, entry.key)))
+      refuse_key(entry, reader, legal);
+}
+
 void ObjectDescription::refuse_unknown(const Value& value, Reader& reader, const std::vector<std::string_view>& legal) {
-  for (const Entry& entry : value.object()) {
-    if (std::ranges::find(legal, entry.key) != legal.end()) continue;
-    constexpr std::size_t kMostSuggestions = 50;  // finding them takes long, and the reader shows no more errors
-    if (reader.error_count() >= kMostSuggestions) {
-      reader.error(entry.value, "unknown key");
-      continue;
-    }
-    const auto near = nearest_name(entry.key, legal);
-    reader.error_at(entry.key, entry.value,
-                    near ? fmt::format("unknown key; did you mean \"{}\"?", *near)
-                         : fmt::format("unknown key; legal here: {}", quoted_list(legal)));
-  }
+  for (const Entry& entry : value.object())
+    if (!is_listed(entry.key, legal)) refuse_key(entry, reader, legal);
 }
 
 void ObjectDescription::write(const void* object, JsonWriter& writer) const {
@@ -131,7 +148,7 @@ void ObjectDescription::write_own(const void* object, JsonWriter& writer) const 
     chosen.member->options->write_own(chosen.options, writer);
   }
   for (const auto& field : fields_) {
-    if (!field->present(object)) continue;
+    if (!is_written(*this, *field, object)) continue;
     writer.key(field->name());
     field->write(object, writer);
   }

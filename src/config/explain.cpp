@@ -2,6 +2,8 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/config/schema.hpp"
 
+#include "config/old_names.hpp"
+
 #include <algorithm>
 
 #include <fmt/core.h>
@@ -24,8 +26,8 @@ class Explainer {
     for (const auto& field : description.fields()) {
       const Value* value = resolved.find(field->name());
       if (value == nullptr) continue;
-      const Value* written = given != nullptr ? given->find(field->name()) : nullptr;
-      this->field(*field, *value, written, at + "/" + field->name());
+      const Entry* written = given != nullptr ? entry_of(*field, *given) : nullptr;
+      this->field(*field, *value, written != nullptr ? &written->value : nullptr, at + "/" + field->name());
     }
   }
 

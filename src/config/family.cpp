@@ -82,7 +82,7 @@ std::optional<ReadChoice> read_choice(const FamilyBase& family, std::string_view
   if (layout == ChoiceLayout::own_object) {
     auto legal = member.options->legal_keys(nullptr);
     legal.insert(legal.begin(), "type");
-    ObjectDescription::refuse_unknown(source, reader, legal);
+    member.options->refuse_unknown(source, reader, nullptr, legal);
   }
   if (reader.error_count() != errors_before) return std::nullopt;
   member.options->check(options.get(), source, reader);

@@ -59,7 +59,8 @@ std::string field_row(const ObjectDescription& description, const Field& field) 
 
 std::string field_table(const ObjectDescription& description) {
   std::string text = "| key | value | default | meaning |\n| --- | --- | --- | --- |\n";
-  for (const auto& field : description.fields()) text += field_row(description, *field);
+  for (const auto& field : description.fields())
+    if (!field->options().is_deprecated) text += field_row(description, *field);
   return text;
 }
 

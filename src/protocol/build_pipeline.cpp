@@ -21,6 +21,7 @@
 #include "protocol/stages/secure_aggregation.hpp"
 #include "protocol/stages/send_model.hpp"
 #include "protocol/stages/settle_payments.hpp"
+#include "protocol/stages/take_majority.hpp"
 #include "protocol/stages/verify_updates.hpp"
 
 #include <algorithm>
@@ -76,6 +77,9 @@ bool gathers_all(const ProtocolSetup& setup) {
 bool reduces_in_rings(const ProtocolSetup& setup) {
   return setup.exchange.is_direct();
 }
+bool takes_majority(const ProtocolSetup& setup) {
+  return setup.protocol.replication.take == Take::majority;
+}
 bool is_verified(const ProtocolSetup& setup) {
   return setup.verification != nullptr;
 }
@@ -103,6 +107,7 @@ constexpr StageEntry kStages[] = {
     stage<FetchUpdates>(gathers_all),                   // simulates how each miner downloads all updates
     stage<ReduceUpdates>(reduces_in_rings),             // simulates how updates travel around rings of miners
     stage<AwaitResults>(has_own_clocks),                // waits for the exchange as far as miners need its result
+    stage<TakeMajority>(takes_majority),                // keeps the replicated copies on which a majority agrees
     stage<VerifyUpdates>(is_verified),                  // finds wrong updates by audits and copies
     stage<AggregateUpdates>(),                          // applies the rule; streamed updates are computed only now
     stage<ProtectAggregate>(has_differential_privacy),  // adds noise, and counts the privacy that is lost

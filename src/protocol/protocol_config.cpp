@@ -20,8 +20,20 @@ const config::ObjectDescription& ReplicationConfig::description() {
           .field("copies", &ReplicationConfig::copies,
                  "Number of miners that work on each shard, limited to the number of participants. The first update "
                  "that arrives counts. For a majority of copies, see \"verification\".",
-                 {.range = config::between(1, 64)});
+                 {.range = config::between(1, 64)})
+          .field("take", &ReplicationConfig::take,
+                 "first: the copy that arrives first counts. majority: the copy on which more than half agree.",
+                 {.is_deprecated = true})
+          .check([](const ReplicationConfig& config, const ReportError& report_error) {
+            if (config.copies == 1 && config.take == Take::majority)
+              report_error("take", "a majority of one copy checks nothing; raise \"copies\", or remove \"take\"");
+          });
   return described;
+}
+
+std::span<const std::pair<std::string_view, Take>> enum_names(Take) {
+  static constexpr std::pair<std::string_view, Take> kNames[] = {{"first", Take::first}, {"majority", Take::majority}};
+  return kNames;
 }
 
 std::span<const std::pair<std::string_view, Mode>> enum_names(Mode) {
@@ -130,6 +142,8 @@ const config::ObjectDescription& ProtocolConfig::description() {
               report_error("quorum", "is above 1 but not a whole number; expected a share in (0, 1] or a count");
             if (config.reassign > 0 && !config.deadline_s)
               report_error("reassign", "has no effect without a deadline; set \"deadline\" or remove it");
+            if (config.reassign > 0 && config.replication.take == Take::majority)
+              report_error("reassign", "is not simulated with a majority of replicated copies; remove it");
             if (config.reputation && !config.verification)
               report_error("reputation", "needs outcomes of verification; set \"verification\" too");
             check_audits(config, report_error);

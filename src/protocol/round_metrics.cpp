@@ -21,8 +21,9 @@ bool is_absent(double value) {
 }  // namespace
 
 MetricId::MetricId(std::string_view name)
-    : index_(
-          static_cast<std::size_t>(std::ranges::find(round_metrics(), name, &Metric::name) - round_metrics().begin())) {
+    : index_(static_cast<std::size_t>(
+          std::ranges::find_if(round_metrics(), [&](const Metric& metric) { return metric.is_named(name); }) -
+          round_metrics().begin())) {
   STAKEMINE_ASSERT(index_ < round_metrics().size(), "no stage declares a metric of this name");
 }
 

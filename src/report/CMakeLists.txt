@@ -17,6 +17,7 @@ stakemine_module(NAME report
     answer/stress.cpp
     answer/sweep.cpp
     job/incentives_report.cpp
+    job/run_files.cpp
     job/run_job.cpp
     job/run_place.cpp
     job/scale_report.cpp
@@ -54,6 +55,7 @@ stakemine_module(NAME report
     store/trace_events.cpp
     text/closing_summary.cpp
     text/incentives_words.cpp
+    text/journal_damage.cpp
     text/privacy_words.cpp
     text/progress.cpp
     text/run_sentences.cpp

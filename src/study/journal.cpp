@@ -5,6 +5,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/file_descriptor.hpp"
 #include "stakemine/core/now_ns.hpp"
+#include "stakemine/core/versions.hpp"
 
 #include <cerrno>
 #include <charconv>
@@ -21,7 +22,7 @@
 namespace stakemine::study {
 namespace {
 
-constexpr std::string_view kJournalMark = "stakemine-trials 2 ";
+constexpr std::string_view kJournalMark = "stakemine-trials ";
 constexpr std::string_view kAbsent = "-";
 constexpr char kOverwritten = '#';
 constexpr std::int64_t kSyncIntervalNs = 1'000'000'000;
@@ -111,8 +112,25 @@ std::optional<TrialRecord> parse_record(std::string_view line) {
   return words.failed() ? std::nullopt : std::optional{std::move(record)};
 }
 
+struct JournalHead {
+  std::uint64_t format = 0;
+  std::string identity;
+};
+
+// Returns nullopt if the line is damaged.
+std::optional<JournalHead> parse_head(const std::filesystem::path& file, std::string_view line) {
+  if (!line.starts_with(kJournalMark)) return std::nullopt;
+  Words words{line.substr(kJournalMark.size())};
+  const auto format = words.number<std::uint64_t>();
+  if (words.failed()) return std::nullopt;
+  refuse_newer(StoredFormat::journal, format, file.string());
+  const std::string_view identity = words.rest().substr(0, words.rest().rfind(' '));
+  const bool is_intact = format == 1 ? identity == words.rest() : without_checksum(line).has_value();
+  return is_intact ? std::optional{JournalHead{format, std::string{identity}}} : std::nullopt;
+}
+
 struct Content {
-  std::optional<std::string> identity;  ///< nullopt if the first line is damaged
+  std::optional<JournalHead> head;  ///< nullopt if the first line is damaged
   std::vector<TrialRecord> records;
   struct Bytes {
     std::size_t begin = 0, count = 0;
@@ -135,9 +153,9 @@ Content read_content(const std::filesystem::path& file) {
     const bool has_end = !in.eof();
     if (has_end) content.complete_bytes = place + line.size() + 1;
     may_be_unfinished = number == 1 && (line.starts_with(kJournalMark) || kJournalMark.starts_with(line));
-    if (number == 1 && has_end && line.starts_with(kJournalMark)) {
-      if (const auto text = without_checksum(line)) content.identity = text->substr(kJournalMark.size());
-      if (content.identity) continue;
+    if (number == 1 && has_end) {
+      content.head = parse_head(file, line);
+      if (content.head) continue;
     }
     if (line.find_first_not_of(kOverwritten) == std::string::npos) continue;
     if (auto record = has_end ? parse_record(line) : std::nullopt) {
@@ -147,14 +165,13 @@ Content read_content(const std::filesystem::path& file) {
       content.damaged.push_back({place, line.size()});
     }
   }
-  if (!content.identity && content.records.empty() && (content.complete_bytes > 0 || !may_be_unfinished))
-    throw UserError(
-        fmt::format("{}: not the journal of a study, or written by another version of stakemine", file.string()));
+  if (!content.head && content.records.empty() && (content.complete_bytes > 0 || !may_be_unfinished))
+    throw UserError(fmt::format("{}: not the journal of a study", file.string()));
   return content;
 }
 
 std::string first_line(std::string_view identity) {
-  const std::string line = fmt::format("{}{}", kJournalMark, identity);
+  const std::string line = fmt::format("{}{} {}", kJournalMark, format_version(StoredFormat::journal), identity);
   return fmt::format("{} {}\n", line, checksum(line));
 }
 
@@ -179,8 +196,11 @@ DamagedLines damaged_lines(const Content& content) {
 }
 
 void refuse_other_study(const std::filesystem::path& file, std::string_view stored, std::string_view identity) {
-  if (stored == identity) return;
-  const std::string changed = changed_part(parse_hashes(stored), parse_hashes(identity));
+  const auto [kind, changed] = match_identity(stored, identity);
+  if (kind == IdentityMatch::Kind::same) return;
+  if (kind == IdentityMatch::Kind::other_results)
+    throw UserError(
+        fmt::format("{}: its runs cannot be continued, because {}; name another --out", file.string(), changed));
   throw UserError(
       fmt::format("{}: belongs to another study{}, and the results must not be mixed; undo the change, name "
                   "another --out, or start again with --force",
@@ -211,12 +231,12 @@ Journal Journal::resume(const std::filesystem::path& file, std::string_view iden
     journal.file_.write(first_line(identity));
     return journal;
   }
-  if (!content.identity)
+  if (!content.head)
     throw UserError(
         fmt::format("{}: its first line, which identifies the study, is damaged; name another --out, or start again "
                     "with --force (`stakemine report` shows the remaining results)",
                     file.string()));
-  refuse_other_study(file, *content.identity, identity);
+  refuse_other_study(file, content.head->identity, identity);
   journal.damaged_ = damaged_lines(content);
   truncate_file(journal.file_, content.complete_bytes);
   std::erase_if(content.damaged, [&](const Content::Bytes& line) { return line.begin >= content.complete_bytes; });
@@ -229,8 +249,9 @@ StoredTrials Journal::read(const std::filesystem::path& file) {
   Content content = read_content(file);
   std::map<std::uint64_t, TrialRecord> latest;
   for (TrialRecord& record : content.records) latest[record.trial] = std::move(record);
+  const JournalHead head = content.head.value_or(JournalHead{});
   StoredTrials stored{
-      .identity = parse_hashes(content.identity.value_or("")), .records = {}, .damaged = damaged_lines(content)};
+      .identity = parse_hashes(head.identity), .records = {}, .damaged = damaged_lines(content), .format = head.format};
   for (auto& [trial, record] : latest) stored.records.push_back(std::move(record));
   return stored;
 }

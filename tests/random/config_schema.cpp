@@ -96,7 +96,7 @@ void ConfigSchema::list(const SchemaNode& node, Usage& usage, std::set<const Jso
     if (!form.schema->contains("properties")) continue;
     count_member(form, usage, 0);
     for (const auto& [key, inner] : form.schema->at("properties").items()) {
-      if (key == "type") continue;
+      if (key == "type" || inner.contains("deprecated")) continue;
       const SchemaNode described = field(form, key);
       usage.fields[described.name];
       list(described, usage, seen);

@@ -130,6 +130,7 @@ Json RandomConfig::draw(const SchemaNode& node, const Place& place) const {
 Json RandomConfig::draw_object(const SchemaNode& form, const Place& place) const {
   Json object = Json::object();
   for (const auto& [key, schema] : form.schema->at("properties").items()) {
+    if (schema.contains("deprecated")) continue;
     const SchemaNode field = ConfigSchema::field(form, key);
     const std::string pointer = place.pointer + "/" + key;
     if (key == "type" && schema.contains("const")) {

@@ -112,6 +112,7 @@ study::Journal open_journal(report::StudyDirectory& directory, const study::Stud
   std::vector<NamedHash> identity = study.identity();
   for (NamedHash& file : inputs.hashes()) identity.push_back(std::move(file));
   study::Journal journal = directory.open(std::move(identity));
+  if (!directory.set_aside().empty()) fmt::print(stderr, "{}\n", directory.set_aside());
   const std::string damage = report::describe_damage(directory.path() / report::kJournalName, journal.damaged(), study,
                                                      journal.records(), "to be run again now");
   if (!damage.empty()) fmt::print(stderr, "{}\n", damage);

@@ -92,6 +92,7 @@ int incentives_command(const IncentivesArguments& arguments) {
   std::vector<NamedHash> identity = game::identity_of(config);
   for (const NamedHash& file : inputs.hashes()) identity.push_back(file);
   study::Journal journal = directory.open(std::move(identity));
+  if (!directory.set_aside().empty()) fmt::print(stderr, "{}\n", directory.set_aside());
 
   Printer printer{arguments.study, arguments.json ? stderr : stdout};
   options.journal = &journal;

@@ -122,6 +122,9 @@ class ObjectDescription {
   void check(const void* object, const Value& value, Reader& reader) const;
   /// Reports an error for each key that is not in `legal`.
   static void refuse_unknown(const Value& value, Reader& reader, const std::vector<std::string_view>& legal);
+  /// Does the same, but accepts the keys that this struct and `member` (may be null) had in earlier releases.
+  void refuse_unknown(const Value& value, Reader& reader, const MemberInfo* member,
+                      const std::vector<std::string_view>& legal) const;
   /// The legal keys if `member` of the inline family is chosen (null: no member).
   [[nodiscard]] std::vector<std::string_view> legal_keys(const MemberInfo* member) const;
 

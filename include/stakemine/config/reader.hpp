@@ -10,8 +10,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace stakemine::config {
@@ -34,12 +36,23 @@ struct Range {
 /// minimum ≤ x < maximum.
 [[nodiscard]] Range half_open_range(double minimum, double maximum);
 
+/// How an earlier release spelled a field. The reader accepts it; the reference and the resolved config do not show it.
+struct OldName {
+  std::string_view key = {};
+  /// Texts that the field had under this key, each with today's text.
+  std::span<const std::pair<std::string_view, std::string_view>> values = {};
+};
+
 /// Properties of a field besides its name, type and text.
 struct FieldOptions {
   Dimension dimension = Dimension::none;
   Range range = {};
   bool required = false;
   bool null_is_absent = false;  ///< whether an optional field may be written as null
+  OldName old_name = {};
+  /// Whether the field exists only for configs of an earlier release. The reference does not show it, and the resolved
+  /// config has it only if it differs from its default.
+  bool is_deprecated = false;
 };
 
 /// The current place in a document that is being read. Reading continues after errors. Not thread-safe.

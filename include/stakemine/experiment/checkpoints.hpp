@@ -4,7 +4,7 @@
 ///
 /// A file consists of this line, the state, and a line with the checksum (XXH3) of both:
 ///
-///     stakemine-checkpoint 1 IDENTITY RUN ROUND BYTES
+///     stakemine-checkpoint FORMAT IDENTITY RUN ROUND BYTES
 #pragma once
 
 #include "stakemine/core/archive.hpp"
@@ -26,10 +26,17 @@ struct Checkpoint {
   std::string state;        ///< as written by an Archive (core/archive.hpp)
 };
 
-/// Thrown if an intact checkpoint belongs to another config, build or run.
+/// Thrown if an intact checkpoint belongs to another config or run.
 class ForeignCheckpoint : public UserError {
  public:
   using UserError::UserError;
+};
+
+/// Thrown if a run cannot continue from an intact checkpoint: another release computed it, or its state cannot be
+/// read. The message is a clause that says why.
+class OutdatedCheckpoint : public ForeignCheckpoint {
+ public:
+  using ForeignCheckpoint::ForeignCheckpoint;
 };
 
 /// Reads the content of a checkpoint file. \param run the expected name of the run. \throws UserError if the content is
@@ -47,14 +54,19 @@ class Checkpoints {
   /// than 2 % of the time. 0: after every round. \param warn receives warnings, one line each.
   Checkpoints(std::filesystem::path folder, std::string identity, double interval_s, Warn warn);
 
+  /// Marks a folder with checkpoints of 0.1.0, which did not mark its folders, as stakemine's. Ignores other folders.
+  static void adopt_unmarked(const std::filesystem::path& folder);
   /// Whether the folder contains checkpoints.
   [[nodiscard]] static bool exist_in(const std::filesystem::path& folder);
   /// \throws UserError if something exists at this path that stakemine did not create.
   static void check_folder(const std::filesystem::path& folder);
   /// Returns the latest checkpoint of a run, if there is one: the one in memory, or else the latest intact file. Warns
   /// about damaged files. \throws UserError if another process uses the folder, or if the checkpoint belongs to another
-  /// config or build.
+  /// config; OutdatedCheckpoint and NewerFormat because of the release that wrote it.
   [[nodiscard]] std::optional<Checkpoint> load_latest(std::string_view run);
+  /// Reads the first lines of the files. \return a clause that says why this release cannot continue from them; empty
+  /// if it can, or if there are none.
+  [[nodiscard]] std::string describe_other_results() const;
   /// Locks the folder, and creates it if it does not exist (its parent must). \throws UserError if another process uses
   /// it, or if stakemine did not create it.
   void lock();
@@ -75,7 +87,10 @@ class Checkpoints {
   /// Removes all checkpoints and the folder. Other files in it stay, with a warning. Does nothing if another process
   /// uses the folder, or if stakemine did not create it.
   void remove();
-  /// Does the same for a run that will not be resumed.
+  /// Renames the folder and leaves it to the user. Later checkpoints go to a new folder. \throws RunError if this
+  /// fails.
+  void move_to(const std::filesystem::path& folder);
+  /// Calls remove() for a run that will not be resumed.
   static void remove_from(const std::filesystem::path& folder);
 
  private:

@@ -5,6 +5,7 @@
 #include "stakemine/config/family.hpp"
 #include "stakemine/core/blocks.hpp"
 #include "stakemine/core/matrix.hpp"
+#include "stakemine/core/versions.hpp"
 #include "stakemine/learning/features.hpp"
 #include "stakemine/learning/model.hpp"
 
@@ -19,6 +20,7 @@ struct TrainedModel {
   std::vector<std::string> classes;  ///< in the order of the model's outputs; empty if it predicts a number
   AppliedPreparation preparation;
   std::vector<double> parameters;
+  std::uint32_t format = format_version(StoredFormat::model);
   static const config::ObjectDescription& description();
 };
 

@@ -14,9 +14,17 @@
 
 namespace stakemine::protocol {
 
+/// Which of the copies of a shard counts.
+enum class Take {
+  first,     ///< the one that arrives first
+  majority,  ///< the one on which more than half of all copies agree, bit by bit; otherwise the shard is lost
+};
+[[nodiscard]] std::span<const std::pair<std::string_view, Take>> enum_names(Take);
+
 /// Sends each shard to several miners: the one to which it was allocated, and the next ones by stake.
 struct ReplicationConfig {
   std::uint32_t copies = 1;  ///< miners per shard, in [1, 64]; limited to the number of participants
+  Take take = Take::first;   ///< for configs of 0.1.0; new ones use the verification "majority"
   static const config::ObjectDescription& description();
 };
 

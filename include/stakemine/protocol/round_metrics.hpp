@@ -51,6 +51,11 @@ struct Metric {
   Combine combine = Combine::last;
   MetricGroup group = MetricGroup::other;
   Shown shown = Shown::if_present;
+  std::string_view old_name = {};  ///< of an earlier release; rounds.csv has the column under both names
+
+  [[nodiscard]] bool is_named(std::string_view text) const {
+    return !text.empty() && (text == name || text == old_name);
+  }
 };
 
 /// All metrics that a run can have, in the order of rounds.csv.

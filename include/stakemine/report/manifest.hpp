@@ -29,12 +29,14 @@ struct Manifest {
   std::vector<experiment::Phase> phases;  ///< the real time that each phase took
   std::vector<NamedHash> inputs;          ///< the files that the config names, under the same names
   std::vector<NamedHash> files;           ///< the other files of the folder as they were written, except the page
+  std::uint32_t format = 0;               ///< of the folder (core/versions.hpp)
+  std::uint32_t results_version = 0;      ///< of the numbers in it
 };
 
 /// Creates a manifest with the data known at the start of a run: the build, the machine and the time.
 [[nodiscard]] Manifest begin_manifest(std::vector<std::string> command_line);
 
-/// A hash of the build, since another build may compute slightly different results.
+/// A hash of the build. Journals and checkpoints record it, but other builds may continue them (core/versions.hpp).
 [[nodiscard]] NamedHash hash_of(const Manifest& build);
 
 /// The current time in the format of `started` and `finished`.

@@ -124,6 +124,9 @@ void members_of(Io& io, typename Io::template Of<experiment::FaultReport>& fault
   io("reassign_s", faults.reassign_s);
   io("retransmission_s", faults.retransmission_s);
   io("reordering_s", faults.reordering_s);
+  // These are the names of 0.1.0.
+  io("vain_s", faults.idle_wait_s);
+  io("fallen_behind_s", faults.reordering_s);
   io.unless_empty("baselines", faults.baselines);
 }
 
@@ -437,6 +440,8 @@ template <class Io>
 void members_of(Io& io, typename Io::template Of<Manifest>& manifest) {
   io("version", manifest.version);
   io("git_id", manifest.git_id);
+  io("format", manifest.format);
+  io("results_version", manifest.results_version);
   io("seed", manifest.seed);
   io("digest", manifest.digest);
   io("host", manifest.host);

@@ -36,8 +36,11 @@ std::filesystem::path publish(const RunPlace& place, const std::function<void(co
 [[nodiscard]] RunPlace place_run(const experiment::ExperimentConfig& config, const std::filesystem::path& out,
                                  RunStart start, const std::vector<NamedHash>& inputs);
 
-/// Identifies everything that the results depend on: the config without its threads, the build, and the content of the
-/// files that the config names (build.inputs).
+/// The first free one of `<target>.old-1`, `<target>.old-2`, …, for files that a resumed run cannot continue.
+[[nodiscard]] std::filesystem::path place_for_old_run(const std::filesystem::path& target);
+
+/// Identifies everything that the results depend on: the config without its threads, the build, the version of results,
+/// and the content of the files that the config names (build.inputs).
 [[nodiscard]] std::string run_identity(experiment::ExperimentConfig config, const Manifest& build);
 
 }  // namespace stakemine::report

@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <functional>
 #include <ostream>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -41,8 +42,11 @@ class StudyDirectory {
 
   /// Creates or resumes the journal, and adds the records of all parts. StudyStart::replace first removes all files
   /// that stakemine wrote. \param identity hashes of the study and its input files; that of the build is added. \throws
-  /// UserError if a journal belongs to another study.
+  /// UserError if a journal belongs to another study. Trials with another version of results are not continued: their
+  /// files move to a folder `old-1` in the study's folder, and set_aside() says so.
   [[nodiscard]] study::Journal open(std::vector<NamedHash> identity);
+  /// After open(): a line for the user if files were moved; else empty.
+  [[nodiscard]] const std::string& set_aside() const noexcept { return set_aside_; }
 
   /// Writes a file with write_file_atomically(). \return its name and hash, for the manifest.
   NamedHash write(const std::filesystem::path& name, const std::function<void(std::ostream&)>& content) const;
@@ -52,8 +56,11 @@ class StudyDirectory {
   [[nodiscard]] const std::filesystem::path& path() const noexcept { return folder_.path(); }
 
  private:
+  void set_aside_other_results(const std::string& identity);
+
   OwnedFolder folder_;
   StudyStart start_;
+  std::string set_aside_;
 };
 
 /// Writes a temporary file, syncs it and renames it to `file`, so that `file` is always complete. \return its name and

@@ -23,15 +23,16 @@ struct DamagedLines {
 
 /// The content of a journal without its damaged lines.
 struct StoredTrials {
-  std::vector<NamedHash> identity;   ///< empty if the first line is damaged
+  std::vector<NamedHash> identity;   ///< empty in format 1, and if the first line is damaged
   std::vector<TrialRecord> records;  ///< the latest record of each trial, ascending by trial
   DamagedLines damaged;
+  std::uint64_t format = 0;  ///< of the journal (core/versions.hpp); 0 if the first line is damaged
 };
 
-/// The first line is `stakemine-trials 2 <identity> <checksum>`, each other line `<trial> <digest> <wall s> <cpu s>
-/// <memory> <n> <values …> <failure> <checksum>`. Numbers are written exactly, "-" stands for an absent value, and the
-/// checksum is XXH3. Each line is written with one system call; the file is synced to the disk once a second and at the
-/// end. Not thread-safe.
+/// The first line is `stakemine-trials <format> <identity> <checksum>`, each other line `<trial> <digest> <wall s> <cpu
+/// s> <memory> <n> <values …> <failure> <checksum>`. Numbers are written exactly, "-" stands for an absent value, and
+/// the checksum is XXH3. Each line is written with one system call; the file is synced to the disk once a second and at
+/// the end. In format 1, the identity is one hash, and the first line has no checksum. Not thread-safe.
 class Journal {
  public:
   /// Creates the file. \param identity the hashes of the study, its input files and the build, as one word
@@ -42,7 +43,7 @@ class Journal {
   [[nodiscard]] static Journal resume(const std::filesystem::path& file, std::string_view identity);
   /// A journal without a file, for a study that is not to be resumed.
   [[nodiscard]] static Journal in_memory() { return Journal{FileDescriptor{}}; }
-  /// Reads a file without locking or changing it.
+  /// Reads a file without locking or changing it. \throws NewerFormat if a newer release wrote it.
   [[nodiscard]] static StoredTrials read(const std::filesystem::path& file);
 
   /// \throws RunError if the disk is full or fails.

@@ -7,6 +7,7 @@
 #include "stakemine/core/file_descriptor.hpp"
 #include "stakemine/core/now_ns.hpp"
 #include "stakemine/core/owned_folder.hpp"
+#include "stakemine/core/versions.hpp"
 
 #include <algorithm>
 #include <array>
@@ -27,7 +28,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::string_view kCheckpointMark = "stakemine-checkpoint";
-constexpr std::string_view kVersion = "1";
 constexpr std::string_view kExtension = ".checkpoint";
 constexpr std::size_t kChecksumLine = 17;  // 16 digits and the end of the line
 constexpr int kSlots = 2;
@@ -50,6 +50,18 @@ std::array<std::string_view, 6> split_words(std::string_view line) {
   }
   if (!line.empty()) throw UserError("damaged: its first line is invalid");
   return words;
+}
+
+// Reads only the second word of the first line, since a newer format may have other words after it.
+std::uint64_t format_of(std::string_view head) {
+  const std::string_view rest = head.substr(kCheckpointMark.size() + 1);
+  return parse_number(rest.substr(0, rest.find_first_of(" \n")));
+}
+
+std::string outdated_because(std::uint64_t format, const IdentityMatch& match) {
+  if (match.kind == IdentityMatch::Kind::other_results) return match.reason;
+  if (match.kind == IdentityMatch::Kind::other_input || format >= oldest_restorable_checkpoint()) return "";
+  return "an older release of stakemine saved their state in a form that this one cannot restore";
 }
 
 std::string checksum_line(std::string_view text, std::string_view more) {
@@ -78,8 +90,9 @@ Checkpoint parse_checkpoint(std::string_view file, std::string_view identity, st
   const std::size_t line_end = file.find('\n');
   if (!file.starts_with(kCheckpointMark) || line_end == std::string_view::npos) throw UserError("not a checkpoint");
   const std::string_view head = file.substr(0, line_end + 1);
+  const std::uint64_t format = format_of(head);
+  refuse_newer(StoredFormat::checkpoint, format, "this checkpoint");
   const auto [mark, version, stored_identity, name, round, size] = split_words(file.substr(0, line_end));
-  if (version != kVersion) throw UserError(fmt::format("has version \"{}\"; expected version {}", version, kVersion));
   const std::uint64_t bytes = parse_number(size);
   const std::string_view rest = file.substr(head.size());
   if (rest.size() < kChecksumLine || bytes != rest.size() - kChecksumLine)
@@ -87,11 +100,12 @@ Checkpoint parse_checkpoint(std::string_view file, std::string_view identity, st
         fmt::format("damaged: {} bytes follow its first line, expected {}", rest.size(), bytes + kChecksumLine));
   const std::string_view state = rest.substr(0, bytes);
   if (rest.substr(bytes) != checksum_line(head, state)) throw UserError("damaged: its checksum is wrong");
-  if (stored_identity != identity || name != run) {
-    const std::string changed = changed_part(parse_hashes(stored_identity), parse_hashes(identity));
-    throw ForeignCheckpoint(changed.empty() ? "belongs to another run"
-                                            : fmt::format("belongs to another run (changed since: {})", changed));
-  }
+  const IdentityMatch match = match_identity(stored_identity, identity);
+  if (const std::string reason = outdated_because(format, match); !reason.empty()) throw OutdatedCheckpoint(reason);
+  if (match.kind == IdentityMatch::Kind::other_input || name != run)
+    throw ForeignCheckpoint(match.reason.empty()
+                                ? "belongs to another run"
+                                : fmt::format("belongs to another run (changed since: {})", match.reason));
   return {parse_number(round), std::string{state}};
 }
 
@@ -101,6 +115,23 @@ Checkpoints::Checkpoints(fs::path folder, std::string identity, double interval_
       interval_s_(interval_s),
       warn_(std::move(warn)),
       next_ns_(now_ns() + static_cast<std::int64_t>(interval_s * 1e9)) {}
+
+void Checkpoints::adopt_unmarked(const fs::path& folder) {
+  if (OwnedFolder::is_marked(folder)) return;
+  const auto is_saved_state = [](const fs::path& file) {
+    std::error_code ignored;
+    if (!is_checkpoint(file.filename().string()) || !fs::is_regular_file(file, ignored)) return false;
+    std::string mark(kCheckpointMark.size(), ' ');
+    std::ifstream{file, std::ios::binary}.read(mark.data(), static_cast<std::streamsize>(mark.size()));
+    return mark == kCheckpointMark;
+  };
+  std::error_code error;
+  if (!fs::is_directory(fs::symlink_status(folder, error))) return;
+  bool has_state = false;
+  for (fs::directory_iterator entry{folder, error}, end; !error && entry != end; entry.increment(error))
+    has_state = has_state || is_saved_state(entry->path());
+  if (has_state) (void)FileDescriptor::try_open(folder / OwnedFolder::kMark, O_WRONLY | O_CREAT | O_EXCL);
+}
 
 bool Checkpoints::exist_in(const fs::path& folder) {
   if (!OwnedFolder::is_marked(folder)) return false;
@@ -133,6 +164,8 @@ std::optional<Checkpoint> Checkpoints::load_latest(std::string_view run) {
   lock();
   std::optional<Checkpoint> latest;
   std::vector<std::string> damaged;
+  std::optional<int> newer_slot;
+  std::uint64_t newer_format = 0;
   for (int slot = 0; slot < kSlots; ++slot) {
     std::error_code ignored;
     std::ifstream in{file(run, slot), std::ios::binary};
@@ -143,6 +176,12 @@ std::optional<Checkpoint> Checkpoints::load_latest(std::string_view run) {
       if (latest && latest->round > found.round) continue;
       latest = std::move(found);
       slot_.insert_or_assign(std::string{run}, (slot + 1) % kSlots);
+    } catch (const OutdatedCheckpoint&) {
+      throw;
+    } catch (const NewerFormat&) {  // Beside a readable checkpoint, the number is damaged.
+      newer_slot = slot;
+      newer_format = format_of(text);
+      damaged.push_back(fmt::format("{}: damaged: its first line is invalid", file(run, slot).string()));
     } catch (const ForeignCheckpoint& error) {
       throw UserError(fmt::format("{}: {}; undo the change, name another --out, or start again with --force",
                                   file(run, slot).string(), error.what()));
@@ -150,10 +189,33 @@ std::optional<Checkpoint> Checkpoints::load_latest(std::string_view run) {
       damaged.push_back(fmt::format("{}: {}", file(run, slot).string(), error.what()));
     }
   }
+  if (newer_slot && !latest) refuse_newer(StoredFormat::checkpoint, newer_format, file(run, *newer_slot).string());
   for (const std::string& line : damaged)
     warn_(latest ? fmt::format("{}; the other checkpoint, of round {}, is used", line, latest->round)
                  : fmt::format("{}; there is no other checkpoint, so the run starts again", line));
   return latest;
+}
+
+std::string Checkpoints::describe_other_results() const {
+  std::string reason;
+  std::error_code error;
+  if (!exist_in(folder_)) return reason;
+  for (fs::directory_iterator entry{folder_, error}, end; !error && entry != end; entry.increment(error)) {
+    std::string line;
+    if (!is_checkpoint(entry->path().filename().string()) || !entry->is_regular_file(error) ||
+        !std::getline(std::ifstream{entry->path(), std::ios::binary}, line) || line.size() <= kCheckpointMark.size())
+      continue;
+    try {
+      const std::string_view stored_identity = split_words(line)[2];
+      const IdentityMatch match = match_identity(stored_identity, identity_);
+      if (format_of(line) > format_version(StoredFormat::checkpoint)) continue;  // load_latest() refuses it.
+      reason = outdated_because(format_of(line), match);
+      if (reason.empty()) return reason;
+    } catch (const UserError&) {  // load_latest() reports the damage.
+      continue;
+    }
+  }
+  return reason;
 }
 
 bool Checkpoints::is_due() const {
@@ -212,8 +274,8 @@ void Checkpoints::write_file(const fs::path& file, std::string_view run, std::ui
                              const StateSource& state) const {
   const fs::path beside = file.string() + ".partial";
   ::unlink(beside.c_str());  // a killed process left it
-  const std::string head =
-      fmt::format("{} {} {} {} {} {}\n", kCheckpointMark, kVersion, identity_, run, round, state.bytes);
+  const std::string head = fmt::format("{} {} {} {} {} {}\n", kCheckpointMark, format_version(StoredFormat::checkpoint),
+                                       identity_, run, round, state.bytes);
   {
     const FileDescriptor out{beside, O_WRONLY | O_CREAT | O_EXCL, "create"};
     ContentHash checksum{hash_text(head)};
@@ -237,6 +299,14 @@ void Checkpoints::remove() {
   if (!owned_.remove_files(is_auxiliary_file) && warn_)
     warn_(fmt::format("{}: was not removed, because it contains files that are not stakemine's", folder_.string()));
   owned_.release();
+}
+
+void Checkpoints::move_to(const fs::path& folder) {
+  lock();
+  owned_.give_to_user();
+  if (::rename(folder_.c_str(), folder.c_str()) != 0) throw_errno("name", folder);
+  slot_.clear();
+  in_memory_.clear();
 }
 
 void Checkpoints::remove_from(const fs::path& folder) {

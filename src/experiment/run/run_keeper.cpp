@@ -48,8 +48,8 @@ const engine::RunState* RunKeeper::restore(const Checkpoint& checkpoint) {
     serialize(archive, restored_.emplace());
     if (ranks_.is_first()) archive.finish();  // The other ranks have no spool, which comes last.
   } catch (const UserError& error) {
-    throw UserError(
-        fmt::format("the checkpoint of round {}: {}; start again with --force", checkpoint.round, error.what()));
+    throw OutdatedCheckpoint(
+        fmt::format("the state after round {} cannot be read: {}", checkpoint.round, error.what()));
   }
   return &*restored_;
 }

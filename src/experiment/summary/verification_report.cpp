@@ -22,8 +22,9 @@ std::optional<VerificationReport> report_verification(const ExperimentConfig& co
   const protocol::RoundTotals& totals = run.totals;
   if (totals["checked_shards"].rounds == 0) return std::nullopt;
   VerificationReport report;
-  report.type = config.protocol.verification.name();
-  report.results = totals["results"].count();
+  const protocol::ProtocolConfig& protocol = config.protocol;
+  report.type = protocol.verification ? protocol.verification.name() : "majority of copies at once";
+  report.results = totals["results"].count() * protocol.replication.copies;  // A response has all copies of its miner.
   report.wrong = totals["wrong_results"].count();
   report.caught = totals["wrong_caught"].count();
   report.accepted = totals["accepted_results"].count();

@@ -84,6 +84,7 @@ const config::ObjectDescription& TrainedModel::description() {
   using Self = TrainedModel;
   static const auto described =
       config::Description<Self>("trained_model", "A trained model with the preparation of its data.")
+          .field("format", &Self::format, "The version of this file's format.")
           .field("model", &Self::model, "The type of the model.", {.required = true})
           .field("classes", &Self::classes, "The classes, in the order of the outputs; none if a number is predicted.")
           .field("preparation", &Self::preparation, "How the features are computed from a file.")
@@ -101,6 +102,7 @@ TrainedModel read_trained_model(const std::string& file) {
   TrainedModel trained;
   config::Reader reader{file, "."};
   config::read_document_file(file, {}, TrainedModel::description(), &trained, reader);
+  refuse_newer(StoredFormat::model, trained.format, file);
   reader.throw_if_errors();
   if (trained.preparation.features.empty() || !trained.preparation.format)
     throw UserError(fmt::format("{}: was not trained on a CSV file", file));

@@ -3,6 +3,7 @@
 
 #include "protocol/grouped_updates.hpp"
 #include "protocol/shared_metrics.hpp"
+#include "protocol/stages/take_majority.hpp"
 
 #include <algorithm>
 
@@ -96,7 +97,8 @@ std::vector<std::size_t> CollectUpdates::first_copies(const WorkPlan& plan) cons
 }
 
 void CollectUpdates::finish(RoundState& round, engine::Context& context) {
-  const bool is_replicated = parts_.setup.protocol.replication.copies > 1;
+  const ReplicationConfig& replication = parts_.setup.protocol.replication;
+  const bool is_replicated = replication.copies > 1, takes_first = replication.take == Take::first;
   for (std::size_t update = 0; update < round.plan.size(); ++update)
     parts_.exchange.count_assigned(round.plan.miner[update], round.plan.shards[update].count);
   const auto shards = parts_.assigner.shards();
@@ -109,11 +111,14 @@ void CollectUpdates::finish(RoundState& round, engine::Context& context) {
   }
   round.one_update_per_miner = !is_replicated && reassignments_ == 0;
   const auto select = [&](WorkPlan& plan, UpdateStore& updates) {
-    if (is_replicated) keep_updates(plan, updates, first_copies(plan));
+    if (is_replicated)
+      keep_updates(plan, updates,
+                   takes_first ? first_copies(plan) : majority_copies(plan, updates, replication.copies));
     parts_.aggregator.merge_miners(plan, updates);
   };
   parts_.aggregator.apply_attacks(round, 0, runner_of(context),
                                   round.one_update_per_miner ? RoundAggregator::Select{} : select);
+  if (!takes_first) return;  // TakeMajority chooses among the copies.
   if (is_replicated) keep_updates(round.plan, round.updates, first_copies(round.plan));
   parts_.workload.accept(round.plan);
   round.record.metrics.set(kLostShards, parts_.workload.shards() - round.plan.shard_count());

@@ -6,11 +6,11 @@
 #include "stakemine/protocol/messages.hpp"
 #include "stakemine/protocol/run_outcome.hpp"
 
+#include "protocol/recomputation.hpp"
 #include "protocol/shared_metrics.hpp"
 #include "protocol/stake_lottery.hpp"
 
 #include <algorithm>
-#include <cstring>
 #include <numeric>
 #include <utility>
 
@@ -23,32 +23,6 @@ const MetricId kAcceptedResults{"accepted_results"}, kAcceptedWrong{"accepted_wr
 // Keys of Purpose::allocation_order that no miner's own draws use.
 constexpr std::uint64_t kMinersNode = std::uint64_t{1} << 40, kRangeNode = std::uint64_t{1} << 41,
                         kCheckersNode = std::uint64_t{1} << 42;
-
-bool equal_bits(std::span<const double> a, std::span<const double> b) {
-  return a.empty() || std::memcmp(a.data(), b.data(), a.size_bytes()) == 0;
-}
-
-// Recomputes updates to find out whether they are correct: for audits, and for metrics on how many wrong updates
-// verification has missed, which no node could know.
-class Recomputation {
- public:
-  Recomputation(const RoundState& round, const Population& population, const Workload& workload)
-      : round_(round), population_(population), workload_(workload), result_(workload.update_size()) {}
-
-  [[nodiscard]] bool confirms(std::size_t update) {
-    workload_.recompute(round_.plan.miner[update], round_.plan.shards[update], result_);
-    return equal_bits(result_, round_.updates.row(update));
-  }
-  [[nodiscard]] bool is_wrong(std::size_t update) {
-    return !population_.behavior(round_.plan.miner[update]).is_honest() && !confirms(update);
-  }
-
- private:
-  const RoundState& round_;
-  const Population& population_;
-  const Workload& workload_;
-  std::vector<double> result_;
-};
 
 }  // namespace
 

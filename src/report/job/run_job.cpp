@@ -4,6 +4,7 @@
 #include "stakemine/config/input_files.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/versions.hpp"
 #include "stakemine/engine/ticker.hpp"
 #include "stakemine/experiment/checkpoints.hpp"
 #include "stakemine/experiment/round_spool.hpp"
@@ -11,6 +12,7 @@
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/output_file.hpp"
 #include "stakemine/report/run_place.hpp"
+#include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/trace.hpp"
 
 #include <fstream>
@@ -94,6 +96,8 @@ struct RunJob::State {
   void notify(const std::string& line) const {
     if (options.notify) options.notify(line);
   }
+  void set_aside(experiment::Checkpoints& checkpoints, std::string_view reason) const;
+  void set_aside_other_results(experiment::Checkpoints& checkpoints) const;
   void store(RunJobResult& job);
 };
 
@@ -151,8 +155,19 @@ RunJobResult RunJob::run(std::stop_token stop) {
                                       [&](const std::string& line) { state.notify(line); }};
   options.checkpoints = &checkpoints;
   std::optional<experiment::RoundSpool> spool;
-  if (state.config.rounds > protocol::RoundHistory::kMaximum) options.spool = &spool.emplace(checkpoints, "run");
-  job.result = experiment::simulate(state.config, options);
+  const auto simulate = [&] {
+    if (state.config.rounds > protocol::RoundHistory::kMaximum) options.spool = &spool.emplace(checkpoints, "run");
+    return experiment::simulate(state.config, options);
+  };
+  if (state.options.start == RunStart::resume) state.set_aside_other_results(checkpoints);
+  try {
+    job.result = simulate();
+  } catch (const experiment::OutdatedCheckpoint& error) {
+    state.set_aside(checkpoints, error.what());
+    if (state.options.ranks->count() > 1)  // The other ranks have begun, and cannot start again.
+      throw UserError(fmt::format("{}: repeat the command to compute the run again", job.target.string()));
+    job.result = simulate();
+  }
   const bool interrupted = job.result.summary.interrupted;
   job.has_checkpoints = interrupted && experiment::Checkpoints::exist_in(state.place->checkpoints);
   if (interrupted && job.result.summary.rounds == 0) return job;
@@ -163,6 +178,31 @@ RunJobResult RunJob::run(std::stop_token stop) {
   if (!interrupted) checkpoints.remove();
   job.result.all_rounds = {};  // the spool ends here; the rounds are in rounds.csv
   return job;
+}
+
+// Keeps the checkpoints and the interrupted run under another name.
+void RunJob::State::set_aside(experiment::Checkpoints& checkpoints, std::string_view reason) const {
+  const std::filesystem::path old = place_for_old_run(place->target), old_checkpoints = old.string() + ".checkpoints";
+  std::string kept;
+  if (is_run_directory(place->target)) {
+    std::filesystem::rename(place->directory->target(), old);
+    kept = old.string();
+  }
+  if (experiment::Checkpoints::exist_in(checkpoints.folder())) {
+    checkpoints.move_to(old_checkpoints);
+    kept += (kept.empty() ? "" : " and ") + old_checkpoints.string();
+  }
+  notify(fmt::format(
+      "{}: its finished rounds are computed again from config and seed, because {}. The old files are in {}",
+      place->target.string(), reason, kept));
+}
+
+// Looks at the stored files before the run begins, so that all ranks can take part in the new run.
+void RunJob::State::set_aside_other_results(experiment::Checkpoints& checkpoints) const {
+  std::string reason = checkpoints.describe_other_results();
+  if (reason.empty() && is_run_directory(place->target) && !experiment::Checkpoints::exist_in(checkpoints.folder()))
+    reason = describe_other_results(read_manifest(place->target / "manifest.json").results_version);
+  if (!reason.empty()) set_aside(checkpoints, reason);
 }
 
 void RunJob::State::store(RunJobResult& job) {

@@ -5,6 +5,7 @@
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/owned_folder.hpp"
+#include "stakemine/core/versions.hpp"
 #include "stakemine/experiment/checkpoints.hpp"
 #include "stakemine/report/stored_run.hpp"
 
@@ -52,6 +53,16 @@ std::string results_config(const std::string& text, const std::string& source) {
   return config::to_json(document);
 }
 
+// Returns the config of a stored run as this release writes it. Other releases have other keys.
+std::string current_config_text(const StoredRun& stored) {
+  if (stored.manifest.version == begin_manifest({}).version) return stored.config_text;
+  try {
+    return experiment::resolved_text(experiment::read_config(stored.directory / "config.json"));
+  } catch (const UserError&) {  // It names a file that is gone, so it is not the config that is being resumed.
+    return stored.config_text;
+  }
+}
+
 enum class Stored { no_run, interrupted_run, complete_run };
 
 // Tells whether the directory contains a run of this config.
@@ -60,12 +71,13 @@ Stored stored_in(const fs::path& target, const experiment::ExperimentConfig& con
   if (!is_run_directory(target)) return Stored::no_run;
   const StoredRun stored = read_run_directory(target);
   const bool is_complete = !stored.result.summary.interrupted;
-  if (const std::string changed = changed_part(stored.manifest.inputs, inputs); is_complete && !changed.empty())
+  if (const std::string changed = changed_part(stored.manifest.inputs, inputs);
+      is_complete && !changed.empty() && stored.manifest.format > 1)  // Format 1 has no hashes of inputs.
     throw UserError(
         fmt::format("{}: contains a complete run, but {} has changed since; undo the change, name another --out, or "
                     "start again with --force",
                     target.string(), changed));
-  if (results_config(stored.config_text, (target / "config.json").string()) !=
+  if (results_config(current_config_text(stored), (target / "config.json").string()) !=
       results_config(experiment::resolved_text(config), config.file))
     return Stored::no_run;
   return is_complete ? Stored::complete_run : Stored::interrupted_run;
@@ -81,6 +93,7 @@ RunPlace place_run(const experiment::ExperimentConfig& config, const fs::path& o
   const std::string name = fs::path{config.file}.stem().string();
   if (out.empty() && !resumes) return place_numbered_run(name);
   RunPlace place = place_at(out.empty() ? last_target(name) : out);
+  experiment::Checkpoints::adopt_unmarked(place.checkpoints);
   experiment::Checkpoints::check_folder(place.checkpoints);
   const bool has_checkpoints = experiment::Checkpoints::exist_in(place.checkpoints);
   if (has_checkpoints && start == RunStart::fresh)
@@ -127,11 +140,20 @@ fs::path publish(const RunPlace& place, const std::function<void(const std::stri
   return written;
 }
 
+fs::path place_for_old_run(const fs::path& target) {
+  const fs::path name = target.has_filename() ? target : target.parent_path();
+  for (std::uint64_t number = 1;; ++number)
+    if (fs::path old = fmt::format("{}.old-{}", name.string(), number);
+        !path_exists(old) && !path_exists(checkpoints_of(old)))
+      return old;
+}
+
 std::string run_identity(experiment::ExperimentConfig config, const Manifest& build) {
   config.runtime.threads = 0;
   std::vector<NamedHash> parts{{"config", fmt::format("{:016x}", hash_text(experiment::resolved_text(config)))},
                                hash_of(build)};
   parts.insert(parts.end(), build.inputs.begin(), build.inputs.end());
+  for (NamedHash& part : results_identity()) parts.push_back(std::move(part));
   return join_hashes(parts);
 }
 

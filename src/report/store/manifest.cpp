@@ -4,6 +4,7 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/digest.hpp"
+#include "stakemine/core/versions.hpp"
 #include "stakemine/report/result_members.hpp"
 
 #include "report/store/stored_summary.hpp"
@@ -46,13 +47,15 @@ std::string current_time_utc() {
 
 NamedHash hash_of(const Manifest& build) {
   const std::string text = fmt::format("{} {} {}", build.version, build.git_id, build.compiler);
-  return {"build of stakemine", fmt::format("{:016x}", hash_text(text))};
+  return {std::string{kBuildPart}, fmt::format("{:016x}", hash_text(text))};
 }
 
 Manifest begin_manifest(std::vector<std::string> command_line) {
   Manifest manifest;
   manifest.version = STAKEMINE_VERSION;
   manifest.git_id = kGitId;
+  manifest.format = format_version(StoredFormat::folder);
+  manifest.results_version = results_version();
   manifest.compiler = kCompiler;
   utsname machine{};
   if (::uname(&machine) == 0) {

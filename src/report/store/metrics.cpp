@@ -108,7 +108,10 @@ void check(const MetricConfig& metric, const std::string& place) {
   if (!metric.column.empty()) {
     std::vector<std::string_view> columns;
     columns.emplace_back("round");
-    for (const protocol::Metric& column : protocol::round_metrics()) columns.push_back(column.name);
+    for (const protocol::Metric& column : protocol::round_metrics()) {
+      if (column.is_named(metric.column)) return;
+      columns.push_back(column.name);
+    }
     check_name(metric.column, columns, place, "column of rounds.csv");
     return;
   }

@@ -3,8 +3,8 @@
 
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/versions.hpp"
 #include "stakemine/report/study_directory.hpp"
-#include "stakemine/report/wording.hpp"
 
 #include "report/store/stored_summary.hpp"
 
@@ -19,8 +19,6 @@ namespace stakemine::report {
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr std::size_t kMostNamedFiles = 5;
 
 // A name in a changed manifest must not lead out of the folder.
 bool is_beside_manifest(const std::string& name) {
@@ -66,36 +64,18 @@ std::vector<std::string> describe_changes(const fs::path& directory) {
   return lines;
 }
 
-std::string describe_damage(const fs::path& journal, const study::DamagedLines& damaged, const study::Study& study,
-                            const std::vector<study::TrialRecord>& records, std::string_view remedy) {
-  std::vector<bool> has_result(study.trial_count());
-  for (const study::TrialRecord& record : records) {
-    if (record.trial >= has_result.size())
-      throw UserError(
-          fmt::format("{}: contains a result of run {}, but the study has only {}; start again with --force",
-                      journal.string(), record.trial, plural(has_result.size(), "run")));
-    has_result[record.trial] = true;
-  }
-  if (damaged.count == 0) return "";
-  std::string line =
-      fmt::format("{}: {} damaged, the first is line {}", journal.string(),
-                  damaged.count == 1 ? "1 line is" : format_count(damaged.count) + " lines are", damaged.first);
-  const auto missing = static_cast<std::uint64_t>(std::ranges::count(has_result, false));
-  if (missing == 0) return line + "; no result is lost";
-  line += fmt::format("; there is no result of {}, {}: ", plural(missing, "run"), remedy);
-  std::size_t named = 0;
-  for (std::uint64_t index = 0; index < has_result.size() && named < kMostNamedFiles; ++index) {
-    if (has_result[index]) continue;
-    const study::Trial trial = study.trial(index);
-    line += fmt::format("{}cell {} seed {}", named++ == 0 ? "" : ", ", trial.cell, trial.seed);
-  }
-  return missing > named ? line + fmt::format(", and {} more", format_count(missing - named)) : line;
-}
-
 study::StoredTrials read_trials(const fs::path& directory, const study::Study& study, std::string_view described_by) {
   const NamedHash trials = study.identity().front();
+  std::optional<std::uint64_t> version;
   const auto read = [&](const fs::path& folder) {
     study::StoredTrials stored = study::Journal::read(folder / kJournalName);
+    if (stored.format == 0) return stored;
+    if (version.value_or(results_version_of(stored.identity)) != results_version_of(stored.identity))
+      throw UserError(
+          fmt::format("{}: different releases computed its parts, and their numbers must not be mixed; repeat the "
+                      "commands of all parts with this release",
+                      directory.string()));
+    version = results_version_of(stored.identity);
     if (!stored.identity.empty() && std::ranges::find(stored.identity, trials) == stored.identity.end())
       throw UserError(fmt::format("{}: its {} differ from those of the runs in {}; undo the change",
                                   (directory / described_by).string(), trials.name, (folder / kJournalName).string()));

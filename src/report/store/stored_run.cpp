@@ -37,7 +37,7 @@ void read_rounds(const fs::path& file, experiment::RunResult& result) {
   std::vector<std::optional<protocol::MetricId>> columns;  // nullopt for columns that this build does not know
   for (const std::string& name : reader.header()) {
     const bool is_known =
-        std::ranges::find(protocol::round_metrics(), name, &protocol::Metric::name) != protocol::round_metrics().end();
+        std::ranges::any_of(protocol::round_metrics(), [&](const auto& metric) { return metric.is_named(name); });
     columns.push_back(is_known ? std::optional{protocol::MetricId{name}} : std::nullopt);
   }
   const std::size_t number = reader.column_index("round"), digest = reader.column_index("digest");
@@ -177,6 +177,7 @@ StoredRun read_run_directory(const fs::path& directory) {
   refuse_special_files(directory);
   StoredRun run;
   run.directory = directory;
+  run.manifest = read_manifest(directory / "manifest.json");  // first, because it refuses newer formats
   run.config_text = text_of(directory / "config.json");
   run.config = config::parse_json(run.config_text, (directory / "config.json").string());
   run.summary = config::parse_json_file(directory / "summary.json");
@@ -189,7 +190,6 @@ StoredRun read_run_directory(const fs::path& directory) {
   const fs::path timeline = directory / "timeline.json";
   if (std::error_code ignored; fs::exists(timeline, ignored))
     run.result.timeline = timeline_from(config::parse_json_file(timeline), timeline.string());
-  run.manifest = read_manifest(directory / "manifest.json");
   run.result.phases = run.manifest.phases;
   run.result.summary.threads = run.manifest.threads;
   return run;

@@ -4,6 +4,7 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/versions.hpp"
 #include "stakemine/report/result_members.hpp"
 
 #include <fstream>
@@ -43,7 +44,13 @@ experiment::Timeline timeline_from(const config::Value& document, const std::str
 }
 
 Manifest manifest_from(const config::Value& document, const std::string& file) {
-  return read<Manifest>(document, file);
+  Manifest manifest;
+  MembersReader{document, file}("format", manifest.format);
+  refuse_newer(StoredFormat::folder, manifest.format, file);
+  manifest = read<Manifest>(document, file);
+  // The first two releases stored neither number.
+  if (manifest.format == 0) manifest.format = manifest.results_version = manifest.version == "0.1.0" ? 1 : 2;
+  return manifest;
 }
 
 std::string hash_of_manifest(const config::Value& document) {

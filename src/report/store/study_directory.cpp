@@ -3,9 +3,11 @@
 
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/owned_folder.hpp"
+#include "stakemine/core/versions.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/output_file.hpp"
 #include "stakemine/report/run_directory.hpp"
+#include "stakemine/report/stored_run.hpp"
 
 #include "report/store/create_parents.hpp"
 
@@ -118,7 +120,8 @@ void add_parts(const fs::path& study, std::string_view identity, study::Journal&
     const fs::path file = part / kJournalName;
     study::StoredTrials stored = study::Journal::read(file);
     for (const NamedHash& hash : stored.identity)
-      if (const auto same = std::ranges::find(own, hash.name, &NamedHash::name); same != own.end() && *same != hash)
+      if (const auto same = std::ranges::find(own, hash.name, &NamedHash::name);
+          same != own.end() && *same != hash && hash.name != kBuildPart)
         throw UserError(
             fmt::format("{}: belongs to another study (changed since: {}), and the results must not be "
                         "mixed; undo the change, or start again with --force",
@@ -130,6 +133,34 @@ void add_parts(const fs::path& study, std::string_view identity, study::Journal&
       journal.append(std::move(record));
     }
   }
+}
+
+// Says why the trials in the folder's own journal cannot be continued. Empty if they can, or if there are none.
+std::string outdated_trials_because(const fs::path& folder, std::string_view identity) {
+  if (!has_journal(folder)) return "";
+  const study::StoredTrials stored = study::Journal::read(folder / kJournalName);
+  if (stored.format == 0) return "";
+  const IdentityMatch match = match_identity(join_hashes(stored.identity), identity);
+  return match.kind == IdentityMatch::Kind::other_results ? match.reason : "";
+}
+
+// Moves the journal last, so that the next attempt moves the rest if this process is killed.
+void move_study_files(const fs::path& from, const fs::path& to) {
+  std::vector<fs::path> names{kStudyFiles.begin(), kStudyFiles.end()};
+  std::error_code ignored;
+  // The manifest also lists the files of kinds of study that kStudyFiles does not know.
+  if (fs::is_regular_file(from / "manifest.json", ignored))
+    for (const NamedHash& file : read_manifest(from / "manifest.json").files)
+      if (fs::path{file.name}.filename() == file.name) names.emplace_back(file.name);
+  for (const auto& entry : fs::directory_iterator(from / "runs", ignored))
+    if (entry.path().filename().string().starts_with("cell-")) names.push_back("runs" / entry.path().filename());
+  names.emplace_back(kJournalName);
+  for (const fs::path& name : names) {
+    if (!path_exists(from / name)) continue;
+    (void)create_parents(to / name);
+    rename_file(from / name, to / name);
+  }
+  sync_directory(to);
 }
 
 // An InUseError, because another process may have created the folder a moment ago.
@@ -193,7 +224,9 @@ StudyDirectory::StudyDirectory(const fs::path& path, StudyStart start) : start_(
 
 study::Journal StudyDirectory::open(std::vector<NamedHash> identity) {
   identity.push_back(hash_of(begin_manifest({})));
+  for (NamedHash& part : results_identity()) identity.push_back(std::move(part));
   const std::string identity_text = join_hashes(identity);
+  if (start_ == StudyStart::resume) set_aside_other_results(identity_text);
   const fs::path file = path() / kJournalName;
   if (start_ == StudyStart::resume || !contains_study(path())) {
     const bool is_begun = has_journal(path());
@@ -213,6 +246,29 @@ study::Journal StudyDirectory::open(std::vector<NamedHash> identity) {
   rename_file(partial, file);
   folder_.sync();
   return journal;
+}
+
+void StudyDirectory::set_aside_other_results(const std::string& identity) {
+  fs::path old;
+  for (int number = 1; old.empty() || path_exists(old); ++number) old = path() / fmt::format("old-{}", number);
+  std::string reason;
+  for (const fs::path& part : part_folders(path())) {
+    const std::string of_part = outdated_trials_because(part, identity);
+    if (of_part.empty()) continue;
+    OwnedFolder lock;
+    if (lock.adopt(part) != OwnedFolder::Claim::taken)
+      throw InUseError(fmt::format("{}: another process is writing this part; wait until it ends", part.string()));
+    move_study_files(part, old / kParts / part.filename());
+    reason = of_part;
+  }
+  if (const std::string own = outdated_trials_because(path(), identity); !own.empty()) {
+    move_study_files(path(), old);
+    reason = own;
+  }
+  if (!reason.empty())
+    set_aside_ = fmt::format(
+        "{}: its finished runs are computed again from config and seed, because {}. The old files are in {}",
+        path().string(), reason, old.string());
 }
 
 NamedHash StudyDirectory::write(const fs::path& name, const std::function<void(std::ostream&)>& content) const {

@@ -60,13 +60,17 @@ void write_rounds_csv(std::ostream& out, const experiment::RoundSource& rounds) 
   const std::vector<bool> shown = totals.shown();
   CsvWriter csv{out};
   csv.cell("round");
+  std::vector<std::size_t> metric_of_column;
   for (std::size_t i = 0; i < shown.size(); ++i)
-    if (shown[i]) csv.cell(protocol::round_metrics()[i].name);
+    for (const std::string_view name : {protocol::round_metrics()[i].name, protocol::round_metrics()[i].old_name}) {
+      if (!shown[i] || name.empty()) continue;
+      csv.cell(name);
+      metric_of_column.push_back(i);
+    }
   csv.header({"digest"});
   rounds([&](const RoundRecord& round) {
     csv.cell(round.round);
-    for (std::size_t i = 0; i < shown.size(); ++i)
-      if (shown[i]) csv.cell(round.metrics.at(i));
+    for (const std::size_t metric : metric_of_column) csv.cell(round.metrics.at(metric));
     csv.cell(round.digest);
     csv.end_row();
   });

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Keeps, of the replicated copies of each shard, the one on which more than half of them agree.
+#pragma once
+
+#include "stakemine/protocol/round_stage.hpp"
+
+#include "protocol/run_parts.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// For each range of shards, the first update that equals more than half of `copies` updates bit by bit; ascending.
+[[nodiscard]] std::vector<std::size_t> majority_copies(const WorkPlan& plan, const UpdateStore& updates,
+                                                       std::uint32_t copies);
+
+class TakeMajority final : public RoundStage {
+ public:
+  static constexpr bool kReadsUpdates = true;
+  static constexpr std::span<const Metric> kMetrics{};  // It fills the columns of VerifyUpdates.
+
+  /// \param parts must outlive this.
+  explicit TakeMajority(RunParts& parts) : parts_(parts) {}
+
+  [[nodiscard]] std::string_view name() const override { return "take_majority"; }
+  std::optional<Request> begin(RoundState& round, engine::Context& context) override;
+
+ private:
+  void count_wrong_copies(RoundState& round, std::span<const std::size_t> accepted) const;
+
+  RunParts& parts_;
+};
+
+}  // namespace stakemine::protocol

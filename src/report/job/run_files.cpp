@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Writes the files of a run into its directory.
+#include "stakemine/core/assert.hpp"
+#include "stakemine/engine/workers.hpp"
+#include "stakemine/report/output_file.hpp"
+#include "stakemine/report/page.hpp"
+#include "stakemine/report/run_directory.hpp"
+#include "stakemine/report/tables.hpp"
+
+#include "report/page_data/page_json.hpp"
+
+#include <functional>
+#include <utility>
+#include <vector>
+
+namespace stakemine::report {
+namespace {
+
+// Returns the file's name and hash.
+template <typename Content>
+NamedHash write_file(const std::filesystem::path& path, Content&& content) {
+  OutputFile file{path};
+  content(static_cast<std::ostream&>(file));
+  file.finish();
+  return {path.filename().string(), file.hash()};
+}
+
+}  // namespace
+
+void RunDirectory::write(const experiment::RunResult& result, std::string_view resolved_config,
+                         const Manifest& manifest) {
+  STAKEMINE_ASSERT(partial_.is_held());
+  const unsigned threads = engine::worker_count(static_cast<unsigned>(result.summary.threads));
+  Manifest complete = manifest;
+  complete.phases = result.phases;
+  std::vector<std::pair<const char*, std::function<void(std::ostream&)>>> files;
+  files.emplace_back("config.json", [&](std::ostream& out) {
+    out << resolved_config;
+    if (!resolved_config.ends_with('\n')) out << '\n';
+  });
+  files.emplace_back("summary.json", [&](std::ostream& out) { write_summary_json(out, result.summary); });
+  if (result.timeline)
+    files.emplace_back("timeline.json", [&](std::ostream& out) {
+      config::JsonTextWriter json{out, config::Layout::indented};
+      write_timeline(json, *result.timeline);
+      out << '\n';
+    });
+  files.emplace_back("rounds.csv", [&](std::ostream& out) {
+    result.all_rounds ? write_rounds_csv(out, result.all_rounds) : write_rounds_csv(out, result.rounds);
+  });
+  files.emplace_back("miners.csv",
+                     [&](std::ostream& out) { write_miners_csv(out, result.miners, engine::block_runner(threads)); });
+  if (result.summary.attack && result.summary.attack->baselines.size() > 1)
+    files.emplace_back("baselines.csv", [&](std::ostream& out) { write_baselines_csv(out, *result.summary.attack); });
+  if (result.model)
+    files.emplace_back("model.json", [&](std::ostream& out) { learning::write_trained_model(out, *result.model); });
+  if (!result.results.columns.empty())
+    files.emplace_back("results.csv", [&](std::ostream& out) { write_results_csv(out, result.results); });
+  complete.files.resize(files.size());
+  // The manifest does not list the page, because the page contains the manifest.
+  files.emplace_back("report.html", [&](std::ostream& out) { render_report(out, result, resolved_config, manifest); });
+
+  (void)engine::run_jobs(files.size(), threads, {}, [&](std::uint64_t index) {
+    const NamedHash written = write_file(partial() / files[index].first, files[index].second);
+    if (index < complete.files.size()) complete.files[index] = written;
+    return [] {};
+  });
+  write_file(partial() / "manifest.json", [&](std::ostream& out) { write_manifest(out, complete); });
+}
+
+}  // namespace stakemine::report
