@@ -214,6 +214,33 @@ Violations include_violations(const SourceFile& file, const ModuleGraph& declare
   return found;
 }
 
+Violations report_folder_violations(const std::vector<SourceFile>& files) {
+  static const std::regex in_folder(R"re((?:src/)?report/(\w+)/(\w+)\.[ch]pp)re");
+  static const std::regex public_header(R"re((?:include/)?stakemine/report/(\w+)\.hpp)re");
+  // These headers also define the results of studies, which answers and pages read.
+  static const std::regex with_results(R"re(\w+_report|whatif)re");
+  std::map<std::string, std::string> folder_of_header = {{"answer", "answer"}, {"hub_page", "page_data"}};
+  std::smatch match;
+  for (const SourceFile& file : files)
+    if (file.path.starts_with("src/") && std::regex_match(file.path, match, in_folder))
+      folder_of_header.emplace(match[2], match[1]);
+  const auto folder_of = [&](const std::string& path) -> std::string {
+    if (std::regex_match(path, match, in_folder)) return match[1];
+    if (!std::regex_match(path, match, public_header)) return "";
+    return std::regex_match(match.str(1), with_results) ? "results" : folder_of_header[match[1]];
+  };
+  Violations found;
+  for (const SourceFile& file : files) {
+    const std::string own = folder_of(file.path);
+    if (own.empty() || own == "job") continue;
+    for (const auto& [line, target] : includes_of(file))
+      if (const std::string other = folder_of(target);
+          other == "job" || (own == "store" && !other.empty() && other != own))
+        found.push_back(at(file, line) + own + " may not include " + target);
+  }
+  return found;
+}
+
 Violations library_violations(const SourceFile& file) {
   const std::string_view path = file.path;
   if (!starts_with_any(path, {"include/", "src/", "tools/"})) return {};
@@ -309,8 +336,8 @@ std::vector<SourceFile> read_sources(const std::filesystem::path& root) {
     for (auto entry = fs::recursive_directory_iterator(root / top); entry != fs::recursive_directory_iterator();
          ++entry) {
       const auto name = entry->path().filename();
-      if (name == "node_modules" || name == "corpus")
-        entry.disable_recursion_pending();  // the corpus contains arbitrary bytes
+      if (name == "node_modules" || name == "corpus" || name == "folders")
+        entry.disable_recursion_pending();  // the corpus contains arbitrary bytes; releases wrote the folders
       const bool is_wanted = extensions.contains(entry->path().extension().string()) || name == "CMakeLists.txt";
       if (!entry->is_regular_file() || !is_wanted) continue;
       std::ifstream stream(entry->path(), std::ios::binary);

@@ -41,6 +41,9 @@ using Violations = std::vector<std::string>;
 /// dependencies.
 [[nodiscard]] Violations include_violations(const SourceFile& file, const ModuleGraph& declared);
 
+/// Finds includes against the direction of the subfolders of src/report: `store` uses no other one, and no other one
+/// uses `job`. A public header belongs to the subfolder that has a source of its name.
+[[nodiscard]] Violations report_folder_violations(const std::vector<SourceFile>& files);
 /// Finds libraries in the wrong modules (nlohmann/json, Asio, TBB), third-party headers in public headers, and threads
 /// and clocks in families.
 [[nodiscard]] Violations library_violations(const SourceFile& file);

@@ -44,6 +44,10 @@ TEST(SourceTree, HasNoClashingNamesInAModule) {
   EXPECT_THAT(name_violations(read_sources(STAKEMINE_SOURCE_DIR)), IsEmpty());
 }
 
+TEST(SourceTree, KeepsTheDirectionOfIncludesInReport) {
+  EXPECT_THAT(report_folder_violations(read_sources(STAKEMINE_SOURCE_DIR)), IsEmpty());
+}
+
 TEST(SourceTree, DeclaresDependenciesWithinTheLayers) {
   const auto declared = declared_by_the_build();
   ASSERT_TRUE(declared.contains("core"));
@@ -104,6 +108,19 @@ TEST(IncludeRule, IgnoresTestsAndTools) {
               IsEmpty());
   EXPECT_THAT(include_violations(file("tools/stakemine/main.cpp", "#include \"stakemine/engine/lp.hpp\"\n"), kDeclared),
               IsEmpty());
+}
+
+TEST(ReportFolderRule, RefusesIncludesAgainstTheDirection) {
+  const auto violations = [](const std::string& path, const std::string& header) {
+    return report_folder_violations({file("src/report/text/wording.cpp", ""), file("src/report/job/run_job.cpp", ""),
+                                     file(path, "#include \"" + header + "\"\n")});
+  };
+  EXPECT_THAT(violations("src/report/store/a.cpp", "stakemine/report/wording.hpp"),
+              ElementsAre("src/report/store/a.cpp:2: store may not include stakemine/report/wording.hpp"));
+  EXPECT_EQ(violations("src/report/store/a.cpp", "report/page_data/b.hpp").size(), 1U);
+  EXPECT_EQ(violations("src/report/answer/a.cpp", "stakemine/report/run_job.hpp").size(), 1U);
+  EXPECT_THAT(violations("src/report/job/a.cpp", "stakemine/report/wording.hpp"), IsEmpty());
+  EXPECT_THAT(violations("src/report/text/a.cpp", "report/store/b.hpp"), IsEmpty());
 }
 
 TEST(LibraryRule, AllowsEachLibraryOnlyInItsModules) {

@@ -4,6 +4,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/first_event.hpp"
 #include "stakemine/report/difference.hpp"
+#include "stakemine/report/stored_files.hpp"
 #include "stakemine/report/study_directory.hpp"
 #include "stakemine/report/wording.hpp"
 
@@ -101,6 +102,8 @@ bool print_rounds(const report::StoredRun& left, const report::StoredRun& right,
 bool print_metrics(const report::StoredRun& left, const report::StoredRun& right) {
   std::vector<std::vector<std::string>> rows;
   for (const report::MetricDifference& difference : report::metric_differences(left.summary, right.summary)) {
+    // A figure that only one of two releases reports is no difference between the runs.
+    if (left.manifest.version != right.manifest.version && !(difference.left && difference.right)) continue;
     const auto relative = difference.relative();
     rows.push_back({difference.path, number_text(difference.left), number_text(difference.right),
                     relative ? fmt::format("{:+.3g} %", 100 * *relative) : ""});
@@ -108,10 +111,22 @@ bool print_metrics(const report::StoredRun& left, const report::StoredRun& right
   return print("summary", std::move(rows));
 }
 
+void print_releases(const report::Manifest& left, const report::Manifest& right) {
+  if (left.results_version != right.results_version)
+    fmt::print("stakemine {} and {} computed them; these releases may give different numbers for the same config\n",
+               left.version, right.version);
+}
+
 int diff_runs(const DiffArguments& arguments) {
   const report::StoredRun left = report::read_run_directory(arguments.left);
   const report::StoredRun right = report::read_run_directory(arguments.right);
-  bool differs = print_configs(left.config, right.config);
+  print_releases(left.manifest, right.manifest);
+  const auto config_of = [&](const report::StoredRun& run) {
+    return left.manifest.version == right.manifest.version
+               ? run.config
+               : config::parse_json(report::current_config_text(run), run.directory.string());
+  };
+  bool differs = print_configs(config_of(left), config_of(right));
   differs = print_rounds(left, right, arguments) || differs;
   differs = print_metrics(left, right) || differs;
   if (!differs) fmt::print("equal: {}\n", left.result.summary.digest);
@@ -119,6 +134,8 @@ int diff_runs(const DiffArguments& arguments) {
 }
 
 int diff_studies(const fs::path& left, const fs::path& right) {
+  for (const fs::path& study : {left, right}) report::refuse_study_without_definition(study);
+  print_releases(report::read_manifest(left / "manifest.json"), report::read_manifest(right / "manifest.json"));
   bool differs = false;
   for (const char* name : {"sweep.json", "scale.json", "config.json"}) {
     if (!fs::exists(left / name) || !fs::exists(right / name)) continue;

@@ -98,6 +98,7 @@ void render(const fs::path& directory) {
   } else if (fs::exists(directory / "deviations.csv") && fs::exists(directory / "report.html")) {
     fmt::print("{}\n", (directory / "report.html").string());  // only `incentives` itself can create this page
   } else {
+    report::refuse_study_without_definition(directory);
     render_run(directory);
   }
 }

@@ -119,7 +119,9 @@ int sweep_command(const SweepArguments& arguments) {
       part ? part->folder(arguments.study.force)
            : study_directory(arguments.study, std::filesystem::path{arguments.sweep}.stem().string());
   study::Journal journal = open_journal(directory, sweep, inputs);
-  if (part) report::write_definition(directory, sweep, manifest);
+  // With its definition, a killed sweep can be opened.
+  if (part || !std::filesystem::exists(directory.path() / "sweep.json"))
+    report::write_definition(directory, sweep, manifest);
   sweep.measure_by(meter_of(metrics, sweep.sweep_config().keep_runs,
                             part ? std::filesystem::path{arguments.study.out} : directory.path(), manifest));
 

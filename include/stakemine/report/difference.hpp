@@ -12,6 +12,10 @@
 
 namespace stakemine::report {
 
+/// The config of a run with the keys and defaults of this release, so that it can be compared with others. The stored
+/// text if the config cannot be read, for example because its data are gone.
+[[nodiscard]] std::string current_config_text(const StoredRun& run);
+
 /// A field in which configs differ. Values are JSON, or empty if a config does not have the field.
 struct ConfigDifference {
   std::string pointer;

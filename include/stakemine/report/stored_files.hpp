@@ -28,6 +28,9 @@ void refuse_special_files(const std::filesystem::path& directory);
                                           const study::Study& study, const std::vector<study::TrialRecord>& records,
                                           std::string_view remedy);
 
+/// \throws UserError if the folder has a journal, but not the files that say what its trials are.
+void refuse_study_without_definition(const std::filesystem::path& directory);
+
 /// Reads the journal in the folder of a study, and those of its parts. \param described_by the file in it that defines
 /// the study. \throws UserError if this file defines other trials than those in the journal.
 [[nodiscard]] study::StoredTrials read_trials(const std::filesystem::path& directory, const study::Study& study,

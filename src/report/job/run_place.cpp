@@ -7,6 +7,7 @@
 #include "stakemine/core/owned_folder.hpp"
 #include "stakemine/core/versions.hpp"
 #include "stakemine/experiment/checkpoints.hpp"
+#include "stakemine/report/difference.hpp"
 #include "stakemine/report/stored_run.hpp"
 
 #include <fmt/core.h>
@@ -51,16 +52,6 @@ std::string results_config(const std::string& text, const std::string& source) {
   if (config::Value* const runtime = document.find("runtime"); runtime != nullptr && runtime->is_object())
     std::erase_if(runtime->object(), [](const config::Entry& entry) { return entry.key == "threads"; });
   return config::to_json(document);
-}
-
-// Returns the config of a stored run as this release writes it. Other releases have other keys.
-std::string current_config_text(const StoredRun& stored) {
-  if (stored.manifest.version == begin_manifest({}).version) return stored.config_text;
-  try {
-    return experiment::resolved_text(experiment::read_config(stored.directory / "config.json"));
-  } catch (const UserError&) {  // It names a file that is gone, so it is not the config that is being resumed.
-    return stored.config_text;
-  }
 }
 
 enum class Stored { no_run, interrupted_run, complete_run };

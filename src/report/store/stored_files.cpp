@@ -64,6 +64,14 @@ std::vector<std::string> describe_changes(const fs::path& directory) {
   return lines;
 }
 
+void refuse_study_without_definition(const fs::path& directory) {
+  if (!has_journal(directory) || path_exists(directory / "manifest.json")) return;
+  (void)study::Journal::read(directory / kJournalName);  // refuses a newer format
+  throw UserError(
+      fmt::format("{}: this study was killed before it wrote what its runs are; repeat its command with --resume",
+                  directory.string()));
+}
+
 study::StoredTrials read_trials(const fs::path& directory, const study::Study& study, std::string_view described_by) {
   const NamedHash trials = study.identity().front();
   std::optional<std::uint64_t> version;

@@ -1,0 +1,186 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Opens and resumes the folders that each release wrote (write_folders.py). The argument is the program."""
+
+import csv
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+import urllib.parse
+import urllib.request
+
+PROGRAM = sys.argv.pop(1)
+RELEASES = sorted(pathlib.Path(__file__).resolve().parent.glob("*/folders"))
+RUNS = ["run", "validators", "model", "interrupted-run"]
+
+
+def stakemine(*arguments, status=0):
+    done = subprocess.run([PROGRAM, *arguments], capture_output=True, text=True, check=False)
+    if status is not None and done.returncode != status:
+        raise AssertionError(f"{arguments}: status {done.returncode}\n{done.stdout}{done.stderr}")
+    return done
+
+
+def read_json(path):
+    return json.loads(pathlib.Path(path).read_text())
+
+
+def read_rows(path):
+    with open(path, newline="") as file:
+        return list(csv.DictReader(file))
+
+
+def contents(folder, pattern):
+    return {path.name: path.read_bytes() for path in pathlib.Path(folder).glob(pattern)}
+
+
+def replace_in(path, pattern, text):
+    file = pathlib.Path(path)
+    file.write_bytes(re.sub(pattern, text, file.read_bytes(), count=1))
+
+
+class Release:
+    folders = None
+
+    def setUp(self):
+        scratch = tempfile.TemporaryDirectory()
+        self.addCleanup(scratch.cleanup)
+        self.addCleanup(os.chdir, "/")
+        os.chdir(shutil.copytree(self.folders, pathlib.Path(scratch.name) / "folders"))
+        stakemine("run", "long.json", "--out", "fresh")
+        manifest = read_json("run/manifest.json")
+        stored = manifest.get("results_version", 1 if manifest["version"] == "0.1.0" else 2)
+        self.has_same_results = stored == read_json("fresh/manifest.json")["results_version"]
+
+    def test_report_opens_every_folder_unchanged(self):
+        for name in [*RUNS, "sweep", "scale", "stress"]:
+            with self.subTest(name):
+                stored = contents(name, "*.csv")
+                self.assertEqual(stakemine("report", name).stderr, "")
+                self.assertIn("<script", pathlib.Path(name, "report.html").read_text())
+                self.assertEqual(contents(name, "*.csv"), stored)
+        if os.path.exists("incentives"):
+            stakemine("report", "incentives")
+        stakemine("report", "run", "fresh", "--out", "both.html")
+
+    def test_the_page_of_a_run_has_the_stored_figures(self):
+        stakemine("report", "run")
+        page = pathlib.Path("run/report.html").read_text()
+        faults = read_json("run/summary.json")["faults"]
+        waited = re.search(r'"idle_wait_s": ?([0-9.]+)', page).group(1)
+        self.assertEqual(float(waited), faults.get("idle_wait_s", faults.get("vain_s")))
+
+    def test_stored_configs_run_as_before(self):
+        for name in ["run", "model"]:
+            with self.subTest(name):
+                stakemine("run", f"{name}/config.json", "--out", f"{name}-again")
+                before, now = read_rows(f"{name}/rounds.csv"), read_rows(f"{name}-again/rounds.csv")
+                self.assertEqual(before, [{column: row[column] for column in before[0]} for row in now])
+                difference = stakemine("diff", name, f"{name}-again", status=None)
+                self.assertIn(difference.returncode, (0, 1))
+                self.assertNotIn("(absent)", difference.stdout)
+                self.assertEqual("these releases may give" in difference.stdout, not self.has_same_results)
+
+    def test_diff_opens_studies(self):
+        for name in ["sweep", "scale"]:
+            self.assertEqual(stakemine("diff", name, name).stdout, "equal\n")
+
+    def test_a_stored_model_predicts_the_same(self):
+        if not os.path.exists("model/model.json"):
+            self.skipTest("this release stored no models")
+        stakemine("run", "model.json", "--out", "again")
+        stored = stakemine("predict", "model", "rows.csv").stdout
+        self.assertEqual(len(stored.splitlines()), 41)
+        self.assertEqual(stored, stakemine("predict", "again", "rows.csv").stdout)
+
+    def test_python_opens_runs(self):
+        try:
+            import stakemine as sm
+        except ImportError:
+            self.skipTest("the Python module is not built")
+        for name in RUNS:
+            run = sm.open(name)
+            self.assertEqual(run.digest, read_json(f"{name}/summary.json")["digest"])
+            self.assertEqual(len(run.rounds), len(read_rows(f"{name}/rounds.csv")))
+
+    def test_the_hub_lists_runs(self):
+        with subprocess.Popen([PROGRAM, "hub", ".", "--port", "0"], stdout=subprocess.PIPE, text=True) as hub:
+            try:
+                link = hub.stdout.readline().strip()
+                request = urllib.request.Request(
+                    f"http://127.0.0.1:{urllib.parse.urlsplit(link).port}/api/runs",
+                    headers={"Authorization": "Bearer " + link.rsplit("=", 1)[1]},
+                )
+                with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request) as response:
+                    listed = json.load(response)["runs"]
+            finally:
+                hub.terminate()
+        for name in RUNS:
+            self.assertIn(read_json(f"{name}/summary.json")["digest"], json.dumps(listed))
+
+    def test_runs_resume_and_no_file_is_lost(self):
+        for name in ["killed-run", "interrupted-run"]:
+            with self.subTest(name):
+                checkpoints, tables = contents(f"{name}.checkpoints", "*.checkpoint"), contents(name, "*.csv")
+                messages = stakemine("run", "long.json", "--out", name, "--resume").stderr
+                self.assertEqual(contents(name, "*.csv"), contents("fresh", "*.csv"))
+                self.assertNotRegex(messages, "--force|damaged")
+                self.assertEqual("computed again" in messages, os.path.exists(f"{name}.old-1.checkpoints"))
+                if not self.has_same_results:
+                    self.assertEqual(contents(f"{name}.old-1.checkpoints", "*.checkpoint"), checkpoints)
+                    self.assertEqual(contents(f"{name}.old-1", "*.csv"), tables)
+
+    def test_a_complete_run_is_not_repeated(self):
+        self.assertIn("already complete", stakemine("run", "faults.json", "--out", "run", "--resume").stderr)
+
+    def test_a_killed_sweep_resumes_and_no_trial_is_lost(self):
+        journal = pathlib.Path("killed-sweep/trials.journal").read_bytes()
+        messages = stakemine("sweep", "grid.json", "--out", "killed-sweep", "--resume").stderr
+        stakemine("sweep", "grid.json", "--out", "fresh-sweep")
+        self.assertEqual(contents("killed-sweep", "s*.csv"), contents("fresh-sweep", "s*.csv"))
+        self.assertNotRegex(messages, "--force|damaged")
+        self.assertEqual("computed again" in messages, not self.has_same_results)
+        kept = "killed-sweep/trials.journal" if self.has_same_results else "killed-sweep/old-1/trials.journal"
+        self.assertTrue(pathlib.Path(kept).read_bytes().startswith(journal))
+
+    def test_a_study_that_was_computed_again_still_opens(self):
+        stored = contents("sweep", "*.csv")
+        stakemine("sweep", "grid.json", "--out", "sweep", "--resume")
+        kept = "sweep" if self.has_same_results else "sweep/old-1"
+        self.assertEqual(stakemine("report", kept).stderr, "")
+        self.assertEqual(contents(kept, "sweep.csv")["sweep.csv"], stored["sweep.csv"])
+
+    def test_newer_files_are_refused_as_newer(self):
+        stakemine("run", "model.json", "--out", "trained")
+        replace_in("fresh/manifest.json", rb'"format": \d+', b'"format": 99')
+        replace_in("trained/model.json", rb'"format": \d+', b'"format": 99, "a_new_key": 1')
+        replace_in("killed-sweep/trials.journal", rb"trials \d+", b"trials 99")
+        for checkpoint in pathlib.Path("killed-run.checkpoints").glob("*.checkpoint"):
+            replace_in(checkpoint, rb"checkpoint \d+", b"checkpoint 99")
+        stored = contents(".", "killed-*/*.[cj]*[tl]")
+        for arguments in [
+            ["report", "fresh"],
+            ["diff", "run", "fresh"],
+            ["predict", "trained", "rows.csv"],
+            ["report", "killed-sweep"],
+            ["sweep", "grid.json", "--out", "killed-sweep", "--resume"],
+            ["run", "long.json", "--out", "killed-run", "--resume"],
+        ]:
+            with self.subTest(arguments):
+                messages = stakemine(*arguments, status=2).stderr
+                self.assertIn("a newer release", messages)
+                self.assertNotRegex(messages, "--force|damaged")
+        self.assertEqual(contents(".", "killed-*/*.[cj]*[tl]"), stored)
+
+
+for release in RELEASES:
+    class_name = "Release_" + release.parent.name.replace(".", "_")
+    globals()[class_name] = type(class_name, (Release, unittest.TestCase), {"folders": release})
+
+if __name__ == "__main__":
+    unittest.main()
