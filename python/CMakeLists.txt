@@ -36,6 +36,7 @@ foreach(file IN LISTS files)
 endforeach()
 
 set(Python_EXECUTABLE ${Python_EXECUTABLE} PARENT_SCOPE)  # for the tests
+set(STAKEMINE_PYTHON_VERSION ${Python_VERSION_MAJOR}.${Python_VERSION_MINOR} PARENT_SCOPE)
 set(installed lib/python3/dist-packages/stakemine)
 install(FILES ${files} DESTINATION ${installed} COMPONENT python)
 install(TARGETS stakemine_python LIBRARY DESTINATION ${installed} COMPONENT python)

@@ -19,7 +19,7 @@ py::array_t<double> zeros(std::size_t rows, std::size_t columns) {
 }
 
 py::array_t<double> copy(std::span<const double> numbers) {
-  py::array_t<double> array(static_cast<py::ssize_t>(numbers.size()));
+  py::array_t<double> array = vector_array<double>(numbers.size());
   std::copy(numbers.begin(), numbers.end(), array.mutable_data());
   return array;
 }

@@ -87,8 +87,7 @@ template <class T>
 py::object view_of(std::span<const T> values, const py::capsule& owner) {
   // Integers are below 2^63, and data frames compute with signed ones.
   using Number = typename std::conditional_t<std::is_integral_v<T>, std::make_signed<T>, std::type_identity<T>>::type;
-  const py::array_t<Number> view(static_cast<py::ssize_t>(values.size()),
-                                 reinterpret_cast<const Number*>(values.data()), owner);
+  const py::array_t<Number> view = vector_array(values.size(), reinterpret_cast<const Number*>(values.data()), owner);
   view.attr("setflags")("write"_a = false);
   return view;
 }

@@ -277,7 +277,7 @@ void PythonTraining::do_compute_update(const learning::LocalTask& task, learning
       const learning::LocalTask& own = **current;
       if (parameters.ndim() != 1 || static_cast<std::size_t>(parameters.size()) != own.parameters.size())
         throw py::value_error(fmt::format("expected {} parameters", own.parameters.size()));
-      py::array_t<double> sum(parameters.size());
+      py::array_t<double> sum = vector_array<double>(own.parameters.size());
       const std::span<const double> at{parameters.data(), own.parameters.size()};
       const std::span<double> out{sum.mutable_data(), at.size()};
       own.model.gradient_sum(own.shape, at, own.rows, scratch, out);

@@ -9,11 +9,28 @@ if(NOT TARGET stakemine_python)
   return()
 endif()
 
+# One build must be right with NumPy 1, which Debian 12 has, and with NumPy 2, which `tools/bootstrap --numpy2` installs.
+find_program(STAKEMINE_NUMPY2_PYTHON python${STAKEMINE_PYTHON_VERSION} NO_DEFAULT_PATH
+  PATHS $ENV{XDG_CACHE_HOME}/stakemine/python/bin $ENV{HOME}/.cache/stakemine/python/bin
+  DOC "A second Python of the module's version, with NumPy 2, pandas and matplotlib")
+if(NOT STAKEMINE_NUMPY2_PYTHON)
+  add_test(NAME python.numpy2 COMMAND ${CMAKE_COMMAND} -E echo "skipped: no Python with NumPy 2; run tools/bootstrap --numpy2")
+  set_tests_properties(python.numpy2 PROPERTIES SKIP_REGULAR_EXPRESSION "skipped:")
+endif()
+
+set(environment "PYTHONPATH=$<TARGET_FILE_DIR:stakemine_python>/..;PYTHONDONTWRITEBYTECODE=1")
+file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/numpy2)  # Examples write files, and both versions may run at once.
 file(GLOB scripts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.py ${PROJECT_SOURCE_DIR}/python/examples/*.py)
 foreach(script IN LISTS scripts)
   get_filename_component(name ${script} NAME_WE)
   add_test(NAME python.${name} COMMAND ${Python_EXECUTABLE} ${script})
   # Not every machine has each package that the examples use.
   set_tests_properties(python.${name} PROPERTIES TIMEOUT 300 SKIP_REGULAR_EXPRESSION "No module named '(numpy|pandas|matplotlib|torch)'"
-    ENVIRONMENT "PYTHONPATH=$<TARGET_FILE_DIR:stakemine_python>/..;PYTHONDONTWRITEBYTECODE=1")
+    ENVIRONMENT "${environment}")
+  if(STAKEMINE_NUMPY2_PYTHON)
+    add_test(NAME python.numpy2.${name} COMMAND ${STAKEMINE_NUMPY2_PYTHON} ${script}
+      WORKING_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/numpy2)
+    set_tests_properties(python.numpy2.${name} PROPERTIES TIMEOUT 300 SKIP_REGULAR_EXPRESSION "No module named 'torch'"
+      ENVIRONMENT "${environment};PYTHONNOUSERSITE=1;STAKEMINE_EXPECTED_NUMPY=2")
+  endif()
 endforeach()
