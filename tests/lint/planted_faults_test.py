@@ -1,0 +1,88 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Runs tools/lint in a tiny project that has the real settings."""
+
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+SETTINGS = [
+    "tools/lint",
+    "tools/bootstrap",
+    ".clang-format",
+    ".clang-tidy",
+    "pyproject.toml",
+    "python/stakemine/_core.pyi",
+]
+OLDER = {
+    "src/a/old.cpp": "int  BadName();\n",
+    "src/a/old.hpp": "#pragma once\nint  BadName();\n",
+    "src/a/only_gcc.hpp": "#pragma once\n#ifdef __clang__\nint broken = unknown;\n#endif\n",
+    "src/report/page/old.js": "const kShared = undeclared;\n",
+    "python/stakemine/__init__.py": "import os\ndef untyped(x): return x\n",
+}
+PROJECT = "cmake_minimum_required(VERSION 3.25)\nproject(tiny CXX)\nadd_library(a src/a/old.cpp)\n"
+
+
+class Lint(unittest.TestCase):
+    def setUp(self):
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        shutil.copytree(ROOT / "tools/linters", self.root / "tools/linters")
+        for name in SETTINGS:
+            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(ROOT / name, self.root / name)
+        self.write({**OLDER, ".ci/older_files": "\n".join(OLDER), "CMakeLists.txt": PROJECT})
+
+    def write(self, files):
+        for name, text in files.items():
+            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.root / name).write_text(text)
+
+    def lint(self, files, status):
+        self.write(files)
+        command = ["tools/lint", "src", "python", *files]
+        done = subprocess.run(command, cwd=self.root, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        self.assertEqual(done.returncode, status, done.stdout)
+        return done.stdout
+
+    def test_accepts_clean_files_that_use_older_ones(self):
+        same_name = '#include "old.hpp"\n\nconst int kTwice = 2 * BadName();\n'
+        files = {
+            "src/a/one.cpp": same_name,
+            "src/a/two.cpp": same_name,
+            "src/a/three.cpp": '#include "only_gcc.hpp"\n',
+            "src/report/page/new.js": "function shared() { return [kShared, document]; }\n",
+            "python/stakemine/new.py": "from . import _core, untyped\n\nvalue: int = untyped(_core.version)\n",
+            "tools/new": '#!/bin/sh\necho "$1"\n',
+        }
+        self.assertIn("clang cannot compile an older file", self.lint(files, 0))
+
+    def test_finds_a_fault_in_each_language(self):
+        faults = {
+            "src/a/format.cpp": ("int  one();\n", r"format.cpp:1:.*clang-format"),
+            "src/a/name.hpp": ("#pragma once\nint WrongName();\n", r"name.hpp:2:.*identifier-naming"),
+            "src/a/using.cpp": ("namespace a {\nint b();\n}\nusing a::b;\n", r"using.cpp:4:.*unused-using"),
+            "src/report/page/new.js": ("function f() { return kSharde; }\n", r"kSharde.*no-undef"),
+            "tests/new_test.py": ("import os\n", r"F401"),
+            "tools/typed": ("#!/usr/bin/env python3\ndef f(x):\n    return x\n", r"typed:2:.*no-untyped-def"),
+            "tools/new": ("#!/bin/sh\necho $1\n", r"SC2086"),
+        }
+        output = self.lint({name: text for name, (text, _) in faults.items()}, 1)
+        for _, remark in faults.values():
+            self.assertRegex(output, remark)
+        self.assertIn("failed: shellcheck, ruff, mypy, ESLint, clang-format, clang-tidy", output)
+
+    def test_checks_again_after_a_header_has_changed(self):
+        source = {"src/a/new.cpp": '#include "old.hpp"\n\nconst int kTwice = 2 * BadName();\n'}
+        self.lint(source, 0)
+        self.assertRegex(self.lint({"src/a/old.hpp": ""}, 1), r"new.cpp:3:.*undeclared identifier")
+
+
+if __name__ == "__main__":
+    if subprocess.run([ROOT / "tools/bootstrap", "--lint", "--check"]).returncode != 0:
+        sys.exit(77)
+    unittest.main()

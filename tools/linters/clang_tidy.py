@@ -1,0 +1,159 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs clang-tidy on many files at once. Paths are relative to the current folder, the root of the project.
+
+clang-tidy spends nearly all its time in the headers of libraries, so several files are checked as one unit. The text of
+the sources is copied into the unit, because some checks look only at the main file and would skip an included source.
+"""
+
+import hashlib
+import json
+import os
+import re
+import shlex
+import subprocess
+import tempfile
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+
+TIDY = "clang-tidy-16"
+BUILD = Path("build/lint")
+FILES_PER_UNIT = 20
+COMMON_FLAGS = ["-std=gnu++20", "-march=x86-64-v3", "-Iinclude", "-Isrc", "-Itests"]
+DIAGNOSTIC = re.compile(r"^(?:(\S.*?):(\d+):\d+: )?(?:fatal )?(?:error|warning): ", re.MULTILINE)
+PLACE = re.compile(r"^(\S.*?):\d+:\d+: (?:fatal error|error|warning|note): ", re.MULTILINE)
+
+Flags = dict[Path, list[str]]
+
+
+@dataclass
+class Outcome:
+    """What clang-tidy said of one unit."""
+
+    remarks: list[str]  # They concern new files, and fail the check.
+    older_errors: list[
+        str
+    ]  # Clang refuses some code that GCC accepts. In older files this is shown, and is no failure.
+
+
+def read_flags() -> Flags:
+    """The include folders and definitions of each source, from a configuration without unity builds."""
+    options = ["-GNinja", "-DBUILD_TESTING=ON", "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON", "--log-level=ERROR"]
+    subprocess.run(["cmake", "-S.", f"-B{BUILD}", *options], check=True, stdout=subprocess.DEVNULL)
+    flags = {}
+    for entry in json.loads((BUILD / "compile_commands.json").read_text()):
+        words = shlex.split(entry["command"].replace(" -isystem ", " -isystem"))
+        flags[Path(os.path.relpath(entry["file"]))] = [w for w in words if w.startswith(("-I", "-D", "-isystem"))]
+    return flags
+
+
+def flags_of(files: list[Path], known: Flags) -> list[str]:
+    """The flags of all the files. A file that CMake does not compile gets those of the sources nearest to it."""
+    chosen: dict[str, str] = {}
+    for file in files:
+        for place in (file, *file.parents):
+            nearest = [source for source in known if source.is_relative_to(place)]
+            for source in nearest:
+                for flag in known[source]:
+                    chosen.setdefault(flag.partition("=")[0], flag)
+            if nearest:
+                break
+    return [*COMMON_FLAGS, *chosen.values()]
+
+
+def make_units(files: list[Path]) -> list[list[Path]]:
+    """Puts the files of a module side by side. Tests are apart from the rest, and each program is alone."""
+    programs = [file for file in files if re.search(r"^int main\(", file.read_text(), re.MULTILINE)]
+    rest = sorted(set(files) - set(programs), key=lambda file: re.sub(r"^include/stakemine", "src", str(file)))
+    units = []
+    for is_test in (True, False):
+        kind = [file for file in rest if (file.parts[0] == "tests") == is_test]
+        units += [kind[start : start + FILES_PER_UNIT] for start in range(0, len(kind), FILES_PER_UNIT)]
+    return units + [[program] for program in programs]
+
+
+def join(files: list[Path]) -> list[tuple[str, str]]:
+    """The lines of a unit, each with the place that it comes from."""
+    lines = []
+    for file in files:
+        # A macro directive makes readability-duplicate-include forget the includes of the files before.
+        lines += [(text, f"{file}:1") for text in ("#define STAKEMINE_NEXT_FILE", "#undef STAKEMINE_NEXT_FILE")]
+        if file.suffix == ".hpp":
+            lines.append((f'#include "{file.resolve()}"', f"{file}:1"))
+            continue
+        for number, text in enumerate(file.read_text().split("\n"), start=1):
+            include = re.match(r'#include "(.+?)"', text)
+            if include and (neighbour := file.parent / include[1]).is_file():
+                text = text.replace(include[1], str(neighbour.resolve()), 1)
+            lines.append((text, f"{file}:{number}"))
+    return lines
+
+
+def fingerprint(unit: Path, flags: list[str]) -> str | None:
+    """A hash of everything that the outcome depends on. None if a header is missing."""
+    listed = subprocess.run(["c++", "-E", "-H", "-o", os.devnull, *flags, unit], capture_output=True, text=True)
+    if listed.returncode != 0:
+        return None
+    digest = hashlib.sha256(subprocess.check_output([TIDY, "--version"]) + repr(flags).encode())
+    for file in (unit, ".clang-tidy", __file__, *re.findall(r"^\.+ (.*)", listed.stderr, re.MULTILINE)):
+        digest.update(Path(file).read_bytes())
+    return digest.hexdigest()
+
+
+def sort_diagnostics(output: str, files: list[Path]) -> Outcome:
+    """A remark counts if it is in a new file. A compiler's error also counts if a new file leads to it."""
+    outcome = Outcome([], [])
+    starts = [match.start() for match in DIAGNOSTIC.finditer(output)]
+    for start, end in zip(starts, [*starts[1:], None]):
+        text = output[start:end].rstrip()
+        is_new = [Path(os.path.relpath(place)) in files for place in PLACE.findall(text)]
+        if not is_new or is_new[0]:
+            outcome.remarks.append(text)
+        elif "[clang-diagnostic-error]" in text:
+            stops_the_compiler = "file not found" in text
+            (outcome.remarks if any(is_new) or stops_the_compiler else outcome.older_errors).append(text)
+    return outcome
+
+
+def check_unit(files: list[Path], known: Flags, passed: Path) -> Outcome:
+    """`passed` is a folder with one empty file for each unit that had no remarks."""
+    lines, flags = join(files), flags_of(files, known)
+    with tempfile.TemporaryDirectory() as folder:
+        unit = Path(folder) / "unit.cpp"
+        unit.write_text("".join(f"{text}\n" for text, _ in lines))
+        key = fingerprint(unit, flags)
+        if key and (passed / key).exists():
+            return Outcome([], [])
+        headers = "|".join(re.escape(file.name) for file in files)
+        options = ["--quiet", "--config-file=.clang-tidy", f"--header-filter=/({headers})$"]
+        done = subprocess.run([TIDY, *options, unit, "--", "-ferror-limit=0", *flags], capture_output=True, text=True)
+    output = re.sub(re.escape(str(unit)) + r":(\d+)", lambda match: lines[int(match[1]) - 1][1], done.stdout)
+    outcome = sort_diagnostics(output, files)
+    if done.returncode != 0 and (done.returncode != 1 or not output):
+        outcome.remarks.append(f"{TIDY} broke down on {', '.join(map(str, files))}:\n{done.stderr}")
+    if len(files) > 1 and any("redefinition of" in text or "is ambiguous" in text for text in outcome.remarks):
+        # Files that are never compiled together may use the same names.
+        first, second = (
+            check_unit(half, known, passed) for half in (files[: len(files) // 2], files[len(files) // 2 :])
+        )
+        outcome = Outcome(first.remarks + second.remarks, first.older_errors + second.older_errors)
+    if key and outcome == Outcome([], []):
+        (passed / key).touch()
+    return outcome
+
+
+def check(files: list[Path], cache: Path) -> bool:
+    """Prints the remarks on the files, and returns whether there are none."""
+    if not files:
+        return True
+    cache.mkdir(parents=True, exist_ok=True)
+    is_clean = True
+    with ThreadPoolExecutor(min(len(os.sched_getaffinity(0)), 4)) as pool:  # A unit takes up to 2 GB.
+        for outcome in pool.map(partial(check_unit, known=read_flags(), passed=cache), make_units(files)):
+            for text in outcome.older_errors:
+                print(f"lint: clang cannot compile an older file, so some checks may miss a fault:\n{text}", flush=True)
+            for text in outcome.remarks:
+                print(text, flush=True)
+            is_clean = is_clean and not outcome.remarks
+    return is_clean
