@@ -88,7 +88,8 @@ UserError foreign_folder(const fs::path& folder) {
 
 Checkpoint parse_checkpoint(std::string_view file, std::string_view identity, std::string_view run) {
   const std::size_t line_end = file.find('\n');
-  if (!file.starts_with(kCheckpointMark) || line_end == std::string_view::npos) throw UserError("not a checkpoint");
+  if (!file.starts_with(kCheckpointMark)) throw UserError("not a checkpoint");
+  if (line_end == std::string_view::npos) throw UserError("damaged: it ends within its first line");
   const std::string_view head = file.substr(0, line_end + 1);
   const std::uint64_t format = format_of(head);
   refuse_newer(StoredFormat::checkpoint, format, "this checkpoint");
