@@ -31,6 +31,7 @@ struct HostileWeight {
 enum class Diagnostics {
   nothing,
   used_shares,  ///< Aggregate::used_shares; coordinate-wise rules need another pass over all numbers for it
+  kept [[deprecated("use used_shares")]] = used_shares,
 };
 
 /// Input of a rule.
@@ -118,5 +119,8 @@ class Aggregator {
   /// \param[out] out the function sets either `result` ([d], initially zero) or `refusal`.
   virtual void do_aggregate(const Checked& updates, Memory& memory, Aggregate& out) const = 0;
 };
+
+// These are the names of 0.1.0.
+using Tell [[deprecated("use Diagnostics")]] = Diagnostics;
 
 }  // namespace stakemine::aggregation

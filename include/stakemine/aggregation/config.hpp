@@ -47,4 +47,7 @@ struct AggregationConfig {
   [[nodiscard]] std::unique_ptr<Aggregator> make() const;
 };
 
+// These are the names of 0.1.0.
+using Weighting [[deprecated("use WeightSource")]] = WeightSource;
+
 }  // namespace stakemine::aggregation

@@ -2,6 +2,7 @@
 /// Refuses runs that need too much memory before allocating any.
 #pragma once
 
+#include "stakemine/core/free_memory.hpp"
 #include "stakemine/experiment/config.hpp"
 
 #include <vector>
@@ -13,5 +14,8 @@ namespace stakemine::experiment {
 
 /// \throws UserError if the estimate exceeds the limit. The error names the estimate and the field that needs most.
 void refuse_if_too_large(const ExperimentConfig& config, const tasks::Task& task, std::size_t ranks = 1);
+
+// These are the names of 0.1.0.
+using stakemine::free_memory_bytes;
 
 }  // namespace stakemine::experiment

@@ -116,4 +116,9 @@ void log1p(Dataset& data, const BlockRunner& runner = {});
 /// feature are too large to square.
 void standardize(Dataset& data, const BlockRunner& runner = {});
 
+// These are the names of 0.1.0.
+[[deprecated("use apply_split")]] inline void arrange(Dataset& data, const Split& split) {
+  apply_split(data, split);
+}
+
 }  // namespace stakemine::learning

@@ -62,6 +62,9 @@ struct ProtocolConfig {
   /// The number of responses that end a round with so many participants; ≥ 1. Exceeds `participants` if the quorum
   /// cannot be reached.
   [[nodiscard]] std::uint64_t required_responses(std::uint64_t participants) const;
+  [[deprecated("use required_responses")]] std::uint64_t enough(std::uint64_t participants) const {
+    return required_responses(participants);
+  }
   [[nodiscard]] std::optional<Duration> deadline() const;
   [[nodiscard]] bool is_asynchronous() const { return mode == Mode::asynchronous; }
   /// Whether a round may end before all updates have arrived.

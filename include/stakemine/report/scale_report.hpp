@@ -19,6 +19,7 @@ struct ScaleReport {
   study::ScaleFits fits;
   std::vector<study::Gain> gains;  ///< of the largest network without each of its limits, the largest first
   bool is_complete = false;        ///< whether all trials are finished
+  bool whole = false;              ///< deprecated: a copy of `is_complete`
   std::string title;               ///< of the config
   std::uint64_t rounds = 0, seed = 0;
   /// Numbers of nodes at which the digest depends on the number of threads. Any entry reveals a bug in stakemine.
@@ -49,5 +50,10 @@ void write_scale_options(std::ostream& out, const study::ScaleStudy& study);
 /// times_summary.csv, times_fits.csv, report.html, and failures.csv if a trial failed.
 void write_scale_files(const StudyDirectory& directory, const study::ScaleStudy& study, const ScaleReport& report,
                        std::string_view resolved_config, const Manifest& manifest);
+
+// These are the names of 0.1.0.
+[[deprecated("use describe")]] inline std::vector<std::string> tell(const ScaleReport& report) {
+  return describe(report);
+}
 
 }  // namespace stakemine::report

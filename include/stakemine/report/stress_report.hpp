@@ -51,4 +51,9 @@ void render_stress_page(std::ostream& out, const StressReport& report, std::stri
 /// by stakemine.
 void render_stored_stress_page(std::ostream& out, const std::filesystem::path& directory);
 
+// These are the names of 0.1.0.
+[[deprecated("use describe_outcomes")]] inline std::vector<std::string> tell_outcomes(const StressReport& report) {
+  return describe_outcomes(report);
+}
+
 }  // namespace stakemine::report

@@ -17,6 +17,7 @@ struct SweepReport {
   const study::Sweep* sweep = nullptr;  ///< must outlive the report
   StudyResult result;
   bool is_complete = false;  ///< whether all trials are finished
+  bool whole = false;        ///< deprecated: a copy of `is_complete`
 };
 
 /// \param metrics names of the metrics, in the order of the values in the records.
@@ -44,5 +45,11 @@ void write_sweep_files(const StudyDirectory& directory, const SweepReport& repor
 /// be sorted. The page shows at most 40,000 means with their intervals (less than 10 MB). For larger grids it shows
 /// evenly spaced values of the longest axes, and says so.
 void render_sweep_page(std::ostream& out, const SweepReport& report, const Manifest& manifest);
+
+// These are the names of 0.1.0.
+[[deprecated("use describe_plan")]] inline std::string tell_plan(const study::Sweep& sweep,
+                                                                 const std::vector<study::CellEstimate>& estimates) {
+  return describe_plan(sweep, estimates);
+}
 
 }  // namespace stakemine::report

@@ -35,4 +35,9 @@ namespace stakemine::report {
 /// of the work; …". Names at most three groups. Empty if there is only one group, or no pay.
 [[nodiscard]] std::string pay_for_work(const experiment::MoneyReport& money);
 
+// These are the names of 0.1.0.
+[[deprecated("use describe")]] inline std::vector<std::string> tell(const experiment::RunResult& result) {
+  return describe(result);
+}
+
 }  // namespace stakemine::report

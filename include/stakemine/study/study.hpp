@@ -91,6 +91,7 @@ struct StudyOptions {
   enum class Order {
     concurrent,     ///< several trials at once, each on one thread; then those that need much memory, one at a time
     one_at_a_time,  ///< each with the threads of its config, to measure the simulator
+    beside_each_other [[deprecated("use concurrent")]] = concurrent,
   };
   Order order = Order::concurrent;
   std::uint32_t threads = 0;                 ///< 0: one per core

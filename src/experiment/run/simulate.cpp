@@ -171,9 +171,12 @@ void check_data(const ExperimentConfig& config) {
 }
 
 RunResult simulate(const ExperimentConfig& config, const SimulateOptions& options) {
+  SimulateOptions current = options;
+  if (options.observer != nullptr) current.observers.push_back(options.observer);
+  current.observer = nullptr;
   RunResult result;
   try {
-    run_and_compare(config, options, result);
+    run_and_compare(config, current, result);
   } catch (const Interrupted&) {  // Interrupted while loading data.
     result.summary.interrupted = true;
   }

@@ -94,6 +94,8 @@ FaultReport fault_report(const NetworkRun& run) {
                      .reassign_s = run.totals["reassign_s"].sum.value(),
                      .retransmission_s = seconds(run.messages.retransmission_delay),
                      .reordering_s = seconds(run.messages.reordering_delay),
+                     .vain_s = run.totals["idle_wait_s"].sum.value(),
+                     .fallen_behind_s = seconds(run.messages.reordering_delay),
                      .baselines = {}};
 }
 

@@ -140,7 +140,7 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   report.rounds = study.base().rounds;
   report.seed = study.base().seed;
   report.fits = study::fit_scale(study, records);
-  report.is_complete = records.size() == study.trial_count();
+  report.whole = report.is_complete = records.size() == study.trial_count();
   report.gains = study::gains_without_limits(study, records);
   std::erase_if(records, [&](const TrialRecord& record) { return record.trial >= study.grid_trials(); });
   report.diverged = diverged_sizes(study, records);

@@ -65,7 +65,7 @@ SweepReport make_sweep_report(const Sweep& sweep, std::vector<std::string> metri
   result.baseline = sweep.baseline_cell();
   result.summaries = study::summarise_cells(result.trials, result.records, result.cells.size(), result.measures.size(),
                                             result.baseline, sweep.first_seed());
-  report.is_complete = result.records.size() == result.trials.size();
+  report.whole = report.is_complete = result.records.size() == result.trials.size();
   return report;
 }
 
