@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# Installs the build tree BUILD below SCRATCH. Then configures, builds and runs the program in SOURCE with the installed
-# package only.
+# Installs the build tree BUILD below SCRATCH. Then configures, builds and runs the program in SOURCE and those of
+# earlier releases with the installed package only.
 
 function(step description)
   execute_process(COMMAND ${ARGN} RESULT_VARIABLE status OUTPUT_VARIABLE output ERROR_VARIABLE output)
@@ -13,13 +13,29 @@ endfunction()
 file(REMOVE_RECURSE ${SCRATCH})
 set(prefix ${SCRATCH}/prefix)
 step("installing" ${CMAKE_COMMAND} --install ${BUILD} --prefix ${prefix})
-step("configuring the outside program" ${CMAKE_COMMAND} -S ${SOURCE} -B ${SCRATCH}/build -G ${GENERATOR}
-  -DCMAKE_CXX_COMPILER=${COMPILER} -DCMAKE_BUILD_TYPE=Release -DCMAKE_PREFIX_PATH=${prefix})
-step("building the outside program" ${CMAKE_COMMAND} --build ${SCRATCH}/build)
-step("running the outside program" ${SCRATCH}/build/outside_program)
-if(NOT output MATCHES "^10 miners, digest [0-9a-f]+\n$")
-  message(FATAL_ERROR "the outside program printed: ${output}")
-endif()
+
+# Builds the project in `source`, runs its `program` and compares what it prints.
+function(check_program source program expected)
+  file(RELATIVE_PATH name ${tests} ${source})
+  set(build ${SCRATCH}/build/${name})
+  step("configuring ${name}" ${CMAKE_COMMAND} -S ${source} -B ${build} -G ${GENERATOR}
+    -DCMAKE_CXX_COMPILER=${COMPILER} -DCMAKE_PREFIX_PATH=${prefix} ${ARGN})
+  step("building ${name}" ${CMAKE_COMMAND} --build ${build})
+  step("running ${name}" ${CMAKE_COMMAND} -E chdir ${build} ${build}/${program})
+  if(NOT output MATCHES "${expected}")
+    message(FATAL_ERROR "${name} printed: ${output}")
+  endif()
+endfunction()
+
+get_filename_component(tests ${CMAKE_CURRENT_LIST_DIR} DIRECTORY)
+set(example_output "^10 miners, digest [0-9a-f]+\n$")
+check_program(${SOURCE} outside_program "${example_output}" -DCMAKE_BUILD_TYPE=Release)
+file(GLOB examples ${tests}/releases/*/example)
+foreach(example IN LISTS examples)
+  check_program(${example} outside_program "${example_output}")
+endforeach()
+check_program(${tests}/releases/old_program old_program
+  "^4 trials, 4 stored, means 4 and 6\n3 rounds observed, checkpoints 0\n$")
 
 # The installed package must not contain paths of the build tree or its compiler options.
 file(GLOB_RECURSE package_files ${prefix}/lib*/cmake/stakemine/*.cmake)

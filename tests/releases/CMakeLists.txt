@@ -1,0 +1,22 @@
+# SPDX-License-Identifier: Apache-2.0
+# Tests that what earlier releases offered and stored keeps working. tools/add_release adds a release. The test
+# package.outside_program compiles the programs of the releases.
+if(NOT Python_EXECUTABLE)
+  find_package(Python 3.9 COMPONENTS Interpreter QUIET)
+endif()
+if(NOT Python_EXECUTABLE)
+  add_test(NAME releases COMMAND ${CMAKE_COMMAND} -E echo "skipped: Python is missing; run tools/bootstrap")
+  set_tests_properties(releases PROPERTIES SKIP_REGULAR_EXPRESSION "skipped:")
+  return()
+endif()
+
+set(environment PYTHONDONTWRITEBYTECODE=1)
+if(TARGET stakemine_python)
+  list(APPEND environment "PYTHONPATH=$<TARGET_FILE_DIR:stakemine_python>/..")
+endif()
+file(GLOB scripts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.py)
+foreach(script IN LISTS scripts)
+  get_filename_component(name ${script} NAME_WE)
+  add_test(NAME releases.${name} COMMAND ${Python_EXECUTABLE} ${script} $<TARGET_FILE:stakemine>)
+  set_tests_properties(releases.${name} PROPERTIES TIMEOUT 300 ENVIRONMENT "${environment}")
+endforeach()

@@ -1,0 +1,188 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Finds the names that a version of stakemine offers. tools/add_release stores them, and names_test.py compares."""
+
+import ast
+import csv
+import http.client
+import json
+import re
+import subprocess
+import sys
+import tempfile
+import urllib.parse
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+from typing import Any
+
+SCHEMAS = {"config": [], "sweep": ["--sweep"], "stress": ["--stress"]}
+PAGES = ["GET /", "GET /network"]
+
+
+def output_of(program: Path, *arguments: str) -> str:
+    return subprocess.run([str(program), *arguments], capture_output=True, text=True, check=True).stdout
+
+
+def config_keys(program: Path, *, everywhere: bool) -> set[str]:
+    """Keys and values, as `config/task(learning)/precision=float32`.
+
+    A part of a schema that several keys share is listed under the first of them, or else `everywhere`.
+    """
+
+    def walk(node: Any, path: str, definitions: dict[str, Any], seen: set[str]) -> Iterator[str]:
+        if not isinstance(node, dict):
+            return
+        name = node.get("$ref", "").rpartition("/")[2]
+        if name and name not in seen:
+            if not everywhere:
+                seen.add(name)
+            yield from walk(definitions[name], path, definitions, seen | {name} if everywhere else seen)
+        for value in node.get("enum", []):
+            yield f"{path}={value}"
+        if node.get("deprecated"):  # The schema has the values of an old key only in its description.
+            for value in re.findall(r'"(\w+)" is now', node.get("description", "")):
+                yield from (f"{path}={value}", f"{path}/*={value}")
+        for option in node.get("anyOf", []) + node.get("oneOf", []) + node.get("allOf", []):
+            yield from walk(option, path, definitions, seen)
+        for elements in ("items", "additionalProperties"):
+            yield from walk(node.get(elements), f"{path}/*", definitions, seen)
+        properties = node.get("properties", {})
+        member = properties.get("type", {}).get("const")
+        for key, child in properties.items():
+            child_path = f"{path}({member})/{key}" if member else f"{path}/{key}"
+            yield child_path
+            yield from walk(child, child_path, definitions, seen)
+
+    names: set[str] = set()
+    for kind, flags in SCHEMAS.items():
+        schema = json.loads(output_of(program, "schema", *flags))
+        names.update(walk(schema, kind, schema.get("$defs", {}), set()))
+    return names
+
+
+def commands(program: Path) -> set[str]:
+    """Commands, their flags and the topics of `calc`."""
+
+    def flags(text: str) -> list[str]:
+        return [flag for line in re.findall(r"^  (-\S+)", text, re.MULTILINE) for flag in line.split(",")]
+
+    overview = output_of(program, "--help")
+    names = set(flags(overview))
+    for command in re.findall(r"^  ([a-z][\w-]*) ", overview, re.MULTILINE):
+        text = output_of(program, command, "--help")
+        topics = re.findall(r"^  (\w+)  ", text.partition("Topics:")[2].partition("Usage:")[0], re.MULTILINE)
+        names.update([command], (f"{command} {word}" for word in flags(text) + topics))
+    return names
+
+
+def documented_routes(source: Path) -> set[str]:
+    text = "".join(page.read_text() for page in source.rglob("*.md"))
+    return {*PAGES, *re.findall(r"`((?:GET|POST|PUT|DELETE) /[\w/.-]*)", text)}
+
+
+def answered_routes(program: Path, routes: Iterable[str]) -> set[str]:
+    """Starts a hub, and returns the routes that it does not answer as it answers an unknown one."""
+    if "hub" not in commands(program):
+        return set()
+    with tempfile.TemporaryDirectory() as folder:
+        hub = subprocess.Popen([str(program), "hub", folder, "--port", "0"], stdout=subprocess.PIPE, text=True)
+        with hub:
+            try:
+                link = urllib.parse.urlsplit(hub.stdout.readline().strip() if hub.stdout else "")
+                return {route for route in routes if is_answered(link, *route.split())}
+            finally:
+                hub.terminate()
+
+
+def is_answered(link: urllib.parse.SplitResult, method: str, path: str) -> bool:
+    token = urllib.parse.parse_qs(link.query)["token"][0]
+    headers = {"Authorization": f"Bearer {token}", "Content-Type": "application/json"}
+
+    def answer(target: str) -> tuple[int, bytes]:
+        connection = http.client.HTTPConnection(link.netloc, timeout=60)
+        connection.request(method, target, None if method == "GET" else "{}", headers)
+        response = connection.getresponse()
+        result = response.status, response.read()
+        connection.close()
+        return result
+
+    return answer(path) not in (answer("/unknown"), answer("/api/unknown"))
+
+
+def columns(folders: Path) -> set[str]:
+    """The columns of the CSV files and the keys of summary.json, in the folders of write_folders.py."""
+
+    def keys(value: Any, path: str) -> Iterator[str]:
+        if isinstance(value, dict):
+            for key, child in value.items():
+                yield f"{path}/{key}"
+                yield from keys(child, f"{path}/{key}")
+        elif isinstance(value, list):
+            for child in value:
+                yield from keys(child, f"{path}/*")
+
+    names: set[str] = set()
+    for file in folders.glob("*/*"):
+        place = file.relative_to(folders).as_posix()
+        if place.startswith(("killed-", "interrupted-")):
+            continue
+        if file.suffix == ".csv":
+            names.update(f"{place} {column}" for column in next(csv.reader(file.read_text().splitlines()), []))
+        elif file.name == "summary.json":
+            names.update(keys(json.loads(file.read_text()), f"{place} "))
+    return names
+
+
+def headers(source: Path) -> set[str]:
+    roots = (source / "include", source / "include/compat")
+    return {file.relative_to(root).as_posix() for root in roots for file in root.glob("stakemine/**/*.hpp")}
+
+
+def cmake_targets(build: Path) -> set[str]:
+    text = "".join(file.read_text() for file in build.glob("CMakeFiles/Export/**/stakemine-targets.cmake"))
+    return set(re.findall(r"add_(?:library|executable)\((stakemine::\w+)", text))
+
+
+def python_names(source: Path) -> set[str]:
+    """The names in `__all__`, their members and their arguments. An argument is listed with its position, too."""
+
+    def describe(node: ast.AST, name: str) -> Iterator[str]:
+        if isinstance(node, ast.FunctionDef):
+            positional = [argument.arg for argument in node.args.args if argument.arg != "self"]
+            yield from (f"{name}({position}: {argument})" for position, argument in enumerate(positional))
+            yield from (f"{name}({argument}=)" for argument in positional + [a.arg for a in node.args.kwonlyargs])
+        elif isinstance(node, ast.ClassDef):
+            for method in node.body:
+                if isinstance(method, ast.FunctionDef) and not method.name.startswith("_"):
+                    yield f"{name}.{method.name}"
+                    yield from describe(method, f"{name}.{method.name}")
+            for part in ast.walk(node):
+                if isinstance(part, ast.Attribute) and isinstance(part.ctx, ast.Store):
+                    if ast.unparse(part.value) == "self" and not part.attr.startswith("_"):
+                        yield f"{name}.{part.attr}"
+
+    nodes = [node for file in source.glob("python/stakemine/*.py") for node in ast.parse(file.read_text()).body]
+    public: set[str] = set()
+    for node in nodes:
+        if isinstance(node, ast.Assign) and ast.unparse(node.targets[0]) == "__all__":
+            public.update(ast.literal_eval(node.value))
+    definitions = [node for node in nodes if isinstance(node, (ast.FunctionDef, ast.ClassDef)) and node.name in public]
+    return public.union(*(describe(node, node.name) for node in definitions))
+
+
+def write_lists(program: Path, source: Path, release: Path) -> None:
+    lists = {
+        "keys": config_keys(program, everywhere=False),
+        "commands": commands(program),
+        "routes": answered_routes(program, documented_routes(source)),
+        "columns": columns(release / "folders"),
+        "headers": headers(source),
+        "targets": cmake_targets(program.parents[2]),
+        "python": python_names(source),
+    }
+    (release / "names").mkdir(exist_ok=True)
+    for kind, names in lists.items():
+        (release / "names" / f"{kind}.txt").write_text("".join(f"{name}\n" for name in sorted(names)))
+
+
+if __name__ == "__main__":
+    write_lists(*map(Path, sys.argv[1:]))

@@ -1,0 +1,66 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Fails if a name that a release offered has disappeared. The argument is the program, in its build folder."""
+
+import pathlib
+import shutil
+import sys
+import tempfile
+import unittest
+
+import names
+import write_folders
+
+PROGRAM = pathlib.Path(sys.argv.pop(1)).resolve()
+HERE = pathlib.Path(__file__).resolve().parent
+SOURCE = HERE.parents[1]
+RELEASES = sorted(folder.parent for folder in HERE.glob("*/names"))
+
+
+def listed(release, kind):
+    return set((release / "names" / f"{kind}.txt").read_text().splitlines())
+
+
+class Names(unittest.TestCase):
+    maxDiff = None
+
+    def check(self, kind, offered, releases=RELEASES):
+        self.assertTrue(any(listed(release, kind) for release in releases), f"no release lists {kind}")
+        for release in releases:
+            with self.subTest(release=release.name):
+                self.assertEqual(sorted(listed(release, kind) - offered), [], f"these {kind} have disappeared")
+
+    def test_config_keys_and_values(self):
+        self.check("keys", names.config_keys(PROGRAM, everywhere=True))
+
+    def test_commands_and_flags(self):
+        self.check("commands", names.commands(PROGRAM))
+
+    def test_routes(self):
+        unknown = {"GET /other", "GET /api/other", "POST /api/other"}
+        routes = unknown.union(*(listed(release, "routes") for release in RELEASES))
+        answered = names.answered_routes(PROGRAM, routes)
+        self.assertEqual(answered & unknown, set())
+        self.check("routes", answered)
+
+    def test_columns_and_summary_keys(self):
+        for release in RELEASES:
+            with tempfile.TemporaryDirectory() as scratch:
+                for file in (release / "folders").iterdir():
+                    if file.is_file():
+                        shutil.copy(file, scratch)
+                for folder in sorted({name.partition("/")[0] for name in listed(release, "columns")}):
+                    write_folders.write_folder(PROGRAM, pathlib.Path(scratch), folder)
+                self.check("columns", names.columns(pathlib.Path(scratch)), [release])
+
+    def test_headers(self):
+        self.check("headers", names.headers(SOURCE))
+
+    def test_cmake_targets(self):
+        self.check("targets", names.cmake_targets(PROGRAM.parents[2]))
+
+    def test_python_names(self):
+        self.check("python", names.python_names(SOURCE))
+
+
+if __name__ == "__main__":
+    unittest.main()
