@@ -23,6 +23,7 @@ FILES_PER_UNIT = 20
 COMMON_FLAGS = ["-std=gnu++20", "-march=x86-64-v3", "-Iinclude", "-Isrc", "-Itests"]
 DIAGNOSTIC = re.compile(r"^(?:(\S.*?):(\d+):\d+: )?(?:fatal )?(?:error|warning): ", re.MULTILINE)
 PLACE = re.compile(r"^(\S.*?):\d+:\d+: (?:fatal error|error|warning|note): ", re.MULTILINE)
+COMPILER_ERROR = "[clang-diagnostic-error]"
 
 Flags = dict[Path, list[str]]
 
@@ -101,16 +102,21 @@ def fingerprint(unit: Path, flags: list[str]) -> str | None:
     return digest.hexdigest()
 
 
+def places_in(diagnostic: str) -> list[Path]:
+    """The file of a diagnostic, and then those of its notes."""
+    return [Path(os.path.relpath(place)) for place in PLACE.findall(diagnostic)]
+
+
 def sort_diagnostics(output: str, files: list[Path]) -> Outcome:
     """A remark counts if it is in a new file. A compiler's error also counts if a new file leads to it."""
     outcome = Outcome([], [])
     starts = [match.start() for match in DIAGNOSTIC.finditer(output)]
     for start, end in zip(starts, [*starts[1:], None]):
         text = output[start:end].rstrip()
-        is_new = [Path(os.path.relpath(place)) in files for place in PLACE.findall(text)]
+        is_new = [place in files for place in places_in(text)]
         if not is_new or is_new[0]:
             outcome.remarks.append(text)
-        elif "[clang-diagnostic-error]" in text:
+        elif COMPILER_ERROR in text:
             stops_the_compiler = "file not found" in text
             (outcome.remarks if any(is_new) or stops_the_compiler else outcome.older_errors).append(text)
     return outcome
@@ -132,12 +138,14 @@ def check_unit(files: list[Path], known: Flags, passed: Path) -> Outcome:
     outcome = sort_diagnostics(output, files)
     if done.returncode != 0 and (done.returncode != 1 or not output):
         outcome.remarks.append(f"{TIDY} broke down on {', '.join(map(str, files))}:\n{done.stderr}")
-    if len(files) > 1 and any("redefinition of" in text or "is ambiguous" in text for text in outcome.remarks):
-        # Files that are never compiled together may use the same names.
-        first, second = (
-            check_unit(half, known, passed) for half in (files[: len(files) // 2], files[len(files) // 2 :])
+    broken = {place for text in outcome.remarks if COMPILER_ERROR in text for place in places_in(text)} & set(files)
+    if broken and len(files) > 1:
+        # Files that are never compiled together may use the same names, so an error counts only in a file alone.
+        units = [[file for file in files if file not in broken], *([file] for file in sorted(broken))]
+        parts = [check_unit(part, known, passed) for part in units if part]
+        outcome = Outcome(
+            [text for part in parts for text in part.remarks], [text for part in parts for text in part.older_errors]
         )
-        outcome = Outcome(first.remarks + second.remarks, first.older_errors + second.older_errors)
     if key and outcome == Outcome([], []):
         (passed / key).touch()
     return outcome
