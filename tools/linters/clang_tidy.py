@@ -20,7 +20,7 @@ from pathlib import Path
 TIDY = "clang-tidy-16"
 BUILD = Path("build/lint")
 FILES_PER_UNIT = 20
-COMMON_FLAGS = ["-std=gnu++20", "-march=x86-64-v3", "-Iinclude", "-Isrc", "-Itests"]
+COMMON_FLAGS = ["-std=gnu++20", "-march=x86-64-v3", "-Iinclude", "-Iinclude/compat", "-Isrc", "-Itests"]
 DIAGNOSTIC = re.compile(r"^(?:(\S.*?):(\d+):\d+: )?(?:fatal )?(?:error|warning): ", re.MULTILINE)
 PLACE = re.compile(r"^(\S.*?):\d+:\d+: (?:fatal error|error|warning|note): ", re.MULTILINE)
 COMPILER_ERROR = "[clang-diagnostic-error]"
