@@ -12,6 +12,8 @@
 #include <optional>
 #include <vector>
 
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+
 namespace {
 
 namespace experiment = stakemine::experiment;
