@@ -17,6 +17,7 @@ namespace stakemine::protocol {
 class RoundHistory {
  public:
   static constexpr std::size_t kMaximum = 4096;
+  [[deprecated("use kMaximum")]] static constexpr std::size_t kMost = kMaximum;
 
   RoundHistory() = default;
   /// \param wanted rounds that are kept regardless of the stride, ascending.

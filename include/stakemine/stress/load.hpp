@@ -66,4 +66,7 @@ class Load {
   [[nodiscard]] virtual std::uint64_t do_messages_a_round(std::uint64_t actors) const = 0;
 };
 
+// These are the names of 0.1.0.
+using Scene [[deprecated("use LoadRun")]] = LoadRun;
+
 }  // namespace stakemine::stress
