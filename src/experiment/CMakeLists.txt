@@ -29,10 +29,12 @@ stakemine_module(NAME experiment
     run/streaming.cpp
     run/variants.cpp
     summary/delegation_report.cpp
+    summary/judgement.cpp
     summary/money.cpp
     summary/profits.cpp
     summary/summary.cpp
     summary/validator_report.cpp
     summary/verification_report.cpp
+    summary/warnings.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy protocol statistics
           tasks)

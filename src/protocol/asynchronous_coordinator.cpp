@@ -175,6 +175,7 @@ void AsynchronousCoordinator::show_work(std::size_t assignment, EndedWork work) 
 void AsynchronousCoordinator::finish_round(engine::Context& context) {
   work_->fill(round_);
   parts_.workload.accept(round_.plan);
+  parts_.exchange.count_accepted(round_);
   if (!round_.one_update_per_miner) parts_.aggregator.merge_miners(round_.plan, round_.updates);
   round_.one_update_per_miner = true;
   round_.record.metrics.set(kParticipants, round_.plan.size());

@@ -7,7 +7,9 @@
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <numeric>
+#include <utility>
 
 namespace stakemine::protocol {
 namespace {
@@ -86,11 +88,25 @@ std::optional<Duration> WorkExchange::work(const AssignedWork& work, Round round
     if (done == kNever) return std::nullopt;
     busy = done - now;
   }
-  work_flops_[work.miner] += work.flops;
   compute_s_[work.miner] += compute_s;
   ++updates_computed_[work.miner];
   shards_done_[work.miner] += work.share * static_cast<double>(work.shards);
   return busy;
+}
+
+void WorkExchange::count_accepted(const RoundState& round) {
+  if (std::exchange(counted_round_, round.number) == round.number) return;
+  const Population& population = *setup_.population;
+  const auto is_invalid = [&](std::size_t update, MinerIndex miner) {
+    return round.updates.is_stored() && !population.behavior(miner).is_honest() &&
+           !std::ranges::all_of(round.updates.row(update), [](double number) { return std::isfinite(number); });
+  };
+  for (std::size_t update = 0; update < round.plan.size(); ++update) {
+    const MinerIndex miner = round.plan.miner[update];
+    if (is_invalid(update, miner)) continue;
+    const double share = round.is_paused_attacker(miner) ? 1 : population.work_share(miner);
+    work_flops_[miner] += share * setup_.workload->flops(miner, round.plan.shards[update]);
+  }
 }
 
 AssignedWork WorkExchange::work_of(const RoundState& round, std::size_t assignment) const {

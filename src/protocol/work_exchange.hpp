@@ -51,6 +51,9 @@ class WorkExchange {
 
   /// Counts these shards as assigned to the miner.
   void count_assigned(MinerIndex miner, std::uint64_t shards) { shards_assigned_[miner] += shards; }
+  /// Counts the work that was done for the round's accepted updates. Call it before the updates of a miner are merged;
+  /// further calls in the same round do nothing.
+  void count_accepted(const RoundState& round);
   /// Returns the tag for a new request or asynchronous assignment.
   [[nodiscard]] std::uint64_t next_tag() { return ++tag_; }
   [[nodiscard]] std::uint64_t last_tag() const { return tag_; }
@@ -68,13 +71,14 @@ class WorkExchange {
 
   Setup setup_;
   std::uint64_t tag_ = 0;
+  Round counted_round_ = 0;                      // the last one whose accepted work was counted
   std::vector<std::uint64_t> response_bytes_;    // [assignments] of the current request, or [1] if all are equal
   Reason reason_ = Reason::round;                // of the current request
   VirtualTime sent_at_{};                        // when the current request was sent
   WorkObservers observers_;                      // of this round
   std::vector<std::uint64_t> shards_assigned_;   // [miners] over all rounds
   std::vector<std::uint64_t> updates_computed_;  // [miners] over all rounds
-  std::vector<double> compute_s_, work_flops_;   // [miners] simulated computing time, and work in flop
+  std::vector<double> compute_s_, work_flops_;   // [miners] simulated computing time, and accepted work in flop
   std::vector<double> shards_done_;              // [miners] shards that each really worked on
 };
 

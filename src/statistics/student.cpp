@@ -56,6 +56,35 @@ std::optional<Interval> student_interval(std::span<const double> sample) {
   return Interval{middle - half, middle + half};
 }
 
+std::optional<Interval> student_interval(std::span<const double> sample, const Interval& range) {
+  std::optional<Interval> interval = student_interval(sample);
+  if (!interval) return std::nullopt;
+  const double middle = mean(sample);
+  if (!range.contains(middle)) return interval;
+  if (range.low == 0 && interval->low <= 0 && middle > 0)
+    interval->low = middle * std::exp((interval->low - middle) / middle);
+  return Interval{std::max(range.low, interval->low), std::min(range.high, interval->high)};
+}
+
+Interval auc_interval(double auc, double rare_rows, double other_rows) {
+  STAKEMINE_ASSERT(rare_rows >= 1 && other_rows >= 1);
+  const auto is_plausible = [&](double area) {
+    const double square = area * area;
+    const double spread = area - square + (rare_rows - 1) * (area / (2 - area) - square) +
+                          (other_rows - 1) * (2 * square / (1 + area) - square);
+    return (area - auc) * (area - auc) * rare_rows * other_rows <= kNormalQuantile * kNormalQuantile * spread;
+  };
+  const auto end_towards = [&](double outside) {
+    double inside = auc;
+    for (int halving = 0; halving < 40; ++halving) {
+      const double middle = (inside + outside) / 2;
+      (is_plausible(middle) ? inside : outside) = middle;
+    }
+    return inside;
+  };
+  return {end_towards(0), end_towards(1)};
+}
+
 Interval share_interval(double share, double count) {
   STAKEMINE_ASSERT(count >= 1);
   const double z = kNormalQuantile, weight = z * z / count;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <limits>
 
 namespace stakemine::study {
 namespace {
@@ -66,6 +67,18 @@ std::vector<double> paired_differences(const Cells::Keyed& cell, const Cells::Ke
 std::vector<MeasureSummary> summarise_cells(std::span<const Trial> trials, std::span<const TrialRecord> records,
                                             std::uint64_t cell_count, std::size_t measure_count,
                                             std::optional<std::uint64_t> baseline, std::uint64_t seed) {
+  constexpr double kUnlimited = std::numeric_limits<double>::infinity();
+  std::vector<statistics::Interval> ranges(measure_count, {0, kUnlimited});
+  for (const TrialRecord& record : records)
+    for (std::size_t measure = 0; measure < std::min(measure_count, record.values.size()); ++measure)
+      if (record.values[measure].value_or(0) < 0) ranges[measure].low = -kUnlimited;
+  return summarise_cells(trials, records, cell_count, ranges, baseline, seed);
+}
+
+std::vector<MeasureSummary> summarise_cells(std::span<const Trial> trials, std::span<const TrialRecord> records,
+                                            std::uint64_t cell_count, std::span<const statistics::Interval> ranges,
+                                            std::optional<std::uint64_t> baseline, std::uint64_t seed) {
+  const std::size_t measure_count = ranges.size();
   const Cells cells{trials, records, cell_count};
   std::vector<Cells::Keyed> of_baseline;
   for (std::size_t measure = 0; baseline && measure < measure_count; ++measure)
@@ -80,7 +93,7 @@ std::vector<MeasureSummary> summarise_cells(std::span<const Trial> trials, std::
     summary.mean = statistics::mean(found.values);
     summary.median = statistics::median(found.values);
     summary.deviation = statistics::standard_deviation(found.values);
-    summary.student = statistics::student_interval(found.values);
+    summary.student = statistics::student_interval(found.values, ranges[measure]);
     summary.bootstrap = statistics::bootstrap_interval(found.values, {seed, cell, measure});
     if (!baseline || cell == *baseline) return;
     const std::vector<double> differences = paired_differences(found, of_baseline[measure]);

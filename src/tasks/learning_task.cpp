@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/csv.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/tree_sum.hpp"
 #include "stakemine/learning/kept_rows.hpp"
 #include "stakemine/tasks/learning_workload.hpp"
 #include "stakemine/tasks/loaded_data.hpp"
 #include "stakemine/tasks/task.hpp"
 
 #include "tasks/check_fragments.hpp"
+#include "tasks/test_outputs.hpp"
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 
 #include <fmt/core.h>
 
@@ -50,6 +53,20 @@ std::size_t positive_class(const learning::Dataset& data) {
   const auto is_number = [&](const std::string& name) { return config::parse_number(name, ignored); };
   if (std::ranges::all_of(data.class_names, is_number)) return 1;
   return 2 * static_cast<std::size_t>(std::ranges::count(data.labels, 1U)) <= data.labels.size() ? 1 : 0;
+}
+
+// The class whose AUC is measured after each round. Accuracy is enough unless one of two classes is rare.
+std::optional<std::size_t> auc_class(const learning::Dataset& data) {
+  if (data.class_names.size() != 2 || !learning::describe_test_rows(data).has_rare_outcome()) return std::nullopt;
+  return positive_class(data);
+}
+
+void compare_rates(const Matrix& probabilities, std::size_t positive, learning::ClassifierScores& scores) {
+  std::vector<double> risks(probabilities.rows);
+  for (std::size_t row = 0; row < risks.size(); ++row) risks[row] = probabilities.view().at(row, positive);
+  const auto rows = static_cast<double>(risks.size());
+  if (const double rate = tree_sum(risks) / rows; std::isfinite(rate)) scores.predicted_rate = rate;
+  scores.observed_rate = static_cast<double>(scores.classes[positive].rows) / rows;
 }
 
 std::vector<bool> needs_data(const TaskRequest& request) {
@@ -156,6 +173,7 @@ std::unique_ptr<protocol::Workload> LearningTask::build(const TaskRequest& reque
         .measures_leakage = request.measures_leakage,
         .ranks = request.ranks,
         .work_weights = request.work_weights,
+        .auc_class = auc_class(*data_),
     });
   } catch (const UserError& error) {  // as above
     throw UserError(fmt::format("{}: /task/model/{}", request.file, error.what()));
@@ -177,17 +195,13 @@ FinalModel LearningTask::final_model(std::span<const double> parameters, const B
   if (test.size() == 0 || classes.empty() || classes.size() > learning::ClassifierScores::kMostClasses) return result;
   if (!test_rows_of_ranks_.ranks().is_connected()) return result;
   const learning::ModelShape shape{.features = data_->features.columns, .classes = classes.size()};
-  Matrix outputs{test.size(), classes.size()};
-  learning::ModelScratch scratch;
-  if (const IndexRange own = test_rows_of_ranks_.own(); own.size() > 0)
-    model->predict(shape, parameters, test.range(own.begin, own.end), scratch,
-                   std::span{outputs.data}.subspan(own.begin * outputs.columns, own.size() * outputs.columns));
-  test_rows_of_ranks_.share([&](std::size_t row, Archive& archive) { archive.numbers(outputs.row(row)); });
+  const Matrix outputs = test_outputs(*model, shape, parameters, test, test_rows_of_ranks_);
   result.scores = learning::score_classifier(outputs.view(), test.labels, classes, runner);
   if (classes.size() == 2) {
     const std::size_t positive = positive_class(*data_);
     result.scores->positive = classes[positive];
     result.scores->figures = result.scores->classes[positive].figures;
+    if (model->predicts_probabilities()) compare_rates(outputs, positive, *result.scores);
   }
   return result;
 }

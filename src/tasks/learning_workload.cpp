@@ -3,6 +3,7 @@
 
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/tree_sum.hpp"
+#include "stakemine/learning/classifier_scores.hpp"
 #include "stakemine/learning/clipping.hpp"
 #include "stakemine/learning/evaluate_rows.hpp"
 #include "stakemine/learning/row_block.hpp"
@@ -14,6 +15,7 @@
 #include "tasks/matched_steps.hpp"
 #include "tasks/own_models.hpp"
 #include "tasks/record_reader.hpp"
+#include "tasks/test_outputs.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -377,6 +379,9 @@ protocol::Evaluation LearningWorkload::evaluate(const BlockRunner& runner) const
     } else {
       result.test_rmse = evaluation.rmse();
     }
+    if (parts_.auc_class)
+      result.test_auc = learning::area_under_curve(
+          test_outputs(*parts_.model, shape_, parameters_, test, divided_.test).view(), test.labels, *parts_.auc_class);
   }
   if (const learning::LabelledRows& attacked = poisoning_.goal.rows(); attacked.size() > 0)
     result.attack_success = evaluate_on(attacked, Division::evenly(*parts_.ranks, attacked.size())).accuracy();

@@ -131,6 +131,7 @@ struct ValidatorGroupReport {
   double trust = 0;             ///< mean share of its ratings that the consensus accepted
   double ratings_arrived = 0;   ///< share of epochs in which its ratings arrived in time
   std::uint64_t evaluated = 0;  ///< number of updates that it evaluated
+  std::uint64_t sample = 0;     ///< number of updates that a member rates in an epoch; 0: all
 };
 
 /// Results of the validators' ratings.
@@ -211,6 +212,12 @@ struct Baseline {
   std::vector<double> accuracy_by_round;  ///< empty without test rows
   std::vector<double> loss_by_round;
   std::optional<double> byzantine_share{};  ///< that its rule assumed, if the config has another one or none
+  std::optional<double> test_auc{}, test_rmse{};
+  std::optional<double> targeted_success_rate{};  ///< with poisoned data, as in AttackReport
+  std::uint64_t rounds_without_update = 0;
+  std::string failure{};  ///< as in Summary
+  /// Under another rule: the changes that turn the run's config into this one, each as the argument of a --set.
+  std::vector<std::string> changes{};
 };
 
 /// The effects of attackers.
@@ -320,6 +327,7 @@ struct UnprotectedRun {
   double virtual_time_s = 0;
   std::uint64_t records_read = 0;
   std::optional<double> membership_auc;
+  std::optional<double> test_rmse{};
 };
 
 /// What the config section "privacy" protected, and what it cost. Epsilons may be infinite.
@@ -341,6 +349,7 @@ struct PrivacyReport {
   std::optional<UnprotectedRun> unprotected;
 };
 
+/// judge() of judgement.hpp says what it means.
 struct Summary {
   std::string description;
   /// [protocol::round_metrics()] each column of rounds.csv, combined over the rounds.
@@ -365,8 +374,8 @@ struct Summary {
   /// If the run has a target: when the test accuracy reached it, and the bytes sent until then. nullopt within: never.
   std::optional<std::optional<double>> time_to_target_s, bytes_to_target;
   std::optional<double> compute_utilisation;  ///< share of the virtual time in which miners computed; their mean
-  /// Work per simulated second divided by that of one miner of median speed; absent without work, and with the wall
-  /// clock.
+  /// Useful work per simulated second divided by that of one miner of median speed. A shard counts once, if it was
+  /// computed and accepted. Absent if the task has no work, and with the wall clock.
   std::optional<double> speed_up;
   std::optional<double> train_loss;
   std::optional<double> test_accuracy, test_rmse;
@@ -398,6 +407,9 @@ struct Summary {
   std::optional<RoundTimeReport> round_time;  ///< virtual clock only, not of asynchronous runs
   std::optional<AttackReport> attack;
   std::vector<std::string> not_modelled;  ///< effects that the run does not simulate, as short phrases
+  std::optional<double> first_train_loss{};  ///< after the first round; absent if that is the last one
+  /// Settings that do not do in this run what their users expect. Each is a sentence without its full stop.
+  std::vector<std::string> warnings{};
 };
 
 /// The simulator's real time in one phase of the run.

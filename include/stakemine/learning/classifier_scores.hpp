@@ -41,7 +41,14 @@ struct ClassifierScores {
   std::string positive;
   ClassFigures figures;
   std::vector<ClassScores> classes;
+  /// With two classes and a model that predicts probabilities: the mean predicted probability of `positive`, and its
+  /// share of the test rows. If they differ much, the predicted risks are not to be taken literally.
+  std::optional<double> predicted_rate{}, observed_rate{};
 };
+
+/// ClassFigures::auc of the class `of`. Takes O(m log k) for k rows of this class. \param outputs, labels as below.
+[[nodiscard]] std::optional<double> area_under_curve(ConstMatrix outputs, std::span<const std::uint32_t> labels,
+                                                     std::size_t of);
 
 /// \param outputs [m, C] probability or score of each class; the largest is predicted, the lowest class at a tie. C ≤
 /// kMostClasses. \param labels [m] in [0, C).

@@ -22,6 +22,8 @@ struct HolderScores {
   std::vector<std::uint64_t> rows_of_class;    ///< [C] training rows; empty if numbers are predicted
   std::optional<double> accuracy, rmse, loss;  ///< on its test rows; absent without any
   std::optional<double> auc{};                 ///< for two classes, if its test rows have both
+  std::vector<std::uint64_t> test_rows_of_class{};  ///< [C]; empty if numbers are predicted
+  std::optional<double> auc_low{}, auc_high{};      ///< the 95 % interval of `auc`; the summary of a run has it
 };
 
 /// One entry for each miner if a column of the data determines the holders, else none.

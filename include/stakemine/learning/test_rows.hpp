@@ -6,6 +6,7 @@
 #include "stakemine/learning/dataset.hpp"
 
 #include <cstdint>
+#include <optional>
 
 namespace stakemine::learning {
 
@@ -13,6 +14,14 @@ struct TestRows {
   std::uint64_t count = 0;
   /// Share of the most frequent class, which is the accuracy of always predicting it; 0 if numbers are predicted.
   double most_frequent_class = 0;
+  /// Root mean squared error of always predicting the mean of the training rows; absent if classes are predicted.
+  std::optional<double> rmse_of_mean{};
+
+  /// Whether a constant answer is right so often that accuracy says little about a model.
+  [[nodiscard]] bool has_rare_outcome() const {
+    constexpr double kDominant = 0.8;
+    return most_frequent_class >= kDominant && most_frequent_class < 1;
+  }
 };
 
 [[nodiscard]] TestRows describe_test_rows(const Dataset& data);

@@ -46,7 +46,7 @@ struct RunOutcome {
   std::vector<double> quota;           ///< exact number of shards to which the weights entitled each
   std::vector<std::uint64_t> results;  ///< number of completed assignments
   std::vector<double> compute_s;
-  double work_flops = 0;                     ///< of all miners together
+  double work_flops = 0;                     ///< that was done for accepted updates; each shard counts once
   std::vector<double> shards_done;           ///< number of shards that each really worked on, with copies
   std::vector<std::uint64_t> failed_checks;  ///< number of updates that were found wrong; empty without verification
   std::vector<std::uint64_t> rewards, stakes_at_end;  ///< in units; stakes_at_end is empty if stakes did not change

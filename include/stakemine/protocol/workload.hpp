@@ -34,6 +34,7 @@ struct Evaluation {
   std::optional<double> train_loss, test_loss, test_accuracy, test_rmse, parameter_norm;
   /// With poisoned data: the share of the attacked test rows that the model classifies as the attacker wants.
   std::optional<double> attack_success;
+  std::optional<double> test_auc{};  ///< only if one of two classes is rare
 };
 
 /// Counts the records that the coordinator can reconstruct from updates, and measures what the final model reveals.

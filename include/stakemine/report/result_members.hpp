@@ -54,6 +54,8 @@ template <class Io>
 void members_of(Io& io, typename Io::template Of<learning::ClassifierScores>& scores) {
   io("positive", scores.positive);
   figure_members_of(io, scores.figures);
+  io("predicted_rate", scores.predicted_rate);
+  io("observed_rate", scores.observed_rate);
   io("classes", scores.classes);
 }
 
@@ -67,12 +69,16 @@ void members_of(Io& io, typename Io::template Of<learning::HolderScores>& holder
   io("test_rmse", holder.rmse);
   io("test_loss", holder.loss);
   io("test_auc", holder.auc);
+  io("test_auc_low", holder.auc_low);
+  io("test_auc_high", holder.auc_high);
+  io("test_rows_of_class", holder.test_rows_of_class);
 }
 
 template <class Io>
 void members_of(Io& io, typename Io::template Of<learning::TestRows>& rows) {
   io("count", rows.count);
   io("most_frequent_class", rows.most_frequent_class);
+  io("rmse_of_mean", rows.rmse_of_mean);
 }
 
 template <class Io>
@@ -83,6 +89,12 @@ void members_of(Io& io, typename Io::template Of<experiment::Baseline>& baseline
   io("byzantine_share", baseline.byzantine_share);
   io("train_loss", baseline.train_loss);
   io("test_accuracy", baseline.test_accuracy);
+  io("test_auc", baseline.test_auc);
+  io("test_rmse", baseline.test_rmse);
+  io("targeted_success_rate", baseline.targeted_success_rate);
+  io("rounds_without_update", baseline.rounds_without_update);
+  io.unless_empty("failure", baseline.failure);
+  io.unless_empty("changes", baseline.changes);
 }
 
 template <class Io>
@@ -158,6 +170,7 @@ void members_of(Io& io, typename Io::template Of<experiment::ValidatorGroupRepor
   io("trust", group.trust);
   io("ratings_arrived", group.ratings_arrived);
   io("evaluated", group.evaluated);
+  io("sample", group.sample);
 }
 
 template <class Io>
@@ -286,6 +299,7 @@ template <class Io>
 void members_of(Io& io, typename Io::template Of<experiment::UnprotectedRun>& run) {
   io("test_accuracy", run.test_accuracy);
   io("test_auc", run.test_auc);
+  io("test_rmse", run.test_rmse);
   io("train_loss", run.train_loss);
   io("rounds", run.rounds);
   io("bytes", run.bytes);
@@ -374,6 +388,7 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
   io("bytes_to_target", summary.bytes_to_target);
   io("compute_utilisation", summary.compute_utilisation);
   io("speed_up", summary.speed_up);
+  io("first_train_loss", summary.first_train_loss);
   io("train_loss", summary.train_loss);
   io("test_accuracy", summary.test_accuracy);
   io("test_rmse", summary.test_rmse);
@@ -403,6 +418,7 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
   io("round_time", summary.round_time);
   io("faults", summary.faults);
   io("attack", summary.attack);
+  io.unless_empty("warnings", summary.warnings);
   io("not_modelled", summary.not_modelled);
 }
 

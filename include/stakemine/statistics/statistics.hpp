@@ -34,6 +34,16 @@ struct Interval {
 /// values.
 [[nodiscard]] std::optional<Interval> student_interval(std::span<const double> sample);
 
+/// The same for a quantity that has its values in `range`, at which the interval ends. If the range begins at 0, a
+/// positive mean keeps a positive interval: a lower end x̄ − h ≤ 0 becomes x̄ · exp(−h / x̄), that of the same interval
+/// on a logarithmic scale (the delta method).
+[[nodiscard]] std::optional<Interval> student_interval(std::span<const double> sample, const Interval& range);
+
+/// The interval of an AUC: all values that lie within 1.96 of their own standard errors of it, with the standard error
+/// of Hanley and McNeil 1982 (Radiology 143). It stays within [0, 1], and has a width also at 1. \param rare_rows,
+/// other_rows ≥ 1.
+[[nodiscard]] Interval auc_interval(double auc, double rare_rows, double other_rows);
+
 /// The interval of a share that was observed in `count` ≥ 1 independent cases (Wilson 1927). Unlike the usual
 /// approximation, it is right for shares near 0 and 1 too.
 [[nodiscard]] Interval share_interval(double share, double count);

@@ -33,5 +33,13 @@ struct MeasureSummary {
                                                           std::span<const TrialRecord> records,
                                                           std::uint64_t cell_count, std::size_t measure_count,
                                                           std::optional<std::uint64_t> baseline, std::uint64_t seed);
+/// The same for measures of which some can be negative, or have an upper limit. \param ranges [measures] the values
+/// that each can have, to which Student's intervals keep. The function above takes a measure without a negative value
+/// to be positive.
+[[nodiscard]] std::vector<MeasureSummary> summarise_cells(std::span<const Trial> trials,
+                                                          std::span<const TrialRecord> records,
+                                                          std::uint64_t cell_count,
+                                                          std::span<const statistics::Interval> ranges,
+                                                          std::optional<std::uint64_t> baseline, std::uint64_t seed);
 
 }  // namespace stakemine::study

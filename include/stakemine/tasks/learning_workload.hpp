@@ -45,6 +45,7 @@ class LearningWorkload final : public protocol::Workload {
     bool measures_leakage = false;
     Ranks* ranks = &Ranks::single();
     std::span<const std::uint64_t> work_weights{};  ///< as in TaskRequest
+    std::optional<std::size_t> auc_class{};         ///< the class whose AUC each evaluation measures; absent: none
   };
   explicit LearningWorkload(Parts parts);
   ~LearningWorkload() override;

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/config/description.hpp"
+#include "stakemine/config/changes.hpp"
+#include "stakemine/config/json.hpp"
+#include "stakemine/core/error.hpp"
+#include "stakemine/experiment/judgement.hpp"
 #include "stakemine/experiment/population.hpp"
 
 #include "experiment/run/network_run.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include <fmt/core.h>
 
@@ -24,6 +28,11 @@ Baseline baseline(std::string name, const std::string& rule, const RunResult& ru
   }
   result.train_loss = run.summary.train_loss;
   result.test_accuracy = run.summary.test_accuracy;
+  result.test_rmse = run.summary.test_rmse;
+  if (!run.rounds.empty()) result.targeted_success_rate = run.rounds.back()["attack_success"];
+  result.rounds_without_update = run.summary.rounds_without_update;
+  result.failure = run.summary.failure;
+  if (run.summary.scores) result.test_auc = run.summary.scores->figures.auc;
   return result;
 }
 
@@ -46,45 +55,76 @@ Variant all_honest(const Network& network) {
   return variant;
 }
 
-// The assumed hostile weight stays the same. If none is configured, it is the attackers' actual weight.
-std::optional<double> assumed_share(const aggregation::AggregationConfig& config, double attackers) {
-  constexpr double kLimit = 0.5, kBelowIt = 0.49;
-  if (config.byzantine_weight) return std::nullopt;
-  const double share = config.byzantine_share.value_or(std::min(attackers, kBelowIt));
-  return share < kLimit ? share : kBelowIt;
+// The share that a robust rule must assume: that of the config, but at least the attackers' largest in any round. It
+// has three decimals, so that an advice can state it exactly.
+double needed_share(const aggregation::AggregationConfig& config, const RunResult& run) {
+  constexpr double kBelowHalf = 0.49, kSteps = 1000, kRounding = 1e-9;
+  const double largest = std::ceil(kSteps * run.totals["attacker_weight_share"].maximum - kRounding) / kSteps;
+  return std::min(kBelowHalf, std::max({0.0, largest, config.byzantine_share.value_or(0)}));
 }
 
-Variant attacked_under(const std::string& rule, const aggregation::AggregationConfig& config,
-                       std::optional<double> share) {
-  Variant variant{.name = "attacked under " + rule, .edits = {{{"aggregation", "type"}, rule}}};
-  for (const auto& option : config.rule.info().options->fields())
-    variant.edits.push_back({{"aggregation", option->name()}, nullptr});
-  variant.edits.push_back({{"aggregation", "pre"}, nullptr});
-  if (share) variant.edits.push_back({{"aggregation", "byzantine_share"}, *share});
-  return variant;
+// A run of the same attack under another rule.
+struct OtherRule {
+  std::string rule;
+  std::optional<double> share;
+  Variant variant;
+};
+
+OtherRule attacked_under(const ExperimentConfig& config, const std::string& rule, std::optional<double> share) {
+  config::Value section = config::Value::make_object({{"type", rule}});
+  if (share) section.set("byzantine_share", *share);
+  for (const auto& [name, source] : enum_names(aggregation::WeightSource{}))
+    if (source == config.aggregation.weighting) section.set("weighting", std::string{name});
+  Variant variant{.name = "attacked under " + rule, .edits = {{{"aggregation"}, std::move(section)}}};
+  // Miners that exchange updates directly can only add them up.
+  if (config.exchange.is_direct() && rule != "mean") variant.edits.push_back({{"exchange", "type"}, "hub"});
+  return {.rule = rule, .share = share, .variant = std::move(variant)};
 }
 
-void add_attack_baselines(const Network& network, const SimulateOptions& options, AttackReport& report) {
-  const ExperimentConfig& config = network.config;
-  std::vector<std::string> rules{config.aggregation.rule.name()};
-  std::vector<Variant> variants{all_honest(network)};
-  const std::optional<double> share = assumed_share(config.aggregation, report.weight_share);
-  for (const char* rule : {"mean", "trimmed_mean"}) {
-    if (rules.front() == rule) continue;
-    rules.emplace_back(rule);
-    variants.push_back(attacked_under(rule, config.aggregation, share));
-    // Both need the rule "mean". What is learned does not depend on the type of exchange.
-    if (config.privacy) variants.back().edits.push_back({{"privacy"}, nullptr});
-    if (config.exchange.is_direct()) variants.back().edits.push_back({{"exchange", "type"}, "hub"});
+bool is_legal_variant(const ExperimentConfig& config, const Variant& variant) {
+  try {
+    (void)vary_config(config, variant);
+  } catch (const UserError&) {
+    return false;
   }
+  return true;
+}
+
+// Rules that the config's privacy does not allow are left out, since a run without privacy would prove nothing.
+std::vector<OtherRule> other_rules(const ExperimentConfig& config, const RunResult& run) {
+  const std::string own = config.aggregation.rule.name();
+  const double share = needed_share(config.aggregation, run);
+  const bool assumed_too_little = !judge(run.summary).is_usable() && share > config.aggregation.byzantine_share;
+  std::vector<OtherRule> rules;
+  if (own != "mean") rules.push_back(attacked_under(config, "mean", std::nullopt));
+  if (own != "trimmed_mean" || assumed_too_little) rules.push_back(attacked_under(config, "trimmed_mean", share));
+  if (config.privacy)
+    std::erase_if(rules, [&](const OtherRule& other) { return !is_legal_variant(config, other.variant); });
+  return rules;
+}
+
+void add_attack_baselines(const Network& network, const RunResult& run, const SimulateOptions& options,
+                          AttackReport& report) {
+  const ExperimentConfig& config = network.config;
+  const std::vector<OtherRule> others = other_rules(config, run);
+  std::vector<Variant> variants{all_honest(network)};
+  for (const OtherRule& other : others) variants.push_back(other.variant);
   for (Variant& variant : variants) variant.edits.push_back({{"runtime", "clock"}, "virtual"});
-  run_variants(config, network.task, variants, {&config.seed, 1}, options,
-               [&](std::size_t index, std::uint64_t, const RunResult& other) {
-                 report.baselines.push_back(baseline(variants[index].name, rules[index], other));
-                 report.baselines.back().attacked = index > 0;
-                 if (index > 0 && rules[index] != "mean" && share != config.aggregation.byzantine_share)
-                   report.baselines.back().byzantine_share = share;
-               });
+  const auto add = [&](std::size_t index, std::uint64_t, const RunResult& result) {
+    Baseline& added =
+        report.baselines.emplace_back(baseline(variants[index].name, config.aggregation.rule.name(), result));
+    if (run.summary.scores)
+      if (const auto scores = network.task->final_model(result.parameters, {}).scores)
+        added.test_auc = scores->figures.auc;
+    if (index == 0) return;
+    const OtherRule& other = others[index - 1];
+    added.attacked = true;
+    added.aggregation = other.rule;
+    if (other.share != config.aggregation.byzantine_share) added.byzantine_share = other.share;
+    for (const config::Override& edit : other.variant.edits)
+      added.changes.push_back(config::pointer_of(edit.path) + "=" + config::to_json(edit.value));
+  };
+  run_variants(config, network.task, variants, {&config.seed, 1}, options, add);
   const Baseline &own = report.baselines[0], &unharmed = report.baselines[1];
   if (own.test_accuracy) report.accuracy_damage = *unharmed.test_accuracy - *own.test_accuracy;
   if (own.train_loss) report.loss_damage = *own.train_loss - *unharmed.train_loss;
@@ -142,7 +182,7 @@ std::optional<AttackReport> report_attack(const Network& network, const RunResul
   report.baselines.back().attacked = true;
   const bool is_complete = run.summary.rounds == network.config.rounds;
   if (!run.parameters.empty() && network.config.report.attack_baselines && is_complete)
-    add_attack_baselines(network, options, report);
+    add_attack_baselines(network, run, options, report);
   return report;
 }
 

@@ -50,7 +50,12 @@ struct NetworkRun : protocol::RunOutcome {
   std::optional<network::HubTraffic> hub;      ///< virtual clock only
   protocol::MessageTally messages;             ///< counts of message faults
   protocol::RequestFaults faults_by_request;   ///< the same for each request
+  bool has_work = false;                       ///< whether the task's shards take any computing
+  std::vector<std::string> warnings;           ///< as in the summary
 };
+/// Returns Summary::warnings.
+[[nodiscard]] std::vector<std::string> find_warnings(const Network& network, const NetworkRun& run,
+                                                     const protocol::Workload& workload);
 /// Builds the options of the payroll. \param reward must outlive the result.
 [[nodiscard]] incentive::PayrollSetup payroll_setup(const ExperimentConfig& config,
                                                     const protocol::Population& population,

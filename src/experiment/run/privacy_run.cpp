@@ -113,7 +113,8 @@ std::optional<UnprotectedRun> run_unprotected(const Network& network, const RunR
                                               .bytes = other.summary.bytes,
                                               .virtual_time_s = other.summary.virtual_time_s,
                                               .records_read = leakage.records_read,
-                                              .membership_auc = leakage.membership_auc};
+                                              .membership_auc = leakage.membership_auc,
+                                              .test_rmse = other.summary.test_rmse};
                  if (const auto scores = network.task->final_model(other.parameters, {}).scores)
                    unprotected->test_auc = scores->figures.auc;
                });

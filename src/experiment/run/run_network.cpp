@@ -301,6 +301,8 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   run.parameters.assign(parts.workload->parameters().begin(), parts.workload->parameters().end());
   run.results_table = parts.workload->results();
   run.leakage = parts.workload->leakage();
+  run.has_work = run.work_flops > 0 || parts.workload->flops(0, {.first = 0, .count = parts.workload->shards()}) > 0;
+  run.warnings = find_warnings(network, run, *parts.workload);
   return run;
 }
 

@@ -6,6 +6,7 @@
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/experiment/memory.hpp"
 #include "stakemine/experiment/population.hpp"
+#include "stakemine/statistics/statistics.hpp"
 #include "stakemine/tasks/loaded_data.hpp"
 
 #include "experiment/run/network_run.hpp"
@@ -104,6 +105,10 @@ RunResult run_once(const Network& network, const SimulateOptions& options, const
     const protocol::AccuracyRecord* const reached = result.totals.first_with_accuracy(*options.target_accuracy);
     result.summary.time_to_target_s = reached ? std::optional{reached->virtual_time_s} : std::nullopt;
     result.summary.bytes_to_target = reached ? std::optional{reached->bytes} : std::nullopt;
+    if (const auto& rows = result.summary.test_rows; rows && rows->most_frequent_class >= *options.target_accuracy)
+      result.summary.warnings.push_back(
+          fmt::format("the target of {:.3g} % says nothing, because always predicting one class is right on {:.3g} %",
+                      100 * *options.target_accuracy, 100 * rows->most_frequent_class));
   }
   if (options.spool != nullptr) result.all_rounds = rounds_of(*options.spool, run.faults_by_request);
   result.timeline = times.take(result.summary);
@@ -125,6 +130,14 @@ void report_model(const Network& network, RunResult& result) {
   const std::size_t shown = std::min(result.miners.holders.size(), Summary::kMostHolders);
   result.summary.holders.assign(result.miners.holders.begin(),
                                 result.miners.holders.begin() + static_cast<std::ptrdiff_t>(shown));
+  for (learning::HolderScores& holder : result.summary.holders) {
+    if (!holder.auc) continue;
+    const auto [rare, frequent] = std::ranges::minmax(holder.test_rows_of_class);
+    const auto interval =
+        statistics::auc_interval(*holder.auc, static_cast<double>(rare), static_cast<double>(frequent));
+    holder.auc_low = interval.low;
+    holder.auc_high = interval.high;
+  }
 }
 
 void run_and_compare(const ExperimentConfig& config, const SimulateOptions& options, RunResult& result) {

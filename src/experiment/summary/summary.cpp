@@ -71,7 +71,7 @@ void report_distributions(const Network& network, const NetworkRun& run, RunResu
       [&] { summary.rewards = concentration(run.rewards); },
       [&] { summary.work_share = concentration(run.shards); },
       [&] {
-        if (run.hub && summary.virtual_time_s > 0 && run.work_flops > 0)
+        if (run.hub && summary.virtual_time_s > 0 && run.has_work)
           summary.speed_up = run.work_flops / summary.virtual_time_s / statistics::median(result.miners.speed_flops);
       },
   };
@@ -162,6 +162,8 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
     summary.test_accuracy = run.rounds.back()["test_accuracy"];
     summary.test_rmse = run.rounds.back()["test_rmse"];
   }
+  if (run.rounds.size() > 1) summary.first_train_loss = run.rounds.front()["train_loss"];
+  summary.warnings = run.warnings;
   if (run.hub && summary.virtual_time_s > 0)
     summary.compute_utilisation =
         tree_sum(result.miners.compute_s) / (static_cast<double>(summary.miners) * summary.virtual_time_s);

@@ -1,13 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/learning/test_rows.hpp"
 
+#include "stakemine/core/tree_sum.hpp"
+
 #include <algorithm>
+#include <cmath>
 #include <vector>
 
 namespace stakemine::learning {
+namespace {
+
+double error_of_training_mean(const Dataset& data) {
+  const std::span<const double> targets = data.targets;
+  const double mean = tree_sum(targets.first(data.train_count)) / static_cast<double>(data.train_count);
+  std::vector<double> squares;
+  for (const double target : targets.subspan(data.train_count)) squares.push_back((target - mean) * (target - mean));
+  return std::sqrt(tree_sum(squares) / static_cast<double>(squares.size()));
+}
+
+}  // namespace
 
 TestRows describe_test_rows(const Dataset& data) {
   TestRows rows{.count = data.rows() - data.train_count};
+  if (!data.targets.empty() && rows.count > 0) rows.rmse_of_mean = error_of_training_mean(data);
   if (data.labels.empty() || rows.count == 0) return rows;
   std::vector<std::uint64_t> by_class(data.class_names.size());
   for (std::size_t row = data.train_count; row < data.rows(); ++row) ++by_class[data.labels[row]];

@@ -14,28 +14,6 @@ double ratio(std::uint64_t part, std::uint64_t whole) {
   return whole == 0 ? 0 : static_cast<double>(part) / static_cast<double>(whole);
 }
 
-// The Mann-Whitney statistic. Rows with equal scores share their mean rank; ranks are doubled, so that they are whole.
-std::optional<double> area_under_curve(ConstMatrix outputs, std::span<const std::uint32_t> labels, std::size_t of) {
-  std::vector<std::pair<double, bool>> rows;  // score, and whether the row is of this class
-  for (std::size_t row = 0; row < labels.size(); ++row) {
-    if (std::isnan(outputs.at(row, of))) return std::nullopt;
-    rows.emplace_back(outputs.at(row, of), labels[row] == of);
-  }
-  std::ranges::sort(rows);
-  std::uint64_t positive = 0, doubled_ranks = 0;
-  for (std::size_t begin = 0, end = 0; begin < rows.size(); begin = end) {
-    std::uint64_t equal = 0;
-    for (end = begin; end < rows.size() && rows[end].first == rows[begin].first; ++end)
-      equal += rows[end].second ? 1 : 0;
-    positive += equal;
-    doubled_ranks += equal * (begin + 1 + end);
-  }
-  const std::uint64_t negative = rows.size() - positive;
-  if (positive == 0 || negative == 0) return std::nullopt;
-  return static_cast<double>(doubled_ranks - positive * (positive + 1)) /
-         (2 * static_cast<double>(positive) * static_cast<double>(negative));
-}
-
 ClassFigures figures_of(const std::vector<ClassScores>& classes, std::size_t of, std::uint64_t rows) {
   std::uint64_t predicted = 0;
   for (const ClassScores& other : classes) predicted += other.predicted[of];
@@ -72,6 +50,25 @@ ClassFigures mean_figures(const std::vector<ClassScores>& classes) {
 }
 
 }  // namespace
+
+// The Mann-Whitney statistic. A pair of rows with equal scores counts half; pairs are doubled, so that they are whole.
+std::optional<double> area_under_curve(ConstMatrix outputs, std::span<const std::uint32_t> labels, std::size_t of) {
+  std::vector<double> own;  // the scores of the rows of this class
+  for (std::size_t row = 0; row < labels.size(); ++row) {
+    if (std::isnan(outputs.at(row, of))) return std::nullopt;
+    if (labels[row] == of) own.push_back(outputs.at(row, of));
+  }
+  if (own.empty() || own.size() == labels.size()) return std::nullopt;
+  std::ranges::sort(own);
+  std::uint64_t doubled_pairs = 0;
+  for (std::size_t row = 0; row < labels.size(); ++row) {
+    if (labels[row] == of) continue;
+    const auto [equal, higher] = std::equal_range(own.begin(), own.end(), outputs.at(row, of));
+    doubled_pairs += static_cast<std::uint64_t>((own.end() - equal) + (own.end() - higher));
+  }
+  return static_cast<double>(doubled_pairs) /
+         (2 * static_cast<double>(own.size()) * static_cast<double>(labels.size() - own.size()));
+}
 
 ClassifierScores score_classifier(ConstMatrix outputs, std::span<const std::uint32_t> labels,
                                   std::span<const std::string> class_names, const BlockRunner& runner) {

@@ -24,12 +24,14 @@ std::vector<HolderScores> score_holders(const Model& model, std::span<const doub
     own.rows = held.size();
     own.test_rows = test_rows[miner].size();
     own.rows_of_class.resize(classes);
+    own.test_rows_of_class.resize(classes);
     if (classes > 0)
       for (std::uint32_t row = held.begin; row < held.end; ++row) ++own.rows_of_class[data.labels[row]];
     if (own.test_rows == 0) return;
     RowBlock block;
     ModelScratch scratch;
     const LabelledRows rows = block.gather(data.test(), test_rows[miner]);
+    for (const std::uint32_t label : rows.labels) ++own.test_rows_of_class[label];
     if (classes == 2) {
       Matrix outputs{rows.size(), classes};
       model.predict(shape, parameters, rows, scratch, outputs.data);

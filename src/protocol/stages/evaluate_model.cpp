@@ -7,7 +7,7 @@ namespace stakemine::protocol {
 namespace {
 
 const MetricId kTrainLoss{"train_loss"}, kTestLoss{"test_loss"}, kTestAccuracy{"test_accuracy"}, kTestRmse{"test_rmse"},
-    kAttackSuccess{"attack_success"}, kParameterNorm{"parameter_norm"};
+    kAttackSuccess{"attack_success"}, kParameterNorm{"parameter_norm"}, kTestAuc{"test_auc"};
 
 }  // namespace
 
@@ -20,6 +20,7 @@ std::optional<Request> EvaluateModel::begin(RoundState& round, engine::Context& 
   metrics.set(kTestLoss, evaluation.test_loss);
   metrics.set(kTestAccuracy, evaluation.test_accuracy);
   metrics.set(kTestRmse, evaluation.test_rmse);
+  metrics.set(kTestAuc, evaluation.test_auc);
   metrics.set(kAttackSuccess, evaluation.attack_success);
   metrics.set(kParameterNorm, evaluation.parameter_norm);
   return std::nullopt;

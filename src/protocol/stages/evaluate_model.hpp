@@ -17,6 +17,7 @@ class EvaluateModel final : public RoundStage {
       {"parameter_norm", "", Combine::last, MetricGroup::model},
       {"test_loss", "", Combine::last, MetricGroup::model},
       {"test_rmse", "", Combine::last, MetricGroup::model},
+      {"test_auc", "", Combine::last, MetricGroup::model},
       {"attack_success", "", Combine::last, MetricGroup::attack_goal},
   };
 

@@ -183,6 +183,8 @@ StoredRun read_run_directory(const fs::path& directory) {
   run.summary = config::parse_json_file(directory / "summary.json");
   run.result.summary = summary_from(run.summary, (directory / "summary.json").string());
   read_rounds(directory / "rounds.csv", run.result);
+  if (run.result.rounds.size() > 1)  // The first two releases did not store it in the summary.
+    run.result.summary.first_train_loss = run.result.rounds.front()["train_loss"];
   read_groups(run.config, run.result.miners);
   read_miners(directory / "miners.csv", run.result.miners);
   read_results(directory / "results.csv", run.result.results);

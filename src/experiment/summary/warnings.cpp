@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Finds settings that are legal, but do not do in this run what their users expect.
+#include "experiment/run/network_run.hpp"
+
+#include <algorithm>
+#include <limits>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+namespace {
+
+// The smallest aggregation weight that a miner's update has in a usual round; infinite if no miner had work.
+double smallest_update_weight(const Network& network, const NetworkRun& run, const protocol::Workload& workload) {
+  if (run.weighting == aggregation::WeightSource::equal) return 1;
+  const auto held = workload.shards_of_miners();
+  const double rows_of_a_shard =
+      workload.samples({.first = 0, .count = workload.shards()}) / static_cast<double>(workload.shards());
+  double smallest = std::numeric_limits<double>::infinity();
+  for (MinerIndex miner = 0; miner < run.shards.size(); ++miner) {
+    if (run.shards[miner] == 0 || run.results[miner] == 0) continue;
+    double weight = rows_of_a_shard * static_cast<double>(run.shards[miner]) / static_cast<double>(run.results[miner]);
+    if (!held.empty()) weight = workload.samples(held[miner]);
+    if (run.weighting == aggregation::WeightSource::stake)
+      weight = static_cast<double>(network.population.stake.units[miner]);
+    if (weight > 0) smallest = std::min(smallest, weight);
+  }
+  return smallest;
+}
+
+// Users of other programs give the number of hostile miners here.
+std::string hostile_weight_below_one_update(const Network& network, const NetworkRun& run,
+                                            const protocol::Workload& workload) {
+  const double hostile = network.config.aggregation.byzantine_weight.value_or(0);
+  if (hostile <= 0 || workload.update_size() == 0) return {};
+  const double smallest = smallest_update_weight(network, run, workload);
+  if (hostile >= smallest || smallest == std::numeric_limits<double>::infinity()) return {};
+  return fmt::format(
+      "/aggregation/byzantine_weight is {}, but the smallest update weighs {:.4g}, so the rule expects less than one "
+      "attacker; set \"byzantine_share\" instead",
+      hostile, smallest);
+}
+
+}  // namespace
+
+std::vector<std::string> find_warnings(const Network& network, const NetworkRun& run,
+                                       const protocol::Workload& workload) {
+  std::vector<std::string> warnings{hostile_weight_below_one_update(network, run, workload)};
+  std::erase(warnings, std::string{});
+  return warnings;
+}
+
+}  // namespace stakemine::experiment
