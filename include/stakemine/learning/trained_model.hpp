@@ -10,10 +10,28 @@
 #include "stakemine/learning/model.hpp"
 
 #include <iosfwd>
+#include <optional>
+#include <span>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 namespace stakemine::learning {
+
+/// The order of a layer's weights among the parameters. The layer's biases follow them.
+enum class WeightOrder {
+  input_by_input,    ///< a row-major matrix [inputs, outputs]
+  output_by_output,  ///< a row-major matrix [outputs, inputs], as in PyTorch
+};
+[[nodiscard]] std::span<const std::pair<std::string_view, WeightOrder>> enum_names(WeightOrder);
+
+struct LayerShape {
+  std::uint64_t inputs = 0, outputs = 0;
+  bool bias = true;
+  static const config::ObjectDescription& description();
+  [[nodiscard]] bool operator==(const LayerShape&) const = default;
+};
 
 struct TrainedModel {
   config::Choice<Model> model;
@@ -21,6 +39,9 @@ struct TrainedModel {
   AppliedPreparation preparation;
   std::vector<double> parameters;
   std::uint32_t format = format_version(StoredFormat::model);
+  /// Both follow from `model` and `parameters`, and write_trained_model() sets them. Older files have neither.
+  std::optional<WeightOrder> order = std::nullopt;
+  std::vector<LayerShape> layers = {};
   static const config::ObjectDescription& description();
 };
 

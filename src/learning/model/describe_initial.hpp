@@ -14,7 +14,7 @@ namespace stakemine::learning {
 
 constexpr const char* kInitialText =
     "The parameters before the first round. A distribution gives a value for each: layer by layer, first the weights "
-    "with one row for each input, then the biases.";
+    "with one row for each input, then the biases. A perceptron's model.json has one row for each output instead.";
 
 void read_initial(InitialParameters& out, std::span<const std::string_view> names, const config::Value& value,
                   const config::FieldOptions& options, config::Reader& reader);

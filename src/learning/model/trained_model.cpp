@@ -6,6 +6,7 @@
 #include "stakemine/config/document.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/free_memory.hpp"
+#include "stakemine/learning/multilayer_perceptron.hpp"
 
 #include "learning/data/csv_rows.hpp"
 #include "learning/data/encode_columns.hpp"
@@ -21,6 +22,27 @@ namespace {
 
 ModelShape shape_of(const TrainedModel& trained) {
   return {.features = trained.preparation.features.size(), .classes = std::max<std::size_t>(1, trained.classes.size())};
+}
+
+WeightOrder weight_order_of(const TrainedModel& trained) {
+  const bool is_perceptron = trained.model.options_as<MultilayerPerceptron::Options>() != nullptr;
+  return is_perceptron ? WeightOrder::output_by_output : WeightOrder::input_by_input;
+}
+
+// Only data from CSV files have a list of features, so their number follows from that of the parameters.
+std::vector<LayerShape> layer_shapes_of(const TrainedModel& trained) {
+  const auto model = trained.model.make();
+  const ModelShape one{.features = 1, .classes = shape_of(trained).classes}, two{.features = 2, .classes = one.classes};
+  const std::size_t fewest = model->parameter_count(one), units = model->parameter_count(two) - fewest;
+  if (units == 0 || trained.parameters.size() < fewest) return {};
+  std::vector<LayerShape> layers{{.inputs = 1 + (trained.parameters.size() - fewest) / units,
+                                  .outputs = units,
+                                  .bias = model->first_layer(one).has_value()}};
+  if (const auto* const perceptron = trained.model.options_as<MultilayerPerceptron::Options>())
+    for (std::size_t next = 1; next <= perceptron->hidden.size(); ++next)
+      layers.push_back({.inputs = layers.back().outputs,
+                        .outputs = next < perceptron->hidden.size() ? perceptron->hidden[next] : one.classes});
+  return layers;
 }
 
 // Finds the columns of the features, and reports all that are absent.
@@ -80,6 +102,20 @@ std::vector<std::string> unusual_values(const std::vector<Feature>& features, co
 
 }  // namespace
 
+std::span<const std::pair<std::string_view, WeightOrder>> enum_names(WeightOrder) {
+  static constexpr std::pair<std::string_view, WeightOrder> kNames[] = {
+      {"input_by_input", WeightOrder::input_by_input}, {"output_by_output", WeightOrder::output_by_output}};
+  return kNames;
+}
+
+const config::ObjectDescription& LayerShape::description() {
+  static const auto described = config::Description<LayerShape>("layer", "The shape of a layer of a model.")
+                                    .field("inputs", &LayerShape::inputs, "Number of inputs.")
+                                    .field("outputs", &LayerShape::outputs, "Number of outputs.")
+                                    .field("bias", &LayerShape::bias, "Whether each output has a bias.");
+  return described;
+}
+
 const config::ObjectDescription& TrainedModel::description() {
   using Self = TrainedModel;
   static const auto described =
@@ -88,13 +124,18 @@ const config::ObjectDescription& TrainedModel::description() {
           .field("model", &Self::model, "The type of the model.", {.required = true})
           .field("classes", &Self::classes, "The classes, in the order of the outputs; none if a number is predicted.")
           .field("preparation", &Self::preparation, "How the features are computed from a file.")
+          .field("layers", &Self::layers, "The layers. The parameters have the weights of each, then its biases.")
+          .field("order", &Self::order, "The order of each layer's weights.")
           .field("parameters", &Self::parameters, "The parameters of the model.", {.required = true});
   return described;
 }
 
 void write_trained_model(std::ostream& out, const TrainedModel& trained) {
   config::JsonTextWriter json{out, config::Layout::indented};
-  TrainedModel::description().write(&trained, json);
+  TrainedModel described = trained;
+  described.order = weight_order_of(trained);
+  described.layers = layer_shapes_of(trained);
+  TrainedModel::description().write(&described, json);
   out << '\n';
 }
 
@@ -109,6 +150,11 @@ TrainedModel read_trained_model(const std::string& file) {
   if (trained.model.make()->parameter_count(shape_of(trained)) != trained.parameters.size())
     throw UserError(fmt::format("{}: has {} parameters, which do not fit its features and classes", file,
                                 trained.parameters.size()));
+  if (const WeightOrder own = weight_order_of(trained); trained.order.value_or(own) != own)
+    throw UserError(fmt::format("{}: /order: \"{}\" has its weights in another order; expected \"{}\"", file,
+                                trained.model.name(), enum_names(own)[static_cast<std::size_t>(own)].first));
+  if (!trained.layers.empty() && trained.layers != layer_shapes_of(trained))
+    throw UserError(fmt::format("{}: /layers: do not fit the model, its features and its classes; remove them", file));
   return trained;
 }
 
