@@ -100,7 +100,9 @@ class ExcessIntegral {
 double renyi_divergence(double rate, double noise_multiplier, double order) {
   if (rate == 0 || std::isinf(noise_multiplier)) return 0;
   const double variance = noise_multiplier * noise_multiplier;
-  if (rate == 1 || !(order / variance < 1e300)) return order / (2 * variance);
+  // Beyond this place of the integrand's peak, the rate changes no digit of the result, and steps are lost in rounding.
+  constexpr double kFarthestPeak = 1e15;
+  if (rate == 1 || !(order / noise_multiplier < kFarthestPeak)) return order / (2 * variance);
   return ExcessIntegral{rate, noise_multiplier, order}.log1p() / (order - 1);
 }
 

@@ -19,6 +19,9 @@ using config::Value;
 
 constexpr config::Range kOpenShare{0, 1, true, true};
 constexpr double kMostMiners = 1e7;
+// The time for a divergence grows with its order.
+constexpr double kLargestOrder = 1e6;
+constexpr std::size_t kMostOrders = 10'000;
 
 struct EpsilonRequest {
   std::string query;
@@ -38,10 +41,14 @@ struct EpsilonRequest {
             .field("rounds", &Self::rounds, "Number of rounds.", {.range = config::at_least(0), .required = true})
             .field("delta", &Self::delta, "Probability with which epsilon may fail.",
                    {.range = kOpenShare, .required = true})
-            .field("orders", &Self::orders, "Orders of the Rényi divergence.", {.range = config::above(1)})
+            .field("orders", &Self::orders, "Orders of the Rényi divergence.",
+                   {.range = {.minimum = 1, .maximum = kLargestOrder, .open_minimum = true}})
             .check([](const Self& request, const config::ReportError& report_error) {
               if (request.orders && request.orders->empty())
                 report_error("orders", "is empty; expected at least one number above 1");
+              if (request.orders && request.orders->size() > kMostOrders)
+                report_error("orders",
+                             fmt::format("has {} numbers; expected at most {}", request.orders->size(), kMostOrders));
             });
     return described;
   }
