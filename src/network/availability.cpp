@@ -134,6 +134,17 @@ bool Availability::has_left(std::uint32_t node, VirtualTime time) {
       parts_, [&](Part& part) { return part.effect == WhenDown::leave && part.at(node, time).from <= time; });
 }
 
+VirtualTime Availability::next_return(std::uint32_t node, VirtualTime time) {
+  VirtualTime end_of_current = time, end_of_next = kNever;
+  for (Part& part : parts_) {
+    if (part.effect != WhenDown::leave) continue;
+    const Outage& outage = part.at(node, time);
+    if (outage.from <= time) end_of_current = std::max(end_of_current, outage.until);
+    end_of_next = std::min(end_of_next, outage.until);
+  }
+  return end_of_current > time ? end_of_current : end_of_next;
+}
+
 std::vector<Outage> Availability::outages(std::uint32_t node, VirtualTime begins, VirtualTime ends) {
   std::vector<Outage> found;
   for (Part& part : parts_) {

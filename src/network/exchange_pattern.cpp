@@ -65,8 +65,9 @@ void add_ring(const Exchange& exchange, std::span<const std::uint32_t> miners, E
     const std::uint32_t from = miners[(i + count - 1) % count], to = miners[i];
     const PeerLink &sender = exchange.links[from], &receiver = exchange.links[to];
     const double piece_bytes = exchange.bytes[from] / static_cast<double>(count);
-    piece_s[i] =
-        sender.latency_s + receiver.latency_s + piece_bytes / std::min(sender.upload_Bps, receiver.download_Bps);
+    const RingHop hop = exchange.hops.empty() ? RingHop{.rate_Bps = sender.upload_Bps} : exchange.hops[to];
+    piece_s[i] = sender.latency_s + receiver.latency_s + hop.latency_s +
+                 piece_bytes / std::min({sender.upload_Bps, receiver.download_Bps, hop.rate_Bps});
     ready_s[i] = exchange.ready_s[to];
     const double moved_bytes = 2 * static_cast<double>(count - 1) * piece_bytes;
     cost.sent_bytes[from] = moved_bytes;

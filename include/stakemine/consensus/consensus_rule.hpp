@@ -23,6 +23,8 @@ struct RatingOptions {
   std::optional<std::uint64_t> activity_cutoff;
   std::optional<Duration> deadline;  ///< time limit for ratings; nullopt: wait for all
   YumaOptions yuma;
+  /// Number of epochs in which a rating counts unless the validator rates the miner again; nullopt: no limit.
+  std::optional<std::uint64_t> rating_epochs = std::nullopt;
 };
 
 /// How votes on an aggregate are collected.
@@ -73,6 +75,7 @@ class YumaRule final : public ConsensusRule {
     std::uint64_t commit_reveal_epochs = 0;
     std::optional<double> rating_deadline_s;
     std::optional<QuorumOptions> quorum;
+    std::optional<std::uint64_t> rating_epochs = std::nullopt;  ///< ≥ 1
     static const config::ObjectDescription& description();
   };
   explicit YumaRule(const Options& options) : options_(options) {}

@@ -16,7 +16,7 @@ namespace stakemine::experiment {
 /// A group of validators with a common description.
 struct ValidatorGroupConfig {
   std::string name;  ///< default: "validators<index>"
-  std::uint64_t count = 1;
+  std::uint64_t count = 1;  ///< if the document has none: the length of the group's lists, or 1
   config::Quantity stake = 1000.0;                       ///< tokens
   std::optional<config::Quantity> latency;               ///< seconds; absent: as the network model defines
   std::optional<config::Quantity> bandwidth;             ///< bit/s; absent: as the network model defines
@@ -29,6 +29,7 @@ struct ValidatorGroupConfig {
   config::Choice<consensus::Rater> behavior = consensus::Rater::family().choose("honest");
   std::uint64_t first_member = 0;  ///< as in MinerGroup (config.hpp)
   TakenRows rows;                  ///< as in MinerGroup
+  bool count_is_assumed = false;   ///< not a field of the document: whether it had no "count"
 
   static constexpr std::uint64_t kDefaultRows = 256;
   static const config::ObjectDescription& description();

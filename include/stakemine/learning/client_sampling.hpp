@@ -32,7 +32,8 @@ class ClientSampling {
   /// Draws the participants; ascending. The result depends on the arguments alone.
   [[nodiscard]] virtual std::vector<MinerIndex> draw(const ClientDraw& from) const = 0;
   /// [able] The probability with which each miner takes part, if each is drawn independently of the others; nothing
-  /// otherwise. \throws UserError that names the option if the miners cannot reach the wanted number.
+  /// otherwise. If the miners cannot reach the wanted number, each has the highest rate. \throws UserError that names
+  /// the option if this is so before the run, in round 0.
   [[nodiscard]] virtual std::optional<std::vector<double>> independent_rates(const ClientDraw&) const {
     return std::nullopt;
   }

@@ -23,6 +23,8 @@ class Availability {
   [[nodiscard]] VirtualTime done(std::uint32_t node, VirtualTime begins, Duration takes);
   /// Whether the node is down and the coordinator knows it (WhenDown::leave).
   [[nodiscard]] bool has_left(std::uint32_t node, VirtualTime time);
+  /// The end of the node's current or next absence (WhenDown::leave), after `time`; kNever if there is no such end.
+  [[nodiscard]] VirtualTime next_return(std::uint32_t node, VirtualTime time);
   /// The outages of a node that overlap [begins, ends), for charts; ordered within a churn entry.
   [[nodiscard]] std::vector<Outage> outages(std::uint32_t node, VirtualTime begins, VirtualTime ends);
 

@@ -20,6 +20,12 @@ struct PeerLink {
   double latency_s = 0;     ///< ≥ 0; 0 for the hub
 };
 
+/// What lies between the links of two neighbours in a ring.
+struct RingHop {
+  double latency_s = 0;  ///< ≥ 0
+  double rate_Bps = 0;   ///< > 0, or infinite: this hop's share of the links that it crosses
+};
+
 /// The updates of a round. Arrays are [miners].
 struct Exchange {
   std::span<const PeerLink> links;
@@ -29,6 +35,7 @@ struct Exchange {
   double model_bytes = 0;                   ///< size of the model that a hub sends back
   std::uint64_t round = 1;                  ///< from 1; determines the groups of a grid
   std::span<const std::uint64_t> places{};  ///< the miners' places in a grid; empty: their indices
+  std::span<const RingHop> hops{};          ///< the hop to each miner from the one before it in its ring; may be empty
 };
 
 /// What an exchange takes, [miners].

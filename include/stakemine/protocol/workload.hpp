@@ -91,6 +91,8 @@ class Workload {
   virtual void compute(MinerIndex miner, ShardRange shards, std::span<double> update) = 0;
   /// Replaces an update that an attacker has made, and not compute(), by what the coordinator receives of it.
   virtual void compress(std::span<double>) const {}
+  /// If miners average models of their own: applies what an attacker has made of its update to the attacker's model.
+  virtual void forge_own_model(MinerIndex, std::span<const double> /*update*/) {}
   /// Tells which intermittent attackers compute their updates honestly in this round: those with 1. \param paused
   /// [miners], valid until the next call.
   virtual void pause_attackers(std::span<const std::uint8_t>) {}

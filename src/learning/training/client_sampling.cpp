@@ -78,6 +78,10 @@ std::optional<std::vector<double>> PoissonSampling::independent_rates(const Clie
     weights.push_back(options_.by == RateBy::equal ? 1 : static_cast<double>(from.stakes[miner]));
   auto rates = participation_rates(weights, static_cast<double>(from.count), options_.maximum_rate);
   if (rates) return rates;
+  if (from.round > 0) {
+    for (double& weight : weights) weight = weight > 0 ? options_.maximum_rate : 0;
+    return weights;
+  }
   const auto drawable = std::ranges::count_if(weights, [](double weight) { return weight > 0; });
   throw UserError(
       fmt::format("/task/training/clients_per_round: {} is more than the {} miners that can be drawn reach with a "
