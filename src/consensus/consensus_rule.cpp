@@ -30,7 +30,9 @@ const config::ObjectDescription& QuorumOptions::description() {
       config::Description<Self>("quorum",
                                 "Validators vote on each round's aggregate; two thirds of their stake commit it.")
           .field("timeout", &Self::timeout_s, "Time limit for the proposal and for each phase of votes.",
-                 {.dimension = config::Dimension::duration, .range = config::above(0)})
+                 {.dimension = config::Dimension::duration,
+                  .range = config::above(0),
+                  .relief = config::shortens("time limits")})
           .field("attempts", &Self::attempts,
                  "Maximum number of proposers in a round. If none succeeds, the round is not committed and the model "
                  "does not change.",
@@ -67,7 +69,9 @@ const config::ObjectDescription& YumaRule::Options::description() {
                  {.range = config::between(0, 1000)})
           .field("rating_deadline", &Self::rating_deadline_s,
                  "Time limit for ratings; for late validators the previous ratings count. Default: wait for all.",
-                 {.dimension = config::Dimension::duration, .range = config::above(0)})
+                 {.dimension = config::Dimension::duration,
+                  .range = config::above(0),
+                  .relief = config::shortens("time limits")})
           .field("quorum", &Self::quorum, "Validators also vote on each round's aggregate. Default: no votes.")
           .check([](const Self& options, const config::ReportError& report_error) {
             if (options.activity_cutoff && !options.rating_deadline_s)

@@ -13,7 +13,9 @@ namespace stakemine::network {
 /// Adds the fields of a HubConfig to the description of T, which is one or inherits from it.
 template <class T>
 [[nodiscard]] config::Description<T> with_hub_fields(config::Description<T> description) {
-  const config::FieldOptions rate{.dimension = config::Dimension::bandwidth, .range = config::above(0)};
+  const config::FieldOptions rate{.dimension = config::Dimension::bandwidth,
+                                  .range = config::above(0),
+                                  .relief = config::rises("the coordinator's link")};
   return std::move(description)
       .template field<double>("bandwidth", &T::bandwidth_bps, "Capacity in each direction, shared by all transfers.",
                               rate)

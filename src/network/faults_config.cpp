@@ -47,7 +47,9 @@ const config::ObjectDescription& RetransmitConfig::description() {
       Description<RetransmitConfig>("retransmit",
                                     "Sends a lost message again after a timeout that grows with each attempt.")
           .field("timeout", &RetransmitConfig::timeout_s, "Time until the second attempt.",
-                 {.dimension = Dimension::duration, .range = config::at_least(1e-6)})
+                 {.dimension = Dimension::duration,
+                  .range = config::at_least(1e-6),
+                  .relief = config::shortens("time limits")})
           .field("backoff", &RetransmitConfig::backoff, "Factor between consecutive timeouts.",
                  {.range = config::between(1, 10)})
           .field("attempts", &RetransmitConfig::attempts,
@@ -58,9 +60,10 @@ const config::ObjectDescription& RetransmitConfig::description() {
 const config::ObjectDescription& LossConfig::description() {
   static const auto described =
       Description<LossConfig>("loss", "Messages that are lost.")
-          .field("rate", &LossConfig::rate, "Probability for each message, in each direction.",
-                 {.dimension = Dimension::share, .range = config::between(0, 1)})
-          .field("windows", &LossConfig::windows, kWindowsText)
+          .field(
+              "rate", &LossConfig::rate, "Probability for each message, in each direction.",
+              {.dimension = Dimension::share, .range = config::between(0, 1), .relief = config::becomes("0", "faults")})
+          .field("windows", &LossConfig::windows, kWindowsText, {.relief = config::loses_element("faults")})
           .field("retransmit", &LossConfig::retransmit,
                  "Sends lost messages again, including those lost in partitions and hub outages; if absent, they stay "
                  "lost.");
@@ -71,20 +74,22 @@ const config::ObjectDescription& DuplicatesConfig::description() {
   static const auto described =
       Description<DuplicatesConfig>(
           "duplicates", "Messages that are sent twice: both copies use the links, and the receiver ignores one.")
-          .field("rate", &DuplicatesConfig::rate, "Probability for each message.",
-                 {.dimension = Dimension::share, .range = config::between(0, 1)})
-          .field("windows", &DuplicatesConfig::windows, kWindowsText);
+          .field(
+              "rate", &DuplicatesConfig::rate, "Probability for each message.",
+              {.dimension = Dimension::share, .range = config::between(0, 1), .relief = config::becomes("0", "faults")})
+          .field("windows", &DuplicatesConfig::windows, kWindowsText, {.relief = config::loses_element("faults")});
   return described;
 }
 
 const config::ObjectDescription& ReorderingConfig::description() {
   static const auto described =
       Description<ReorderingConfig>("reordering", "Messages that are delayed, so that later ones may overtake them.")
-          .field("rate", &ReorderingConfig::rate, "Probability for each message.",
-                 {.dimension = Dimension::share, .range = config::between(0, 1)})
+          .field(
+              "rate", &ReorderingConfig::rate, "Probability for each message.",
+              {.dimension = Dimension::share, .range = config::between(0, 1), .relief = config::becomes("0", "faults")})
           .field("delay", &ReorderingConfig::delay_s, "Mean of the exponentially distributed extra delay.",
-                 {.dimension = Dimension::duration, .range = config::above(0)})
-          .field("windows", &ReorderingConfig::windows, kWindowsText);
+                 {.dimension = Dimension::duration, .range = config::above(0), .relief = config::kNoRelief})
+          .field("windows", &ReorderingConfig::windows, kWindowsText, {.relief = config::loses_element("faults")});
   return described;
 }
 
@@ -135,10 +140,13 @@ const config::ObjectDescription& FaultsConfig::description() {
           .field("duplicates", &FaultsConfig::duplicates, "Messages that are sent twice.")
           .field("reordering", &FaultsConfig::reordering,
                  "Messages that are delayed, so that later ones may overtake them.")
-          .field("churn", &FaultsConfig::churn, "Miners that are temporarily down; a list of independent processes.")
-          .field("partitions", &FaultsConfig::partitions, "Groups that are temporarily disconnected from the hub.")
+          .field("churn", &FaultsConfig::churn, "Miners that are temporarily down; a list of independent processes.",
+                 {.relief = config::loses_element("faults")})
+          .field("partitions", &FaultsConfig::partitions, "Groups that are temporarily disconnected from the hub.",
+                 {.relief = config::loses_element("faults")})
           .field("hub_outage", &FaultsConfig::hub_outage,
-                 "Periods in which the hub neither receives nor sends anything.");
+                 "Periods in which the hub neither receives nor sends anything.",
+                 {.relief = config::loses_element("faults")});
   return described;
 }
 

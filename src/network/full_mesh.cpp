@@ -43,7 +43,9 @@ const config::ObjectDescription& DrawnLatency::Options::description() {
   static const auto described =
       config::Description<Options>("drawn", "Latencies that are drawn independently for each path.")
           .field("latency", &Options::latency_s, "Latency of each path, in one direction.",
-                 {.dimension = config::Dimension::duration, .range = config::at_least(0)})
+                 {.dimension = config::Dimension::duration,
+                  .range = config::at_least(0),
+                  .relief = config::falls("latency")})
           .check([](const Options& options, const config::ReportError& report_error) {
             config::refuse_list("latency", options.latency_s, report_error);
           });
@@ -59,8 +61,9 @@ const config::ObjectDescription& Coordinates::Options::description() {
   static const auto described =
       config::Description<Options>("coordinates",
                                    "Nodes are uniformly distributed in a cube with the hub at its centre.")
-          .field("side", &Options::side_s, "Side length of the cube, as a latency.",
-                 {.dimension = config::Dimension::duration, .range = config::above(0)})
+          .field(
+              "side", &Options::side_s, "Side length of the cube, as a latency.",
+              {.dimension = config::Dimension::duration, .range = config::above(0), .relief = config::falls("latency")})
           .field("dimensions", &Options::dimensions, "Number of dimensions of the cube.",
                  {.range = config::between(1, 8)});
   return described;

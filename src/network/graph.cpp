@@ -89,9 +89,13 @@ const config::ObjectDescription& GraphLinkConfig::description() {
           .field("from", &GraphLinkConfig::from, "The node at one end.", {.required = true})
           .field("to", &GraphLinkConfig::to, "The node at the other end.", {.required = true})
           .field("bandwidth", &GraphLinkConfig::bandwidth_bps, "Capacity.",
-                 {.dimension = config::Dimension::bandwidth, .range = config::above(0)})
+                 {.dimension = config::Dimension::bandwidth,
+                  .range = config::above(0),
+                  .relief = config::rises("the nodes' links")})
           .field("latency", &GraphLinkConfig::latency_s, "Latency in one direction.",
-                 {.dimension = config::Dimension::duration, .range = config::at_least(0)})
+                 {.dimension = config::Dimension::duration,
+                  .range = config::at_least(0),
+                  .relief = config::falls("latency")})
           .field(
               "sharing", &GraphLinkConfig::sharing,
               "How messages share the bandwidth. split_duplex: separately in each direction. shared: both directions "

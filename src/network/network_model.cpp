@@ -39,18 +39,28 @@ const config::ObjectDescription& LinkConfig::description() {
   static const auto described =
       config::Description<LinkConfig>("link", "The link of each node.")
           .field("bandwidth", &LinkConfig::bandwidth_bps, "Capacity in each direction.",
-                 {.dimension = config::Dimension::bandwidth, .range = config::above(0)})
+                 {.dimension = config::Dimension::bandwidth,
+                  .range = config::above(0),
+                  .relief = config::rises("the nodes' links")})
           .field("upload", &LinkConfig::upload_bps, "Capacity from the node. Default: bandwidth.",
-                 {.dimension = config::Dimension::bandwidth, .range = config::above(0)})
+                 {.dimension = config::Dimension::bandwidth,
+                  .range = config::above(0),
+                  .relief = config::rises("the nodes' links")})
           .field("download", &LinkConfig::download_bps, "Capacity to the node. Default: bandwidth.",
-                 {.dimension = config::Dimension::bandwidth, .range = config::above(0)})
+                 {.dimension = config::Dimension::bandwidth,
+                  .range = config::above(0),
+                  .relief = config::rises("the nodes' links")})
           .field("latency", &LinkConfig::latency_s, "Latency in one direction, in addition to the transmission time.",
-                 {.dimension = config::Dimension::duration, .range = config::at_least(0)})
+                 {.dimension = config::Dimension::duration,
+                  .range = config::at_least(0),
+                  .relief = config::falls("latency")})
           .field(
               "jitter", &LinkConfig::jitter_s,
               "Extra latency of each message, drawn per message and added after its transfer; none if absent. Virtual "
               "clock only.",
-              {.dimension = config::Dimension::duration, .range = config::at_least(0)})
+              {.dimension = config::Dimension::duration,
+               .range = config::at_least(0),
+               .relief = config::falls("latency")})
           .check([](const LinkConfig& link, const config::ReportError& report_error) {
             config::refuse_list("bandwidth", link.bandwidth_bps, report_error);
             if (link.upload_bps) config::refuse_list("upload", *link.upload_bps, report_error);

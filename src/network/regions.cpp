@@ -47,10 +47,14 @@ const config::ObjectDescription& RegionConfig::description() {
       place_description<RegionConfig>("region", "A region, whose nodes are close to each other.")
           .field("uplink", &RegionConfig::uplink_bps,
                  "Bandwidth out of the region, shared by its nodes; unlimited if absent.",
-                 {.dimension = config::Dimension::bandwidth, .range = config::above(0)})
+                 {.dimension = config::Dimension::bandwidth,
+                  .range = config::above(0),
+                  .relief = config::rises("the nodes' links")})
           .field("downlink", &RegionConfig::downlink_bps,
                  "Bandwidth into the region, shared by its nodes; unlimited if absent.",
-                 {.dimension = config::Dimension::bandwidth, .range = config::above(0)});
+                 {.dimension = config::Dimension::bandwidth,
+                  .range = config::above(0),
+                  .relief = config::rises("the nodes' links")});
   return described;
 }
 
@@ -72,7 +76,9 @@ const config::ObjectDescription& Regions::Options::description() {
           .field("latency", &Options::latency_s,
                  "Latencies between regions in one direction: one row per region that a message leaves, one column per "
                  "region that it enters, in the order of the list.",
-                 {.dimension = config::Dimension::duration, .range = config::at_least(0)})
+                 {.dimension = config::Dimension::duration,
+                  .range = config::at_least(0),
+                  .relief = config::falls("latency")})
           .check(check_options);
   return described;
 }

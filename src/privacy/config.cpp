@@ -37,10 +37,14 @@ const config::ObjectDescription& SecureAggregationConfig::description() {
                  {.dimension = Dimension::share, .range = config::between(0, 1)})
           .field("key_agreement", &Self::key_agreement_s,
                  "Time of one X25519 operation. `openssl speed ecdhx25519` measures it.",
-                 {.dimension = Dimension::duration, .range = config::between(0, 3600)})
+                 {.dimension = Dimension::duration,
+                  .range = config::between(0, 3600),
+                  .relief = config::falls("secure aggregation")})
           .field("mask_rate", &Self::mask_rate_bps,
                  "Speed at which masks are made. `openssl speed -evp chacha20` measures it.",
-                 {.dimension = Dimension::bandwidth, .range = config::at_least(1)});
+                 {.dimension = Dimension::bandwidth,
+                  .range = config::at_least(1),
+                  .relief = config::rises("secure aggregation")});
   return described;
 }
 

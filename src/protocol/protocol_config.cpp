@@ -17,10 +17,12 @@ const config::ObjectDescription& ReplicationConfig::description() {
       Description<ReplicationConfig>("replication",
                                      "Sends each shard to several miners: the one to which it was allocated, and the "
                                      "next ones by stake.")
-          .field("copies", &ReplicationConfig::copies,
-                 "Number of miners that work on each shard, limited to the number of participants. The first update "
-                 "that arrives counts. For a majority of copies, see \"verification\".",
-                 {.range = config::between(1, 64)})
+          .field(
+              "copies", &ReplicationConfig::copies,
+              "Number of miners that work on each shard, limited to the number of participants. The first update "
+              "that arrives counts. For a majority of copies, see \"verification\".",
+              {.range = config::between(1, 64),
+               .relief = config::becomes("1", "replication", "Without copies, a slow or lost update is not replaced.")})
           .field("take", &ReplicationConfig::take,
                  "first: the copy that arrives first counts. majority: the copy on which more than half agree.",
                  {.is_deprecated = true})
@@ -54,7 +56,9 @@ const config::ObjectDescription& AsynchronousConfig::description() {
           .field("grace", &AsynchronousConfig::grace_s,
                  "Miners whose updates arrive within this time of the first one begin again together, when the last of "
                  "them has arrived.",
-                 {.dimension = Dimension::duration, .range = config::between(0, 1e9)})
+                 {.dimension = Dimension::duration,
+                  .range = config::between(0, 1e9),
+                  .relief = config::falls("the time of grace")})
           .field("buffer", &AsynchronousConfig::buffer,
                  "Number of updates that change the model together; they form a round.",
                  {.range = config::between(1, 1e9)});
@@ -104,7 +108,7 @@ const config::ObjectDescription& ProtocolConfig::description() {
               "deadline", &ProtocolConfig::deadline_s,
               "Time limit for the updates of a round, and of each reassignment; later updates are lost. Asynchronous "
               "mode: time limit for each assignment, which is then sent again with twice the limit. Default: no limit.",
-              {.dimension = Dimension::duration, .range = config::above(0)})
+              {.dimension = Dimension::duration, .range = config::above(0), .relief = config::shortens("time limits")})
           .field(
               "quorum", &ProtocolConfig::quorum,
               "Number of updates that end a round: a share of the participants (at most 1), or a count of at least 2. "
@@ -122,7 +126,9 @@ const config::ObjectDescription& ProtocolConfig::description() {
           .field("coordinator_speed", &ProtocolConfig::coordinator_speed_flops,
                  "Speed at which the coordinator recomputes the updates that it audits, one after another, before the "
                  "round continues. Default: audits take no simulated time.",
-                 {.dimension = Dimension::speed, .range = config::above(0)})
+                 {.dimension = Dimension::speed,
+                  .range = config::above(0),
+                  .relief = config::rises("the coordinator's audits")})
           .field(
               "reputation", &ProtocolConfig::reputation,
               "Scores of miners by the outcomes of verification. They affect how much work a miner gets, how much its "

@@ -35,6 +35,7 @@ stakemine_module(NAME report
     page_data/stored_stress.cpp
     page_data/sweep_page.cpp
     page_data/whatif_page.cpp
+    store/advice.cpp
     store/create_parents.cpp
     store/csv_writer.cpp
     store/difference.cpp

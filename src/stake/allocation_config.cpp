@@ -9,7 +9,9 @@ const config::ObjectDescription& AllocationConfig::description() {
   static const auto described =
       config::Description<AllocationConfig>("allocation", "How shards are divided among the miners.")
           .choice(&AllocationConfig::rule)
-          .field("weighting", &AllocationConfig::weighting, "How stakes become the weights that the rule uses.");
+          .field("weighting", &AllocationConfig::weighting, "How stakes become the weights that the rule uses.",
+                 {.relief =
+                      config::becomes("equal", "unequal stake", "Equal work rewards miners that split their stake.")});
   return described;
 }
 

@@ -20,7 +20,8 @@ const config::ObjectDescription& SyntheticTask::Options::description() {
           "synthetic",
           "Simulates only coordination: shards have a given amount of work and size, and nothing is learned.")
           .field("shards", &Options::shards, "Total number of shards per round (strong scaling).",
-                 {.range = config::between(1, static_cast<double>(stake::Apportionment::kMaxSeats))})
+                 {.range = config::between(1, static_cast<double>(stake::Apportionment::kMaxSeats)),
+                  .relief = config::one_per_miner("too few shards")})
           .field("shards_per_miner", &Options::shards_per_miner,
                  "Number of shards per round and miner (weak scaling). Default: 4, unless shards is given.",
                  {.range = config::between(1, 1e9)})

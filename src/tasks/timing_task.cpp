@@ -26,7 +26,7 @@ const config::ObjectDescription& TimingTask::Options::description() {
           .field(
               "step_time", &Options::step_time_s,
               "Time of a step for a miner of 1 Gflop/s, the default speed; one of twice the speed takes half the time.",
-              {.dimension = Dimension::duration, .range = config::between(0, 1e9)})
+              {.dimension = Dimension::duration, .range = config::between(0, 1e9), .relief = config::kNoRelief})
           .field("step_work", &Options::step_work_flop, "Work of a step. Replaces step_time.",
                  {.dimension = Dimension::work, .range = config::between(0, 1e30)})
           .field("local_steps", &Options::local_steps, "Number of steps that a miner makes in a round.",

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "stakemine/config/input_file.hpp"
+#include "stakemine/config/relief.hpp"
 #include "stakemine/config/units.hpp"
 #include "stakemine/config/value.hpp"
 
@@ -53,6 +54,7 @@ struct FieldOptions {
   /// Whether the field exists only for configs of an earlier release. The reference does not show it, and the resolved
   /// config has it only if it differs from its default.
   bool is_deprecated = false;
+  Relief relief = {};
 };
 
 /// The current place in a document that is being read. Reading continues after errors. Not thread-safe.

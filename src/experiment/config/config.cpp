@@ -268,25 +268,33 @@ const config::ObjectDescription& MinerGroup::description() {
                  "Stake of each, in tokens. Default: 1. If miners hold the data and a group has this field, updates "
                  "count by stake.",
                  {.range = config::at_least(0)})
-          .field("speed", &MinerGroup::speed, "Computing speed of each core.",
-                 {.dimension = Dimension::speed, .range = config::above(0)})
+          .field(
+              "speed", &MinerGroup::speed, "Computing speed of each core.",
+              {.dimension = Dimension::speed, .range = config::above(0), .relief = config::catches_up("slow miners")})
           .field("cores", &MinerGroup::cores, "Cores of each miner. Each core computes one shard at a time.",
-                 {.range = config::between(1, 1e6)})
+                 {.range = config::between(1, 1e6), .relief = config::catches_up("slow miners")})
           .field("background", &MinerGroup::background, "Share of each core that other programs use.",
-                 {.range = config::between(0, 0.999)})
-          .field("slowdown", &MinerGroup::slowdown, "Random slowdown factor per round (stragglers).")
+                 {.range = config::between(0, 0.999), .relief = config::becomes("0", "slow miners")})
+          .field("slowdown", &MinerGroup::slowdown, "Random slowdown factor per round (stragglers).",
+                 {.relief = config::becomes("none", "slow miners")})
           .field("latency", &MinerGroup::latency,
                  "Latency of each miner's link. Default: as the network model defines.",
-                 {.dimension = Dimension::duration, .range = config::at_least(0)})
+                 {.dimension = Dimension::duration, .range = config::at_least(0), .relief = config::falls("latency")})
           .field("bandwidth", &MinerGroup::bandwidth,
                  "Bandwidth of each miner's link. Default: as the network model defines.",
-                 {.dimension = Dimension::bandwidth, .range = config::above(0)})
+                 {.dimension = Dimension::bandwidth,
+                  .range = config::above(0),
+                  .relief = config::rises("the nodes' links")})
           .field("upload", &MinerGroup::upload,
                  "Bandwidth of each miner's link from the miner. Default: bandwidth, or as the network model defines.",
-                 {.dimension = Dimension::bandwidth, .range = config::above(0)})
+                 {.dimension = Dimension::bandwidth,
+                  .range = config::above(0),
+                  .relief = config::rises("the nodes' links")})
           .field("download", &MinerGroup::download,
                  "Bandwidth of each miner's link to the miner. Default: bandwidth, or as the network model defines.",
-                 {.dimension = Dimension::bandwidth, .range = config::above(0)})
+                 {.dimension = Dimension::bandwidth,
+                  .range = config::above(0),
+                  .relief = config::rises("the nodes' links")})
           .field("behavior", &MinerGroup::behavior,
                  "How the miners compute and change their updates: honestly, or as an attack.")
           .field("work_cost", &MinerGroup::work_cost,

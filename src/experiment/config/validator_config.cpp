@@ -40,10 +40,12 @@ const config::ObjectDescription& ValidatorGroupConfig::description() {
           .field("stake", &Self::stake, "Stake of each, in tokens. It determines the weight of its ratings and votes.",
                  {.range = config::at_least(0)})
           .field("latency", &Self::latency, "Latency of each validator's link. Default: as the network model defines.",
-                 {.dimension = Dimension::duration, .range = config::at_least(0)})
+                 {.dimension = Dimension::duration, .range = config::at_least(0), .relief = config::falls("latency")})
           .field("bandwidth", &Self::bandwidth,
                  "Bandwidth of each validator's link. Default: as the network model defines.",
-                 {.dimension = Dimension::bandwidth, .range = config::above(0)})
+                 {.dimension = Dimension::bandwidth,
+                  .range = config::above(0),
+                  .relief = config::rises("the nodes' links")})
           .field(
               "evaluation", &Self::evaluation,
               "How honest validators measure the quality of an update. loss_improvement: how much it reduces the loss "
@@ -60,7 +62,9 @@ const config::ObjectDescription& ValidatorGroupConfig::description() {
               "rating itself).",
               {.range = config::between(0, 1e6)})
           .field("evaluation_time", &Self::evaluation_time_s, "Time to evaluate one update.",
-                 {.dimension = Dimension::duration, .range = config::at_least(0)})
+                 {.dimension = Dimension::duration,
+                  .range = config::at_least(0),
+                  .relief = config::falls("the validators' evaluation")})
           .field(
               "evaluation_cost", &Self::evaluation_cost,
               "Cost of evaluating one update, in units of money. Reported profits are reduced by it; the ledger is not "

@@ -15,7 +15,8 @@ const config::ObjectDescription& CoordinatorPlacement::Options::description() {
   static const auto described =
       config::Description<Self>("coordinator_placement",
                                 "The coordinator holds all training rows and assigns shards of them in every round.")
-          .field("shards", &Self::shards, "Total number of shards.", {.range = config::at_least(1)})
+          .field("shards", &Self::shards, "Total number of shards.",
+                 {.range = config::at_least(1), .relief = config::one_per_miner("too few shards")})
           .field("shards_per_miner", &Self::shards_per_miner,
                  "Number of shards per miner. Default: 4, or fewer if there are not enough rows.",
                  {.range = config::at_least(1)})

@@ -4,6 +4,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/owned_folder.hpp"
 #include "stakemine/core/versions.hpp"
+#include "stakemine/report/advice.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/output_file.hpp"
 #include "stakemine/report/run_directory.hpp"
@@ -33,12 +34,13 @@ namespace fs = std::filesystem;
 constexpr std::string_view kPartial = ".partial-";
 
 // All files that `sweep` and `scale` write, except the journal and runs/. Other files belong to the user.
-constexpr std::array<std::string_view, 14> kStudyFiles{
-    "sweep.json", "scale.json", "config.json", "manifest.json",     "sweep.csv",      "scale.csv",    "summary.csv",
-    "limits.csv", "fits.csv",   "times.csv",   "times_summary.csv", "times_fits.csv", "failures.csv", "report.html"};
+constexpr std::array<std::string_view, 15> kStudyFiles{
+    "sweep.json",        "scale.json",     "config.json",  "manifest.json", "sweep.csv",
+    "scale.csv",         "summary.csv",    "limits.csv",   "fits.csv",      "times.csv",
+    "times_summary.csv", "times_fits.csv", "failures.csv", "report.html",   kAdviceName};
 
 bool is_study_file(std::string_view name) {
-  return std::ranges::find(kStudyFiles, name) != kStudyFiles.end();
+  return std::ranges::find(kStudyFiles, name) != kStudyFiles.end() || is_advice_base(name);
 }
 
 // Returns a free name for the unfinished version of a file.
