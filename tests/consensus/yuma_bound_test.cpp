@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks the bound for the difference between fixed and floating arithmetic, which this module's README derives.
+// Checks the bound for the difference between fixed and floating arithmetic, which docs/internals/yuma.md derives.
 #include "stakemine/consensus/yuma.hpp"
 #include "stakemine/core/random.hpp"
 

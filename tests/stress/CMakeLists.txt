@@ -4,7 +4,7 @@ stakemine_test(NAME stress_test
           result_checks_test.cpp run_test.cpp load_state_test.cpp watchdog_test.cpp
   LIBRARIES stakemine::stress fmt::fmt)
 
-# Prints the README's table of planted bugs.
+# Prints the table of planted bugs in docs/validation.md.
 add_executable(planted_bugs planted_bugs.cpp)
 target_include_directories(planted_bugs PRIVATE ${PROJECT_SOURCE_DIR}/tests ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(planted_bugs PRIVATE stakemine_test_options stakemine::stress fmt::fmt)

@@ -44,7 +44,10 @@ install(DIRECTORY include/stakemine include/compat/stakemine DESTINATION ${CMAKE
   FILES_MATCHING PATTERN "*.hpp")
 
 # pbc3.csv, which tools/get-pbc3 fetches, has another licence.
-install(DIRECTORY configs DESTINATION ${data_dir} COMPONENT configs PATTERN "*.png" EXCLUDE PATTERN pbc3.csv EXCLUDE)
+install(DIRECTORY configs DESTINATION ${data_dir} COMPONENT configs PATTERN pbc3.csv EXCLUDE)
+# The manual lies beside the configs, as in the source tree, so that its links work.
+install(DIRECTORY docs DESTINATION ${data_dir} COMPONENT configs)
+install(FILES README.md ARCHITECTURE.md CONTRIBUTING.md DESTINATION ${data_dir} COMPONENT configs)
 install(FILES tools/stakemine.schema.json tools/stakemine.sweep.schema.json tools/stakemine.stress.schema.json
   DESTINATION ${data_dir}/tools COMPONENT configs)
 install(FILES LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT license)

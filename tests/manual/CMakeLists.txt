@@ -1,0 +1,8 @@
+# SPDX-License-Identifier: Apache-2.0
+# The manual must be true: its links, its tutorials and its page of commands.
+add_test(NAME Manual.Pages COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/pages_test.py)
+add_test(NAME Manual.Tutorials COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/tutorials_test.py $<TARGET_FILE:stakemine>)
+# If this fails, run: tools/command_page PROGRAM >docs/commands.md
+add_test(NAME Manual.Commands COMMAND sh -c "tools/command_page \"$0\" | diff docs/commands.md -" $<TARGET_FILE:stakemine>
+  WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+set_tests_properties(Manual.Pages Manual.Tutorials Manual.Commands PROPERTIES TIMEOUT 300)

@@ -1,0 +1,108 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Checks the links, anchors and lengths of all Markdown pages."""
+
+import re
+import tempfile
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+FOLDERS = ("configs", "docs", "include", "python", "src", "tests", "tools")
+GENERATED = (
+    "configs/REFERENCE.md",
+    "configs/sweeps/REFERENCE.md",
+    "configs/validation/README.md",
+    "docs/commands.md",
+    "docs/results.md",
+)
+README_WORDS = 700
+WRITTEN_WORDS = 38_000
+POINTER_WORDS = 60
+
+
+def pages() -> list[Path]:
+    nested = (page for folder in FOLDERS for page in (ROOT / folder).rglob("*.md"))
+    return sorted([*ROOT.glob("*.md"), *(page for page in nested if "node_modules" not in page.parts)])
+
+
+def words(page: Path) -> int:
+    return len(page.read_text(encoding="utf-8").split())
+
+
+def prose(page: Path) -> str:
+    return re.sub(r"^```.*?^```", "", page.read_text(encoding="utf-8"), flags=re.DOTALL | re.MULTILINE)
+
+
+def anchors(page: Path) -> set[str]:
+    """Returns the anchors that GitHub gives to the headings."""
+    found: set[str] = set()
+    for heading in re.findall(r"^#+ (.*)", prose(page), flags=re.MULTILINE):
+        anchor = name = re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
+        repeats = 0
+        while anchor in found:
+            repeats += 1
+            anchor = f"{name}-{repeats}"
+        found.add(anchor)
+    return found
+
+
+def links(page: Path) -> list[tuple[Path, str]]:
+    """Returns the file and the anchor of each link or picture, except for those to other sites."""
+    targets = re.findall(r'(?:\]\(|<img src=")([^\s)"]+)', re.sub(r"`[^`\n]*`", "", prose(page)))
+    parts = (target.partition("#") for target in targets if "://" not in target)
+    return [((page.parent / file).resolve() if file else page, anchor) for file, _, anchor in parts]
+
+
+def broken_links(page: Path) -> list[str]:
+    return [
+        f"{file.name}#{anchor}"
+        for file, anchor in sorted(set(links(page)))
+        if not file.exists() or (anchor and anchor not in anchors(file))
+    ]
+
+
+class Links(unittest.TestCase):
+    def test_every_link_has_its_file_and_anchor(self) -> None:
+        for page in pages():
+            with self.subTest(page=str(page)):
+                self.assertEqual(broken_links(page), [])
+
+    def test_a_missing_file_or_anchor_is_found(self) -> None:
+        with tempfile.TemporaryDirectory() as folder:
+            page = Path(folder) / "a.md"
+            page.write_text(
+                "# A `b`, c\n# A b c\n[1](#a-b-c) [2](a.md#a-b-c-1) [3](#d) [4](b.md) `[5](c.md)`\n```sh\n# d\n```\n"
+            )
+            self.assertCountEqual(broken_links(page), ["a.md#d", "b.md#"])
+
+    def test_every_page_of_the_manual_is_reached_from_the_readme(self) -> None:
+        reached = [ROOT / "README.md"]
+        for page in reached:
+            reached += {file for file, _ in links(page) if file.suffix == ".md" and file.exists()} - set(reached)
+        self.assertEqual(set((ROOT / "docs").rglob("*.md")) - set(reached), set())
+
+    def test_the_manual_links_only_to_installed_files(self) -> None:
+        for page in [*ROOT.glob("*.md"), *(ROOT / "docs").rglob("*.md")]:
+            for file, _ in links(page):
+                top = file.relative_to(ROOT).parts[0]
+                self.assertTrue(top in ("configs", "docs") or top.endswith(".md"), f"{page} links to {file}")
+
+
+class Lengths(unittest.TestCase):
+    def test_the_readme_is_short(self) -> None:
+        self.assertLessEqual(words(ROOT / "README.md"), README_WORDS)
+
+    def test_the_written_pages_can_be_finished(self) -> None:
+        written = [page for page in pages() if page.relative_to(ROOT).as_posix() not in GENERATED]
+        self.assertLess(sum(map(words, written)), WRITTEN_WORDS)
+
+    def test_a_module_only_points_to_the_manual(self) -> None:
+        for page in (ROOT / "include").rglob("*.md"):
+            with self.subTest(page=str(page)):
+                self.assertLessEqual(words(page), POINTER_WORDS)
+                self.assertNotEqual(links(page), [])
+
+
+if __name__ == "__main__":
+    unittest.main()
