@@ -289,6 +289,20 @@ TEST(Yuma, PaysByStakeWithoutRatings) {
   }
 }
 
+// Weight and consensus agree, so the sigmoid is nearly 0, and the first bond is the lowest rate.
+TEST(Yuma, ASteepLiquidAlphaKeepsItsLowestRate) {
+  Matrix weights(2, 2);
+  weights.row(0)[1] = 1;
+  for (const YumaArithmetic arithmetic : {YumaArithmetic::floating, YumaArithmetic::fixed})
+    for (const double steepness : {40.0, 50.0, 327.0}) {
+      Yuma yuma(
+          {.variant = YumaVariant::yuma3, .liquid_alpha = LiquidAlpha{0.1, 0.9, steepness}, .arithmetic = arithmetic},
+          2);
+      (void)yuma.step({.stake = Numbers{1, 0}, .weights = weights.view()});
+      EXPECT_NEAR(yuma.bonds().row(0)[1], 0.1, 1e-4) << steepness;
+    }
+}
+
 TEST(Yuma, ErrorsNameTheOption) {
   const auto message = [](const YumaOptions& options) -> std::string {
     try {

@@ -58,16 +58,14 @@ struct Chain {
     return std::clamp(low + times(sigmoid, high - low), low, high);
   }
   static Number exponential(Number x) {
-    constexpr Number kLimit = Number{1} << 63;
+    x = std::clamp(x, -20 * kOne, 20 * kOne);
     if (x == 0) return kOne;
     if (x == kOne) return Number{22802600} << 9;
     const Number size = x < 0 ? -x : x;
     Number term = size, sum = kOne + size;
     for (int i = 2; i < 32; ++i) {
-      if (times(term, size) >= kLimit) return 0;
       term = times(term, size) / i;
       sum += term;
-      if (sum >= kLimit) return 0;
     }
     return x > 0 ? sum : over(kOne, sum);
   }

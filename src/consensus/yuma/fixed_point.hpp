@@ -30,8 +30,8 @@ inline constexpr Fixed kShareSteps = 65535;  ///< shares are stored in 16 bits, 
 /// Converts a share in [0, 1] to n/65535, where n is rounded down; a double that was computed as n/65535 gives n.
 [[nodiscard]] Fixed fixed_share(double share);
 
-/// The chain's exponential: up to 31 terms of the series in I32F32. It returns 0 if a term exceeds 2^31, which happens
-/// from about |x| = 20 on.
+/// The chain's exponential: up to 31 terms of the series in I32F32. The exponent is limited to ±20
+/// (`exp_safe` in subtensor, commit 14bc6f9f9).
 [[nodiscard]] Fixed chain_exp(Fixed x);
 
 }  // namespace stakemine::consensus
