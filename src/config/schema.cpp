@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/schema.hpp"
 
+#include "stakemine/config/quantity.hpp"
+
 #include <algorithm>
 #include <sstream>
 
@@ -25,9 +27,19 @@ Value old_name_schema(const Field& field) {
   return Value::make_object({{"description", text}, {"deprecated", true}});
 }
 
+// The member of the field's family that an object without "type" stands for; empty if there is none. Quantities and
+// optional fields do not take the type from their default.
+std::string default_member_of(const ObjectDescription& description, const Field& field) {
+  if (field.family() == nullptr || field.family() == &Distribution::family() || field.options().null_is_absent)
+    return "";
+  const std::optional<Value> value = default_of(description, field);
+  return value && value->is_object() ? value->find("type")->string() : "";
+}
+
 void add_fields(const ObjectDescription& description, SchemaBuilder& builder, Value& properties, Value& required) {
   for (const auto& field : description.fields()) {
-    Value schema = field->schema(builder);
+    const std::string member = default_member_of(description, *field);
+    Value schema = member.empty() ? field->schema(builder) : builder.family_reference(*field->family(), member);
     // Keywords beside $ref are legal since draft 2019-09.
     schema.set("description", field->text());
     if (auto value = default_of(description, *field)) schema.set("default", std::move(*value));
@@ -87,6 +99,13 @@ Value SchemaBuilder::reference(const std::string& name, const std::function<Valu
   return Value::make_object({{"$ref", "#/$defs/" + name}});
 }
 
+Value SchemaBuilder::family_reference(const FamilyBase& family, const std::string& default_member) {
+  std::string name = "family_" + family.name();
+  if (first_default_.try_emplace(name, default_member).first->second != default_member)
+    name += "-" + (default_member.empty() ? "with_type" : default_member);
+  return reference(name, [&] { return alternatives(family, nullptr, default_member, *this); });
+}
+
 Value SchemaBuilder::definitions() && {
   Value all = Value::make_object();
   for (auto& [name, definition] : definitions_) all.set(name, std::move(definition));
@@ -106,7 +125,7 @@ Value object_schema(const ObjectDescription& description, SchemaBuilder& builder
 }
 
 Value choice_schema(const FamilyBase& family, SchemaBuilder& builder) {
-  return builder.reference("family_" + family.name(), [&] { return alternatives(family, nullptr, "", builder); });
+  return builder.family_reference(family, "");
 }
 
 Value json_schema(const ObjectDescription& root, const std::string& title, const std::string& id) {

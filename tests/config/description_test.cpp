@@ -222,6 +222,17 @@ TEST(Description, MakesASchema) {
   EXPECT_THAT(to_json(*defs->find("drive")), HasSubstr(R"("enum":["steam","diesel"])"));
 }
 
+TEST(Description, TheSchemaNeedsNoTypeWhereTheDefaultGivesIt) {
+  const Value schema = json_schema(Car::description(), "cars", "car.schema.json");
+  const std::string& reference = schema.find("properties")->find("spare")->find("$ref")->string();
+  std::vector<std::string> without_type;
+  for (const Value& form :
+       schema.find("$defs")->find(reference.substr(reference.rfind('/') + 1))->find("anyOf")->array())
+    if (form.find("properties") != nullptr && form.find("required") == nullptr)
+      without_type.push_back(form.find("properties")->find("type")->find("const")->string());
+  EXPECT_THAT(without_type, testing::ElementsAre("steam"));
+}
+
 TEST(Description, ExplainsEachFieldAndWhetherItWasGiven) {
   const std::string text = R"({"name": "x", "drive": {"type": "diesel"}, "wheels": [{}]})";
   const auto lines =

@@ -28,7 +28,7 @@ void ConfigSchema::gather(const Json& schema, const std::string& name, std::vect
     std::string definition = reference->get<std::string>().substr(kDefinitions.size());
     const Json& target = document_.at("$defs").at(definition);
     if (definition.starts_with(kFamily)) definition.erase(0, kFamily.size());
-    gather(target, definition, forms);
+    gather(target, definition.substr(0, definition.find('-')), forms);  // The suffix names a default member.
   } else if (const auto any = schema.find("anyOf"); any != schema.end()) {
     for (const Json& one : *any) gather(one, name, forms);
   } else {

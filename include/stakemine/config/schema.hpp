@@ -18,9 +18,13 @@ class SchemaBuilder {
   /// Returns `{"$ref": "#/$defs/<name>"}`. Calls `define` for the definition the first time.
   [[nodiscard]] Value reference(const std::string& name, const std::function<Value()>& define);
   [[nodiscard]] Value definitions() &&;
+  /// Returns the reference to a family. An object without "type" means `default_member`, if that is not empty.
+  [[nodiscard]] Value family_reference(const FamilyBase& family, const std::string& default_member);
 
  private:
   std::map<std::string, Value> definitions_;
+  std::map<std::string, std::string>
+      first_default_;  // by family: the default member in the definition without a suffix
 };
 
 /// The JSON Schema (draft 2020-12) of documents that the description reads.
