@@ -4,21 +4,32 @@
 #include <cmath>
 #include <numbers>
 
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wpedantic"
-#pragma GCC diagnostic ignored "-Wconversion"
-#include <Random123/philox.h>
-#pragma GCC diagnostic pop
-
 namespace stakemine {
+namespace {
+
+// Philox4x64-10, with the constants of its paper. Its library, Random123, is missing from conda-forge.
+std::array<std::uint64_t, 4> philox(std::array<std::uint64_t, 4> counter, std::array<std::uint64_t, 2> key) {
+  __extension__ using Wide = unsigned __int128;
+  constexpr Wide kFirstFactor = 0xD2E7470EE14C6C93, kSecondFactor = 0xCA5A826395121157;
+  constexpr std::uint64_t kFirstKeyStep = 0x9E3779B97F4A7C15, kSecondKeyStep = 0xBB67AE8584CAA73B;
+#pragma GCC unroll 10
+  for (int round = 0; round < 10; ++round) {
+    const Wide first = kFirstFactor * counter[0], second = kSecondFactor * counter[2];
+    counter = {static_cast<std::uint64_t>(second >> 64) ^ counter[1] ^ key[0], static_cast<std::uint64_t>(second),
+               static_cast<std::uint64_t>(first >> 64) ^ counter[3] ^ key[1], static_cast<std::uint64_t>(first)};
+    key = {key[0] + kFirstKeyStep, key[1] + kSecondKeyStep};
+  }
+  return counter;
+}
+
+}  // namespace
 
 KeyedRandom::KeyedRandom(std::uint64_t seed, Purpose purpose, std::uint64_t node, std::uint64_t round) noexcept
     : seed_(seed), purpose_(static_cast<std::uint64_t>(purpose)), node_(node), round_(round) {}
 
 std::uint64_t KeyedRandom::bits() noexcept {
   if (next_ == buffer_.size()) {
-    const auto block = r123::Philox4x64{}({{block_++, node_, round_, 0}}, {{seed_, purpose_}});
-    buffer_ = {block[0], block[1], block[2], block[3]};
+    buffer_ = philox({block_++, node_, round_, 0}, {seed_, purpose_});
     next_ = 0;
   }
   return buffer_[next_++];

@@ -81,11 +81,11 @@ class Volleys final : public LoadActors {
         state_[message.target].away = !state_[message.target].away;
         return schedule_presence_change(context);
       default:
-        return receive(message, context, now_ns);
+        return receive_from_peer(message, context, now_ns);
     }
   }
 
-  void receive(const engine::Message& message, engine::Context& context, std::int64_t now_ns) {
+  void receive_from_peer(const engine::Message& message, engine::Context& context, std::int64_t now_ns) {
     const Stamp* const stamp = load_state().receive(message, now_ns);
     if (stamp == nullptr) return;
     State& state = state_[message.target];

@@ -33,6 +33,9 @@ else()
   target_link_libraries(stakemine_protocol INTERFACE stakemine::tasks)
   target_include_directories(stakemine_options INTERFACE $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include/compat>)
 endif()
+if(NOT STAKEMINE_INSTALL)
+  return()
+endif()
 
 configure_package_config_file(${CMAKE_CURRENT_LIST_DIR}/stakemineConfig.cmake.in
   ${PROJECT_BINARY_DIR}/stakemineConfig.cmake INSTALL_DESTINATION ${package_dir})
@@ -50,4 +53,5 @@ install(DIRECTORY docs DESTINATION ${data_dir} COMPONENT configs)
 install(FILES README.md ARCHITECTURE.md CONTRIBUTING.md DESTINATION ${data_dir} COMPONENT configs)
 install(FILES tools/stakemine.schema.json tools/stakemine.sweep.schema.json tools/stakemine.stress.schema.json
   DESTINATION ${data_dir}/tools COMPONENT configs)
+install(PROGRAMS tools/slurm/sweep.sbatch DESTINATION ${data_dir}/tools/slurm COMPONENT configs)
 install(FILES LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT license)

@@ -5,13 +5,16 @@ set(STAKEMINE_ARCH "x86-64-v3" CACHE STRING "Value of -march, such as 'native'. 
 set(STAKEMINE_SANITIZE "" CACHE STRING "Value of -fsanitize= (address,undefined or thread), empty for none")
 option(STAKEMINE_COVERAGE "Instrument for line coverage" OFF)
 option(STAKEMINE_BENCHMARKS "Build the benchmarks of tests/bench (needs Google Benchmark)" OFF)
+option(STAKEMINE_WERROR "Treat the warnings of g++ as errors" ${BUILD_TESTING})
 
-if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
+if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "Build type" FORCE)
 endif()
 set(CMAKE_CXX_FLAGS_RELEASE "-O3")
 
-find_program(CCACHE_PROGRAM ccache)
+if(PROJECT_IS_TOP_LEVEL)
+  find_program(CCACHE_PROGRAM ccache)
+endif()
 if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER "${CCACHE_PROGRAM}")
   if(CMAKE_UNITY_BUILD)  # ccache needs this setting to cache objects that use precompiled headers.
@@ -21,7 +24,9 @@ if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
 endif()
 
 # With CMAKE_UNITY_BUILD, up to 32 sources of a module are compiled as one. tools/run and tools/test use it for new build folders.
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 32 CACHE STRING "Number of sources that CMAKE_UNITY_BUILD compiles as one")
+if(NOT DEFINED CMAKE_UNITY_BUILD_BATCH_SIZE)
+  set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)
+endif()
 
 # For code that runs for a moment only and leaves the work to other modules. It compiles in 70 % of the time.
 set(STAKEMINE_COMPILE_QUICKLY $<$<CONFIG:Release>:-O1>)
@@ -40,7 +45,9 @@ target_compile_options(stakemine_options INTERFACE
   $<BUILD_INTERFACE:-Wconversion> $<BUILD_INTERFACE:-Wnon-virtual-dtor>)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # Other compilers have different warnings, which must not stop the build.
-  target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:-Werror>)
+  if(STAKEMINE_WERROR)
+    target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:-Werror>)
+  endif()
   # g++ 12 gives false warnings about overflows in fmt 9 and std::string (GCC bug 105651).
   target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:-Wno-stringop-overflow>
     $<BUILD_INTERFACE:-Wno-restrict> $<BUILD_INTERFACE:-Wno-array-bounds>

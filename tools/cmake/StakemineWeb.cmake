@@ -4,8 +4,27 @@
 set(STAKEMINE_NODE_MODULES "${PROJECT_SOURCE_DIR}/tools/web/node_modules" CACHE PATH
   "Folder with the npm packages of tools/web")
 
+# stakemine_find_charts(variable): returns the folder with the npm packages. If STAKEMINE_NODE_MODULES lacks them, as in a
+# fresh clone, they are fetched into the build folder when the page is compiled.
+function(stakemine_find_charts result)
+  if(EXISTS ${STAKEMINE_NODE_MODULES}/echarts/dist/echarts.min.js)
+    set(${result} ${STAKEMINE_NODE_MODULES} PARENT_SCOPE)
+    return()
+  endif()
+  set(web ${PROJECT_BINARY_DIR}/web)
+  set(files echarts/dist/echarts.min.js echarts/NOTICE echarts/LICENSE echarts/licenses/LICENSE-d3 zrender/LICENSE)
+  list(TRANSFORM files PREPEND ${web}/node_modules/)
+  set(script ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/FetchCharts.cmake)
+  add_custom_command(OUTPUT ${files}
+    COMMAND ${CMAKE_COMMAND} -DSOURCE=${PROJECT_SOURCE_DIR}/tools/web -DTARGET=${web} -P ${script}
+    DEPENDS ${PROJECT_SOURCE_DIR}/tools/web/package-lock.json
+    COMMENT "Fetching the chart library" VERBATIM)
+  set(${result} ${web}/node_modules PARENT_SCOPE)
+endfunction()
+
 # stakemine_embed_page(source): defines the paths of the parts for a source file, which is compiled again when a part changes.
 function(stakemine_embed_page source)
+  stakemine_find_charts(STAKEMINE_NODE_MODULES)
   set(page ${PROJECT_SOURCE_DIR}/src/report/page)
   set(parts
     STAKEMINE_PAGE_FRAME=${page}/frame.html
@@ -49,9 +68,6 @@ function(stakemine_embed_page source)
   foreach(part IN LISTS parts)
     string(REGEX REPLACE "=.*" "" name "${part}")
     string(REGEX REPLACE "^[^=]*=" "" file "${part}")
-    if(NOT EXISTS "${file}")  # tools/run runs CMake before npm has installed the packages
-      message(WARNING "${file} is missing: before building, run tools/bootstrap, or `npm ci` in tools/web")
-    endif()
     list(APPEND files "${file}")
     list(APPEND definitions "${name}=\"${file}\"")
   endforeach()

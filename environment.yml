@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: Apache-2.0
+# Everything that builds stakemine, for machines without Debian's packages or without root access:
+#   conda env create --file environment.yml && conda activate stakemine
+#   tools/run quickstart        # or: pip install .
+name: stakemine
+channels:
+  - conda-forge
+  - nodefaults
+dependencies:
+  - gxx
+  - sysroot_linux-64 >=2.28
+  - cmake >=3.25
+  - ninja
+  - cli11
+  - expat
+  - fmt
+  - libboost-headers
+  - minizip
+  - nlohmann_json
+  - tbb-devel
+  - xxhash
+  - zlib
+  - nodejs  # Its npm fetches the chart library of the report page.
+  # The Python module needs these.
+  - python
+  - pip
+  - pybind11
+  - numpy
+  - pandas
