@@ -2,6 +2,7 @@
 #include "stakemine/core/file_descriptor.hpp"
 
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/platform.hpp"
 
 #include <cerrno>
 #include <cstring>
@@ -51,11 +52,11 @@ void FileDescriptor::write(std::string_view text) const {
     text.remove_prefix(static_cast<std::size_t>(written));
   }
   // The disk starts to write now, so that sync() waits less. This is only a hint; sync() reports the errors.
-  if (is_large) ::sync_file_range(number(), 0, 0, SYNC_FILE_RANGE_WRITE);
+  if (is_large) platform::start_writing(number_);
 }
 
 void FileDescriptor::sync() const {
-  if (::fdatasync(number_) != 0) throw_errno("sync", path_);
+  if (!platform::sync_content(number_)) throw_errno("sync", path_);
 }
 
 bool FileDescriptor::try_lock() const {

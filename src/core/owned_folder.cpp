@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/owned_folder.hpp"
 
+#include "stakemine/core/file_owner.hpp"
+
+#include "core/lock_file.hpp"
+
 #include <cerrno>
-#include <cstring>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -48,6 +51,10 @@ void clear_sticky_bit(const FileDescriptor& folder) {
   (void)::fchmod(folder.number(), status_of(folder).st_mode & 07777 & ~kCreationFlag);
 }
 
+bool is_mark_or_lock(const fs::path& name) {
+  return name == OwnedFolder::kMark || name == kLockFile;
+}
+
 }  // namespace
 
 bool path_exists(const std::filesystem::path& path) {
@@ -68,13 +75,13 @@ OwnedFolder& OwnedFolder::operator=(OwnedFolder&& other) noexcept {
 bool OwnedFolder::is_empty(const fs::path& path) {
   std::error_code error;
   for (fs::directory_iterator entry{path, error}, end; !error && entry != end; entry.increment(error))
-    if (entry->path().filename() != kMark) return false;
+    if (!is_mark_or_lock(entry->path().filename())) return false;
   return !error;
 }
 
 bool OwnedFolder::is_marked(const fs::path& path) {
   const FileDescriptor folder = open_folder(path);
-  if (!folder.is_open() || status_of(folder).st_uid != ::geteuid()) return false;
+  if (!folder.is_open() || has_other_owner(path)) return false;
   bool is_empty = true;
   std::error_code error;
   for (fs::directory_iterator entry{path, error}, end; !error && entry != end; entry.increment(error)) {
@@ -94,7 +101,7 @@ OwnedFolder::Claim OwnedFolder::claim_folder(const fs::path& path, Unmarked unma
     if (!folder.is_open()) return Claim::foreign;
     if (!made && !is_marked(path)) {
       if (!is_named(AT_FDCWD, path.c_str(), folder)) continue;
-      if (unmarked == Unmarked::is_foreign || status_of(folder).st_uid != ::geteuid()) return Claim::foreign;
+      if (unmarked == Unmarked::is_foreign || has_other_owner(path)) return Claim::foreign;
     }
     FileDescriptor mark = FileDescriptor::try_open(path / kMark, O_RDWR | O_CREAT | O_NONBLOCK);
     if (!mark.is_open()) {
@@ -104,16 +111,16 @@ OwnedFolder::Claim OwnedFolder::claim_folder(const fs::path& path, Unmarked unma
       errno = reason;
       throw_errno("create", path / kMark);
     }
-    if (!mark.try_lock()) {
+    const bool has_lock = mark.try_lock();
+    if (!has_lock) {
       if (errno == EWOULDBLOCK) return Claim::in_use;
-      if (!made)
-        throw UserError(
-            fmt::format("{}: this file system has no locks ({}), so another process could write here at the same "
-                        "time; name an --out on another file system",
-                        path.string(), std::strerror(errno)));
+      if (!create_lock_file(path)) continue;
     }
     // The lock has no effect if the folder or the mark was removed or replaced in the meantime.
-    if (!is_named(AT_FDCWD, path.c_str(), folder) || !is_named(folder.number(), kMark, mark)) continue;
+    if (!is_named(AT_FDCWD, path.c_str(), folder) || !is_named(folder.number(), kMark, mark)) {
+      if (!has_lock) ::unlink((path / kLockFile).c_str());
+      continue;
+    }
 
     path_ = path;
     folder_ = std::move(folder);
@@ -141,7 +148,7 @@ bool OwnedFolder::remove_files(const std::function<bool(std::string_view name)>&
   std::error_code error;
   for (fs::directory_iterator entry{path_, error}, end; !error && entry != end; entry.increment(error)) {
     const std::string name = entry->path().filename().string();
-    if (name == kMark) continue;
+    if (is_mark_or_lock(name)) continue;
     if (is_ours(name)) {
       ours.push_back(entry->path());
     } else {
@@ -160,6 +167,7 @@ void OwnedFolder::give_to_user() noexcept {
   if (!is_held()) return;
   clear_sticky_bit(folder_);
   ::unlinkat(folder_.number(), kMark, 0);
+  ::unlinkat(folder_.number(), kLockFile, 0);
   folder_ = FileDescriptor{};
   mark_ = FileDescriptor{};
 }
@@ -168,9 +176,11 @@ void OwnedFolder::release() noexcept {
   if (!is_held()) return;
   const bool removes_folder = is_created_ && is_empty(path_);
   if (removes_folder || !keeps_mark_) ::unlinkat(folder_.number(), kMark, 0);
-  if (removes_folder) ::rmdir(path_.c_str());
+  ::unlinkat(folder_.number(), kLockFile, 0);
   folder_ = FileDescriptor{};
   mark_ = FileDescriptor{};
+  // NFS keeps a removed file under another name until it is closed, so the folder is not empty earlier.
+  if (removes_folder) ::rmdir(path_.c_str());
 }
 
 }  // namespace stakemine

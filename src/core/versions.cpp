@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/versions.hpp"
 
+#include "stakemine/core/math_library.hpp"
+
 #include <algorithm>
 #include <charconv>
 
@@ -16,6 +18,8 @@ constexpr std::uint32_t kFolderFormat = 3, kJournalFormat = 3, kCheckpointFormat
 constexpr std::uint32_t kOldestRestorableCheckpoint = 1;
 
 constexpr std::string_view kResultsPart = "version of results";
+// Releases up to 0.2.0 did not store this part. Their numbers are continued with any math library.
+constexpr std::string_view kMathPart = "math library";
 // This part is the hash of the resolved config, which changes if a release adds a key.
 constexpr std::string_view kConfigPart = "config";
 
@@ -71,7 +75,8 @@ std::string describe_other_results(std::uint64_t version) {
 }
 
 std::vector<NamedHash> results_identity() {
-  return {{std::string{kResultsPart}, fmt::format("{:016}", kResultsVersion)}};
+  return {{std::string{kResultsPart}, fmt::format("{:016}", kResultsVersion)},
+          {std::string{kMathPart}, math_library_hash()}};
 }
 
 std::uint64_t results_version_of(const std::vector<NamedHash>& identity) {
@@ -90,6 +95,9 @@ IdentityMatch match_identity(std::string_view stored, std::string_view current) 
   if (std::string reason = describe_other_results(results_version_of(before)); !reason.empty())
     return {Kind::other_results, std::move(reason)};
   std::string changed = changed_part(input_parts(before), input_parts(now));
+  if (const std::string math = hash_of_part(before, kMathPart);
+      changed.empty() && !math.empty() && math != hash_of_part(now, kMathPart))
+    return {Kind::other_results, "they were computed with another math library or processor, whose last digits differ"};
   if (changed.empty()) return {};
   if (changed == kConfigPart && hash_of_part(before, kBuildPart) != hash_of_part(now, kBuildPart))
     return {Kind::other_results,

@@ -223,7 +223,7 @@ Journal Journal::resume(const std::filesystem::path& file, std::string_view iden
   FileDescriptor descriptor = FileDescriptor::try_open(file, O_RDWR | O_APPEND);
   if (!descriptor.is_open()) throw UserError(fmt::format("{}: {}", file.string(), std::strerror(errno)));
   Journal journal{std::move(descriptor)};
-  if (!journal.file_.try_lock())
+  if (!journal.file_.try_lock() && errno == EWOULDBLOCK)  // Without locks, only the folder's lock file protects it.
     throw UserError(fmt::format("{}: another process is writing this study; wait until it ends", file.string()));
   Content content = read_content(file);
   if (content.complete_bytes == 0) {  // the process was killed before it had written the first line

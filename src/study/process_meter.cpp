@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/process_meter.hpp"
 
+#include "stakemine/core/platform.hpp"
+
 #include <ctime>
-#include <fstream>
-#include <string>
 
 namespace stakemine::study {
 namespace {
@@ -17,8 +17,7 @@ double process_cpu_s() {
 }  // namespace
 
 ProcessMeter::ProcessMeter() {
-  // Writing 5 resets the peak of resident memory (proc(5)).
-  std::ofstream{"/proc/self/clear_refs"} << '5';
+  platform::reset_peak_memory();
   cpu_before_s_ = process_cpu_s();
 }
 
@@ -27,10 +26,7 @@ double ProcessMeter::cpu_s() const {
 }
 
 std::optional<double> ProcessMeter::peak_memory_bytes() {
-  std::ifstream in{"/proc/self/status"};
-  for (std::string line; std::getline(in, line);)
-    if (line.starts_with("VmHWM:")) return 1024 * std::stod(line.substr(6));
-  return std::nullopt;
+  return platform::peak_memory_bytes();
 }
 
 }  // namespace stakemine::study

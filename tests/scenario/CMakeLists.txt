@@ -38,6 +38,13 @@ stakemine_test(NAME tamper_test
 stakemine_test(NAME faulty_disk_test
   SOURCES faulty_disk_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/disk_record.cpp
   LIBRARIES stakemine_test_program stakemine::core)
+add_library(imitated_system MODULE ${PROJECT_SOURCE_DIR}/tests/support/imitated_system.cpp)
+target_link_libraries(imitated_system PRIVATE stakemine::options ${CMAKE_DL_LIBS})
+stakemine_test(NAME other_systems_test
+  SOURCES other_systems_test.cpp
+  LIBRARIES stakemine_test_program
+  DEFINITIONS STAKEMINE_IMITATED_SYSTEM="$<TARGET_FILE:imitated_system>")
+add_dependencies(other_systems_test imitated_system)
 stakemine_test(NAME soak_test
   SOURCES soak_test.cpp
   LIBRARIES stakemine_test_program)

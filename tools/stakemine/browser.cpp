@@ -9,7 +9,9 @@
 #include <cerrno>
 #include <csignal>
 #include <cstdlib>
+#include <deque>
 #include <filesystem>
+#include <fstream>
 #include <sstream>
 #include <vector>
 
@@ -34,6 +36,24 @@ void throw_script_error(const config::Value& reply) {
   if (const config::Value* const details = reply.find("exceptionDetails"))
     throw RunError(fmt::format("a script of the page failed: {:.300}",
                                config::to_json(reply_member(reply_member(*details, "exception"), "description"))));
+}
+
+constexpr const char* kBrowserMessages = "/messages.txt";  // in the profile
+
+// Says in one line that the browser has ended, and what it wrote last.
+std::string describe_early_end(const std::string& program, const std::string& profile) {
+  constexpr std::size_t kMostLines = 3;
+  std::deque<std::string> last;
+  std::ifstream messages{profile + kBrowserMessages};
+  for (std::string line; std::getline(messages, line);) {
+    std::erase_if(line, [](unsigned char character) { return character < ' '; });
+    if (!line.empty()) last.push_back(line);
+    if (last.size() > kMostLines) last.pop_front();
+  }
+  if (last.empty()) return fmt::format("{0}: ended early without a message; `{0} --headless` may show why", program);
+  std::string text = program + ": ended early; its last messages:";
+  for (const std::string& line : last) text += fmt::format(" \"{:.500}\"", line);
+  return text;
 }
 
 // Returns the path of a program, or nothing if it is not installed.
@@ -67,9 +87,11 @@ void Browser::Process::start(const std::string& program) {
   // The variables keep all files of the browser in its profile, so that it needs no home directory. TMPDIR is relative,
   // because the path of a socket in it must be short.
   std::vector<std::string> words{"/usr/bin/env",
-                                 "--chdir=" + profile,
                                  "HOME=" + profile,
                                  "TMPDIR=.",
+                                 "/bin/sh",
+                                 "-c",
+                                 R"(cd && exec "$0" "$@")",
                                  program,
                                  "--headless",
                                  "--disable-gpu",
@@ -94,7 +116,9 @@ void Browser::Process::start(const std::string& program) {
   posix_spawn_file_actions_t files;
   ::posix_spawn_file_actions_init(&files);
   for (const int number : {3, 4}) ::posix_spawn_file_actions_adddup2(&files, ends[1], number);  // commands, replies
-  for (const int number : {0, 1, 2}) ::posix_spawn_file_actions_addopen(&files, number, "/dev/null", O_RDWR, 0);
+  for (const int number : {0, 1}) ::posix_spawn_file_actions_addopen(&files, number, "/dev/null", O_RDWR, 0);
+  const std::string messages = profile + kBrowserMessages;
+  ::posix_spawn_file_actions_addopen(&files, STDERR_FILENO, messages.c_str(), O_WRONLY | O_CREAT | O_APPEND, 0600);
   posix_spawnattr_t attributes;
   ::posix_spawnattr_init(&attributes);
   ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP);  // so that its children can be ended with it
@@ -172,7 +196,7 @@ config::Value Browser::receive() {
     }
     std::array<char, 1 << 16> piece;
     const ssize_t count = ::read(process_.socket, piece.data(), piece.size());
-    if (count <= 0) throw RunError(fmt::format("{0}: ended early; `{0} --headless` may show why", program_));
+    if (count <= 0) throw RunError(describe_early_end(program_, process_.profile));
     const std::size_t before = received_.size();
     end = received_.append(piece.data(), static_cast<std::size_t>(count)).find('\0', before);
   }

@@ -6,6 +6,7 @@
 #include "stakemine/config/units.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/owned_folder.hpp"
+#include "stakemine/core/platform.hpp"
 #include "stakemine/report/stored_files.hpp"
 #include "stakemine/report/wording.hpp"
 
@@ -48,7 +49,7 @@ void print_error(const std::exception& error) {
 }
 
 std::string shipped_folder() {
-  return config::shipped_folder("/proc/self/exe");
+  return config::shipped_folder(platform::program_file());
 }
 
 std::vector<config::Override> parse_overrides(const std::vector<std::string>& sets) {
@@ -121,6 +122,7 @@ study::Journal open_journal(report::StudyDirectory& directory, const study::Stud
 
 void print_changes(const std::filesystem::path& directory) {
   for (const std::string& line : report::describe_changes(directory)) fmt::print(stderr, "{}\n", line);
+  if (const std::string line = report::describe_other_math(directory); !line.empty()) fmt::print(stderr, "{}\n", line);
 }
 
 report::ProgressStyle progress_style(const StudyArguments& arguments) {

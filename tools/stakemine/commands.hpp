@@ -66,6 +66,7 @@ struct HubArguments {
   std::string folder = "runs";
   std::uint16_t port = 8765;  ///< 0: a free one
   std::uint32_t threads = 0;  ///< of each simulation; 0: as its config says
+  std::string url = {};       ///< at which a proxy shows the hub; empty: none
 };
 int hub_command(const HubArguments& arguments);
 

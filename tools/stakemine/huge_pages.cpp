@@ -2,21 +2,16 @@
 // Asks Linux for huge pages for large arrays, as NumPy does. With millions of miners, page faults and the translation
 // of addresses otherwise take much of the time. The linker sends all calls of operator new here (--wrap), so that
 // sanitizers and other allocators can still replace that operator.
-#include <cstddef>
-#include <cstdint>
+#include "stakemine/core/platform.hpp"
 
-#include <sys/mman.h>
-#include <unistd.h>
+#include <cstddef>
 
 namespace stakemine::tools {
 namespace {
 
 void* with_huge_pages(void* memory, std::size_t bytes) {
   constexpr std::size_t kLargeBytes = std::size_t{4} << 20;
-  if (bytes < kLargeBytes) return memory;
-  const auto address = reinterpret_cast<std::uintptr_t>(memory);
-  const std::uintptr_t in_page = address % static_cast<std::uintptr_t>(::getpagesize());
-  ::madvise(reinterpret_cast<void*>(address - in_page), in_page + bytes, MADV_HUGEPAGE);  // This hint may fail.
+  if (bytes >= kLargeBytes) platform::advise_huge_pages(memory, bytes);
   return memory;
 }
 

@@ -5,6 +5,7 @@
 #include "stakemine/config/shipped_configs.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/help_command.hpp"
+#include "stakemine/ranks/launched_ranks.hpp"
 
 #include <cerrno>
 #include <csignal>
@@ -159,6 +160,9 @@ void add_hub(CLI::App& app, HubArguments& arguments) {
   hub.add_option("folder", arguments.folder, "The folder with the runs")->capture_default_str()->type_name("DIR");
   add_number(hub, "--port", arguments.port, "The port on this machine (0: a free one)")
       ->default_str(std::to_string(arguments.port));
+  hub.add_option("--url", arguments.url,
+                 "Also accept this address, at which a proxy shows the hub, such as https://host/proxy/8765/")
+      ->type_name("URL");
   add_number(hub, "--threads", arguments.threads, "Number of threads of each simulation (0: as its config says)");
 }
 
@@ -319,6 +323,12 @@ int print_schema(const SchemaArguments& schema) {
   return schema_command(schema.markdown ? SchemaForm::reference_page : SchemaForm::json_schema, of);
 }
 
+bool simulates_in_one_process(const CLI::App& command) {
+  const std::string& name = command.get_name();
+  if (name == "sweep") return command.count("--part") == 0;
+  return name == "scale" || name == "incentives" || name == "whatif" || name == "stress" || name == "hub";
+}
+
 int dispatch(int argc, char** argv) {
   CLI::App app{"stakemine simulates networks in which miners train a model together and work in proportion to stake.",
                "stakemine"};
@@ -365,7 +375,9 @@ int dispatch(int argc, char** argv) {
   } catch (const CLI::ParseError& error) {
     return app.exit(error) == 0 ? kDone : kBadInput;
   }
-  return commands.at(app.get_subcommands().front())();
+  const CLI::App* const chosen = app.get_subcommands().front();
+  if (simulates_in_one_process(*chosen)) refuse_launched_copies(chosen->get_name());
+  return commands.at(chosen)();
 }
 
 /// Checks that the whole output was written. Returns `status`, or kFailed if it was kDone and writing failed.

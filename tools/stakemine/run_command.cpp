@@ -62,6 +62,11 @@ std::string interruption_note(const experiment::ExperimentConfig& config, const 
     return "Interrupted before a round had ended: nothing was kept. The same command starts again.\n";
   if (config.runtime.clock == experiment::Clock::wall)
     return "Interrupted: the finished rounds were kept. A run on the wall clock can't be resumed.\n";
+  if (!config.protocol.is_asynchronous())
+    return fmt::format(
+        "Interrupted: the finished rounds were kept, but no checkpoint; the same command with --resume --out {} starts "
+        "the run again.\n",
+        job.target.string());
   return fmt::format(
       "Interrupted: the finished rounds were kept. An asynchronous run always has messages in flight and can't be "
       "resumed; the same command with --resume --out {} starts it again.\n",
@@ -135,7 +140,9 @@ int run_command(const RunArguments& arguments) {
   LaunchedRanks ranks{*port, watchdog_s, interrupt};
   return ranks.run([&]() -> int {
     experiment::ExperimentConfig config = config_of(arguments);
-    if (config.runtime.threads == 0) config.runtime.threads = ranks.cores();
+    const bool chooses_threads = config.runtime.threads == 0;
+    if (chooses_threads) config.runtime.threads = ranks.cores();
+    if (chooses_threads && ranks.is_first() && !arguments.quiet) std::fputs(ranks.describe_binding().c_str(), stderr);
     CostEstimate cost{ranks};
     if (ranks.is_first()) return run_and_print(arguments, config, interrupt, ranks, &cost);
     (void)report::RunJob{config, {.out = std::nullopt, .ranks = &ranks}}.run();

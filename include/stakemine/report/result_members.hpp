@@ -463,6 +463,7 @@ void members_of(Io& io, typename Io::template Of<Manifest>& manifest) {
   io("host", manifest.host);
   io("system", manifest.system);
   io("compiler", manifest.compiler);
+  io.unless_empty("math_library", manifest.math_library);
   io("threads", manifest.threads);
   io("hardware_threads", manifest.hardware_threads);
   io("started", manifest.started);

@@ -21,6 +21,10 @@ void refuse_special_files(const std::filesystem::path& directory);
 /// contains anything except files and folders, or if the manifest cannot be read.
 [[nodiscard]] std::vector<std::string> describe_changes(const std::filesystem::path& directory);
 
+/// One line if the run or study, or a part of it, was computed with another math library than this machine's
+/// (core/math_library.hpp). Empty otherwise, and if the folder does not say. \throws UserError like describe_changes().
+[[nodiscard]] std::string describe_other_math(const std::filesystem::path& directory);
+
 /// Describes the damage of a journal in one line: the number of damaged lines, and the trials without a result. Empty
 /// if there is none. \param remedy says what happens to these trials, such as "to be run again". \throws UserError if a
 /// record belongs to a trial that the study does not have.

@@ -5,6 +5,7 @@
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/file_descriptor.hpp"
+#include "stakemine/core/file_owner.hpp"
 #include "stakemine/core/now_ns.hpp"
 #include "stakemine/core/owned_folder.hpp"
 #include "stakemine/core/versions.hpp"
@@ -118,7 +119,7 @@ Checkpoints::Checkpoints(fs::path folder, std::string identity, double interval_
       next_ns_(now_ns() + static_cast<std::int64_t>(interval_s * 1e9)) {}
 
 void Checkpoints::adopt_unmarked(const fs::path& folder) {
-  if (OwnedFolder::is_marked(folder)) return;
+  if (OwnedFolder::is_marked(folder) || has_other_owner(folder)) return;
   const auto is_saved_state = [](const fs::path& file) {
     std::error_code ignored;
     if (!is_checkpoint(file.filename().string()) || !fs::is_regular_file(file, ignored)) return false;
@@ -143,6 +144,7 @@ bool Checkpoints::exist_in(const fs::path& folder) {
 }
 
 void Checkpoints::check_folder(const fs::path& folder) {
+  refuse_other_owner(folder);
   std::error_code ignored;
   if (fs::exists(fs::symlink_status(folder, ignored)) && !OwnedFolder::is_marked(folder)) throw foreign_folder(folder);
 }

@@ -4,6 +4,7 @@
 #include "stakemine/config/input_files.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/platform.hpp"
 #include "stakemine/core/versions.hpp"
 #include "stakemine/engine/ticker.hpp"
 #include "stakemine/experiment/checkpoints.hpp"
@@ -15,12 +16,10 @@
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/trace.hpp"
 
-#include <fstream>
 #include <functional>
 #include <utility>
 
 #include <fmt/core.h>
-#include <gnu/libc-version.h>
 
 namespace stakemine::report {
 namespace {
@@ -57,22 +56,15 @@ class StopOrTimeout {
   std::stop_callback<std::function<void()>> forward_;
 };
 
-std::string processor_model() {
-  std::ifstream processors{"/proc/cpuinfo"};
-  for (std::string line; std::getline(processors, line);)
-    if (line.starts_with("model name") || line.starts_with("CPU part")) return line;
-  return {};
-}
-
 // Ranks repeat each other's decisions, so they must compute the same bits from the same input.
 void check_ranks(Ranks& ranks, const experiment::ExperimentConfig& config, const Manifest& manifest) {
   if (config.runtime.clock == experiment::Clock::wall)
     throw UserError(
         fmt::format("{}: /runtime/clock: several ranks need simulated time; expected \"virtual\"", config.file));
   std::vector<NamedHash> own = parse_hashes(run_identity(config, manifest));
-  own.push_back({"program file", hash_file("/proc/self/exe")});
-  own.push_back({"processor", fmt::format("{:016x}", hash_text(processor_model()))});
-  own.push_back({"C library", fmt::format("{:016x}", hash_text(::gnu_get_libc_version()))});
+  own.push_back({"program file", hash_file(platform::program_file())});
+  own.push_back({"processor", fmt::format("{:016x}", hash_text(platform::processor_model()))});
+  own.push_back({"C library", fmt::format("{:016x}", hash_text(platform::c_library_version()))});
   ranks.share([&](std::size_t rank, Archive& archive) {
     std::string identity = join_hashes(own);
     archive(identity);
@@ -163,6 +155,7 @@ RunJobResult RunJob::run(std::stop_token stop) {
   try {
     job.result = simulate();
   } catch (const experiment::OutdatedCheckpoint& error) {
+    spool.reset();
     state.set_aside(checkpoints, error.what());
     if (state.options.ranks->count() > 1)  // The other ranks have begun, and cannot start again.
       throw UserError(fmt::format("{}: repeat the command to compute the run again", job.target.string()));
@@ -175,8 +168,9 @@ RunJobResult RunJob::run(std::stop_token stop) {
     if (const std::string left_out = trace->finish(); !left_out.empty())
       state.notify(fmt::format("trace.json leaves out {}", left_out));
   state.store(job);
-  if (!interrupted) checkpoints.remove();
   job.result.all_rounds = {};  // the spool ends here; the rounds are in rounds.csv
+  spool.reset();               // On NFS and Windows, its open file would keep the folder from being removed.
+  if (!interrupted) checkpoints.remove();
   return job;
 }
 

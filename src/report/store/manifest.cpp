@@ -4,6 +4,7 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/digest.hpp"
+#include "stakemine/core/math_library.hpp"
 #include "stakemine/core/versions.hpp"
 #include "stakemine/report/result_members.hpp"
 
@@ -57,6 +58,7 @@ Manifest begin_manifest(std::vector<std::string> command_line) {
   manifest.format = format_version(StoredFormat::folder);
   manifest.results_version = results_version();
   manifest.compiler = kCompiler;
+  manifest.math_library = math_library_hash();
   utsname machine{};
   if (::uname(&machine) == 0) {
     manifest.host = machine.nodename;

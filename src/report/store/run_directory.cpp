@@ -3,8 +3,11 @@
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/file_owner.hpp"
+#include "stakemine/core/platform.hpp"
 #include "stakemine/report/output_file.hpp"
 
+#include "core/lock_file.hpp"
 #include "report/store/create_parents.hpp"
 
 #include <algorithm>
@@ -14,12 +17,10 @@
 #include <cstring>
 #include <fstream>
 #include <functional>
-#include <optional>
 #include <stdexcept>
 #include <string>
 #include <system_error>
 
-#include <fcntl.h>
 #include <fmt/core.h>
 #include <unistd.h>
 
@@ -73,34 +74,35 @@ bool may_be_replaced(const fs::path& path) {
   return fs::is_regular_file(path / "summary.json", ignored) && is_manifest(path / "manifest.json");
 }
 
-int rename_with(const fs::path& from, const fs::path& to, unsigned flags) {
-  if (::renameat2(AT_FDCWD, from.c_str(), AT_FDCWD, to.c_str(), flags) == 0) return 0;
-  return errno;
-}
-
-bool is_unsupported(int reason) {
-  return reason == EINVAL || reason == ENOSYS || reason == ENOTSUP;
+// Windows does not rename a folder while a file in it is open. This also holds for its drives under WSL, and for SMB.
+bool may_be_caused_by_open_file(int reason) {
+  return reason == EACCES || reason == EPERM || reason == EBUSY;
 }
 
 // rename(2) alone would silently replace a file or an empty folder.
 int rename_to_free_name(const fs::path& from, const fs::path& to) {
-  const int reason = rename_with(from, to, RENAME_NOREPLACE);
-  if (!is_unsupported(reason)) return reason;
-  return is_name_taken(to) ? EEXIST : rename_with(from, to, 0);
+  const int reason = platform::rename(from.c_str(), to.c_str(), platform::Rename::keep_old);
+  if (reason != ENOTSUP) return reason;
+  return is_name_taken(to) ? EEXIST : platform::rename(from.c_str(), to.c_str(), platform::Rename::replace);
 }
 
-// Replaces `old` by `fresh`. Returns the new path of the old folder, or nullopt if nothing was changed.
-std::optional<fs::path> swap_folders(const fs::path& fresh, const fs::path& old) {
-  const int reason = rename_with(fresh, old, RENAME_EXCHANGE);
-  if (reason == 0) return fresh;
-  if (!is_unsupported(reason)) return std::nullopt;
+struct SwappedFolders {
+  int reason = 0;  // an error number if nothing was changed
+  fs::path aside;  // the new path of the old folder
+};
+
+// Replaces `old` by `fresh`.
+SwappedFolders swap_folders(const fs::path& fresh, const fs::path& old) {
+  int reason = platform::rename(fresh.c_str(), old.c_str(), platform::Rename::exchange);
+  if (reason != ENOTSUP) return {reason, fresh};
   fs::path aside;
   for (int number = 1; aside.empty() || is_name_taken(aside); ++number)
     aside = old.string() + fmt::format(".replaced-{}", number);
-  if (rename_to_free_name(old, aside) != 0) return std::nullopt;
-  if (rename_to_free_name(fresh, old) == 0) return aside;
-  rename_to_free_name(aside, old);
-  return std::nullopt;
+  reason = rename_to_free_name(old, aside);
+  if (reason != 0) return {reason, aside};
+  reason = rename_to_free_name(fresh, old);
+  if (reason != 0) rename_to_free_name(aside, old);
+  return {reason, aside};
 }
 
 void move_user_files(const fs::path& from, const fs::path& to) {
@@ -109,7 +111,8 @@ void move_user_files(const fs::path& from, const fs::path& to) {
   for (fs::directory_iterator entry{from, error}, end; !error && entry != end; entry.increment(error))
     names.push_back(entry->path().filename());
   for (const fs::path& name : names)
-    if (name != OwnedFolder::kMark && !is_run_file(name.string())) rename_to_free_name(from / name, to / name);
+    if (name != OwnedFolder::kMark && name != kLockFile && !is_run_file(name.string()))
+      rename_to_free_name(from / name, to / name);
 }
 
 }  // namespace
@@ -157,6 +160,7 @@ void RunDirectory::check_target(Overwrite overwrite) {
     throw UserError(
         fmt::format("{}: is something else than a run directory, which --force does not replace; name another --out",
                     target_.string()));
+  refuse_other_owner(target_);
 }
 
 fs::path RunDirectory::publish() {
@@ -164,10 +168,17 @@ fs::path RunDirectory::publish() {
   sync_directory(partial());
   fs::path place = target_;
   if (overwrite_ == Overwrite::refuse || !may_be_replaced(target_) || !replace_target()) {
-    int reason = rename_to_free_name(partial(), place);
-    for (int number = 2; reason == EEXIST; ++number) {
-      place = target_.string() + fmt::format("-{}", number);
-      reason = rename_to_free_name(partial(), place);
+    const auto take_first_free_name = [&] {
+      place = target_;
+      for (int number = 2;; ++number) {
+        if (const int reason = rename_to_free_name(partial(), place); reason != EEXIST) return reason;
+        place = target_.string() + fmt::format("-{}", number);
+      }
+    };
+    int reason = take_first_free_name();
+    if (may_be_caused_by_open_file(reason)) {
+      partial_.give_to_user();  // This closes the mark. No other run takes a folder without one.
+      reason = take_first_free_name();
     }
     if (reason != 0) {
       partial_.give_to_user();
@@ -188,15 +199,21 @@ bool RunDirectory::replace_target() {
   } catch (const std::runtime_error&) {
     return false;
   }
-  const auto aside = swap_folders(partial(), target_);
-  if (!aside) return false;
-  old.set_path(*aside);
+  SwappedFolders swapped = swap_folders(partial(), target_);
+  if (may_be_caused_by_open_file(swapped.reason)) {
+    old.give_to_user();
+    partial_.give_to_user();
+    swapped = swap_folders(partial(), target_);
+  }
+  if (swapped.reason != 0) return false;
+  const fs::path& aside = swapped.aside;
+  old.set_path(aside);
   partial_.give_to_user();
   sync_directory(target_.parent_path());
-  move_user_files(*aside, target_);
+  move_user_files(aside, target_);
   old.remove_files(is_run_file);
   old.release();
-  if (::rmdir(aside->c_str()) != 0) left_behind_ = *aside;
+  if (::rmdir(aside.c_str()) != 0) left_behind_ = aside;
   return true;
 }
 

@@ -3,13 +3,16 @@
 
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/math_library.hpp"
 #include "stakemine/core/versions.hpp"
+#include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/study_directory.hpp"
 
 #include "report/store/stored_summary.hpp"
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <system_error>
 #include <utility>
 
@@ -62,6 +65,26 @@ std::vector<std::string> describe_changes(const fs::path& directory) {
     }
   }
   return lines;
+}
+
+std::string describe_other_math(const fs::path& directory) {
+  std::vector<fs::path> folders = part_folders(directory);
+  folders.push_back(directory);
+  std::set<std::string> hashes;
+  for (const fs::path& folder : folders)
+    if (std::error_code ignored; fs::is_regular_file(folder / "manifest.json", ignored))
+      hashes.insert(read_manifest(folder / "manifest.json").math_library);
+  hashes.erase("");
+  if (hashes.size() > 1)
+    return fmt::format(
+        "{}: its parts were computed with different math libraries or processors, so last digits and digests may "
+        "differ from those of one machine",
+        directory.string());
+  if (hashes.empty() || hashes.contains(math_library_hash())) return "";
+  return fmt::format(
+      "{}: was computed with another math library or processor than this machine has, so last digits and digests may "
+      "differ from those computed here",
+      directory.string());
 }
 
 void refuse_study_without_definition(const fs::path& directory) {

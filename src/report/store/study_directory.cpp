@@ -2,6 +2,7 @@
 #include "stakemine/report/study_directory.hpp"
 
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/file_owner.hpp"
 #include "stakemine/core/owned_folder.hpp"
 #include "stakemine/core/versions.hpp"
 #include "stakemine/report/advice.hpp"
@@ -23,7 +24,6 @@
 
 #include <fcntl.h>
 #include <fmt/core.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 namespace stakemine::report {
@@ -70,9 +70,8 @@ bool contains_study(const fs::path& folder) {
 
 // Follows a symbolic link only if it belongs to this user, since another user's link may lead anywhere.
 fs::path resolve_own_link(const fs::path& path) {
-  struct stat status {};
   std::error_code error;
-  if (::lstat(path.c_str(), &status) != 0 || !S_ISLNK(status.st_mode) || status.st_uid != ::geteuid()) return path;
+  if (!fs::is_symlink(path, error) || has_other_owner(path)) return path;
   fs::path folder = fs::canonical(path, error);
   return error ? path : folder;
 }
@@ -214,13 +213,18 @@ StudyDirectory::StudyDirectory(const fs::path& path, StudyStart start) : start_(
   try {
     (void)create_parents(target);
     claim = folder_.adopt(target);
+  } catch (const InUseError&) {
+    throw;
   } catch (const std::runtime_error& error) {
     throw UserError(fmt::format("{}: cannot be written: {}", target.string(), error.what()));
   }
   if (claim == OwnedFolder::Claim::in_use)
     throw InUseError(fmt::format("{}: another process is writing this study; wait until it ends, or name another --out",
                                  target.string()));
-  if (claim == OwnedFolder::Claim::foreign) throw not_a_study(target);
+  if (claim == OwnedFolder::Claim::foreign) {
+    refuse_other_owner(target);
+    throw not_a_study(target);
+  }
   if (start == StudyStart::fresh && contains_study(target)) throw exists_already(target);
 }
 

@@ -4,6 +4,7 @@
 #include "stakemine/config/csv.hpp"
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/platform.hpp"
 #include "stakemine/engine/workers.hpp"
 
 #include <algorithm>
@@ -74,22 +75,20 @@ RunFile::~RunFile() {
 std::optional<RunFile> RunFile::open(const std::filesystem::path& root, const std::string& run,
                                      const std::string& name) {
   if (!is_plain_name(run) || !is_plain_name(name)) return std::nullopt;
-  const int folder = ::open((root / run).c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+  const int folder = ::open((root / run).c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
   if (folder < 0) return std::nullopt;
   // Without O_NONBLOCK, opening a pipe could wait forever.
   const int file = ::openat(folder, name.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
   ::close(folder);
   if (file < 0) return std::nullopt;
-  constexpr std::int64_t kNsPerSecond = 1'000'000'000;
   struct stat status {};
   const bool is_file = ::fstat(file, &status) == 0 && S_ISREG(status.st_mode);
-  RunFile opened{file, static_cast<std::uint64_t>(status.st_size),
-                 status.st_mtim.tv_sec * kNsPerSecond + status.st_mtim.tv_nsec};
+  RunFile opened{file, static_cast<std::uint64_t>(status.st_size), platform::modified_ns(status)};
   return is_file ? std::optional{std::move(opened)} : std::nullopt;
 }
 
 std::string RunFile::path() const {
-  return fmt::format("/proc/self/fd/{}", number_);
+  return platform::path_of_open_file(number_);
 }
 
 std::string RunFile::text() const {

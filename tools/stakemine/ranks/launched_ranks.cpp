@@ -6,6 +6,7 @@
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/interruption.hpp"
+#include "stakemine/core/platform.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -15,7 +16,6 @@
 
 #include <dlfcn.h>
 #include <fmt/core.h>
-#include <sched.h>
 
 namespace stakemine::tools {
 namespace {
@@ -25,18 +25,39 @@ std::string_view environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
-bool is_one_of_several() {
-  std::string_view count = environment("OMPI_COMM_WORLD_SIZE");
-  if (count.empty()) count = environment("PMI_SIZE");
-  if (count.empty() && !environment("PMIX_RANK").empty()) count = environment("SLURM_STEP_NUM_TASKS");
-  return !count.empty() && count != "1" && environment("STAKEMINE_MPI") != "off";
+constexpr std::string_view kIndependentCopies = "For independent copies, set STAKEMINE_MPI=off";
+
+// The number of processes that a launcher has started. Empty if there is only one, or if they are independent.
+std::string_view launched_copies() {
+  if (environment("STAKEMINE_MPI") == "off") return "";
+  for (const char* name : {"OMPI_COMM_WORLD_SIZE", "PMI_SIZE", "SLURM_STEP_NUM_TASKS"})
+    if (const std::string_view count = environment(name); !count.empty()) return count == "1" ? "" : count;
+  return "";
+}
+
+// Without --mpi, srun may start tasks that cannot find each other.
+bool launcher_connects_ranks() {
+  return !environment("OMPI_COMM_WORLD_SIZE").empty() || !environment("PMI_SIZE").empty() ||
+         !environment("PMIX_RANK").empty();
 }
 
 }  // namespace
 
+void refuse_launched_copies(std::string_view command) {
+  const std::string_view count = launched_copies();
+  if (count.empty()) return;
+  throw UserError(fmt::format(
+      "{}: a launcher has started {} copies, and each would do all the work; start one{}. {}", command, count,
+      command == "sweep" ? ", or give each its own --part K/" + std::string{count} : "", kIndependentCopies));
+}
+
 MessagePort* open_port_if_launched() {
-  if (!is_one_of_several()) return nullptr;
-  const std::filesystem::path folder = std::filesystem::read_symlink("/proc/self/exe").parent_path();
+  if (launched_copies().empty()) return nullptr;
+  if (!launcher_connects_ranks())
+    throw UserError(fmt::format(
+        "srun has started {} tasks without MPI, and each would make the whole run; add --mpi=pmix to srun. {}",
+        launched_copies(), kIndependentCopies));
+  const std::filesystem::path folder = std::filesystem::read_symlink(platform::program_file()).parent_path();
   std::filesystem::path file = folder / "stakemine_mpi.so";
   if (!std::filesystem::exists(file)) file = folder / STAKEMINE_PLUG_IN_FOLDER / file.filename();
   void* const plug_in = ::dlopen(file.c_str(), RTLD_NOW | RTLD_GLOBAL);
@@ -78,10 +99,18 @@ int LaunchedRanks::run(const std::function<int()>& work) {
 }
 
 std::uint32_t LaunchedRanks::cores() const {
-  auto cores = static_cast<std::uint32_t>(std::thread::hardware_concurrency() / port_.place().ranks_on_machine);
-  if (cpu_set_t allowed{}; ::sched_getaffinity(0, sizeof allowed, &allowed) == 0)
-    cores = std::min(cores, static_cast<std::uint32_t>(CPU_COUNT(&allowed)));
-  return std::max(1U, cores);
+  const platform::CoreLimits limits = platform::core_limits();
+  return std::clamp(limits.quota / static_cast<unsigned>(port_.place().ranks_on_machine), 1U, limits.allowed);
+}
+
+std::string LaunchedRanks::describe_binding() const {
+  const platform::CoreLimits limits = platform::core_limits();
+  const std::size_t share = limits.quota / port_.place().ranks_on_machine;
+  if (limits.allowed >= share) return "";
+  return fmt::format(
+      "Rank {} is bound to {} of the {} cores that are its share of the machine. If the others are free, use "
+      "`mpirun --map-by node --bind-to none` or `srun --cpus-per-task={}`.\n",
+      own(), limits.allowed, share, share);
 }
 
 std::vector<std::string> LaunchedRanks::do_exchange(std::string message, IndexRange to, IndexRange from) {

@@ -9,11 +9,16 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <string>
+#include <string_view>
 
 namespace stakemine::tools {
 
+/// For commands that cannot divide their work. \throws UserError if a launcher has started several processes.
+void refuse_launched_copies(std::string_view command);
+
 /// Loads the plug-in and starts MPI if a launcher has started several processes; else returns null. \throws UserError
-/// if the plug-in is missing.
+/// if the plug-in is missing, or if the launcher does not connect its processes.
 [[nodiscard]] MessagePort* open_port_if_launched();
 
 class LaunchedRanks final : public Ranks {
@@ -25,6 +30,8 @@ class LaunchedRanks final : public Ranks {
   [[nodiscard]] int run(const std::function<int()>& work);
   /// This rank's share of the machine's cores.
   [[nodiscard]] std::uint32_t cores() const;
+  /// A line that says that the rank is bound to fewer cores than its share. Empty if it is not.
+  [[nodiscard]] std::string describe_binding() const;
   /// This rank's communication so far.
   struct Traffic {
     double exchanges = 0, bytes_sent = 0, bytes_received = 0, waited_s = 0;

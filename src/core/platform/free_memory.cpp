@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/free_memory.hpp"
 
+#include "core/platform/control_groups.hpp"
+
 #include <algorithm>
 #include <fstream>
 #include <limits>
@@ -8,13 +10,6 @@
 
 namespace stakemine {
 namespace {
-
-std::optional<double> first_number(const std::string& path) {
-  std::ifstream in{path};
-  double number = 0;  // The file may contain "max" instead of a number, which means no limit.
-  if (in >> number) return number;
-  return std::nullopt;
-}
 
 std::optional<double> available_in_machine() {
   std::ifstream in{"/proc/meminfo"};
@@ -30,12 +25,8 @@ std::optional<double> available_in_machine() {
 }  // namespace
 
 std::optional<double> free_memory_bytes() {
-  auto free = available_in_machine();
-  const std::string group = "/sys/fs/cgroup/";
-  const auto limit = first_number(group + "memory.max");
-  const auto used = first_number(group + "memory.current");
-  if (limit && used) free = std::min(free.value_or(*limit), std::max(0.0, *limit - *used));
-  return free;
+  const auto in_machine = available_in_machine(), in_groups = platform::free_memory_in_groups();
+  return in_groups ? std::min(*in_groups, in_machine.value_or(*in_groups)) : in_machine;
 }
 
 double usable_memory_bytes() {
