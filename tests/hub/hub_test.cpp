@@ -122,6 +122,32 @@ TEST_F(HubTest, ExchangesTheTokenForACookie) {
   EXPECT_EQ(hub_.respond(first).status, 401);
 }
 
+TEST(HubAccess, AcceptsTheOneProxyThatItWasToldOf) {
+  const Access access{"https://Lab.example:443/user/ann/proxy/8765"};
+  const std::string link = access.link(8765), token = link.substr(link.find('=') + 1);
+  EXPECT_EQ(link, "https://Lab.example:443/user/ann/proxy/8765/?token=" + token);
+  const auto answer = [&](const char* host, const char* origin, const std::string& target, const std::string& given) {
+    Request request;
+    request.method = "GET";
+    request.host = host;
+    request.origin = origin;
+    request.authorization = "Bearer " + given;
+    return access.refuse(request, *Target::parse(target)).value_or(Response{});
+  };
+  for (const char* host : {"lab.example", "localhost:8765"}) {
+    EXPECT_EQ(answer(host, "https://lab.example", "/", token).status, 200);
+    EXPECT_EQ(answer(host, "https://lab.example", "/", "").status, 401);
+    for (const char* origin : {"http://lab.example", "https://lab.example:8443", "https://other.example", ""})
+      EXPECT_EQ(answer(host, origin, "/", token).status, 403) << origin;
+  }
+  EXPECT_EQ(answer("lab.example.org", "https://lab.example", "/", token).status, 403);
+  const Response moved = answer("lab.example", "https://lab.example", "/?token=" + token, "");
+  EXPECT_EQ(moved.headers.at(0).second, "./");
+  EXPECT_THAT(moved.headers.at(1).second, testing::EndsWith(token + "; Secure; HttpOnly; SameSite=Strict"));
+  for (const char* url : {"lab.example", "ftp://lab.example/", "https://", "https://*.example/", "http://a/?b"})
+    EXPECT_THROW(Access{url}, UserError) << url;
+}
+
 TEST_F(HubTest, ListsRunsAndOnlyTheFieldsThatDiffer) {
   store("one");
   store("two", {{{"task", "training", "learning_rate"}, 0.25}, {{"miners", "0", "count"}, 6}});

@@ -15,6 +15,7 @@
 namespace stakemine::tools {
 
 int hub_command(const HubArguments& arguments) {
+  hub::Access access{arguments.url};
   hub::Server server{arguments.port};
   std::error_code error;
   std::filesystem::create_directories(arguments.folder, error);
@@ -22,7 +23,8 @@ int hub_command(const HubArguments& arguments) {
   if (error || !std::filesystem::is_directory(folder))
     throw UserError(fmt::format("{}: cannot be used; expected a folder for runs", arguments.folder));
   hub::Hub hub{folder, arguments.threads,
-               [&](const std::string& run, std::string message) { server.tell(run, std::move(message)); }};
+               [&](const std::string& run, std::string message) { server.tell(run, std::move(message)); },
+               std::move(access)};
   fmt::print("{}\n", hub.access().link(server.port()));
   std::fflush(stdout);
   std::stop_source interrupt;

@@ -12,7 +12,7 @@ function parseJson(text) {
 async function request(path, body, signal) {
   const options = body === undefined ? {signal} : {signal, method: 'POST', headers: {'Content-Type': 'application/json'}, body: JSON.stringify(body)};
   try {
-    const response = await fetch(`/api/${path}`, options), text = await response.text();
+    const response = await fetch(`api/${path}`, options), text = await response.text();
     const isJson = (response.headers.get('content-type') || '').startsWith('application/json');
     return {status: response.status, data: isJson && text ? parseJson(text) : text};
   } catch {
@@ -22,7 +22,7 @@ async function request(path, body, signal) {
 
 // Calls see({run, state, round, rounds, virtual_time_s, test_accuracy}) for each message, also after a lost connection.
 function follow(see) {
-  const socket = new WebSocket(`ws://${location.host}/api/live`);
+  const socket = new WebSocket(new URL('api/live', location.href).href.replace(/^http/, 'ws'));
   socket.addEventListener('message', (message) => see(JSON.parse(message.data)));
   socket.addEventListener('close', () => setTimeout(() => follow(see), 1000));
 }

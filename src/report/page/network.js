@@ -120,7 +120,7 @@ function addStartButton() {
     if (state.state === 'failed' || !state.round) {
       showErrors({error: state.error ?? 'The run was stopped before a round had ended.'});
     } else {
-      Object.assign(kept, {href: `/api/runs/${encodeURIComponent(state.run)}/report.html`, hidden: false}).dataset.run = state.run;
+      Object.assign(kept, {href: `api/runs/${encodeURIComponent(state.run)}/report.html`, hidden: false}).dataset.run = state.run;
     }
     if (hadFocus) (kept.hidden ? start : kept).focus();
   }
@@ -164,7 +164,7 @@ async function networkScreen() {
   byId('share').addEventListener('click', () => savePage(found, target));
 }
 
-const isNetwork = location.pathname === '/network';
+const isNetwork = location.pathname.endsWith('/network');
 byId(isNetwork ? 'network-screen' : 'runs-screen').hidden = false;
 byId(isNetwork ? 'to-network' : 'to-runs').setAttribute('aria-current', 'page');
 isNetwork ? networkScreen() : runsScreen();

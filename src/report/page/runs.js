@@ -35,7 +35,7 @@ function remember() {
   const now = new URLSearchParams([...selected].map((run) => ['run', run]));
   if (filter.value) now.set('filter', filter.value);
   if (sort !== '-started') now.set('sort', sort);
-  history.replaceState(null, '', now.size ? `/?${now}` : '/');
+  history.replaceState(null, '', now.size ? `?${now}` : './');
 }
 
 // A term of the filter as a function of a run: a word, or a comparison such as test_accuracy>0.9.
@@ -70,9 +70,9 @@ function rowOf(run, index) {
     compare();
   });
   const isStored = Boolean(run.digest);
-  const name = isStored ? element('a', {href: `/network?from=${encodeURIComponent(run.id)}`}, run.id) : run.id;
+  const name = isStored ? element('a', {href: `network?from=${encodeURIComponent(run.id)}`}, run.id) : run.id;
   const report = isStored ?
-      element('a', {href: `/api/runs/${encodeURIComponent(run.id)}/report.html`, target: '_blank', rel: 'noopener', 'aria-label': `Report of ${run.id}`}, 'report') : '';
+      element('a', {href: `api/runs/${encodeURIComponent(run.id)}/report.html`, target: '_blank', rel: 'noopener', 'aria-label': `Report of ${run.id}`}, 'report') : '';
   return element('tr', {'data-run': run.id, 'aria-rowindex': index + 2}, element('td', {}, box), element('th', {scope: 'row', title: run.description ?? ''}, name),
       ...columns.map(({key}) => {
         const text = textOf(run, key);

@@ -8,15 +8,14 @@
 #include <cctype>
 
 #include <fmt/core.h>
-#include <sys/random.h>
+#include <unistd.h>
 
 namespace stakemine::tools::hub {
 namespace {
 
 std::string random_digits(std::size_t bytes) {
   std::array<unsigned char, 32> drawn{};
-  if (::getrandom(drawn.data(), bytes, 0) != static_cast<ssize_t>(bytes))
-    throw RunError("the system has no random numbers for the hub's token");
+  if (::getentropy(drawn.data(), bytes) != 0) throw RunError("the system has no random numbers for the hub's token");
   std::string digits;
   for (std::size_t i = 0; i < bytes; ++i) digits += fmt::format("{:02x}", drawn[i]);
   return digits;
@@ -55,22 +54,45 @@ std::string_view cookie_of(std::string_view cookies, std::string_view name) {
 
 }  // namespace
 
-Access::Access() : token_(random_digits(32)), cookie_("stakemine_" + random_digits(8)) {}
+Access::Access(const std::string& url) : token_(random_digits(32)), cookie_("stakemine_" + random_digits(8)) {
+  if (url.empty()) return;
+  url_ = url.ends_with('/') ? url : url + '/';
+  const bool is_secure = url.starts_with("https://");
+  const std::string scheme = is_secure ? "https://" : "http://";
+  if (url_.starts_with(scheme)) proxy_host_ = url_.substr(scheme.size(), url_.find('/', scheme.size()) - scheme.size());
+  if (proxy_host_.empty() || proxy_host_.find_first_of("@*") != std::string::npos ||
+      url.find_first_of("?# \t\r\n") != std::string::npos)
+    throw UserError(
+        fmt::format("--url: \"{}\" is not legal; expected an address such as https://example.org/proxy/8765/", url));
+  // Browsers send the host in lower case, and without the usual port.
+  for (char& letter : proxy_host_) letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+  if (proxy_host_.ends_with(is_secure ? ":443" : ":80")) proxy_host_.resize(proxy_host_.rfind(':'));
+  proxy_origin_ = scheme + proxy_host_;
+}
 
 std::string Access::link(std::uint16_t port) const {
+  if (!url_.empty()) return fmt::format("{}?token={}", url_, token_);
   return fmt::format("http://localhost:{}/?token={}", port, token_);
 }
 
 std::optional<Response> Access::refuse(const Request& request, const Target& target) const {
-  if (!is_this_machine(request.host)) return error_response(403, "Host: expected localhost");
-  if (request.origin && *request.origin != "http://" + request.host)
+  const bool has_proxy = !url_.empty(), is_local = is_this_machine(request.host);
+  if (!is_local && !(has_proxy && request.host == proxy_host_))
+    return error_response(403, "Host: expected localhost, or the address of `stakemine hub --url`");
+  if (request.origin && !(is_local && *request.origin == "http://" + request.host) &&
+      !(has_proxy && *request.origin == proxy_origin_))
     return error_response(403, "Origin: expected the hub's own page");
-  if (request.method == "GET" && target.path.empty() && is_equal(target.value("token"), token_))
+  if (request.method == "GET" && target.path.empty() && is_equal(target.value("token"), token_)) {
+    // A cookie without a path applies below the address that the browser sees, so other pages of the proxy do not get
+    // it.
+    std::string scope = has_proxy ? "" : "; Path=/";
+    if (url_.starts_with("https://")) scope += "; Secure";
     return Response{
         .status = 303,
         .body = "",
-        .headers = {{"Location", "/"},
-                    {"Set-Cookie", fmt::format("{}={}; Path=/; HttpOnly; SameSite=Strict", cookie_, token_)}}};
+        .headers = {{"Location", has_proxy ? "./" : "/"},
+                    {"Set-Cookie", fmt::format("{}={}{}; HttpOnly; SameSite=Strict", cookie_, token_, scope)}}};
+  }
   constexpr std::string_view kBearer = "Bearer ";
   const std::string_view given = request.authorization;
   if (!(given.starts_with(kBearer) && is_equal(given.substr(kBearer.size()), token_)) &&

@@ -15,7 +15,9 @@ namespace stakemine::tools::hub {
 class Access {
  public:
   /// Draws a token of 256 bits, and a name for the cookie, so that two hubs can run side by side. \throws RunError
-  Access();
+  /// \param url the address at which a proxy shows the hub; its host and its origin are then accepted, too. The proxy
+  /// must remove the path of this address from requests. \throws UserError if it is no such address.
+  explicit Access(const std::string& url = "");
 
   /// The link with which the user opens the hub.
   [[nodiscard]] std::string link(std::uint16_t port) const;
@@ -31,6 +33,7 @@ class Access {
 
  private:
   std::string token_, cookie_;
+  std::string url_, proxy_origin_, proxy_host_;  // empty without a proxy
 };
 
 }  // namespace stakemine::tools::hub

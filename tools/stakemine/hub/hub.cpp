@@ -4,6 +4,7 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/config/shipped_configs.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/platform.hpp"
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/report/hub_page.hpp"
@@ -181,7 +182,7 @@ Response Hub::curves(const Target& target) const {
 Response Hub::config_of(const std::string& run) const {
   Value config;
   if (run.empty()) {
-    const std::string file = config::find_config("quickstart", config::shipped_folder("/proc/self/exe"));
+    const std::string file = config::find_config("quickstart", config::shipped_folder(platform::program_file()));
     config = config::parse_json(experiment::resolved_text(experiment::read_config(file)), "config");
   } else {
     const auto file = RunFile::open(root_, run, "config.json");

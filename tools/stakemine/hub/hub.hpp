@@ -16,8 +16,11 @@ namespace stakemine::tools::hub {
 class Hub {
  public:
   /// \param root the folder with the run directories. \param threads for each simulation; 0: as its config says.
-  Hub(std::filesystem::path root, std::uint32_t threads, Simulations::Tell tell)
-      : root_(root), table_(root), simulations_(std::move(root), threads, std::move(tell)) {}
+  Hub(std::filesystem::path root, std::uint32_t threads, Simulations::Tell tell, Access access = Access{})
+      : access_(std::move(access)),
+        root_(root),
+        table_(root),
+        simulations_(std::move(root), threads, std::move(tell)) {}
 
   [[nodiscard]] const Access& access() const { return access_; }
   [[nodiscard]] const Simulations& simulations() const { return simulations_; }
