@@ -5,6 +5,7 @@
 
 #include "stakemine/config/family.hpp"
 #include "stakemine/config/input_file.hpp"
+#include "stakemine/config/table_format.hpp"
 #include "stakemine/core/time.hpp"
 
 #include <cstdint>
@@ -106,6 +107,8 @@ class TraceOutages final : public OutageProcess {
  public:
   struct Options {
     config::InputFile path;
+    std::optional<config::TableFormat> format{};
+    std::optional<std::string> unit{};  ///< of times that have none; absent: seconds
     static const config::ObjectDescription& description();
   };
   /// \throws UserError `file:line: …` for the first invalid row.
@@ -113,6 +116,8 @@ class TraceOutages final : public OutageProcess {
 
   /// One more than the largest index in the file; 0 if it is empty.
   [[nodiscard]] std::uint64_t node_count() const { return nodes_.empty() ? 0 : nodes_.back() + 1; }
+  /// When the earliest outage begins; kNever if there is none.
+  [[nodiscard]] VirtualTime first_begin() const;
 
  private:
   [[nodiscard]] Outage do_next(const OutageKey& key, std::uint64_t index, VirtualTime up_since) const override;

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+/// What a config says about how a table is written. The reader (table_reader.hpp) finds out what is absent.
+#pragma once
+
+#include "stakemine/config/forward.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace stakemine::config {
+
+enum class TableSeparator : char { comma = ',', semicolon = ';', tab = '\t', bar = '|', spaces = ' ' };
+[[nodiscard]] std::span<const std::pair<std::string_view, TableSeparator>> enum_names(TableSeparator);
+
+struct TableFormat {
+  std::optional<TableSeparator> separator{};
+  std::optional<bool> decimal_comma{};
+  std::optional<std::string> encoding{};       ///< a name that iconv knows
+  std::optional<std::uint64_t> header_line{};  ///< counted from 1; 0: the table has no header
+  std::optional<std::string> sheet{};          ///< of a workbook
+  static const ObjectDescription& description();
+};
+
+}  // namespace stakemine::config
