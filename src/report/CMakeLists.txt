@@ -12,16 +12,19 @@ stakemine_module(NAME report
   SOURCES
     answer/choice.cpp
     answer/comparison.cpp
+    answer/rules.cpp
     answer/run.cpp
     answer/scale.cpp
     answer/stress.cpp
     answer/sweep.cpp
+    answer/sweep_ranking.cpp
     job/incentives_report.cpp
     job/run_files.cpp
     job/run_job.cpp
     job/run_place.cpp
     job/scale_report.cpp
     job/stress_report.cpp
+    job/sweep_advice.cpp
     job/sweep_report.cpp
     job/whatif.cpp
     page_data/comparison.cpp
@@ -36,6 +39,7 @@ stakemine_module(NAME report
     page_data/sweep_page.cpp
     page_data/whatif_page.cpp
     store/advice.cpp
+    store/column_figures.cpp
     store/create_parents.cpp
     store/csv_writer.cpp
     store/difference.cpp
@@ -43,20 +47,25 @@ stakemine_module(NAME report
     store/manifest.cpp
     store/members_io.cpp
     store/metrics.cpp
+    store/money_figures.cpp
     store/output_file.cpp
+    store/result_figures.cpp
     store/run_directory.cpp
     store/stored_files.cpp
     store/stored_run.cpp
     store/stored_summary.cpp
     store/study_directory.cpp
     store/study_tables.cpp
+    store/summary_figures.cpp
     store/summary_json.cpp
+    store/summary_patterns.cpp
     store/tables.cpp
     store/trace.cpp
     store/trace_events.cpp
     text/closing_summary.cpp
     text/incentives_words.cpp
     text/journal_damage.cpp
+    text/judgement_words.cpp
     text/privacy_words.cpp
     text/progress.cpp
     text/run_sentences.cpp

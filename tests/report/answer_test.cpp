@@ -66,9 +66,12 @@ TEST(RunAnswer, SeesNoDifferenceWhereThereIsNone) {
 
 TEST(RunAnswer, SaysThatNoRuleWithstandsTheAttack) {
   experiment::RunResult result = tested_result();
-  for (experiment::Baseline& baseline : result.summary.attack->baselines) baseline.test_accuracy = 0.5;
+  result.summary.test_accuracy = result.summary.attack->baselines[0].test_accuracy = 0.5;
   EXPECT_THAT(answer_of(result).text,
-              StartsWith("None of the 2 simulated rules withstands this attack: with `trimmed_mean`"));
+              HasSubstr("None of the 2 simulated rules withstands this attack: with `trimmed_mean`"));
+  result.summary.attack->baselines[1].test_accuracy = 0.5;
+  EXPECT_THAT(answer_of(result).text,
+              EndsWith("The attack is not the cause: without attackers, the model learned nothing too."));
 }
 
 TEST(RunAnswer, StatesTheAccuracyWithoutAttack) {
@@ -92,7 +95,7 @@ TEST(RunAnswer, JudgesARareOutcomeByItsAuc) {
   scores.positive = "died";
   scores.classes.push_back({.name = "died", .rows = 30, .figures = {}, .predicted = {}});
   scores.figures.auc = 0.8;  // The standard error is 0.049.
-  EXPECT_THAT(answer_of(result).text, HasSubstr("risk of \"died\" with an AUC of 0.80 ± 0.10"));
+  EXPECT_THAT(answer_of(result).text, HasSubstr("risk of \"died\" with an AUC of 0.8 ± 0.1"));
   scores.figures.auc = 0.58;
   EXPECT_THAT(answer_of(result).text, StartsWith("The model is no better than a guess"));
 }
@@ -100,14 +103,12 @@ TEST(RunAnswer, JudgesARareOutcomeByItsAuc) {
 TEST(RunAnswer, StatesRefusedRounds) {
   experiment::RunResult result = honest_result(0.96);
   result.summary.rounds_without_update = 1;
-  EXPECT_EQ(
-      answer_of(result).text,
-      "The model is right on 96 % ± 2 of new rows. The aggregation rule refused 1 of 3 rounds, in which the model "
-      "did not change.");
+  EXPECT_EQ(answer_of(result).text,
+            "The model is right on 96 % ± 2 of new rows. In 1 of 3 rounds the model did not change.");
   result.summary.rounds_without_update = 3;
   result.summary.last_refusal = "too much weight is hostile";
   EXPECT_EQ(answer_of(result).text,
-            "The model never changed, because the aggregation rule refused all 3 rounds: too much weight is hostile.");
+            "The model learned nothing, because it never changed in 3 rounds: too much weight is hostile.");
 }
 
 TEST(RunAnswer, SaysThatDishonestyPays) {
@@ -196,7 +197,7 @@ TEST_F(SweepAnswer, ChoosesAmongRulesButNotAmongNetworks) {
   EXPECT_THAT(
       answer(fmt::format("{}, {}", kRules, kHubs), 3, accuracy),
       StartsWith("Choose `coordinate_median`: accuracy 88 % ± 20 on average over the other axes, compared with"));
-  EXPECT_THAT(answer(kHubs, 3, accuracy), StartsWith("Depending on the axes, test accuracy is between"));
+  EXPECT_THAT(answer(kHubs, 3, accuracy), StartsWith("Accuracy rises from 78 % ± 20 with `hub = 1 Gbit/s` to 88 %"));
   EXPECT_THAT(answer(kRules, 1, accuracy), StartsWith("With one seed, `coordinate_median` is best: accuracy 80.0 %"));
 }
 
@@ -205,7 +206,7 @@ TEST_F(SweepAnswer, SeesNoDifferenceWithinTheNoise) {
     return (repetition + points[0]) % 2 == 0 ? 0.8 : 0.81;
   };
   EXPECT_THAT(answer(kRules, 5, noise), StartsWith("There is no clear difference in accuracy between"));
-  EXPECT_THAT(answer(kHubs, 5, noise), StartsWith("The axes make no clear difference to test accuracy"));
+  EXPECT_THAT(answer(kHubs, 5, noise), StartsWith("The axes make no clear difference to accuracy"));
 }
 
 TEST_F(SweepAnswer, RecommendsNothingForASingleTestRow) {
@@ -215,11 +216,31 @@ TEST_F(SweepAnswer, RecommendsNothingForASingleTestRow) {
   EXPECT_THAT(answer(kRules, 3, equal_under_all_seeds), StartsWith("There is no clear difference in accuracy between"));
 }
 
+TEST_F(SweepAnswer, SaysFromWhichValueOnNothingIsGained) {
+  const auto saturating = [](const std::vector<std::size_t>& points, std::uint64_t) {
+    return points[0] == 0 ? 0.6 : 0.8;
+  };
+  EXPECT_EQ(answer(R"({"pointer": "/rounds", "values": [1, 2, 3]})", 3, saturating),
+            "From `rounds 2` on, accuracy no longer rises clearly: 80.0 %, compared with 60.0 % for `rounds 1`.");
+}
+
+TEST(FitHeadline, MovesWhatExceedsThreeLinesToTheBasis) {
+  const std::string line(90, 'a');
+  const Answer answer = fit_headline({line, "", line, line, line, "Short."}, "Basis.");
+  EXPECT_EQ(answer.text, fmt::format("{0} {0} {0} Short.", line));
+  EXPECT_EQ(answer.basis, line + " Basis.");
+}
+
+TEST(FormatEstimate, NeverSuggestsANegativeTime) {
+  EXPECT_EQ(format_estimate("virtual_time_s", 12, statistics::Interval{3, 40}), "12 s (3 s to 40 s)");
+}
+
 TEST(ComparisonAnswer, JudgesAccuracyTimeAndSeeds) {
   std::vector<StoredRun> runs(2);
   const std::vector<std::string> names{"a", "b"};
   for (StoredRun& run : runs) run.config = config::Value::make_object({{"seed", 1}});
   EXPECT_EQ(answer_of(runs, names).text, "These runs are the same: every event in them is equal.");
+  for (StoredRun& run : runs) run.result.summary.rounds = 1;
   runs[0].result.summary.digest = "0";
   runs[0].result.summary.virtual_time_s = 10;
   runs[1].result.summary.virtual_time_s = 10.0001;

@@ -38,19 +38,18 @@ experiment::RunResult protected_result() {
 TEST(PrivacyWords, AnswerThreeQuestionsFirst) {
   experiment::RunResult result = protected_result();
   const Answer answer = answer_of(result);
-  EXPECT_EQ(
-      answer.text,
-      "The coordinator can read 0 of 244 records (7 without protection), and whoever sees the same guesses at "
-      "most 62.5 % right whether a record took part (a coin toss: 50 %). Protection costs 2.0 points of accuracy, "
-      "2 times the bytes and 50 ms a round. 0 of 3 rounds were given up because too many miners dropped out.");
-  EXPECT_THAT(answer.basis, HasSubstr("96"));
+  EXPECT_EQ(answer.text,
+            "The model is right on 96.0 % of new rows. Protection gives epsilon 1 for a record and costs 2.0 points of "
+            "accuracy, "
+            "2 times the bytes and 50 ms a round. The coordinator can read 0 of 244 records (7 without protection).");
+  EXPECT_THAT(answer.basis, HasSubstr("0 of 3 rounds were given up"));
 }
 
 TEST(PrivacyWords, SayWhatIsNotGuaranteed) {
   experiment::RunResult result = protected_result();
   result.summary.privacy->epsilon = std::numeric_limits<double>::infinity();
   result.summary.privacy->unprotected->test_accuracy = 0.9;
-  EXPECT_THAT(answer_of(result).text, HasSubstr("nothing is guaranteed, because there is no noise"));
+  EXPECT_THAT(answer_of(result).text, HasSubstr("Nothing is guaranteed, because there is no noise"));
   EXPECT_THAT(answer_of(result).text, HasSubstr("costs no accuracy"));
 }
 
@@ -59,7 +58,7 @@ TEST(PrivacyWords, BlameSecureAggregationForRoundsThatItGaveUp) {
   result.summary.rounds_without_update = result.summary.privacy->rounds_given_up = 2;
   result.summary.last_refusal = "2 of 6 miners dropped out";
   const std::string text = closing_summary(result, "");
-  EXPECT_THAT(text, HasSubstr("in 2 rounds secure aggregation gave up: 2 of 6 miners"));
+  EXPECT_THAT(text, HasSubstr("in the last of them, 2 of 6 miners"));
   EXPECT_THAT(text, HasSubstr("2 of 3 rounds were given up"));
   EXPECT_THAT(text, Not(HasSubstr("aggregation rule")));
 }

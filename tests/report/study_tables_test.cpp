@@ -64,7 +64,7 @@ TEST(StudyTables, HaveOneSummaryRowPerCellAndMeasure) {
       head,
       "rule,measure,count,mean,median,deviation,student_low,student_high,bootstrap_low,bootstrap_high,pairs,"
       "difference,difference_student_low,difference_student_high,difference_bootstrap_low,difference_bootstrap_high");
-  EXPECT_THAT(first, testing::StartsWith("\"a,b\",time,2,2,2,0.7071067811865476,-4.353102"));
+  EXPECT_THAT(first, testing::StartsWith("\"a,b\",time,2,2,2,0.7071067811865476,0.083458"));
   EXPECT_EQ(second, "c,time,1,3.5,3.5,,,,,,1,2,,,,");
 }
 

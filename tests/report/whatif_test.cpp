@@ -5,6 +5,9 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/simulate.hpp"
 
+#include "report/scratch_folder.hpp"
+#include "support/rare_outcome.hpp"
+
 #include <sstream>
 #include <string>
 
@@ -114,9 +117,31 @@ TEST(WhatIf, RefusesWhatItCannotAnswer) {
   std::string many = "[1";
   for (int value = 2; value <= 1001; ++value) many += fmt::format(",{}", value);
   EXPECT_THAT(refusal(question("/miners/0/count", many + "]")), HasSubstr("more than 1000 combinations"));
-  WhatIfQuestion without = question("/miners/0/count", "[6]");
-  without.config.set("task", "synthetic");
-  EXPECT_THAT(refusal(without), HasSubstr("no test accuracy; expected a task of type \"learning\""));
+}
+
+TEST(WhatIf, AnswersWithTheDurationIfNothingIsLearned) {
+  WhatIfQuestion asked = question("/network/hub/bandwidth", R"(["1 kbit/s"])");
+  asked.config.set("task", "synthetic");
+  WhatIf whatif{asked};
+  const config::Value data = data_of(page_of(whatif));
+  const auto& cells = data.find("cells")->array();
+  EXPECT_EQ(cells[0].find("measure")->find("path")->string(), "virtual_time_s");
+  EXPECT_EQ(cells[0].find("values")->array().size(), 3U);
+  EXPECT_GT(cells[0].find("measure")->find("value")->number(), cells[1].find("measure")->find("value")->number());
+}
+
+TEST(WhatIf, JudgesARareOutcomeByItsAucAndWarnsOfATargetThatAGuessReaches) {
+  WhatIfQuestion asked = question("/rounds", "[12]");
+  const ScratchFolder folder;
+  write_text(folder.path() / "rare.csv", test::rare_outcome_csv());
+  asked.file = (folder.path() / "network.json").string();
+  config::apply_override(
+      asked.config, config::Override::parse(
+                        R"(/task/data={"type": "csv", "path": "rare.csv", "label": "died", "standardize": true})"));
+  WhatIf whatif{asked};
+  const config::Value cell = data_of(page_of(whatif)).find("cells")->array().front();
+  EXPECT_EQ(cell.find("measure")->find("label")->string(), "AUC");
+  EXPECT_THAT(cell.find("warning")->string(), HasSubstr("The target of 80 % says nothing"));
 }
 
 TEST(WhatIf, WritesASmallPageThatLoadsNothingAndShowsNamesAsText) {

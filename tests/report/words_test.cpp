@@ -75,7 +75,7 @@ TEST(Tell, StatesInterruptionsAndIgnoredUpdates) {
   std::string story;
   for (const std::string& sentence : describe(result)) story += sentence + ' ';
   EXPECT_THAT(story, HasSubstr("The run was interrupted: 3 of 60 rounds were finished"));
-  EXPECT_THAT(story, HasSubstr("In 2 rounds the aggregation rule had no result"));
+  EXPECT_THAT(story, HasSubstr("In 2 of 3 rounds the model did not change"));
   EXPECT_THAT(story, HasSubstr("1 update contained numbers that are not finite and was ignored"));
 }
 
@@ -137,8 +137,9 @@ TEST(ClosingSummary, StatesWhyTheRuleHadNoResult) {
   EXPECT_THAT(closing_summary(result, ""), Not(HasSubstr("no update")));
   result.summary.rounds_without_update = 2;
   result.summary.last_refusal = "byzantine_weight is half of all";
-  EXPECT_THAT(closing_summary(result, ""),
-              HasSubstr("no update    in 2 rounds the aggregation rule had no result: byzantine_weight"));
+  EXPECT_THAT(
+      closing_summary(result, ""),
+      HasSubstr("no update    in 2 of 3 rounds the model did not change; in the last of them, byzantine_weight"));
 }
 
 TEST(ClosingSummary, ReplacesControlCharactersOfTheConfig) {

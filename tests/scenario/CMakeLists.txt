@@ -20,6 +20,9 @@ stakemine_test(NAME whole_runs_test
   SOURCES attack_report_test.cpp byzantine_digits_test.cpp learning_scenario_test.cpp local_steps_test.cpp
           model_families_test.cpp resume_test.cpp robust_learning_test.cpp shipped_configs_test.cpp
   LIBRARIES stakemine::report stakemine_test_program fmt::fmt nlohmann_json::nlohmann_json)
+stakemine_test(NAME judgement_test
+  SOURCES judgement_test.cpp
+  LIBRARIES stakemine_test_program nlohmann_json::nlohmann_json)
 stakemine_test(NAME vectors_test
   SOURCES vectors_test.cpp
   LIBRARIES stakemine_test_program nlohmann_json::nlohmann_json)

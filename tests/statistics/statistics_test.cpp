@@ -89,5 +89,21 @@ TEST(ShareDifferenceInterval, AgreesWithAManualCalculation) {
   EXPECT_NEAR(interval.high, 1.0 / 3 + 0.37719, 1e-4);
 }
 
+TEST(StudentInterval, StaysPositiveForAPositiveQuantity) {
+  const std::vector<double> skewed{1, 2, 60};  // The plain interval is 21 ± 83.9.
+  constexpr double kNoLimit = 1e300;
+  EXPECT_LT(student_interval(skewed, {-kNoLimit, kNoLimit})->low, -60);
+  EXPECT_NEAR(student_interval(skewed, {0, kNoLimit})->low, 21 * std::exp(-83.91 / 21), 1e-3);
+  EXPECT_EQ(student_interval(skewed, {0, 100})->high, 100);
+}
+
+TEST(AucInterval, IsWideForFewEventsAndStaysAScore) {
+  EXPECT_LT(auc_interval(0.91, 2, 100).low, 0.55);
+  EXPECT_LT(auc_interval(1, 5, 100).low, 0.9);
+  EXPECT_EQ(auc_interval(1, 5, 100).high, 1);
+  // With many rows it is 1.96 standard errors of Hanley and McNeil, here 0.0049, to each side.
+  EXPECT_NEAR(auc_interval(0.8, 3000, 47000).low, 0.8 - 1.96 * 0.0049, 5e-4);
+}
+
 }  // namespace
 }  // namespace stakemine::statistics::statistics_test

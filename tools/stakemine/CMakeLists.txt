@@ -13,7 +13,7 @@ target_link_libraries(stakemine_calc
   PRIVATE fmt::fmt)
 
 # The hub is a library for its tests. Boost.Beast is slow to compile, so one source contains all of it.
-add_library(stakemine_hub STATIC hub/access.cpp hub/http.cpp hub/hub.cpp hub/run_files.cpp hub/server.cpp hub/simulations.cpp)
+add_library(stakemine_hub STATIC hub/access.cpp hub/http.cpp hub/hub.cpp hub/run_files.cpp hub/server.cpp hub/simulations.cpp hub/table_rows.cpp)
 target_include_directories(stakemine_hub PUBLIC ${PROJECT_SOURCE_DIR}/tools)
 target_link_libraries(stakemine_hub PUBLIC stakemine::report PRIVATE Boost::headers Threads::Threads fmt::fmt)
 set_source_files_properties(hub/server.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -6,6 +6,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/nearest_name.hpp"
 #include "stakemine/experiment/config.hpp"
+#include "stakemine/report/result_figures.hpp"
 #include "stakemine/stress/load.hpp"
 
 #include <algorithm>
@@ -16,6 +17,7 @@ namespace stakemine::tools {
 namespace {
 
 constexpr const char* kConfigs = "configs";
+constexpr const char* kResults = "results";
 
 std::vector<const config::FamilyBase*> families() {
   config::Parts parts = config::parts_of(experiment::ExperimentConfig::description());
@@ -35,7 +37,7 @@ int list_configs() {
 }  // namespace
 
 std::vector<std::string> listed_names() {
-  std::vector<std::string> names{kConfigs};
+  std::vector<std::string> names{kConfigs, kResults};
   for (const config::FamilyBase* family : families()) names.push_back(family->name());
   return names;
 }
@@ -49,6 +51,10 @@ int list_command(const ListArguments& arguments) {
                                 near ? fmt::format(" (did you mean \"{}\"?)", *near) : ""));
   }
   if (arguments.family == kConfigs) return list_configs();
+  if (arguments.family == kResults) {
+    fmt::print("{}", report::results_reference());
+    return kDone;
+  }
   for (const config::FamilyBase* family : families()) {
     if (!arguments.family.empty() && family->name() != arguments.family) continue;
     fmt::print("{} — {}\n", family->name(), family->summary());

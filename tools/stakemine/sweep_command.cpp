@@ -37,7 +37,7 @@ study::Meter meter_of(const report::Metrics& metrics, study::KeepRuns keep, cons
       report::write_run_directory(folder / report::kept_run(trial), report::Overwrite::replace, result,
                                   experiment::resolved_text(config), manifest);
     }
-    return metrics.measure(result);
+    return metrics.record(result);
   };
 }
 

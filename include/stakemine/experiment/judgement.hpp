@@ -26,7 +26,7 @@ enum class Outcome : std::uint8_t {
   completed = 5,  ///< the task has no model, and the rounds were finished
 };
 
-/// The measure by which runs of a task are compared.
+/// The measure by which runs of a task are compared. Journals store these numbers too.
 enum class Measure : std::uint8_t {
   time,        ///< the task has no model
   train_loss,  ///< there are no test rows

@@ -13,7 +13,7 @@ namespace stakemine::report {
 /// After which round, and why, a run ended because no further round was possible; else empty.
 [[nodiscard]] std::string dead_end(const experiment::Summary& summary);
 
-/// The answer as lines for a terminal, followed by an empty line.
+/// The answer as lines for a terminal. An empty line follows its text, and another its basis.
 [[nodiscard]] std::string terminal_text(const Answer& answer);
 
 /// Returns lines, each ending with a line feed: the answer, and then aligned the results, the cost of an attack and the

@@ -2,6 +2,7 @@
 /// The metrics that a sweep records for each run. Their names are those of summary.json and rounds.csv.
 #pragma once
 
+#include "stakemine/experiment/judgement.hpp"
 #include "stakemine/experiment/result.hpp"
 #include "stakemine/study/sweep_config.hpp"
 
@@ -24,12 +25,28 @@ class Metrics {
 
   /// Returns one value per metric, or nullopt if the run does not have it. Takes about 10 µs.
   [[nodiscard]] std::vector<std::optional<double>> measure(const experiment::RunResult& result) const;
+  /// The values for the journal: those of measure(), followed by the judgement of the run (judgement_in()).
+  [[nodiscard]] std::vector<std::optional<double>> record(const experiment::RunResult& result) const;
 
  private:
   std::vector<study::MetricConfig> metrics_;
   std::vector<std::string> names_;
   bool need_attack_baselines_ = false;
 };
+
+/// The path of a metric's description (result_figures.hpp).
+[[nodiscard]] std::string figure_path_of(const study::MetricConfig& metric);
+
+/// What the journal of a sweep keeps of the judgement of a run.
+struct TrialJudgement {
+  experiment::Outcome outcome = experiment::Outcome::completed;
+  experiment::Measure measure = experiment::Measure::time;
+  std::optional<double> value;           ///< of this measure
+  std::optional<double> guess_accuracy;  ///< of always predicting the most frequent class
+};
+/// Reads the judgement from the values of Metrics::record(). The first two releases stored none; their runs count as
+/// diverged if the first metric is not a number, and else as completed. \param metrics the number of metrics.
+[[nodiscard]] TrialJudgement judgement_in(const std::vector<std::optional<double>>& values, std::size_t metrics);
 
 /// The numbers of summary.json with their paths ("rewards/gini"), in the order of the file. Flags count as 0 and 1.
 struct SummaryNumber {

@@ -37,8 +37,8 @@ struct SweepReport {
 /// Writes sweep.json and manifest.json, from which another process can join the parts of a sweep. \param manifest then
 /// lists sweep.json.
 void write_definition(const StudyDirectory& directory, const study::Sweep& sweep, Manifest& manifest);
-/// Writes sweep.json, manifest.json, sweep.csv, summary.csv, times.csv, report.html, and failures.csv if a trial
-/// failed.
+/// Writes sweep.json, manifest.json, sweep.csv, summary.csv, times.csv, advice.json with the config that it names,
+/// report.html, and failures.csv if a trial failed.
 void write_sweep_files(const StudyDirectory& directory, const SweepReport& report, const Manifest& manifest);
 
 /// Writes report.html: lines with bands for one axis, a heat map for two, several charts for more, and a table that can

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/// "What if?": how long a network takes to reach a test accuracy when some fields of its config change. Every answer is
-/// that of a whole run; nothing is interpolated.
+/// "What if?": how long a network takes to reach a test accuracy when some fields of its config change. If accuracy
+/// does not fit the task, the answer is the measure that does, or the duration. Every answer is that of a whole run.
 #pragma once
 
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/config/value.hpp"
+#include "stakemine/experiment/judgement.hpp"
 #include "stakemine/experiment/result.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/study/sweep.hpp"
@@ -26,11 +27,12 @@ struct TargetAnswer {
   bool interrupted = false;
   double virtual_time_s = 0, test_accuracy = 0;  ///< at the end
   std::optional<double> time_to_target_s;        ///< end of the first round with the accuracy; absent: never
-  std::vector<double> time_s, accuracy;          ///< the curve, evenly spaced rounds
+  std::vector<double> time_s, accuracy;          ///< the curve of the judgement's measure, evenly spaced rounds
+  experiment::Judgement judgement{};
+  std::string problem{}, warning{};  ///< sentences: why the run is not usable, and its warnings; may be empty
 };
 
 /// \param result of a run with a target accuracy. \param points largest number of points of the curve, at least 2.
-/// \throws UserError if the task has no test accuracy.
 [[nodiscard]] TargetAnswer answer_target(const experiment::RunResult& result, std::size_t points);
 /// Writes the members of the open object, as the scripts of the page read them.
 void write_answer(config::JsonWriter& json, const TargetAnswer& answer);

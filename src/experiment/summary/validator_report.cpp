@@ -50,6 +50,7 @@ std::optional<ConsensusReport> report_consensus(const Network& network, const Ne
     for (const auto& [name, method] : enum_names(group.evaluation))
       if (group.rater->evaluates() && method == run.rating_methods[report.groups.size() - 1]) one.evaluation = name;
     one.count = group.count;
+    if (group.sample && *group.sample < miners.size()) one.sample = *group.sample;
     double pay = 0, stake = 0, arrived = 0;
     for (std::uint32_t v = group.first; v < group.first + group.count; ++v) {
       pay += static_cast<double>(run.validator_rewards[v]);

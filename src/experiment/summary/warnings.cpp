@@ -36,8 +36,7 @@ std::string hostile_weight_below_one_update(const Network& network, const Networ
   const double smallest = smallest_update_weight(network, run, workload);
   if (hostile >= smallest || smallest == std::numeric_limits<double>::infinity()) return {};
   return fmt::format(
-      "/aggregation/byzantine_weight is {}, but the smallest update weighs {:.4g}, so the rule expects less than one "
-      "attacker; set \"byzantine_share\" instead",
+      "/aggregation/byzantine_weight is {}, less than any update weighs ({:.4g}); set \"byzantine_share\" instead",
       hostile, smallest);
 }
 

@@ -12,10 +12,16 @@
 namespace stakemine::report {
 
 /// A value with half of the width of its interval: "88 % ± 1", "12.3 s ± 0.4 s". The margin has one significant digit,
-/// and a share no more digits than its margin. \param path of the value in summary.json, which determines its unit.
+/// and a share no more digits than its margin. \param path of the value of the value's description
+/// (result_figures.hpp).
 [[nodiscard]] std::string format_result(std::string_view path, double value, std::optional<double> margin = {});
+/// The same with the interval. If a margin would reach below 0 for a positive quantity, it is "12 s (3 s to 40 s)".
+[[nodiscard]] std::string format_estimate(std::string_view path, double value,
+                                          const std::optional<statistics::Interval>& interval);
 /// The larger distance from the value to an end of its interval.
 [[nodiscard]] std::optional<double> margin_of(double value, const std::optional<statistics::Interval>& interval);
+
+struct Answer;
 
 struct Option {
   std::string name;
@@ -27,5 +33,9 @@ struct Option {
 /// two options, the best first.
 [[nodiscard]] std::string recommend(std::string_view measure, std::string_view where,
                                     const std::vector<Option>& ranked);
+
+/// Makes an answer whose text has at most three lines in a terminal. \param sentences the most important first; empty
+/// ones are skipped. The first is always in the text. Those that do not fit there begin the basis.
+[[nodiscard]] Answer fit_headline(const std::vector<std::string>& sentences, const std::string& basis);
 
 }  // namespace stakemine::report

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/difference.hpp"
+#include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
+#include "report/text/judgement_words.hpp"
 
 #include <algorithm>
-#include <functional>
 #include <numeric>
 
 #include <fmt/core.h>
@@ -14,64 +15,86 @@
 namespace stakemine::report {
 namespace {
 
-using experiment::Summary;
+using experiment::Judgement;
 
-bool differ_in_seed_alone(const std::vector<StoredRun>& runs) {
+std::vector<ConfigDifference> effective_differences(const std::vector<StoredRun>& runs) {
   std::vector<const config::Value*> configs;
   for (const StoredRun& run : runs) configs.push_back(&run.config);
   std::vector<ConfigDifference> differences = config_differences(configs);
   std::erase_if(differences, [](const ConfigDifference& one) { return !one.changes_results; });
-  return differences.size() == 1 && differences.front().pointer == "/seed";
+  return differences;
 }
 
 // Repetitions of one config: the mean over the seeds is the result.
-Answer mean_over_seeds(const std::vector<StoredRun>& runs, const char* path, const std::vector<double>& values) {
-  const double mean = statistics::mean(values);
-  return {fmt::format("These runs differ only in their seed. Their mean {} is {}.",
-                      path == std::string_view{"test_accuracy"} ? "accuracy" : "simulated time",
-                      format_result(path, mean, margin_of(mean, statistics::student_interval(values)))),
-          fmt::format("± is the 95 % interval over {}.", plural(runs.size(), "seed"))};
+std::string mean_over_seeds(const std::vector<Judgement>& judgements) {
+  std::vector<double> values;
+  for (const Judgement& judgement : judgements)
+    if (judgement.value && judgement.outcome != experiment::Outcome::diverged) values.push_back(*judgement.value);
+  if (values.empty()) return "These runs differ only in their seed.";
+  const std::string_view path = path_of(judgements.front().measure);
+  return fmt::format("These runs differ only in their seed. {} mean {} is {}.",
+                     values.size() == judgements.size() ? "Their" : "Without those that diverged, their",
+                     measure_label(judgements.front()),
+                     format_estimate(path, statistics::mean(values),
+                                     statistics::student_interval(values, range_of(figure_of(path).unit))));
 }
 
-// Places of the values, the largest first.
-std::vector<std::size_t> falling_order(const std::vector<double>& values) {
-  std::vector<std::size_t> order(values.size());
+std::string failed_runs(const std::vector<Judgement>& judgements, const std::vector<std::string>& names) {
+  const auto first = std::ranges::find_if_not(judgements, &Judgement::is_usable);
+  if (first == judgements.end()) return {};
+  const auto others = static_cast<std::uint64_t>(std::ranges::count(judgements, false, &Judgement::is_usable) - 1);
+  return fmt::format("`{}` {}{}.", names[static_cast<std::size_t>(first - judgements.begin())],
+                     outcome_words(first->outcome),
+                     others > 0 ? ", and " + plural(others, "other run") + " failed" : "");
+}
+
+// Places of the runs, the best first.
+std::vector<std::size_t> ranked_runs(const std::vector<Judgement>& judgements) {
+  std::vector<std::size_t> order(judgements.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
-  std::ranges::stable_sort(order, std::greater<>{}, [&](std::size_t place) { return values[place]; });
+  std::ranges::stable_sort(order,
+                           [&](std::size_t a, std::size_t b) { return ranks_before(judgements[a], judgements[b]); });
   return order;
 }
 
-Answer by_accuracy(const std::vector<StoredRun>& runs, const std::vector<std::string>& names,
-                   const std::vector<double>& accuracies) {
-  const auto rows = [&](std::size_t run) { return static_cast<double>(runs[run].result.summary.test_rows->count); };
-  const std::vector<std::size_t> order = falling_order(accuracies);
-  const std::size_t best = order.front();
+std::string by_quality(const std::vector<Judgement>& judgements, const std::vector<std::string>& names) {
+  const std::vector<std::size_t> order = ranked_runs(judgements);
+  const Judgement& best = judgements[order.front()];
+  if (!best.is_usable()) return "None of these runs can be recommended.";
   std::vector<Option> options;
-  for (const std::size_t run : order) {
-    const double accuracy = accuracies[run];
-    const auto difference = statistics::share_difference_interval(accuracies[best], rows(best), accuracy, rows(run));
+  for (const std::size_t run : order)
     options.push_back({.name = names[run],
-                       .value = format_result("test_accuracy", accuracy,
-                                              margin_of(accuracy, statistics::share_interval(accuracy, rows(run)))),
-                       .is_clearly_worse = difference.low > 0});
-  }
-  return {
-      recommend("accuracy", "", options),
-      "One run of each. ± is the 95 % interval that follows from the number of test rows; another seed may differ by "
-      "more."};
+                       .value = measure_text(judgements[run]),
+                       .is_clearly_worse = is_clearly_better(best, judgements[run])});
+  return recommend(measure_label(best), "", options);
 }
 
 // Simulated times are exact, so any difference that is worth mentioning counts.
-Answer by_time(const std::vector<std::string>& names, const std::vector<double>& times_s) {
+std::string by_time(const std::vector<Judgement>& judgements, const std::vector<std::string>& names) {
   constexpr double kWorthMentioning = 1.01;
-  const std::vector<std::size_t> order = falling_order(times_s);
-  const std::size_t slowest = order.front(), fastest = order.back();
-  if (times_s[slowest] < times_s[fastest] * kWorthMentioning)
-    return {fmt::format("All of these runs take the same simulated time: {}.", format_duration(times_s[fastest])), ""};
-  return {
-      fmt::format("The fastest run is `{}`, with {} of simulated time; the slowest is `{}`, with {}.", names[fastest],
-                  format_duration(times_s[fastest]), names[slowest], format_duration(times_s[slowest])),
-      ""};
+  std::vector<std::size_t> order = ranked_runs(judgements);
+  std::erase_if(order, [&](std::size_t run) { return !judgements[run].is_usable(); });
+  if (order.empty()) return "None of these runs can be recommended.";
+  const std::size_t fastest = order.front(), slowest = order.back();
+  const double least_s = judgements[fastest].value.value_or(0), most_s = judgements[slowest].value.value_or(0);
+  if (most_s < least_s * kWorthMentioning)
+    return fmt::format("All {} runs take the same simulated time: {}.",
+                       order.size() == judgements.size() ? "of these" : "other", format_duration(least_s));
+  return fmt::format("The fastest run is `{}`, with {} of simulated time; the slowest is `{}`, with {}.",
+                     names[fastest], format_duration(least_s), names[slowest], format_duration(most_s));
+}
+
+// Runs of different tasks have only their time in common.
+std::vector<Judgement> common_judgements(const std::vector<StoredRun>& runs) {
+  std::vector<Judgement> judgements;
+  for (const StoredRun& run : runs) judgements.push_back(experiment::judge(run.result.summary));
+  const experiment::Measure first = judgements.front().measure;
+  if (std::ranges::all_of(judgements, [&](const Judgement& one) { return one.measure == first; })) return judgements;
+  for (std::size_t run = 0; run < runs.size(); ++run) {
+    judgements[run].measure = experiment::Measure::time;
+    judgements[run].value = runs[run].result.summary.virtual_time_s;
+  }
+  return judgements;
 }
 
 }  // namespace
@@ -82,17 +105,22 @@ Answer answer_of(const std::vector<StoredRun>& runs, const std::vector<std::stri
   };
   if (std::ranges::all_of(runs, has_digest_of_first))
     return {"These runs are the same: every event in them is equal.", ""};
-  std::vector<double> accuracies, times_s;
-  for (const StoredRun& run : runs) {
-    const Summary& summary = run.result.summary;
-    if (summary.test_accuracy && summary.test_rows) accuracies.push_back(*summary.test_accuracy);
-    times_s.push_back(summary.virtual_time_s);
-  }
-  const bool all_tested = accuracies.size() == runs.size();
-  if (differ_in_seed_alone(runs))
-    return all_tested ? mean_over_seeds(runs, "test_accuracy", accuracies)
-                      : mean_over_seeds(runs, "virtual_time_s", times_s);
-  return all_tested ? by_accuracy(runs, names, accuracies) : by_time(names, times_s);
+  const std::vector<Judgement> judgements = common_judgements(runs);
+  const std::string failed = failed_runs(judgements, names);
+  const std::vector<ConfigDifference> differences = effective_differences(runs);
+  if (differences.size() == 1 && differences.front().pointer == "/seed")
+    return fit_headline({failed, mean_over_seeds(judgements)},
+                        fmt::format("± is the 95 % interval over {}.", plural(runs.size(), "seed")));
+  const std::string several =
+      differences.size() < 2 ? ""
+                             : fmt::format("The configs differ in {} fields, so this does not tell which one matters.",
+                                           differences.size());
+  if (judgements.front().measure == experiment::Measure::time)
+    return fit_headline({failed, by_time(judgements, names), several}, "");
+  return fit_headline({failed, by_quality(judgements, names), several},
+                      judgements.front().interval ? "One run of each. ± is the 95 % interval that follows from the "
+                                                    "number of test rows; another seed may differ by more."
+                                                  : "One run of each; another seed may give other results.");
 }
 
 }  // namespace stakemine::report

@@ -3,170 +3,115 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
+#include "report/answer/rules.hpp"
+#include "report/text/judgement_words.hpp"
 #include "report/text/privacy_words.hpp"
 
 #include <algorithm>
-#include <cmath>
-#include <functional>
+#include <array>
 
 #include <fmt/core.h>
 
 namespace stakemine::report {
 namespace {
 
-using experiment::Baseline;
+using experiment::Judgement;
+using experiment::Measure;
 using experiment::RunResult;
 using experiment::Summary;
 
-double test_row_count(const Summary& summary) {
-  return summary.test_rows ? static_cast<double>(summary.test_rows->count) : 0;
+std::string ranking_by_risk(const Summary& summary, const Judgement& judgement) {
+  const std::string risk = summary.scores ? fmt::format(" of \"{}\"", summary.scores->positive) : "";
+  return fmt::format("The model orders new rows by their risk{} with an AUC of {} (a guess: 0.5).", risk,
+                     measure_text(judgement));
 }
 
-std::string accuracy_text(const Summary& summary, double accuracy) {
-  const double rows = test_row_count(summary);
-  const auto interval = rows > 0 ? std::optional{statistics::share_interval(accuracy, rows)} : std::nullopt;
-  return format_result("test_accuracy", accuracy, margin_of(accuracy, interval));
-}
-
-// Whether a model that always predicts the most frequent class might be as good.
-bool is_like_a_guess(const Summary& summary, double accuracy) {
-  return summary.test_rows && summary.test_rows->count > 0 &&
-         statistics::share_interval(accuracy, test_row_count(summary)).low <= summary.test_rows->most_frequent_class;
-}
-
-std::string no_round(const RunResult& result) {
-  return result.summary.rounds == 0 ? "No round was finished, so there is no result." : "";
-}
-
-std::string never_changed(const RunResult& result) {
-  const Summary& summary = result.summary;
-  if (summary.rounds_without_update < summary.rounds || !summary.train_loss) return {};
-  return fmt::format(
-      "The model never changed, because {} all {}: {}.",
-      rounds_given_up(summary) == summary.rounds ? "secure aggregation gave up" : "the aggregation rule refused",
-      plural(summary.rounds, "round"), summary.last_refusal);
-}
-
-std::string diverged(const RunResult& result) {
-  const auto& loss = result.summary.train_loss;
-  if (!loss || std::isfinite(*loss)) return {};
-  return "The training diverged: its loss is no longer a finite number. Try a lower learning rate, or a rule that "
-         "withstands attacks.";
-}
-
-// Compares the rules under which the attack was simulated: that of this run, and those of the baselines.
-std::string best_rule(const RunResult& result) {
-  const Summary& summary = result.summary;
-  if (!summary.attack || !summary.test_rows) return {};
-  std::vector<const Baseline*> attacked;
-  for (const Baseline& baseline : summary.attack->baselines)
-    if (baseline.attacked && baseline.test_accuracy) attacked.push_back(&baseline);
-  if (attacked.size() < 2) return {};
-  std::ranges::stable_sort(attacked, std::greater<>{}, [](const Baseline* one) { return *one->test_accuracy; });
-  const double best = *attacked.front()->test_accuracy, rows = test_row_count(summary);
-  if (is_like_a_guess(summary, best))
-    return fmt::format(
-        "None of the {} simulated rules withstands this attack: with `{}`, the best one, accuracy is {}, which is no "
-        "better than a guess. Attackers have {} of the weight; a rule withstands at most its \"byzantine_share\".",
-        attacked.size(), attacked.front()->aggregation, accuracy_text(summary, best),
-        format_percent(summary.attack->weight_share));
-  std::vector<Option> options;
-  for (const Baseline* one : attacked)
-    options.push_back(
-        {.name = one->aggregation,
-         .value = accuracy_text(summary, *one->test_accuracy),
-         .is_clearly_worse = statistics::share_difference_interval(best, rows, *one->test_accuracy, rows).low > 0});
-  std::string text = recommend("accuracy", " under this attack", options);
-  for (const Baseline* one : attacked)
-    if (one->byzantine_share)
-      text += fmt::format(" For this result, `{}` needs \"byzantine_share\": {}.", one->aggregation,
-                          std::ceil(1000 * *one->byzantine_share) / 1000);
-  if (summary.attack->weight_share >= 0.5) text += " Attackers have half of the weight or more, so no rule is safe.";
-  return text;
-}
-
-// Half the width of the 95 % interval of an AUC (Hanley and McNeil 1982, Radiology 143).
-double auc_margin(double auc, double positive_rows, double other_rows) {
-  constexpr double kNormalQuantile = 1.96;
-  const double square = auc * auc;
-  const double spread = auc - square + (positive_rows - 1) * (auc / (2 - auc) - square) +
-                        (other_rows - 1) * (2 * square / (1 + auc) - square);
-  return kNormalQuantile * std::sqrt(spread / (positive_rows * other_rows));
-}
-
-// If one of two classes is rare, a model can be useful although its accuracy is that of a guess.
-std::string ranks_by_risk(const RunResult& result) {
-  const Summary& summary = result.summary;
-  const auto& scores = summary.scores;
-  if (!scores || scores->positive.empty() || !scores->figures.auc ||
-      !is_like_a_guess(summary, summary.test_accuracy.value_or(1)))
-    return {};
-  const auto positive = std::ranges::find(scores->classes, scores->positive, &learning::ClassScores::name);
-  if (positive == scores->classes.end()) return {};
-  const double auc = *scores->figures.auc, rows = static_cast<double>(positive->rows);
-  const double margin = auc_margin(auc, rows, test_row_count(summary) - rows);
-  if (auc - margin <= 0.5) return {};
-  return fmt::format(
-      "The model orders new rows by their risk of \"{}\" with an AUC of {:.2f} ± {:.2f} (a guess: 0.5). Its yes-or-no "
-      "answers are no better than a guess and find {} of these rows; use the scores of `stakemine predict` with a "
-      "threshold of your own.",
-      scores->positive, auc, margin, format_percent(scores->figures.sensitivity));
-}
-
-std::string no_better_than_a_guess(const RunResult& result) {
-  const Summary& summary = result.summary;
-  if (!summary.test_accuracy || !is_like_a_guess(summary, *summary.test_accuracy)) return {};
-  return fmt::format(
-      "The model is no better than a guess: it is right on {} of new rows, and always predicting the most "
-      "frequent class is right on {}.",
-      accuracy_text(summary, *summary.test_accuracy), format_percent(summary.test_rows->most_frequent_class));
-}
-
-std::string accuracy(const RunResult& result) {
-  const Summary& summary = result.summary;
-  if (!summary.test_accuracy) return {};
-  return fmt::format("The model is right on {} of new rows{}.", accuracy_text(summary, *summary.test_accuracy),
-                     summary.attack ? ", in spite of the attack" : "");
-}
-
-std::string error_of_predictions(const RunResult& result) {
-  const auto& error = result.summary.test_rmse;
-  if (!error) return {};
-  return fmt::format("The model's predictions for new rows are typically wrong by {} (root mean squared error).",
-                     format_significant(*error));
-}
-
-std::string training_loss(const RunResult& result) {
-  const auto& loss = result.summary.train_loss;
-  if (!loss) return {};
-  const auto first = result.rounds.empty() ? std::nullopt : result.rounds.front()["train_loss"];
-  if (!first || result.rounds.size() < 2) return fmt::format("The training loss is {}.", format_significant(*loss));
-  return fmt::format("Training {} the loss from {} to {}.", *loss < *first ? "reduced" : "did not reduce",
-                     format_significant(*first), format_significant(*loss));
-}
-
-std::string speed_up(const RunResult& result) {
-  const Summary& summary = result.summary;
-  if (!summary.speed_up) return {};
+std::string speed_of_work(const Summary& summary) {
+  constexpr double kThousand = 999.5, kLargest = 1e18;
+  if (!summary.speed_up)
+    return fmt::format("{} finished {} in {} of {} time.", plural(summary.miners, "miner"),
+                       plural(summary.rounds, "round"), format_duration(summary.virtual_time_s),
+                       summary.clock == "wall" ? "real" : "simulated");
   return fmt::format("{} {} as much work done as {} of median speed that never wait{}.",
                      plural(summary.miners, "miner"), summary.miners == 1 ? "gets" : "together get",
-                     format_significant(*summary.speed_up), *summary.speed_up == 1 ? "s" : "");
+                     *summary.speed_up < kThousand
+                         ? format_significant(*summary.speed_up)
+                         : format_count(static_cast<std::uint64_t>(std::min(*summary.speed_up, kLargest))),
+                     *summary.speed_up == 1 ? "s" : "");
 }
 
-std::string duration(const RunResult& result) {
-  const Summary& summary = result.summary;
-  return fmt::format("{} finished {} in {} of {} time.", plural(summary.miners, "miner"),
-                     plural(summary.rounds, "round"), format_duration(summary.virtual_time_s),
-                     summary.clock == "wall" ? "real" : "simulated");
+// States the measure that fits the task.
+std::string quality(const Summary& summary, const Judgement& judgement) {
+  const std::string value = measure_text(judgement);
+  switch (judgement.measure) {
+    case Measure::time:
+      return speed_of_work(summary);
+    case Measure::train_loss:
+      if (!summary.first_train_loss) return fmt::format("The training loss is {}.", value);
+      return fmt::format("Training changed the loss from {} to {}.", format_significant(*summary.first_train_loss),
+                         value);
+    case Measure::accuracy:
+      return fmt::format("The model is right on {} of new rows{}.", value,
+                         summary.attack && !judgement.attack_success ? ", in spite of the attack" : "");
+    case Measure::auc:
+      return ranking_by_risk(summary, judgement);
+    case Measure::rmse:
+      return fmt::format("The model's predictions for new rows are typically wrong by {} (root mean squared error{}).",
+                         value, judgement.guess ? "; a guess: " + format_significant(*judgement.guess) : "");
+  }
+  return {};
 }
 
-std::string partly_refused(const RunResult& result) {
+std::string success_of_attack(const Judgement& judgement) {
+  if (!judgement.attack_success || !judgement.is_usable()) return {};
+  return fmt::format("The attack succeeds on {} of the targeted rows.", format_percent(*judgement.attack_success));
+}
+
+std::string partly_unchanged(const RunResult& result) {
   const Summary& summary = result.summary;
-  if (summary.rounds_without_update <= rounds_given_up(summary) || summary.rounds_without_update == summary.rounds)
+  if (summary.rounds_without_update == 0 || summary.rounds_without_update >= summary.rounds) return {};
+  return capitalised(unchanged_rounds(summary)) + ".";
+}
+
+std::string lost_work(const RunResult& result) {
+  constexpr double kWorthMentioning = 0.05;
+  const Summary& summary = result.summary;
+  if (summary.train_loss || !summary.faults || summary.speed_up.value_or(0) <= 0) return {};
+  const auto lost = static_cast<double>(summary.faults->lost_shards);
+  if (lost <= kWorthMentioning * static_cast<double>(summary.work_total)) return {};
+  return fmt::format("{} had no accepted update and {} not count.", plural(summary.faults->lost_shards, "shard"),
+                     lost == 1 ? "does" : "do");
+}
+
+// A model can order rows well although its accuracy is that of a guess.
+std::string poor_threshold(const RunResult& result) {
+  const Summary& summary = result.summary;
+  const auto& scores = summary.scores;
+  if (!scores || scores->positive.empty() || !scores->figures.auc || !summary.test_accuracy || !summary.test_rows ||
+      summary.test_rows->count == 0 || !experiment::judge(summary).is_usable())
     return {};
-  return fmt::format("The aggregation rule refused {} of {}, in which the model did not change.",
-                     format_count(summary.rounds_without_update - rounds_given_up(summary)),
-                     plural(summary.rounds, "round"));
+  const auto accuracy =
+      statistics::share_interval(*summary.test_accuracy, static_cast<double>(summary.test_rows->count));
+  if (accuracy.low > summary.test_rows->most_frequent_class) return {};
+  return fmt::format(
+      "Its yes-or-no answers are no better than a guess and find {} of the rows with \"{}\"; use the scores of "
+      "`stakemine predict` with a threshold of your own.",
+      format_percent(scores->figures.sensitivity), scores->positive);
+}
+
+std::string wrong_risks(const RunResult& result) {
+  constexpr double kWorthMentioning = 1.2;
+  const Summary& summary = result.summary;
+  const auto& scores = summary.scores;
+  if (!scores || !scores->predicted_rate || !scores->observed_rate || !summary.test_rows ||
+      summary.test_rows->count == 0 || !experiment::judge(summary).is_usable())
+    return {};
+  const double predicted = *scores->predicted_rate, observed = *scores->observed_rate;
+  if (statistics::share_interval(observed, static_cast<double>(summary.test_rows->count)).contains(predicted) ||
+      std::max(predicted, observed) < kWorthMentioning * std::min(predicted, observed))
+    return {};
+  return fmt::format("The predicted risks are too {}: {} on average, but {} were observed.",
+                     predicted > observed ? "high" : "low", format_percent(predicted), format_percent(observed));
 }
 
 // Compares the dishonest group that is paid best for its computing with all other miners.
@@ -201,42 +146,57 @@ std::string attack_without_work(const RunResult& result) {
   return {};
 }
 
-using Finding = std::string (*)(const RunResult&);
+// Each of these that is not empty follows the main sentences.
+constexpr std::array kRemarks{partly_unchanged,   lost_work,           wrong_risks,
+                              pay_for_dishonesty, attack_without_work, poor_threshold};
 
-// The answer is the first of these that is not empty. Those that make others meaningless come first.
-constexpr Finding kFindings[] = {
-    no_round, never_changed,        best_rule,     diverged, ranks_by_risk, no_better_than_a_guess,
-    accuracy, error_of_predictions, training_loss, speed_up, duration};
-// Each of these that is not empty follows it.
-constexpr Finding kRemarks[] = {partly_refused, pay_for_dishonesty, attack_without_work};
+std::string basis_of(const Summary& summary, const std::vector<Advice>& advice) {
+  constexpr std::uint64_t kFewHolders = 3, kManyMiners = 20;
+  std::vector<std::string> parts;
+  if (!advice.empty())
+    parts.push_back(fmt::format("To follow this advice, add `{}`.", set_arguments(advice.front().set)));
+  if (summary.privacy) parts.push_back(drop_outs_sentence(summary));
+  if (summary.test_accuracy && summary.test_rows)
+    parts.push_back(
+        fmt::format("One run. ± is the 95 % interval that follows from {}; another seed may differ by more.",
+                    plural(summary.test_rows->count, "test row")));
+  if (const auto holders = summary.stake.nakamoto;
+      summary.attack && holders > 0 && holders <= kFewHolders && summary.miners >= kManyMiners)
+    parts.push_back(fmt::format(
+        "More than half of the stake belongs to {}, so much depends on who attacks; compare seeds with `stakemine "
+        "sweep` and a sweep file (see its --help).",
+        plural(holders, "miner")));
+  std::string text;
+  for (const std::string& part : parts) text += (text.empty() || part.empty() ? "" : " ") + part;
+  return text;
+}
 
 }  // namespace
 
 Answer answer_of(const RunResult& result) {
-  Answer answer;
-  for (const Finding finding : kFindings) {
-    answer.text = finding(result);
-    if (!answer.text.empty()) break;
+  const Summary& summary = result.summary;
+  const Judgement judgement = experiment::judge(summary);
+  if (summary.rounds == 0) return {problem_sentence(summary, judgement), ""};
+  const RuleComparison rules = compare_rules(summary);
+  std::vector<std::string> sentences{problem_sentence(summary, judgement)};
+  if (!rules.advice.empty() && !judgement.is_usable())  // The comparison has the figures.
+    sentences = {fmt::format("The model {}.", outcome_words(judgement.outcome))};
+  sentences.insert(sentences.end(), rules.sentences.begin(), rules.sentences.end());
+  if (rules.sentences.empty() && (judgement.is_usable() || judgement.outcome == experiment::Outcome::cut_short)) {
+    sentences.push_back(quality(summary, judgement));
+    sentences.push_back(success_of_attack(judgement));
+    if (const std::string cost = fitting_attack_cost(summary); !cost.empty() && summary.privacy)
+      sentences.push_back(fmt::format("The attack {}.", cost));
   }
-  for (const Finding remark : kRemarks)
-    if (const std::string text = remark(result); !text.empty()) answer.text += " " + text;
-  if (result.summary.test_accuracy && result.summary.test_rows)
-    answer.basis = fmt::format("One run. ± is the 95 % interval that follows from {}; another seed may differ by more.",
-                               plural(result.summary.test_rows->count, "test row"));
-  constexpr std::uint64_t kFewHolders = 3, kManyMiners = 20;
-  if (const auto holders = result.summary.stake.nakamoto;
-      result.summary.attack && holders > 0 && holders <= kFewHolders && result.summary.miners >= kManyMiners)
-    answer.basis += fmt::format(
-        "{}More than half of the stake belongs to {}, so much depends on who attacks; compare seeds with `stakemine "
-        "sweep` and a sweep file (see its --help).",
-        answer.basis.empty() ? "" : " ", plural(holders, "miner"));
-  if (result.summary.privacy) {  // Whoever protects data asks about that first.
-    answer.basis = answer.text + (answer.basis.empty() ? "" : " " + answer.basis);
-    answer.text.clear();
-    for (const std::string& sentence : privacy_sentences(result.summary))
-      answer.text += (answer.text.empty() ? "" : " ") + sentence;
-  }
-  return answer;
+  if (summary.privacy) sentences.push_back(protection_sentence(summary));
+  // Warnings follow what became of the run and the main sentence about it.
+  std::vector<std::string> warnings;
+  for (const std::string& warning : summary.warnings) warnings.push_back(capitalised(warning) + ".");
+  sentences.insert(sentences.begin() + std::min<std::ptrdiff_t>(2, std::ssize(sentences)), warnings.begin(),
+                   warnings.end());
+  for (const auto remark : kRemarks) sentences.push_back(remark(result));
+  if (summary.privacy) sentences.push_back(reading_sentence(*summary.privacy));
+  return fit_headline(sentences, basis_of(summary, rules.advice));
 }
 
 }  // namespace stakemine::report

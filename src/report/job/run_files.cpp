@@ -7,6 +7,7 @@
 #include "stakemine/report/run_directory.hpp"
 #include "stakemine/report/tables.hpp"
 
+#include "report/answer/rules.hpp"
 #include "report/page_data/page_json.hpp"
 
 #include <functional>
@@ -52,6 +53,8 @@ void RunDirectory::write(const experiment::RunResult& result, std::string_view r
                      [&](std::ostream& out) { write_miners_csv(out, result.miners, engine::block_runner(threads)); });
   if (result.summary.attack && result.summary.attack->baselines.size() > 1)
     files.emplace_back("baselines.csv", [&](std::ostream& out) { write_baselines_csv(out, *result.summary.attack); });
+  files.emplace_back(kAdviceName,
+                     [&](std::ostream& out) { write_advice_json(out, compare_rules(result.summary).advice); });
   if (result.model)
     files.emplace_back("model.json", [&](std::ostream& out) { learning::write_trained_model(out, *result.model); });
   if (!result.results.columns.empty())

@@ -5,6 +5,9 @@
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/answer/sweep_ranking.hpp"
+#include "report/job/sweep_advice.hpp"
+
 #include <algorithm>
 #include <filesystem>
 #include <functional>
@@ -63,8 +66,11 @@ SweepReport make_sweep_report(const Sweep& sweep, std::vector<std::string> metri
   for (std::uint64_t index = 0; index < sweep.trial_count(); ++index) result.trials.push_back(sweep.trial(index));
   result.records = std::move(records);
   result.baseline = sweep.baseline_cell();
-  result.summaries = study::summarise_cells(result.trials, result.records, result.cells.size(), result.measures.size(),
-                                            result.baseline, sweep.first_seed());
+  std::vector<statistics::Interval> ranges(result.measures.size(), range_of(FigureUnit::signed_number));
+  for (std::size_t i = 0; i < std::min(ranges.size(), sweep.sweep_config().metrics.size()); ++i)
+    ranges[i] = range_of(figure_of(figure_path_of(sweep.sweep_config().metrics[i])).unit);
+  result.summaries = study::summarise_cells(result.trials, result.records, result.cells.size(), ranges, result.baseline,
+                                            sweep.first_seed());
   report.whole = report.is_complete = result.records.size() == result.trials.size();
   return report;
 }
@@ -107,8 +113,12 @@ std::string sweep_table(const SweepReport& report, std::size_t most) {
   for (const auto& row : rows)
     for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], characters(row[i]));
   std::string text;
-  for (const auto& row : rows) {
+  const JudgedSweep judged{report};
+  for (std::size_t line = 0; line < rows.size(); ++line) {
+    const auto& row = rows[line];
     for (std::size_t i = 0; i < row.size(); ++i) text += fmt::format("{}{:>{}}", i == 0 ? "" : "  ", row[i], widths[i]);
+    if (const FailedRuns failures = line > 0 ? failed_runs_of(judged, line - 1) : FailedRuns{}; failures.failed > 0)
+      text += "  " + failures.text();
     text += '\n';
   }
   if (result.cells.size() > most)
@@ -155,6 +165,14 @@ void write_sweep_files(const StudyDirectory& directory, const SweepReport& repor
   } else {
     directory.remove("failures.csv");
   }
+  std::vector<Advice> advice;
+  if (const std::optional<SweepAdvice> found = advise(report)) {
+    write(found->advice.base.c_str(), [&](std::ostream& out) { out << found->base_text; });
+    advice.push_back(found->advice);
+  } else {
+    directory.remove(advice_base_name(1));
+  }
+  write(kAdviceName, [&](std::ostream& out) { write_advice_json(out, advice); });
   directory.write("manifest.json", [&](std::ostream& out) { write_manifest(out, whole); });
   directory.write("report.html", [&](std::ostream& out) { render_sweep_page(out, report, manifest); });
 }

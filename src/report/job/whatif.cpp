@@ -9,8 +9,10 @@
 #include "stakemine/study/journal.hpp"
 
 #include "report/page_data/shares.hpp"
+#include "report/text/judgement_words.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <cstdlib>
 #include <filesystem>
 #include <functional>
@@ -89,12 +91,19 @@ class StopAtFailure final : public study::TrialObserver {
 
 TargetAnswer answer_target(const experiment::RunResult& result, std::size_t points) {
   const experiment::Summary& summary = result.summary;
+  TargetAnswer answer;
+  answer.judgement = experiment::judge(summary);
+  // The hub interrupts long runs by itself, and its page says so.
+  if (!summary.interrupted || answer.judgement.outcome != experiment::Outcome::cut_short)
+    answer.problem = problem_sentence(summary, answer.judgement);
+  for (const std::string& warning : summary.warnings)
+    answer.warning += (answer.warning.empty() ? "" : " ") + capitalised(warning) + ".";
+  const protocol::MetricId column{column_of(answer.judgement.measure)};
   std::vector<const experiment::RoundRecord*> evaluated;
   for (const experiment::RoundRecord& round : result.rounds)
-    if (round["test_accuracy"] && round["virtual_time_s"]) evaluated.push_back(&round);
-  if (evaluated.empty() && summary.rounds > 0)
-    throw UserError("its runs have no test accuracy; expected a task of type \"learning\" that predicts classes");
-  TargetAnswer answer;
+    if (answer.judgement.measure != experiment::Measure::time && round.metrics[column] &&
+        std::isfinite(*round.metrics[column]))
+      evaluated.push_back(&round);
   answer.digest = summary.digest;
   answer.miners = summary.miners;
   answer.rounds = summary.rounds;
@@ -104,7 +113,7 @@ TargetAnswer answer_target(const experiment::RunResult& result, std::size_t poin
   answer.time_to_target_s = summary.time_to_target_s.value_or(std::nullopt);
   for (const std::size_t place : even_steps(evaluated.size(), points)) {
     answer.time_s.push_back(*(*evaluated[place])["virtual_time_s"]);
-    answer.accuracy.push_back(*(*evaluated[place])["test_accuracy"]);
+    answer.accuracy.push_back(*evaluated[place]->metrics[column]);
   }
   return answer;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sliders for fields of a config, and the answer to "what if": when the network reaches the target accuracy.
+// Sliders for fields of a config, and the answer to "what if": when the network reaches the target accuracy, or the measure that fits its task.
 'use strict';
 
 // A value as it is written in a config. null removes the field, which then has its default.
@@ -61,22 +61,47 @@ function rangeText(times, before) {
   return `${text} Compared seed by seed with the unchanged config: ${parts.join(', ')}.`;
 }
 
-// Shows a run and the times of all seeds so far. run, unchanged: {digest, rounds, miners, virtual_time_s, test_accuracy, interrupted,
-// time_to_target_s, times, curve: {x, y}}; `unchanged` is the same object as `run` if no value was changed.
-function showAnswer(run, unchanged, target) {
+const roundsText = (run) => `${run.interrupted ? 'the first ' : ''}${plural(run.rounds, 'round')}`;
+
+// The headline and the line below it, for a task that is judged by its accuracy.
+function targetTexts(run, unchanged, target) {
   const goal = `${finePercent(target)} accuracy`, time = run.time_to_target_s, before = unchanged.time_to_target_s;
-  const rounds = `${run.interrupted ? 'the first ' : ''}${plural(run.rounds, 'round')}`;
+  return [time === null ? `${goal} is not reached in ${roundsText(run)}${before === null ? '' : `; before, it took ${duration(before)}`}` :
+      `${goal} after ${duration(time)}${run === unchanged ? '' : comparedWith(before, time)}`,
+  rangeText(run.times, run === unchanged ? null : unchanged.times)];
+}
+
+// The same for all other tasks.
+function measureTexts(run, unchanged) {
+  const {measure, values = []} = run, write = writerOf(measure), time = run.virtual_time_s;
+  const ends = [...new Set([Math.min(...values), Math.max(...values)].map(write))].join(' to ');
+  const range = values.length > 1 ? `${ends} over ${values.length} seeds.` : 'This is one seed. Others may give another result.';
+  const isComparable = run !== unchanged && !unchanged.problem;
+  if (measure.path === 'virtual_time_s') {
+    const pace = isComparable ? comparedWith(unchanged.virtual_time_s / unchanged.rounds, time / run.rounds) : '';
+    return [`A round takes ${duration(time / run.rounds)}${pace}`, values.length > 1 ? `The whole run: ${range}` : range];
+  }
+  const before = isComparable ? `; before, ${write(unchanged.measure.value)} after ${duration(unchanged.virtual_time_s)}` : '';
+  return [`${capitalised(measure.label)} ${write(measure.value)} after ${duration(time)}${before}`, range];
+}
+
+// Shows a run and the times of all seeds so far. run, unchanged: {digest, rounds, miners, virtual_time_s, test_accuracy, interrupted,
+// time_to_target_s, times, measure, values, problem, warning, curve: {x, y}}; `unchanged` is the same object as `run` if no value was changed.
+function showAnswer(run, unchanged, target) {
+  const hasTarget = run.measure.path === 'test_accuracy' || !run.rounds;
+  const [headline, range] = hasTarget ? targetTexts(run, unchanged, target) : measureTexts(run, unchanged);
   const answer = byId('time-to-target'), reached = run.times.filter((one) => one !== null);
-  answer.textContent = time === null ? `${goal} is not reached in ${rounds}${before === null ? '' : `; before, it took ${duration(before)}`}` :
-      `${goal} after ${duration(time)}${run === unchanged ? '' : comparedWith(before, time)}`;
-  answer.dataset.seconds = time ?? '';
+  answer.textContent = run.problem ?? headline;
+  answer.dataset.seconds = run.time_to_target_s ?? '';
   answer.dataset.low = reached.length ? Math.min(...reached) : '';
   answer.dataset.high = reached.length === run.times.length ? Math.max(...reached) : '';
   answer.dataset.seeds = run.times.length;
-  byId('range').textContent = rangeText(run.times, run === unchanged ? null : unchanged.times);
+  byId('range').textContent = [range, run.warning ?? (run.measure.path === 'scores/auc' && `${targetTexts(run, run, target)[0]}.`)].filter(Boolean).join(' ');
   const result = byId('result');
-  result.textContent = `${plural(run.miners, 'miner')}, ${rounds}, ${duration(run.virtual_time_s)} of simulated time${run.rounds ? `; ${percent(run.test_accuracy)} accuracy in the end` : ''}.`;
+  result.textContent = `${plural(run.miners, 'miner')}, ${roundsText(run)}, ${duration(run.virtual_time_s)} of simulated time${run.rounds && hasTarget ? `; ${percent(run.test_accuracy)} accuracy in the end` : ''}.`;
   result.dataset.digest = run.digest;
-  drawCurves(byId('chart'), byId('key'), [{name: run === unchanged ? 'unchanged config' : 'with these values', colour: 'bad', dash: 'solid', ...run.curve},
-    ...(run === unchanged ? [] : [{name: 'unchanged config', colour: 'soft', dash: 'solid', ...unchanged.curve}])], target);
+  const others = run === unchanged || unchanged.measure.path !== run.measure.path ? [] : [{name: 'unchanged config', colour: 'soft', dash: 'solid', ...unchanged.curve}];
+  drawCurves(byId('chart'), byId('key'), [{name: run === unchanged ? 'unchanged config' : 'with these values', colour: 'bad', dash: 'solid', ...run.curve}, ...others],
+      hasTarget ? target : null, hasTarget ? undefined : run.measure);
+  for (const part of byId('chart').parentNode.querySelectorAll('#chart, #key, .save')) part.toggleAttribute('hidden', run.measure.path === 'virtual_time_s' && !hasTarget);
 }

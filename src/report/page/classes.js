@@ -22,7 +22,8 @@ function addClasses() {
     const {positive} = scores;
     byId('classes-note').textContent = `${positive ? `For “${positive}”` : `Mean over ${count(names.length)} classes`}: ` +
         `sensitivity ${percent(scores.sensitivity)}, specificity ${percent(scores.specificity)}, precision ${percent(scores.precision)}` +
-        `${finite(scores.auc) === null ? '' : `, AUC ${scores.auc.toFixed(3)}`}.`;
+        `${finite(scores.auc) === null ? '' : `, AUC ${scores.auc.toFixed(3)}`}.` +
+        (finite(scores.predicted_rate) === null ? '' : ` The mean predicted risk is ${percent(scores.predicted_rate)}; ${percent(scores.observed_rate)} were observed.`);
     const column = (head, key, wide = false) => ({head, number: true, wide, cell: (row) => share(row[key])});
     byId('classes-tables').append(table({caption: 'Predictions on test rows', rows: scores.classes, columns: [
       {head: 'Class', cell: (row) => row.class}, {head: 'Rows', number: true, cell: (row) => count(row.rows)},
@@ -35,6 +36,9 @@ function addClasses() {
   }
   if (!miners.length) return;
   const part = miners.length < minerCount ? `, the first ${miners.length} of ${count(minerCount)} (miners.csv has all)` : '';
+  const positiveClass = scores?.classes.findIndex((one) => one.class === scores.positive);
+  const aucText = ({test_auc: auc, test_auc_low: low, test_auc_high: high}) =>
+    (finite(auc) === null ? '–' : `${auc.toFixed(2)}${low === undefined ? '' : ` (${low.toFixed(2)} to ${high.toFixed(2)})`}`);
   const isNumber = miners.some((miner) => finite(miner.test_rmse) !== null);
   if (miners.some((miner) => miner.test_rows)) byId('classes-tables').append(table({caption: `The final model on the test rows of each miner${part}. A figure from a few dozen rows says little.`, rows: miners, columns: [
     {head: 'Miner', cell: (miner) => miner.name || 'without rows'},
@@ -42,7 +46,8 @@ function addClasses() {
     isNumber ? {head: 'Root mean squared error', number: true, cell: (miner) => finite(miner.test_rmse) === null ? '–' : significant(miner.test_rmse)} :
         {head: 'Accuracy', cell: (miner) => finite(miner.test_accuracy) === null ? '–' : shareBar(miner.test_accuracy, 'run')},
     ...(miners.some((miner) => finite(miner.test_auc) !== null) ?
-        [{head: 'AUC', number: true, cell: (miner) => finite(miner.test_auc) === null ? '–' : miner.test_auc.toFixed(2)}] : []),
+        [{head: `Test rows with “${scores?.positive}”`, number: true, cell: (miner) => miner.test_rows_of_class?.[positiveClass]?.toLocaleString('en-US') ?? '–'},
+         {head: 'AUC, 95 % interval', number: true, cell: aucText}] : []),
     {head: 'Loss', number: true, wide: true, cell: (miner) => finite(miner.test_loss) === null ? '–' : significant(miner.test_loss)}]}));
   if (scores && scores.classes.length <= kMostNames) {
     byId('classes-tables').append(countTable({caption: 'Training rows of each miner by class', head: 'Miner',

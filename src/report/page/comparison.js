@@ -4,19 +4,20 @@
 
 const {runs} = data;
 const kRunsAtFirst = 12;
-const kTitles = {test_accuracy: 'Accuracy on test rows', train_loss: 'Training loss', duration_s: 'Duration of a round'};
+const kUsualMetrics = [data.measure_column, 'train_loss', 'duration_s'].filter((metric) => metric !== 'virtual_time_s');
 const kAcross = {round: 'round', virtual_time_s: 'simulated time'};
-const titleOf = (metric) => kTitles[metric] ?? heading(metric);
+const figureOf = (metric) => data.figures[`rounds.csv/${metric}`];
+const titleOf = (metric) => capitalised(figureOf(metric).label);
 const styleOf = (i) => ({colour: kStyles[i % kStyles.length][0], dash: kStyles[(i + Math.floor(i / kStyles.length)) % kStyles.length][1]});
 const same = (get, among = runs) => among.every((run) => get(run) === get(among[0]));
 // The columns of rounds.csv that are not flat.
-const metrics = [...new Set([...Object.keys(kTitles), ...runs.flatMap((run) => Object.keys(run.rounds))])]
+const metrics = [...new Set([...kUsualMetrics, ...runs.flatMap((run) => Object.keys(run.rounds))])]
     .filter((metric) => metric !== 'round' && varies(runs.flatMap((run) => run.rounds[metric] ?? []).map(finite)));
 
 // What the reader can choose. The address keeps it, as in #runs=1,3&metrics=test_accuracy&by=round.
 const kChoices = {
   runs: {legend: 'Runs', type: 'checkbox', options: runs.map((run, i) => [`${i + 1}`, run.name]), isUsual: (number) => number <= kRunsAtFirst},
-  metrics: {legend: 'Metrics', type: 'checkbox', options: metrics.map((metric) => [metric, titleOf(metric)]), isUsual: (metric) => metric in kTitles},
+  metrics: {legend: 'Metrics', type: 'checkbox', options: metrics.map((metric) => [metric, titleOf(metric)]), isUsual: (metric) => kUsualMetrics.includes(metric)},
   by: {legend: 'Horizontal axis', type: 'radio', options: Object.entries(kAcross), isUsual: (column) => column === 'round'},
 };
 const chosen = (name) => [...byId('choices').querySelectorAll(`[name=${name}]:checked`)].map((input) => input.value);
@@ -53,7 +54,7 @@ function showChosen() {
 
 // A run keeps its colour, whichever others are chosen.
 function addCurves(shown, metric, across) {
-  const title = titleOf(metric), write = writerOf(metric);
+  const title = titleOf(metric), figure = figureOf(metric), write = writerOf(figure);
   const {unit, seconds} = across === 'round' ? {seconds: 1} : timeUnit(Math.max(...shown.map((run) => run.numbers.virtual_time_s)));
   const series = shown.map((run) => {
     const known = (run.rounds[metric] ?? []).map((y, k) => ({x: run.rounds[across][k] / seconds, y: finite(y)})).filter((p) => p.y !== null);
@@ -63,21 +64,21 @@ function addCurves(shown, metric, across) {
   if (!varies(values)) return addFlat('curves-charts', title, series.length < shown.length ? [...values, null] : values, write);
   const ends = series.map((one) => ({name: one.name, y: last(one.points).y}));
   const least = ends.reduce((a, b) => (b.y < a.y ? b : a)), most = ends.reduce((a, b) => (b.y > a.y ? b : a));
-  const logY = !isShare(metric) && isWide(values, 30), xName = unit ? `${kAcross[across]}, ${unit}` : 'round';
+  const logY = !axisEnds(figure, values).isShare && isWide(values, 30), xName = unit ? `${kAcross[across]}, ${unit}` : 'round';
   const final = least.y === most.y ? `Final value: ${write(least.y)}.` : `Final values: from ${write(least.y)} (${least.name}) to ${write(most.y)} (${most.name}).`;
   addChart('curves-charts', {title, key: lineKeys(series),
     gist: `${final}${logY ? ' Logarithmic scale.' : ''}${series.length < shown.length ? ` Not measured in ${plural(shown.length - series.length, 'run')}.` : ''}`,
-    option: (colours) => pointsOption(colours, {series, xName, logY, ...axisEnds(metric, values), writeX: (x) => significant(x, 4), writeY: write,
+    option: (colours) => pointsOption(colours, {series, xName, logY, ...axisEnds(figure, values), writeX: (x) => significant(x, 4), writeY: write,
       xTitle: (x) => (unit ? `${significant(x, 4)} ${unit}` : `Round ${count(x)}`)})});
 }
 
-const kImportant = ['test_accuracy', 'test_rmse', 'train_loss', 'virtual_time_s', 'speed_up', 'messages', 'bytes', 'stake/gini', 'rewards/gini', 'attack/accuracy_damage'];
+const kImportant = [data.measure, 'attack/targeted_success_rate', 'privacy/epsilon', 'train_loss', 'virtual_time_s', 'speed_up', 'messages', 'bytes', 'stake/gini', 'rewards/gini', 'attack/accuracy_damage'];
 
 // A table of the most important numbers that differ, and one of all.
 function addNumbers(shown) {
-  const write = (path) => /(accuracy|share|utilisation)[^/]*$/.test(path) ? finePercent : /_s$/.test(path) ? duration : /bytes/.test(path) ? bytes : (x) => significant(x, 4);
-  const paths = [...new Set(shown.flatMap((run) => Object.keys(run.numbers)))].filter((path) => !/^(attack.baselines|metrics|wall_time_s)/.test(path) && !same((run) => run.numbers[path], shown));
-  const columns = [{head: 'Result', cell: (path) => path.replace(/_s$/, '').replaceAll('_', ' ').replaceAll('/', ': ')},
+  const write = (path) => writerOf(data.figures[path]);
+  const paths = [...new Set(shown.flatMap((run) => Object.keys(run.numbers)))].filter((path) => !/^(attack.baselines|metrics|judgement|wall_time_s)/.test(path) && !same((run) => run.numbers[path], shown));
+  const columns = [{head: 'Result', cell: (path) => [data.figures[path].label, ...path.match(/(?<=\/)\d+/g) ?? []].join(' ')},
                    ...shown.map((run) => ({head: run.name, number: true, cell: (path) => finite(run.numbers[path]) === null ? '–' : write(path)(run.numbers[path])}))];
   const important = paths.filter((path) => kImportant.includes(path));
   if (important.length) {
@@ -104,10 +105,13 @@ function addDifferences(shown) {
 const title = same((run) => run.description) ? runs[0].description : '';
 const equal = same((run) => run.digest);
 fillHead({title, kicker: [`${runs.length} runs`], story: runs.some((run) => run.interrupted) ? ['Some of the runs were interrupted.'] : []});
-const best = (path, better) => runs.filter((run) => finite(run.numbers[path]) !== null).reduce((a, b) => (a && !better(b.numbers[path], a.numbers[path]) ? a : b), null);
-const accurate = best('test_accuracy', (a, b) => a > b), fastest = best('virtual_time_s', (a, b) => a < b);
-if (accurate && !same((run) => run.numbers.test_accuracy)) addCard('Highest accuracy', percent(accurate.numbers.test_accuracy), accurate.name);
-if (varies(runs.map((run) => finite(run.numbers.virtual_time_s)))) addCard('Shortest simulated time', duration(fastest.numbers.virtual_time_s), fastest.name);
+const usable = runs.filter((run) => run.usable);
+for (const path of new Set([data.measure, 'virtual_time_s'])) {
+  const known = usable.filter((run) => finite(run.numbers[path]) !== null), figure = data.figures[path];
+  if (!varies(runs.map((run) => finite(run.numbers[path]))) || !known.length) continue;
+  const best = known.reduce((a, b) => (figure.sign * (b.numbers[path] - a.numbers[path]) > 0 ? b : a));
+  addCard(`Best ${figure.label}`, writerOf(figure)(best.numbers[path]), best.name);
+}
 addCard('Runs', count(runs.length), equal ? 'all with the same digest' : `with ${count(new Set(runs.map((run) => run.digest)).size)} different digests`);
 addChoices();
 readAddress();

@@ -8,13 +8,16 @@ const last = (list) => list[list.length - 1];
 // Text in which names stand between backticks, as nodes. Numbers stay on one line with their units and margins.
 const withNames = (text) => text.replace(/(?<=[\d%±]) (?=[%±\d])/g, '\u00a0').split('`').map((part, i) => (i % 2 ? element('code', {}, part) : part));
 
+const kShortAnswer = 125;  // characters; a longer answer has smaller type, so that it takes three lines
+
 // title: the description from the config; may be empty.
 function fillHead({title, kicker, story, notice = false}) {
   const name = title || data.answer.replaceAll('`', '');
   document.title = `${name.length > 80 ? name.slice(0, 77) + '…' : name} – stakemine`;
   byId('kicker').textContent = [`stakemine ${data.version}`.trim(), ...kicker].join(' · ');
   byId('answer').append(...withNames(data.answer));
-  byId('basis').textContent = data.answer_basis;
+  byId('answer').classList.toggle('long', data.answer.length > kShortAnswer);
+  byId('basis').append(...withNames(data.answer_basis));
   byId('title').textContent = title;
   byId('story').textContent = story.join(' ');
   if (notice) byId('story').className = 'notice';

@@ -3,6 +3,8 @@
 'use strict';
 
 const {attack} = summary;
+const {judgement} = summary, measure = data.figures[judgement.measure];
+const isByAuc = judgement.measure === 'scores/auc';
 const isWall = summary.clock === 'wall';
 
 function extreme(values, better) {
@@ -14,13 +16,19 @@ function extreme(values, better) {
 }
 
 function fillCards() {
-  if (summary.test_accuracy !== undefined) {
+  if (!judgement.usable) addCard('This run', data.outcome, judgement.cause);
+  if (isByAuc) {
+    addCard('AUC', significant(judgement.value ?? NaN), judgement.low === undefined ? '' : `95 % interval ${judgement.low.toFixed(2)} to ${judgement.high.toFixed(2)}; a guess has 0.5`);
+  } else if (summary.test_accuracy !== undefined) {
     const best = extreme(rounds.test_accuracy, (a, b) => a > b);
     addCard('Accuracy', percent(summary.test_accuracy), best < 0 ? 'on test rows' : `on test rows; best ${percent(rounds.test_accuracy[best])}, round ${count(rounds.round[best])}`);
   }
-  if (summary.test_rmse !== undefined) addCard('Root mean squared error', significant(finite(summary.test_rmse) ?? NaN), 'on test rows');
+  if (summary.test_rmse !== undefined) addCard('Root mean squared error', significant(finite(summary.test_rmse) ?? NaN), `on test rows${judgement.guess === undefined ? '' : `; a guess has ${significant(judgement.guess)}`}`);
+  if (finite(attack?.targeted_success_rate) !== null) addCard('Success of the attack', percent(attack.targeted_success_rate), 'of the targeted rows');
+  if (summary.privacy) addCard('Epsilon', epsilonText(summary.privacy.epsilon), `for a ${summary.privacy.unit}; smaller is better`);
+  if (summary.train_loss === undefined && summary.speed_up !== undefined) addCard('Speed-up', significant(summary.speed_up), 'over one miner of median speed');
   if (summary.train_loss !== undefined) addCard('Training loss', significant(finite(summary.train_loss) ?? NaN), `after ${plural(summary.rounds, 'round')}`);
-  if (attack && finite(attack.accuracy_damage) !== null)
+  if (attack && !isByAuc && finite(attack.accuracy_damage) !== null)
     addCard('Cost of the attack', points(attack.accuracy_damage), attack.accuracy_damage < 0 ? 'more accuracy than without attackers' : 'of accuracy, compared with a run without attackers');
   addCard(isWall ? 'Time' : 'Simulated time', duration(summary.virtual_time_s),
       summary.rounds ? `${duration(summary.virtual_time_s / summary.rounds)} per round on average` : '');
@@ -102,7 +110,10 @@ function addAttack() {
   const columns = [{head: 'Run', cell: (row) => row.name},
                    {head: 'Aggregation rule', cell: (row) => row.aggregation, wide: true},
                    {head: 'Attacked', cell: (row) => row.attacked ? element('span', {class: 'dishonest'}, 'yes') : 'no', wide: true}];
-  const hasAccuracy = rows.some((row) => finite(row.test_accuracy) !== null);
+  const addFigure = (figure, key) => columns.push({head: capitalised(figure.label), number: true, cell: (row) => (finite(row[key]) === null ? '–' : writerOf(figure)(row[key]))});
+  if (isByAuc || summary.test_rmse !== undefined) addFigure(measure, isByAuc ? 'test_auc' : 'test_rmse');
+  if (attack.targeted_success_rate !== undefined) addFigure(data.figures['attack/targeted_success_rate'], 'targeted_success_rate');
+  const hasAccuracy = !isByAuc && rows.some((row) => finite(row.test_accuracy) !== null);
   if (hasAccuracy) {
     columns.push({head: 'Accuracy', cell: (row) => finite(row.test_accuracy) === null ? '–' : shareBar(row.test_accuracy, row.attacked ? (row.own ? 'run' : 'bad') : 'good')});
     columns.push({head: 'Cost of the attack', number: true, cell: (row) => {
@@ -124,6 +135,7 @@ function addRun() {
   byId('run-tables').append(table({caption: 'Settings', rows: facts, columns: [{head: 'Setting', cell: (row) => row[0]}, {head: 'Value', cell: (row) => row[1]}]}));
   byId('metrics').append(table({label: 'Metrics of the rounds', rows: data.metrics, columns: [
     {head: 'Column of rounds.csv', cell: (row) => element('code', {}, row.name)},
+    {head: 'Figure', cell: (row) => element('span', {title: data.figures[`rounds.csv/${row.name}`].meaning}, data.figures[`rounds.csv/${row.name}`].label)},
     {head: 'Over all rounds', cell: (row) => row.combined},
     {head: 'Value', number: true, cell: (row) => significant(row.value, 6)},
     {head: 'Unit', cell: (row) => row.unit}]}));
@@ -150,7 +162,9 @@ function fillFoot() {
 // All charts and tables, in order: their section, the condition under which they say something, and the function that adds them.
 // A section without any of them stays hidden.
 const kContents = [
-  ['learning', () => hasCurve('test_accuracy'), () => addCurve('Accuracy on test rows', 'test_accuracy', percent, (a, b) => a > b, 'best')],
+  ['learning', () => hasCurve('test_auc'), () => addCurve('AUC on test rows', 'test_auc', (x) => significant(x), (a, b) => a > b, 'best')],
+  ['learning', () => hasCurve('test_rmse'), () => addCurve('Error on test rows', 'test_rmse', (x) => significant(x), (a, b) => a < b, 'lowest')],
+  ['learning', () => !hasCurve('test_auc') && hasCurve('test_accuracy'), () => addCurve('Accuracy on test rows', 'test_accuracy', percent, (a, b) => a > b, 'best')],
   ['learning', () => hasCurve('train_loss'), () => addCurve('Training loss', 'train_loss', (x) => significant(x), (a, b) => a < b, 'lowest')],
   ['learning', () => hasCurve('test_accuracy') || hasCurve('train_loss'), addAxisSwitch],
   ['privacy', () => summary.privacy, addPrivacy],

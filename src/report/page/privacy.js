@@ -25,10 +25,9 @@ function addPrivacyCharts(privacy) {
 function addPrivacyTables(privacy) {
   const other = privacy.unprotected;
   if (other) {
-    const own = {...summary, records_read: privacy.records_read, membership_auc: privacy.membership_auc};
-    const kinds = [['Accuracy', 'test_accuracy', percent], ['Training loss', 'train_loss', significant], ['Rounds', 'rounds', count], ['Traffic', 'bytes', bytes], ['Simulated time', 'virtual_time_s', duration]];
-    if (privacy.records) kinds.push([`Records that the coordinator can read, of ${count(privacy.records)}`, 'records_read', count],
-                                    ['Right guesses whether a record was used for training, by the final model’s loss', 'membership_auc', percent]);
+    const own = {...summary, test_auc: summary.scores?.auc, records_read: privacy.records_read, membership_auc: privacy.membership_auc};
+    const paths = [summary.judgement.measure, 'train_loss', 'rounds', 'bytes', 'virtual_time_s', ...privacy.records ? ['privacy/records_read', 'privacy/membership_auc'] : []];
+    const kinds = [...new Set(paths)].map((path) => [capitalised(data.figures[path].label), path.replace('scores/', 'test_').replace('privacy/', ''), writerOf(data.figures[path])]);
     const write = (run, key, text) => finite(run[key]) === null ? '–' : text(run[key]);
     byId('privacy-tables').append(table({caption: 'With and without protection', rows: kinds.filter(([, key]) => finite(own[key]) !== null), columns: [
       {head: 'Quantity', cell: (row) => row[0]}, {head: 'This run', number: true, cell: ([, key, text]) => write(own, key, text)},

@@ -3,7 +3,6 @@
 'use strict';
 
 const kRowHeight = 34, kMostCurves = 12, kMostFields = 40;
-const kRunColumns = [['state', 'state'], ['test_accuracy', 'accuracy'], ['virtual_time_s', 'simulated time'], ['miners', 'miners'], ['seed', 'seed']];
 // These fields have columns of their own, or describe the run only for people.
 const kOwnColumns = new Set(['/seed', '/description', '/$schema']);
 
@@ -12,10 +11,16 @@ const selected = new Set(query.getAll('run'));
 const body = byId('runs').tBodies[0], rows = byId('rows'), filter = byId('filter');
 let sort = query.get('sort') || '-started';
 let runs = [], fields = {}, common = {};  // common: the config of one run, for the fields on which all agree
+let figures = {};  // the descriptions of the figures that a run may have, by their keys
 let ordered = [], shown = [], columns = [], comparisons = 0, loaded = null;
 let drawnRows = new Map();  // the rows that exist, by the id of their run
 
+// The columns that do not come from the configs, as [key, title].
+const runColumns = () => [['state', 'state'], ['outcome', 'outcome'], ...Object.entries(figures).map(([key, {label}]) => [key, label]),
+  ['real_time_s', 'real time'], ['miners', 'miners'], ['seed', 'seed']];
+
 const valueOf = (run, name) => {
+  if (name === 'virtual_time_s' || name === 'real_time_s') return (run.clock === 'wall') === (name === 'real_time_s') ? run.virtual_time_s : undefined;
   if (!name.startsWith('/')) return run[name] ?? undefined;
   if (!fields[name]) return run.digest ? valueAt(common, name) : undefined;
   const index = fields[name].of[run.index];
@@ -26,7 +31,9 @@ const textOf = (run, name) => {
   if (value === undefined) return '';
   if (name === 'state' && value === 'running') return run.round ? `round ${count(run.round)} of ${count(run.rounds_configured)}` : 'running';
   if (name === 'test_accuracy') return percent(value);
-  if (name === 'virtual_time_s') return duration(value);
+  if (name === 'outcome') return value.replaceAll('_', ' ');
+  if (name === 'real_time_s') return duration(value);
+  if (figures[name] && typeof value === 'number') return writerOf(figures[name])(value);
   return valueText(value);
 };
 
@@ -41,10 +48,10 @@ function remember() {
 // A term of the filter as a function of a run: a word, or a comparison such as test_accuracy>0.9.
 function termOf(word) {
   const [, name, comparison, text] = /^([^<>=]+)([<>]=?|=)(.+)$/.exec(word) || [];
-  const names = ['id', 'started', 'digest', 'rounds', 'train_loss', 'wall_time_s', ...kRunColumns.map(([key]) => key), ...Object.keys(fields)];
+  const names = ['id', 'started', 'digest', 'rounds', 'wall_time_s', ...runColumns().map(([key]) => key), ...Object.keys(fields)];
   const isCommon = name?.startsWith('/') && valueAt(common, name) !== undefined;
   const known = name && (names.find((key) => key === name || key.endsWith(`/${name}`)) ?? (isCommon ? name : null));
-  if (!known) return (run) => (run.text ??= [run.id, run.state, run.description, run.started, ...kRunColumns.map(([key]) => textOf(run, key)), ...Object.keys(fields).map((field) => valueOf(run, field))]
+  if (!known) return (run) => (run.text ??= [run.id, run.state, run.description, run.started, ...runColumns().map(([key]) => textOf(run, key)), ...Object.keys(fields).map((field) => valueOf(run, field))]
       .filter((value) => value !== undefined).map((value) => valueText(value)).join('\n').toLowerCase()).includes(word.toLowerCase());
   return (run) => {
     const value = valueOf(run, known);
@@ -123,25 +130,27 @@ function draw() {
   const terms = (filter.value.match(/(?:[^\s"]|"[^"]*"?)+/g) || []).map((word) => termOf(word.replaceAll('"', '')));
   shown = ordered.filter((run) => terms.every((passes) => passes(run)));
   const stored = shown.filter((run) => run.digest);  // running simulations have no fields yet
-  const varied = Object.keys(fields).filter((field) => !kOwnColumns.has(field) && stored.some((run) => fields[field].of[run.index] !== fields[field].of[stored[0].index]));
+  const varied = Object.keys(fields).filter((field) => !kOwnColumns.has(field) && !/\/\d+\/name$/.test(field) && stored.some((run) => fields[field].of[run.index] !== fields[field].of[stored[0].index]));
   // If there are too many, those that all runs have come first.
   const partial = new Set(varied.filter((field) => stored.some((run) => fields[field].of[run.index] < 0)));
   if (varied.length > kMostFields) varied.sort((a, b) => partial.has(a) - partial.has(b));
-  columns = [...kRunColumns.map(([key, title]) => ({key, title})), ...varied.slice(0, kMostFields).map((key) => ({key, title: fieldName(key)})), {key: 'started', title: 'started'}];
+  const isShown = ([key]) => key === 'state' || shown.some((run) => valueOf(run, key) !== undefined || (run.state === 'running' && ['test_accuracy', 'virtual_time_s'].includes(key)));
+  columns = [...runColumns().filter(isShown).map(([key, title]) => ({key, title})), ...varied.slice(0, kMostFields).map((key) => ({key, title: fieldName(key)})), {key: 'started', title: 'started'}];
   drawHead(varied.length - kMostFields);
   drawnRows.clear();
   drawRows();
 }
 
 // The hub reads each curve once, however often the selection changes.
-const curveOf = (run) => (run.curve ??= request(`curves?run=${encodeURIComponent(run.id)}`).then((response) => response.data));
+const curveOf = (run) => (run.points ??= request(`curves?run=${encodeURIComponent(run.id)}&y=${run.curve}`).then((response) => response.data));
 
 async function compare() {
   const ids = [...selected], drawn = ids.slice(0, kMostCurves), number = ++comparisons;
   byId('comparison').hidden = !ids.length;
   if (!ids.length) return drawCurves(byId('runs-chart'), byId('runs-key'), []);
   const chosen = drawn.map((id) => runs.find((run) => run.id === id)).filter((run) => run?.digest);
-  const measured = chosen.filter((run) => run.test_accuracy !== undefined), without = drawn.filter((id) => !measured.some((run) => run.id === id));
+  const column = chosen.find((run) => run.curve)?.curve ?? 'test_accuracy';
+  const measured = chosen.filter((run) => run.curve === column), without = drawn.filter((id) => !measured.some((run) => run.id === id));
   const responses = await Promise.all(measured.map(curveOf));
   const failure = responses.find((response) => !response.curves) ?? {};
   if (number !== comparisons) return undefined;  // the selection has changed meanwhile
@@ -149,8 +158,8 @@ async function compare() {
     const [colour, dash] = kCurveStyles[drawn.indexOf(curve.run)];
     const ranges = curve.low.map((low, i) => [...new Set([low, curve.high[i]])]);
     return {name: curve.run, colour, dash, x: ranges.flatMap((range, i) => range.map(() => curve.x[i])), y: ranges.flat()};
-  }));
-  byId('comparison-note').textContent = [failure.error, without.length && `No accuracy is stored for ${without.join(', ')}.`,
+  }), null, figures[column]);
+  byId('comparison-note').textContent = [failure.error, without.length && `No ${figures[column].label} is drawn for ${without.join(', ')}.`,
     ids.length > kMostCurves && `Only the first ${kMostCurves} of ${ids.length} selected runs are drawn.`].filter(Boolean).join(' ');
   const differing = Object.keys(fields).filter((field) => new Set(chosen.map((run) => fields[field].of[run.index])).size > 1);
   const table = byId('differences');
@@ -161,14 +170,24 @@ async function compare() {
   return undefined;
 }
 
+function showStudies(studies) {
+  const state = JSON.stringify(studies);
+  if (state === byId('studies').dataset.state) return;
+  byId('studies').dataset.state = state;
+  const link = ({id}) => element('a', {href: `api/runs/${encodeURIComponent(id)}/report.html`, target: '_blank', rel: 'noopener'}, id);
+  byId('studies').replaceChildren(...studies.length ? [table({caption: 'Studies', rows: studies.sort((a, b) => b.started.localeCompare(a.started)), columns: [{head: 'study', cell: link},
+    ...['kind', 'description', 'started'].map((key) => ({head: key, wide: key !== 'kind', cell: (study) => study[key]}))]})] : []);
+}
+
 async function load() {
   const {data: found} = await request('runs');
+  if (found.studies) showStudies(found.studies);
   const state = found.runs?.map((run) => `${run.id} ${run.state} ${run.digest}`).join() ?? loaded;
   if (state === loaded) return;
   const stored = found.runs.find((run) => run.digest);
   if (stored) common = (await request(`config?from=${encodeURIComponent(stored.id)}`)).data.config ?? {};
   loaded = state;
-  ({runs, fields} = found);
+  ({runs, fields, figures} = found);
   runs.forEach((run, index) => { run.index = index; });
   byId('folder').textContent = found.folder;
   sortRuns();
@@ -188,7 +207,7 @@ function showProgress(message) {
   if (!run || (message.state !== 'running' && run.state === 'running')) return load();
   if (run.state !== 'running') return;
   Object.assign(run, {round: message.round, virtual_time_s: message.virtual_time_s, test_accuracy: message.test_accuracy});
-  kRunColumns.forEach(([key], i) => drawnRows.get(run.id)?.cells[i + 2].replaceChildren(textOf(run, key)));
+  columns.forEach(({key}, i) => drawnRows.get(run.id)?.cells[i + 2].replaceChildren(textOf(run, key)));
 }
 
 function runsScreen() {

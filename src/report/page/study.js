@@ -4,21 +4,14 @@
 
 const kStyles = [['run', 'solid'], ['bad', 'dashed'], ['good', 'dotted'], ['third', 'mixed'], ['fourth', 'long'], ['fifth', 'solid']];
 
-// The name of a metric says how its values are written.
-const isShare = (name) => /accuracy|share|utilisation|efficiency|(success|error)_rate/.test(name) && !/damage/.test(name);
-function writerOf(name) {
-  if (isShare(name) || /damage/.test(name)) return finePercent;
-  if (/_s(@\d+)?$/.test(name)) return duration;
-  if (/bytes/.test(name)) return (x) => x < 0 ? `−${bytes(-x)}` : bytes(x);
-  return (x) => significant(x);
-}
+// Names from a sweep file, as words.
 const word = (name) => name.replace(/_s(@|$)/, '$1').replaceAll('_', ' ').replaceAll('/', ': ').replace('@', ', round ');
 const heading = (name) => word(name)[0].toUpperCase() + word(name).slice(1);
 
-// The ends of the axis for a metric. Intervals do not extend it to values that the metric cannot have.
-function axisEnds(name, values) {
-  const isSigned = /damage|gain|profit|correlation/.test(name) || values.some((y) => y < 0);
-  return {isShare: isShare(name) && values.every((y) => y >= 0 && y <= 1 + 1e-9), least: isSigned ? undefined : 0};
+// The ends of the axis for a figure. Intervals do not extend it to values that the figure cannot have.
+function axisEnds({unit}, values) {
+  const isSigned = unit.startsWith('signed') || values.some((y) => y < 0);
+  return {isShare: ['share', 'score'].includes(unit) && values.every((y) => y >= 0 && y <= 1 + 1e-9), least: isSigned ? undefined : 0};
 }
 
 // Legend entries that show a line, without the marks of its points.

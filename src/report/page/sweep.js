@@ -11,6 +11,9 @@ const shownCells = axes.reduce((product, one) => product * one.labels.length, 1)
 const strides = axes.map((_, i) => axes.slice(i + 1).reduce((product, one) => product * one.labels.length, 1));
 const pointOf = (cell, i) => Math.floor(cell / strides[i]) % axes[i].labels.length;
 const at = (measure, column, cell) => measure[column] ? finite(measure[column][cell]) : null;
+const figureOf = (measure) => data.figures[measure.figure];
+const labelOf = (measure) => (measure.has_own_name ? word(measure.name) : figureOf(measure).label);
+const titleOf = (measure) => capitalised(labelOf(measure));
 
 const unitWriters = {'bit/s': (x) => withPrefix(x, 'bit/s'), 'flop/s': (x) => withPrefix(x, 'flop/s'), flop: (x) => withPrefix(x, 'flop'), s: duration, B: bytes, share: finePercent};
 const writeValue = (one) => unitWriters[one.unit] || ((x) => significant(x, 4));
@@ -27,23 +30,23 @@ function layout() {
 const missingNote = (means) => (means.includes(null) ? ` Not measured, and left empty: ${plural(means.filter((y) => y === null).length, 'cell')}.` : '');
 
 function curveChart(id, measure, {x, lines}, fixed, title) {
-  const along = axes[x], write = writerOf(measure.name), numeric = Boolean(along.numbers);
+  const along = axes[x], write = writerOf(figureOf(measure)), numeric = Boolean(along.numbers);
   const log = numeric && isWide(along.numbers, 30);
   const series = (lines === undefined ? [0] : axes[lines].labels.map((_, k) => k)).map((k) => ({
-    name: lines === undefined ? word(measure.name) : `${word(axes[lines].name)}: ${axes[lines].labels[k]}`, colour: kStyles[k % kStyles.length][0],
+    name: lines === undefined ? labelOf(measure) : `${word(axes[lines].name)}: ${axes[lines].labels[k]}`, colour: kStyles[k % kStyles.length][0],
     ...(numeric ? {dash: kStyles[k % kStyles.length][1], symbol: along.labels.length > 60 ? 'none' : 'circle'} : {symbol: kSymbols[k % kSymbols.length]}),
     points: along.labels.map((label, j) => {
       const cell = fixed + j * strides[x] + (lines === undefined ? 0 : k * strides[lines]);
       return {x: numeric ? along.numbers[j] : j, y: at(measure, 'mean', cell), low: at(measure, 'student_low', cell), high: at(measure, 'student_high', cell)};
-    }),
+    }).sort((a, b) => a.x - b.x),
   }));
   const all = series.flatMap((one) => one.points.filter((p) => p.y !== null).map((p) => ({...p, name: one.name})));
-  const means = series.flatMap((one) => one.points.map((p) => p.y)), ends = axisEnds(measure.name, means);
+  const means = series.flatMap((one) => one.points.map((p) => p.y)), ends = axisEnds(figureOf(measure), means);
   if (!varies(means)) return addFlat(id, title, means, write);
   const label = (p) => `${write(p.y)} at ${word(along.name)} ${along.labels[numeric ? along.numbers.indexOf(p.x) : p.x]}${lines === undefined ? '' : `, ${p.name}`}`;
   const least = all.reduce((a, b) => (b.y < a.y ? b : a)), most = all.reduce((a, b) => (b.y > a.y ? b : a));
   const logY = isWide(all.map((p) => p.y), 100);
-  addChart(id, {title, name: title === heading(measure.name) ? title : `${heading(measure.name)}, ${title}`, quantity: word(measure.name),
+  addChart(id, {title, name: title === titleOf(measure) ? heading(measure.name) : `${heading(measure.name)}, ${title}`, quantity: labelOf(measure),
     key: numeric ? lineKeys(series) : series, rows: numeric ? 0 : along.labels.length * Math.max(1.6, series.length * 0.7),
     gist: `From ${label(least)} to ${label(most)}.${logY ? ' Logarithmic scale.' : ''}${missingNote(means)}`,
     option: (colours) => numeric ?
@@ -52,13 +55,13 @@ function curveChart(id, measure, {x, lines}, fixed, title) {
 }
 
 function heatMap(id, measure, [down, across], fixed, title) {
-  const write = writerOf(measure.name), cells = [];
+  const write = writerOf(figureOf(measure)), cells = [];
   axes[down].labels.forEach((_, r) => axes[across].labels.forEach((_, c) => cells.push([c, r, at(measure, 'mean', fixed + r * strides[down] + c * strides[across])])));
   const known = cells.filter((cell) => cell[2] !== null);
   const means = cells.map((cell) => cell[2]);
   if (!varies(means)) return addFlat(id, title, means, write);
   const name = (cell) => `${write(cell[2])} at ${axes[across].name} ${axes[across].labels[cell[0]]}, ${axes[down].name} ${axes[down].labels[cell[1]]}`;
-  addChart(id, {title, square: true, gist: `Mean values, from ${name(known.reduce((a, b) => (b[2] < a[2] ? b : a)))} to ${name(known.reduce((a, b) => (b[2] > a[2] ? b : a)))}.${missingNote(means)}`,
+  addChart(id, {title, name: heading(measure.name), square: true, gist: `Mean values, from ${name(known.reduce((a, b) => (b[2] < a[2] ? b : a)))} to ${name(known.reduce((a, b) => (b[2] > a[2] ? b : a)))}.${missingNote(means)}`,
     option: (colours) => heatOption(colours, {columns: axes[across].labels, rows: axes[down].labels, cells, xName: word(axes[across].name), yName: word(axes[down].name), write})});
 }
 
@@ -77,10 +80,10 @@ function addMeasures() {
   const along = word(axes[plan.x].name);
   const common = panels.length === 1 || asHeatMap ? addPart('metrics', asHeatMap ? 'Every cell' : `By ${along}`) : '';
   measures.forEach((measure, place) => {
-    if (asHeatMap) return heatMap(common, measure, long, 0, heading(measure.name));
-    if (common) return curveChart(common, measure, plan, 0, heading(measure.name));
+    if (asHeatMap) return heatMap(common, measure, long, 0, titleOf(measure));
+    if (common) return curveChart(common, measure, plan, 0, titleOf(measure));
     const note = panels.length > kMostPanels ? `The charts show the first ${kMostPanels} of ${count(panels.length)} combinations of ${plan.panels.map((i) => word(axes[i].name)).join(' and ')}; the table below has all.` : '';
-    const id = addPart(`metric-${place}`, `${heading(measure.name)} by ${along}`, note);
+    const id = addPart(`metric-${place}`, `${titleOf(measure)} by ${along}`, note);
     for (const [cell, text] of panels.slice(0, kMostPanels)) curveChart(id, measure, plan, cell, text.join(', '));
   });
 }
@@ -95,7 +98,7 @@ function commandOf(cell) {
 }
 
 function cellTable(measure, limit) {
-  const write = writerOf(measure.name);
+  const write = writerOf(figureOf(measure));
   const columns = axes.map((one, i) => ({head: word(one.name), cell: (cell) => one.labels[pointOf(cell, i)],
                                          by: (cell) => one.numbers ? one.numbers[pointOf(cell, i)] : pointOf(cell, i)}));
   const number = (head, column, writer, wide = false) => measure[column] && columns.push({head, number: true, wide, by: (cell) => at(measure, column, cell),
@@ -109,6 +112,7 @@ function cellTable(measure, limit) {
   number('Difference from the baseline', 'difference', (x) => (x > 0 ? '+' : '') + write(x));
   interval('95 % interval of the difference', 'difference_student');
   number('Seeds', 'count', count, true);
+  if (data.failures.some(Boolean)) columns.push({head: 'Failures', cell: (cell) => data.failures[cell] || '–', by: (cell) => data.failures[cell]});
   columns.push({head: 'Run', wide: true, onScreen: true, cell: commandOf});
   return sortableTable({columns, limit, label: word(measure.name), rows: Array.from({length: shownCells}, (_, cell) => cell), rowClass: (cell) => data.cell[cell] === data.baseline_cell ? 'own' : ''});
 }
@@ -118,7 +122,7 @@ function addTables() {
   details.append(element('p', {}, `Mean over the seeds with its intervals, and the paired difference from the baseline (${data.baseline}, in bold). Click a column head to sort. ` +
       'summary.csv has all of these values, and sweep.csv has every run. The command in the last column repeats the run of a cell with the first seed.'));
   const choice = element('select', {id: 'measure-choice', 'aria-label': 'Measure'});
-  measures.forEach((measure, i) => choice.append(element('option', {value: String(i)}, word(measure.name))));
+  measures.forEach((measure, i) => choice.append(element('option', {value: String(i)}, labelOf(measure))));
   const place = element('div'), more = element('button', {type: 'button', class: 'more'}, 'Show more');
   let limit = kRowsAtOnce;
   const draw = () => {
@@ -133,9 +137,20 @@ function addTables() {
   draw();
 }
 
+// The ends of the first metric over the cells in which no run failed, and the number of the other cells.
+function addCards() {
+  const [measure] = measures, figure = figureOf(measure), cells = Array.from({length: shownCells}, (_, cell) => cell);
+  const mean = (cell) => at(measure, 'mean', cell), nameOf = (cell) => axes.map((one, i) => `${word(one.name)} ${one.labels[pointOf(cell, i)]}`).join(', ');
+  const ranked = cells.filter((cell) => !data.failures[cell] && mean(cell) !== null).sort((a, b) => (figure.sign || 1) * (mean(b) - mean(a)));
+  const ends = data.first_metric_fits ? [...new Set([ranked[0], last(ranked)])].filter((cell) => cell !== undefined) : [];
+  const names = figure.sign ? ['Best', 'Worst'] : ['Highest', 'Lowest'];
+  ends.forEach((cell, i) => addCard(`${names[i]} ${labelOf(measure)}`, writerOf(figure)(mean(cell)), nameOf(cell)));
+  const failed = cells.filter((cell) => data.failures[cell]);
+  addCard('Cells with failed runs', `${count(failed.length)} of ${count(shownCells)}`, failed.length ? `${nameOf(failed[0])}: ${data.failures[failed[0]]}` : '');
+}
+
 fillHead({title: data.title, kicker: ['sweep', `${plural(data.runs, 'run')}`, `seeds from ${data.first_seed}`], story: data.story, notice: data.notice});
-addCard('Cells', count(data.cells_total), axes.map((one) => `${count(one.total)} × ${word(one.name)}`).join(', ') || 'no axis');
-addCard('Seeds', count(data.repetitions), 'the same in every cell');
+addCards();
 addMeasures();
 addTables();
 fillStudyConfig('The sweep file, default values included');

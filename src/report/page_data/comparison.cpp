@@ -83,6 +83,15 @@ void write_summary_numbers(JsonTextWriter& json, const StoredRun& run) {
   json.end_object();
 }
 
+std::set<std::string> figure_paths(const std::vector<StoredRun>& runs) {
+  std::set<std::string> paths;
+  for (const protocol::Metric& metric : protocol::round_metrics())
+    paths.insert(fmt::format("rounds.csv/{}", metric.name));
+  for (const StoredRun& run : runs)
+    for (SummaryNumber& number : summary_numbers(run.summary)) paths.insert(std::move(number.path));
+  return paths;
+}
+
 }  // namespace
 
 std::vector<std::string> names_of(const std::vector<StoredRun>& runs) {
@@ -122,11 +131,16 @@ void render_comparison(std::ostream& out, const std::vector<StoredRun>& runs, co
     members.text("allocation", runs[i].result.summary.allocation);
     members.text("aggregation", runs[i].result.summary.aggregation);
     members.flag("interrupted", runs[i].result.summary.interrupted);
+    members.flag("usable", experiment::judge(runs[i].result.summary).is_usable());
     write_summary_numbers(json, runs[i]);
     write_rounds(json, runs[i], std::clamp(kRoundsOfAllRuns / runs.size(), kLeastRoundsOfARun, kMostRoundsOfARun));
     json.end_object();
   }
   json.end_array();
+  const experiment::Measure measure = experiment::judge(runs.front().result.summary).measure;
+  members.text("measure", path_of(measure));
+  members.text("measure_column", column_of(measure));
+  write_page_figures(json, figure_paths(runs));
   const std::vector<ConfigDifference> differences = differences_of(runs);
   members.count("differences_total", differences.size());
   json.key("differences");

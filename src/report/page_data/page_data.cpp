@@ -9,6 +9,7 @@
 
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/shares.hpp"
+#include "report/text/judgement_words.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -49,7 +50,7 @@ void write_rounds(JsonTextWriter& json, const RunResult& result) {
   members.counts("round", numbers);
   column("time_s", "virtual_time_s");
   for (const char* metric : {"duration_s", "last_compute_s", "bytes", "train_loss", "test_accuracy", "reward_gini",
-                             "stake_gini", "commit_latency_s", "epsilon"})
+                             "stake_gini", "commit_latency_s", "epsilon", "test_auc", "test_rmse"})
     column(metric, metric);
   json.end_object();
 
@@ -91,6 +92,21 @@ void write_metrics(JsonTextWriter& json, const experiment::Summary& summary) {
     json.end_object();
   }
   json.end_array();
+}
+
+// The figures that the page's scripts name by their descriptions.
+std::set<std::string> shown_figures(const experiment::Summary& summary, const experiment::Judgement& judgement) {
+  std::set<std::string> paths{std::string{path_of(judgement.measure)},
+                              "train_loss",
+                              "rounds",
+                              "bytes",
+                              "virtual_time_s",
+                              "privacy/records_read",
+                              "privacy/membership_auc",
+                              "attack/targeted_success_rate"};
+  for (std::size_t i = 0; i < summary.metrics.size(); ++i)
+    if (summary.metrics[i]) paths.insert("rounds.csv/" + std::string{protocol::round_metrics()[i].name});
+  return paths;
 }
 
 struct Shares {
@@ -257,7 +273,10 @@ std::string page_data(const RunResult& result, std::string_view resolved_config,
   write_summary(json, result.summary);
   write_page_answer(json, answer_of(result));
   members.texts("story", describe(result));
-  if (result.summary.attack) members.text("attack_cost", attack_cost(*result.summary.attack));
+  if (result.summary.attack) members.text("attack_cost", fitting_attack_cost(result.summary));
+  const experiment::Judgement judgement = experiment::judge(result.summary);
+  members.text("outcome", outcome_words(judgement.outcome));
+  write_page_figures(json, shown_figures(result.summary, judgement));
   write_rounds(json, result);
   write_metrics(json, result.summary);
   write_lorenz(json, shares);

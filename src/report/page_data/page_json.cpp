@@ -3,6 +3,7 @@
 
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/json_members.hpp"
+#include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/result_members.hpp"
 
 #include <cstddef>
@@ -25,6 +26,23 @@ void write_page_answer(config::JsonWriter& json, const Answer& answer) {
   JsonMembers members{json};
   members.text("answer", answer.text);
   members.text("answer_basis", answer.basis);
+}
+
+void write_page_figures(config::JsonWriter& json, const std::set<std::string>& paths) {
+  JsonMembers members{json};
+  json.key("figures");
+  json.begin_object();
+  for (const std::string& path : paths) {
+    const ResultFigure figure = figure_of(path);
+    json.key(path);
+    json.begin_object();
+    members.text("label", figure.label);
+    members.text("unit", name_of(figure.unit));
+    members.number("sign", figure.better == Better::neither ? 0.0 : figure.better == Better::higher ? 1.0 : -1.0);
+    members.text("meaning", figure.meaning);
+    json.end_object();
+  }
+  json.end_object();
 }
 
 void write_page_config(config::JsonWriter& json, std::string_view text) {

@@ -6,6 +6,7 @@
 #include "stakemine/experiment/result.hpp"
 #include "stakemine/report/manifest.hpp"
 
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -18,6 +19,8 @@ void write_timeline(config::JsonWriter& json, const experiment::Timeline& timeli
 
 /// Writes the answer with which the page begins, as members of the object that is open.
 void write_page_answer(config::JsonWriter& json, const Answer& answer);
+/// Writes the member "figures": an object with the description of each of these paths (result_figures.hpp).
+void write_page_figures(config::JsonWriter& json, const std::set<std::string>& paths);
 /// Writes the text of the config, or its first 256 kB, as members of the object that is open.
 void write_page_config(config::JsonWriter& json, std::string_view text);
 /// Writes the build, the time and the command that created the page, also as members of the open object.

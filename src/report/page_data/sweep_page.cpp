@@ -5,6 +5,7 @@
 #include "stakemine/report/sweep_report.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/answer/sweep_ranking.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/page_data/shares.hpp"
@@ -89,7 +90,8 @@ void write_axes(JsonTextWriter& json, const Sweep& sweep, const Shown& shown) {
   json.end_array();
 }
 
-void write_measure(JsonTextWriter& json, const StudyResult& result, const Shown& shown, std::size_t measure) {
+void write_measure(JsonTextWriter& json, const SweepReport& report, const Shown& shown, std::size_t measure) {
+  const StudyResult& result = report.result;
   using Get = std::function<std::optional<double>(const MeasureSummary&)>;
   const auto column = [&](std::string_view name, const Get& get) {
     const auto has = [&](std::uint64_t cell) { return get(result.summary(cell, measure)).has_value(); };
@@ -112,6 +114,11 @@ void write_measure(JsonTextWriter& json, const StudyResult& result, const Shown&
   JsonMembers members{json};
   json.begin_object();
   members.text("name", result.measures[measure]);
+  const study::MetricConfig& metric = report.sweep->sweep_config().metrics.at(measure);
+  members.text("figure", figure_path_of(metric));
+  // A label does not tell the elements of a list apart, nor the rounds of a column.
+  members.flag("has_own_name",
+               !metric.name.empty() || metric.round || pattern_of(metric.field).find('*') != std::string::npos);
   column("count", [](const MeasureSummary& s) { return std::optional{static_cast<double>(s.count)}; });
   column("mean", if_any(&MeasureSummary::mean));
   column("median", if_any(&MeasureSummary::median));
@@ -141,6 +148,19 @@ std::vector<std::string> story(const SweepReport& report, const Shown& shown) {
   if (const std::uint64_t failures = failure_count(result); failures > 0)
     sentences.push_back(fmt::format("{} failed (failures.csv).", plural(failures, "run")));
   return sentences;
+}
+
+// Says for each cell how its runs failed; the text is empty if none did.
+void write_failures(JsonTextWriter& json, const SweepReport& report, const Shown& shown) {
+  const JudgedSweep judged{report};
+  std::vector<std::string> texts;
+  for (const std::uint64_t cell : shown.cells) {
+    const FailedRuns failures = failed_runs_of(judged, cell);
+    texts.push_back(failures.failed > 0 ? failures.text() : "");
+  }
+  JsonMembers members{json};
+  members.texts("failures", texts);
+  members.flag("first_metric_fits", judged.replacement().empty());
 }
 
 // Writes the command that repeats a cell's run with the first seed.
@@ -183,8 +203,12 @@ void render_sweep_page(std::ostream& out, const SweepReport& report, const Manif
   json.key("measures");
   json.begin_array();
   for (std::size_t measure = 0; measure < result.measures.size(); ++measure)
-    write_measure(json, result, shown, measure);
+    write_measure(json, report, shown, measure);
   json.end_array();
+  std::set<std::string> paths;
+  for (const study::MetricConfig& metric : sweep.sweep_config().metrics) paths.insert(figure_path_of(metric));
+  write_page_figures(json, paths);
+  write_failures(json, report, shown);
   write_commands(json, report, shown);
   std::ostringstream config;
   JsonTextWriter config_json{config, config::Layout::indented};

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/json.hpp"
 #include "stakemine/report/json_members.hpp"
+#include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/whatif.hpp"
 
 #include "report/page_data/page_json.hpp"
@@ -36,6 +37,16 @@ void write_answer(config::JsonWriter& json, const TargetAnswer& answer) {
   members.number("test_accuracy", answer.test_accuracy);
   json.key("time_to_target_s");
   answer.time_to_target_s ? json.number(*answer.time_to_target_s) : json.null();
+  const ResultFigure figure = figure_of(path_of(answer.judgement.measure));
+  json.key("measure");
+  json.begin_object();
+  members.text("path", figure.path);
+  members.text("label", figure.label);
+  members.text("unit", name_of(figure.unit));
+  members.number("value", answer.judgement.value);
+  json.end_object();
+  if (!answer.problem.empty()) members.text("problem", answer.problem);
+  if (!answer.warning.empty()) members.text("warning", answer.warning);
   json.key("curve");
   json.begin_object();
   members.numbers("x", with_digits(answer.time_s, 5));
@@ -79,6 +90,12 @@ void WhatIf::write_page(std::ostream& out, const Manifest& manifest) const {
     for (std::size_t trial = first; trial < first + question_.seeds; ++trial)
       answers_[trial].time_to_target_s ? json.number(*answers_[trial].time_to_target_s) : json.null();
     json.end_array();
+    if (answers_[first].judgement.measure != experiment::Measure::accuracy) {
+      std::vector<double> values;
+      for (std::size_t trial = first; trial < first + question_.seeds; ++trial)
+        if (const auto value = answers_[trial].judgement.value) values.push_back(*value);
+      members.numbers("values", with_digits(values, 5));
+    }
     json.end_object();
   }
   json.end_array();

@@ -4,9 +4,11 @@
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/nearest_name.hpp"
+#include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/tables.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <limits>
 #include <string_view>
 
@@ -47,61 +49,23 @@ std::string without_slash(const std::string& field) {
   return field.starts_with('/') ? field.substr(1) : field;
 }
 
-// The paths of a summary in which every optional part is present: the names that a metric may have.
-std::vector<std::string> legal_fields() {
-  experiment::Summary full;
-  full.rounds_kept = full.train_loss = full.test_accuracy = full.test_rmse = full.speed_up = full.compute_utilisation =
-      0;
-  full.time_to_target_s = full.bytes_to_target = std::optional{0.0};
-  full.hub.emplace();
-  full.round_time.emplace();
-  full.faults.emplace();
-  full.money.stakes_moved = true;
-  constexpr std::size_t kValidatorGroups = 6;
-  full.consensus.emplace().groups.resize(kValidatorGroups);
-  for (std::optional<double>& metric : full.metrics) metric = 0;
-  for (experiment::ValidatorGroupReport& group : full.consensus->groups) group.pay_against_honest = 0;
-  full.money.groups.resize(kValidatorGroups);
-  full.scores.emplace().figures.auc = 0;
-  full.splitting.resize(kValidatorGroups);
-  for (experiment::SplitGain& split : full.splitting)
-    split.work = split.say = split.pay = experiment::SplitGain::Gain{.mean = 0, .standard_error = 0};
-  auto& quorum = full.quorum.emplace();
-  quorum.latency_mean_s = quorum.latency_median_s = quorum.latency_largest_s = 0;
-  auto& verification = full.verification.emplace();
-  verification.caught_share = verification.error_rate = verification.wrong_share = 0;
-  auto& reputation = full.reputation.emplace();
-  reputation.honest = reputation.dishonest = 0;
-  auto& privacy = full.privacy.emplace();
-  privacy.epsilon_at_mean_rate = privacy.budget = privacy.membership_auc = 0;
-  constexpr std::size_t kPhases = 4;
-  privacy.phases.resize(kPhases);
-  auto& unprotected = privacy.unprotected.emplace();
-  unprotected.test_accuracy = unprotected.test_auc = unprotected.train_loss = unprotected.membership_auc = 0;
-  full.money.contribution_error = 0;
-  for (auto* agreement : {&full.money.pay_work, &full.money.pay_stake, &full.money.pay_contribution})
-    agreement->emplace();
-  full.attack.emplace();
-  full.attack->accuracy_damage = full.attack->loss_damage = 0;
-  full.attack->targeted_success_rate = full.attack->let_through = 0;
-  full.attack->rejected_share = full.attack->honest_rejected_share = 0;
-  constexpr std::size_t kBaselines = 4;
-  full.attack->baselines.resize(kBaselines);
-  for (experiment::Baseline& baseline : full.attack->baselines) baseline.train_loss = baseline.test_accuracy = 0;
-  config::ValueBuilder builder;
-  write_summary(builder, full);
-  std::vector<std::string> paths;
-  for (SummaryNumber& number : summary_numbers(builder.take())) paths.push_back(std::move(number.path));
-  return paths;
+// Suggests a name with few other letters or, for "test_auc", the shortest path that ends with its last word.
+std::optional<std::string_view> similar_path(const std::string& name, std::span<const std::string_view> legal) {
+  if (const auto near = nearest_name(pattern_of(name), legal)) return near;
+  std::optional<std::string_view> shortest;
+  for (const std::string& end : {"/" + name, "/" + name.substr(name.find_last_of("_/") + 1), "_" + name})
+    for (const std::string_view path : legal)
+      if (path.ends_with(end) && !path.starts_with("metrics/") && (!shortest || path.size() < shortest->size()))
+        shortest = path;
+  return shortest;
 }
 
-void check_name(const std::string& name, std::span<const std::string_view> legal, const std::string& place,
-                std::string_view kind) {
-  if (std::ranges::find(legal, name) != legal.end()) return;
-  const auto near = nearest_name(name, legal);
-  throw UserError(
-      fmt::format("{}: no {} \"{}\"; {}", place, kind, name,
-                  near ? fmt::format("did you mean \"{}\"?", *near) : "expected " + quoted_list(legal, 60)));
+[[noreturn]] void refuse_name(const std::string& name, std::span<const std::string_view> legal,
+                              const std::string& place, std::string_view kind) {
+  const auto near = similar_path(name, legal);
+  throw UserError(fmt::format("{}: no {} \"{}\"; {}`stakemine list results` describes all{}", place, kind, name,
+                              near ? fmt::format("did you mean \"{}\"? ", *near) : "",
+                              near && near->find('*') != std::string_view::npos ? "; write an index for *" : ""));
 }
 
 void check(const MetricConfig& metric, const std::string& place) {
@@ -112,14 +76,14 @@ void check(const MetricConfig& metric, const std::string& place) {
       if (column.is_named(metric.column)) return;
       columns.push_back(column.name);
     }
-    check_name(metric.column, columns, place, "column of rounds.csv");
-    return;
+    if (metric.column == "round") return;
+    refuse_name(metric.column, columns, place, "column of rounds.csv");
   }
   if (without_slash(metric.field) == "wall_time_s")
     throw UserError(fmt::format("{}: wall_time_s is no result of the simulation; see times.csv", place));
-  static const std::vector<std::string> fields = legal_fields();
-  check_name(without_slash(metric.field), std::vector<std::string_view>(fields.begin(), fields.end()), place,
-             "number of summary.json");
+  const std::vector<std::string_view> legal(summary_patterns().begin(), summary_patterns().end());
+  if (metric.field.find('*') != std::string::npos || std::ranges::find(legal, pattern_of(metric.field)) == legal.end())
+    refuse_name(without_slash(metric.field), legal, place, "number of summary.json");
 }
 
 std::string name_of(const MetricConfig& metric) {
@@ -168,6 +132,37 @@ std::vector<std::optional<double>> Metrics::measure(const RunResult& result) con
     values.push_back(found == numbers.end() ? std::nullopt : std::optional{found->value});
   }
   return values;
+}
+
+std::vector<std::optional<double>> Metrics::record(const RunResult& result) const {
+  std::vector<std::optional<double>> values = measure(result);
+  const experiment::Judgement judgement = experiment::judge(result.summary);
+  const auto& rows = result.summary.test_rows;
+  values.insert(values.end(), {static_cast<double>(judgement.outcome), static_cast<double>(judgement.measure),
+                               judgement.value, rows ? std::optional{rows->most_frequent_class} : std::nullopt});
+  return values;
+}
+
+TrialJudgement judgement_in(const std::vector<std::optional<double>>& values, std::size_t metrics) {
+  constexpr std::size_t kValuesOfJudgement = 4;
+  const auto code = [&](std::size_t place, auto last) {
+    const double number = values[metrics + place].value_or(0);
+    return number >= 0 && number <= static_cast<double>(last) ? static_cast<decltype(last)>(number) : last;
+  };
+  TrialJudgement judgement;
+  if (values.size() >= metrics + kValuesOfJudgement) {
+    judgement = {.outcome = code(0, experiment::Outcome::completed),
+                 .measure = code(1, experiment::Measure::rmse),
+                 .value = values[metrics + 2],
+                 .guess_accuracy = values[metrics + 3]};
+  } else if (!values.empty() && std::isnan(values.front().value_or(0))) {
+    judgement.outcome = experiment::Outcome::diverged;
+  }
+  return judgement;
+}
+
+std::string figure_path_of(const MetricConfig& metric) {
+  return metric.column.empty() ? without_slash(metric.field) : "rounds.csv/" + metric.column;
 }
 
 std::vector<SummaryNumber> summary_numbers(const config::Value& summary) {

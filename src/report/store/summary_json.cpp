@@ -2,12 +2,15 @@
 #include "stakemine/report/result_members.hpp"
 #include "stakemine/report/tables.hpp"
 
+#include "report/store/judgement_members.hpp"
+
 namespace stakemine::report {
 
 void write_summary(config::JsonWriter& json, const experiment::Summary& summary) {
   MembersWriter io{json};
   json.begin_object();
   members_of(io, summary);
+  judgement_members_of(io, experiment::judge(summary));
   json.end_object();
 }
 

@@ -3,6 +3,7 @@
 
 #include "stakemine/report/wording.hpp"
 
+#include "report/text/judgement_words.hpp"
 #include "report/text/privacy_words.hpp"
 
 #include <algorithm>
@@ -56,7 +57,10 @@ class Lines {
     std::string_view text = safe;
     std::size_t column = indent;
     while (!text.empty()) {
-      const std::size_t end = text.find(' ');
+      // An option stays on one line with its value, so that it can be copied.
+      constexpr std::string_view kOption = "--set ";
+      const std::size_t option = text.substr(0, kOption.size() + 1).find(kOption);
+      const std::size_t end = text.find(' ', option == std::string_view::npos ? 0 : option + kOption.size());
       const std::string_view word = text.substr(0, end);
       if (column > indent && column + word.size() > kLineWidth + 2) {
         text_ += '\n';
@@ -101,15 +105,19 @@ std::string scores_text(const learning::ClassifierScores& scores) {
       fmt::format("sensitivity {}, specificity {}, precision {}, F1 {}", format_percent(figures.sensitivity),
                   format_percent(figures.specificity), format_percent(figures.precision), format_percent(figures.f1));
   if (figures.auc) text += fmt::format(", AUC {:.3f}", *figures.auc);
-  return text + (scores.positive.empty() ? fmt::format("; means over {} classes", scores.classes.size())
-                                         : fmt::format(" for \"{}\"", scores.positive));
+  text += scores.positive.empty() ? fmt::format("; means over {} classes", scores.classes.size())
+                                  : fmt::format(" for \"{}\"", scores.positive);
+  if (scores.predicted_rate && scores.observed_rate)
+    text += fmt::format("; mean predicted risk {}, observed {}", format_percent(*scores.predicted_rate),
+                        format_percent(*scores.observed_rate));
+  return text;
 }
 
 std::string attack_text(const Summary& summary) {
   const AttackReport& attack = *summary.attack;
   std::string behaviors;
   for (const std::string& behavior : attack.behaviors) behaviors += (behaviors.empty() ? "" : ", ") + behavior;
-  const std::string cost = attack_cost(attack);
+  const std::string cost = fitting_attack_cost(summary);
   std::string text =
       fmt::format("{} of {} ({}), with {} of the stake, {} of the assigned work and {} of the aggregation weight{}",
                   format_count(attack.attackers), plural(summary.miners, "miner"), behaviors,
@@ -124,18 +132,21 @@ std::string attack_text(const Summary& summary) {
   return text;
 }
 
-std::string baselines_text(const AttackReport& attack) {
+std::string baselines_text(const Summary& summary) {
   std::string text;
   // The first baseline is this run, whose results are in the lines above.
-  for (std::size_t i = 1; i < attack.baselines.size(); ++i) {
-    const Baseline& other = attack.baselines[i];
-    if (!text.empty()) text += "; ";
-    text += other.name;
-    if (other.test_accuracy) {
-      text += " " + format_percent(*other.test_accuracy);
-    } else if (other.train_loss) {
-      text += " loss " + format_significant(*other.train_loss);
+  for (std::size_t i = 1; i < summary.attack->baselines.size(); ++i) {
+    const Baseline& other = summary.attack->baselines[i];
+    const experiment::Judgement judgement = experiment::judge(summary, other);
+    text += (text.empty() ? "" : "; ") + other.name;
+    if (!judgement.value) {
+      if (!judgement.is_usable()) text += fmt::format(" {}", outcome_words(judgement.outcome));
+      continue;
     }
+    if (judgement.measure != experiment::Measure::accuracy) text += " " + measure_label(judgement);
+    text += " " + plain_measure_text(judgement);
+    if (judgement.attack_success)
+      text += fmt::format(" (the attack succeeds on {})", format_percent(*judgement.attack_success));
   }
   return text;
 }
@@ -243,7 +254,10 @@ std::string dead_end(const Summary& summary) {
 std::string terminal_text(const Answer& answer) {
   Lines lines;
   lines.paragraph(answer.text);
-  if (!answer.basis.empty()) lines.paragraph(answer.basis);
+  if (!answer.basis.empty()) {
+    lines.title("");
+    lines.paragraph(answer.basis);
+  }
   return lines.take() + '\n';
 }
 
@@ -258,15 +272,10 @@ std::string closing_summary(const RunResult& result, const std::filesystem::path
   if (summary.scores) lines.add("predictions", scores_text(*summary.scores));
   if (!summary.holders.empty())
     lines.add("by miner", "see miners.csv and the page; a figure from a few dozen test rows says little");
-  if (summary.rounds_without_update > 0)
-    lines.add("no update", fmt::format("in {} {}: {}", plural(summary.rounds_without_update, "round"),
-                                       summary.rounds_without_update > rounds_given_up(summary)
-                                           ? "the aggregation rule had no result"
-                                           : "secure aggregation gave up",
-                                       summary.last_refusal));
+  if (summary.rounds_without_update > 0) lines.add("no update", unchanged_rounds(summary));
   if (summary.attack) {
     lines.add("attackers", attack_text(summary));
-    if (summary.attack->baselines.size() > 1) lines.add("compare", baselines_text(*summary.attack));
+    if (summary.attack->baselines.size() > 1) lines.add("compare", baselines_text(summary));
   }
   if (summary.privacy) {
     const auto add = [&](std::string_view label, const std::string& text) {

@@ -3,6 +3,8 @@
 
 #include "stakemine/report/wording.hpp"
 
+#include "report/text/judgement_words.hpp"
+
 #include <cmath>
 #include <vector>
 
@@ -22,24 +24,35 @@ std::string joined(const std::vector<std::string>& parts) {
   return text;
 }
 
+// Empty if the task has no model.
+std::string cost_in_quality(const experiment::Summary& summary, const experiment::UnprotectedRun& other) {
+  constexpr double kLeastShown = 0.0005;
+  const experiment::Judgement own = experiment::judge(summary), unprotected = experiment::judge(summary, other);
+  if (own.measure == experiment::Measure::time || !unprotected.value) return {};
+  if (own.measure == experiment::Measure::accuracy) {
+    const double lost = *unprotected.value - own.value.value_or(0);
+    return lost >= kLeastShown ? format_points(lost) + " of accuracy" : "no accuracy";
+  }
+  const std::string value = plain_measure_text(own), other_value = plain_measure_text(unprotected);
+  if (value == other_value) return fmt::format("no quality ({} {} either way)", measure_label(own), value);
+  return fmt::format("{}quality ({} {} instead of {})", ranks_before(unprotected, own) ? "" : "no ", measure_label(own),
+                     value, other_value);
+}
+
 // The costs compared with the run without protection. Either run may have ended early, so they are per round.
 std::string costs_text(const experiment::Summary& summary, const experiment::UnprotectedRun& other) {
   std::vector<std::string> costs;
-  if (summary.test_accuracy && other.test_accuracy) {
-    const double points = 100 * (*other.test_accuracy - *summary.test_accuracy);
-    constexpr double kLeastShown = 0.05;
-    costs.push_back(points >= kLeastShown ? fmt::format("{:.1f} points of accuracy", points) : "no accuracy");
-    // For a rare outcome, accuracy hardly depends on the model.
-    if (summary.scores && summary.scores->figures.auc && other.test_auc)
-      costs.back() += fmt::format(" (AUC {:.3f} instead of {:.3f})", *summary.scores->figures.auc, *other.test_auc);
-  }
+  if (std::string cost = cost_in_quality(summary, other); !cost.empty()) costs.push_back(std::move(cost));
   const auto per_round = [](double total, std::uint64_t rounds) { return total / static_cast<double>(rounds); };
-  if (summary.rounds > 0 && other.rounds > 0 && summary.bytes != other.bytes && other.bytes > 0) {
+  // Rounds that were given up end early, so their bytes and times are not those of protected rounds.
+  const bool has_whole_rounds = summary.rounds > summary.rounds_without_update && other.rounds > 0;
+  if (has_whole_rounds && summary.bytes != other.bytes && other.bytes > 0) {
     costs.push_back(
         fmt::format("{:.3g} times the bytes", per_round(static_cast<double>(summary.bytes), summary.rounds) /
                                                   per_round(static_cast<double>(other.bytes), other.rounds)));
-    costs.push_back(fmt::format("{} a round", format_duration(per_round(summary.virtual_time_s, summary.rounds) -
-                                                              per_round(other.virtual_time_s, other.rounds))));
+    const double longer_s =
+        per_round(summary.virtual_time_s, summary.rounds) - per_round(other.virtual_time_s, other.rounds);
+    if (longer_s > 0) costs.push_back(fmt::format("{} a round", format_duration(longer_s)));
   }
   return costs.empty() ? "neither bytes nor time" : joined(costs);
 }
@@ -79,33 +92,30 @@ std::string leakage_text(const experiment::PrivacyReport& privacy) {
   return text;
 }
 
-std::uint64_t rounds_given_up(const experiment::Summary& summary) {
-  return summary.privacy ? summary.privacy->rounds_given_up : 0;
+std::string protection_sentence(const experiment::Summary& summary) {
+  const experiment::PrivacyReport& privacy = *summary.privacy;
+  if (summary.rounds_without_update >= summary.rounds) return {};
+  const std::string costs = privacy.unprotected ? "costs " + costs_text(summary, *privacy.unprotected) : "";
+  if (privacy.records == 0) return costs.empty() ? "" : fmt::format("Protection {}.", costs);
+  if (std::isinf(privacy.epsilon))
+    return fmt::format("Nothing is guaranteed, because there is no noise{}.",
+                       costs.empty() ? "" : "; protection " + costs);
+  return fmt::format("Protection gives epsilon {} for {}{}.", format_significant(privacy.epsilon), unit_name(privacy),
+                     costs.empty() ? "" : " and " + costs);
 }
 
-std::vector<std::string> privacy_sentences(const experiment::Summary& summary) {
-  const experiment::PrivacyReport& privacy = *summary.privacy;
-  std::vector<std::string> sentences;
-  if (privacy.records > 0) {
-    const std::string unprotected =
-        privacy.unprotected ? fmt::format(" ({} without protection)", format_count(privacy.unprotected->records_read))
-                            : "";
-    const std::string guess =
-        std::isinf(privacy.epsilon)
-            ? "nothing is guaranteed, because there is no noise"
-            : fmt::format("whoever sees {} guesses at most {:.1f} % right whether {} took part (a coin toss: 50 %)",
-                          privacy.trusts_coordinator ? "only the models" : "the same", 100 * privacy.best_guess,
-                          unit_name(privacy));
-    sentences.push_back(fmt::format("The coordinator can read {} of {}{}, and {}.", format_count(privacy.records_read),
-                                    plural(privacy.records, "record"), unprotected, guess));
-  }
-  if (privacy.unprotected)
-    sentences.push_back(fmt::format("Protection costs {}.", costs_text(summary, *privacy.unprotected)));
-  sentences.push_back(privacy.phases.empty()
-                          ? "If miners drop out, the round goes on with the updates that arrive."
-                          : fmt::format("{} of {} were given up because too many miners dropped out.",
-                                        format_count(privacy.rounds_given_up), plural(summary.rounds, "round")));
-  return sentences;
+std::string reading_sentence(const experiment::PrivacyReport& privacy) {
+  if (privacy.records == 0) return {};
+  return fmt::format(
+      "The coordinator can read {} of {}{}.", format_count(privacy.records_read), plural(privacy.records, "record"),
+      privacy.unprotected ? fmt::format(" ({} without protection)", format_count(privacy.unprotected->records_read))
+                          : "");
+}
+
+std::string drop_outs_sentence(const experiment::Summary& summary) {
+  if (summary.privacy->phases.empty()) return "If miners drop out, the round goes on with the updates that arrive.";
+  return fmt::format("{} of {} were given up by secure aggregation.", format_count(summary.privacy->rounds_given_up),
+                     plural(summary.rounds, "round"));
 }
 
 }  // namespace stakemine::report

@@ -5,9 +5,7 @@
 
 #include "stakemine/experiment/result.hpp"
 
-#include <cstdint>
 #include <string>
-#include <vector>
 
 namespace stakemine::report {
 
@@ -18,10 +16,11 @@ namespace stakemine::report {
 /// The records that the coordinator can read; empty if the task has no records.
 [[nodiscard]] std::string leakage_text(const experiment::PrivacyReport& privacy);
 
-/// Number of rounds in which secure aggregation gave up.
-[[nodiscard]] std::uint64_t rounds_given_up(const experiment::Summary& summary);
-
-/// One sentence for each of the three questions.
-[[nodiscard]] std::vector<std::string> privacy_sentences(const experiment::Summary& summary);
+/// A sentence with epsilon and the cost in the measure that fits the task; empty if neither is known.
+[[nodiscard]] std::string protection_sentence(const experiment::Summary& summary);
+/// A sentence about the records that the coordinator can read; empty if the task has no records.
+[[nodiscard]] std::string reading_sentence(const experiment::PrivacyReport& privacy);
+/// A sentence about miners that drop out.
+[[nodiscard]] std::string drop_outs_sentence(const experiment::Summary& summary);
 
 }  // namespace stakemine::report

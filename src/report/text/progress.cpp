@@ -106,7 +106,9 @@ void Progress::finish() {
 
 std::string Progress::status(const experiment::RoundRecord& record, double elapsed_s) const {
   std::string text = fmt::format("{}{}round {}/{}", part_.name, part_.name.empty() ? "" : ", ", record.round, rounds_);
-  if (const auto accuracy = record["test_accuracy"]) {
+  if (const auto auc = record["test_auc"]) {
+    text += ", AUC " + format_significant(*auc);
+  } else if (const auto accuracy = record["test_accuracy"]) {
     text += ", accuracy " + format_percent(*accuracy);
   } else if (const auto loss = record["train_loss"]) {
     text += ", loss " + format_significant(*loss);

@@ -2,7 +2,7 @@
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/wording.hpp"
 
-#include "report/text/privacy_words.hpp"
+#include "report/text/judgement_words.hpp"
 
 #include <algorithm>
 
@@ -24,6 +24,12 @@ std::string outcome(const Summary& summary) {
   std::string done = summary.train_loss ? "trained one model together for " : "completed ";
   done = fmt::format("{} {}{} ({} {})", plural(summary.miners, "miner"), done, plural(summary.rounds, "round"),
                      format_duration(summary.virtual_time_s), kind_of_time(summary));
+  const experiment::Judgement judgement = experiment::judge(summary);
+  if (judgement.outcome == experiment::Outcome::diverged || judgement.outcome == experiment::Outcome::no_updates)
+    return fmt::format("{}, but the run {}.", done, outcome_words(judgement.outcome));
+  if (judgement.measure == experiment::Measure::auc)
+    return fmt::format("{} and reached an AUC of {} on rows that they had not trained on.", done,
+                       plain_measure_text(judgement));
   if (summary.test_accuracy) {
     return fmt::format("{} and reached an accuracy of {} on rows that they had not trained on.", done,
                        format_percent(*summary.test_accuracy));
@@ -39,8 +45,9 @@ std::string outcome(const Summary& summary) {
                      format_bytes(summary.bytes));
 }
 
-std::string attackers(const AttackReport& attack) {
-  const std::string cost = attack_cost(attack);
+std::string attackers(const Summary& summary) {
+  const AttackReport& attack = *summary.attack;
+  const std::string cost = fitting_attack_cost(summary);
   const std::string who =
       fmt::format("{} of them {} dishonest and held {} of the stake", format_count(attack.attackers),
                   attack.attackers == 1 ? "was" : "were", format_percent(attack.stake_share));
@@ -69,11 +76,7 @@ std::string ignored_updates(const RunResult& result) {
 }
 
 std::string unchanged_model(const Summary& summary) {
-  const std::uint64_t given_up = rounds_given_up(summary);
-  if (summary.rounds_without_update <= given_up) return {};
-  return fmt::format("In {} the aggregation rule had no result, and the model did not change{}{}.",
-                     plural(summary.rounds_without_update - given_up, "round"),
-                     summary.last_refusal.empty() ? "" : ". The last reason: ", summary.last_refusal);
+  return summary.rounds_without_update == 0 ? "" : capitalised(unchanged_rounds(summary)) + ".";
 }
 
 std::string rounds_in_curves(const Summary& summary) {
@@ -90,8 +93,9 @@ std::vector<std::string> describe(const RunResult& result) {
   std::vector<std::string> sentences;
   sentences.push_back(outcome(summary));
   if (summary.attack) {
-    sentences.push_back(attackers(*summary.attack));
-    sentences.push_back(worse_rule(*summary.attack));
+    sentences.push_back(attackers(summary));
+    if (experiment::judge(summary).measure == experiment::Measure::accuracy)
+      sentences.push_back(worse_rule(*summary.attack));
   }
   if (const std::string pay = pay_for_work(summary.money); !pay.empty())
     sentences.push_back(fmt::format("By group, {}.", pay));

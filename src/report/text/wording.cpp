@@ -29,6 +29,30 @@ std::string three_digits(double number) {
   return fmt::format("{:.3g}", number);
 }
 
+// Names the first cause that the figures of the validators show.
+std::string why_unpaid(const experiment::ConsensusReport& consensus) {
+  using Group = experiment::ValidatorGroupReport;
+  const std::vector<Group>& groups = consensus.groups;
+  const auto first_with = [&](const auto& property) {
+    return static_cast<std::size_t>(std::ranges::find_if(groups, property) - groups.begin());
+  };
+  if (!groups.empty() && std::ranges::all_of(groups, [](const Group& group) { return group.stake_share == 0; }))
+    return ": ratings count by stake, and no validator has any; set /validators/0/stake";
+  if (const std::size_t late =
+          first_with([](const Group& group) { return group.count > 0 && group.ratings_arrived < 0.5; });
+      late < groups.size())
+    return fmt::format(": most ratings of /validators/{} did not arrive in time", late);
+  if (const std::size_t sampling = first_with([](const Group& group) { return group.sample > 0; });
+      sampling < groups.size())
+    return fmt::format(": a validator rates only {} in an epoch; see /validators/{}/sample",
+                       plural(groups[sampling].sample, "update"), sampling);
+  if (first_with([](const Group& group) { return group.evaluation == "loss_improvement"; }) < groups.size())
+    return ": their ratings depend on luck. When a model has nearly converged, a single update rarely reduces its "
+           "loss; "
+           "choose another \"evaluation\" for the validators";
+  return "; the cause is unknown";
+}
+
 }  // namespace
 
 std::string format_count(std::uint64_t count) {
@@ -40,6 +64,7 @@ std::string format_count(std::uint64_t count) {
 std::string format_duration(double seconds) {
   if (!std::isfinite(seconds)) return fmt::format("{} s", seconds);
   if (seconds == 0) return "0 s";
+  if (seconds < 0) return "−" + format_duration(-seconds);
   if (seconds < 1e-6) return fmt::format("{:.0f} ns", seconds * 1e9);
   if (seconds < 0.9995e-3) return three_digits(seconds * 1e6) + " µs";
   if (seconds < 0.9995) return three_digits(seconds * 1e3) + " ms";
@@ -101,10 +126,8 @@ std::string pay_lottery(const experiment::Summary& summary) {
   const auto all = static_cast<double>(summary.consensus->honest_miners);
   const std::uint64_t unpaid = summary.consensus->unpaid_honest_miners;
   if (static_cast<double>(unpaid) <= kMany * all) return {};
-  return fmt::format(
-      "{} of {} got nothing from the consensus: their ratings depend on luck. When a model has nearly converged, a "
-      "single update rarely reduces its loss; choose another \"evaluation\" for the validators",
-      format_count(unpaid), plural(summary.consensus->honest_miners, "honest miner"));
+  return fmt::format("{} of {} got nothing from the consensus{}", format_count(unpaid),
+                     plural(summary.consensus->honest_miners, "honest miner"), why_unpaid(*summary.consensus));
 }
 
 std::string pay_for_work(const experiment::MoneyReport& money) {

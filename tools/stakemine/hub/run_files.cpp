@@ -6,6 +6,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/platform.hpp"
 #include "stakemine/engine/workers.hpp"
+#include "stakemine/hub/table_rows.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -108,15 +109,20 @@ struct RunTable::Row {
   std::int64_t modified_ns = 0;
   std::string started;
   config::Value run;  // an object; null if the folder is not a run directory that this build can read
+  config::Value study;                                      // an object if the folder is that of a study
   std::vector<std::pair<std::string, std::string>> fields;  // pointer and value as JSON
 };
 
 std::shared_ptr<const RunTable::Row> RunTable::read(const std::string& id, const std::shared_ptr<const Row>& known) {
   const auto summary_file = RunFile::open(root_, id, "summary.json");
-  if (!summary_file) return nullptr;
-  if (known && known->modified_ns == summary_file->modified_ns()) return known;
+  const auto page_file = summary_file ? std::nullopt : RunFile::open(root_, id, "report.html");
+  if (!summary_file && !page_file) return nullptr;
+  const std::int64_t modified_ns = (summary_file ? summary_file : page_file)->modified_ns();
+  if (known && known->modified_ns == modified_ns) return known;
   auto row = std::make_shared<Row>();
-  row->modified_ns = summary_file->modified_ns();
+  row->modified_ns = modified_ns;
+  row->study = study_row(root_, id);
+  if (!summary_file || row->study.is_object()) return row;
   constexpr std::uint64_t kMostBytes = 16 << 20;
   const auto manifest_file = RunFile::open(root_, id, "manifest.json"),
              config_file = RunFile::open(root_, id, "config.json");
@@ -134,6 +140,7 @@ std::shared_ptr<const RunTable::Row> RunTable::read(const std::string& id, const
     for (const char* key : {"description", "seed", "rounds", "rounds_configured", "miners", "digest", "test_accuracy",
                             "train_loss", "virtual_time_s", "wall_time_s"})
       if (const config::Value* const value = summary.find(key)) row->run.set(key, *value);
+    add_judgement(summary, row->run);
     if (config_file->bytes() <= kMostBytes)
       collect_fields(config::parse_json(config_file->text(), id), "", row->fields);
   } catch (const std::exception&) {  // not written by stakemine
@@ -184,6 +191,13 @@ void RunTable::write(config::JsonWriter& json, const std::vector<StartedRun>& st
   for (const StartedRun& run : started) json.value(row_of(run));
   for (const Row* row : rows) json.value(row->run);
   json.end_array();
+  json.key("studies");
+  json.begin_array();
+  for (const auto& [id, row] : rows_)
+    if (row->study.is_object()) json.value(row->study);
+  json.end_array();
+  json.key("figures");
+  json.value(column_figures());
 
   struct Field {
     std::string_view pointer;

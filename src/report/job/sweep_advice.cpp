@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/job/sweep_advice.hpp"
+
+#include "stakemine/config/json.hpp"
+#include "stakemine/core/error.hpp"
+
+#include "report/answer/sweep_ranking.hpp"
+
+#include <cmath>
+#include <tuple>
+
+namespace stakemine::report {
+namespace {
+
+// Two runs under one seed.
+struct RunPair {
+  std::uint64_t from = 0, to = 0, repetition = 0;  // `from` and `to` are cells
+  std::string metric;
+  double before = 0, after = 0;
+};
+
+// A plain run has no target, and its summary no single rounds. The measure that fits the task stands in for these.
+std::optional<RunPair> pair_of(const JudgedSweep& judged, std::uint64_t from, std::uint64_t to,
+                               std::uint64_t repetition) {
+  const JudgedSweep::Trial &worse = judged.trial(from, repetition), &better = judged.trial(to, repetition);
+  const study::MetricConfig& metric = judged.sweep().sweep_config().metrics.front();
+  const bool in_summary = metric.column.empty() && !judged.needs_target() && judged.replacement().empty();
+  const auto before = in_summary ? worse.first_metric : worse.judgement.value;
+  const auto after = in_summary ? better.first_metric : better.judgement.value;
+  if (!before || !after || better.is_failed || (!in_summary && worse.judgement.measure != better.judgement.measure))
+    return std::nullopt;
+  return RunPair{.from = from,
+                 .to = to,
+                 .repetition = repetition,
+                 .metric = in_summary ? figure_path_of(metric) : std::string{path_of(better.judgement.measure)},
+                 .before = *before,
+                 .after = *after};
+}
+
+// Returns the first pair in which the chosen value does better. A pair with finite numbers is preferred, and then one
+// that starts from the value of the baseline.
+std::optional<RunPair> telling_pair(const JudgedSweep& judged, const AxisRanking& ranking) {
+  const study::Sweep& sweep = judged.sweep();
+  const std::uint64_t stride = stride_of(sweep, ranking.axis);
+  const std::vector<std::uint64_t> cells = first_cells_of(sweep, ranking.axis);
+  std::vector<std::size_t> rejected;
+  for (const Candidate& one : ranking.set_aside) rejected.push_back(one.point);
+  for (const Candidate& one : ranking.ranked)
+    if (one.is_clearly_worse) rejected.push_back(one.point);
+  const std::size_t own = sweep.points(sweep.baseline_cell())[ranking.axis];
+  std::optional<RunPair> best;
+  std::tuple<bool, bool, bool> best_merit;
+  for (const std::size_t point : rejected) {
+    for (std::uint64_t trial = 0; trial < cells.size() * judged.repetitions(); ++trial) {
+      const std::uint64_t first = cells[trial / judged.repetitions()], repetition = trial % judged.repetitions();
+      auto pair = pair_of(judged, first + point * stride, first + ranking.chosen().point * stride, repetition);
+      if (!pair) continue;
+      const JudgedSweep::Trial &worse = judged.trial(pair->from, repetition),
+                               &better = judged.trial(pair->to, repetition);
+      const bool gains =
+          judged.figure().better == Better::higher ? better.value > worse.value : better.value < worse.value;
+      const std::tuple merit{worse.is_failed || gains, std::isfinite(pair->before), point == own};
+      if (best && merit <= best_merit) continue;
+      best = std::move(pair);
+      best_merit = merit;
+    }
+  }
+  return best;
+}
+
+// Collects the changes that turn one resolved config into another.
+void collect_changes(const config::Value& from, const config::Value& to, std::vector<std::string>& path,
+                     std::vector<config::Override>& changes) {
+  if (config::to_json(from) == config::to_json(to)) return;
+  const auto type_of = [](const config::Value& object) {
+    const config::Value* const type = object.find("type");
+    return type == nullptr ? std::string{} : config::to_json(*type);
+  };
+  if (!from.is_object() || !to.is_object() || type_of(from) != type_of(to)) {
+    changes.push_back({path, to});
+    return;
+  }
+  const auto enter = [&](const std::string& key, const config::Value* before, const config::Value* after) {
+    path.push_back(key);
+    collect_changes(before != nullptr ? *before : config::Value{}, after != nullptr ? *after : config::Value{}, path,
+                    changes);
+    path.pop_back();
+  };
+  for (const config::Entry& entry : to.object()) enter(entry.key, from.find(entry.key), &entry.value);
+  for (const config::Entry& entry : from.object())
+    if (to.find(entry.key) == nullptr) enter(entry.key, &entry.value, nullptr);
+}
+
+// A resolved config spells out defaults that may depend on the axis, so the axis's own changes do not always suffice.
+std::vector<config::Override> changes_between(const std::string& from, const std::string& to,
+                                              const std::vector<config::Override>& of_axis) {
+  try {
+    if (experiment::resolved_text(experiment::read_config_text(from, "config.json", ".", of_axis)) == to)
+      return of_axis;
+  } catch (const UserError&) {  // They do not fit the spelt-out defaults.
+  }
+  std::vector<std::string> path;
+  std::vector<config::Override> changes;
+  collect_changes(config::parse_json(from, "config.json"), config::parse_json(to, "config.json"), path, changes);
+  return changes;
+}
+
+}  // namespace
+
+std::optional<SweepAdvice> advise(const SweepReport& report) {
+  const JudgedSweep judged{report};
+  const std::optional<AxisRanking> ranking = rank_choices(judged);
+  if (!ranking) return std::nullopt;
+  const std::optional<RunPair> pair = telling_pair(judged, *ranking);
+  if (!pair) return std::nullopt;
+  const study::Sweep& sweep = *report.sweep;
+  const auto text_of_cell = [&](std::uint64_t cell) {
+    experiment::ExperimentConfig config = sweep.config(cell);
+    config.seed = sweep.trial(pair->repetition).seed;
+    return experiment::resolved_text(config);
+  };
+  SweepAdvice result{.advice = {}, .base_text = text_of_cell(pair->from)};
+  const Candidate& chosen = ranking->chosen();
+  result.advice.base = advice_base_name(1);
+  result.advice.set = changes_between(result.base_text, text_of_cell(pair->to),
+                                      sweep.axes()[ranking->axis].points[chosen.point].changes);
+  result.advice.metric = pair->metric;
+  result.advice.before = pair->before;
+  result.advice.after = pair->after;
+  result.advice.details = config::Value::make_object({{"choice", chosen.name},
+                                                      {"chosen_by", judged.figure().label},
+                                                      {"mean", chosen.mean},
+                                                      {"seeds", std::uint64_t{chosen.means.size()}}})
+                              .object();
+  return result;
+}
+
+}  // namespace stakemine::report

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Turns the recommendation of a sweep into an advice that users can replay (advice.hpp).
+#pragma once
+
+#include "stakemine/report/advice.hpp"
+#include "stakemine/report/sweep_report.hpp"
+
+#include <optional>
+#include <string>
+
+namespace stakemine::report {
+
+struct SweepAdvice {
+  Advice advice;
+  std::string base_text;  ///< the resolved config that `advice.base` names
+};
+
+/// Compares two runs of the sweep that differ only in the recommended axis. Returns nothing if the answer recommends
+/// nothing.
+[[nodiscard]] std::optional<SweepAdvice> advise(const SweepReport& report);
+
+}  // namespace stakemine::report

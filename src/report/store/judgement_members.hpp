@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Lists the members of the section "judgement" of summary.json. They follow from the other sections, so readers skip
+/// them.
+#pragma once
+
+#include "stakemine/experiment/judgement.hpp"
+
+#include <optional>
+#include <string>
+
+namespace stakemine::report {
+
+template <class Io>
+void judgement_members_of(Io& summary, const experiment::Judgement& judgement) {
+  summary.group("judgement", [&](Io& io) {
+    io("outcome", std::string{name_of(judgement.outcome)});
+    io.unless_empty("cause", judgement.cause);
+    io("usable", judgement.is_usable());
+    io("measure", std::string{path_of(judgement.measure)});
+    io("value", judgement.value);
+    io("low", judgement.interval ? std::optional{judgement.interval->low} : std::nullopt);
+    io("high", judgement.interval ? std::optional{judgement.interval->high} : std::nullopt);
+    io("guess", judgement.guess);
+  });
+}
+
+}  // namespace stakemine::report
