@@ -7,6 +7,7 @@
 #include <array>
 #include <cstdint>
 #include <cstring>
+#include <utility>
 
 namespace stakemine::learning {
 namespace {
@@ -14,19 +15,41 @@ namespace {
 template <class T>
 constexpr std::size_t kLanes = 32 / sizeof(T);  // numbers in a vector register
 
-// Four numbers as one explicit vector: without it, the compiler vectorises these loops badly.
-template <class T>
-struct FourOf {
-  typedef T Type __attribute__((vector_size(4 * sizeof(T))));
+// Several numbers as one explicit vector: without it, the compiler vectorises these loops badly.
+template <class T, std::size_t kCount>
+struct VectorOf {
+  typedef T Type __attribute__((vector_size(kCount * sizeof(T))));
 };
 template <class T>
-using Four = typename FourOf<T>::Type;
+using Four = typename VectorOf<T, 4>::Type;
+template <class T>
+using Register = typename VectorOf<T, kLanes<T>>::Type;
+
+template <class Vector, class T>
+Vector load(const T* numbers) {
+  Vector vector;
+  std::memcpy(&vector, numbers, sizeof vector);
+  return vector;
+}
+
+template <class Vector, class T>
+void store(Vector vector, T* numbers) {
+  std::memcpy(numbers, &vector, sizeof vector);
+}
 
 template <class T>
 Four<T> load_four(const double* numbers) {
   Four<double> four;
   std::memcpy(&four, numbers, sizeof four);
   return __builtin_convertvector(four, Four<T>);
+}
+
+// Hides a value from the optimiser, which then neither loads it again for each use nor regroups the loop around it.
+template <class Vector>
+void keep_in_register([[maybe_unused]] Vector& vector) {
+#ifdef __AVX2__
+  asm("" : "+x"(vector));
+#endif
 }
 
 // Processing several rows and outputs at once shares loads and hides the latency of additions.
@@ -80,13 +103,62 @@ void dots(const double* __restrict x, const double* __restrict weights, std::siz
   }
 }
 
-// All scores of kRows rows.
+// The scores of kRows rows, from output `c` to the last.
 template <std::size_t kRows, class T>
-void score_rows(const T* x, const T* weights, std::size_t columns, std::size_t outputs, T* scores) {
-  std::size_t c = 0;
+void score_rows(const T* x, const T* weights, std::size_t columns, std::size_t c, std::size_t outputs, T* scores) {
   for (; c + 4 <= outputs; c += 4) dots<kRows, 4>(x, weights + c * columns, columns, scores + c, outputs);
   for (; c + 2 <= outputs; c += 2) dots<kRows, 2>(x, weights + c * columns, columns, scores + c, outputs);
   for (; c < outputs; ++c) dots<kRows, 1>(x, weights + c * columns, columns, scores + c, outputs);
+}
+
+// The first step of adding the lanes in halves.
+Four<float> four_sums(Register<float> lanes) {
+  return __builtin_shufflevector(lanes, lanes, 0, 1, 2, 3) + __builtin_shufflevector(lanes, lanes, 4, 5, 6, 7);
+}
+Four<double> four_sums(Register<double> lanes) {
+  return lanes;
+}
+
+// The other steps, for four sums at once: number c of the result is (v[0] + v[2]) + (v[1] + v[3]) of vector c.
+template <class Vector>
+Vector add_lanes(Vector a, Vector b, Vector c, Vector d) {
+  const Vector ab = __builtin_shufflevector(a, b, 0, 1, 4, 5) + __builtin_shufflevector(a, b, 2, 3, 6, 7);
+  const Vector cd = __builtin_shufflevector(c, d, 0, 1, 4, 5) + __builtin_shufflevector(c, d, 2, 3, 6, 7);
+  return __builtin_shufflevector(ab, cd, 0, 2, 4, 6) + __builtin_shufflevector(ab, cd, 1, 3, 5, 7);
+}
+
+// The sums of dots() for kRows rows and four outputs. Three rows fill the sixteen registers of AVX2: twelve sums, the
+// rows, and one weight.
+template <std::size_t kRows, class T>
+void score_tile(const T* __restrict x, const T* __restrict weights, std::size_t columns, T* __restrict sums,
+                std::size_t stride) {
+  Register<T> partial[kRows][4];
+#pragma GCC unroll 12
+  for (std::size_t i = 0; i < 4 * kRows; ++i) partial[i / 4][i % 4] = Register<T>{};
+  std::size_t j = 0;
+  for (; j + kLanes<T> <= columns; j += kLanes<T>)
+#pragma GCC unroll 4
+    for (std::size_t c = 0; c < 4; ++c) {
+      auto weight = load<Register<T>>(weights + c * columns + j);
+      keep_in_register(weight);
+#pragma GCC unroll 3
+      for (std::size_t r = 0; r < kRows; ++r) partial[r][c] += load<Register<T>>(x + r * columns + j) * weight;
+    }
+#pragma GCC unroll 3
+  for (std::size_t r = 0; r < kRows; ++r) {
+    Four<T> sum = add_lanes(four_sums(partial[r][0]), four_sums(partial[r][1]), four_sums(partial[r][2]),
+                            four_sums(partial[r][3]));
+    const auto products = [&](std::size_t k) {
+      return x[r * columns + k] *
+             Four<T>{weights[k], weights[columns + k], weights[2 * columns + k], weights[3 * columns + k]};
+    };
+    std::size_t k = j;
+    // As in dots(), the products of half a register of remaining columns are rounded before they are added.
+    if (columns - j >= kLanes<T> / 2)
+      for (; k < j + kLanes<T> / 2; ++k) sum += products(k) + T{0};
+    for (; k < columns; ++k) sum += products(k);
+    store(load<Four<T>>(sums + r * stride) + sum, sums + r * stride);
+  }
 }
 
 // Scores of one row for the four outputs from each of `places` on, with the same partial sums as dots(). `outputs` is a
@@ -183,40 +255,83 @@ void row_by_column(const T* row, std::size_t columns, const double* weights, Out
   }
 }
 
-// Adds the terms one after another; handling several at once saves loads and stores of the sum.
-template <std::size_t kTerms, class T>
-void add_rows(const T* __restrict x, std::size_t columns, const T* __restrict factors, std::size_t stride,
-              T* __restrict sum) {
-  for (std::size_t j = 0; j < columns; ++j) {
-    T total = sum[j];
-    for (std::size_t r = 0; r < kTerms; ++r) total += factors[r * stride] * x[r * columns + j];
-    sum[j] = total;
+// out[i, j] += Σ_k factors[i · row_step + k · term_step] · terms[k, j], one k after another. `out` has the columns of
+// `terms`.
+template <class T>
+struct Product {
+  const T* factors;
+  std::size_t row_step, term_step;
+  MatrixView<const T> terms;
+  T* out;
+};
+
+// Computes kRows rows from row i on, and kVectors vectors of each from column j on. A Vector may be a single number.
+template <std::size_t kRows, std::size_t kVectors, class Vector, class T>
+void add_tile(const Product<T>& product, std::size_t i, std::size_t j) {
+  constexpr std::size_t kWidth = sizeof(Vector) / sizeof(T), kSums = kRows * kVectors;
+  const std::size_t columns = product.terms.columns;
+  T* const out = product.out + i * columns + j;
+  const auto place = [&](std::size_t sum) { return out + sum / kVectors * columns + sum % kVectors * kWidth; };
+  Vector sums[kSums];
+#pragma GCC unroll 12
+  for (std::size_t sum = 0; sum < kSums; ++sum) sums[sum] = load<Vector>(place(sum));
+  for (std::size_t k = 0; k < product.terms.rows; ++k) {
+    const T* const factors = product.factors + i * product.row_step + k * product.term_step;
+    const T* const terms = product.terms.data + k * columns + j;
+#pragma GCC unroll 12
+    for (std::size_t sum = 0; sum < kSums; ++sum)
+      sums[sum] += factors[sum / kVectors * product.row_step] * load<Vector>(terms + sum % kVectors * kWidth);
+    if constexpr (kWidth == 1) keep_in_register(sums[0]);
+  }
+#pragma GCC unroll 12
+  for (std::size_t sum = 0; sum < kSums; ++sum) store(sums[sum], place(sum));
+}
+
+// Computes kRows rows from column j on: with tiles of kVectors registers, and what is left with narrower ones.
+template <std::size_t kRows, std::size_t kVectors, class T>
+void add_tiles(const Product<T>& product, std::size_t i, std::size_t j = 0) {
+  const std::size_t columns = product.terms.columns;
+  for (; j + kVectors * kLanes<T> <= columns; j += kVectors * kLanes<T>)
+    add_tile<kRows, kVectors, Register<T>>(product, i, j);
+  if constexpr (kVectors > 1) {
+    add_tiles<kRows, kVectors / 2>(product, i, j);
+  } else {
+    if (j + 4 <= columns) add_tile<kRows, 1, Four<T>>(product, i, std::exchange(j, j + 4));
+    if (j + 2 <= columns) add_tile<kRows, 1, typename VectorOf<T, 2>::Type>(product, i, std::exchange(j, j + 2));
+    if (j < columns) add_tile<kRows, 1, T>(product, i, j);
   }
 }
 
-// sum[j] += Σ_r factors[r · stride] · x[r, j].
 template <class T>
-void add_all_rows(MatrixView<const T> x, const T* factors, std::size_t stride, T* sum) {
-  std::size_t r = 0;
-  for (; r + 4 <= x.rows; r += 4) add_rows<4>(x.data + r * x.columns, x.columns, factors + r * stride, stride, sum);
-  for (; r + 2 <= x.rows; r += 2) add_rows<2>(x.data + r * x.columns, x.columns, factors + r * stride, stride, sum);
-  if (r < x.rows) add_rows<1>(x.data + r * x.columns, x.columns, factors + r * stride, stride, sum);
+void add_product(const Product<T>& product, std::size_t rows) {
+  std::size_t i = 0;
+  for (; i + 6 <= rows; i += 6) add_tiles<6, 2>(product, i);
+  if (i + 4 <= rows) add_tiles<4, 3>(product, std::exchange(i, i + 4));
+  if (i + 2 <= rows) add_tiles<2, 4>(product, std::exchange(i, i + 2));
+  if (i < rows) add_tiles<1, 8>(product, i);
 }
 
 }  // namespace
 
+// Four outputs meet all rows before the next four do, so that their weights stay in the first cache.
 template <class T>
 void dense_scores(MatrixView<const T> x, const T* weights, const T* offsets, std::size_t outputs, T* scores) {
   for (std::size_t r = 0; r < x.rows; ++r) std::copy_n(offsets, outputs, scores + r * outputs);
-  std::size_t r = 0;
-  for (; r + 2 <= x.rows; r += 2)
-    score_rows<2>(x.data + r * x.columns, weights, x.columns, outputs, scores + r * outputs);
-  if (r < x.rows) score_rows<1>(x.data + r * x.columns, weights, x.columns, outputs, scores + r * outputs);
+  const std::size_t d = x.columns, paired = x.rows / 2 * 2, tiled = outputs / 4 * 4;
+  for (std::size_t c = 0; c < tiled; c += 4) {
+    std::size_t r = 0;
+    for (; r + 3 <= paired && r + 4 != paired; r += 3)
+      score_tile<3>(x.data + r * d, weights + c * d, d, scores + r * outputs + c, outputs);
+    for (; r < paired; r += 2) score_tile<2>(x.data + r * d, weights + c * d, d, scores + r * outputs + c, outputs);
+  }
+  for (std::size_t r = 0; r < paired; r += 2)
+    score_rows<2>(x.data + r * d, weights, d, tiled, outputs, scores + r * outputs);
+  if (paired < x.rows) score_rows<1>(x.data + paired * d, weights, d, 0, outputs, scores + paired * outputs);
 }
 
 template <class T>
 void add_outer_products(MatrixView<const T> x, const T* factors, std::size_t outputs, T* gradient) {
-  for (std::size_t c = 0; c < outputs; ++c) add_all_rows(x, factors + c, outputs, gradient + c * x.columns);
+  add_product<T>({.factors = factors, .row_step = 1, .term_step = outputs, .terms = x, .out = gradient}, outputs);
 }
 
 template <class T>
@@ -240,9 +355,12 @@ void outer_products_by_column(MatrixView<const T> x, const T* factors, std::size
 template <class T>
 void back_products(const T* factors, const T* weights, std::size_t outputs, MatrixView<T> back) {
   std::fill_n(back.data, back.rows * back.columns, T{0});
-  for (std::size_t r = 0; r < back.rows; ++r)
-    add_all_rows(MatrixView<const T>{weights, outputs, back.columns}, factors + r * outputs, 1,
-                 back.data + r * back.columns);
+  constexpr std::size_t kOutputsInCache = 32;
+  for (std::size_t c = 0; c < outputs; c += kOutputsInCache) {
+    const MatrixView<const T> terms{weights + c * back.columns, std::min(kOutputsInCache, outputs - c), back.columns};
+    add_product<T>({.factors = factors + c, .row_step = outputs, .term_step = 1, .terms = terms, .out = back.data},
+                   back.rows);
+  }
 }
 
 template void dense_scores(MatrixView<const double>, const double*, const double*, std::size_t, double*);
