@@ -2,6 +2,7 @@
 #include "stakemine/core/branched_sum.hpp"
 
 #include "stakemine/core/archive.hpp"
+#include "stakemine/core/interruption.hpp"
 #include "stakemine/core/ranks.hpp"
 #include "stakemine/core/tree_sum.hpp"
 
@@ -33,6 +34,14 @@ std::vector<Branch> cut_into_branches(IndexRange range, std::size_t count) {
   return branches;
 }
 
+void sum_branch(Branch& branch, std::size_t width, const AddVector& add) {
+  const auto add_own = [&](std::size_t index, std::span<double> sum) { add(branch.vectors.begin + index, sum); };
+  branch.sum.resize(width);
+  if (branch.vectors.size() > kTreeLeaf) return tree_sum(branch.vectors.size(), branch.sum, add_own);
+  interruption_point();
+  for (std::size_t index = 0; index < branch.vectors.size(); ++index) add_own(index, branch.sum);  // a single leaf
+}
+
 void join_last_two(std::vector<Branch>& branches) {
   Branch& left = branches[branches.size() - 2];
   const Branch& right = branches.back();
@@ -60,16 +69,17 @@ void branched_sum(const Division& vectors, std::span<double> out, const BlockRun
   Ranks& ranks = vectors.ranks();
   const std::size_t own = ranks.own(), last = ranks.count() - 1;
   std::vector<Branch> branches = cut_into_branches(vectors.own(), vectors.of(last).end);
-  run_blocks(runner, branches.size(), [&](std::size_t block) {
-    Branch& branch = branches[block];
-    branch.sum.resize(out.size());
-    tree_sum(branch.vectors.size(), branch.sum,
-             [&](std::size_t index, std::span<double> sum) { add(branch.vectors.begin + index, sum); });
-  });
+  // Without threads and other ranks, a branch is summed when it is needed, so that few sums are in memory at once.
+  const bool is_sequential = !runner && last == 0;
+  if (!is_sequential)
+    run_blocks(runner, branches.size(), [&](std::size_t block) { sum_branch(branches[block], out.size(), add); });
 
   std::vector<Branch> joined;
   if (own > 0) Archive{ranks.exchange({}, {}, {own - 1, own}).front()}(joined);
-  for (Branch& branch : branches) append_branch(joined, std::move(branch));
+  for (Branch& branch : branches) {
+    if (is_sequential) sum_branch(branch, out.size(), add);
+    append_branch(joined, std::move(branch));
+  }
   Archive message;
   if (own < last) {
     message(joined);

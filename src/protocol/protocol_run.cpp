@@ -11,11 +11,22 @@
 #include <optional>
 
 namespace stakemine::protocol {
+namespace {
+
+// Streaming computes updates in the order of the plan. That is the order of the miners if all of them work on their own
+// data, and if all updates reach the same sum.
+UpdateStorage storage_of(const ProtocolSetup& setup, const Workload& workload) {
+  const bool streams_in_order = !workload.shards_of_miners().empty() && !workload.clients() &&
+                                !setup.protocol.may_end_early() && setup.privacy == nullptr;
+  return workload.computes_in_order() && !streams_in_order ? UpdateStorage::stored : setup.storage;
+}
+
+}  // namespace
 
 struct ProtocolRun::State {
   State(const ProtocolSetup& setup, Workload& workload)
       : parts(setup, workload),
-        round(workload, workload.computes_in_order() ? UpdateStorage::stored : setup.storage),
+        round(workload, storage_of(setup, workload)),
         stages(build_pipeline(parts)),
         coordinator(stages, round, setup.rounds),
         // Smallest number of miners worth another thread: 64 without training, because each has so little work then.

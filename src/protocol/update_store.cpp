@@ -117,7 +117,7 @@ aggregation::Aggregate UpdateStore::aggregate(const aggregation::Aggregator& rul
        .columns = workload_->update_size(),
        .make = make,
        .division = miners_.by_owner(plan.size(), [&](std::size_t update) { return plan.miner[update]; })},
-      updates.weights, updates.runner);
+      updates.weights, workload_->computes_in_order() ? BlockRunner{} : updates.runner);
 }
 
 void keep_updates(WorkPlan& plan, UpdateStore& updates, std::span<const std::size_t> kept) {
