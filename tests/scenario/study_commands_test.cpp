@@ -191,8 +191,9 @@ const std::string kTwoAxes = R"([{"name": "alpha", "pointer": "/miners/0/stake/a
 TEST_F(Sweep, WritesTidyTablesAndAPage) {
   const Outcome outcome = sweep(sweep_file(kTwoAxes, R"(, "repetitions": 3)"), "s");
   ASSERT_EQ(outcome.status, 0) << outcome.err;
-  EXPECT_THAT(names_in(folder_ / "s"), testing::ElementsAre("manifest.json", "report.html", "summary.csv", "sweep.csv",
-                                                            "sweep.json", "times.csv", "trials.journal"));
+  EXPECT_THAT(names_in(folder_ / "s"),
+              testing::ElementsAre("advice.json", "manifest.json", "report.html", "summary.csv", "sweep.csv",
+                                   "sweep.json", "times.csv", "trials.journal"));
   EXPECT_THAT(outcome.err, HasSubstr("4 cells (2 values of alpha × 2 values of hub) × 3 seeds = 12 runs"));
   const auto rows = rows_of(folder_ / "s" / "sweep.csv");
   ASSERT_EQ(rows.size(), 12U);

@@ -96,7 +96,7 @@ function saveMenu(label, actions) {
 }
 
 // A spreadsheet would run a name such as =A1 as a formula, so an apostrophe stands before it.
-const csvCell = (cell) => String(cell).replace(/^(?=[=@]|[+-].*[(!|])/, '\'').replace(/^.*[",\r\n].*$/s, (text) => `"${text.replaceAll('"', '""')}"`);
+const csvCell = (cell) => String(cell).replace(/^(?='*([=@\t\r].|[+-]([^0-9.]|.*[-+*^&(|!=])))/s, '\'').replace(/^.*[",\r\n].*$/s, (text) => `"${text.replaceAll('"', '""')}"`);
 const csvText = (rows) => rows.map((row) => `${row.map(csvCell).join(',')}\n`).join('');
 
 // These replacements need no package of LaTeX. At the start of a row, [ and * would be read as a part of the line break before it.
