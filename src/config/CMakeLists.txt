@@ -4,5 +4,20 @@ stakemine_module(NAME config
           distribution/explicit.cpp distribution/exponential.cpp distribution/lognormal.cpp distribution/normal.cpp
           distribution/pareto.cpp distribution/uniform.cpp distribution/zipf.cpp explain.cpp family.cpp input_files.cpp json.cpp json_writer.cpp number_text.cpp quantity.cpp
           reader.cpp reference.cpp schema.cpp shipped_configs.cpp units.cpp value.cpp axis.cpp old_names.cpp
+          table/cell_text.cpp table/file_kinds.cpp table/number_styles.cpp table/quantity_column.cpp table/table_format.cpp
+          table/table_layout.cpp table/table_reader.cpp table/table_units.cpp table/text_file.cpp table/written_number.cpp
   DEPENDS core
-  PRIVATE_LIBRARIES nlohmann_json::nlohmann_json fmt::fmt)
+  PRIVATE_LIBRARIES nlohmann_json::nlohmann_json fmt::fmt ZLIB::ZLIB)
+
+# Workbooks need two more libraries. Without them, the program says how to make CSV of a workbook.
+find_package(EXPAT QUIET)
+find_path(STAKEMINE_MINIZIP_INCLUDE_DIR minizip/unzip.h DOC "Folder with minizip/unzip.h")
+find_library(STAKEMINE_MINIZIP_LIBRARY minizip DOC "The library minizip")
+if(EXPAT_FOUND AND STAKEMINE_MINIZIP_INCLUDE_DIR AND STAKEMINE_MINIZIP_LIBRARY)
+  target_sources(stakemine_config PRIVATE table/workbook.cpp table/zip_archive.cpp)
+  target_include_directories(stakemine_config SYSTEM PRIVATE ${STAKEMINE_MINIZIP_INCLUDE_DIR})
+  target_link_libraries(stakemine_config PRIVATE EXPAT::EXPAT ${STAKEMINE_MINIZIP_LIBRARY})
+else()
+  message(STATUS "xlsx files will not be read; they need libminizip-dev and libexpat1-dev (conda: minizip, expat)")
+  target_sources(stakemine_config PRIVATE table/no_workbook.cpp)
+endif()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/csv.hpp"
 
+#include "stakemine/config/cell_text.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
 #include "config/quoted.hpp"
@@ -21,14 +22,6 @@ namespace {
 // Powers of two, so that doubling the buffer reaches the limit of a record exactly.
 constexpr std::size_t kFirstBufferBytes = std::size_t{1} << 18, kLeastBufferBytes = std::size_t{1} << 12;
 constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
-
-std::string shortened(std::string_view text) {
-  constexpr std::size_t kShown = 40;
-  std::string shown{text.substr(0, kShown)};
-  std::ranges::replace_if(
-      shown, [](unsigned char c) { return c < 0x20 || c == 0x7F; }, '?');
-  return text.size() > kShown ? shown + "…" : shown;
-}
 
 }  // namespace
 
@@ -51,7 +44,28 @@ CsvReader::CsvReader(const CsvReader& whole, const CsvPart& part)
       buffer_begin_(part.begin),
       end_(part.end),
       line_(part.line),
+      tolerance_(std::min(whole.tolerance_, Tolerance::spaces)),
       header_(whole.header_) {}
+
+CsvReader::CsvReader(std::shared_ptr<const ByteSource> bytes, char separator)
+    : source_(bytes->path()),
+      format_{.separator = separator},
+      bytes_(std::move(bytes)),
+      buffer_(std::bit_ceil(
+          std::clamp<std::uint64_t>(bytes_->size().value_or(kFirstBufferBytes), kLeastBufferBytes, kFirstBufferBytes))),
+      tolerance_(Tolerance::all) {
+  if (peek() != kEndOfFile && std::string_view{buffer_.data(), filled_}.starts_with(kByteOrderMark))
+    cursor_ = kByteOrderMark.size();
+}
+
+void CsvReader::set_header(std::vector<std::string> names) {
+  header_ = std::make_shared<const std::vector<std::string>>(std::move(names));
+}
+
+bool CsvReader::next_of_any_length() {
+  record_begin_ = cursor_;
+  return buffer_begin_ + record_begin_ < end_ && read_record();
+}
 
 void CsvReader::read_header() {
   if (peek() == kEndOfFile) throw UserError(fmt::format("{}: is empty; its first line must name the columns", source_));
@@ -66,7 +80,7 @@ void CsvReader::read_header() {
   std::vector<std::string_view> names(header_->begin(), header_->end());
   std::ranges::sort(names);
   if (const auto twice = std::ranges::adjacent_find(names); twice != names.end())
-    fail(record_line_, fmt::format("two columns are named \"{}\"", shortened(*twice)));
+    fail(record_line_, fmt::format("two columns are named \"{}\"", shown_text(*twice)));
 }
 
 std::size_t CsvReader::column_index(std::string_view name) const {
@@ -77,17 +91,16 @@ std::size_t CsvReader::column_index(std::string_view name) const {
   const std::size_t other = header_->size() == 1 ? header_->front().find_first_of(",;\t|") : std::string::npos;
   const std::string hint =
       other != std::string::npos
-          ? fmt::format("its only column is \"{}\"; is the separator {}?", shortened(header_->front()),
+          ? fmt::format("its only column is \"{}\"; is the separator {}?", shown_text(header_->front()),
                         header_->front()[other] == '\t' ? "a tab" : fmt::format("\"{}\"", header_->front()[other]))
-      : nearest ? fmt::format("did you mean \"{}\"?", shortened(*nearest))
+      : nearest ? fmt::format("did you mean \"{}\"?", shown_text(*nearest))
                 : fmt::format("its columns are {}", quoted_list(legal));
-  throw UserError(fmt::format("{}:1: there is no column \"{}\"; {}", source_, shortened(name), hint));
+  throw UserError(fmt::format("{}:1: there is no column \"{}\"; {}", source_, shown_text(name), hint));
 }
 
 bool CsvReader::next() {
   do {
-    record_begin_ = cursor_;
-    if (buffer_begin_ + record_begin_ >= end_ || !read_record()) return false;
+    if (!next_of_any_length()) return false;
   } while (is_empty_line() && header_->size() > 1);
   if (row_.size() != header_->size())
     fail(record_line_, fmt::format("{} fields, but the header has {}", row_.size(), header_->size()));
@@ -103,8 +116,8 @@ double CsvReader::number(std::size_t column) const {
   const std::string_view text = row_[column];
   double value = 0.0;
   if (text.empty()) throw error(column, "the value is missing");
-  if (!parse(text, value)) throw error(column, fmt::format("\"{}\" is not a number", shortened(text)));
-  if (!std::isfinite(value)) throw error(column, fmt::format("\"{}\" is not a finite number", shortened(text)));
+  if (!parse(text, value)) throw error(column, fmt::format("\"{}\" is not a number", shown_text(text)));
+  if (!std::isfinite(value)) throw error(column, fmt::format("\"{}\" is not a finite number", shown_text(text)));
   return value;
 }
 
@@ -128,7 +141,8 @@ void CsvReader::refuse_encoding(std::string_view likely) const {
 }
 
 UserError CsvReader::error(std::size_t column, std::string_view what) const {
-  return UserError(fmt::format("{}:{}: column \"{}\": {}", source_, record_line_, shortened((*header_)[column]), what));
+  return UserError(
+      fmt::format("{}:{}: column \"{}\": {}", source_, record_line_, shown_text((*header_)[column]), what));
 }
 
 void CsvReader::fail(std::uint64_t line, std::string_view what) const {
@@ -189,7 +203,17 @@ void CsvReader::read_bare_field() {
     while (byte != end && !ends_field(*byte)) ++byte;
     cursor_ = static_cast<std::size_t>(byte - buffer_.data());
   } while (cursor_ == filled_ && refill() != kEndOfFile);
-  if (peek() == '"') fail(line_, "a quote inside an unquoted field");
+  if (peek() == '"') return read_from_quote(begin);
+  bounds_.push_back({begin, cursor_ - record_begin_});
+}
+
+void CsvReader::read_from_quote(std::size_t begin) {
+  const std::string_view before{buffer_.data() + record_begin_ + begin, cursor_ - record_begin_ - begin};
+  if (tolerance_ != Tolerance::none && trimmed(before).empty()) return read_quoted_field();
+  if (tolerance_ != Tolerance::all) fail(line_, "a quote inside an unquoted field");
+  const int separator = static_cast<unsigned char>(format_.separator);
+  for (int byte = peek(); byte != separator && byte != '\n' && byte != '\r' && byte != kEndOfFile; byte = peek())
+    ++cursor_;
   bounds_.push_back({begin, cursor_ - record_begin_});
 }
 
@@ -217,8 +241,14 @@ bool CsvReader::read_separator() {
   ++cursor_;
   if (byte == static_cast<unsigned char>(format_.separator)) return true;
   if (byte == '\r') {
-    if (peek() != '\n') fail(line_, "a carriage return without a line feed");
-    ++cursor_;
+    if (peek() == '\n') {
+      ++cursor_;
+    } else if (tolerance_ != Tolerance::all) {
+      fail(line_, "a carriage return without a line feed");
+    }
+  } else if (byte == ' ' && tolerance_ != Tolerance::none) {
+    while (peek() == ' ') ++cursor_;
+    return read_separator();
   } else if (byte != '\n') {
     fail(line_, "text after a closing quote");
   }

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/json.hpp"
 
+#include "stakemine/config/text_file.hpp"
 #include "stakemine/core/byte_source.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "config/json_mistakes.hpp"
 #include "config/pointer_token.hpp"
 #include "config/quoted.hpp"
+#include "config/table/file_kinds.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -46,6 +49,8 @@ class Source {
     }
     if (++position_ == filled_) refill();
   }
+  // Some of the bytes that the lexer has not read yet.
+  [[nodiscard]] std::string_view upcoming() const { return {buffer_.data() + position_, filled_ - position_}; }
   void token_done() { token_bytes_ = 0; }
   [[nodiscard]] std::uint32_t token_line() const { return static_cast<std::uint32_t>(token_line_); }
   [[noreturn]] void fail(std::string_view what) const {
@@ -124,6 +129,8 @@ class TreeHandler final : public nlohmann::json_sax<nlohmann::json> {
     constexpr int kNumberOverflow = 406;
     if (error.id == kNumberOverflow)
       source_.fail(fmt::format("{}: {} is not legal; expected a number that a double holds", place(), token));
+    if (const std::string_view mistake = usual_json_mistake(error.what(), token, source_.upcoming()); !mistake.empty())
+      source_.fail(fmt::format("not JSON: {}", mistake));
     source_.fail(parser_message(error.what()));
   }
 
@@ -205,31 +212,42 @@ class TreeHandler final : public nlohmann::json_sax<nlohmann::json> {
   Value result_;
 };
 
-// The bytes of a file or pipe as a stream.
+// The bytes of a file or pipe as a stream. Windows saves some texts as UTF-16, which is converted.
 class FileBuffer final : public std::streambuf {
  public:
-  explicit FileBuffer(const std::string& path) : bytes_(path), buffer_(1 << 16) {}
+  explicit FileBuffer(const std::string& path) : bytes_(std::make_shared<const ByteSource>(path)), buffer_(1 << 16) {}
 
  private:
   int_type underflow() override {
-    const std::size_t count = bytes_.read(offset_, buffer_);
+    std::size_t count = bytes_->read(offset_, buffer_);
+    if (offset_ == 0 && bytes_->size() && !wide_encoding_of({buffer_.data(), count}).empty()) {
+      bytes_ = open_text_file(bytes_->path()).bytes;
+      count = bytes_->read(0, buffer_);
+    }
     offset_ += count;
     setg(buffer_.data(), buffer_.data(), buffer_.data() + count);
     return count == 0 ? traits_type::eof() : traits_type::to_int_type(buffer_.front());
   }
 
-  ByteSource bytes_;
+  std::shared_ptr<const ByteSource> bytes_;
   std::vector<char> buffer_;
   std::uint64_t offset_ = 0;
 };
 
+enum class Comments { refuse, skip };
+
+Value parse_stream(std::istream& in, const std::string& source_name, ElementSink* sink, Comments comments) {
+  Source source{in, source_name};
+  TreeHandler handler{source, sink};
+  nlohmann::json::sax_parse(SourceIterator{source}, SourceIterator{}, &handler, nlohmann::json::input_format_t::json,
+                            true, comments == Comments::skip);
+  return handler.take();
+}
+
 }  // namespace
 
 Value parse_json(std::istream& in, const std::string& source_name, ElementSink* sink) {
-  Source source{in, source_name};
-  TreeHandler handler{source, sink};
-  nlohmann::json::sax_parse(SourceIterator{source}, SourceIterator{}, &handler);
-  return handler.take();
+  return parse_stream(in, source_name, sink, Comments::refuse);
 }
 
 Value parse_json(std::string_view text, const std::string& source, ElementSink* sink) {
@@ -244,17 +262,7 @@ Value parse_json_file(const std::string& path, ElementSink* sink) {
   FileBuffer buffer{path};
   std::istream in{&buffer};
   in.exceptions(std::ios::badbit);  // passes on the errors of the file
-  return parse_json(in, path, sink);
-}
-
-bool is_utf8(std::string_view text) {
-  if (std::ranges::all_of(text, [](char byte) { return static_cast<signed char>(byte) >= 0; })) return true;
-  try {
-    (void)nlohmann::json(text).dump();
-    return true;
-  } catch (const nlohmann::json::type_error&) {
-    return false;
-  }
+  return parse_stream(in, path, sink, Comments::skip);
 }
 
 std::string quoted(std::string_view text) {

@@ -7,6 +7,7 @@
 #include "stakemine/core/error.hpp"
 
 #include "config/quoted.hpp"
+#include "config/table/quantity_column.hpp"
 
 #include <fmt/core.h>
 
@@ -30,9 +31,9 @@ class InheritedOptions {
 
 // Copies the options and adds the values of the column that they name.
 template <class Options>
-std::shared_ptr<const Options> load_column(const void* options, const FieldOptions& cell) {
+std::shared_ptr<const Options> load_column(const void* options, const FieldOptions& cell, const Reader& reader) {
   auto loaded = std::make_shared<Options>(*static_cast<const Options*>(options));
-  loaded->values = CsvColumn::load(*loaded, cell);
+  loaded->values = read_quantity_column(*loaded, cell, reader.pointer().substr(reader.pointer().rfind('/') + 1));
   return loaded;
 }
 
@@ -87,9 +88,9 @@ void Codec<Quantity>::read(Quantity& out, const Value& value, const FieldOptions
   std::shared_ptr<const void> final_options = chosen->options;
   try {
     if (*row.info.options_type == typeid(CsvColumn::Options)) {
-      final_options = load_column<CsvColumn::Options>(chosen->options.get(), resolved);
+      final_options = load_column<CsvColumn::Options>(chosen->options.get(), resolved, reader);
     } else if (*row.info.options_type == typeid(Empirical::Options)) {
-      const auto loaded = load_column<Empirical::Options>(chosen->options.get(), resolved);
+      const auto loaded = load_column<Empirical::Options>(chosen->options.get(), resolved, reader);
       if (loaded->values->empty())
         throw UserError(fmt::format("{}: has no rows; expected at least one", loaded->path.written));
       final_options = loaded;

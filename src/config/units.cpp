@@ -3,6 +3,8 @@
 
 #include "stakemine/core/assert.hpp"
 
+#include "config/known_units.hpp"
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -78,6 +80,10 @@ std::optional<double> parse_quantity(std::string_view text, Dimension dimension)
   if (error != std::errc{} || !std::isfinite(number)) return std::nullopt;
   std::string_view unit{end, static_cast<std::size_t>(text.data() + text.size() - end)};
   if (!unit.empty() && unit.front() == ' ') unit.remove_prefix(1);
+  return scale_by_unit(number, unit, dimension);
+}
+
+std::optional<double> scale_by_unit(double number, std::string_view unit, Dimension dimension) {
   const auto units = units_of(dimension);
   const auto found = std::ranges::find(units, unit, &Unit::name);
   if (found == units.end()) return std::nullopt;

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <utility>
 
 #include <fcntl.h>
 #include <fmt/core.h>
@@ -34,6 +35,7 @@ ByteSource::ByteSource(const std::string& path, Pipes pipes, double memory_bytes
   if (is_regular_ || pipes == Pipes::stream) return;
   std::size_t filled = 0;
   do {
+    if (pipes == Pipes::keep_head && filled >= kHeadBytes) return;
     const std::size_t bytes = filled + std::max(filled, kPipeBytes);
     if (static_cast<double>(filled + bytes) > memory_bytes) refuse_size(path_, memory_bytes);
     buffered_.resize(bytes);
@@ -42,6 +44,9 @@ ByteSource::ByteSource(const std::string& path, Pipes pipes, double memory_bytes
   buffered_.resize(filled);
   size_ = filled;
 }
+
+ByteSource::ByteSource(std::string path, std::string content)
+    : path_(std::move(path)), file_(nullptr, &std::fclose), size_(content.size()), buffered_(std::move(content)) {}
 
 void ByteSource::refuse_size(const std::string& path, double memory_bytes) {
   throw UserError(fmt::format(
@@ -56,11 +61,11 @@ void ByteSource::fail(std::string_view action) const {
 
 std::size_t ByteSource::read(std::uint64_t offset, std::span<char> to) const {
   interruption_point();
-  if (is_regular_ || !size_) return read_once(offset, to);
+  if (is_regular_) return read_once(offset, to);
   const std::size_t begin = std::min<std::uint64_t>(offset, buffered_.size());
   const std::size_t count = std::min(to.size(), buffered_.size() - begin);
   std::copy_n(buffered_.data() + begin, count, to.data());
-  return count;
+  return size_ ? count : count + read_once(offset, to.subspan(count));
 }
 
 std::size_t ByteSource::read_once(std::uint64_t offset, std::span<char> to) const {

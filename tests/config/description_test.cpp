@@ -254,7 +254,7 @@ TEST(Description, ReferencePageListsEveryFieldAndMember) {
   for (const char* part : {"`doors`", "### `diesel`", "`cylinders`", "Source: Diesel 1893.", "## wheel", "> 0 s"})
     EXPECT_THAT(page, HasSubstr(part));
   const Parts parts = parts_of(Car::description());
-  EXPECT_EQ(parts.objects.size(), 3U);
+  EXPECT_EQ(parts.objects.size(), 4U);
   EXPECT_EQ(parts.families.size(), 2U);
 }
 

@@ -156,6 +156,12 @@ double presence(const std::string& name) {
       {"delegator_group.name", 0},
       {"behavior.against", 0},    // of a calculation, not of a run
       {"aggregation.center", 0},  // as many numbers as the model has parameters
+      {"format", 0},              // describes a file, and the files are fixed
+      {"distribution.unit", 0},
+      {"distribution.divide_by", 0},
+      {"churn.unit", 0},
+      {"partition.unit", 0},
+      {"hub_outage.unit", 0},
       {"data.n_samples", 1},
       {"data.n_features", 1},
       {"data.n_informative", 1},

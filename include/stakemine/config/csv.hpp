@@ -7,6 +7,8 @@
 /// These mistakes are reported as UserError `file:line: …`: a record with more or fewer fields than the header, a quote
 /// inside an unquoted field, text after a closing quote, a quote that is never closed, a CR without LF, two columns
 /// with the same name, names that are not UTF-8, and anything beyond the limits below.
+///
+/// Tables that users bring are read by table_reader.hpp, which builds on this reader.
 #pragma once
 
 #include "stakemine/core/byte_source.hpp"
@@ -57,6 +59,14 @@ class CsvReader {
   explicit CsvReader(const std::string& path, const CsvFormat& format = {});
   /// Reads a part (see csv_parts.hpp) of the same file, which must not be a pipe. Any thread may create it.
   CsvReader(const CsvReader& whole, const CsvPart& part);
+  /// Reads a text that people wrote, whose header the caller finds with next_of_any_length() and set_header(). It also
+  /// accepts spaces around quoted fields, quotes inside unquoted fields, and CR as a line end. A reader of a part
+  /// refuses the last two, because they hide from CsvParts where records begin.
+  CsvReader(std::shared_ptr<const ByteSource> bytes, char separator);
+
+  /// Reads the next record, also an empty line. \return false at the end of the file.
+  [[nodiscard]] bool next_of_any_length();
+  void set_header(std::vector<std::string> names);
 
   [[nodiscard]] const std::vector<std::string>& header() const noexcept { return *header_; }
 
@@ -98,6 +108,7 @@ class CsvReader {
     std::size_t begin, end;
   };
   static constexpr int kEndOfFile = -1;
+  enum class Tolerance { none, spaces, all };
 
   /// The byte at the cursor, or kEndOfFile after the last one. Reads more of the file when the buffer is used up.
   int peek() { return cursor_ < filled_ ? static_cast<unsigned char>(buffer_[cursor_]) : refill(); }
@@ -105,6 +116,8 @@ class CsvReader {
   bool read_record();
   void read_bare_field();
   void read_quoted_field();
+  /// Continues an unquoted field that begins at `begin` and has a quote at the cursor.
+  void read_from_quote(std::size_t begin);
   /// \return whether another field follows.
   bool read_separator();
   void read_header();
@@ -122,6 +135,7 @@ class CsvReader {
   std::size_t record_begin_ = 0, cursor_ = 0, filled_ = 0;
   std::uint64_t line_ = 1, record_line_ = 1;
   bool is_at_record_end_ = true;
+  Tolerance tolerance_ = Tolerance::none;
   std::vector<FieldBounds> bounds_;  // relative to record_begin_
   std::vector<std::string_view> row_;
   std::shared_ptr<const std::vector<std::string>> header_;

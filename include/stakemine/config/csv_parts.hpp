@@ -30,6 +30,7 @@ class CsvParts {
 
   [[nodiscard]] std::size_t count() const { return parts_.size(); }
   [[nodiscard]] CsvReader reader(std::size_t part) const { return {whole_, parts_[part]}; }
+  [[nodiscard]] const CsvPart& bounds(std::size_t part) const { return parts_[part]; }
   /// Number of records before a part; with part = count(), number of all records.
   [[nodiscard]] std::uint64_t first_row(std::size_t part) const { return first_rows_[part]; }
   [[nodiscard]] std::uint64_t rows() const { return first_rows_.back(); }

@@ -5,6 +5,7 @@
 
 #include "stakemine/config/input_file.hpp"
 #include "stakemine/config/quantity.hpp"
+#include "stakemine/config/table_format.hpp"
 
 #include <vector>
 
@@ -133,6 +134,10 @@ class CsvColumn final : public Distribution {
     InputFile path;
     std::string column;
     std::shared_ptr<const std::vector<double>> values;  ///< the column's values; not written to the config
+    std::optional<TableFormat> format{};
+    std::optional<std::string>
+        unit{};  ///< of cells that have none; absent: that in the column's name, or the base unit
+    std::optional<double> divide_by{};
     static const ObjectDescription& description();
   };
   explicit CsvColumn(const Options& options) : values_(options.values) {}

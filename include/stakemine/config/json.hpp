@@ -27,7 +27,7 @@ class ElementSink {
 /// time; memory: the values that no sink takes, and a buffer.
 [[nodiscard]] Value parse_json(std::istream& in, const std::string& source, ElementSink* sink = nullptr);
 [[nodiscard]] Value parse_json(std::string_view text, const std::string& source, ElementSink* sink = nullptr);
-/// \throws UserError also if the file cannot be read.
+/// A file may also have comments (// and /* */), and may be UTF-16. \throws UserError also if it cannot be read.
 [[nodiscard]] Value parse_json_file(const std::string& path, ElementSink* sink = nullptr);
 
 [[nodiscard]] std::string to_json(const Value& value, Layout layout = Layout::compact);

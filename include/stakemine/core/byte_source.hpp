@@ -19,12 +19,20 @@ namespace stakemine {
 /// caller that reads it twice must expect different bytes.
 class ByteSource {
  public:
-  enum class Pipes { stream, buffer };
+  enum class Pipes {
+    stream,
+    buffer,
+    keep_head,  ///< read in order, but the first kHeadBytes may be read again
+  };
+  static constexpr std::size_t kHeadBytes = std::size_t{8} << 20;
   /// \param memory_bytes a pipe that is read completely may take so much memory. \throws UserError `PATH: cannot be
   /// opened: REASON`
   explicit ByteSource(const std::string& path, Pipes pipes = Pipes::stream,
                       double memory_bytes = std::numeric_limits<double>::infinity());
+  /// Bytes in memory that stand for the file `path`, such as its unpacked content.
+  ByteSource(std::string path, std::string content);
 
+  [[nodiscard]] const std::string& path() const { return path_; }
   /// Number of bytes; absent for a pipe that is read in order.
   [[nodiscard]] std::optional<std::uint64_t> size() const { return size_; }
   /// Fills `to` with the bytes from `offset` on (for a pipe that is read in order: with the next bytes). \return number
@@ -45,7 +53,7 @@ class ByteSource {
   std::unique_ptr<std::FILE, int (*)(std::FILE*)> file_;
   std::optional<std::uint64_t> size_;
   bool is_regular_ = false;
-  std::string buffered_;  // all bytes of a pipe
+  std::string buffered_;  // all bytes, or the head, of anything but a regular file
 };
 
 }  // namespace stakemine

@@ -1,18 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/config/description.hpp"
 #include "stakemine/config/distributions.hpp"
+
+#include "config/table/quantity_column.hpp"
 
 namespace stakemine::config {
 
 const ObjectDescription& Empirical::Options::description() {
-  static const auto described =
-      Description<Options>("empirical",
-                           "Each node draws a value from a column of a CSV file, all rows with the same probability.")
-          .field<InputFile>("path", &Options::path, "The file; its first line names the columns.", {.required = true})
-          .field<std::string>(
-              "column", &Options::column,
-              "Name of the column. Its cells are numbers in base units or numbers with a unit, as in a config.",
-              {.required = true});
+  static const auto described = describe_quantity_column(Description<Options>(
+      "empirical", "Each node draws a value from a column of a CSV file, all rows with the same probability."));
   return described;
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/config/csv.hpp"
 #include "stakemine/config/distributions.hpp"
+#include "stakemine/config/table_reader.hpp"
 
 #include "experiment/config/check_config.hpp"
 
@@ -23,16 +23,26 @@ const config::CsvColumn::Options* stake_column(const config::Quantity& stake) {
 
 // Reads the column "id", or else the first column if none of its cells is a number. Returns null if there is neither,
 // and for pipes, which can be read only once.
-Identifiers read_identifiers(const std::string& path) {
-  if (!config::FileStamp::of(path).is_regular) return nullptr;
-  config::CsvReader reader{path};
-  const auto& header = reader.header();
+Identifiers read_identifiers(const config::CsvColumn::Options& stakes) {
+  if (!config::FileStamp::of(stakes.path.path).is_regular) return nullptr;
+  config::TableReader table{
+      stakes.path.path, {.text = {.format = stakes.format.value_or(config::TableFormat{}), .column = stakes.column}}};
+  const auto& header = table.header();
   const auto found = std::ranges::find(header, "id");
-  const std::size_t column = found == header.end() ? 0 : static_cast<std::size_t>(found - header.begin());
+  const std::size_t stake = table.column_index(stakes.column);
+  std::size_t column = found == header.end() ? 0 : static_cast<std::size_t>(found - header.begin());
+  while (column < stake && table.is_empty_column(column)) ++column;
   auto identifiers = std::make_shared<std::vector<std::string>>();
-  for (double number = 0; reader.next(); identifiers->emplace_back(reader.row()[column]))
-    if (found == header.end() && config::parse_number(reader.row()[column], number)) return nullptr;
+  while (table.next()) {
+    if (found == header.end() && table.parse(column, table.text(column))) return nullptr;
+    if (!table.text(stake).empty()) identifiers->emplace_back(table.text(column));  // as the rows that have a stake
+  }
   return identifiers;
+}
+
+// The sheets of a workbook are different tables.
+std::string table_name(const config::CsvColumn::Options& options) {
+  return options.path.path + '\0' + (options.format ? options.format->sheet.value_or("") : "");
 }
 
 // A group that reads the column.
@@ -130,12 +140,12 @@ void divide_rows(ExperimentConfig& config, config::Reader& reader) {
   const auto add = [&](const config::Quantity& stake, Taker taker) {
     const auto* options = stake_column(stake);
     if (options == nullptr) return;
-    Column& column = columns[{options->path.path, options->column}];
+    Column& column = columns[{table_name(*options), options->column}];
     column.takers.push_back(taker);
     if (taker.rows->total > 0) return;
     column.has_new_groups = true;
-    const auto [names, is_new] = identifiers.try_emplace(options->path.path);
-    if (is_new) names->second = read_identifiers(options->path.path);
+    const auto [names, is_new] = identifiers.try_emplace(table_name(*options));
+    if (is_new) names->second = read_identifiers(*options);
     *taker.rows = {.total = options->values->size(), .first_place = std::nullopt, .names = names->second};
   };
   for (std::size_t index = 0; index < config.miners.size(); ++index) {

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/config/csv.hpp"
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/units.hpp"
+#include "stakemine/config/table_reader.hpp"
+#include "stakemine/config/table_units.hpp"
 #include "stakemine/core/ids.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/network/outage.hpp"
 
 #include <algorithm>
@@ -18,33 +19,40 @@ struct Row {
   Outage outage;
 };
 
-std::uint64_t read_node(const config::CsvReader& reader, std::size_t column) {
+std::uint64_t read_node(const config::TableReader& reader, std::size_t column) {
   const double number = reader.number(column);
   if (number >= 0 && number < static_cast<double>(kMaximumMiners) && number == std::floor(number))
     return static_cast<std::uint64_t>(number);
   throw reader.error(column, fmt::format("\"{}\" is invalid; expected the index of a miner, from 0",
-                                         reader.row()[column].substr(0, 60)));
+                                         config::shown_text(reader.text(column))));
 }
 
-VirtualTime read_time(const config::CsvReader& reader, std::size_t column) {
-  const std::string_view text = reader.row()[column];
-  double time_s = 0;
-  if (!config::parse_number(text, time_s))
-    time_s = config::parse_quantity(text, config::Dimension::duration).value_or(std::nan(""));
-  if (std::isfinite(time_s) && time_s >= 0) return later(VirtualTime{}, duration_from_seconds(time_s));
-  throw reader.error(
-      column, fmt::format("\"{}\" is invalid; expected a time ≥ 0, in seconds or with a unit", text.substr(0, 60)));
+// \param unit of a time that has none.
+VirtualTime read_time(const config::TableReader& reader, std::size_t column, const std::string& unit) {
+  const auto cell = reader.number_with_unit(column);
+  const auto time_s =
+      cell ? config::in_base_unit(cell->number, cell->unit.empty() ? unit : cell->unit, config::Dimension::duration)
+           : std::nullopt;
+  if (time_s && *time_s >= 0) return later(VirtualTime{}, duration_from_seconds(*time_s));
+  throw reader.error(column,
+                     fmt::format("\"{}\" is invalid; expected a time ≥ 0 since the start of the run, in seconds "
+                                 "or with a unit",
+                                 config::shown_text(reader.text(column))));
 }
 
-std::vector<Row> read_rows(const std::string& path) {
-  config::CsvReader reader{path};
+std::vector<Row> read_rows(const TraceOutages::Options& options) {
+  const std::string& path = options.path.path;
+  const std::string unit = options.unit.value_or("s");
+  config::check_unit(path, unit, config::Dimension::duration);
+  config::TableReader reader{
+      path, {.text = {.format = options.format.value_or(config::TableFormat{}), .column = "down_from"}}};
   const std::size_t node = reader.column_index("miner");
   const std::size_t from = reader.column_index("down_from");
   const std::size_t until = reader.column_index("up_at");
   std::vector<Row> rows;
   while (reader.next()) {
-    Row row{read_node(reader, node), reader.line(), {read_time(reader, from), kNever}};
-    if (!reader.row()[until].empty()) row.outage.until = read_time(reader, until);
+    Row row{read_node(reader, node), reader.line(), {read_time(reader, from, unit), kNever}};
+    if (!reader.text(until).empty()) row.outage.until = read_time(reader, until, unit);
     if (row.outage.until <= row.outage.from) throw reader.error(until, "must be later than down_from");
     rows.push_back(row);
   }
@@ -68,12 +76,14 @@ const config::ObjectDescription& TraceOutages::Options::description() {
               "path", &Options::path,
               "A CSV file with the columns miner (index from 0), down_from, up_at (times since the start of the run; "
               "an empty up_at: permanently).",
-              {.required = true});
+              {.required = true})
+          .field("unit", &Options::unit, "The unit of times that have none, such as \"ms\". Default: seconds.")
+          .field("format", &Options::format, "How the table is written. Default: as the file shows.");
   return described;
 }
 
 TraceOutages::TraceOutages(const Options& options) {
-  for (const Row& row : read_rows(options.path.path)) {
+  for (const Row& row : read_rows(options)) {
     if (nodes_.empty() || nodes_.back() != row.node) {
       nodes_.push_back(row.node);
       first_.push_back(outages_.size());
@@ -81,6 +91,17 @@ TraceOutages::TraceOutages(const Options& options) {
     outages_.push_back(row.outage);
   }
   first_.push_back(outages_.size());
+  constexpr double kTenYears_s = 3.15e8;
+  if (!outages_.empty() && first_begin() > later(VirtualTime{}, duration_from_seconds(kTenYears_s)))
+    warn_of_input(options.path.path,
+                  "column \"down_from\": the first outage begins more than ten years after the start of the run; if "
+                  "these are times since 1970, subtract the time at which the trace begins");
+}
+
+VirtualTime TraceOutages::first_begin() const {
+  VirtualTime first = kNever;
+  for (const Outage& outage : outages_) first = std::min(first, outage.from);
+  return first;
 }
 
 Outage TraceOutages::do_next(const OutageKey& key, std::uint64_t index, VirtualTime) const {

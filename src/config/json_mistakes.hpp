@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Says in plain words what people usually get wrong when they type or paste JSON.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace stakemine::config {
+
+/// \param message of nlohmann's parser. \param token what it read last. \param upcoming the bytes after the token.
+/// \return cause and remedy; empty for any other mistake.
+[[nodiscard]] inline std::string_view usual_json_mistake(std::string_view message, std::string_view token,
+                                                         std::string_view upcoming) {
+  const auto has = [](std::string_view text, std::string_view part) { return text.find(part) != std::string::npos; };
+  message = message.substr(0, message.find("; last read"));
+  // The parser stops at the first byte of a character that it does not expect.
+  const std::string last = token.empty() ? "" : token.back() + std::string{upcoming.substr(0, 2)};
+  const bool is_unknown = has(message, "invalid literal"), is_in_text = has(message, "invalid string");
+  for (const std::string_view quote : {"“", "”", "„", "‘", "’"})
+    if ((is_unknown && last == quote) || (is_in_text && has(token, quote)))
+      return R"(curly quotes, as a word processor writes them; replace them by straight quotes (") in a text editor)";
+  if (has(message, "unexpected '}'; expected string literal") || has(message, "unexpected ']'; expected '[', '{'"))
+    return "nothing follows the last comma before this bracket; remove that comma";
+  if (has(message, "ill-formed UTF-8")) return "a text that is not UTF-8; save the file with the encoding UTF-8";
+  if (has(message, "after backslash") || has(message, "must be followed by 4 hex digits"))
+    return R"(a backslash in a text; write it twice (\\), or write a path with "/")";
+  if (!is_unknown) return {};
+  if (last.starts_with('\'')) return R"(single quotes; write names and texts in double quotes ("))";
+  if (last.starts_with('#')) return "a comment with #; in a file, begin a comment with //";
+  if (last.starts_with('/')) return "a comment, which only a file may have; remove it";
+  if (last.starts_with('`')) return "a code fence (```); remove the lines with it";
+  if (last.starts_with("\u00A0")) return "a no-break space, as web pages have them; replace it by an ordinary space";
+  if (last == "Tru" || last == "Fal" || last == "Non") return "a word of Python; write true, false or null";
+  return {};
+}
+
+}  // namespace stakemine::config

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Tells from the first bytes of a file what it is.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace stakemine::config {
+
+/// "UTF-16LE", "UTF-16BE", "UTF-32LE" or "UTF-32BE"; empty for any other encoding.
+[[nodiscard]] std::string_view wide_encoding_of(std::string_view head);
+
+/// \throws UserError that names the format and how to make CSV of it, if the file is not text.
+void refuse_binary_file(const std::string& path, std::string_view head);
+
+/// \throws UserError like refuse_binary_file(), if the text is JSON, XML, ARFF or LIBSVM.
+void refuse_other_text(const std::string& path, std::string_view head);
+
+/// \throws UserError `PATH: is WHAT; REMEDY`
+[[noreturn]] void refuse_file_kind(const std::string& path, std::string_view what, std::string_view remedy);
+
+}  // namespace stakemine::config

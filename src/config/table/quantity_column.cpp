@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "config/table/quantity_column.hpp"
+
+#include "stakemine/config/table_reader.hpp"
+#include "stakemine/config/table_units.hpp"
+#include "stakemine/core/input_notes.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <numeric>
+
+#include <fmt/format.h>
+
+namespace stakemine::config {
+namespace {
+
+// The values that real links and machines have, with a wide margin.
+struct PlausibleValues {
+  std::string_view field;
+  double least, greatest;
+  std::string_view likely_unit;
+};
+constexpr std::array kPlausibleValues{PlausibleValues{"latency", 0, 0.999, "ms"},
+                                      PlausibleValues{"bandwidth", 1e5, 1e14, "Mbit/s"},
+                                      PlausibleValues{"speed", 1e6, 1e20, "Gflop/s"}};
+
+class QuantityReader {
+ public:
+  QuantityReader(const CsvColumn::Options& options, const FieldOptions& cell, std::string_view field)
+      : options_(options),
+        cell_(cell),
+        field_(field),
+        table_(options.path.path,
+               {.text = {.format = options.format.value_or(TableFormat{}), .column = options.column}}),
+        column_(table_.column_index(options.column)),
+        name_(shown_text(table_.header()[column_])),
+        unit_(options.unit ? *options.unit : unit_in_name(table_.header()[column_], cell.dimension)) {
+    if (options.unit) check_unit(table_.path(), unit_, cell.dimension);
+  }
+
+  std::vector<double> read() {
+    while (table_.next()) read_row();
+    check_last_row();
+    if (has_bare_numbers_ && !options_.unit) check_unit_of_bare_numbers();
+    return std::move(values_);
+  }
+
+ private:
+  void read_row() {
+    const bool is_empty = table_.text(column_).empty(), is_total = table_.is_named_total();
+    if (is_empty && table_.header().size() == 1) {
+      empty_line_ = table_.line();
+      return;
+    }
+    if (empty_line_ != 0 && !values_.empty())
+      warn_of_input(table_.path(), fmt::format(R"(column "{}": its empty lines are skipped)", name_));
+    if (total_line_ != 0) warn_of_total(total_line_);
+    empty_line_ = total_line_ = 0;
+    if (is_empty && is_total) return note_total(table_.line());
+    values_.push_back(value());
+    last_line_ = table_.line();
+    if (is_total) total_line_ = last_line_;
+    last_name_.clear();
+    for (std::size_t column = 0; column < column_ && last_name_.empty(); ++column) last_name_ = table_.text(column);
+    if (values_.size() == 1) has_names_ = !last_name_.empty();
+  }
+
+  std::optional<double> value_in_base_unit() {
+    const std::optional<NumberWithUnit> cell = table_.number_with_unit(column_);
+    if (!cell) return std::nullopt;
+    if (!cell->unit.empty())
+      return cell_.dimension == Dimension::none ? table_.number(column_)
+                                                : in_base_unit(cell->number, cell->unit, cell_.dimension);
+    has_bare_numbers_ = true;
+    return unit_.empty() ? cell->number : in_base_unit(cell->number, unit_, cell_.dimension);
+  }
+
+  double value() {
+    constexpr double kStakeLimit = 0x1p62;
+    const double value = value_in_base_unit().value_or(std::nan("")) / options_.divide_by.value_or(1);
+    if (!std::isfinite(value) || !cell_.range.contains(value))
+      throw table_.error(column_, fmt::format(R"("{}" is not legal; expected {} {})", shown_text(table_.text(column_)),
+                                              quantity_hint(cell_.dimension), cell_.range.text(cell_.dimension)));
+    if (field_ == "stake" && value >= kStakeLimit)
+      throw table_.error(column_, fmt::format(R"(a stake of {:.3g} is above the limit of 2^62 (4.6e18); if the stakes )"
+                                              R"(have 18 decimals, add "divide_by": 1e18 beside "column")",
+                                              value));
+    return value;
+  }
+
+  // Stakes such as 1, 2, 4 and 7 may add up by chance, so only a row that is also named like a total is left out.
+  void check_last_row() {
+    constexpr std::size_t kLeastUnnamed = 4;
+    if (values_.size() < 2) return;
+    const double sum = std::accumulate(values_.begin(), values_.end() - 1, 0.0);
+    const bool is_sum = sum > 0 && std::abs(values_.back() - sum) <= 1e-3 * sum;  // The cells may be rounded.
+    const std::string key = name_key(last_name_);
+    const bool is_named = total_line_ != 0 || key.starts_with("total") || key.ends_with("total") ||
+                          (has_names_ && last_name_.empty() && values_.size() >= kLeastUnnamed);
+    if (is_sum && is_named && (values_.size() > 2 || total_line_ != 0)) {
+      values_.pop_back();
+      note_total(last_line_);
+    } else if (total_line_ != 0 ||
+               (values_.size() >= kLeastUnnamed && sum > 0 && std::abs(values_.back() - sum) <= 1e-6 * sum)) {
+      warn_of_total(last_line_);
+    }
+  }
+
+  void note_total(std::uint64_t line) const {
+    note_input(table_.path(), fmt::format("line {} holds the total of the other rows, and is left out", line));
+  }
+  void warn_of_total(std::uint64_t line) const {
+    warn_of_input(table_.path(), fmt::format(R"(column "{}": line {} looks like a total of other rows, but counts )"
+                                             "like them; if it is a total, remove it",
+                                             name_, line));
+  }
+
+  void check_unit_of_bare_numbers() const {
+    if (!unit_.empty() && in_base_unit(1, unit_, cell_.dimension) != 1.0)
+      return note_input(table_.path(),
+                        fmt::format(R"(column "{}": its numbers are read in {}, as its name says; "unit" sets another)",
+                                    name_, unit_));
+    const auto* const plausible = std::ranges::find(kPlausibleValues, field_, &PlausibleValues::field);
+    if (!unit_.empty() || plausible == kPlausibleValues.end() || values_.empty()) return;
+    std::vector<double> sorted = values_;
+    const auto middle = sorted.begin() + static_cast<std::ptrdiff_t>(sorted.size() / 2);
+    std::ranges::nth_element(sorted, middle);
+    if (*middle >= plausible->least && *middle <= plausible->greatest) return;
+    warn_of_input(table_.path(),
+                  fmt::format(R"(column "{}" has no unit, so its median is read as {} {}, which is unlikely for a {}; )"
+                              R"(add the unit beside "column", such as "unit": "{}")",
+                              name_, *middle, base_unit(cell_.dimension), field_, plausible->likely_unit));
+  }
+
+  const CsvColumn::Options& options_;
+  const FieldOptions& cell_;
+  std::string_view field_;
+  TableReader table_;
+  std::size_t column_;
+  std::string name_, unit_;  // unit_: of cells that have none
+  std::vector<double> values_;
+  std::string last_name_;  // the first text before the last value
+  // Lines of the last value, of that value if its row is named like a total, and of an empty line after it; or 0.
+  std::uint64_t last_line_ = 0, total_line_ = 0, empty_line_ = 0;
+  bool has_bare_numbers_ = false, has_names_ = false;
+};
+
+}  // namespace
+
+std::shared_ptr<const std::vector<double>> read_quantity_column(const CsvColumn::Options& options,
+                                                                const FieldOptions& cell, std::string_view field) {
+  return std::make_shared<const std::vector<double>>(QuantityReader{options, cell, field}.read());
+}
+
+}  // namespace stakemine::config

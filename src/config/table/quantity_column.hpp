@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Reads a column of stakes, speeds, latencies or other quantities from a table.
+#pragma once
+
+#include "stakemine/config/description.hpp"
+#include "stakemine/config/distributions.hpp"
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace stakemine::config {
+
+/// Returns the values in base units. A last row that holds their total is left out. \param field the key of the config
+/// that gets the values, such as "latency"; it tells which values are plausible. \throws UserError `file:line: …` for
+/// the first cell that is not legal according to `cell`.
+[[nodiscard]] std::shared_ptr<const std::vector<double>> read_quantity_column(const CsvColumn::Options& options,
+                                                                              const FieldOptions& cell,
+                                                                              std::string_view field);
+
+/// Describes the fields of CsvColumn::Options as T's own.
+template <class T>
+Description<T>&& describe_quantity_column(Description<T>&& description) {
+  return std::move(description)
+      .template field<InputFile>("path", &T::path, "The table: CSV, also compressed with gzip, or xlsx.",
+                                 {.required = true})
+      .template field<std::string>("column", &T::column,
+                                   "Name of the column. Its cells are numbers, with or without a unit.",
+                                   {.required = true})
+      .template field<std::optional<std::string>>(
+          "unit", &T::unit,
+          R"(The unit of cells that have none, such as "ms". Default: the unit in the column's name, as in "ping_ms", )"
+          "or else the base unit.")
+      .template field<std::optional<double>>("divide_by", &T::divide_by,
+                                             "Divisor of every value, such as 1e18 for stakes with 18 decimals.",
+                                             {.range = above(0)})
+      .template field<std::optional<TableFormat>>("format", &T::format,
+                                                  "How the table is written. Default: as the file shows.");
+}
+
+}  // namespace stakemine::config

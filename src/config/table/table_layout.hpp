@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Finds out from the beginning of a text how its table is laid out, and says what it assumed (input_notes.hpp).
+#pragma once
+
+#include "stakemine/config/table_reader.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+namespace stakemine::config {
+
+/// How the numbers of a column are written.
+struct NumberStyle {
+  enum class Basis {
+    given,  ///< by the config; numbers with the other decimal mark are refused
+    seen,   ///< in a number that has only one reading
+    assumed,
+  };
+  bool has_decimal_comma = false;
+  Basis basis = Basis::assumed;
+  bool is_plain = true;  ///< a text that parse_number() accepts means that number, beyond doubt
+  std::string unit{};    ///< such as "€", if the numbers of the sample agree on one
+};
+
+struct TableLayout {
+  TableSeparator separator = TableSeparator::comma;
+  std::uint64_t header_line = 1;
+  std::size_t records_above = 0;  ///< all records before the first row, also empty lines
+  std::vector<std::string> names;
+  bool has_separators_at_ends = false;           ///< most rows have more fields than the header
+  std::vector<std::vector<std::string>> sample;  ///< [rows, columns] the clean texts of the first rows
+  std::vector<NumberStyle> styles;
+  bool has_decimal_comma = false;  ///< a column has one, and none has a decimal point
+  std::vector<bool> is_empty;      ///< the column has no name, and no text in the sample
+  std::unordered_map<std::string, std::size_t> by_name;
+  std::unordered_multimap<std::string, std::size_t> by_key;  ///< by name_key()
+};
+
+/// \throws UserError if the text has no table, or two columns have the same name.
+[[nodiscard]] TableLayout find_layout(const ByteSource& text, const TableRequest& request);
+
+/// Sets `styles` and `has_decimal_comma` from the other members.
+void find_number_styles(const std::string& path, const TableRequest& request, TableLayout& layout);
+
+/// Replaces each run of spaces and tabs between two fields by one tab.
+[[nodiscard]] std::string with_tabs_for_spaces(const ByteSource& text, const TextRequest& request);
+
+/// Says that texts which are not UTF-8 are taken for Windows-1252.
+void note_windows_1252(const std::string& path);
+
+/// Whether a line that begins with this text is no row, if it has another number of fields than the header.
+[[nodiscard]] inline bool begins_comment(std::string_view text) {
+  return text.starts_with('#') || text.starts_with("```");
+}
+
+}  // namespace stakemine::config

@@ -1,0 +1,238 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/config/table_reader.hpp"
+
+#include "stakemine/core/input_notes.hpp"
+#include "stakemine/core/nearest_name.hpp"
+
+#include "config/quoted.hpp"
+#include "config/table/table_layout.hpp"
+#include "config/table/written_number.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace stakemine::config {
+namespace {
+
+bool is_blank(std::string_view field) {
+  return trimmed(field).empty();
+}
+
+// Reads the usual form, such as "27,4", without the cost of read_written_number().
+bool parse_with_decimal_comma(std::string_view text, double& number) {
+  std::array<char, 64> with_point{};
+  if (text.size() > with_point.size() || text.find('.') != std::string_view::npos) return false;
+  std::ranges::replace_copy(text, with_point.begin(), ',', '.');
+  return parse_number({with_point.data(), text.size()}, number);
+}
+
+}  // namespace
+
+struct TableReader::Opened {
+  TextFile file;
+  TableLayout layout;
+};
+
+TableReader::Opened TableReader::open(const std::string& path, const TableRequest& request) {
+  TextFile file = open_text_file(path, request.text);
+  TableLayout layout = find_layout(*file.bytes, request);
+  if (layout.separator == TableSeparator::spaces)
+    file.bytes = std::make_shared<const ByteSource>(path, with_tabs_for_spaces(*file.bytes, request.text));
+  return {std::move(file), std::move(layout)};
+}
+
+TableReader::TableReader(const std::string& path, const TableRequest& request) : TableReader(open(path, request)) {}
+
+TableReader::TableReader(Opened opened)
+    : layout_(std::make_shared<const TableLayout>(std::move(opened.layout))),
+      records_(opened.file.bytes,
+               layout_->separator == TableSeparator::spaces ? '\t' : static_cast<char>(layout_->separator)),
+      whole_bytes_(opened.file.whole_bytes),
+      is_plain_(std::ranges::all_of(layout_->styles, &NumberStyle::is_plain)) {
+  for (std::size_t record = 0; record < layout_->records_above; ++record) (void)records_.next_of_any_length();
+  records_.set_header(layout_->names);
+}
+
+TableReader::TableReader(const TableReader& whole, const CsvPart& part)
+    : layout_(whole.layout_), records_(whole.records_, part), is_plain_(whole.is_plain_) {}
+
+TableSeparator TableReader::separator() const {
+  return layout_->separator;
+}
+
+bool TableReader::has_decimal_comma() const {
+  return layout_->has_decimal_comma;
+}
+
+bool TableReader::is_empty_column(std::size_t column) const {
+  return layout_->is_empty[column];
+}
+
+const std::vector<std::vector<std::string>>& TableReader::sample() const {
+  return layout_->sample;
+}
+
+std::optional<std::size_t> TableReader::find_column(std::string_view name) const {
+  const std::string clean = clean_text(name);
+  if (const auto found = layout_->by_name.find(clean); found != layout_->by_name.end()) return found->second;
+  const std::string key = name_key(clean);
+  if (key.empty() || layout_->by_key.count(key) != 1) return std::nullopt;
+  const std::size_t column = layout_->by_key.find(key)->second;
+  note_input(path(), fmt::format(R"(column "{}" is taken for "{}")", shown_text(header()[column]), shown_text(clean)));
+  return column;
+}
+
+std::size_t TableReader::column_index(std::string_view name) const {
+  if (const auto column = find_column(name)) return *column;
+  const std::vector<std::string_view> legal(header().begin(), header().end());
+  std::string hint = fmt::format("its columns are {}", quoted_list(legal));
+  if (const auto nearest = nearest_name(name, legal)) hint = fmt::format(R"(did you mean "{}"?)", shown_text(*nearest));
+  if (legal.size() == 1 && legal.front().find_first_of(",;\t|") != std::string_view::npos)
+    hint = fmt::format(R"(its only column is "{}"; is the separator right?)", shown_text(legal.front()));
+  throw UserError(
+      fmt::format(R"({}:{}: there is no column "{}"; {})", path(), layout_->header_line, shown_text(name), hint));
+}
+
+bool TableReader::next() {
+  converted_.clear();
+  do {
+    if (!records_.next_of_any_length()) return false;
+  } while (is_skipped());
+  if (records_.row().size() != header().size()) check_width();
+  return true;
+}
+
+// The first field decides for nearly all rows.
+bool TableReader::is_skipped() const {
+  const std::span<const std::string_view> row = records_.row();
+  const std::string_view first = trimmed(row.front());
+  if (first.empty() && header().size() > 1 && std::ranges::all_of(row, is_blank)) return true;
+  if (row.size() != header().size()) {
+    if (!begins_comment(first)) return false;
+    note_input(path(), fmt::format(R"(lines that begin with "{}" are skipped)", first.front()));
+    return true;
+  }
+  for (std::size_t column = 0; column < row.size(); ++column)
+    if (!is_empty_column(column) && text(column) != header()[column]) return false;
+  note_input(path(), fmt::format("line {} repeats the header, and is skipped", line()));
+  return true;
+}
+
+// Separators at the end of a line may be absent or too many.
+void TableReader::check_width() const {
+  const std::span<const std::string_view> row = records_.row();
+  const std::size_t columns = header().size();
+  bool fits = row.size() < columns || std::ranges::all_of(row.subspan(columns), is_blank);
+  for (std::size_t column = row.size(); fits && column < columns; ++column) fits = is_empty_column(column);
+  // An unquoted separator in a row whose last field is empty also gives one empty field too many.
+  if (fits && (row.size() < columns || layout_->has_separators_at_ends)) return;
+  throw UserError(fmt::format("{}:{}: {} fields, but the header has {}", path(), line(), row.size(), columns));
+}
+
+std::string_view TableReader::field(std::size_t column) const {
+  return column < records_.row().size() ? records_.row()[column] : std::string_view{};
+}
+
+bool TableReader::is_named_total() const {
+  constexpr std::array<std::string_view, 15> kWords{"total",   "totals", "grandtotal", "subtotal", "sum",
+                                                    "summe",   "gesamt", "totale",     "totaal",   "somme",
+                                                    "average", "mean",   "итого",      "合计",     "合計"};
+  constexpr std::size_t kLongest = 16;
+  const auto first = std::ranges::find_if_not(records_.row(), is_blank);
+  if (first == records_.row().end() || first->size() > kLongest) return false;
+  const std::string_view word = trimmed(*first);
+  return static_cast<unsigned char>(word.front()) >= 'A' && std::ranges::find(kWords, name_key(word)) != kWords.end();
+}
+
+std::string_view TableReader::text(std::size_t column) const {
+  const std::string_view text = trimmed(field(column));
+  if (is_utf8(text)) return text;
+  if (!std::exchange(has_told_encoding_, true)) note_windows_1252(path());
+  return converted_.emplace_front(clean_text(text));
+}
+
+std::optional<NumberWithUnit> TableReader::read_number(std::size_t column, std::string_view text,
+                                                       Remark& remark) const {
+  const NumberStyle& style = layout_->styles[column];
+  double value = 0;
+  const bool is_sure = style.basis != NumberStyle::Basis::assumed;
+  if (style.is_plain ? parse_number(text, value)
+                     : style.has_decimal_comma && is_sure && parse_with_decimal_comma(text, value))
+    return std::isfinite(value) ? std::optional{NumberWithUnit{value}} : std::nullopt;
+  WrittenNumber number = read_written_number(text);
+  const std::optional<double>& own = style.has_decimal_comma ? number.with_comma : number.with_point;
+  const std::optional<double>& other = style.has_decimal_comma ? number.with_point : number.with_comma;
+  if (own) {
+    if (!is_sure && number.is_ambiguous()) remark = Remark::assumed_mark;
+    return NumberWithUnit{*own, std::move(number.unit)};
+  }
+  if (!other || style.basis == NumberStyle::Basis::given) return std::nullopt;
+  remark = Remark::other_mark;
+  return NumberWithUnit{*other, std::move(number.unit)};
+}
+
+std::optional<NumberWithUnit> TableReader::number_with_unit(std::size_t column) const {
+  Remark remark = Remark::none;
+  std::optional<NumberWithUnit> number = read_number(column, text(column), remark);
+  tell(column, remark);
+  return number;
+}
+
+std::optional<double> TableReader::parse(std::size_t column, std::string_view text) const {
+  Remark remark = Remark::none;
+  const std::optional<NumberWithUnit> number = read_number(column, text, remark);
+  if (!number || (!number->unit.empty() && number->unit != layout_->styles[column].unit)) return std::nullopt;
+  return number->number;
+}
+
+double TableReader::number(std::size_t column) const {
+  double value = 0;
+  if (is_plain_ && parse_number(field(column), value) && std::isfinite(value)) return value;
+  return unusual_number(column);
+}
+
+double TableReader::unusual_number(std::size_t column) const {
+  const std::optional<NumberWithUnit> number = number_with_unit(column);
+  if (number && number->unit.empty()) return number->number;
+  if (number && number->unit == layout_->styles[column].unit) {
+    tell(column, Remark::dropped_unit);
+    return number->number;
+  }
+  const std::string_view written = text(column);
+  if (written.empty()) throw error(column, "the value is missing");
+  double value = 0;
+  const bool is_infinite = parse_number(written, value) && !std::isfinite(value);
+  throw error(column, fmt::format(R"("{}" is not a {}number)", shown_text(written), is_infinite ? "finite " : ""));
+}
+
+// The notes name no line and no value, so that all parts of a table write the same ones.
+void TableReader::tell(std::size_t column, Remark remark) const {
+  if (remark == Remark::none) return;
+  told_.resize(header().size());
+  const auto bit = static_cast<std::uint8_t>(remark);
+  if ((told_[column] & bit) != 0) return;
+  told_[column] |= bit;
+  const NumberStyle& style = layout_->styles[column];
+  const std::string name = shown_text(header()[column]);
+  const std::string reading =
+      fmt::format(R"({}; "decimal_comma" in "format" says which mark is the decimal one)",
+                  style.has_decimal_comma ? "1,234 is read as a little more than one, and 1.234 as 1234"
+                                          : "1.234 is read as a little more than one, and 1,234 as 1234");
+  if (remark == Remark::dropped_unit) {
+    note_input(path(),
+               fmt::format(R"(column "{}": its numbers are read without the "{}")", name, shown_text(style.unit)));
+  } else if (remark == Remark::assumed_mark) {
+    warn_of_input(path(),
+                  fmt::format(R"(column "{}" looks like numbers with thousands separators or with three decimals: {})",
+                              name, reading));
+  } else {
+    warn_of_input(path(), fmt::format(R"(column "{}" has numbers with a decimal {}, unlike the first rows: {})", name,
+                                      style.has_decimal_comma ? "point" : "comma", reading));
+  }
+}
+
+}  // namespace stakemine::config

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/config/table_units.hpp"
+
+#include "stakemine/config/cell_text.hpp"
+#include "stakemine/core/error.hpp"
+#include "stakemine/core/nearest_name.hpp"
+
+#include "config/known_units.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+namespace stakemine::config {
+namespace {
+
+std::string duration_unit(std::string key) {
+  using Spelling = std::pair<std::string_view, std::string_view>;
+  constexpr std::array kSpellings{Spelling{"sec", "s"},          Spelling{"second", "s"}, Spelling{"msec", "ms"},
+                                  Spelling{"millisecond", "ms"}, Spelling{"milli", "ms"}, Spelling{"microsecond", "us"},
+                                  Spelling{"usec", "us"},        Spelling{"micro", "us"}, Spelling{"nsec", "ns"},
+                                  Spelling{"nanosecond", "ns"},  Spelling{"min", "min"},  Spelling{"minute", "min"},
+                                  Spelling{"hr", "h"},           Spelling{"hour", "h"},   Spelling{"day", "d"}};
+  if (key == "μs") return "us";  // with the Greek letter
+  for (const auto& [spelling, unit] : kSpellings)
+    if (key == spelling || key == std::string{spelling} + "s") return std::string{unit};
+  return key;
+}
+
+// The unit as a config writes it.
+std::string config_unit(std::string_view unit, Dimension dimension) {
+  std::string key = spelling_key(unit);
+  if (dimension == Dimension::duration) return duration_unit(std::move(key));
+  std::string prefix;
+  if (const std::size_t place = std::string_view{"kmgtp"}.find(key.c_str()[0]); place != std::string_view::npos) {
+    prefix = std::string_view{"kMGTP"}.substr(place, 1);
+    key.erase(0, 1);
+  }
+  const auto is_one_of = [&](std::initializer_list<std::string_view> all) {
+    return std::ranges::find(all, key) != all.end();
+  };
+  if (dimension == Dimension::speed && is_one_of({"flops", "flop/s", "flops/s", "flop/sec"})) return prefix + "flop/s";
+  if (dimension == Dimension::work && is_one_of({"flop", "flops"})) return prefix + "flop";
+  if (dimension != Dimension::bandwidth) return std::string{unit};
+  if (is_one_of({"bit", "bits", "bit/s", "bits/s", "bit/sec", "bits/sec", "bitps"})) return prefix + "bit/s";
+  if (is_one_of({"byte/s", "bytes/s", "bytes/sec"})) return prefix + "B/s";
+  if (!is_one_of({"bps", "b/s", "b/sec"})) return std::string{unit};
+  // A capital B means bytes, unless all letters are capitals.
+  const bool is_bytes = unit.find('B') != std::string_view::npos && !unit.ends_with("BPS");
+  return prefix + (is_bytes ? "B/s" : "bit/s");
+}
+
+}  // namespace
+
+std::optional<double> in_base_unit(double number, std::string_view unit, Dimension dimension) {
+  const std::optional<double> exact = scale_by_unit(number, unit, dimension);
+  return exact ? exact : scale_by_unit(number, config_unit(unit, dimension), dimension);
+}
+
+std::string unit_in_name(std::string_view name, Dimension dimension) {
+  if (dimension == Dimension::none || dimension == Dimension::share) return {};
+  const std::vector<std::string> words = words_of_name(name);
+  for (std::size_t i = words.size(); i-- > 0;) {
+    // In "rtt_min" and "latency_us_east", these words mean something else.
+    const std::string key = spelling_key(words[i]);
+    const bool is_in_brackets = name.find("(" + words[i] + ")") != std::string_view::npos;
+    if (!is_in_brackets && (key == "min" || ((key.size() == 1 || key == "us") && i + 1 < words.size()))) continue;
+    const auto is_at = [&](std::size_t place, std::string_view word) {
+      return place < words.size() && spelling_key(words[place]) == word;
+    };
+    const std::size_t after = is_at(i + 1, "per") ? i + 2 : i + 1;
+    const bool is_rate = is_at(after, "s") || is_at(after, "sec") || is_at(after, "second");
+    // words_of_name() divides "kB" and "kBps".
+    const std::string word = i > 0 && words[i - 1] == "k" ? "k" + words[i] : words[i];
+    for (const std::string& unit : {is_rate ? word + "/s" : word, word})
+      if (in_base_unit(1, unit, dimension))
+        return scale_by_unit(1, unit, dimension) ? unit : config_unit(unit, dimension);
+  }
+  return {};
+}
+
+void check_unit(const std::string& path, std::string_view unit, Dimension dimension) {
+  if (in_base_unit(1, unit, dimension)) return;
+  const std::vector<std::string_view> legal = unit_names(dimension);
+  throw UserError(fmt::format(
+      R"({}: the unit "{}" is not legal; {})", path, shown_text(unit),
+      legal.empty() ? R"(these numbers have none, but "divide_by" scales them)" : "expected " + quoted_list(legal)));
+}
+
+}  // namespace stakemine::config
