@@ -2,7 +2,10 @@
 stakemine_module(NAME learning
   SOURCES
     config.cpp
+    data/column_doubts.cpp
+    data/column_guesses.cpp
     data/csv_profile.cpp
+    data/csv_proposal.cpp
     data/csv_rows.cpp
     data/csv_source.cpp
     data/data_source.cpp
@@ -34,6 +37,7 @@ stakemine_module(NAME learning
     model/linear_svm.cpp
     model/model.cpp
     model/multilayer_perceptron.cpp
+    model/new_rows.cpp
     model/softmax_regression.cpp
     model/sparse_kernels.cpp
     model/trained_model.cpp

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Each target has a file, and its seeds are in corpus/<target>.
-set(targets aggregate apportion calc checkpoint config csv flows idx journal json libsvm request trace yuma)
+set(targets aggregate apportion calc checkpoint config csv flows idx journal json libsvm request table trace yuma)
 list(TRANSFORM targets APPEND .cpp OUTPUT_VARIABLE sources)
 stakemine_test(NAME fuzz_corpus_test
   SOURCES corpus_test.cpp ${sources}

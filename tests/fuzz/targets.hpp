@@ -46,6 +46,8 @@ void json(Bytes bytes);
 void libsvm(Bytes bytes);
 /// The hub answers nothing without its token, whatever the request; with it, every request gets a response.
 void request(Bytes bytes);
+/// The parts of a table have the rows of the whole, its texts are clean and its numbers finite.
+void table(Bytes bytes);
 /// The outages of a miner in a churn trace do not overlap.
 void trace(Bytes bytes);
 /// Yuma consensus agrees with a simple model in both arithmetics (tests/reference), and sparse weights give the same
@@ -67,7 +69,8 @@ inline constexpr std::array kTargets{
     Target{"flows", flows},         Target{"idx", idx},
     Target{"journal", journal},     Target{"json", json},
     Target{"libsvm", libsvm},       Target{"request", request},
-    Target{"trace", trace},         Target{"yuma", yuma},
+    Target{"table", table},         Target{"trace", trace},
+    Target{"yuma", yuma},
 };
 
 }  // namespace stakemine::fuzz

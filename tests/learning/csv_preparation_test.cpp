@@ -124,22 +124,16 @@ TEST_F(CsvPreparation, ReportsAColumnOfProblemsInOneLineAndReadsToTheEnd) {
                           ":20102: column \"sex\": \"m\" is not a number", HasSubstr("inspect")));
 }
 
-TEST_F(CsvPreparation, RefusesOtherEncodingsThanUtf8) {
+TEST_F(CsvPreparation, ReadsWindows1252) {
   CsvSource::Options options;
-  options.text_columns = {"sex"};
-  const std::string iconv = "its text is not UTF-8; convert it, for example with: iconv -f WINDOWS-1252";
-  EXPECT_THAT(problems("gr\xF6\xDF"
-                       "e,y\n1,a\n2,b\n"),
-              ElementsAre(HasSubstr(iconv)));
-  EXPECT_THAT(problems("sex,y\nm\xE4nnlich,a\nx,b\n", options), ElementsAre(HasSubstr(iconv)));
-  EXPECT_THAT(problems("x,y\n1,m\xFC"
-                       "de\n2,b\n"),
-              ElementsAre(HasSubstr(iconv)));
-  EXPECT_THAT(problems(std::string("\xFF\xFE"
-                                   "x\0,\0y\0",
-                                   8)),
-              ElementsAre(HasSubstr("iconv -f UTF-16")));
-  EXPECT_THAT(problems("größe,y\n1,müde\n2,b\n"), ElementsAre());
+  options.text_columns = {"größe"};
+  const Dataset data = load(
+      "gr\xF6\xDF"
+      "e,y\n\x80,m\xFC"
+      "de\nx,b\n",
+      options);
+  EXPECT_THAT(data.feature_names, ElementsAre("größe=x", "größe=€"));
+  EXPECT_THAT(data.class_names, ElementsAre("b", "müde"));
 }
 
 TEST(Dates, AreDaysSince1970) {

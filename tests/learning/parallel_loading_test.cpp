@@ -180,11 +180,11 @@ TEST_F(ParallelLoading, CsvErrorsBeginWithTheFirstFaultyLine) {
   };
   EXPECT_EQ(error("x,y\n1,a\n2,b\nq,a\n3,a\nr,b\n"), ":4: column \"x\": \"q\" is not a number");
   EXPECT_EQ(error("x,y\n1,a\n2,b,3\nq,a\n"), ":3: 3 fields, but the header has 2");
-  EXPECT_EQ(error("x,y\n1,a\n\n2,b\"\nq,a\n4,\"c\n"), ":4: a quote inside an unquoted field");
+  EXPECT_EQ(error("x,y\n1,a\n\n2,b\"\nq,a\n4,\"c\n"), ":5: column \"x\": \"q\" is not a number");
   EXPECT_EQ(error("x,y\n1,\"a\n\"b\nq,a\n4,\"c\n"), ":3: text after a closing quote");
   EXPECT_EQ(error("x,y\n1,a\n2,\"b\nq,a\n4,c\n"), ":3: the quote that opens here is never closed");
-  EXPECT_EQ(error("x,y\n1,\"a\n\n\"\n2,b\rq,a\n"), ":5: a carriage return without a line feed");
-  EXPECT_EQ(error("x,y\n1,a\n\"\"\n2,b\n"), ":3: 1 fields, but the header has 2");
+  EXPECT_EQ(error("x,y\n1,\"a\n\n\"\n2,b\rq,a\n"), ":6: column \"x\": \"q\" is not a number");
+  EXPECT_EQ(error("x,y\n1,a\n\"z\"\n2,b\n"), ":3: 1 fields, but the header has 2");
   EXPECT_EQ(error("x,y\n1,a\n2,\n"), ":3: column \"y\": the label is missing");
   EXPECT_EQ(error("x,y\n1,a\n2,a\n"), ": column \"y\": 2 row(s), 1 different label(s); expected at least two labels");
 }
@@ -260,7 +260,8 @@ TEST_F(ParallelLoading, LibsvmErrorsNameTheFirstFaultyLine) {
   };
   EXPECT_EQ(error("1 1:2\n\n2 1:3\n1 x\n2 3:1 2:4\n"), ":4: \"x\" is not index:value");
   EXPECT_EQ(error("1 1:2\n2 3:1 3:4\n# 7\n1 x\n"), ":2: index 3 is not larger than the one before it");
-  EXPECT_EQ(error("1 1:2\n2 0:1 2:1\n1 1:1\n"), ":2: index 0 is not in [1, 2]");
+  EXPECT_EQ(error("1 1:2\n2 0:1 2:1\n1 1:1\n"),
+            ":2: index 0 is not in [1, 2]; if the file counts from 0, set \"first_index\" to 0");
   EXPECT_EQ(error("1 1:2\n+ 1:1\n"), ":2: \"+\" is not a label");
   EXPECT_EQ(error("1 1:2\n1 1:inf\n1 y\n"), ":2: \"inf\" is not a finite number");
 }

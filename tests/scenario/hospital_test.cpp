@@ -73,8 +73,7 @@ TEST(Hospital, ErrorsLeadFromTheFirstConfigToOneThatWorks) {
   const auto validate = [&] { return run_program({"validate", folder.write("network.json", config.dump())}); };
   json& data = config["task"]["data"];
   data = {{"type", "csv"}, {"path", "patients.csv"}, {"label", "Verlauf"}};
-  EXPECT_THAT(validate().err, HasSubstr("is the separator \";\"?"));
-  data["separator"] = ";";
+  EXPECT_THAT(validate().err, HasSubstr("its fields are separated by \";\""));
   const Outcome problems = validate();
   EXPECT_EQ(problems.status, 2);
   EXPECT_THAT(problems.err, AllOf(HasSubstr("patients.csv:2: column \"Geschlecht\""), HasSubstr("column \"Aufnahme\""),

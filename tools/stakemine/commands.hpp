@@ -113,12 +113,15 @@ int validate_command(const ValidateArguments& arguments);
 
 struct InspectArguments {
   std::string file, label, miners;  ///< label, miners: names of columns; empty: guessed
+  std::vector<std::string> format;  ///< KEY=VALUE of config::TableFormat
 };
 int inspect_command(const InspectArguments& arguments);
 
 struct PredictArguments {
   std::string run, file, out;  ///< run: its folder, or a model.json
   std::string id;              ///< the column that names the rows; empty: they are numbered
+  std::vector<std::string> format;  ///< KEY=VALUE of config::TableFormat
+  std::string date_order;           ///< empty: as the file shows
 };
 int predict_command(const PredictArguments& arguments);
 

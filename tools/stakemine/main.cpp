@@ -4,6 +4,7 @@
 #include "stakemine/config/csv.hpp"
 #include "stakemine/config/shipped_configs.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/help_command.hpp"
 #include "stakemine/ranks/launched_ranks.hpp"
 
@@ -220,26 +221,40 @@ void add_stress(CLI::App& app, StressArguments& arguments) {
   stress.add_flag("--json", arguments.json, "Print summary.json instead of the table");
 }
 
+void add_table_format(CLI::App& command, std::vector<std::string>& settings) {
+  command
+      .add_option("--format", settings,
+                  "Set separator, decimal_comma, encoding, header_line or sheet (default: as the file shows)")
+      ->allow_extra_args(false)
+      ->type_name("KEY=VALUE");
+}
+
 void add_inspect(CLI::App& app, InspectArguments& arguments) {
   CLI::App& inspect = *app.add_subcommand(
       "inspect", "Show what the columns of a CSV file hold, and print a config that trains a model on it.");
-  inspect.add_option("file", arguments.file, "The CSV file")->required()->type_name("FILE");
+  inspect.add_option("file", arguments.file, "The table: CSV or xlsx")->required()->type_name("FILE");
   inspect.add_option("--label", arguments.label, "The column to predict (default: guessed from names and values)")
       ->type_name("COLUMN");
   inspect
       .add_option("--miners", arguments.miners,
                   "The column that says who holds a row, such as the hospital (default: guessed from names)")
       ->type_name("COLUMN");
+  add_table_format(inspect, arguments.format);
 }
 
 void add_predict(CLI::App& app, PredictArguments& arguments) {
   CLI::App& predict = *app.add_subcommand(
       "predict", "Apply the trained model of a run to a CSV file and print the predictions as CSV.");
   predict.add_option("run", arguments.run, "The folder of the run, or its model.json")->required()->type_name("DIR");
-  predict.add_option("file", arguments.file, "The CSV file")->required()->type_name("FILE");
+  predict.add_option("file", arguments.file, "The table: CSV or xlsx")->required()->type_name("FILE");
   predict.add_option("--id", arguments.id, "A column to copy to the predictions, such as the patient's identifier")
       ->type_name("COLUMN");
   predict.add_option("--out", arguments.out, "File for the predictions (default: standard output)")->type_name("FILE");
+  add_table_format(predict, arguments.format);
+  predict
+      .add_option("--date-order", arguments.date_order,
+                  "year_first, day_first or month_first (default: as the file shows)")
+      ->type_name("ORDER");
 }
 
 void add_report(CLI::App& app, ReportArguments& report) {
@@ -405,6 +420,7 @@ int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);
   std::signal(SIGXFSZ, SIG_IGN);
   tools::explain_termination_without_memory();
+  const stakemine::InputListener notes{[](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); }};
   try {
     return tools::check_output(tools::dispatch(argc, argv));
   } catch (const std::exception& error) {

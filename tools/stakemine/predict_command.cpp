@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/commands.hpp"
+#include "stakemine/config/table_reader.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/engine/workers.hpp"
-#include "stakemine/learning/trained_model.hpp"
+#include "stakemine/learning/new_rows.hpp"
 #include "stakemine/report/csv_writer.hpp"
 #include "stakemine/report/output_file.hpp"
 #include "stakemine/report/wording.hpp"
@@ -11,6 +12,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <iostream>
+#include <optional>
 
 #include <fmt/core.h>
 
@@ -43,6 +45,14 @@ void write_predictions(std::ostream& out, const learning::TrainedModel& trained,
   }
 }
 
+std::optional<learning::DateOrder> date_order_named(const std::string& name) {
+  if (name.empty()) return std::nullopt;
+  for (const auto& [known, order] : enum_names(learning::DateOrder{}))
+    if (known == name) return order;
+  throw UserError(
+      fmt::format("--date-order: \"{}\" is not legal; expected year_first, day_first or month_first", name));
+}
+
 }  // namespace
 
 int predict_command(const PredictArguments& arguments) {
@@ -51,9 +61,12 @@ int predict_command(const PredictArguments& arguments) {
   const std::filesystem::path run = arguments.run;
   const learning::TrainedModel trained =
       learning::read_trained_model(std::filesystem::is_directory(run) ? run / "model.json" : run);
-  const learning::Predictions predictions = learning::predict_file(trained, arguments.file, engine::block_runner(0));
+  const learning::NewRows rows{.file = arguments.file,
+                               .format = config::parse_table_format(arguments.format),
+                               .date_order = date_order_named(arguments.date_order)};
+  const learning::Predictions predictions = learning::predict_rows(trained, rows, engine::block_runner(0));
   std::vector<std::string> ids;
-  if (!arguments.id.empty()) ids = learning::read_column(trained, arguments.file, arguments.id);
+  if (!arguments.id.empty()) ids = learning::texts_of_column(trained, rows, arguments.id);
   if (arguments.out.empty()) {
     write_predictions(std::cout, trained, predictions, arguments.id, ids);
   } else {

@@ -2,6 +2,7 @@
 /// Finds out what the columns of an unknown CSV file hold.
 #pragma once
 
+#include "stakemine/config/text_file.hpp"
 #include "stakemine/learning/features.hpp"
 
 #include <cstddef>
@@ -21,13 +22,21 @@ struct ColumnProfile {
   std::map<std::string, std::uint64_t> values;  ///< with the number of rows; only the first kMostValues + 1
   double least = 0, greatest = 0;               ///< of numbers
   bool ascends = false;                         ///< every row has a number, larger than that of the row before
+  std::map<std::string, std::uint64_t> markers{};  ///< texts such as "NA" that count as missing, with their rows
+  bool has_whole_numbers = true;                   ///< none of its numbers has a fraction
+  bool has_repeated_values = false;                ///< among `values`
+  std::vector<std::string> doubts{};               ///< sentences about how its dates are read
 
+  /// Whether it has texts and a marker that may well be one of them: "None", or "-" beside "+".
+  [[nodiscard]] bool has_class_like_marker() const {
+    return kind == FieldKind::text && (markers.contains("None") || (markers.contains("-") && values.contains("+")));
+  }
   [[nodiscard]] bool has_many_values() const { return values.size() > kMostValues; }
 };
 
 struct CsvProfile {
   std::uint64_t rows = 0;
-  FieldFormat format;  ///< the separator is the one that occurs most often in the first line
+  FieldFormat format;  ///< as config/table_reader.hpp found it
   std::vector<ColumnProfile> columns;
 };
 
@@ -35,6 +44,7 @@ struct CsvProfile {
 /// many of them differ; its other texts then count as missing values, as do texts such as "NA". \throws UserError with
 /// all records that have too many or too few fields, and for other violations of RFC 4180.
 [[nodiscard]] CsvProfile profile_csv(const std::string& file);
+[[nodiscard]] CsvProfile profile_csv(const std::string& file, const config::TextRequest& request);
 
 /// The number of different values of a column, over the rows in which both columns have a value: that many miners hold
 /// the rows. Reads the file again.

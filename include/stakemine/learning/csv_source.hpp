@@ -3,6 +3,7 @@
 #pragma once
 
 #include "stakemine/config/input_file.hpp"
+#include "stakemine/config/table_format.hpp"
 #include "stakemine/learning/data_source.hpp"
 
 #include <cstddef>
@@ -12,7 +13,7 @@
 
 namespace stakemine::learning {
 
-/// A CSV file (config/csv.hpp) with one labelled row per record. Every column is a feature, in the file's order, except
+/// A table (config/table_reader.hpp) of labelled rows. Every column is a feature, in the file's order, except
 /// those named by `label`, `split_column`, `ignore` and the placement. Its fields must be finite numbers, unless it is
 /// a column of texts or dates. Labels may be any text; if all are numbers, they are compared as numbers. If the model
 /// predicts numbers, the label must be one.
@@ -27,6 +28,7 @@ class CsvSource final : public DataSource {
     std::optional<std::string> split_column;  ///< 1 or true marks a test row, 0 or false a training row
     std::vector<std::string> ignore, text_columns, date_columns;
     MissingValues missing = MissingValues::refuse;
+    std::optional<config::TableFormat> format{};
     static const config::ObjectDescription& description();
   };
   explicit CsvSource(const Options& options) : options_(options) {}

@@ -4,6 +4,7 @@
 #include "stakemine/config/csv_parts.hpp"
 #include "stakemine/core/byte_source.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/input_notes.hpp"
 
 #include "learning/data/csv_problems.hpp"
 #include "learning/data/dates.hpp"
@@ -12,6 +13,8 @@
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <map>
+#include <new>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -23,28 +26,42 @@ namespace stakemine::learning {
 namespace {
 
 using config::CsvParts;
-using config::CsvReader;
+using config::TableReader;
 
 constexpr std::uint64_t kTooManyRows = std::numeric_limits<std::uint32_t>::max();
-constexpr std::size_t kShownBytes = 40;  // of a field in an error
 // Memory of a row whose number is unknown beforehand: labels and the holder's name, and room for vectors that grow.
 constexpr double kBytesBesideFields = 32, kGrowth = 3;
 
-bool is_test_row(const CsvReader& reader, std::size_t column) {
-  const std::string_view text = reader.row()[column];
+bool is_test_row(const TableReader& reader, std::size_t column) {
+  const std::string_view text = reader.text(column);
   double number = 0.0;
   const bool numeric = config::parse_number(text, number);
-  if ((numeric && number == 1.0) || text == "true" || text == "True") return true;
-  if ((numeric && number == 0.0) || text == "false" || text == "False") return false;
+  if ((numeric && number == 1.0) || text == "true" || text == "True" || text == "TRUE") return true;
+  if ((numeric && number == 0.0) || text == "false" || text == "False" || text == "FALSE") return false;
   throw reader.error(column, "must be 1 or true for a test row, 0 or false for a training row");
 }
+
+// The texts that stand for a missing value, as the reader gives them.
+class MissingTexts {
+ public:
+  explicit MissingTexts(const FieldFormat& format) {
+    for (const std::string& text : format.missing_texts) texts_.push_back(config::clean_text(text));
+    std::ranges::sort(texts_);
+  }
+  [[nodiscard]] bool contain(std::string_view text) const {
+    return text.empty() || std::binary_search(texts_.begin(), texts_.end(), text);
+  }
+
+ private:
+  std::vector<std::string> texts_;
+};
 
 // Reads the records of a reader, one after another.
 class RecordReader {
  public:
   /// \param problems collects the problems of all fields; null: the first one is thrown.
-  RecordReader(CsvReader& reader, const CsvLoad& load, CsvProblems* problems)
-      : reader_(reader), load_(load), problems_(problems) {
+  RecordReader(TableReader& reader, const CsvLoad& load, CsvProblems* problems)
+      : reader_(reader), load_(load), problems_(problems), missing_texts_(load.format) {
     rows_.texts.resize(load.columns.features.size());
     const auto is_number = [](const FieldColumn& column) { return column.kind == FieldKind::number; };
     is_fast_ = problems == nullptr && load.missing == MissingValues::refuse &&
@@ -53,7 +70,10 @@ class RecordReader {
 
   /// \param row_of returns the place for the fields of the next record.
   CsvRows read(const std::function<std::span<double>()>& row_of) {
-    while (next()) {
+    for (std::uint64_t until_next = 0; next();) {
+      rows_.total_line = reader_.is_named_total() ? reader_.line() : 0;
+      if (until_next-- > 0) continue;
+      until_next = load_.row_step - 1;
       const std::span<double> fields = row_of();
       if (++rows_.count == kTooManyRows) throw reader_.error(0, "too many rows");
       if (load_.missing != MissingValues::refuse) {
@@ -65,7 +85,7 @@ class RecordReader {
       if (columns.label != kNoColumn) guard(columns.label, [&] { read_label(columns.label); });
       if (columns.split != kNoColumn)
         guard(columns.split, [&] { rows_.is_test.push_back(is_test_row(reader_, columns.split)); });
-      if (columns.placement != kNoColumn) rows_.placement_values.emplace_back(reader_.row()[columns.placement]);
+      if (columns.placement != kNoColumn) rows_.placement_values.emplace_back(reader_.text(columns.placement));
       if (rows_.classes.index.names().size() > CsvSource::kMostClasses) break;
     }
     return std::move(rows_);
@@ -96,11 +116,7 @@ class RecordReader {
     }
   }
 
-  [[nodiscard]] bool is_missing(std::size_t column) const {
-    const std::string_view text = reader_.row()[column];
-    const std::vector<std::string>& texts = load_.format.missing_texts;
-    return text.empty() || std::ranges::find(texts, text) != texts.end();
-  }
+  [[nodiscard]] bool is_missing(std::size_t column) const { return missing_texts_.contain(reader_.text(column)); }
 
   // A row without its label or its holder is of no use, whatever is done about missing features. If a column marks the
   // test rows, these need no holder.
@@ -127,23 +143,25 @@ class RecordReader {
   double value_of(const FieldColumn& column, LabelIndex& texts) const {
     const bool may_miss = load_.missing != MissingValues::refuse;
     if (column.kind == FieldKind::number && !may_miss) return reader_.number(column.index);
-    const bool misses = is_missing(column.index);
+    const std::string_view text = reader_.text(column.index);
+    const bool misses =
+        missing_texts_.contain(text) ||
+        (load_.has_usual_missing_numbers && column.kind != FieldKind::text && config::is_usual_missing_text(text));
     if (misses && !may_miss) throw reader_.error(column.index, "the value is missing");
     if (column.kind == FieldKind::text) return code_of(column.index, misses, texts);
     if (misses) return std::numeric_limits<double>::quiet_NaN();
     if (column.kind == FieldKind::number) return reader_.number(column.index);
-    const std::string_view text = reader_.row()[column.index];
     double days = 0;
     if (!parse_date(text, load_.format.date_order, days))
-      throw reader_.error(column.index, fmt::format("\"{}\" is not a date in the order of \"date_order\"",
-                                                    text.substr(0, kShownBytes)));
+      throw reader_.error(column.index,
+                          fmt::format("\"{}\" is not a date in the order of \"date_order\"", config::shown_text(text)));
     return days;
   }
 
   double code_of(std::size_t column, bool is_missing, LabelIndex& texts) const {
     constexpr std::size_t kMost = CsvSource::kMostTexts;
     if (texts.names().size() > kMost) return 0;  // was reported
-    const std::uint32_t code = texts(is_missing ? std::string_view{} : reader_.row()[column]);
+    const std::uint32_t code = texts(is_missing ? std::string_view{} : reader_.text(column));
     if (texts.names().size() > kMost)
       throw reader_.error(column, fmt::format("more than {} different texts; add the column to \"ignore\"", kMost));
     return code;
@@ -151,16 +169,17 @@ class RecordReader {
 
   void read_label(std::size_t column) {
     if (load_.target == Target::numbers) return rows_.targets.push_back(reader_.number(column));
-    const std::string_view label = reader_.row()[column];
+    const std::string_view label = reader_.text(column);
     if (label.empty()) throw reader_.error(column, "the label is missing");
     rows_.classes.labels.push_back(rows_.classes.index(label));
     if (rows_.classes.index.names().size() > CsvSource::kMostClasses)
       throw reader_.error(column, fmt::format("more than {} different labels", CsvSource::kMostClasses));
   }
 
-  CsvReader& reader_;
+  TableReader& reader_;
   const CsvLoad& load_;
   CsvProblems* problems_;
+  MissingTexts missing_texts_;
   bool is_fast_ = false;  // all fields are numbers, and the first problem ends the reading
   CsvRows rows_;
 };
@@ -186,8 +205,10 @@ void append_texts(const CsvRows& part, std::size_t first_row, std::vector<LabelI
 }
 
 // Reads the parts of a file in parallel. \return nullopt if the file has a problem.
-std::optional<CsvRows> load_parts(const CsvParts& parts, const CsvLoad& load, Matrix& fields) {
-  fields = Matrix{static_cast<std::size_t>(parts.rows()), load.columns.features.size()};
+std::optional<CsvRows> load_parts(const TableReader& whole, const CsvParts& parts, const CsvLoad& load,
+                                  Matrix& fields) {
+  fields = allocate_rows(whole.path(), static_cast<std::size_t>(parts.rows()), load.columns.features.size(),
+                         load.memory_bytes);
   std::vector<CsvRows> read(parts.count());
   const auto read_part = [&](std::size_t part) {
     auto row = static_cast<std::size_t>(parts.first_row(part));
@@ -195,9 +216,8 @@ std::optional<CsvRows> load_parts(const CsvParts& parts, const CsvLoad& load, Ma
       if (row == parts.first_row(part + 1)) throw UserError("changed while it was read");
       return fields.row(row++);
     };
-    CsvReader reader = parts.reader(part);
+    TableReader reader{whole, parts.bounds(part)};
     read[part] = RecordReader{reader, load, nullptr}.read(row_of);
-    if (row != parts.first_row(part + 1)) throw UserError("changed while it was read");
   };
   try {
     run_blocks(load.runner, parts.count(), read_part);
@@ -208,7 +228,11 @@ std::optional<CsvRows> load_parts(const CsvParts& parts, const CsvLoad& load, Ma
   all.texts.resize(load.columns.features.size());
   for (std::size_t part = 0; part < parts.count(); ++part) {
     CsvRows& rows = read[part];
-    append_texts(rows, static_cast<std::size_t>(parts.first_row(part)), all.texts, fields);
+    // Records that are no rows, such as a repeated header, leave a gap at the end of their part.
+    if (const auto first = static_cast<std::size_t>(parts.first_row(part)); first != all.count)
+      std::copy_n(fields.row(first).data(), rows.count * fields.columns, fields.row(all.count).data());
+    append_texts(rows, all.count, all.texts, fields);
+    if (rows.count > 0) all.total_line = rows.total_line;
     all.count += rows.count;
     append_labels(rows.classes, all.classes.index, all.classes.labels);
     append(all.targets, rows.targets);
@@ -216,22 +240,37 @@ std::optional<CsvRows> load_parts(const CsvParts& parts, const CsvLoad& load, Ma
     append(all.placement_values, rows.placement_values);
     append(all.left_out, rows.left_out);
   }
+  fields.rows = all.count;
+  fields.data.resize(fields.rows * fields.columns);
   const auto exceeds = [](const LabelIndex& texts) { return texts.names().size() > CsvSource::kMostTexts; };
   if (all.classes.index.names().size() > CsvSource::kMostClasses || std::ranges::any_of(all.texts, exceeds))
     return std::nullopt;
   return all;
 }
 
-// Reads a pipe, or a file with problems, which are collected.
-CsvRows load_in_order(CsvReader& reader, const CsvLoad& load, Matrix& fields) {
+[[noreturn]] void refuse_rows(const std::string& file, std::size_t rows, std::size_t columns) {
+  throw UserError(fmt::format(
+      "{}: {} rows of {} features need {:.3g} GB of memory, more than may be used; use fewer rows, or "
+      "\"ignore\" some columns: each different text of a column is a feature",
+      file, rows, columns, sizeof(double) * static_cast<double>(rows) * static_cast<double>(columns) / 1e9));
+}
+
+// Reads a pipe, a file that cannot be divided, or a file with problems, which are collected.
+CsvRows load_in_order(TableReader& reader, const CsvLoad& load, Matrix& fields) {
   CsvProblems problems;
   fields = {};
   fields.columns = load.columns.features.size();
   const double bytes_per_row = kGrowth * (kBytesBesideFields + sizeof(double) * static_cast<double>(fields.columns));
   const auto row_of = [&] {
-    if (!problems.any() || fields.rows == 0) fields.data.resize(++fields.rows * fields.columns);
-    if (static_cast<double>(fields.rows) * bytes_per_row > load.memory_bytes)
+    try {
+      if (!problems.any() || fields.rows == 0) fields.data.resize(++fields.rows * fields.columns);
+    } catch (const std::bad_alloc&) {
+      refuse_rows(reader.path(), fields.rows, fields.columns);
+    }
+    if (static_cast<double>(fields.rows) * bytes_per_row > load.memory_bytes) {
+      if (reader.records().is_splittable()) refuse_rows(reader.path(), fields.rows, fields.columns);
       ByteSource::refuse_size(reader.path(), load.memory_bytes);
+    }
     return fields.row(fields.rows - 1);
   };
   CsvRows rows = RecordReader{reader, load, &problems}.read(row_of);
@@ -247,31 +286,73 @@ void remove_rows(const std::vector<bool>& left_out, Matrix& fields) {
   fields.data.resize(fields.rows * fields.columns);
 }
 
-// These texts become names in results, and are compared with those of other files.
-void check_encoding(const CsvReader& reader, const CsvRows& rows) {
-  const auto check = [&](const std::vector<std::string>& names) {
-    for (const std::string& name : names) reader.expect_utf8(name);
-  };
-  check(rows.classes.index.names());
-  check(rows.placement_values);
-  for (const LabelIndex& texts : rows.texts) check(texts.names());
-}
-
 }  // namespace
 
-config::CsvFormat csv_format(const FieldFormat& format) {
-  return {.separator = static_cast<char>(format.separator), .decimal_comma = format.decimal_comma};
+config::TableFormat table_format(const FieldFormat& older, config::TableFormat given) {
+  if (!given.separator && older.separator != Separator::comma)
+    given.separator = static_cast<config::TableSeparator>(older.separator);
+  if (!given.decimal_comma && older.decimal_comma) given.decimal_comma = true;
+  return given;
 }
 
-CsvRows load_rows(CsvReader& reader, const CsvLoad& load, Matrix& fields) {
+void record_format(const TableReader& table, FieldFormat& format) {
+  const bool has_spaces = table.separator() == config::TableSeparator::spaces;
+  format.separator = has_spaces ? Separator::comma : static_cast<Separator>(table.separator());
+  format.decimal_comma = table.has_decimal_comma();
+}
+
+DateOrder find_date_order(const TableReader& table, const CsvColumns& columns, DateOrder preferred,
+                          std::string_view option) {
+  std::map<std::size_t, DateEvidence> of_column;
+  DateEvidence all;
+  for (const FieldColumn& column : columns.features) {
+    if (column.kind != FieldKind::date) continue;
+    DateEvidence& evidence = of_column[column.index];
+    for (const std::vector<std::string>& row : table.sample()) (void)evidence.add(row[column.index]);
+    all.add(evidence);
+  }
+  const DateOrder order = all.best_order(preferred);
+  const bool is_sure = all.doubt_of_order(order).empty() || (order == preferred && order != DateOrder::year_first);
+  for (const auto& [column, evidence] : of_column) {
+    const std::string name = config::shown_text(table.header()[column]);
+    if (const std::string doubt = evidence.doubt_of_order(order); !is_sure && !doubt.empty())
+      warn_of_input(table.path(), fmt::format("column \"{}\": {}; {} sets the order", name, doubt, option));
+    if (const std::string doubt = evidence.doubt_of_century(); !doubt.empty())
+      note_input(table.path(), fmt::format("column \"{}\": {}", name, doubt));
+  }
+  return order;
+}
+
+std::uint64_t count_holders(TableReader table, const FieldFormat& format, std::size_t holder, std::size_t label) {
+  const MissingTexts missing{format};
+  LabelIndex values;
+  while (table.next())
+    if (!missing.contain(table.text(holder)) && !missing.contain(table.text(label))) (void)values(table.text(holder));
+  return sorted_classes(values.names()).names.size();
+}
+
+Matrix allocate_rows(const std::string& file, std::size_t rows, std::size_t columns, double memory_bytes) {
+  if (sizeof(double) * static_cast<double>(rows) * static_cast<double>(columns) > memory_bytes)
+    refuse_rows(file, rows, columns);
+  try {
+    return Matrix{rows, columns};
+  } catch (const std::bad_alloc&) {
+    refuse_rows(file, rows, columns);
+  }
+}
+
+CsvRows load_rows(TableReader& reader, const CsvLoad& load, Matrix& fields) {
   std::optional<CsvRows> rows;
-  if (reader.is_splittable()) {
-    const CsvParts parts{reader, load.block_bytes, load.runner};
+  if (reader.records().is_splittable() && load.row_step == 1) {
+    const CsvParts parts{reader.records(), load.block_bytes, load.runner};
     // Memory is only allocated for rows that the file can contain.
-    if (parts.rows() < kTooManyRows && parts.are_plausible()) rows = load_parts(parts, load, fields);
+    if (parts.rows() < kTooManyRows && parts.are_plausible()) rows = load_parts(reader, parts, load, fields);
   }
   if (!rows) rows = load_in_order(reader, load, fields);
-  check_encoding(reader, *rows);
+  if (rows->total_line != 0 && (rows->left_out.empty() || !rows->left_out.back()))
+    warn_of_input(reader.path(), fmt::format("line {} looks like a total of the other rows, but counts like them; if "
+                                             "it is a total, remove it",
+                                             rows->total_line));
   if (!rows->left_out.empty()) remove_rows(rows->left_out, fields);
   return *std::move(rows);
 }

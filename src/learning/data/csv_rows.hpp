@@ -2,7 +2,7 @@
 /// Reads the records of a CSV file as rows of a data set, several parts of the file in parallel.
 #pragma once
 
-#include "stakemine/config/csv.hpp"
+#include "stakemine/config/table_reader.hpp"
 #include "stakemine/core/blocks.hpp"
 #include "stakemine/core/matrix.hpp"
 #include "stakemine/learning/csv_source.hpp"
@@ -39,6 +39,7 @@ struct CsvRows {
   std::vector<bool> is_test;                  ///< if there is a split column
   std::vector<std::string> placement_values;  ///< if there is a placement column
   std::vector<LabelIndex> texts;              ///< [columns] the texts of each column of texts
+  std::uint64_t total_line = 0;               ///< of the last row, if it is named like a total
   std::vector<bool> left_out;                 ///< [count] if rows with missing values may be left out
 };
 
@@ -47,18 +48,35 @@ struct CsvLoad {
   Target target = Target::classes;
   MissingValues missing = MissingValues::refuse;
   FieldFormat format{};
-  double memory_bytes = std::numeric_limits<double>::infinity();  ///< for rows of a pipe
+  double memory_bytes = std::numeric_limits<double>::infinity();  ///< for the fields
   BlockRunner runner{};
   std::size_t block_bytes = 1;
+  std::uint64_t row_step = 1;              ///< one in so many rows is read
+  bool has_usual_missing_numbers = false;  ///< "NA" and the like are missing numbers and dates, also if not listed
 };
 
-/// The format of a file for config::CsvReader.
-[[nodiscard]] config::CsvFormat csv_format(const FieldFormat& format);
+/// The format that overrides the reader's findings: `given`, completed by what differs from the defaults in `older`.
+[[nodiscard]] config::TableFormat table_format(const FieldFormat& older, config::TableFormat given = {});
+
+/// Sets the separator and the decimal mark to those that the reader found.
+void record_format(const config::TableReader& table, FieldFormat& format);
+
+/// The order that fits the first dates of the table best; in a tie, `preferred`. Warns if a tie matters, unless an
+/// order other than the default is preferred. \param option with which a user sets the order.
+[[nodiscard]] DateOrder find_date_order(const config::TableReader& table, const CsvColumns& columns,
+                                        DateOrder preferred, std::string_view option);
+
+/// The number of different values of the column `holder`, over the rows in which it and `label` have a value.
+[[nodiscard]] std::uint64_t count_holders(config::TableReader table, const FieldFormat& format, std::size_t holder,
+                                          std::size_t label);
+
+/// \throws UserError that names the file and the need, if the numbers take more than `memory_bytes` or than is left.
+[[nodiscard]] Matrix allocate_rows(const std::string& file, std::size_t rows, std::size_t columns, double memory_bytes);
 
 /// Reads all records after the header. For a regular file the rows are counted before memory is allocated; for a pipe,
 /// memory grows while it is read. \param[out] fields [rows, columns.features] without the rows that are left out:
 /// numbers and dates, NaN for missing ones, and for texts their indices in CsvRows::texts. \throws UserError with all
 /// problems of the file.
-[[nodiscard]] CsvRows load_rows(config::CsvReader& reader, const CsvLoad& load, Matrix& fields);
+[[nodiscard]] CsvRows load_rows(config::TableReader& reader, const CsvLoad& load, Matrix& fields);
 
 }  // namespace stakemine::learning

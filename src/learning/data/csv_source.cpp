@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/learning/csv_source.hpp"
 
-#include "stakemine/config/csv.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/free_memory.hpp"
 #include "stakemine/learning/describe_preparation.hpp"
 
+#include "learning/data/column_doubts.hpp"
 #include "learning/data/csv_rows.hpp"
 #include "learning/data/describe_field_format.hpp"
 #include "learning/data/text_classes.hpp"
@@ -25,21 +25,27 @@
 namespace stakemine::learning {
 namespace {
 
-using config::CsvReader;
+using config::TableReader;
 
-CsvColumns find_columns(const CsvReader& reader, const CsvSource::Options& options,
+TableReader open_table(const CsvSource::Options& options, config::TextRequest request) {
+  request.format = table_format(options, options.format.value_or(config::TableFormat{}));
+  request.column = options.label;
+  return TableReader{options.path.path, {.text = std::move(request)}};
+}
+
+CsvColumns find_columns(const TableReader& reader, const CsvSource::Options& options,
                         const std::string& placement_column) {
   CsvColumns columns;
   columns.label = reader.column_index(options.label);
   if (options.split_column) columns.split = reader.column_index(*options.split_column);
   if (!placement_column.empty()) columns.placement = reader.column_index(placement_column);
-  std::vector<std::size_t> taken{columns.label, columns.split, columns.placement};
-  for (const std::string& name : options.ignore) taken.push_back(reader.column_index(name));
+  std::set<std::size_t> taken{columns.label, columns.split, columns.placement};
+  for (const std::string& name : options.ignore) taken.insert(reader.column_index(name));
   std::vector<FieldKind> kinds(reader.header().size(), FieldKind::number);
   for (const std::string& name : options.text_columns) kinds[reader.column_index(name)] = FieldKind::text;
   for (const std::string& name : options.date_columns) kinds[reader.column_index(name)] = FieldKind::date;
   for (std::size_t column = 0; column < kinds.size(); ++column)
-    if (std::ranges::find(taken, column) == taken.end()) columns.features.push_back({column, kinds[column]});
+    if (!taken.contains(column) && !reader.is_empty_column(column)) columns.features.push_back({column, kinds[column]});
   if (columns.features.empty()) throw UserError(fmt::format("{}:1: no column is left for features", options.path.path));
   return columns;
 }
@@ -48,16 +54,19 @@ CsvColumns find_columns(const CsvReader& reader, const CsvSource::Options& optio
 void check_columns(const CsvSource::Options& options, const config::ReportError& report_error) {
   std::error_code failure;
   if (!std::filesystem::is_regular_file(options.path.path, failure)) return;  // a pipe is read only once
-  std::optional<CsvReader> reader;
+  std::optional<TableReader> reader;
   try {
-    reader.emplace(options.path.path, csv_format(options));
+    reader.emplace(open_table(options, {.extent = config::TextRequest::Extent::head}));
   } catch (const UserError& error) {
     return report_error("path", error.lines().front());
   }
+  constexpr int kMostErrors = 50;  // Each suggestion searches all names, and no more errors are shown.
+  int errors = 0;
   const auto check = [&](std::string_view field, const std::string& column) {
     try {
-      (void)reader->column_index(column);
+      if (errors < kMostErrors) (void)reader->column_index(column);
     } catch (const UserError& error) {
+      ++errors;
       report_error(field, error.lines().front());
     }
   };
@@ -69,11 +78,10 @@ void check_columns(const CsvSource::Options& options, const config::ReportError&
 }
 
 void check_options(const CsvSource::Options& options, const config::ReportError& report_error) {
+  const std::set<std::string_view> text_columns(options.text_columns.begin(), options.text_columns.end());
   for (const std::string& name : options.date_columns)
-    if (std::ranges::find(options.text_columns, name) != options.text_columns.end())
+    if (text_columns.contains(name))
       report_error("date_columns", fmt::format("\"{}\" is also in text_columns; remove it from one of the two", name));
-  if (options.decimal_comma && options.separator == Separator::comma)
-    report_error("decimal_comma", "needs another separator than \",\", such as \"separator\": \";\"");
   if (!options.missing_texts.empty() && options.missing == MissingValues::refuse)
     report_error("missing_texts", "has no effect without \"missing\"; set it to \"drop_row\" or \"fill\"");
   if (!options.split_column) return;
@@ -96,8 +104,8 @@ Extent estimated_extent(const CsvSource::Options& options) {
   const std::filesystem::path path = options.path.path;
   std::error_code failure;
   if (!std::filesystem::is_regular_file(path, failure)) return {};
-  const std::uintmax_t bytes = std::filesystem::file_size(path, failure);
-  CsvReader reader{path, csv_format(options)};
+  TableReader reader = open_table(options, {.extent = config::TextRequest::Extent::head});
+  const std::uint64_t bytes = reader.whole_bytes();
   const std::size_t label_column = reader.column_index(options.label);
   std::set<std::string, std::less<>> labels;
   std::set<std::pair<std::size_t, std::string>> texts;  // with their column
@@ -107,9 +115,10 @@ Extent estimated_extent(const CsvSource::Options& options) {
   int rows = 0;
   try {
     for (; rows < kSampledRows && reader.next(); ++rows) {
-      for (const std::string_view field : reader.row()) sampled_bytes += static_cast<double>(field.size() + 1);
-      labels.emplace(reader.row()[label_column]);
-      for (const std::size_t column : text_columns) texts.emplace(column, reader.row()[column]);
+      for (const std::string_view field : reader.records().row())
+        sampled_bytes += static_cast<double>(field.size() + 1);
+      labels.emplace(reader.text(label_column));
+      for (const std::size_t column : text_columns) texts.emplace(column, reader.text(column));
     }
   } catch (const UserError&) {
     // do_load() reports this problem together with all others.
@@ -136,7 +145,7 @@ const config::ObjectDescription& CsvSource::Options::description() {
           describe_preparation(
               config::Description<Self>(
                   "csv_data", "A CSV file with a header. All columns that are not named here are numeric features.")
-                  .field("path", &Self::path, "The file.", {.required = true})
+                  .field("path", &Self::path, "The table: CSV, also compressed with gzip, or xlsx.", {.required = true})
                   .field(
                       "label", &Self::label,
                       "The column to predict: any text, each distinct value is a class; a number if the model predicts "
@@ -152,27 +161,35 @@ const config::ObjectDescription& CsvSource::Options::description() {
               .field("missing", &Self::missing,
                      "What happens if a value is missing: an error, the row is left out, or the value is filled. A "
                      "missing number becomes the mean over the training rows that have it; a missing text counts as a "
-                     "text of its own. Rows without a label are left out in both cases."))
+                     "text of its own. Rows without a label are left out in both cases.")
+              .field("format", &Self::format,
+                     "How the table is written. Default: as the file shows. It overrides \"separator\" and "
+                     "\"decimal_comma\" beside it, whose defaults also leave the choice to the file."))
           .check(check_columns)
           .check(check_options);
   return described;
 }
 
 DataSource::Raw CsvSource::do_load(const DataRequest& request) const {
-  CsvReader reader{options_.path.path, csv_format(options_)};
-  const CsvLoad load{.columns = find_columns(reader, options_, request.placement_column),
-                     .target = request.target,
-                     .missing = options_.missing,
-                     .format = options_,
-                     .memory_bytes = request.memory_limit_bytes.value_or(usable_memory_bytes()),
-                     .runner = request.runner,
-                     .block_bytes = request.block_bytes};
+  const double memory_bytes = request.memory_limit_bytes.value_or(usable_memory_bytes());
+  TableReader reader = open_table(options_, {.memory_bytes = memory_bytes});
+  CsvLoad load{.columns = find_columns(reader, options_, request.placement_column),
+               .target = request.target,
+               .missing = options_.missing,
+               .format = options_,
+               .memory_bytes = memory_bytes,
+               .runner = request.runner,
+               .block_bytes = request.block_bytes};
+  record_format(reader, load.format);
+  if (options_.date_order == DateOrder::year_first)
+    load.format.date_order = find_date_order(reader, load.columns, DateOrder::year_first, "\"date_order\"");
   Raw raw;
   Dataset& data = raw.data;
   data.name = std::filesystem::path{options_.path.path}.filename().string();
   for (const FieldColumn& column : load.columns.features) data.feature_names.push_back(reader.header()[column.index]);
   CsvRows rows = load_rows(reader, load, data.features);
-  data.preparation.format = options_;
+  warn_of_doubts(reader, load.columns, data.features, rows);
+  data.preparation.format = load.format;
   data.preparation.rows_left_out = rows.count - data.rows();
   const auto is_number = [](const FieldColumn& column) { return column.kind == FieldKind::number; };
   if (options_.missing == MissingValues::fill || !std::ranges::all_of(load.columns.features, is_number))

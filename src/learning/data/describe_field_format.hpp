@@ -17,8 +17,8 @@ config::Description<T>&& describe_field_format(config::Description<T>&& descript
       .template field<Separator>("separator", &T::separator, "The character between two fields.")
       .template field<bool>("decimal_comma", &T::decimal_comma, "Whether numbers are written as 1,5 instead of 1.5.")
       .template field<DateOrder>("date_order", &T::date_order,
-                                 "The order of the parts of a date. They are separated by \"-\", \".\" or \"/\", and a "
-                                 "time such as 14:05 may follow.")
+                                 "The order of the parts of a date such as 03/04/2024. With the default, the dates of "
+                                 "the file decide.")
       .template field<std::vector<std::string>>(
           "missing_texts", &T::missing_texts,
           "Texts that stand for a missing value, such as \"NA\". An empty field is always missing.");

@@ -4,11 +4,16 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/branched_sum.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/free_memory.hpp"
+
+#include "learning/data/csv_rows.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
+#include <map>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -24,14 +29,19 @@ struct FeatureOrigin {
 };
 
 std::vector<FeatureOrigin> origins_of(std::span<const RawColumn> columns, std::span<const Feature> features) {
+  std::map<std::string_view, std::size_t> places;
+  std::map<std::pair<std::size_t, std::string_view>, std::size_t> codes;  // by the column and the text
+  for (std::size_t column = 0; column < columns.size(); ++column) {
+    places.emplace(columns[column].name, column);
+    for (std::size_t code = 0; code < columns[column].texts.size(); ++code)
+      codes.emplace(std::pair<std::size_t, std::string_view>{column, columns[column].texts[code]}, code);
+  }
   std::vector<FeatureOrigin> origins;
   for (const Feature& feature : features) {
-    const auto column = std::ranges::find(columns, feature.column, &RawColumn::name);
-    STAKEMINE_ASSERT(column != columns.end(), "every feature has a column");
-    FeatureOrigin& origin = origins.emplace_back();
-    origin.column = static_cast<std::size_t>(column - columns.begin());
-    if (const auto text = std::ranges::find(column->texts, feature.text); text != column->texts.end())
-      origin.code = static_cast<double>(text - column->texts.begin());
+    const auto place = places.find(feature.column);
+    STAKEMINE_ASSERT(place != places.end(), "every feature has a column");
+    const auto code = codes.find({place->second, feature.text});
+    origins.push_back({place->second, code == codes.end() ? -1 : static_cast<double>(code->second)});
   }
   return origins;
 }
@@ -68,11 +78,11 @@ std::vector<double> means_of_present(const Dataset& data, const BlockRunner& run
 
 }  // namespace
 
-Matrix compute_features(const Matrix& fields, std::span<const RawColumn> columns, std::span<const Feature> features,
-                        const BlockRunner& runner) {
+Matrix compute_features(const std::string& file, const Matrix& fields, std::span<const RawColumn> columns,
+                        std::span<const Feature> features, const BlockRunner& runner) {
   constexpr std::size_t kBlock = 4096;
   const std::vector<FeatureOrigin> origins = origins_of(columns, features);
-  Matrix result{fields.rows, features.size()};
+  Matrix result = allocate_rows(file, fields.rows, features.size(), usable_memory_bytes());
   run_blocks(runner, (fields.rows + kBlock - 1) / kBlock, [&](std::size_t block) {
     for (std::size_t row = block * kBlock; row < std::min(fields.rows, (block + 1) * kBlock); ++row) {
       const std::span<const double> from = fields.row(row);
@@ -114,7 +124,7 @@ void encode_columns(Dataset& data, std::span<const RawColumn> columns, MissingVa
     feature.if_missing = means[column];
     feature.filled = missing_counts[column];
   }
-  data.features = compute_features(data.features, columns, features, runner);
+  data.features = compute_features(data.name, data.features, columns, features, runner);
   data.feature_names.clear();
   for (const Feature& feature : features) data.feature_names.push_back(feature.name());
 }

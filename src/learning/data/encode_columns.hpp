@@ -13,7 +13,8 @@ namespace stakemine::learning {
 
 /// \param fields [n, columns] numbers, or indices of texts; NaN for missing numbers. \return [n, features] with the
 /// missing numbers replaced by Feature::if_missing if it is set. A text that no feature stands for gives only zeros.
-[[nodiscard]] Matrix compute_features(const Matrix& fields, std::span<const RawColumn> columns,
+/// \throws UserError that names the file, if the features do not fit in memory.
+[[nodiscard]] Matrix compute_features(const std::string& file, const Matrix& fields, std::span<const RawColumn> columns,
                                       std::span<const Feature> features, const BlockRunner& runner);
 
 /// Replaces the fields of the data, which are split already, by features, and describes them in data.preparation. Texts

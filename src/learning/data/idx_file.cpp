@@ -79,6 +79,12 @@ class IdxFile::Stream {
     return true;
   }
   [[nodiscard]] bool is_at_end() { return gzgetc(file_.get()) == -1; }
+  /// Whether a compressed file was cut off or has a wrong checksum, which also looks like its end.
+  [[nodiscard]] bool has_failed() const {
+    int status = Z_OK;
+    (void)gzerror(file_.get(), &status);
+    return status != Z_OK;
+  }
 
  private:
   std::unique_ptr<gzFile_s, int (*)(gzFile)> file_;
@@ -124,6 +130,7 @@ void IdxFile::read(std::span<double> out) {
 
 void IdxFile::expect_end() {
   if (!stream_->is_at_end()) fail("has more bytes than its header says");
+  if (stream_->has_failed()) fail("ends early, or is damaged");
 }
 
 void IdxFile::fail(const char* what) const {

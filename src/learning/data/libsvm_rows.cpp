@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "learning/data/libsvm_rows.hpp"
 
+#include "stakemine/config/cell_text.hpp"
 #include "stakemine/config/csv.hpp"
 #include "stakemine/core/error.hpp"
 
@@ -32,6 +33,10 @@ class Words {
     while (stop != end && !is_space(*stop)) ++stop;
     rest_ = {stop, static_cast<std::size_t>(end - stop)};
     return {begin, static_cast<std::size_t>(stop - begin)};
+  }
+  /// Skips a next word such as qid:7, with which files for ranking group their rows.
+  void skip_query() {
+    if (Words after = *this; after.next().starts_with("qid:")) *this = after;
   }
   [[nodiscard]] std::string_view rest() const { return rest_; }
 
@@ -81,6 +86,7 @@ std::string_view scan_line(std::string_view line, LibsvmExtent& extent) {
   const std::string_view label = words.next();
   if (label.empty()) return {};
   ++extent.rows;
+  words.skip_query();
   std::string_view entries = words.rest();
   entries = entries.substr(0, entries.find_last_not_of(kSpaces) + 1);
   extent.numbers += colons_in(entries);  // one per entry; any other line is faulty
@@ -104,14 +110,19 @@ void LibsvmReader::read(LineReader lines, std::uint64_t number, Sink sink, Libsv
     if (word.empty()) continue;
     const std::string_view label = without_plus(word);
     if (label.empty()) fail(number, "\"+\" is not a label");
+    if (label.find_first_of(":,") != std::string_view::npos)
+      fail(number, fmt::format("\"{}\" is not a label; each line must begin with exactly one label, then index:value",
+                               config::shown_text(label)));
     if (!sink.begin_row()) fail(number, kChanged);
     std::optional<std::uint64_t> last;
+    words.skip_query();
     for (word = words.next(); !word.empty(); word = words.next()) {
       const auto entry = parsed(word);
       if (!entry) fail(number, fmt::format("\"{}\" is not index:value", word.substr(0, 40)));
       if (entry->index < options_.first_index || entry->index - options_.first_index >= features_)
-        fail(number, fmt::format("index {} is not in [{}, {}]", entry->index, options_.first_index,
-                                 features_ - 1 + options_.first_index));
+        fail(number, fmt::format("index {} is not in [{}, {}]{}", entry->index, options_.first_index,
+                                 features_ - 1 + options_.first_index,
+                                 entry->index == 0 ? "; if the file counts from 0, set \"first_index\" to 0" : ""));
       if (last && entry->index <= *last)
         fail(number, fmt::format("index {} is not larger than the one before it", entry->index));
       last = entry->index;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/learning/libsvm_source.hpp"
 
+#include "stakemine/config/text_file.hpp"
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/byte_source.hpp"
 #include "stakemine/core/error.hpp"
@@ -98,8 +99,8 @@ DataSource::Raw LibsvmSource::do_load(const DataRequest& request) const {
   if (std::error_code ignored; std::filesystem::is_character_file(file, ignored))
     throw UserError(fmt::format("{}: is a device, whose data may never end; expected a file or a pipe", file));
   const double memory_bytes = request.memory_limit_bytes.value_or(usable_memory_bytes());
-  const ByteSource text{options_.path.path, ByteSource::Pipes::buffer, memory_bytes};
-  const LineBlocks blocks{text, request.block_bytes};
+  const auto text = config::open_text_file(file, {.memory_bytes = memory_bytes, .pipes = ByteSource::Pipes::buffer});
+  const LineBlocks blocks{*text.bytes, request.block_bytes};
   std::vector<LibsvmExtent> extents(blocks.count());
   run_blocks(request.runner, blocks.count(),
              [&](std::size_t block) { extents[block] = scan_lines(blocks.lines(block)); });
@@ -107,7 +108,10 @@ DataSource::Raw LibsvmSource::do_load(const DataRequest& request) const {
   for (const LibsvmExtent& own : extents) before.push_back(before.back() + own);
   const LibsvmExtent& extent = before.back();
   const std::uint64_t features = features_of(options_, extent);
-  if (features == 0 || features > kMostFeatures)
+  if (features == 0)
+    throw UserError(fmt::format(
+        "{}: 0 features; expected lines such as \"1 3:0.5 7:2\", whose indices count from \"first_index\"", file));
+  if (features > kMostFeatures)
     throw UserError(fmt::format("{}: {} features; expected 1 to {}", file, features, kMostFeatures));
   if (extent.rows == 0 || extent.rows >= std::numeric_limits<std::uint32_t>::max())
     throw UserError(
@@ -160,8 +164,8 @@ MemoryEstimate LibsvmSource::do_memory_estimate(Storage most) const {
   constexpr double kBytesPerRow = 32, kBytesPerName = 64;
   std::error_code failure;
   if (!std::filesystem::is_regular_file(options_.path.path, failure)) return {};
-  const ByteSource text{options_.path.path};
-  LineReader lines{text, 0, *text.size()};
+  const auto text = config::open_text_file(options_.path.path);
+  LineReader lines{*text.bytes, 0, text.whole_bytes};
   LibsvmExtent extent;
   std::set<std::string, std::less<>> labels;
   for (std::string_view line; lines.next(line);) {

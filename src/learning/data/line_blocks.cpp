@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "learning/data/line_blocks.hpp"
 
+#include "stakemine/core/error.hpp"
+
 #include <algorithm>
 #include <cstring>
 #include <span>
+
+#include <fmt/format.h>
 
 namespace stakemine::learning {
 namespace {
@@ -39,10 +43,14 @@ bool LineReader::refill() {
   buffer_begin_ += cursor_;
   filled_ -= cursor_;
   cursor_ = 0;
-  if (filled_ == buffer_.size()) buffer_.resize(2 * buffer_.size());
+  if (filled_ >= kMostLineBytes)
+    throw UserError(
+        fmt::format("{}: the line at byte {} has more than {} bytes, the limit; expected a line for each row",
+                    text_.path(), buffer_begin_, kMostLineBytes));
+  if (filled_ == buffer_.size()) buffer_.resize(std::min(2 * buffer_.size(), kMostLineBytes));
   // After the block's end, only the rest of its last line is needed.
   const std::uint64_t place = buffer_begin_ + filled_;
-  const std::uint64_t wanted = std::max<std::uint64_t>(end_ - std::min(end_, place), kLeastBufferBytes);
+  const std::uint64_t wanted = std::max<std::uint64_t>({end_ - std::min(end_, place), kLeastBufferBytes, filled_});
   const std::size_t count =
       text_.read(place, std::span{buffer_}.subspan(filled_, std::min<std::uint64_t>(buffer_.size() - filled_, wanted)));
   filled_ += count;

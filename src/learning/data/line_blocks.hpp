@@ -16,6 +16,9 @@ namespace stakemine::learning {
 /// longest of these lines.
 class LineReader {
  public:
+  /// A longer line is refused with a UserError.
+  static constexpr std::size_t kMostLineBytes = std::size_t{64} << 20;
+
   LineReader(const ByteSource& text, std::uint64_t begin, std::uint64_t end);
 
   /// Reads the next line. \param[out] line without its '\n' and without the text's UTF-8 byte order mark; valid until

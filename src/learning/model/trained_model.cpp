@@ -1,18 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/learning/trained_model.hpp"
 
-#include "stakemine/config/csv.hpp"
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/document.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/free_memory.hpp"
 #include "stakemine/learning/multilayer_perceptron.hpp"
 
-#include "learning/data/csv_rows.hpp"
-#include "learning/data/encode_columns.hpp"
-
 #include <algorithm>
-#include <cmath>
 #include <ostream>
 
 #include <fmt/core.h>
@@ -43,61 +37,6 @@ std::vector<LayerShape> layer_shapes_of(const TrainedModel& trained) {
       layers.push_back({.inputs = layers.back().outputs,
                         .outputs = next < perceptron->hidden.size() ? perceptron->hidden[next] : one.classes});
   return layers;
-}
-
-// Finds the columns of the features, and reports all that are absent.
-CsvColumns columns_of(const config::CsvReader& reader, const std::vector<Feature>& features) {
-  CsvColumns columns;
-  std::vector<std::string> problems;
-  for (std::size_t i = 0; i < features.size(); ++i) {
-    if (i > 0 && features[i].column == features[i - 1].column) continue;  // another text of the same column
-    try {
-      columns.features.push_back({reader.column_index(features[i].column), features[i].kind});
-    } catch (const UserError& error) {
-      problems.push_back(error.lines().front());
-    }
-  }
-  if (!problems.empty()) throw UserError(std::move(problems));
-  return columns;
-}
-
-// Repeats what was done to the training rows. \return false if a value is missing.
-bool scale(const AppliedPreparation& preparation, std::span<double> row) {
-  bool is_complete = true;
-  for (std::size_t i = 0; i < row.size(); ++i) {
-    double x = row[i] / preparation.divide_by;
-    if (preparation.log1p) x = std::log1p(x);
-    x = (x - preparation.features[i].mean) / preparation.features[i].deviation;
-    is_complete = is_complete && std::isfinite(x);
-    row[i] = std::isfinite(x) ? x : 0;
-  }
-  return is_complete;
-}
-
-// \param prepared [n, d] after scale().
-std::vector<std::string> unusual_values(const std::vector<Feature>& features, const std::vector<RawColumn>& columns,
-                                        const Matrix& prepared) {
-  constexpr double kMostDeviations = 10;
-  std::vector<std::string> warnings;
-  for (const RawColumn& column : columns) {
-    const auto unknown = std::ranges::find_if(column.texts, [&](const std::string& text) {
-      return std::ranges::none_of(
-          features, [&](const Feature& known) { return known.column == column.name && known.text == text; });
-    });
-    if (unknown != column.texts.end())
-      warnings.push_back(
-          fmt::format("column \"{}\": no training row has the text \"{}\"; check its spelling", column.name, *unknown));
-  }
-  for (std::size_t i = 0; i < features.size(); ++i) {
-    if (features[i].kind == FieldKind::text || features[i].deviation == 1) continue;  // not standardized
-    std::size_t row = 0;
-    while (row < prepared.rows && std::abs(prepared.row(row)[i]) <= kMostDeviations) ++row;
-    if (row < prepared.rows)
-      warnings.push_back(fmt::format(
-          "column \"{}\": row {} is {:.0f} standard deviations from the mean of the training rows; check its unit",
-          features[i].column, row + 1, std::abs(prepared.row(row)[i])));
-  }
-  return warnings;
 }
 
 }  // namespace
@@ -156,42 +95,6 @@ TrainedModel read_trained_model(const std::string& file) {
   if (!trained.layers.empty() && trained.layers != layer_shapes_of(trained))
     throw UserError(fmt::format("{}: /layers: do not fit the model, its features and its classes; remove them", file));
   return trained;
-}
-
-Predictions predict_file(const TrainedModel& trained, const std::string& file, const BlockRunner& runner) {
-  const std::vector<Feature>& features = trained.preparation.features;
-  config::CsvReader reader{file, csv_format(*trained.preparation.format)};
-  const CsvLoad load{.columns = columns_of(reader, features),
-                     .missing = MissingValues::fill,
-                     .format = *trained.preparation.format,
-                     .memory_bytes = usable_memory_bytes(),
-                     .runner = runner,
-                     .block_bytes = std::size_t{4} << 20};
-  Matrix fields;
-  const CsvRows rows = load_rows(reader, load, fields);
-  std::vector<RawColumn> columns;
-  for (std::size_t i = 0; i < load.columns.features.size(); ++i) {
-    const FieldColumn& column = load.columns.features[i];
-    columns.push_back({reader.header()[column.index], column.kind, rows.texts[i].names()});
-  }
-  Matrix prepared = compute_features(fields, columns, features, runner);
-  const ModelShape shape = shape_of(trained);
-  Predictions predictions{.outputs = Matrix{prepared.rows, shape.classes}, .has_values = {}};
-  for (std::size_t row = 0; row < prepared.rows; ++row)
-    predictions.has_values.push_back(scale(trained.preparation, prepared.row(row)));
-  predictions.warnings = unusual_values(features, columns, prepared);
-  ModelScratch scratch;
-  trained.model.make()->predict(shape, trained.parameters, {.features = prepared.view(), .labels = {}}, scratch,
-                                predictions.outputs.data);
-  return predictions;
-}
-
-std::vector<std::string> read_column(const TrainedModel& trained, const std::string& file, const std::string& column) {
-  config::CsvReader reader{file, csv_format(*trained.preparation.format)};
-  const std::size_t index = reader.column_index(column);
-  std::vector<std::string> fields;
-  while (reader.next()) fields.emplace_back(reader.row()[index]);
-  return fields;
 }
 
 }  // namespace stakemine::learning

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/learning/miner_held_placements.hpp"
 
+#include "learning/data/column_doubts.hpp"
 #include "learning/data/text_classes.hpp"
 
 #include <algorithm>
@@ -83,6 +85,8 @@ Partition ColumnPlacement::do_place(Dataset& data, const PlacementRequest& reque
       throw UserError(fmt::format("column: \"{}\" is empty in training row {} of {}", options_.column,
                                   data.source_rows[row] + 1, data.name));
   const HolderClasses classes = classes_of(data, request);
+  if (const std::string doubt = doubt_of_spellings(options_.column, classes.names); !doubt.empty())
+    warn_of_input(data.name, doubt);
   const auto holders = holders_of(classes.names.size(), request, options_.column);
   std::vector<std::uint32_t> order(data.train_count), counts(request.miners);
   std::iota(order.begin(), order.end(), 0U);

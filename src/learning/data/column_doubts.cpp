@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "learning/data/column_doubts.hpp"
+
+#include "stakemine/core/input_notes.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <map>
+#include <optional>
+#include <span>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace stakemine::learning {
+namespace {
+
+// At most `most` rows. Their distances vary, so that they do not fall in step with a pattern of the file.
+std::vector<std::size_t> spaced_rows(std::size_t rows, std::size_t most) {
+  const std::size_t count = std::min(rows, most);
+  std::vector<std::size_t> chosen;
+  for (std::size_t i = 0; i < count; ++i) chosen.push_back(i * rows / count + i * i % 251 % (rows / count));
+  return chosen;
+}
+
+using ValueAndLabel = std::pair<double, std::uint32_t>;
+
+// How the labels of the sampled rows are distributed.
+struct LabelShares {
+  double classes = 0;
+  double minority = 0;  // rows that do not have the most frequent label
+  double alike = 0;     // the probability that two rows have the same label
+};
+
+LabelShares shares_of_labels(const std::vector<std::uint32_t>& labels, std::span<const std::size_t> rows) {
+  std::map<std::uint32_t, double> counts;
+  for (const std::size_t row : rows) counts[labels[row]] += 1;
+  const auto all = static_cast<double>(rows.size());
+  LabelShares shares{.classes = static_cast<double>(counts.size()), .minority = all};
+  for (const auto& [label, count] : counts) {
+    shares.minority = std::min(shares.minority, all - count);
+    shares.alike += count * count / (all * all);
+  }
+  return shares;
+}
+
+// \param sorted the column's values with their labels. \param columns how many are tested; the more, the more likely is
+// a coincidence.
+std::optional<Leak::Kind> leak_of_classes(std::span<const ValueAndLabel> sorted, FieldKind kind,
+                                          const LabelShares& shares, double columns) {
+  constexpr double kMostErrors = 0.02, kLeastSurprise = 9, kLeastChanges = 9, kMostChanges = 0.1;
+  double values = 0, errors = 0, changes = 0;  // errors: if each value predicts its most frequent label
+  for (std::size_t begin = 0, end = 0; begin < sorted.size(); begin = end) {
+    std::size_t most = 0;
+    for (std::size_t run = 0; end < sorted.size() && sorted[end].first == sorted[begin].first; ++end) {
+      const bool is_change = end > 0 && sorted[end].second != sorted[end - 1].second;
+      changes += is_change ? 1 : 0;
+      run = is_change ? 1 : run + 1;
+      most = std::max(most, run);
+    }
+    values += 1;
+    errors += static_cast<double>(end - begin - most);
+  }
+  if (shares.classes < 2 || errors > kMostErrors * shares.minority) return std::nullopt;
+  const auto rows = static_cast<double>(sorted.size());
+  const double surprise = -std::log(shares.alike) * (rows - values);
+  if (2 * values <= rows && surprise > kLeastSurprise + std::log(columns)) return Leak::Kind::by_value;
+  const double by_chance = rows * (1 - shares.alike);
+  const bool is_sorted = changes < std::max(shares.classes, kMostChanges * by_chance);
+  if (kind != FieldKind::text && is_sorted && by_chance >= std::max(kLeastChanges, 3 * shares.classes))
+    return Leak::Kind::by_order;
+  return std::nullopt;
+}
+
+bool is_proportional(const Matrix& fields, std::size_t column, const std::vector<double>& targets,
+                     std::span<const std::size_t> rows) {
+  constexpr double kLeastRows = 10, kLeastSquaredCorrelation = 0.9999;
+  double count = 0, mean_x = 0, mean_y = 0, xx = 0, yy = 0, xy = 0;
+  for (const std::size_t row : rows) {
+    const double x = fields.row(row)[column], y = targets[row];
+    if (std::isnan(x)) continue;
+    const double dx = x - mean_x, dy = y - mean_y;
+    count += 1;
+    mean_x += dx / count;
+    mean_y += dy / count;
+    xx += dx * (x - mean_x);
+    yy += dy * (y - mean_y);
+    xy += dx * (y - mean_y);
+  }
+  return count >= kLeastRows && xy * xy > kLeastSquaredCorrelation * xx * yy;
+}
+
+// The placeholders of a column, and the range of its other numbers.
+class PlaceholderSearch {
+ public:
+  void add(double number) {
+    constexpr std::array kPlaceholders{-7.0,    -8.0,     -9.0, -77.0, -88.0, -99.0,  -99.9,  -999.0,  -999.9,
+                                       -9999.0, -99999.0, 99.0, 999.0, 999.9, 9999.0, 9999.9, 99999.0, 999999.0};
+    if (std::isnan(number)) return;
+    if ((number <= -7 || number >= 99) && std::ranges::find(kPlaceholders, number) != kPlaceholders.end()) {
+      lowest_ = std::min(lowest_, number);
+      highest_ = std::max(highest_, number);
+    } else {
+      least_ = std::min(least_, number);
+      greatest_ = std::max(greatest_, number);
+    }
+  }
+  [[nodiscard]] std::optional<double> found() const {
+    constexpr double kApart = 3;
+    if (least_ >= greatest_) return std::nullopt;
+    if (lowest_ < 0 && (least_ >= 0 || (lowest_ <= -99 && kApart * least_ > lowest_))) return lowest_;
+    if (highest_ > 0 && kApart * greatest_ < highest_) return highest_;
+    return std::nullopt;
+  }
+
+ private:
+  double lowest_ = 0, highest_ = 0;
+  double least_ = std::numeric_limits<double>::infinity(), greatest_ = -least_;
+};
+
+}  // namespace
+
+std::vector<Leak> find_leaks(const CsvColumns& columns, const Matrix& fields, const CsvRows& rows) {
+  constexpr std::size_t kMostValues = std::size_t{1} << 18, kLeastRows = 64, kMostRows = 1024;
+  if (fields.columns == 0) return {};
+  const auto sampled = spaced_rows(fields.rows, std::clamp(kMostValues / fields.columns, kLeastRows, kMostRows));
+  const std::vector<std::uint32_t>& labels = rows.classes.labels;
+  const LabelShares shares = labels.empty() ? LabelShares{} : shares_of_labels(labels, sampled);
+  std::vector<Leak> leaks;
+  std::vector<ValueAndLabel> sorted;
+  for (std::size_t i = 0; i < fields.columns; ++i) {
+    const FieldColumn& column = columns.features[i];
+    if (labels.empty()) {
+      if (column.kind != FieldKind::text && is_proportional(fields, i, rows.targets, sampled))
+        leaks.push_back({column.index, Leak::Kind::by_order});
+      continue;
+    }
+    sorted.clear();
+    for (const std::size_t row : sampled) {
+      const double value = fields.row(row)[i];  // That it is missing may give the label away, too.
+      sorted.emplace_back(std::isnan(value) ? -std::numeric_limits<double>::infinity() : value, labels[row]);
+    }
+    std::ranges::sort(sorted);
+    if (const auto kind = leak_of_classes(sorted, column.kind, shares, static_cast<double>(fields.columns)))
+      leaks.push_back({column.index, *kind});
+  }
+  return leaks;
+}
+
+std::string doubt_of_leak(const std::string& column, const std::string& label) {
+  return fmt::format(R"(column "{}" alone tells "{}" in nearly all rows, so the scores may be too good; if it is not )"
+                     R"(known before the label is, add it to "ignore")",
+                     config::shown_text(column), config::shown_text(label));
+}
+
+std::vector<std::string> doubts_of_placeholders(const std::vector<std::string>& header, const CsvColumns& columns,
+                                                const Matrix& fields) {
+  constexpr std::size_t kMostRows = 4096;
+  std::vector<PlaceholderSearch> searches(fields.columns);
+  for (const std::size_t row : spaced_rows(fields.rows, kMostRows))
+    for (std::size_t i = 0; i < fields.columns; ++i) searches[i].add(fields.row(row)[i]);
+  std::vector<std::string> doubts;
+  for (std::size_t i = 0; i < fields.columns; ++i)
+    if (const auto number = searches[i].found(); number && columns.features[i].kind == FieldKind::number)
+      doubts.push_back(fmt::format(R"(column "{0}": {1} is far from its other numbers; if it stands for a missing )"
+                                   R"(value, add "{1}" to "missing_texts" and set "missing" to "fill")",
+                                   config::shown_text(header[columns.features[i].index]), *number));
+  return doubts;
+}
+
+std::string doubt_of_spellings(const std::string& column, const std::vector<std::string>& texts) {
+  std::map<std::string, std::string_view> by_key;
+  for (const std::string& text : texts) {
+    const auto [known, is_new] = by_key.emplace(config::spelling_key(text), text);
+    if (is_new) continue;
+    const auto [first, second] = std::minmax<std::string_view>({known->second, text});
+    return fmt::format(R"(column "{}": "{}" and "{}" count as two values, but differ only in case, in accents or how )"
+                       "these are stored, or in a full stop; if they mean the same, spell them alike",
+                       config::shown_text(column), config::shown_text(first), config::shown_text(second));
+  }
+  return {};
+}
+
+void warn_of_doubts(const config::TableReader& table, const CsvColumns& columns, const Matrix& fields,
+                    const CsvRows& rows) {
+  constexpr std::size_t kMostShown = 20;
+  const std::vector<std::string>& header = table.header();
+  std::vector<std::string> doubts{doubt_of_spellings(header[columns.label], rows.classes.index.names())};
+  for (const Leak& leak : find_leaks(columns, fields, rows))
+    doubts.push_back(doubt_of_leak(header[leak.column], header[columns.label]));
+  for (std::size_t i = 0; i < columns.features.size(); ++i)
+    doubts.push_back(doubt_of_spellings(header[columns.features[i].index], rows.texts[i].names()));
+  for (std::string& doubt : doubts_of_placeholders(header, columns, fields)) doubts.push_back(std::move(doubt));
+  std::erase(doubts, "");
+  for (std::size_t i = 0; i < std::min(doubts.size(), kMostShown); ++i) warn_of_input(table.path(), doubts[i]);
+  if (doubts.size() > kMostShown)
+    warn_of_input(table.path(), fmt::format("{} more warnings like these are not shown", doubts.size() - kMostShown));
+}
+
+}  // namespace stakemine::learning

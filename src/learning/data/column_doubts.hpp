@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Finds columns that can be read, but are probably not what their owner thinks. Each doubt is a sentence that names
+/// the column, the cause and the remedy. The functions look at a limited number of rows, evenly spaced.
+#pragma once
+
+#include "learning/data/csv_rows.hpp"
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+namespace stakemine::learning {
+
+/// A column from which the label follows in nearly all rows, which is unlikely to be chance.
+struct Leak {
+  enum class Kind {
+    by_value,  ///< each of its values, which repeat, has one label
+    by_order,  ///< its numbers sort the rows by label, or are proportional to it
+  };
+  std::size_t column = 0;  ///< of the file
+  Kind kind = Kind::by_value;
+};
+
+/// \param fields, rows as load_rows() gives them.
+[[nodiscard]] std::vector<Leak> find_leaks(const CsvColumns& columns, const Matrix& fields, const CsvRows& rows);
+[[nodiscard]] std::string doubt_of_leak(const std::string& column, const std::string& label);
+
+/// Columns with a number such as -9 or 9999, far from their other numbers.
+[[nodiscard]] std::vector<std::string> doubts_of_placeholders(const std::vector<std::string>& header,
+                                                              const CsvColumns& columns, const Matrix& fields);
+
+/// Empty unless two of the texts have the same config::spelling_key().
+[[nodiscard]] std::string doubt_of_spellings(const std::string& column, const std::vector<std::string>& texts);
+
+/// Passes all doubts about loaded rows to core/input_notes.hpp.
+void warn_of_doubts(const config::TableReader& table, const CsvColumns& columns, const Matrix& fields,
+                    const CsvRows& rows);
+
+}  // namespace stakemine::learning

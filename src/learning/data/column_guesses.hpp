@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Guesses the purpose of columns from their names and values.
+#pragma once
+
+#include "stakemine/learning/csv_profile.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+
+namespace stakemine::learning {
+
+/// The column to predict, among those with few different values. A whole name such as "outcome" comes first, then a
+/// name that speaks of death or survival, then the last column, then a name with a word such as "class".
+[[nodiscard]] std::optional<std::size_t> guess_label(const CsvProfile& profile);
+
+/// The column that says who holds a row, such as "hospital" or "site_id"; not "hospital_days".
+[[nodiscard]] std::optional<std::size_t> guess_holder(const CsvProfile& profile, std::size_t label);
+
+/// Whether the column identifies the rows, by its name or because it numbers them or has a text of its own in each.
+[[nodiscard]] bool names_rows(const ColumnProfile& column, std::uint64_t rows);
+
+}  // namespace stakemine::learning

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/learning/new_rows.hpp"
+
+#include "stakemine/core/error.hpp"
+#include "stakemine/core/free_memory.hpp"
+
+#include "learning/data/csv_rows.hpp"
+#include "learning/data/encode_columns.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace stakemine::learning {
+namespace {
+
+using KnownTexts = std::set<std::pair<std::string, std::string>>;  // with their columns
+
+const FieldFormat& training_format(const TrainedModel& trained) {
+  if (!trained.preparation.format || trained.preparation.features.empty())
+    throw UserError("the model was not trained on a CSV file");
+  return *trained.preparation.format;
+}
+
+config::TableReader open_new_rows(const TrainedModel& trained, const NewRows& rows) {
+  const FieldFormat& usual = training_format(trained);
+  return config::TableReader{rows.file,
+                             {.text = {.format = rows.format, .column = trained.preparation.features.back().column},
+                              .usual_separator = static_cast<config::TableSeparator>(usual.separator),
+                              .usual_decimal_comma = usual.decimal_comma}};
+}
+
+// A model of 0.2.0 may have texts with spaces around them, which the reader removes.
+std::vector<Feature> with_clean_texts(std::vector<Feature> features, KnownTexts& known) {
+  for (const Feature& feature : features)
+    if (feature.kind == FieldKind::text) known.emplace(feature.column, feature.text);
+  for (Feature& feature : features) {
+    if (feature.kind != FieldKind::text) continue;
+    std::string clean = config::clean_text(feature.text);
+    if (known.emplace(feature.column, clean).second) feature.text = std::move(clean);
+  }
+  return features;
+}
+
+// Finds the columns of the features, and reports those that are absent. \param[out] named as the model names them.
+CsvColumns columns_of_features(const config::TableReader& table, const std::vector<Feature>& features,
+                               std::vector<RawColumn>& named) {
+  constexpr std::size_t kMostProblems = 20;
+  CsvColumns columns;
+  std::vector<std::string> problems;
+  for (std::size_t i = 0; i < features.size() && problems.size() < kMostProblems; ++i) {
+    if (i > 0 && features[i].column == features[i - 1].column) continue;  // another text of the same column
+    try {
+      columns.features.push_back({table.column_index(features[i].column), features[i].kind});
+      named.push_back({features[i].column, features[i].kind, {}});
+    } catch (const UserError& error) {
+      problems.push_back(error.lines().front());
+    }
+  }
+  if (!problems.empty()) throw UserError(std::move(problems));
+  return columns;
+}
+
+// Repeats what was done to the training rows. \return false if a value is missing.
+bool scale_like_training(const AppliedPreparation& preparation, std::span<double> row) {
+  bool is_complete = true;
+  for (std::size_t i = 0; i < row.size(); ++i) {
+    double x = row[i] / preparation.divide_by;
+    if (preparation.log1p) x = std::log1p(x);
+    x = (x - preparation.features[i].mean) / preparation.features[i].deviation;
+    is_complete = is_complete && std::isfinite(x);
+    row[i] = std::isfinite(x) ? x : 0;
+  }
+  return is_complete;
+}
+
+// \param prepared [n, d] after scale_like_training().
+std::vector<std::string> unusual_values(const std::vector<Feature>& features, const KnownTexts& known,
+                                        const std::vector<RawColumn>& columns, const Matrix& prepared) {
+  constexpr double kMostDeviations = 10;
+  std::vector<std::string> warnings;
+  for (const RawColumn& column : columns) {
+    const auto unknown = std::ranges::find_if(column.texts, [&](const std::string& text) {
+      return !known.contains({column.name, text});
+    });
+    if (unknown != column.texts.end())
+      warnings.push_back(fmt::format(R"(column "{}": no training row has the text "{}"; check its spelling)",
+                                     column.name, config::shown_text(*unknown)));
+  }
+  for (std::size_t i = 0; i < features.size(); ++i) {
+    if (features[i].kind == FieldKind::text || features[i].deviation == 1) continue;  // not standardized
+    std::size_t row = 0;
+    while (row < prepared.rows && std::abs(prepared.row(row)[i]) <= kMostDeviations) ++row;
+    if (row < prepared.rows)
+      warnings.push_back(fmt::format(
+          R"(column "{}": row {} is {:.0f} standard deviations from the mean of the training rows; check its unit)",
+          features[i].column, row + 1, std::abs(prepared.row(row)[i])));
+  }
+  return warnings;
+}
+
+}  // namespace
+
+Predictions predict_rows(const TrainedModel& trained, const NewRows& rows, const BlockRunner& runner) {
+  config::TableReader table = open_new_rows(trained, rows);
+  KnownTexts known;
+  const std::vector<Feature> features = with_clean_texts(trained.preparation.features, known);
+  std::vector<RawColumn> columns;
+  CsvLoad load{.columns = columns_of_features(table, features, columns),
+               .missing = MissingValues::fill,
+               .format = training_format(trained),
+               .memory_bytes = usable_memory_bytes(),
+               .runner = runner,
+               .block_bytes = std::size_t{4} << 20,
+               .has_usual_missing_numbers = true};
+  for (const std::string_view text : config::usual_missing_texts())
+    if (std::ranges::none_of(known, [&](const auto& entry) { return entry.second == text; }))
+      load.format.missing_texts.emplace_back(text);
+  load.format.date_order =
+      rows.date_order ? *rows.date_order : find_date_order(table, load.columns, load.format.date_order, "--date-order");
+  Matrix fields;
+  const CsvRows read = load_rows(table, load, fields);
+  for (std::size_t i = 0; i < columns.size(); ++i) columns[i].texts = read.texts[i].names();
+  Matrix prepared = compute_features(rows.file, fields, columns, features, runner);
+  const ModelShape shape{.features = features.size(), .classes = std::max<std::size_t>(1, trained.classes.size())};
+  Predictions predictions{.outputs = Matrix{prepared.rows, shape.classes}, .has_values = {}};
+  for (std::size_t row = 0; row < prepared.rows; ++row)
+    predictions.has_values.push_back(scale_like_training(trained.preparation, prepared.row(row)));
+  predictions.warnings = unusual_values(features, known, columns, prepared);
+  ModelScratch scratch;
+  trained.model.make()->predict(shape, trained.parameters, {.features = prepared.view(), .labels = {}}, scratch,
+                                predictions.outputs.data);
+  return predictions;
+}
+
+std::vector<std::string> texts_of_column(const TrainedModel& trained, const NewRows& rows, const std::string& column) {
+  config::TableReader table = open_new_rows(trained, rows);
+  const std::size_t index = table.column_index(column);
+  std::vector<std::string> texts;
+  while (table.next()) texts.emplace_back(table.text(index));
+  return texts;
+}
+
+Predictions predict_file(const TrainedModel& trained, const std::string& file, const BlockRunner& runner) {
+  return predict_rows(trained, {file}, runner);
+}
+
+std::vector<std::string> read_column(const TrainedModel& trained, const std::string& file, const std::string& column) {
+  return texts_of_column(trained, {file}, column);
+}
+
+}  // namespace stakemine::learning
