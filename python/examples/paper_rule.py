@@ -13,7 +13,7 @@ def caf(r):
         variances, directions = np.linalg.eigh(np.cov(updates.T, aweights=weights, bias=True))
         candidates.append((variances[-1], mean))
         scores = ((updates - mean) @ directions[:, -1]) ** 2
-        kept = scores < scores.max()
+        kept = scores < scores.max()  # The largest score of the updates that still have weight; ByzFL takes that of all.
         updates, weights = updates[kept], weights[kept] * (1 - scores[kept] / scores.max())
     return min(candidates, key=lambda candidate: candidate[0])[1]
 

@@ -6,6 +6,7 @@
 #include "stakemine/config/shipped_configs.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/interruption.hpp"
+#include "stakemine/core/platform.hpp"
 #include "stakemine/core/tree_sum.hpp"
 #include "stakemine/report/run_job.hpp"
 #include "stakemine/report/stored_files.hpp"
@@ -87,9 +88,8 @@ template <class T>
 py::object view_of(std::span<const T> values, const py::capsule& owner) {
   // Integers are below 2^63, and data frames compute with signed ones.
   using Number = typename std::conditional_t<std::is_integral_v<T>, std::make_signed<T>, std::type_identity<T>>::type;
-  const py::array_t<Number> view = vector_array(values.size(), reinterpret_cast<const Number*>(values.data()), owner);
-  view.attr("setflags")("write"_a = false);
-  return view;
+  // Only Python uses the memory from here on, so a user may write into it.
+  return vector_array(values.size(), reinterpret_cast<const Number*>(values.data()), owner);
 }
 
 template <class Write>
@@ -109,6 +109,7 @@ py::dict describe(report::RunJobResult&& job, const experiment::ExperimentConfig
                 "summary"_a = text_of([&](auto& out) { report::write_summary_json(out, kept->summary); }),
                 "rounds"_a = text_of([&](auto& out) { report::write_rounds_csv(out, kept->rounds); }),
                 "parameters"_a = view_of(std::span<const double>{kept->parameters}, owner)};
+  made["parameters"].attr("setflags")("write"_a = false);
   const experiment::MinerTable& miners = kept->miners;
   if (miners.holders.empty()) {
     py::dict columns;
@@ -246,6 +247,7 @@ PYBIND11_MODULE(_core, module) {
   module.def("run", &run, py::kw_only(), "text"_a, "file"_a, "changes"_a, "functions"_a, "on_round"_a, "show"_a,
              "out"_a, "start"_a, "stop"_a);
   module.def("check", &check);
+  module.def("usable_cores", &platform::usable_cores);
   module.def("describe_changes", [](const std::string& folder) { return report::describe_changes(folder); });
   module.def("files_of", &files_of);
   module.def("find_config", [](const std::string& name, const std::string& installed) {

@@ -12,6 +12,12 @@ from . import _config, _core
 from ._errors import ConfigError, Interrupted
 from ._progress import Line
 
+# These columns of miners.csv are real numbers, even if all their values are whole.
+_REAL_COLUMNS = (
+    "stake speed_flops latency_s bandwidth_bps quota compute_s shards_done profit stake_at_end contribution "
+    "contribution_error reputation delegated epsilon test_accuracy test_rmse test_loss test_auc"
+).split()
+
 
 class Run:
     """The result of a run.
@@ -44,7 +50,9 @@ class Run:
     @functools.cached_property
     def miners(self):
         if isinstance(self._miners, str):
-            return _read_csv(self._miners, "miner").astype({"group": "category", "behavior": "category"})
+            frame = _read_csv(self._miners, "miner")
+            reals = {name: float for name in _REAL_COLUMNS if name in frame}
+            return frame.astype({"group": "category", "behavior": "category", **reals})
         import pandas
 
         table, group = self._miners, self._miners["group"]

@@ -3,7 +3,6 @@
 import collections.abc
 import itertools
 import json
-import os
 import threading
 import time
 
@@ -123,7 +122,7 @@ def sweep(config, axes, *, seeds=5, set=None, threads=None):
                 for job in jobs:
                     work(job)
             else:
-                _in_threads(work, jobs, threads or len(os.sched_getaffinity(0)), stop)
+                _in_threads(work, jobs, threads or _core.usable_cores(), stop)
         except KeyboardInterrupt:
             raise Interrupted(finished()) from None
     return finished()

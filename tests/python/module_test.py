@@ -43,7 +43,12 @@ class Runs(unittest.TestCase):
             self.assertEqual(run.digest, stored.digest)
             self.assertEqual(run.parameters.tolist(), stored.parameters.tolist())
             pd.testing.assert_frame_equal(run.rounds, stored.rounds)
-            pd.testing.assert_frame_equal(run.miners, stored.miners, check_dtype=False)
+            pd.testing.assert_frame_equal(run.miners, stored.miners)
+
+    def test_the_table_of_miners_can_be_edited(self):
+        run = sm.run("quickstart", rounds=2)
+        run.miners.loc[0, ["stake", "shards"]] = [1.5, 7]
+        self.assertEqual((run.miners["stake"][0], run.miners["shards"][0]), (1.5, 7))
 
     def test_survive_pickling_and_forks(self):
         run = sm.run("quickstart", rounds=5, threads=2)
