@@ -12,7 +12,8 @@ find_package(Python 3.9 COMPONENTS Interpreter Development.Module QUIET)
 find_package(pybind11 2.10 QUIET)
 if(NOT Python_FOUND OR NOT pybind11_FOUND)
   if(STAKEMINE_PYTHON)
-    message(FATAL_ERROR "The Python module needs python3-dev and pybind11-dev; install them, or run tools/bootstrap")
+    message(FATAL_ERROR "The Python module needs Python's headers and pybind11. Install them with one of these commands:\n"
+      "  sudo apt-get install python3-dev pybind11-dev\n  conda install --channel conda-forge pybind11")
   endif()
   message(STATUS "The Python module is left out: it needs python3-dev and pybind11-dev")
   return()
@@ -22,6 +23,9 @@ pybind11_add_module(stakemine_python MODULE NO_EXTRAS
   src/arrays.cpp src/calls.cpp src/module.cpp src/own_task.cpp src/strategies.cpp)
 set(package ${CMAKE_CURRENT_BINARY_DIR}/stakemine)
 set_target_properties(stakemine_python PROPERTIES OUTPUT_NAME _core LIBRARY_OUTPUT_DIRECTORY ${package})
+# A wheel has its libraries there.
+set_target_properties(stakemine_python PROPERTIES
+  INSTALL_RPATH "$ORIGIN/lib/stakemine" INSTALL_RPATH_USE_LINK_PATH ON BUILD_WITH_INSTALL_RPATH ON)
 target_compile_definitions(stakemine_python PRIVATE STAKEMINE_VERSION="${PROJECT_VERSION}")
 target_link_libraries(stakemine_python PRIVATE stakemine::report fmt::fmt $<TARGET_NAME_IF_EXISTS:stakemine_check_processor>)
 # Only the module's entry point is visible, so that other modules may contain other versions of the same libraries.

@@ -9,16 +9,33 @@ permissions:
 jobs:
   release:
     runs-on: ubuntu-latest
-    container: debian:bookworm
+    container:
+      image: debian:bookworm
+      options: --privileged  # The test with Debian 13 mounts /proc in a root of its own.
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates gh git libopenmpi-dev lintian
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates debootstrap gh git libopenmpi-dev lintian python3-venv
       - uses: actions/checkout@v4
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+        with:
+          fetch-depth: 0
+      - run: git config --global --add safe.directory '*'
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+          micromamba-binary-path: /usr/local/bin/micromamba
       - run: tools/package
       - name: Check that the tag names the version of CMakeLists.txt
         run: ls "build/packages/stakemine_${GITHUB_REF_NAME#v}_amd64.deb"
       - run: lintian --fail-on error build/packages/*.deb
       - run: apt-get install -y ./build/packages/stakemine_*.deb && stakemine run quickstart
+      - name: Try the other ways of installing
+        run: |
+          for way in conda debian-13 fetch-content git sdist; do
+            tests/install/ways_test.sh "$way" /usr/bin/stakemine
+          done
+      - name: Add the source archive and a wheel for Python 3.11
+        run: |
+          PYTHONPATH=tools/python python3 -c 'import build_wheel_with_cmake as b; b.build_sdist("build/packages"); b.build_wheel("build/packages")'
+          cd build/packages && sha256sum -- *.deb *.tar.gz *.whl >SHA256SUMS
       - run: gh release create "$GITHUB_REF_NAME" --generate-notes build/packages/*
         env:
           GH_TOKEN: ${{ github.token }}

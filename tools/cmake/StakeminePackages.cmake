@@ -13,8 +13,15 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_COMPRESSION_TYPE xz)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 
-set(CPACK_COMPONENTS_ALL program configs python development)
-foreach(component PROGRAM CONFIGS MPI)
+# Each release of Debian has another version of fmt, in a package of another name. So the program brings its own.
+get_target_property(fmt_type fmt::fmt TYPE)
+if(fmt_type STREQUAL "SHARED_LIBRARY")
+  install(IMPORTED_RUNTIME_ARTIFACTS fmt::fmt LIBRARY DESTINATION lib/stakemine COMPONENT fmt EXCLUDE_FROM_ALL
+    PERMISSIONS OWNER_READ OWNER_WRITE GROUP_READ WORLD_READ)
+endif()
+
+set(CPACK_COMPONENTS_ALL program configs fmt python development)
+foreach(component PROGRAM CONFIGS FMT MPI)
   set(CPACK_COMPONENT_${component}_GROUP main)
 endforeach()
 
@@ -45,7 +52,7 @@ endif()
 
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libstakemine-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
-set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libboost-dev, libfmt-dev, libtbb-dev, nlohmann-json3-dev, zlib1g-dev")
+set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libboost-dev, libfmt-dev, libtbb-dev, nlohmann-json3-dev, zlib1g-dev, libminizip-dev, libexpat1-dev")
 set(CPACK_DEBIAN_DEVELOPMENT_DESCRIPTION "This package has the C++ headers, the static libraries and the CMake
 package, for programs that run simulations or add rules of their own.")
 

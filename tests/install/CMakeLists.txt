@@ -1,0 +1,19 @@
+# SPDX-License-Identifier: Apache-2.0
+# The ways of installing. The suite tries what needs no second build of the program.
+if(STAKEMINE_SANITIZE OR STAKEMINE_COVERAGE)
+  return()
+endif()
+
+add_test(NAME install.subproject COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/subproject_test.sh)
+set_tests_properties(install.subproject PROPERTIES TIMEOUT 600 ENVIRONMENT CXX=${CMAKE_CXX_COMPILER})
+if(TARGET stakemine_python)
+  add_test(NAME install.python COMMAND ${Python_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/backend_test.py ${PROJECT_BINARY_DIR})
+  set_tests_properties(install.python PROPERTIES TIMEOUT 600)
+endif()
+
+# Each of these needs a network, and most compile the program again. Run them with: ctest -C install -L install
+foreach(way conda debian-13 fetch-content git sdist)
+  add_test(NAME install.way.${way} CONFIGURATIONS install
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ways_test.sh ${way} $<TARGET_FILE:stakemine>)
+  set_tests_properties(install.way.${way} PROPERTIES LABELS install SKIP_RETURN_CODE 77 TIMEOUT 3600)
+endforeach()

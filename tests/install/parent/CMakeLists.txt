@@ -1,0 +1,14 @@
+# SPDX-License-Identifier: Apache-2.0
+# Somebody else's project, which fetches stakemine from the repository URL.
+cmake_minimum_required(VERSION 3.25)
+project(parent VERSION 1.0 LANGUAGES CXX)
+include(CTest)
+
+include(FetchContent)
+FetchContent_Declare(stakemine GIT_REPOSITORY ${URL} GIT_TAG ${COMMIT})
+FetchContent_MakeAvailable(stakemine)
+
+add_executable(simulate simulate.cpp)
+target_link_libraries(simulate PRIVATE stakemine::experiment)
+add_executable(draw draw.cpp)
+target_link_libraries(draw PRIVATE stakemine::core)
