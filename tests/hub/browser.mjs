@@ -22,7 +22,7 @@ let browser = null, pages = [];
 
 // Returns the link to a new hub.
 export async function startHub(runs, ...options) {
-  const hub = spawn(program, ['hub', runs, '--port', '0', ...options], {cwd: folder, stdio: ['ignore', 'pipe', 'inherit']});
+  const hub = spawn(program, ['hub', runs, ...(options.includes('--port') ? [] : ['--port', '0']), ...options], {cwd: folder, stdio: ['ignore', 'pipe', 'inherit']});
   hubs.push({hub, ended: once(hub, 'exit')});
   return (await once(createInterface({input: hub.stdout}), 'line'))[0];
 }
