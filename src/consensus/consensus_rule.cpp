@@ -18,7 +18,8 @@ std::optional<RatingOptions> YumaRule::ratings() const {
                                .bonds_penalty = options_.bonds_penalty,
                                .bonds_moving_average = options_.bonds_moving_average,
                                .liquid_alpha = options_.liquid_alpha,
-                               .arithmetic = options_.arithmetic}};
+                               .arithmetic = options_.arithmetic},
+                      .rating_epochs = options_.rating_epochs};
   if (options_.rating_deadline_s)
     terms.deadline = std::max(Duration{1}, duration_from_seconds(*options_.rating_deadline_s));
   return terms;
@@ -47,7 +48,8 @@ const config::ObjectDescription& YumaRule::Options::description() {
                                 "Ratings above the stake-weighted median are cut and pay miners; bonds pay validators.")
           .field("variant", &Self::variant, "How bonds are stored and paid.")
           .field("rounds_per_epoch", &Self::rounds_per_epoch,
-                 "Validators rate, and the emission is paid, in the last round of each epoch.",
+                 "In the last round of each epoch, validators rate each miner's latest update of the epoch, and the "
+                 "emission is paid.",
                  {.range = config::between(1, 1e12)})
           .field("kappa", &Self::kappa, "Share of the stake that must support a rating.",
                  {.range = config::between(0, 1)})
@@ -64,6 +66,10 @@ const config::ObjectDescription& YumaRule::Options::description() {
                  "Number of epochs without ratings in time after which a validator loses its voting power. Default: "
                  "never.",
                  {.range = config::between(0, 1e12)})
+          .field("rating_epochs", &Self::rating_epochs,
+                 "For validators with a \"sample\": number of epochs in which a rating counts, unless the validator "
+                 "rates the miner again. Default: no limit.",
+                 {.range = config::between(1, 1e12)})
           .field("commit_reveal_epochs", &Self::commit_reveal_epochs,
                  "Number of additional epochs for which ratings stay hidden from copiers.",
                  {.range = config::between(0, 1000)})

@@ -6,8 +6,10 @@ stakemine_module(NAME experiment
     config/check_incentives.cpp
     config/check_network.cpp
     config/check_privacy.cpp
+    config/check_validators.cpp
     config/check_workload.cpp
     config/config.cpp
+    config/config_warnings.cpp
     config/game_config.cpp
     config/identity_config.cpp
     config/outside_behaviors.cpp

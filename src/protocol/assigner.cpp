@@ -135,13 +135,26 @@ void Assigner::assign_by_weight(Round round, WorkPlan& plan, Assignments& assign
   record_deviations();
 }
 
-std::vector<MinerIndex> Assigner::able_miners() const {
+bool Assigner::can_work(MinerIndex miner) const {
   const std::span<const ShardRange> owned = workload_.shards_of_miners();
+  if (owned.empty()) return setup_.allocation_weights[miner] > 0;
+  return !is_excluded(miner) && (owned[miner].count > 0 || !setup_.population->behavior(miner).needs_data());
+}
+
+std::vector<MinerIndex> Assigner::able_miners() const {
   std::vector<MinerIndex> able;
-  for (MinerIndex miner = 0; miner < owned.size(); ++miner)
-    if (!is_excluded(miner) && (owned[miner].count > 0 || !setup_.population->behavior(miner).needs_data()))
-      able.push_back(miner);
+  for (MinerIndex miner = 0; miner < shards_.size(); ++miner)
+    if ((absent_.empty() || absent_[miner] == 0) && can_work(miner)) able.push_back(miner);
   return able;
+}
+
+learning::ClientDraw Assigner::draw_among(std::span<const MinerIndex> able, Round round) const {
+  const bool keeps_rates = !first_able_.empty();
+  return {.seed = setup_.seed,
+          .round = round,
+          .able = keeps_rates ? first_able_ : able,
+          .stakes = keeps_rates ? setup_.population->stake.units : current_.stakes,
+          .count = workload_.clients()->count};
 }
 
 std::vector<MinerIndex> Assigner::clients(Round round) const {
@@ -149,26 +162,26 @@ std::vector<MinerIndex> Assigner::clients(Round round) const {
   if (able.empty()) throw RunError(kNobodyCanWork);
   const auto wanted = workload_.clients();
   if (!wanted) return able;
-  return wanted->by->draw({.seed = setup_.seed,
-                           .round = round,
-                           .able = able,
-                           .stakes = setup_.population->stake.units,
-                           .count = wanted->count});
+  std::vector<MinerIndex> drawn = wanted->by->draw(draw_among(able, round));
+  if (!first_able_.empty())
+    std::erase_if(drawn, [&](MinerIndex miner) { return !std::ranges::binary_search(able, miner); });
+  return drawn;
 }
 
 std::optional<double> Assigner::mean_participation() const {
   return workload_.clients() ? std::optional{participation_} : std::nullopt;
 }
 
-std::vector<double> Assigner::independent_rates() const {
+std::vector<double> Assigner::independent_rates(Round round) const {
   const auto wanted = workload_.clients();
   if (!wanted) return {};
   const std::vector<MinerIndex> able = able_miners();
-  const auto rates =
-      wanted->by->independent_rates({.able = able, .stakes = setup_.population->stake.units, .count = wanted->count});
+  const learning::ClientDraw from = draw_among(able, round);
+  const auto rates = wanted->by->independent_rates(from);
   if (!rates) return {};
   std::vector<double> by_miner(setup_.population->size());
-  for (std::size_t i = 0; i < able.size(); ++i) by_miner[able[i]] = (*rates)[i];
+  for (std::size_t i = 0; i < from.able.size(); ++i)
+    if (first_able_.empty() || std::ranges::binary_search(able, from.able[i])) by_miner[from.able[i]] = (*rates)[i];
   return by_miner;
 }
 

@@ -71,13 +71,14 @@ double DifferentialPrivacy::largest_term(MinerIndex miner) const {
   return setup_.config.unit == privacy::Unit::record ? amounts_[miner] * records : amounts_[miner];
 }
 
-std::optional<double> DifferentialPrivacy::expected_weight() const {
+std::optional<double> DifferentialPrivacy::expected_weight(Round round) const {
   if (participation_.empty()) return std::nullopt;
   const std::span<const ShardRange> owned = workload_.shards_of_miners();
-  std::vector<double> weights(participation_.size());
+  std::vector<double> weights = assigner_.is_as_at_first() ? participation_ : assigner_.independent_rates(round);
   for (MinerIndex miner = 0; miner < weights.size(); ++miner)
-    if (participation_[miner] > 0) weights[miner] = participation_[miner] * assigner_.weight_of(miner, owned[miner]);
-  return tree_sum(weights);
+    if (weights[miner] > 0) weights[miner] *= assigner_.weight_of(miner, owned[miner]);
+  const double expected = tree_sum(weights);
+  return expected > 0 ? std::optional{expected} : std::nullopt;
 }
 
 void DifferentialPrivacy::count_round(std::span<const MinerIndex> miners) {

@@ -25,9 +25,11 @@ class DifferentialPrivacy {
   [[nodiscard]] double noise() const { return account_.noise_multiplier() * largest_amount_; }
   /// The largest |w_i u_i| of an honest miner, without noise.
   [[nodiscard]] double largest_term(MinerIndex miner) const;
-  /// Σ w_i over all miners, each times the probability that it takes part. Absent unless miners are drawn
-  /// independently.
-  [[nodiscard]] std::optional<double> expected_weight() const;
+  /// Σ w_i over all miners, each times the probability that it takes part in this round. Absent unless miners are drawn
+  /// independently, and if it is 0.
+  [[nodiscard]] std::optional<double> expected_weight(Round round) const;
+  /// Whether epsilon counts on outsiders not knowing which miners were drawn.
+  [[nodiscard]] bool hides_participants() const;
 
   /// Counts the round for the units that it concerns. \param miners those whose updates were used.
   void count_round(std::span<const MinerIndex> miners);
@@ -39,9 +41,6 @@ class DifferentialPrivacy {
   void serialize(Archive& archive) { archive(account_, published_); }
 
  private:
-  /// Whether epsilon counts on outsiders not knowing which miners were drawn.
-  [[nodiscard]] bool hides_participants() const;
-
   PrivacySetup setup_;
   const Assigner& assigner_;
   const Workload& workload_;

@@ -67,17 +67,19 @@ const config::ObjectDescription& AsynchronousConfig::description() {
 
 namespace {
 
-// Reports options that have no effect in asynchronous mode.
+// Reports options that asynchronous mode does not have. src/experiment/config/refusals.hpp explains the wording.
 void check_asynchronous(const ProtocolConfig& config, const ReportError& report_error) {
-  const auto refuse = [&](std::string_view field) {
-    report_error(field, "has no effect in the mode \"asynchronous\"; remove it");
-  };
-  if (config.quorum) refuse("quorum");
-  if (config.over_provisioning > 0) refuse("over_provisioning");
-  if (config.replication.copies > 1) refuse("replication");
-  if (config.reassign > 0) refuse("reassign");
-  if (config.verification) refuse("verification");
-  if (config.coordinator_speed_flops) refuse("coordinator_speed");
+  constexpr std::string_view kContradicts =
+      "contradicts the mode \"asynchronous\": a round ends when the \"buffer\" is full; remove it";
+  constexpr std::string_view kNotSimulated = "is not simulated with the mode \"asynchronous\"; remove it";
+  if (config.quorum) report_error("quorum", kContradicts);
+  if (config.over_provisioning > 0) report_error("over_provisioning", kContradicts);
+  if (config.replication.copies > 1) report_error("replication", kNotSimulated);
+  if (config.reassign > 0) report_error("reassign", kNotSimulated);
+  if (config.verification && config.verification.name() != "audit")
+    report_error("verification",
+                 "asks for copies, which are not simulated with the mode \"asynchronous\"; expected \"audit\"");
+  if (config.coordinator_speed_flops) report_error("coordinator_speed", kNotSimulated);
 }
 
 void check_audits(const ProtocolConfig& config, const ReportError& report_error) {
@@ -154,7 +156,7 @@ const config::ObjectDescription& ProtocolConfig::description() {
               report_error("reputation", "needs outcomes of verification; set \"verification\" too");
             check_audits(config, report_error);
             if (config.verification && config.replication.copies > 1)
-              report_error("verification", "cannot be combined with copies in replication; choose one of the two");
+              report_error("verification", "is not simulated with copies in replication; choose one of the two");
           });
   return described;
 }

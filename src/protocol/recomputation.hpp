@@ -23,6 +23,7 @@ class Recomputation {
       : round_(round), population_(population), workload_(workload), result_(workload.update_size()) {}
 
   [[nodiscard]] bool confirms(std::size_t update) {
+    if (round_.true_updates.rows > 0) return equal_bits(round_.true_updates.row(update), round_.updates.row(update));
     workload_.recompute(round_.plan.miner[update], round_.plan.shards[update], result_);
     return equal_bits(result_, round_.updates.row(update));
   }

@@ -10,12 +10,9 @@ namespace {
 
 /// Orders larger stakes first.
 struct ByStake {
-  const Population& population;
+  std::span<const std::uint64_t> units;
 
-  bool operator()(MinerIndex a, MinerIndex b) const {
-    const auto& units = population.stake.units;
-    return units[a] != units[b] ? units[a] > units[b] : a < b;
-  }
+  bool operator()(MinerIndex a, MinerIndex b) const { return units[a] != units[b] ? units[a] > units[b] : a < b; }
 };
 
 // Finds the first free position at or after a given one, cyclically. A union-find forest whose roots are the free
@@ -38,14 +35,15 @@ class FreePositions {
 
 }  // namespace
 
-void replicate(std::size_t copies, const Population& population, const Workload& workload, const Assigner& assigner,
+void replicate(std::size_t copies, const Population&, const Workload& workload, const Assigner& assigner,
                WorkPlan& plan, Assignments& assignments) {
   const std::size_t participants = plan.size();
   copies = std::min(copies, participants);
   if (copies <= 1) return;
   std::vector<std::size_t> by_stake(participants), rank(participants);
   std::iota(by_stake.begin(), by_stake.end(), std::size_t{0});
-  std::ranges::sort(by_stake, ByStake{population}, [&](std::size_t participant) { return plan.miner[participant]; });
+  std::ranges::sort(by_stake, ByStake{assigner.stakes()},
+                    [&](std::size_t participant) { return plan.miner[participant]; });
   for (std::size_t i = 0; i < participants; ++i) rank[by_stake[i]] = i;
   const WorkPlan once = std::exchange(plan, {});
   for (std::size_t participant = 0; participant < participants; ++participant) {
@@ -59,9 +57,9 @@ void replicate(std::size_t copies, const Population& population, const Workload&
   assignments.updates_each = copies;
 }
 
-void reassign(std::vector<LostWork> lost, std::span<const MinerIndex> available, const Population& population,
+void reassign(std::vector<LostWork> lost, std::span<const MinerIndex> available, const Population&,
               const Workload& workload, const Assigner& assigner, WorkPlan& plan, Assignments& assignments) {
-  const ByStake larger_stake_first{population};
+  const ByStake larger_stake_first{assigner.stakes()};
   std::ranges::sort(lost, larger_stake_first, &LostWork::miner);
   if (lost.size() > available.size()) lost.resize(available.size());
   std::vector<MinerIndex> by_stake(available.begin(), available.end());

@@ -19,6 +19,7 @@ void RoundState::begin_next(VirtualTime now) {
   accepted_work = std::vector<std::uint64_t>();  // frees its memory while the network needs most
   offences.clear();
   refusal.clear();
+  why_no_update = {};
   combine = nullptr;
   new_identities.clear();
   consensus_rewards.clear();

@@ -65,10 +65,24 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                   .rule = setup.aggregator,
                   .aggregation_weight_source = setup.aggregation_weight_source,
                   .hostile = setup.hostile}),
-      payroll(setup.payroll, own_stakes(population), stake_unit(population.stake)) {
+      payroll(setup.payroll, own_stakes(population), stake_unit(population.stake)),
+      presence({.population = &population,
+                .assigner = &assigner,
+                .payroll = &payroll,
+                .availability = setup.known_availability,
+                .own_data_count_by_stake = !workload.shards_of_miners().empty() &&
+                                           setup.aggregation_weight_source == aggregation::WeightSource::stake}) {
   if (setup.protocol.reputation) reputations.emplace(*setup.protocol.reputation, population);
   if (setup.privacy != nullptr && setup.privacy->config.clip)
     differential_privacy.emplace(*setup.privacy, setup.rounds, assigner, workload);
+  // A higher rate would reveal more than the accounting says.
+  if (differential_privacy && differential_privacy->hides_participants()) assigner.keep_first_rates();
+}
+
+std::uint64_t RunParts::lost_shards(const WorkPlan& plan) const {
+  if (workload.shards_of_miners().empty()) return workload.shards() - plan.shard_count();
+  const auto assigned = assigner.shards();
+  return std::reduce(assigned.begin(), assigned.end(), std::uint64_t{0}) - plan.shard_count();
 }
 
 }  // namespace stakemine::protocol

@@ -10,6 +10,7 @@
 
 #include "protocol/differential_privacy.hpp"
 #include "protocol/miner_clocks.hpp"
+#include "protocol/presence.hpp"
 #include "protocol/round_aggregator.hpp"
 #include "protocol/work_exchange.hpp"
 
@@ -29,9 +30,12 @@ struct RunParts {
   WorkExchange exchange;
   RoundAggregator aggregator;
   incentive::Payroll payroll;              ///< accounts of the miners, followed by those of the validators
+  Presence presence;
   std::optional<Reputations> reputations;  ///< absent unless configured
   std::optional<DifferentialPrivacy> differential_privacy;  ///< absent unless updates are clipped
 
+  /// The shards that the round has assigned, and on which the plan has no update.
+  [[nodiscard]] std::uint64_t lost_shards(const WorkPlan& plan) const;
   /// The reputations if they affect this, else null.
   [[nodiscard]] const Reputations* reputations_for(AppliesTo what) const {
     return reputations && reputations->applies_to(what) ? &*reputations : nullptr;

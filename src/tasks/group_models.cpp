@@ -9,7 +9,8 @@ namespace stakemine::tasks {
 GroupModels::GroupModels(Setup setup, std::span<const double> initial)
     : rounds_(setup.options, setup.seed, setup.miners),
       holders_(std::move(setup.holders)),
-      models_(setup.miners, initial.size()) {
+      models_(setup.miners, initial.size()),
+      has_attackers_(setup.has_attackers) {
   for (std::size_t miner = 0; miner < setup.miners; ++miner) std::ranges::copy(initial, models_.row(miner).begin());
 }
 

@@ -19,13 +19,15 @@ class GroupModels {
   struct Setup {
     network::GossipOptions options;
     std::uint64_t seed = 0;
-    std::vector<MinerIndex> holders;  ///< miners with data, ascending
+    std::vector<MinerIndex> holders;  ///< miners with data whose models are reported, ascending
     std::size_t miners = 0;
+    bool has_attackers = false;
   };
   /// \param initial [p] the model with which all miners begin.
   GroupModels(Setup setup, std::span<const double> initial);
 
   [[nodiscard]] std::span<double> of(MinerIndex miner) { return models_.row(miner); }
+  [[nodiscard]] bool has_attackers() const { return has_attackers_; }
   /// Tells who takes part in the averaging of this round.
   void meet(Round round, std::span<const MinerIndex> present) { groups_ = rounds_.groups(round, present); }
   /// Replaces the model of each miner in a group by the group's mean. The others keep theirs. \param mean [p] output:
@@ -39,6 +41,7 @@ class GroupModels {
   std::vector<MinerIndex> holders_;
   Matrix models_;  // [miners, p]
   network::GossipGroups groups_;
+  bool has_attackers_;
 };
 
 }  // namespace stakemine::tasks

@@ -19,6 +19,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <limits>
 #include <memory>
 
@@ -78,12 +79,20 @@ LearningWorkload::LearningWorkload(Parts parts)
 
 void LearningWorkload::average_in_groups(const network::GossipOptions& options) {
   std::vector<MinerIndex> holders;
-  for (MinerIndex miner = 0; miner < shards_of_miners_.size(); ++miner)
+  bool has_attackers = false;
+  for (MinerIndex miner = 0; miner < shards_of_miners_.size(); ++miner) {
     if (shards_of_miners_[miner].count > 0) holders.push_back(miner);
-  group_models_ = std::make_unique<GroupModels>(
-      GroupModels::Setup{
-          .options = options, .seed = parts_.seed, .holders = std::move(holders), .miners = shards_of_miners_.size()},
-      parameters_);
+    has_attackers = has_attackers || !is_honest(miner);
+  }
+  // The model that the run reports is that of the honest miners, if there are any.
+  if (std::ranges::any_of(holders, [this](MinerIndex miner) { return is_honest(miner); }))
+    std::erase_if(holders, [this](MinerIndex miner) { return !is_honest(miner); });
+  group_models_ = std::make_unique<GroupModels>(GroupModels::Setup{.options = options,
+                                                                   .seed = parts_.seed,
+                                                                   .holders = std::move(holders),
+                                                                   .miners = shards_of_miners_.size(),
+                                                                   .has_attackers = has_attackers},
+                                                parameters_);
 }
 
 std::span<double> LearningWorkload::memory_of(MinerIndex miner) {
@@ -169,11 +178,32 @@ bool LearningWorkload::computes_in_order() const {
 void LearningWorkload::compute(MinerIndex miner, protocol::ShardRange shards, std::span<double> update) {
   thread_local Poisoner poisoner;
   const learning::LabelledRows own = rows_of(miner, shards, poisoner);
+  if (group_models_ != nullptr && group_models_->has_attackers()) return learn_change(miner, own, update);
   std::optional<learning::OwnModel> model;
   if (own_models_ != nullptr) model = own_models_->of(miner, steps(miner, shards), parameters_);
   if (group_models_ != nullptr) model = learning::OwnModel{.parameters = group_models_->of(miner)};
   learn(miner, own, memory_of(miner), model ? &*model : nullptr, update);
-  if (parts_.protection && own.size() > 0 && is_honest(miner)) protect(miner, own.size(), update);
+  if (own.size() == 0) return;
+  if (parts_.protection && is_honest(miner)) protect(miner, own.size(), update);
+  send(miner, memory_of(miner), update);
+}
+
+// An attacker's model stays as it is until its behaviour has replaced the change.
+void LearningWorkload::learn_change(MinerIndex miner, const learning::LabelledRows& own, std::span<double> update) {
+  const std::span<double> before = group_models_->of(miner);
+  std::vector<double> after(before.begin(), before.end());
+  const learning::OwnModel model{.parameters = after};
+  learn(miner, own, memory_of(miner), &model, update);
+  std::ranges::transform(after, before, update.begin(), std::minus{});
+  if (is_honest(miner)) std::ranges::copy(after, before.begin());
+}
+
+// Like the coordinator, a group rejects an update that is not finite.
+void LearningWorkload::forge_own_model(MinerIndex miner, std::span<const double> update) {
+  if (group_models_ == nullptr || !std::ranges::all_of(update, [](double number) { return std::isfinite(number); }))
+    return;
+  const std::span<double> model = group_models_->of(miner);
+  std::ranges::transform(model, update, model.begin(), std::plus{});
 }
 
 void LearningWorkload::protect(MinerIndex miner, std::size_t rows, std::span<double> update) const {
@@ -193,6 +223,7 @@ void LearningWorkload::protect(MinerIndex miner, std::size_t rows, std::span<dou
 void LearningWorkload::recompute(MinerIndex miner, protocol::ShardRange shards, std::span<double> update) const {
   const learning::RowRange range = rows(shards);
   learn(miner, parts_.data->train().range(range.begin, range.end), {}, nullptr, update);
+  if (range.size() > 0) send(miner, {}, update);
 }
 
 void LearningWorkload::learn(MinerIndex miner, const learning::LabelledRows& own, std::span<double> memory,
@@ -220,6 +251,9 @@ void LearningWorkload::learn(MinerIndex miner, const learning::LabelledRows& own
                                    .record_clip = record_clip},
                                   scratch, update);
   round_to_precision(update);
+}
+
+void LearningWorkload::send(MinerIndex miner, std::span<double> memory, std::span<double> update) const {
   const bool has_residual = is_honest(miner) && memory.size() > training_memory();
   transmit(update, has_residual ? memory.subspan(training_memory()) : std::span<double>{});
 }

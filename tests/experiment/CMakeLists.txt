@@ -4,6 +4,9 @@ stakemine_test(NAME experiment_test
           population_test.cpp reputation_run_test.cpp round_spool_test.cpp sparse_task_test.cpp splitting_test.cpp
           variants_test.cpp yuma_guarantee_test.cpp exchange_test.cpp privacy_run_test.cpp profits_test.cpp
   LIBRARIES stakemine::experiment fmt::fmt)
+stakemine_test(NAME features_together_test
+  SOURCES pairs_test.cpp presence_test.cpp ratings_test.cpp
+  LIBRARIES stakemine::experiment fmt::fmt)
 stakemine_test(NAME privacy_audit_test
   SOURCES privacy_audit_test.cpp
   LABELS audit

@@ -187,8 +187,9 @@ TEST(Asynchronous, RefusesOptionsWithoutEffect) {
     }
     return std::string{};
   };
-  for (const char* field : {R"("quorum": 0.5)", R"("over_provisioning": 0.1)", R"("replication": {"copies": 2})"})
-    EXPECT_THAT(refusal(field), testing::HasSubstr("has no effect in the mode")) << field;
+  for (const char* field : {R"("quorum": 0.5)", R"("over_provisioning": 0.1)"})
+    EXPECT_THAT(refusal(field), testing::HasSubstr("contradicts the mode")) << field;
+  EXPECT_THAT(refusal(R"("replication": {"copies": 2})"), testing::HasSubstr("is not simulated with the mode"));
   EXPECT_THAT(refusal(R"("asynchronous": {"mixing": 0})"), testing::HasSubstr("/protocol/asynchronous/mixing"));
   EXPECT_THAT(refusal(R"("asynchronous": {})", R"(, "faults": {"loss": {"rate": 0.1}})"),
               testing::HasSubstr("/protocol/deadline"));

@@ -121,7 +121,7 @@ TEST(Exchange, AllKeysThatDoNotFitARingAreReportedAtOnce) {
   EXPECT_THAT(refusal(R"("miners": [{"count": 4}], "task": {"type": "timing", "parameters": 10, "step_time": 1},
                          "exchange": "all_reduce", "aggregation": "krum",
                          "protocol": {"quorum": 2, "verification": "audit"},
-                         "network": {"type": "regions", "regions": [{"name": "a"}]})"),
+                         "network": {"type": "graph", "nodes": [{"name": "a"}]})"),
               AllOf(HasSubstr("/aggregation/type"), HasSubstr("/protocol/quorum"), HasSubstr("/protocol/verification"),
                     HasSubstr("/network/type")));
   EXPECT_THAT(refusal(R"("miners": [{"count": 4}], "exchange": "all_gather",
@@ -132,8 +132,8 @@ TEST(Exchange, AllKeysThatDoNotFitARingAreReportedAtOnce) {
                          "task": {"type": "learning", "placement": {"type": "column", "column": "miner"},
                                   "data": {"type": "csv", "path": "data/digits.csv", "label": "y"},
                                   "training": {"type": "federated_averaging", "server_optimizer": "momentum"}})"),
-              AllOf(HasSubstr("/exchange/dimensions"), HasSubstr("/miners/1/behavior"),
-                    HasSubstr("/exchange/fragments"), HasSubstr("/task/training/server_optimizer")));
+              AllOf(HasSubstr("/exchange/dimensions"), HasSubstr("/exchange/fragments"),
+                    HasSubstr("/task/training/server_optimizer")));
   EXPECT_THAT(refusal(R"("miners": [{"count": 16}], "exchange": {"fragments": 2},
                          "protocol": {"mode": "asynchronous"},
                          "task": {"type": "learning", "placement": {"type": "column", "column": "miner"},

@@ -156,6 +156,7 @@ struct Refusal {
 
 TEST(PrivateRun, RefusesWhatContradictsIt) {
   const std::string secure = R"({"clip": 1, "secure_aggregation": {}})", plain = R"({"clip": 1})";
+  const std::string trusting = R"({"clip": 1, "noise_by": "coordinator"})";
   const Refusal refusals[] = {
       {{.privacy = plain, .placement = R"("coordinator")"}, "/task/placement", "iid"},
       {{.privacy = "{}"}, "/privacy", "clip"},
@@ -186,14 +187,14 @@ TEST(PrivateRun, RefusesWhatContradictsIt) {
        "/protocol/replication",
        "remove"},
       {{.privacy = plain, .more = R"(, "protocol": {"mode": "asynchronous"})"}, "/protocol/mode", "synchronous"},
-      {{.privacy = plain, .more = R"(, "exchange": {"type": "all_reduce"})"}, "/exchange/type", "hub"},
+      {{.privacy = secure, .more = R"(, "exchange": {"type": "all_reduce"})"}, "/exchange/type", "hub"},
       {{.privacy = plain, .more = R"(, "exchange": {"fragments": 2})"}, "/exchange/fragments", "remove"},
       {{.privacy = plain, .more = R"(, "exchange": {"overlap": {"steps": 1}})"}, "/exchange/overlap", "remove"},
-      {{.privacy = plain, .more = R"(, "exchange": {"compression": [{"type": "top_k", "share": 0.1}]})"},
+      {{.privacy = secure, .more = R"(, "exchange": {"compression": [{"type": "top_k", "share": 0.1}]})"},
        "/exchange/compression",
        "remove"},
-      {{.privacy = plain, .aggregation = R"("krum")"}, "/aggregation", "mean"},
-      {{.privacy = plain, .aggregation = R"({"type": "mean", "pre": ["nearest_neighbor_mixing"]})"},
+      {{.privacy = trusting, .aggregation = R"("krum")"}, "/aggregation", "mean"},
+      {{.privacy = secure, .aggregation = R"({"type": "mean", "pre": ["nearest_neighbor_mixing"]})"},
        "/aggregation/pre",
        "remove"},
       {{.privacy = plain, .training = R"({"type": "distributed_gradient", "batch_share": 0.1, "batch_size": 3})"},

@@ -226,11 +226,11 @@ TEST(Verification, RefusesTasksThatItCannotVerify) {
                      .training = R"({"type": "distributed_gradient", "learning_rate": 0.5, "batch_size": 1})"}),
               testing::HasSubstr("/protocol/verification: \"adaptive\" is impossible: miners draw different rows"));
   EXPECT_THAT(error({.protocol = R"({"verification": "audit", "replication": {"copies": 2}})"}),
-              testing::HasSubstr("cannot be combined with copies"));
+              testing::HasSubstr("is not simulated with copies"));
   EXPECT_THAT(error({.protocol = R"({"verification": {"type": "majority", "copies": 51}})"}),
               testing::HasSubstr("above the number of miners"));
-  EXPECT_THAT(error({.protocol = R"({"mode": "asynchronous", "verification": "audit"})"}),
-              testing::HasSubstr("no effect in the mode"));
+  EXPECT_THAT(error({.protocol = R"({"mode": "asynchronous", "verification": "majority"})"}),
+              testing::HasSubstr("not simulated with the mode"));
   EXPECT_THAT(error({.protocol = "{}", .slashing = R"(, "slashing": {"wrong_result": 0.5})"}),
               testing::HasSubstr("wrong_result"));
   EXPECT_THAT(error({.protocol = R"({"verification": {"type": "adaptive", "quorum": 4, "copies": 3}})"}),

@@ -2,6 +2,7 @@
 #include "stakemine/commands.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/config.hpp"
+#include "stakemine/experiment/config_warnings.hpp"
 #include "stakemine/experiment/memory.hpp"
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/game/play.hpp"
@@ -24,7 +25,10 @@ void check_network_file(const std::string& file) {
   constexpr std::size_t kMostGroups = 250'000;  // Building a network takes about 500 bytes for each group.
   const experiment::ExperimentConfig config = experiment::read_config(file);
   game::check_changes(config);
-  if (config.miners.size() <= kMostGroups) return experiment::check_data(config);
+  if (config.miners.size() <= kMostGroups) experiment::check_data(config);
+  for (const std::string& warning : experiment::config_warnings(config))
+    std::fprintf(stderr, "%s: warning: %s\n", file.c_str(), warning.c_str());
+  if (config.miners.size() <= kMostGroups) return;
   experiment::refuse_if_too_large(config, *config.task.make());
   std::fprintf(stderr,
                "%s: has more than %zu groups, so its network was not built; only `run` finds mistakes that show then\n",

@@ -48,7 +48,20 @@ class Assigner {
   /// If miners hold the data and only some of them work in a round: the mean share of the miners that do.
   [[nodiscard]] std::optional<double> mean_participation() const;
   /// [miners] the probability with which each takes part, if miners are drawn independently; empty otherwise.
-  [[nodiscard]] std::vector<double> independent_rates() const;
+  /// \param round the last one that was assigned; 0 before the run.
+  [[nodiscard]] std::vector<double> independent_rates(Round round = 0) const;
+  /// From now on, miners that are drawn independently keep the probabilities of the first round, or have none.
+  void keep_first_rates() { first_able_ = able_miners(); }
+  /// Whether no stake has changed and no miner is left out.
+  [[nodiscard]] bool is_as_at_first() const { return weights_.empty() && absent_.empty(); }
+
+  /// Whether the miner's stake and data allow it to get work.
+  [[nodiscard]] bool can_work(MinerIndex miner) const;
+  /// [n] the stakes that count now.
+  [[nodiscard]] std::span<const std::uint64_t> stakes() const { return current_.stakes; }
+  /// If miners hold the data: from now on, those with 1 do not take part. \param absent [n] or empty; must stay valid
+  /// until the next call.
+  void leave_out(std::span<const std::uint8_t> absent) { absent_ = absent; }
 
   /// From now on, apportions shards by these weights [n], which must outlive their use.
   void use_weights(std::span<const std::uint64_t> weights);
@@ -87,6 +100,8 @@ class Assigner {
   [[nodiscard]] double weight_share(MinerIndex miner) const;
   /// The miners that can take part if miners hold the data, ascending: those with shards, and attackers that need none.
   [[nodiscard]] std::vector<MinerIndex> able_miners() const;
+  /// What a draw among these miners depends on.
+  [[nodiscard]] learning::ClientDraw draw_among(std::span<const MinerIndex> able, Round round) const;
   /// Those that take part in the round.
   [[nodiscard]] std::vector<MinerIndex> clients(Round round) const;
   void add(MinerIndex miner, ShardRange range, WorkPlan& plan, Assignments& assignments) const;
@@ -122,6 +137,8 @@ class Assigner {
     std::vector<std::uint8_t> excluded;  // a copy, because reweigh() reads it after the payroll has replaced its own
   } current_;
   double largest_deviation_ = 0;
+  std::span<const std::uint8_t> absent_;
+  std::vector<MinerIndex> first_able_;  // empty unless rates are kept
 };
 
 }  // namespace stakemine::protocol

@@ -27,6 +27,10 @@
 #include <span>
 #include <vector>
 
+namespace stakemine::network {
+class RegionHops;
+}  // namespace stakemine::network
+
 namespace stakemine::protocol {
 
 struct MessageTally;
@@ -65,6 +69,7 @@ struct ProtocolSetup {
   CheckpointSink* checkpoints = nullptr;  ///< may be null
   std::vector<Round> wanted_rounds{};     ///< ascending; the history always keeps them
   Round first_evaluated_round = 1;        ///< earlier rounds have no loss and no accuracy
+  const network::RegionHops* region_hops = nullptr;  ///< null: the hops of a ring cross no regions
 };
 
 /// Whether a stage of the run needs individual updates (it declares kReadsUpdates), so that they must be stored. Does

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Replication of shards at the beginning of a round, and reassignment of lost ones. "Next by stake" refers to the
-/// order from the largest stake to the smallest, and then from the beginning again; with equal stakes, the lower index
-/// is first.
+/// order from the largest stake that counts now to the smallest, and then from the beginning again; with equal stakes,
+/// the lower index is first.
 #pragma once
 
 #include "stakemine/protocol/assigner.hpp"

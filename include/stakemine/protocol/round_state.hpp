@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -49,6 +50,12 @@ struct RoundState {
   // Written by collect_updates or secure_aggregation, and again by verify_updates:
   bool one_update_per_miner = true;          ///< if false, aggregate_updates first merges the updates of each miner
   std::vector<std::uint64_t> accepted_work;  ///< [miners] number of shards for which each is paid
+
+  // Written by assign_work and verify_updates:
+  std::string_view why_no_update;  ///< the cause, if the plan is empty in the end; empty: updates were lost or late
+
+  // Written by AsynchronousCoordinator if updates are verified:
+  Matrix true_updates;  ///< [updates, parameters] what honest miners would have sent, on the models that they had
 
   // Written by secure_aggregation:
   std::string refusal;  ///< why the round was given up; empty if it was not

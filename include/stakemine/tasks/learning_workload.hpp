@@ -70,6 +70,7 @@ class LearningWorkload final : public protocol::Workload {
   void pause_attackers(std::span<const std::uint8_t> paused) override { paused_attackers_ = paused; }
   void compute(MinerIndex miner, protocol::ShardRange shards, std::span<double> update) override;
   void compress(std::span<double> update) const override { transmit(update, {}); }
+  void forge_own_model(MinerIndex miner, std::span<const double> update) override;
   [[nodiscard]] bool computes_in_order() const override;
   [[nodiscard]] bool compute_has_effects() const override {
     return !memory_.empty() || own_models_ != nullptr || group_models_ != nullptr;
@@ -112,7 +113,11 @@ class LearningWorkload final : public protocol::Workload {
   }
   /// Replaces an update by what the coordinator receives of it. \param residual as long as the update, or empty.
   void transmit(std::span<double> update, std::span<double> residual) const;
-  /// Computes the update on these rows.
+  /// The same for the update that a miner has computed, and with what compression has left out of its earlier ones.
+  void send(MinerIndex miner, std::span<double> memory, std::span<double> update) const;
+  /// In gossip with attackers: computes the change that the miner makes to its own model.
+  void learn_change(MinerIndex miner, const learning::LabelledRows& own, std::span<double> update);
+  /// Computes the update on these rows, before protection and compression.
   void learn(MinerIndex miner, const learning::LabelledRows& own, std::span<double> memory,
              const learning::OwnModel* model, std::span<double> update) const;
   [[nodiscard]] bool is_honest(MinerIndex miner) const {

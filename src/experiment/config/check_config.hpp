@@ -21,6 +21,9 @@ void check_incentives(const ExperimentConfig& config, config::Reader& reader);
 void check_privacy(const ExperimentConfig& config, std::uint64_t miners, config::Reader& reader);
 /// Checks the section's delta against the number of protected units. \param name of the units, in the plural.
 void check_delta(const ExperimentConfig& config, std::uint64_t units, std::string_view name, config::Reader& reader);
+/// Checks that validators, the consensus and the reward rule fit together.
+void check_validators(const ExperimentConfig& config, config::Reader& reader);
+
 /// Checks that the groups in "game" exist.
 void check_game(const ExperimentConfig& config, config::Reader& reader);
 /// Checks that the network's places fit the number of nodes.

@@ -3,6 +3,7 @@
 #include "stakemine/learning/federated_averaging.hpp"
 
 #include "experiment/config/check_config.hpp"
+#include "experiment/config/refusals.hpp"
 
 #include <initializer_list>
 #include <string_view>
@@ -11,6 +12,8 @@
 
 namespace stakemine::experiment {
 namespace {
+
+constexpr std::string_view kAsynchronous = "the mode \"asynchronous\" of \"protocol\"";
 
 /// Reports a key that does not fit to the section "exchange". All of them are reported.
 class ExchangeCheck {
@@ -25,10 +28,8 @@ class ExchangeCheck {
     if (exchange_.has_own_clocks()) {
       check_clocks();
     } else if (exchange_.sharing().has_own_models() && config_.protocol.is_asynchronous()) {
-      refuse(
-          {"exchange"}, exchange_.fragments > 1 ? "fragments" : "overlap",
-          "is impossible in the mode \"asynchronous\" of \"protocol\", in which miners have no common rounds; remove "
-          "one of the two");
+      refuse({"exchange"}, exchange_.fragments > 1 ? "fragments" : "overlap",
+             not_simulated(kAsynchronous, "remove one of the two"));
     }
   }
 
@@ -40,25 +41,21 @@ class ExchangeCheck {
              "remove it");
     const bool has_own_models = exchange_.sharing().has_own_models();
     if (has_own_models && !task_->supports_own_models())
-      refuse(
-          {"exchange"}, exchange_.fragments > 1 ? "fragments" : "overlap",
-          "needs miners that hold their data and train a model of their own; choose such a placement and the training "
-          "\"federated_averaging\", or remove it");
+      refuse({"exchange"}, exchange_.fragments > 1 ? "fragments" : "overlap",
+             not_simulated("this task, only if miners hold their data and train a model of their own",
+                           "choose such a placement and the training \"federated_averaging\", or remove it"));
     const auto* const learning = config_.task.options_as<learning::LearningTaskConfig>();
     if (learning != nullptr && (exchange_.fragments > 1 || exchange_.overlap.steps > 0) &&
         learning->training.make()->clients())
-      refuse(
-          {"task", "training"}, "clients_per_round",
-          "is impossible with fragments > 1 or overlap.steps > 0 in \"exchange\", because all miners must take part in "
-          "every round; remove it");
+      refuse({"task", "training"}, "clients_per_round",
+             not_simulated("fragments > 1 or overlap.steps > 0 in \"exchange\"", "remove it"));
   }
 
   void check_direct() {
-    const std::string_view because = "is impossible if miners exchange updates directly; ";
+    const bool is_gossip = exchange_.pattern.name() == "gossip";
+    const std::string exchange = fmt::format("the exchange \"{}\"", exchange_.pattern.name());
     const auto refuse_here = [&](std::initializer_list<const char*> section, std::string_view key,
-                                 std::string_view remedy) {
-      refuse(section, key, std::string{because} + std::string{remedy});
-    };
+                                 std::string_view remedy) { refuse(section, key, not_simulated(exchange, remedy)); };
     const protocol::ProtocolConfig& protocol = config_.protocol;
     constexpr std::string_view kRemove = "remove it, or choose another type in \"exchange\"";
     if (config_.aggregation.rule.name() != "mean" || !config_.aggregation.pre.empty())
@@ -69,11 +66,16 @@ class ExchangeCheck {
     if (protocol.reassign > 0) refuse_here({"protocol"}, "reassign", kRemove);
     if (protocol.replication.copies > 1) refuse_here({"protocol"}, "replication", kRemove);
     if (protocol.verification) refuse_here({"protocol"}, "verification", kRemove);
-    if (!config_.validators.empty()) refuse_here({}, "validators", kRemove);
-    if (config_.network.name() == "regions" || config_.network.name() == "graph")
+    if (is_gossip && config_.consensus && config_.consensus.make()->vote_options()) {
+      refuse({}, "consensus", contradicts(exchange, "there is no aggregate to vote on", kRemove));
+    } else if (!config_.validators.empty()) {
+      refuse_here({}, "validators", kRemove);
+    }
+    if (config_.network.name() == "graph" || (is_gossip && config_.network.name() == "regions"))
       refuse_here({"network"}, "type", "choose \"star\" or \"full_mesh\", or another type in \"exchange\"");
     if (config_.faults.concern_messages())
-      refuse_here({}, "faults", "only \"churn\" has an effect then; remove the others");
+      refuse({}, "faults",
+             "has faults of messages, which are not simulated with " + exchange + "; keep only \"churn\"");
     if (config_.network.make()->link().jitter_s) refuse_here({"network", "link"}, "jitter", kRemove);
   }
 
@@ -83,30 +85,23 @@ class ExchangeCheck {
       refuse({"exchange"}, "dimensions",
              fmt::format("gives a grid of {} places for {} miners; raise it, or \"size\"", gossip.places(),
                          config_.miner_count()));
-    for (std::size_t index = 0; index < config_.miners.size(); ++index) {
-      if (config_.miners[index].nodes() == 0 || config_.miners[index].behavior.make()->is_honest()) continue;
-      const auto list = reader_.enter("miners");
-      const auto item = reader_.enter(index);
-      reader_.error_at("behavior", config::Value{},
-                       "is impossible with the exchange \"gossip\", whose miners must be honest; remove it");
-    }
     const auto* const learning = config_.task.options_as<learning::LearningTaskConfig>();
     if (learning == nullptr) return;
-    constexpr std::string_view kWhole = "is impossible with \"gossip\", which averages whole models; remove it";
-    if (!exchange_.compression.empty()) refuse({"exchange"}, "compression", kWhole);
-    if (exchange_.fragments > 1) refuse({"exchange"}, "fragments", kWhole);
-    if (exchange_.overlap.steps > 0 || exchange_.overlap.keep > 0) refuse({"exchange"}, "overlap", kWhole);
+    const std::string with_gossip = not_simulated("\"gossip\"", "remove it");
+    if (!exchange_.compression.empty()) refuse({"exchange"}, "compression", with_gossip);
+    if (exchange_.fragments > 1) refuse({"exchange"}, "fragments", with_gossip);
+    if (exchange_.overlap.steps > 0 || exchange_.overlap.keep > 0) refuse({"exchange"}, "overlap", with_gossip);
     if (config_.aggregation.weight_source() != aggregation::WeightSource::equal)
-      refuse({"aggregation"}, "weighting", "has no effect with \"gossip\", which weighs all models equally; remove it");
+      refuse({"aggregation"}, "weighting", with_gossip);
     const auto* const training = learning->training.options_as<learning::FederatedAveraging::Options>();
-    if (training == nullptr) return refuse({"task"}, "training", "must be \"federated_averaging\" with \"gossip\"");
-    constexpr std::string_view kNoServer = "has no effect with \"gossip\", which has no server; remove it";
+    if (training == nullptr)
+      return refuse({"task"}, "training", not_simulated("\"gossip\"", "choose \"federated_averaging\""));
+    const std::string no_server = contradicts("\"gossip\"", "there is no server", "remove it");
     if (training->server_optimizer != learning::ServerOptimizer::average)
-      refuse({"task", "training"}, "server_optimizer", kNoServer);
-    if (training->server_learning_rate != 1) refuse({"task", "training"}, "server_learning_rate", kNoServer);
+      refuse({"task", "training"}, "server_optimizer", no_server);
+    if (training->server_learning_rate != 1) refuse({"task", "training"}, "server_learning_rate", no_server);
     if (training->proximal > 0)
-      refuse({"task", "training"}, "proximal",
-             "is impossible with \"gossip\", because miners know no common model; remove it");
+      refuse({"task", "training"}, "proximal", contradicts("\"gossip\"", "miners know no common model", "remove it"));
   }
 
   // Miners begin their steps without a message of the coordinator.
@@ -114,10 +109,15 @@ class ExchangeCheck {
     const char* const key = exchange_.is_hub() ? "overlap" : "type";
     if (!task_->miners_hold_data())
       refuse({"exchange"}, key,
-             "needs miners that hold the data; choose such a \"placement\" in \"task\", or the type \"hub\" without "
-             "overlap");
+             not_simulated("data that the coordinator holds",
+                           "choose a \"placement\" in \"task\" in which miners hold it, or the type \"hub\" without "
+                           "overlap"));
     if (config_.protocol.is_asynchronous())
-      refuse({"exchange"}, key, "has no effect in the mode \"asynchronous\" of \"protocol\"; remove one of the two");
+      refuse({"exchange"}, key,
+             exchange_.pattern.name() == "all_reduce"
+                 ? contradicts(kAsynchronous, "a ring needs a moment at which all miners take part",
+                               "remove one of the two")
+                 : not_simulated(kAsynchronous, "remove one of the two"));
     if (config_.runtime.clock == Clock::wall)
       refuse({"exchange"}, key, "needs simulated time; expected the clock \"virtual\" in \"runtime\"");
   }

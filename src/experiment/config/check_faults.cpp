@@ -5,6 +5,7 @@
 #include "stakemine/network/availability.hpp"
 
 #include "experiment/config/check_config.hpp"
+#include "experiment/config/refusals.hpp"
 
 #include <algorithm>
 
@@ -94,7 +95,7 @@ class FaultCheck {
 
 // Without a deadline, the coordinator would wait forever for lost ratings.
 void check_ratings(const ExperimentConfig& config, config::Reader& reader) {
-  if (!config.consensus || !config.faults.can_lose_messages()) return;
+  if (!config.consensus || !config.faults.can_lose_messages() || config.protocol.is_asynchronous()) return;
   const auto ratings = config.consensus.make()->ratings();
   if (!ratings || ratings->deadline) return;
   const auto section = reader.enter("consensus");
@@ -103,9 +104,10 @@ void check_ratings(const ExperimentConfig& config, config::Reader& reader) {
 }
 
 void check_asynchronous(const ExperimentConfig& config, config::Reader& reader) {
-  if (config.consensus)
+  if (config.consensus && config.consensus.make()->vote_options())
     reader.error_at("mode", kPlace,
-                    "\"asynchronous\" does not support a consensus of validators; expected \"synchronous\"");
+                    "\"asynchronous\" " +
+                        not_simulated("votes of validators", "expected \"synchronous\", or a consensus without votes"));
 }
 
 // No miner computes the same shards twice, so there cannot be more copies than miners. Checkers by stake are the
@@ -145,19 +147,16 @@ void check_faults(const ExperimentConfig& config, std::uint64_t miners, config::
                     fmt::format("{} is above the number of participants; expected a share, or a count up to {}",
                                 *protocol.quorum, miners));
   const bool is_held = config.task.make()->miners_hold_data();
-  if (is_held && protocol.reassign > 0)
-    reader.error_at("reassign", kPlace,
-                    "has no effect if miners hold the data; expected 0, or the placement \"coordinator\"");
+  const auto held_data = [](std::string_view remedy) {
+    return contradicts("data that miners hold", "nobody else can compute their updates",
+                       fmt::format("{} the placement \"coordinator\"", remedy));
+  };
+  if (is_held && protocol.reassign > 0) reader.error_at("reassign", kPlace, held_data("expected 0, or"));
   if (is_held && protocol.replication.copies > 1) {
     const auto replication = reader.enter("replication");
-    reader.error_at("copies", kPlace,
-                    "has no effect if miners hold the data; expected 1, or the placement \"coordinator\"");
+    reader.error_at("copies", kPlace, held_data("expected 1, or"));
   }
-  if (is_held && protocol.verification)
-    reader.error_at(
-        "verification", kPlace,
-        "is impossible if miners hold the data, because nobody else can recompute their updates; remove it, or "
-        "choose the placement \"coordinator\"");
+  if (is_held && protocol.verification) reader.error_at("verification", kPlace, held_data("remove it, or choose"));
   check_copies(protocol, miners, reader);
   const bool remembers = config.task.make()->miners_remember() || config.exchange.compressor().has_residual();
   if (!is_held && remembers && (protocol.reassign > 0 || protocol.replication.copies > 1 || protocol.verification))
@@ -166,8 +165,8 @@ void check_faults(const ExperimentConfig& config, std::uint64_t miners, config::
         : protocol.verification ? "verification"
                                 : "replication",
         kPlace,
-        "lets a miner compute several updates in a round, but its updates depend on its earlier ones; remove it, or "
-        "worker_momentum, the kept state of the local_optimizer and error_feedback");
+        not_simulated("updates that depend on a miner's earlier ones",
+                      "remove it, or worker_momentum, the kept state of the local_optimizer and error_feedback"));
 }
 
 }  // namespace stakemine::experiment

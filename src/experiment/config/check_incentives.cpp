@@ -48,8 +48,8 @@ void check_intermittence(const ExperimentConfig& config, config::Reader& reader)
     const auto behavior = reader.enter("behavior");
     if (config.protocol.is_asynchronous() && !config.miners[index].behavior.make()->computes_honestly())
       reader.error_at("behavior", kNoLine,
-                      "cannot be intermittent in the mode \"asynchronous\"; expected one that only changes what is "
-                      "sent, such as \"sign_flip\"");
+                      "cannot be intermittent in the mode \"asynchronous\", where this is not simulated; expected one "
+                      "that only changes what is sent, such as \"sign_flip\"");
     if (options->after_checks == 0 || config.protocol.verification) continue;
     reader.error_at(
         "after_checks", kNoLine,
@@ -93,8 +93,8 @@ void check_withdrawals(const ExperimentConfig& config, const Names& names, confi
       reader.error_at("group", kNoLine, fmt::format("there is no group \"{}\"", withdrawal.group));
     if (incentives.compound && names.holds(withdrawal.group))
       reader.error_at("group", kNoLine,
-                      "cannot withdraw while \"compound\" turns all pay into stake; remove \"compound\", or name a "
-                      "group of delegators");
+                      "cannot withdraw while \"compound\" turns all pay into stake, which is not simulated; remove "
+                      "\"compound\", or name a group of delegators");
     if (withdrawal.round > config.rounds)
       reader.error_at("round", kNoLine, fmt::format("is after the end of the run; expected at most {}", config.rounds));
   }

@@ -5,6 +5,7 @@
 #include "stakemine/privacy/accounting.hpp"
 
 #include "experiment/config/check_config.hpp"
+#include "experiment/config/refusals.hpp"
 
 #include <fmt/core.h>
 
@@ -25,16 +26,9 @@ class PrivacyCheck {
     } else {
       check_other_task();
     }
-    if (config_.aggregation.rule.name() != "mean")
-      refuse({"aggregation"}, fmt::format("\"{}\" needs single updates without noise, and with privacy there are only "
-                                          "sums or noisy updates; expected \"mean\"",
-                                          config_.aggregation.rule.name()));
-    if (!config_.aggregation.pre.empty())
-      refuse({"aggregation", "pre"},
-             "needs single updates without noise, and with privacy there are only sums or noisy updates; remove it");
+    check_aggregation();
     if (config_.protocol.is_asynchronous())
-      refuse({"protocol", "mode"},
-             "\"asynchronous\" has rounds of few updates, which have no sum to hide in; expected \"synchronous\"");
+      refuse({"protocol", "mode"}, "\"asynchronous\" " + not_simulated("privacy", "expected \"synchronous\""));
     check_exchange();
     if (privacy_.secure_aggregation) check_secure_aggregation(learning);
   }
@@ -49,27 +43,46 @@ class PrivacyCheck {
     refuse_from(key + 1, end, message);
   }
 
+  // Whatever is done with an update that has its own noise reveals nothing more. The other kinds of protection
+  // work on the sum of the updates.
+  [[nodiscard]] std::string_view protection_of_sums() const {
+    return privacy_.secure_aggregation ? "secure aggregation" : "noise by the coordinator";
+  }
+
+  void check_aggregation() {
+    if (privacy_.protects_single_updates()) return;
+    const auto needs_sum = [&](std::string_view remedy) {
+      return contradicts(
+          protection_of_sums(),
+          privacy_.secure_aggregation ? "it needs single updates, which are hidden" : "that noise fits only a sum",
+          fmt::format("{}, or noise by the miners without secure aggregation", remedy));
+    };
+    if (config_.aggregation.rule.name() != "mean")
+      refuse({"aggregation"},
+             fmt::format("\"{}\" {}", config_.aggregation.rule.name(), needs_sum("expected \"mean\"")));
+    if (!config_.aggregation.pre.empty()) refuse({"aggregation", "pre"}, needs_sum("expected no steps: remove it"));
+  }
+
   void check_exchange() {
     const protocol::ExchangeConfig& exchange = config_.exchange;
-    if (exchange.pattern.name() != "hub") {
-      refuse({"exchange", "type"}, fmt::format("\"{}\" is impossible: noise and masks need whole updates at one place; "
-                                               "expected \"hub\"",
-                                               exchange.pattern.name()));
+    const std::string_view with = privacy_.protects_single_updates() ? "privacy" : protection_of_sums();
+    if (exchange.pattern.name() == "gossip" || (!exchange.is_hub() && !privacy_.protects_single_updates())) {
+      refuse({"exchange", "type"},
+             fmt::format("\"{}\" {}", exchange.pattern.name(), not_simulated(with, "expected \"hub\"")));
     } else if (exchange.fragments > 1) {
-      refuse({"exchange", "fragments"}, "is impossible: noise and masks need whole updates; remove it");
-    } else if (exchange.has_own_clocks() || exchange.overlap.keep > 0) {
-      refuse({"exchange", "overlap"},
-             "is impossible: the accounting needs miners that begin each round with the shared model; remove it");
+      refuse({"exchange", "fragments"}, not_simulated("privacy", "remove it"));
+    } else if (exchange.overlap.steps > 0 || exchange.overlap.keep > 0 || exchange.overlap.backward > 0) {
+      refuse({"exchange", "overlap"}, not_simulated("privacy", "remove it"));
     }
-    if (!exchange.compression.empty())
-      refuse({"exchange", "compression"}, "is impossible: noise and masks need whole updates; remove it");
+    if (!exchange.compression.empty() && !privacy_.protects_single_updates())
+      refuse({"exchange", "compression"}, not_simulated(with, "remove it, or let each miner protect its own update"));
   }
 
   void check_learning(const learning::LearningTaskConfig& task) {
     if (!task.placement.make()->is_miner_held())
       refuse({"task", "placement"},
-             "\"coordinator\" means that the coordinator holds the records already; expected a placement in which "
-             "miners hold the data, such as \"iid\"");
+             "\"coordinator\" " + contradicts("privacy", "the coordinator holds the records already",
+                                              "expected a placement in which miners hold the data, such as \"iid\""));
     if (!privacy_.clip)
       refuse({"privacy"},
              "clip is missing; expected a number > 0: the longest gradient of a record, or the longest "
@@ -78,14 +91,14 @@ class PrivacyCheck {
     const auto* const gradient = task.training.options_as<learning::DistributedGradient::Options>();
     if (gradient != nullptr && gradient->batch_size)
       refuse({"task", "training", "batch_size"},
-             "makes batches of a fixed size, which the accounting for records does not cover; use batch_share");
+             not_simulated("the privacy of records, whose accounting needs random batch sizes", "use batch_share"));
     if (gradient != nullptr && gradient->worker_momentum > 0)
       refuse({"task", "training", "worker_momentum"},
-             "carries a record into later rounds, which the accounting for records does not cover; expected 0, or the "
-             "privacy unit \"miner\"");
+             not_simulated("the privacy of records, since it carries a record into later rounds",
+                           "expected 0, or the privacy unit \"miner\""));
     if (gradient == nullptr && !task.training.make()->record_rate())
       refuse({"privacy", "unit"},
-             fmt::format("\"record\" is impossible with \"{}\", where a record changes every local step; expected "
+             fmt::format("\"record\" is not simulated with \"{}\", where a record changes every local step; expected "
                          "\"miner\", or the training \"distributed_gradient\"",
                          task.training.name()));
   }
@@ -123,20 +136,21 @@ class PrivacyCheck {
   }
 
   void check_secure_aggregation(const learning::LearningTaskConfig* task) {
-    const std::string_view why = "looks at single updates, which secure aggregation hides";
+    const auto looks_at_updates = [](std::string_view remedy) {
+      return contradicts("secure aggregation", "it looks at single updates, which are hidden", remedy);
+    };
     if (config_.consensus && config_.consensus.make()->ratings())
-      refuse({"consensus"}, fmt::format("\"{}\" {}; remove it", config_.consensus.name(), why));
+      refuse({"consensus"}, fmt::format("\"{}\" {}", config_.consensus.name(), looks_at_updates("remove it")));
     const auto reward = config_.incentives.reward.make();
     if (reward->reads() == incentive::Evidence::quality || reward->measure() != nullptr)
-      refuse({"incentives", "reward"},
-             fmt::format("\"{}\" {}; expected \"work\" or \"stake\"", config_.incentives.reward.name(), why));
+      refuse({"incentives", "reward"}, fmt::format("\"{}\" {}", config_.incentives.reward.name(),
+                                                   looks_at_updates("expected \"work\" or \"stake\"")));
     const protocol::ProtocolConfig& protocol = config_.protocol;
-    if (protocol.verification) refuse({"protocol", "verification"}, fmt::format("{}; remove it", why));
-    if (protocol.replication.copies > 1) refuse({"protocol", "replication"}, fmt::format("{}; remove it", why));
+    if (protocol.verification) refuse({"protocol", "verification"}, looks_at_updates("remove it"));
+    if (protocol.replication.copies > 1) refuse({"protocol", "replication"}, looks_at_updates("remove it"));
     const auto refuse_early_end = [&](std::string_view key, bool is_given) {
       if (is_given)
-        refuse({"protocol", key},
-               "has no effect on the phases of secure aggregation, which only a deadline ends; remove it");
+        refuse({"protocol", key}, not_simulated("secure aggregation, whose phases only a deadline ends", "remove it"));
     };
     refuse_early_end("quorum", protocol.quorum.has_value());
     refuse_early_end("over_provisioning", protocol.over_provisioning > 0);

@@ -3,11 +3,23 @@
 
 #include "stakemine/config/description.hpp"
 
+#include "experiment/config/validator_codec.hpp"
+
+#include <fmt/core.h>
+
 namespace stakemine::experiment {
 namespace {
 
 using config::Dimension;
 using config::ReportError;
+
+constexpr std::uint64_t kMostValidatorsInGroup = 65536;
+
+std::optional<std::uint64_t> listed_validators(const ValidatorGroupConfig& group) {
+  if (const auto length = group.stake.length()) return length;
+  if (const auto length = group.latency ? group.latency->length() : std::nullopt) return length;
+  return group.bandwidth ? group.bandwidth->length() : std::nullopt;
+}
 
 void check_group(const ValidatorGroupConfig& group, const ReportError& report_error) {
   const auto rater = group.behavior.make();
@@ -36,7 +48,9 @@ const config::ObjectDescription& ValidatorGroupConfig::description() {
   static const auto described =
       config::Description<Self>("validator_group", "A group of validators with a common description.")
           .field("name", &Self::name, "Name in tables. Default: \"validators<index>\".")
-          .field("count", &Self::count, "Number of validators.", {.range = config::between(1, 65536)})
+          .field("count", &Self::count,
+                 "Number of validators. If it is absent: the number of explicit or CSV values, or 1.",
+                 {.range = config::between(1, kMostValidatorsInGroup)})
           .field("stake", &Self::stake, "Stake of each, in tokens. It determines the weight of its ratings and votes.",
                  {.range = config::at_least(0)})
           .field("latency", &Self::latency, "Latency of each validator's link. Default: as the network model defines.",
@@ -71,7 +85,8 @@ const config::ObjectDescription& ValidatorGroupConfig::description() {
               "affected.",
               {.range = config::at_least(0)})
           .field("sample", &Self::sample,
-                 "Number of updates that each validator rates in an epoch, drawn at random. Default: all.",
+                 "Number of updates that each validator rates in an epoch, drawn at random. For the other miners, its "
+                 "earlier ratings count. Default: all.",
                  {.range = config::at_least(1)})
           .field("behavior", &Self::behavior, "How the validators rate and vote.")
           .check(check_group);
@@ -79,3 +94,21 @@ const config::ObjectDescription& ValidatorGroupConfig::description() {
 }
 
 }  // namespace stakemine::experiment
+
+namespace stakemine::config {
+
+void Codec<experiment::ValidatorGroupConfig>::read(Group& out, const Value& value, const FieldOptions&,
+                                                   Reader& reader) {
+  const std::size_t errors = reader.error_count();
+  read_object(Group::description(), &out, value, reader);
+  if (reader.error_count() > errors || value.find("count") != nullptr) return;
+  out.count_is_assumed = true;
+  out.count = experiment::listed_validators(out).value_or(1);
+  if (out.count > experiment::kMostValidatorsInGroup)
+    reader.error_at("count", value,
+                    fmt::format("is missing, and the group lists {} validators; expected a count of at most {}",
+                                out.count, experiment::kMostValidatorsInGroup));
+  Group::description().check(&out, value, reader);
+}
+
+}  // namespace stakemine::config

@@ -52,6 +52,8 @@ struct Taker {
   TakenRows* rows;
   std::optional<double> share;
   std::optional<std::uint64_t> count;
+
+  [[nodiscard]] bool is_of_miners() const { return std::string_view{list} == "miners"; }
 };
 
 // Divides the rows of one column among its groups, in the order of the config.
@@ -75,6 +77,9 @@ class Division {
                                   "a \"share\" or a \"count\"",
                                   taken_, total_));
     }
+    if (rest != nullptr && !rest->is_of_miners() && taken_ == total_)
+      return report(*rest, "stake",
+                    fmt::format("other groups take all {} rows of the file; lower a \"share\" or a \"count\"", total_));
     if (rest != nullptr) rest->count = total_ - taken_;
     std::uint64_t place = 0;
     for (Taker& taker : takers) {
@@ -154,15 +159,22 @@ void divide_rows(ExperimentConfig& config, config::Reader& reader) {
   }
   for (std::size_t index = 0; index < config.validators.size(); ++index) {
     ValidatorGroupConfig& group = config.validators[index];
-    add(group.stake, {"validators", index, &group.rows, std::nullopt, group.count});
+    add(group.stake, {"validators", index, &group.rows, std::nullopt,
+                      group.count_is_assumed && group.rows.total == 0 ? std::nullopt : std::optional{group.count}});
   }
   if (columns.empty()) return;
   for (auto& [key, column] : columns) {
     std::vector<Taker>& takers = column.takers;
     if (!column.has_new_groups || (takers.size() == 1 && !takers.front().share)) continue;
+    // Validators without a count get the rest, unless another group wants it too.
+    if (std::ranges::count_if(takers, [](const Taker& taker) { return !taker.count && !taker.share; }) > 1)
+      for (Taker& taker : takers)
+        if (!taker.is_of_miners()) taker.count = taker.count.value_or(1);
     Division{takers.front().rows->total, reader}.divide(takers);
-    for (const Taker& taker : takers)
-      if (std::string_view{taker.list} == "miners") config.miners[taker.index].count = taker.count;
+    for (const Taker& taker : takers) {
+      if (taker.is_of_miners()) config.miners[taker.index].count = taker.count;
+      if (!taker.is_of_miners()) config.validators[taker.index].count = taker.count.value_or(1);
+    }
   }
   check_other_columns(config, reader);
 }

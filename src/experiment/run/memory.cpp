@@ -87,7 +87,13 @@ std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, cons
     needs.push_back({"/incentives/withdrawals", pending * kBytesPerWithdrawal});
   // Bonds, ratings and buffers of the consensus.
   const auto validators = static_cast<double>(config.validator_count());
-  if (validators > 0) needs.push_back({"/validators", 24 * validators * (miners + validators)});
+  const bool ratings_last =
+      std::ranges::any_of(config.validators, [](const auto& group) { return group.sample.has_value(); });
+  const double bytes_per_rating = ratings_last ? 72 : 24;
+  if (validators > 0) needs.push_back({"/validators", bytes_per_rating * validators * (miners + validators)});
+  // Each miner's latest update of the epoch.
+  if (validators > 0 && keeps)
+    needs.push_back({"/validators", std::min(miners, task.most_updates) * task.update_bytes});
   double delegators = 0;
   for (const incentive::DelegationConfig& delegation : config.incentives.delegation)
     for (const incentive::DelegatorGroup& group : delegation.delegators)

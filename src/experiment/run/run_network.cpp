@@ -6,6 +6,7 @@
 #include "stakemine/core/interruption.hpp"
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/experiment/population.hpp"
+#include "stakemine/network/region_hops.hpp"
 #include "stakemine/protocol/link_delay.hpp"
 #include "stakemine/protocol/network_transport.hpp"
 #include "stakemine/protocol/protocol_run.hpp"
@@ -94,6 +95,16 @@ std::unique_ptr<network::Network> build_links(const Network& network) {
   return network.model->build(links);
 }
 
+std::optional<network::RegionHops> region_hops_of(const Network& network) {
+  const auto* const regions = network.config.network.options_as<network::Regions::Options>();
+  if (regions == nullptr || !network.config.exchange.is_direct()) return std::nullopt;
+  const NodeColumns nodes{network.population};
+  return network::RegionHops{*regions, network.model->place_of_nodes({.latency_s = network.population.latency_s,
+                                                                      .bandwidth_bps = network.population.bandwidth_bps,
+                                                                      .group = nodes.group,
+                                                                      .groups = nodes.names})};
+}
+
 engine::RuntimeOptions runtime_options(const ExperimentConfig& config, const SimulateOptions& options) {
   engine::RuntimeOptions runtime;
   runtime.threads = config.runtime.threads;
@@ -114,6 +125,7 @@ struct Parts {
   std::unique_ptr<aggregation::Aggregator> aggregator;
   protocol::ValidatorPopulation validators;
   std::optional<protocol::PrivacySetup> privacy;
+  std::optional<network::RegionHops> region_hops;
 };
 
 Parts build_parts(const Network& network, const SimulateOptions& options) {
@@ -123,7 +135,8 @@ Parts build_parts(const Network& network, const SimulateOptions& options) {
               .consensus = config.consensus ? config.consensus.make() : nullptr,
               .aggregator = config.aggregation.make(),
               .validators = {},
-              .privacy = privacy_setup(config)};
+              .privacy = privacy_setup(config),
+              .region_hops = region_hops_of(network)};
   if (options.inputs != nullptr) options.inputs->check_unchanged();
   check_workload(config, *network.reward, parts.verification.get(), *parts.workload);
   parts.validators = choose_evaluations(config, *parts.workload, network.population.validators);
@@ -154,7 +167,8 @@ protocol::ProtocolSetup setup_of(const Network& network, const Parts& parts, con
           .work_observers = options.work_observers,
           .wanted_rounds = options.wanted_rounds,
           // A privacy budget can make any round the last one.
-          .first_evaluated_round = options.needs_curves || config.privacy ? 1 : config.rounds};
+          .first_evaluated_round = options.needs_curves || config.privacy ? 1 : config.rounds,
+          .region_hops = parts.region_hops ? &*parts.region_hops : nullptr};
 }
 
 // Some errors can only be found with the data. They name the field, and this function adds the file.

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Finds settings that are legal, but do not do in this run what their users expect.
+#include "stakemine/experiment/config_warnings.hpp"
+
 #include "experiment/run/network_run.hpp"
 
 #include <algorithm>
@@ -44,7 +46,8 @@ std::string hostile_weight_below_one_update(const Network& network, const Networ
 
 std::vector<std::string> find_warnings(const Network& network, const NetworkRun& run,
                                        const protocol::Workload& workload) {
-  std::vector<std::string> warnings{hostile_weight_below_one_update(network, run, workload)};
+  std::vector<std::string> warnings = config_warnings(network.config);
+  warnings.push_back(hostile_weight_below_one_update(network, run, workload));
   std::erase(warnings, std::string{});
   return warnings;
 }

@@ -25,7 +25,8 @@ std::optional<Request> AggregateUpdates::begin(RoundState& round, engine::Contex
   if (parts_.workload.update_size() == 0) return std::nullopt;
   round.record.metrics.set(kUpdated, 0);
   if (round.plan.size() == 0) {
-    round.last_refusal = round.refusal.empty() ? "no update arrived" : round.refusal;
+    round.last_refusal = round.why_no_update.empty() ? round.refusal : round.why_no_update;
+    if (round.last_refusal.empty()) round.last_refusal = "no update arrived";
     return std::nullopt;
   }
   aggregate(round, is_attack, runner_of(context));

@@ -11,30 +11,17 @@
 
 namespace stakemine::protocol {
 
-std::span<const std::uint64_t> AssignWork::weights_now(VirtualTime now) {
-  const Reputations* const reputations = parts_.reputations_for(AppliesTo::allocation);
-  network::Availability* const availability = parts_.setup.known_availability;
-  if (availability == nullptr && reputations == nullptr) return {};
-  const auto plain = parts_.assigner.weights();
-  weights_.assign(plain.begin(), plain.end());
-  if (reputations != nullptr) reputations->weigh(weights_);
-  if (availability != nullptr)
-    for (MinerIndex miner = 0; miner < weights_.size(); ++miner)
-      if (weights_[miner] > 0 && availability->has_left(miner, now)) weights_[miner] = 0;
-  // If all miners have left, the shards are still assigned, and lost.
-  if (std::ranges::all_of(weights_, [](std::uint64_t weight) { return weight == 0; })) return {};
-  return weights_;
-}
-
 std::optional<Request> AssignWork::begin(RoundState& round, engine::Context& context) {
   Assigner& assigner = parts_.assigner;
   intermittent_.draw(round);
   if (!round.paused_attackers.empty()) parts_.workload.pause_attackers(round.paused_attackers);
-  const auto plain = assigner.weights();
-  const auto now = weights_now(context.now());
-  if (!now.empty()) assigner.use_weights(now);
-  assigner.assign(round.number, round.plan, round.assignments, runner_of(context));
-  if (!now.empty()) assigner.use_weights(plain);
+  parts_.presence.assign({.draw = round.number,
+                          .now = context.now(),
+                          .reputations = parts_.reputations_for(AppliesTo::allocation),
+                          .runner = runner_of(context)},
+                         round.plan, round.assignments);
+  if (round.plan.size() == 0) round.why_no_update = "no miner was drawn";
+  if (parts_.presence.attendance().all_have_left) round.why_no_update = "no miner is present";
   const auto shards = assigner.shards();
   round.record.metrics.set(kShards, std::reduce(shards.begin(), shards.end(), std::uint64_t{0}));
   round.record.metrics.set(kParticipants, round.plan.size());

@@ -27,13 +27,8 @@ class AssignWork final : public RoundStage {
   void report(const RoundState& round, RunOutcome& outcome) const override;
 
  private:
-  /// The stake weights, multiplied by reputations and set to 0 for miners that have left. Empty if nothing changes
-  /// them.
-  [[nodiscard]] std::span<const std::uint64_t> weights_now(VirtualTime now);
-
   RunParts& parts_;
   IntermittentAttackers intermittent_;
-  std::vector<std::uint64_t> weights_;  // [miners] result of weights_now()
 };
 
 }  // namespace stakemine::protocol

@@ -36,7 +36,8 @@ std::optional<Request> CollectUpdates::on_responses(RoundState& round, const eng
   parts_.exchange.on_responses(round, responses, context.now());
   if (has_arrival_lists_ && responses_ < required_ && reassignments_ < parts_.setup.protocol.reassign) {
     const std::vector<LostWork> lost = lost_work(round.plan);
-    const std::vector<MinerIndex> available = responsive_miners(round.plan);
+    std::vector<MinerIndex> available = responsive_miners(round.plan);
+    parts_.presence.keep_working(available, context.now());
     if (!lost.empty() && !available.empty()) {
       ++reassignments_;
       for (const LostWork& work : lost) round.record.metrics.add(kReassignedShards, work.shards.count);
@@ -121,7 +122,7 @@ void CollectUpdates::finish(RoundState& round, engine::Context& context) {
   if (!takes_first) return;  // TakeMajority chooses among the copies.
   if (is_replicated) keep_updates(round.plan, round.updates, first_copies(round.plan));
   parts_.workload.accept(round.plan);
-  round.record.metrics.set(kLostShards, parts_.workload.shards() - round.plan.shard_count());
+  round.record.metrics.set(kLostShards, parts_.lost_shards(round.plan));
 }
 
 }  // namespace stakemine::protocol

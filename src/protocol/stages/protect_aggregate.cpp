@@ -28,8 +28,8 @@ std::optional<Request> ProtectAggregate::begin(RoundState& round, engine::Contex
   if (round.refusal.empty()) {  // A round that was given up costs nothing.
     if (privacy_.config().noise_by == privacy::NoiseBy::coordinator) {
       add_noise(round);
-    } else if (const auto expected = privacy_.expected_weight(); expected && !round.aggregate.result.empty()) {
-      hide_participants(round, *expected);
+    } else if (!round.aggregate.result.empty() && parts_.aggregator.rule().is_weighted_mean()) {
+      if (const auto expected = privacy_.expected_weight(round.number)) hide_participants(round, *expected);
     }
     privacy_.count_round(round.plan.miner);
   }
@@ -45,7 +45,7 @@ void ProtectAggregate::hide_participants(RoundState& round, double expected_weig
 
 void ProtectAggregate::add_noise(RoundState& round) const {
   std::vector<double>& result = round.aggregate.result;
-  const auto expected = privacy_.expected_weight();
+  const auto expected = privacy_.expected_weight(round.number);
   if (result.empty()) {
     if (!expected) return;
     // If nobody was drawn, the sum is 0. It is published like any other, since omitting it would reveal that.

@@ -2,12 +2,12 @@
 #include "protocol/stages/rate_miners.hpp"
 
 #include "stakemine/core/assert.hpp"
-#include "stakemine/incentive/gradient_similarity.hpp"
 #include "stakemine/protocol/messages.hpp"
 #include "stakemine/protocol/round_state.hpp"
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <numeric>
 #include <utility>
 
@@ -28,10 +28,6 @@ std::vector<std::uint8_t> select_largest_stakes(std::span<const std::uint64_t> s
   std::vector<std::uint8_t> has(stakes.size());
   for (std::size_t i = 0; i < std::min<std::size_t>(count, order.size()); ++i) has[order[i]] = 1;
   return has;
-}
-
-bool is_finite(std::span<const double> numbers) {
-  return std::ranges::all_of(numbers, [](double number) { return std::isfinite(number); });
 }
 
 // Sets negative and non-finite qualities to 0, and divides the others by their mean.
@@ -56,7 +52,9 @@ RateMiners::RateMiners(RunParts& parts)
       yuma_(options_.yuma, parts.population.size() + validators_.size(),
             consensus_nodes(parts.population, validators_)),
       tasks_(validators_.size()),
-      ratings_(validators_.size()) {
+      ratings_(validators_.size()),
+      epoch_(parts.population, validators_, parts.workload),
+      lasting_(validators_.size()) {
   const std::uint32_t count = validators_.size();
   message_.bytes.resize(count);
   message_.response_bytes.resize(count);
@@ -70,8 +68,9 @@ RateMiners::RateMiners(RunParts& parts)
 
 std::optional<Request> RateMiners::begin(RoundState& round, engine::Context&) {
   record_new_identities(round);
+  epoch_.add(round);
   if (round.number % options_.rounds_per_epoch != 0) return std::nullopt;
-  std::vector<std::uint32_t> updates(round.plan.size());
+  std::vector<std::uint32_t> updates(epoch_.latest().size());
   std::iota(updates.begin(), updates.end(), 0U);
   for (std::uint32_t validator = 0; validator < validators_.size(); ++validator)
     assign(validator, round.number, updates);
@@ -131,7 +130,7 @@ void RateMiners::rate(const RoundState& round, std::uint32_t validator) {
   std::vector<std::uint8_t> favoured;
   const std::vector<PopulationGroup>& groups = parts_.population.groups;
   for (const std::uint32_t update : task.updates) {
-    miners.push_back(round.plan.miner[update]);
+    miners.push_back(epoch_.latest()[update].miner);
     if (group.favoured)
       favoured.push_back(groups[parts_.population.group[miners.back()]].name == groups[*group.favoured].name ? 1 : 0);
   }
@@ -153,22 +152,18 @@ std::vector<double> RateMiners::evaluate(const RoundState& round, std::uint32_t 
                                     KeyedRandom{parts_.setup.seed, Purpose::held_out, validator, round.number});
     before = rows->loss_after({});
   }
-  for (const std::uint32_t update : tasks_[validator].updates) {
-    const MinerIndex miner = round.plan.miner[update];
+  for (const std::uint32_t index : tasks_[validator].updates) {
+    const EpochUpdate& update = epoch_.latest()[index];
     double found = 0;
     switch (group.evaluation) {
       case EvaluationMethod::loss_improvement:
-        if (is_finite(round.updates.row(update))) found = before - rows->loss_after(round.updates.row(update));
+        if (!update.values.empty()) found = before - rows->loss_after(update.values);
         break;
-      case EvaluationMethod::similarity: {
-        const std::span<const double> row = round.updates.row(update);
-        if (!round.aggregate.result.empty() && is_finite(row))
-          found = incentive::gradient_similarity({row.data(), 1, row.size()}, round.aggregate.result)[0];
+      case EvaluationMethod::similarity:
+        found = update.similarity;
         break;
-      }
       case EvaluationMethod::recomputation:
-        if (parts_.population.behavior(miner).is_honest() || round.is_paused_attacker(miner))
-          found = parts_.workload.samples(round.plan.shards[update]);
+        found = update.correct_samples;
         break;
     }
     quality.push_back(found);
@@ -178,10 +173,13 @@ std::vector<double> RateMiners::evaluate(const RoundState& round, std::uint32_t 
 }
 
 std::optional<Request> RateMiners::on_responses(RoundState& round, const engine::Responses& responses,
-                                                engine::Context&) {
+                                                engine::Context& context) {
   validators_of_ranks().share([&](std::size_t validator, Archive& archive) { archive(tasks_[validator].ratings); });
+  has_update_.assign(parts_.population.size(), 0);
+  for (const EpochUpdate& update : epoch_.latest()) has_update_[update.miner] = 1;
   store_ratings(round, responses);
-  compute_consensus_rewards(round);
+  compute_consensus_rewards(round, context.now());
+  epoch_.end_epoch();
   return std::nullopt;
 }
 
@@ -195,8 +193,40 @@ void RateMiners::store_ratings(const RoundState& round, const engine::Responses&
     last.round = round.number;
     ++totals_.arrived[validator];
     last.miners.clear();
-    for (const std::uint32_t update : tasks_[validator].updates) last.miners.push_back(round.plan.miner[update]);
+    for (const std::uint32_t update : tasks_[validator].updates) last.miners.push_back(epoch_.latest()[update].miner);
     last.weights = tasks_[validator].ratings;
+    if (validators_.groups[validators_.group[validator]].sample) add_lasting_ratings(validator, round.number);
+  }
+}
+
+void RateMiners::add_lasting_ratings(std::size_t validator, Round round) {
+  Ratings& last = ratings_[validator];
+  std::vector<LastingRating>& lasting = lasting_[validator];
+  std::erase_if(lasting, [&](const LastingRating& rating) {
+    return (options_.rating_epochs && (round - rating.round) / options_.rounds_per_epoch >= *options_.rating_epochs) ||
+           (!identity_since_.empty() && rating.round < identity_since_[rating.miner]);
+  });
+  // A rating from a sample is compared with few others, so it is averaged with the last one. The larger the sample,
+  // the more it counts; a sample of all updates replaces all ratings.
+  constexpr double kLeastWeight = 0.5;
+  const double weight =
+      std::max(kLeastWeight, static_cast<double>(last.miners.size()) / static_cast<double>(epoch_.latest().size()));
+  std::vector<LastingRating> fresh, all;
+  for (std::size_t i = 0; i < last.miners.size(); ++i) {
+    const auto old = std::ranges::lower_bound(lasting, last.miners[i], {}, &LastingRating::miner);
+    const bool is_first = old == lasting.end() || old->miner != last.miners[i];
+    fresh.push_back(
+        {last.miners[i], is_first ? last.weights[i] : weight * last.weights[i] + (1 - weight) * old->weight, round});
+  }
+  all.reserve(fresh.size() + lasting.size());
+  std::ranges::set_union(fresh, lasting, std::back_inserter(all), {}, &LastingRating::miner, &LastingRating::miner);
+  lasting = std::move(all);
+  last.miners.clear();
+  last.weights.clear();
+  for (const LastingRating& rating : lasting) {
+    if (has_update_[rating.miner] == 0) continue;
+    last.miners.push_back(rating.miner);
+    last.weights.push_back(rating.weight);
   }
 }
 
@@ -224,15 +254,19 @@ std::vector<std::uint8_t> RateMiners::outdated_ratings() const {
   return mask;
 }
 
-void RateMiners::compute_consensus_rewards(RoundState& round) {
+void RateMiners::compute_consensus_rewards(RoundState& round, VirtualTime now) {
   const auto stakes = parts_.payroll.effective_stakes().subspan(parts_.population.size());
   STAKEMINE_ASSERT(stakes.size() == ratings_.size(), "one stake for each validator");
   std::vector<std::uint64_t> row_begin{0};
   std::vector<std::uint32_t> column;
   std::vector<double> weight;
   for (const Ratings& row : ratings_) {
-    column.insert(column.end(), row.miners.begin(), row.miners.end());
-    weight.insert(weight.end(), row.weights.begin(), row.weights.end());
+    for (std::size_t i = 0; i < row.miners.size(); ++i) {
+      // The old ratings of a late validator do not pay miners that have since left or lost their admission.
+      if (has_update_[row.miners[i]] == 0 && !parts_.presence.may_work(row.miners[i], now)) continue;
+      column.push_back(row.miners[i]);
+      weight.push_back(row.weights[i]);
+    }
     row_begin.push_back(column.size());
   }
   const std::vector<double> stake(stakes.begin(), stakes.end());
@@ -268,7 +302,7 @@ void RateMiners::compute_consensus_rewards(RoundState& round) {
 
 void RateMiners::serialize(Archive& archive) {
   Matrix bonds = yuma_.bonds();
-  archive(bonds.data, ratings_, identity_since_, new_identities_, published_, totals_);
+  archive(bonds.data, ratings_, identity_since_, new_identities_, published_, totals_, epoch_, lasting_);
   if (archive.reads()) yuma_.restore(bonds.view());
 }
 

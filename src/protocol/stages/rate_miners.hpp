@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// At the end of each epoch, lets the validators rate miners' updates. The consensus (Yuma) computes the rewards of
-/// miners and validators from these ratings.
+/// At the end of each epoch, lets the validators rate each miner's latest update of the epoch. For miners outside its
+/// sample, a validator's earlier ratings count. The consensus (Yuma) computes the rewards of miners and validators from
+/// these ratings.
 #pragma once
 
 #include "stakemine/consensus/consensus_rule.hpp"
@@ -8,6 +9,7 @@
 #include "stakemine/protocol/round_stage.hpp"
 #include "stakemine/protocol/run_outcome.hpp"
 
+#include "protocol/epoch_updates.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <cstdint>
@@ -36,7 +38,7 @@ class RateMiners final : public RoundStage {
  private:
   /// The work of a validator in this epoch, and its response.
   struct Task {
-    std::vector<std::uint32_t> updates;  ///< updates to rate, ascending
+    std::vector<std::uint32_t> updates;  ///< indices into the epoch's updates, ascending
     std::vector<double> ratings;         ///< [updates]
     std::span<const double> published;   ///< [miners] consensus of an earlier epoch, for validators that copy it
   };
@@ -49,6 +51,13 @@ class RateMiners final : public RoundStage {
 
     void serialize(Archive& archive) { archive(miners, weights, round, silent_epochs); }
   };
+  /// A rating that counts until the validator rates the miner again.
+  struct LastingRating {
+    MinerIndex miner = 0;
+    double weight = 0;
+    Round round = 0;
+    void serialize(Archive& archive) { archive(miner, weight, round); }
+  };
   struct Message {
     std::vector<engine::ActorId> targets;
     std::vector<std::uint64_t> bytes, response_bytes;  ///< [targets]
@@ -60,11 +69,13 @@ class RateMiners final : public RoundStage {
   void rate(const RoundState& round, std::uint32_t validator);
   [[nodiscard]] std::vector<double> evaluate(const RoundState& round, std::uint32_t validator) const;
   void store_ratings(const RoundState& round, const engine::Responses& responses);
+  /// Adds the validator's earlier ratings of this epoch's miners to its new ones, and remembers these.
+  void add_lasting_ratings(std::size_t validator, Round round);
   void record_new_identities(const RoundState& round);
   /// [validators, nodes] 1: the validator's last ratings are older than the miner's identity. Empty if there are none.
   [[nodiscard]] std::vector<std::uint8_t> outdated_ratings() const;
   /// Computes the rewards of the epoch from the latest ratings.
-  void compute_consensus_rewards(RoundState& round);
+  void compute_consensus_rewards(RoundState& round, VirtualTime now);
 
   RunParts& parts_;
   const ValidatorPopulation& validators_;
@@ -73,6 +84,9 @@ class RateMiners final : public RoundStage {
   std::vector<Task> tasks_;  // [validators]
   Message message_;
   std::vector<Ratings> ratings_;  // [validators]
+  EpochUpdates epoch_;
+  std::vector<std::uint8_t> has_update_;             // [miners] in the epoch that is being rated
+  std::vector<std::vector<LastingRating>> lasting_;  // [validators] in the order of the miners; empty without a sample
   // [miners] the round in which each took its current identity; empty if all still have their first.
   std::vector<Round> identity_since_;
   std::vector<MinerIndex> new_identities_;     // miners that have taken a new identity since the last epoch

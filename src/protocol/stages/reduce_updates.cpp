@@ -2,6 +2,7 @@
 #include "protocol/stages/reduce_updates.hpp"
 
 #include "stakemine/network/exchange_pattern.hpp"
+#include "stakemine/network/region_hops.hpp"
 
 #include "protocol/shared_metrics.hpp"
 
@@ -34,9 +35,17 @@ std::optional<Request> ReduceUpdates::begin(RoundState& round, engine::Context&)
   if (!gossip_) {
     exchange_in_ring(round, miners, first);
   } else {
+    forge_models(round);
     for (const auto& group : gossip_->groups(round.number, miners)) exchange_in_ring(round, group, first);
   }
   return std::nullopt;
+}
+
+void ReduceUpdates::forge_models(const RoundState& round) {
+  if (!round.updates.is_stored() || parts_.workload.update_size() == 0) return;
+  for (std::size_t update = 0; update < round.plan.size(); ++update)
+    if (const MinerIndex miner = round.plan.miner[update]; !parts_.population.behavior(miner).is_honest())
+      parts_.workload.forge_own_model(miner, round.updates.row(update));
 }
 
 void ReduceUpdates::exchange_in_ring(RoundState& round, const std::vector<MinerIndex>& miners, VirtualTime first) {
@@ -48,7 +57,11 @@ void ReduceUpdates::exchange_in_ring(RoundState& round, const std::vector<MinerI
   }
   const std::uint64_t update_bytes = parts_.workload.update_message_bytes();
   const std::vector<double> bytes(miners.size(), static_cast<double>(update_bytes));
-  const network::ExchangeCost cost = network::AllReduce{}.cost({.links = links, .bytes = bytes, .ready_s = ready_s});
+  const network::RegionHops* const regions = parts_.setup.region_hops;
+  const std::vector<network::RingHop> hops =
+      regions != nullptr ? regions->of_ring(miners) : std::vector<network::RingHop>{};
+  const network::ExchangeCost cost =
+      network::AllReduce{}.cost({.links = links, .bytes = bytes, .ready_s = ready_s, .hops = hops});
   for (std::size_t i = 0; i < miners.size(); ++i)
     parts_.clocks->receive(round.number, miners[i], later(first, duration_from_seconds(cost.finish_s[i])));
   const std::uint64_t steps = 2 * (miners.size() - 1);  // in each, the pieces of all miners together are one update

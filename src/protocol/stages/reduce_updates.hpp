@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Miners exchange updates in rings: all in one (the exchange "all_reduce"), or each group in its own ("gossip"). The
-/// stage simulates only the time and the traffic of this exchange.
+/// stage simulates the time and the traffic of this exchange; the sums are computed later.
 #pragma once
 
 #include "stakemine/network/gossip_rounds.hpp"
@@ -21,6 +21,8 @@ class ReduceUpdates final : public RoundStage {
   std::optional<Request> begin(RoundState& round, engine::Context&) override;
 
  private:
+  /// In gossip, an attacker brings to its group the model that its forged update gives.
+  void forge_models(const RoundState& round);
   /// \param first when the first miner is ready.
   void exchange_in_ring(RoundState& round, const std::vector<MinerIndex>& miners, VirtualTime first);
 

@@ -46,6 +46,8 @@ std::optional<Request> SecureAggregation::begin(RoundState& round, engine::Conte
     return begin_phase(1, round, context.now());
   }
   give_up(round, fmt::format("{} miners are too few for secure aggregation", asked_.size()));
+  // Without a wait, all further rounds would be given up at this moment, before any miner can come back.
+  if (parts_.presence.attendance().some_have_left) return Request{.timeout = parts_.setup.protocol.deadline()};
   return finish(round, context);
 }
 
@@ -86,6 +88,7 @@ std::optional<Duration> SecureAggregation::respond(RoundState& round, std::size_
 
 std::optional<Request> SecureAggregation::on_responses(RoundState& round, const engine::Responses& responses,
                                                        engine::Context& context) {
+  if (phase_ == 0) return finish(round, context);
   record_phase(round, responses, context.now());
   if (phase_ > privacy::kAggregationPhases) return finish(round, context);
   if (phase_ == privacy::kUpdatePhase) {
@@ -164,7 +167,7 @@ std::optional<Request> SecureAggregation::finish(RoundState& round, engine::Cont
     round.accepted_work[round.plan.miner[update]] += round.plan.shards[update].count;
   parts_.aggregator.apply_attacks(round, 0, runner_of(context), {});
   parts_.workload.accept(round.plan);
-  round.record.metrics.set(kLostShards, parts_.workload.shards() - round.plan.shard_count());
+  round.record.metrics.set(kLostShards, parts_.lost_shards(round.plan));
   round.combine = [this](RoundState& state, const aggregation::Updates& updates) {
     return sum_updates(state, updates);
   };

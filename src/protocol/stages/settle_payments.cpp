@@ -31,13 +31,7 @@ SettlePayments::SettlePayments(RunParts& parts) : parts_(parts), miners_(parts.p
 
 void SettlePayments::serialize(Archive& archive) {
   parts_.payroll.serialize(archive);
-  parts_.assigner.serialize(archive, standing());
-}
-
-Assigner::Standing SettlePayments::standing() const {
-  const auto excluded = parts_.payroll.excluded();
-  return {.stakes = parts_.payroll.effective_stakes().first(miners_),
-          .excluded = excluded.first(excluded.empty() ? 0 : miners_)};
+  parts_.assigner.serialize(archive, archive.reads() ? parts_.presence.standing() : Assigner::Standing{});
 }
 
 std::optional<Request> SettlePayments::begin(RoundState& round, engine::Context&) {
@@ -61,20 +55,14 @@ std::optional<Request> SettlePayments::begin(RoundState& round, engine::Context&
   settled.newcomers = round.new_identities;
   payroll.settle(settled);
   if (payroll.stake_version() != version) {
-    parts_.assigner.reweigh(standing(), round.number);
-    if (!somebody_can_work()) {
+    parts_.assigner.reweigh(parts_.presence.standing(), round.number);
+    if (!parts_.presence.somebody_is_admitted()) {
       round.ends_run = true;
       round.failure = kNobodyCanWork;
     }
   }
   record_fairness(round.record);
   return std::nullopt;
-}
-
-bool SettlePayments::somebody_can_work() const {
-  for (MinerIndex miner = 0; miner < miners_; ++miner)
-    if (parts_.assigner.quota(miner) > 0) return true;
-  return false;
 }
 
 std::vector<incentive::Offence> SettlePayments::offences(const RoundState& round) const {

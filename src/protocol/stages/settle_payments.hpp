@@ -40,8 +40,6 @@ class SettlePayments final : public RoundStage {
   void report(const RoundState& round, RunOutcome& outcome) const override;
 
  private:
-  [[nodiscard]] Assigner::Standing standing() const;
-  [[nodiscard]] bool somebody_can_work() const;
   [[nodiscard]] std::vector<incentive::Offence> offences(const RoundState& round) const;
   /// Records how equally rewards and stakes are distributed among the miners. Not in every round, if there are many.
   void record_fairness(RoundRecord& record) const;

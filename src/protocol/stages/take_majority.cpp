@@ -34,6 +34,7 @@ std::vector<std::size_t> majority_copies(const WorkPlan& plan, const UpdateStore
 std::optional<Request> TakeMajority::begin(RoundState& round, engine::Context&) {
   const auto accepted = majority_copies(round.plan, round.updates, parts_.setup.protocol.replication.copies);
   if (parts_.workload.can_recompute()) count_wrong_copies(round, accepted);
+  if (round.plan.size() > 0) round.why_no_update = "no majority of copies agreed";
   keep_updates(round.plan, round.updates, accepted);
   parts_.workload.accept(round.plan);
   round.record.metrics.set(kLostShards, parts_.workload.shards() - round.plan.shard_count());

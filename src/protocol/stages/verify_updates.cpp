@@ -38,6 +38,7 @@ std::optional<Request> VerifyUpdates::begin(RoundState& round, engine::Context& 
   audited_flops_ = 0;
   is_auditing_ = false;
   ranges_.clear();
+  shards_to_verify_ = round.plan.shard_count();
   const std::size_t updates = round.plan.size();
   std::vector<double> draws;
   for (std::size_t update = 0; update < updates; ++update) {
@@ -76,6 +77,7 @@ std::optional<Request> VerifyUpdates::on_responses(RoundState& round, const engi
 }
 
 std::optional<Request> VerifyUpdates::next_request(RoundState& round, engine::Context& context) {
+  parts_.presence.keep_working(available_, context.now());
   if (!assign_copies(round)) return conclude(round);
   for (std::size_t update = round.assignments.first_update; update < round.plan.size(); ++update)
     parts_.exchange.count_assigned(round.plan.miner[update], round.plan.shards[update].count);
@@ -278,7 +280,8 @@ void VerifyUpdates::finish(RoundState& round) {
     round.offences.push_back({.kind = RoundOffence::Kind::wrong_update, .holder = miner});
   round.one_update_per_miner = round.one_update_per_miner && (accepted_.empty() || accepted_.back() < ranges_.size());
   keep_updates(round.plan, round.updates, accepted_);
-  metrics.set(kLostShards, parts_.workload.shards() - round.plan.shard_count());
+  metrics.add(kLostShards, shards_to_verify_ - round.plan.shard_count());
+  if (!ranges_.empty()) round.why_no_update = "verification accepted no update";
 }
 
 void VerifyUpdates::report(const RoundState&, RunOutcome& outcome) const {

@@ -79,6 +79,7 @@ class VerifyUpdates final : public RoundStage {
   const Verification& rule_;
   std::uint64_t times_assigned_ = 0;  // number of batches of copies in this round
   std::vector<RangeToVerify> ranges_;
+  std::uint64_t shards_to_verify_ = 0;        // of all ranges together
   std::vector<std::size_t> range_of_update_;  // [updates] index into ranges_
   std::vector<MinerIndex> available_;         // miners that have responded in this round
   std::vector<std::uint64_t> failed_checks_;  // [miners] number of updates that were found wrong, over all rounds

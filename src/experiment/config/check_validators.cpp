@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/config/check_config.hpp"
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+namespace {
+
+template <class Group>
+bool has_group(const std::vector<Group>& groups, std::string_view name) {
+  return std::ranges::any_of(groups, [&](const Group& group) { return group.name == name; });
+}
+
+struct ValidatorTasks {
+  bool rate = false, vote = false;
+  bool may_be_silent = false;  // the coordinator does not wait forever for a rating
+};
+
+// Reports behaviours and options of validator groups that have no effect or would block the run.
+void check_validator_groups(const ExperimentConfig& config, const ValidatorTasks& tasks, config::Reader& reader) {
+  const config::Value place;
+  const auto list = reader.enter("validators");
+  for (std::size_t index = 0; index < config.validators.size(); ++index) {
+    const ValidatorGroupConfig& group = config.validators[index];
+    const auto item = reader.enter(index);
+    const auto rater = group.behavior.make();
+    if (!tasks.vote && rater->voting() == consensus::VotingBehavior::equivocating)
+      reader.error_at("behavior", place, "equivocates, but validators do not vote; set \"quorum\" in the consensus");
+    if (!tasks.may_be_silent && rater->voting() == consensus::VotingBehavior::silent)
+      reader.error_at("behavior", place,
+                      "would block the run, because the coordinator waits for all ratings; set \"rating_deadline\" in "
+                      "the consensus");
+    if (tasks.rate) continue;
+    const auto refuse = [&](const char* field) {
+      reader.error_at(field, place, "has no effect, because these validators vote but do not rate; remove it");
+    };
+    if (!rater->evaluates() && rater->voting() == consensus::VotingBehavior::faithful) refuse("behavior");
+    if (group.evaluation) refuse("evaluation");
+    if (group.evaluation_rows) refuse("evaluation_rows");
+    if (group.evaluation_noise > 0) refuse("evaluation_noise");
+    if (group.evaluation_time_s > 0) refuse("evaluation_time");
+    if (group.evaluation_cost > 0) refuse("evaluation_cost");
+    if (group.sample) refuse("sample");
+  }
+}
+
+}  // namespace
+
+void check_validators(const ExperimentConfig& config, config::Reader& reader) {
+  const config::Value place;
+  const bool has_consensus = static_cast<bool>(config.consensus);
+  if (has_consensus && config.validators.empty())
+    reader.error_at("consensus", place, "needs validators; add a section \"validators\"");
+  if (!has_consensus && !config.validators.empty())
+    reader.error_at("validators", place, "have no effect without a consensus; add a section \"consensus\"");
+  for (std::size_t index = 0; index < config.validators.size(); ++index) {
+    const std::string favoured = config.validators[index].behavior.make()->favours();
+    if (favoured.empty() || has_group(config.miners, favoured)) continue;
+    const auto list = reader.enter("validators");
+    const auto item = reader.enter(index);
+    reader.error_at("behavior", place, fmt::format("no group of miners has the name \"{}\"", favoured));
+  }
+  const auto rule = has_consensus ? config.consensus.make() : nullptr;
+  const auto ratings = has_consensus ? rule->ratings() : std::nullopt;
+  const bool votes = has_consensus && rule->vote_options().has_value();
+  if (ratings && ratings->rounds_per_epoch > config.rounds)
+    reader.error_at(
+        "consensus", place,
+        fmt::format("an epoch is longer than the run; expected at most {} rounds per epoch", config.rounds));
+  if (votes && config.runtime.clock == Clock::wall)
+    reader.error_at("consensus", place, "votes need timeouts in simulated time; expected the clock \"virtual\"");
+  if (has_consensus)
+    check_validator_groups(
+        config, {.rate = ratings.has_value(), .vote = votes, .may_be_silent = !ratings || ratings->deadline}, reader);
+  const auto section = reader.enter("incentives");
+  const bool by_consensus = config.incentives.reward.name() == "consensus";
+  if (by_consensus && !ratings)
+    reader.error_at("reward", place, "\"consensus\" needs ratings; add a section \"consensus\" of the type \"yuma\"");
+  if (!by_consensus && ratings)
+    reader.error_at(
+        "reward", place,
+        fmt::format("\"{}\" contradicts Yuma, which divides the same money; expected \"consensus\" (not the default)",
+                    config.incentives.reward.name()));
+  if (ratings && config.incentives.rounds_per_epoch)
+    reader.error_at("rounds_per_epoch", place, "has no effect; set it only in the section \"consensus\"");
+  if (!config.incentives.slashing) return;
+  const auto slashing = reader.enter("slashing");
+  if (config.incentives.slashing->equivocation > 0 && !votes)
+    reader.error_at("equivocation", place, "has no effect without votes; set \"quorum\" in the consensus");
+  if (config.incentives.slashing->wrong_result > 0 && !config.protocol.verification)
+    reader.error_at("wrong_result", place, "has no effect without a \"verification\" in the section \"protocol\"");
+}
+
+}  // namespace stakemine::experiment

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/experiment/config_warnings.hpp"
+
+#include "stakemine/experiment/config.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <optional>
+#include <string_view>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+namespace {
+
+using ConfigWarnings = std::vector<std::string>;
+
+bool stakes_differ(const ExperimentConfig& config) {
+  const auto stake_of = [](const MinerGroup& group) {
+    return group.stake.value_or(1).constant() / static_cast<double>(group.identities);
+  };
+  return !config.incentives.delegation.empty() || std::ranges::any_of(config.miners, [&](const MinerGroup& group) {
+    return !group.stake.value_or(1).is_constant() || stake_of(group) != stake_of(config.miners.front());
+  });
+}
+
+// These rules and steps compare an update with something other than the updates of its round.
+bool works_on_one_update(std::string_view name) {
+  return name == "mean" || name == "centered_clipping" || name == "trust_bootstrapped" || name == "norm_clipping";
+}
+
+bool pays_by_similarity(const ExperimentConfig& config) {
+  const auto reward = config.incentives.reward.make();
+  const incentive::ContributionOptions* const measure = reward->measure();
+  return reward->reads() == incentive::Evidence::quality ||
+         (measure != nullptr && measure->method == incentive::ContributionMethod::gradient_similarity) ||
+         std::ranges::any_of(config.validators, [](const ValidatorGroupConfig& group) {
+           return group.evaluation == protocol::EvaluationMethod::similarity;
+         });
+}
+
+void warn_of_small_buffer(const ExperimentConfig& config, ConfigWarnings& warnings) {
+  if (!config.protocol.is_asynchronous() || !config.task.make()->sends_model_updates()) return;
+  const std::uint64_t buffer = config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{}).buffer;
+  const auto warn = [&](std::string_view consequence) {
+    warnings.push_back(fmt::format("/protocol/asynchronous/buffer is {}, so {}; raise the buffer, for example to 5",
+                                   buffer, consequence));
+  };
+  std::string rule = config.aggregation.rule.name();
+  for (const auto& step : config.aggregation.pre)
+    if (works_on_one_update(rule)) rule = step.name();
+  if (buffer <= 2 && !works_on_one_update(rule))
+    warn(fmt::format("\"{}\" has no majority of updates to compare with, and protects nothing", rule));
+  if (buffer > 1) return;
+  if (config.aggregation.weight_source() == aggregation::WeightSource::stake && stakes_differ(config))
+    warn("each update changes the model alone, and counts in full whatever its stake");
+  if (const auto& reputation = config.protocol.reputation;
+      reputation && std::ranges::count(reputation->applies_to, protocol::AppliesTo::aggregation) > 0)
+    warn("each update changes the model alone, and counts in full whatever its reputation");
+  if (pays_by_similarity(config)) warn("each update is compared with itself, and is paid as if it were perfect");
+}
+
+void warn_of_unpaid_rounds(const ExperimentConfig& config, const std::optional<consensus::RatingOptions>& ratings,
+                           ConfigWarnings& warnings) {
+  constexpr double kNotableShare = 0.25;
+  const std::uint64_t epoch = ratings ? ratings->rounds_per_epoch : config.incentives.rounds_per_epoch.value_or(1);
+  const std::uint64_t unpaid = config.rounds % epoch;
+  if (static_cast<double>(unpaid) < kNotableShare * static_cast<double>(config.rounds)) return;
+  warnings.push_back(fmt::format(
+      "/{}/rounds_per_epoch is {}, and rewards are paid at the end of an epoch, so nobody is paid for {}; make "
+      "/rounds a multiple of it",
+      ratings ? "consensus" : "incentives", epoch,
+      unpaid == config.rounds ? fmt::format("this run of {} rounds", unpaid)
+                              : fmt::format("the last {} of {} rounds", unpaid, config.rounds)));
+}
+
+// A miner is paid once validators with a share kappa of the stake have rated it.
+void warn_of_small_samples(const ExperimentConfig& config, const consensus::RatingOptions& ratings,
+                           ConfigWarnings& warnings) {
+  auto miners = static_cast<double>(config.miner_count());
+  if (const auto* const task = config.task.options_as<learning::LearningTaskConfig>())
+    if (const auto clients = task->training.make()->clients())
+      miners = std::min(miners, static_cast<double>(clients->count) * static_cast<double>(ratings.rounds_per_epoch));
+  const std::uint64_t epochs =
+      std::min(config.rounds / ratings.rounds_per_epoch, ratings.rating_epochs.value_or(config.rounds));
+  constexpr double kNearlyAll = 0.9;
+  for (std::size_t index = 0; index < config.validators.size(); ++index) {
+    const std::optional<std::uint64_t> sample = config.validators[index].sample;
+    if (!sample || static_cast<double>(*sample) >= miners) continue;
+    const double rated = 1 - std::pow(1 - static_cast<double>(*sample) / miners, static_cast<double>(epochs));
+    if (rated >= std::min(kNearlyAll, 2 * ratings.yuma.kappa)) continue;
+    warnings.push_back(fmt::format(
+        "/validators/{}/sample is {}, so at the end a validator has rated only about {:.0f} % of the miners, and those "
+        "that too few validators have rated earn nothing; raise the sample, or run more epochs",
+        index, *sample, 100 * rated));
+  }
+}
+
+void warn_of_single_validators(const ExperimentConfig& config, ConfigWarnings& warnings) {
+  for (std::size_t index = 0; index < config.validators.size(); ++index)
+    if (const ValidatorGroupConfig& group = config.validators[index];
+        group.count_is_assumed && group.count == 1 && group.rows.total > 1)
+      warnings.push_back(fmt::format(
+          "/validators/{} has one validator, because other groups take the other rows of its file of stakes; set its "
+          "\"count\"",
+          index));
+}
+
+}  // namespace
+
+std::vector<std::string> config_warnings(const ExperimentConfig& config) {
+  ConfigWarnings warnings;
+  const auto ratings = config.consensus ? config.consensus.make()->ratings() : std::nullopt;
+  warn_of_small_buffer(config, warnings);
+  warn_of_unpaid_rounds(config, ratings, warnings);
+  warn_of_single_validators(config, warnings);
+  if (!ratings) return warnings;
+  warn_of_small_samples(config, *ratings, warnings);
+  if (config.protocol.is_asynchronous() && config.faults.concern_messages())
+    warnings.emplace_back(
+        "/faults concerns only the miners' messages: those of validators have no faults in the mode \"asynchronous\"");
+  return warnings;
+}
+
+}  // namespace stakemine::experiment

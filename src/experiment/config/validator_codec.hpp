@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Reads a group of validators. Its "count" is a plain number, so only the document tells whether it was given.
+#pragma once
+
+#include "stakemine/config/description.hpp"
+#include "stakemine/experiment/validator_config.hpp"
+
+#include <string>
+
+namespace stakemine::config {
+
+template <>
+struct Codec<experiment::ValidatorGroupConfig> : PlainCodec {
+  using Group = experiment::ValidatorGroupConfig;
+  /// Without a "count", the group has a validator for each value of its first list.
+  static void read(Group& out, const Value& value, const FieldOptions& options, Reader& reader);
+  static void write(const Group& group, const FieldOptions& /*options*/, JsonWriter& writer) {
+    write_object(Group::description(), &group, writer);
+  }
+  static Value schema(const FieldOptions& /*options*/, SchemaBuilder& builder) {
+    return object_schema(Group::description(), builder);
+  }
+  static std::string type_text(const FieldOptions& /*options*/) { return "object"; }
+  static const ObjectDescription* nested() { return &Group::description(); }
+};
+
+}  // namespace stakemine::config

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/epoch_updates.hpp"
+
+#include "stakemine/incentive/gradient_similarity.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <iterator>
+#include <utility>
+
+namespace stakemine::protocol {
+namespace {
+
+bool somebody_evaluates_by(const ValidatorPopulation& validators, EvaluationMethod method) {
+  return std::ranges::any_of(validators.groups, [&](const ValidatorGroup& group) {
+    return group.rater->evaluates() && group.evaluation == method;
+  });
+}
+
+}  // namespace
+
+EpochUpdates::EpochUpdates(const Population& population, const ValidatorPopulation& validators,
+                           const Workload& workload)
+    : population_(population),
+      workload_(workload),
+      needs_similarity_(somebody_evaluates_by(validators, EvaluationMethod::similarity)),
+      needs_values_(somebody_evaluates_by(validators, EvaluationMethod::loss_improvement)) {}
+
+EpochUpdate EpochUpdates::describe(const RoundState& round, std::size_t update) const {
+  EpochUpdate described;
+  described.miner = round.plan.miner[update];
+  if (population_.behavior(described.miner).is_honest() || round.is_paused_attacker(described.miner))
+    described.correct_samples = workload_.samples(round.plan.shards[update]);
+  if (!needs_similarity_ && !needs_values_) return described;
+  const std::span<const double> row = round.updates.row(update);
+  if (!std::ranges::all_of(row, [](double number) { return std::isfinite(number); })) return described;
+  if (needs_similarity_ && !round.aggregate.result.empty())
+    described.similarity = incentive::gradient_similarity({row.data(), 1, row.size()}, round.aggregate.result)[0];
+  if (needs_values_) described.values.assign(row.begin(), row.end());
+  return described;
+}
+
+void EpochUpdates::add(const RoundState& round) {
+  std::vector<EpochUpdate> earlier = std::exchange(latest_, {});
+  std::erase_if(earlier, [&](const EpochUpdate& update) {
+    return std::ranges::binary_search(round.plan.miner, update.miner) ||
+           std::ranges::binary_search(round.new_identities, update.miner);
+  });
+  latest_.reserve(round.plan.size() + earlier.size());
+  for (std::size_t update = 0; update < round.plan.size(); ++update) latest_.push_back(describe(round, update));
+  std::ranges::move(earlier, std::back_inserter(latest_));
+  std::ranges::inplace_merge(latest_, latest_.begin() + static_cast<std::ptrdiff_t>(round.plan.size()), {},
+                             &EpochUpdate::miner);
+}
+
+}  // namespace stakemine::protocol

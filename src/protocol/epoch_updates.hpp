@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Keeps each miner's latest update of the current epoch, as far as validators need it to rate the miner.
+#pragma once
+
+#include "stakemine/core/archive.hpp"
+#include "stakemine/protocol/population.hpp"
+#include "stakemine/protocol/round_state.hpp"
+
+#include <span>
+#include <vector>
+
+namespace stakemine::protocol {
+
+struct EpochUpdate {
+  MinerIndex miner = 0;
+  double correct_samples = 0;  ///< the number of its samples if it was computed correctly, else 0
+  double similarity = 0;       ///< its cosine with the aggregate of its own round
+  std::vector<double> values;  ///< empty unless a validator tries it on the model
+  void serialize(Archive& archive) { archive(miner, correct_samples, similarity, values); }
+};
+
+class EpochUpdates {
+ public:
+  /// \param population, workload must outlive this.
+  EpochUpdates(const Population& population, const ValidatorPopulation& validators, const Workload& workload);
+
+  /// Adds the updates of a round that has its aggregate. Forgets those of identities that the round has replaced.
+  void add(const RoundState& round);
+  /// One for each miner that has delivered an update in this epoch, in the order of the miners.
+  [[nodiscard]] std::span<const EpochUpdate> latest() const { return latest_; }
+  void end_epoch() { latest_.clear(); }
+  void serialize(Archive& archive) { archive(latest_); }
+
+ private:
+  [[nodiscard]] EpochUpdate describe(const RoundState& round, std::size_t update) const;
+
+  const Population& population_;
+  const Workload& workload_;
+  bool needs_similarity_, needs_values_;
+  std::vector<EpochUpdate> latest_;
+};
+
+}  // namespace stakemine::protocol
