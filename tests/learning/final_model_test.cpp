@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <sstream>
 #include <string>
 
 #include <fmt/core.h>
@@ -140,6 +141,30 @@ TEST_F(StoredModel, PredictsAFileAsItPredictedTheSameRowsBefore) {
     for (std::size_t row = 0; row < data.rows(); ++row)
       EXPECT_THAT(found.outputs.row(data.source_rows[row]), ::testing::ElementsAreArray(expected.row(row))) << name;
   }
+}
+
+TEST_F(StoredModel, NamesTheOrderOfItsWeightsAndItsLayers) {
+  const Dataset data = CsvSource{options(write("patients.csv", patients()))}.load({.placement_column = "clinic"});
+  const std::uint64_t features = data.features.columns;
+  const auto text_of = [&](const char* name) {
+    const auto choice = Model::family().choose(name);
+    const std::vector<double> parameters(choice.make()->parameter_count({.features = features, .classes = 2}));
+    std::ostringstream text;
+    write_trained_model(
+        text,
+        {.model = choice, .classes = data.class_names, .preparation = data.preparation, .parameters = parameters});
+    return text.str();
+  };
+  const TrainedModel linear = read_trained_model(write("linear.json", text_of("softmax_regression")));
+  EXPECT_EQ(linear.order, WeightOrder::input_by_input);
+  EXPECT_EQ(linear.layers, (std::vector<LayerShape>{{features, 2, true}}));
+  std::string text = text_of("multilayer_perceptron");
+  const TrainedModel deep = read_trained_model(write("deep.json", text));
+  EXPECT_EQ(deep.order, WeightOrder::output_by_output);
+  EXPECT_EQ(deep.layers, (std::vector<LayerShape>{{features, 32, true}, {32, 2, true}}));
+  const std::string own = "output_by_output";
+  text.replace(text.find(own), own.size(), "input_by_input");
+  EXPECT_THROW((void)read_trained_model(write("other.json", text)), UserError);
 }
 
 TEST_F(StoredModel, RowsWithAMissingValueThatHasNoSubstituteGetNoPrediction) {

@@ -25,6 +25,18 @@ TEST_P(CalcRefusals, NameTheField) {
   EXPECT_THAT(outcome.err, HasSubstr(GetParam().named));
 }
 
+std::string epsilon(const std::string& noise_multiplier, const std::string& order) {
+  return R"({"query": "epsilon", "rate": 0.01, "rounds": 10, "delta": 1e-5, "noise_multiplier": )" + noise_multiplier +
+         R"(, "orders": [)" + order + "]}";
+}
+
+INSTANTIATE_TEST_SUITE_P(Privacy, CalcRefusals,
+                         testing::Values(Case{"privacy", epsilon("1", "9223372036854775808"), "/orders/0"}));
+
+TEST(CalcPrivacy, EndsWithNearlyNoNoise) {
+  EXPECT_THAT(run_program({"calc", "privacy"}, epsilon("1e-30", "4")).out, HasSubstr("e+61"));
+}
+
 std::string yuma(const std::string& options, const std::string& epochs) {
   return R"({"variant": "yuma3")" + options + R"(, "epochs": [)" + epochs + "]}";
 }
