@@ -47,9 +47,9 @@ void RandomConfig::match_protocol() {
   if (!config_.contains("protocol")) return;
   Json& protocol = config_["protocol"];
   if (protocol.contains("asynchronous")) protocol["mode"] = "asynchronous";
-  // Without rounds, a run in which everybody is gone for good takes long to find that out.
+  // Without rounds, a run in which everybody is cut off for good takes long to find that out.
   if (protocol.value("mode", "") == "asynchronous" && config_.contains("faults"))
-    for (const char* outages : {"churn", "partitions", "hub_outage"}) config_["faults"].erase(outages);
+    for (const char* outages : {"partitions", "hub_outage"}) config_["faults"].erase(outages);
   if (protocol.contains("reputation") && !protocol.contains("verification"))
     protocol["verification"] =
         draw(find(Json::json_pointer{"/protocol/verification"}).node, {"/protocol/verification", ""});

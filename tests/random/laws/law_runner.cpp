@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "random/laws/law_runner.hpp"
+
+#include "random/trial.hpp"
+
+#include <chrono>
+#include <cmath>
+#include <csignal>
+#include <fstream>
+#include <sstream>
+
+#include <fmt/format.h>
+
+namespace stakemine::test {
+namespace {
+
+// The cells of random configs have no commas and no quotes.
+Columns read_columns(const std::filesystem::path& file) {
+  std::ifstream lines{file};
+  std::vector<std::string> names;
+  Columns columns;
+  for (std::string line; std::getline(lines, line);) {
+    std::istringstream cells{line + ','};
+    const bool is_header = names.empty();
+    std::size_t index = 0;
+    for (std::string cell; std::getline(cells, cell, ','); ++index)
+      (is_header ? names : columns[names.at(index)]).push_back(cell);
+  }
+  return columns;
+}
+
+void expect_equal_start(const Columns& expected, const Columns& found, const std::string& column) {
+  if (!expected.contains(column)) return;
+  const std::vector<std::string>& cells = expected.at(column);
+  for (std::size_t row = 0; row < cells.size(); ++row)
+    if (found.at(column).at(row) != cells[row])
+      throw LawIsBroken{fmt::format("{} in row {} is {}, not {}", column, row, found.at(column).at(row), cells[row])};
+}
+
+}  // namespace
+
+double LawRun::sum_of(const std::string& group, const std::string& column) const {
+  double sum = 0;
+  const std::vector<std::string>& groups = miners.at("group");
+  for (std::size_t miner = 0; miner < groups.size(); ++miner)
+    if (groups[miner] == group) sum += std::stod(miners.at(column).at(miner));
+  return sum;
+}
+
+Outcome LawRunner::try_run(const std::string& name, Json config) const {
+  config["report"] = {{"attack_baselines", false}, {"privacy_costs", false}, {"split_pairs", 0}};
+  std::filesystem::create_directories(folder_);
+  std::filesystem::remove_all(folder_ / name);
+  const std::filesystem::path file = folder_ / (name + ".json");
+  std::ofstream{file} << config.dump(2) << '\n';
+  RunningProgram running{
+      {"run", file.string(), "--quiet", "--threads", "1", "--out", (folder_ / name).string()}, "", program_};
+  // A run takes less than a second; only one that will never end takes so long.
+  if (!running.ends_within(std::chrono::minutes{1})) running.send(SIGKILL);
+  return running.wait();
+}
+
+LawRun LawRunner::result(const std::string& name) const {
+  return {.resolved = Json::parse(read_file(folder_ / name / "config.json")),
+          .miners = read_columns(folder_ / name / "miners.csv"),
+          .rounds = read_columns(folder_ / name / "rounds.csv")};
+}
+
+LawRun LawRunner::run(const std::string& name, const Json& config) const {
+  const Outcome outcome = try_run(name, config);
+  if (outcome.status == 0) return result(name);
+  if (is_legal_end(outcome)) throw LawDoesNotApply{};
+  throw LawIsBroken{fmt::format("{} ended with status {}: {}", name, outcome.status, outcome.err)};
+}
+
+void expect_alike(const LawRun& expected, const LawRun& found, double time_factor) {
+  const std::vector<std::string>& times = expected.rounds.at("virtual_time_s");
+  const std::vector<std::string>& found_times = found.rounds.at("virtual_time_s");
+  if (found_times.size() != times.size())
+    throw LawIsBroken{fmt::format("there are {} rounds, not {}", found_times.size(), times.size())};
+  // Each event is rounded to a nanosecond.
+  constexpr double kRoundingS = 2e-6, kRelative = 1e-9;
+  for (std::size_t round = 0; round < times.size(); ++round) {
+    const double time_s = time_factor * std::stod(times[round]);
+    if (std::abs(std::stod(found_times[round]) - time_s) > kRoundingS + kRelative * time_s)
+      throw LawIsBroken{fmt::format("round {} ends at {} s, not {} s", round + 1, found_times[round], time_s)};
+  }
+  for (const char* column : {"shards", "reward"}) expect_equal_start(expected.miners, found.miners, column);
+  // Exception: an asynchronous run also counts assignments that arrive within the smallest latency after its end.
+  if (expected.resolved.at("protocol").at("mode") != "asynchronous")
+    expect_equal_start(expected.miners, found.miners, "results");
+  expect_equal_start(expected.rounds, found.rounds, "train_loss");
+}
+
+}  // namespace stakemine::test

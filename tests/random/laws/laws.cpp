@@ -1,0 +1,279 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "random/laws/laws.hpp"
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <fmt/format.h>
+
+namespace stakemine::test {
+namespace {
+
+constexpr const char* kDistantDeadline = "1e6 s";
+
+Json at(const Json& config, const char* pointer) {
+  const Json::json_pointer place{pointer};
+  return config.contains(place) ? config.at(place) : Json{};
+}
+
+void require(bool applies) {
+  if (!applies) throw LawDoesNotApply{};
+}
+
+void expect_nothing(const LawRun& run, const std::string& group, const std::string& column) {
+  if (const double sum = run.sum_of(group, column); sum != 0)
+    throw LawIsBroken{fmt::format("the group \"{}\" has {} in the column {}", group, sum, column)};
+}
+
+bool is_asynchronous(const Json& config) {
+  return at(config, "/protocol/mode") == "asynchronous";
+}
+
+bool mentions(const Json& section, const std::string& text) {
+  return section.dump().find(text) != std::string::npos;
+}
+
+// The new group is at the first place of the network.
+Json with_group(Json config, const Json& group) {
+  config["miners"].push_back(group);
+  for (const char* list : {"regions", "nodes"}) {
+    if (!config["network"].contains(list)) continue;
+    Json& place = config["network"][list][0];
+    if (place.contains("count")) {
+      place["count"] = place["count"].get<std::uint64_t>() + 1;
+    } else if (!place.contains("share")) {
+      place["groups"].push_back(group.at("name"));
+    }
+  }
+  return config;
+}
+
+// A miner that is absent for the whole run.
+//
+// Exception: if all miners have left, a synchronous round assigns its work as if none had, and waits for the deadline.
+// So the other miners crash here instead of leaving.
+Json ready_for_absence(Json config) {
+  if (!config["protocol"].contains("deadline")) config["protocol"]["deadline"] = kDistantDeadline;
+  for (Json& churn : config["faults"]["churn"])
+    if (churn["effect"] == "leave") churn["effect"] = "crash";
+  return config;
+}
+
+Json with_absent(const Json& config, Json group) {
+  group["name"] = "absent";
+  Json changed = with_group(config, group);
+  changed["faults"]["churn"].push_back({{"effect", "leave"}, {"groups", {"absent"}}});
+  return changed;
+}
+
+// Exceptions: its stake stays locked. It earns the reward "stake", it is part of the total or the largest stake by
+// which weightings and penalties are scaled, and the noise of differential privacy must be able to hide its update.
+bool stake_of_absent_counts(const Json& config) {
+  const Json weighting = at(config, "/allocation/weighting/type");
+  return at(config, "/incentives/reward/type") == "stake" || weighting == "capped" || weighting == "power" ||
+         config.contains("privacy") || at(config, "/incentives/slashing/correlated/correlation") > 0;
+}
+
+void absent_miner_may_be_anybody(const LawCase& law_case) {
+  const Json config = ready_for_absence(law_case.base.resolved);
+  const LawRun usual = law_case.runner.run("usual", with_absent(config, {{"stake", 3}}));
+  expect_nothing(usual, "absent", "shards");
+  expect_nothing(usual, "absent", "results");
+  if (at(config, "/incentives/reward/type") != "stake") expect_nothing(usual, "absent", "reward");
+  const Json unusual{{"stake", stake_of_absent_counts(config) ? 3 : 70},
+                     {"speed", law_case.number % 2 == 0 ? "1 kflop/s" : "1 Tflop/s"},
+                     {"latency", "9 s"},
+                     {"bandwidth", "1 kbit/s"}};
+  LawRun other = law_case.runner.run("unusual", with_absent(config, unusual));
+  expect_alike(usual, other);
+}
+
+// Exceptions: one more miner changes how data and shards are divided, the random order of an allocation, the places in
+// regions and grids, and the numbers of the validators, by which their random values are drawn.
+void absent_miner_changes_nothing(const LawCase& law_case) {
+  Json config = ready_for_absence(law_case.base.resolved);
+  const Json network = at(config, "/network/type");
+  require(!stake_of_absent_counts(config) && config["validators"].empty() && network != "regions" &&
+          network != "graph" && at(config, "/exchange/formation") != "grid");
+  if (at(config, "/task/type") != "timing") {
+    Json& task = config["task"];
+    require(task["type"] == "synthetic" || at(config, "/task/placement/type") == "coordinator");
+    Json& divided = task.contains("placement") ? task["placement"] : task;
+    divided.erase("shards_per_miner");
+    divided["shards"] = 23;
+    config["allocation"] = {{"type", "largest_remainder"}};
+  }
+  expect_alike(law_case.runner.run("without", config),
+               law_case.runner.run("with", with_absent(config, {{"stake", 3}})));
+}
+
+// Features at their neutral settings. Each is a merge patch, and applies if the config has nothing at `place`.
+struct NeutralSetting {
+  const char* place;
+  const char* patch;
+};
+
+constexpr std::array kNeutralSettings{
+    NeutralSetting{"/protocol/deadline", R"({"protocol": {"deadline": "1e7 s"}})"},
+    NeutralSetting{"/protocol/quorum", R"({"protocol": {"quorum": 1}})"},
+    NeutralSetting{"/protocol/deadline", R"({"protocol": {"deadline": "1e7 s", "reassign": 2}})"},
+    NeutralSetting{"/faults/churn/0", R"({"faults": {"churn": [{"from": "1e8 s", "effect": "leave"}]}})"},
+    NeutralSetting{"/faults/churn/0", R"({"faults": {"churn": [{"from": "1e8 s", "effect": "pause"}]}})"},
+    NeutralSetting{"/faults/loss/windows/0", R"({"faults": {"loss": {"windows": [{"from": "1e8 s", "rate": 1}]}}})"},
+    NeutralSetting{"/task/training/clients_per_round", R"({"task": {"training": {"clients_per_round": 1000}}})"},
+    NeutralSetting{"/incentives/fee", R"({"incentives": {"fee": {"share": 0}}})"},
+    NeutralSetting{"/consensus/rating_deadline", R"({"consensus": {"rating_deadline": "1e7 s"}})"},
+    NeutralSetting{"/consensus/permits", R"({"consensus": {"permits": 1000}})"},
+    NeutralSetting{"/network/link/jitter", R"({"network": {"link": {"jitter": 0}}})"},
+};
+
+// These need more than a patch.
+std::vector<Json> other_neutral_configs(const Json& config) {
+  std::vector<Json> configs;
+  if (at(config, "/consensus/type") == "yuma" && !mentions(config["validators"], "sample")) {
+    for (Json& group : configs.emplace_back(config)["validators"]) group["sample"] = 1000;
+  }
+  if (at(config, "/network/type") == "star") {
+    Json& network = configs.emplace_back(config)["network"];
+    network.merge_patch(Json::parse(R"({"type": "regions", "latency": [[0, 0], [0, 0]],
+        "regions": [{"name": "a", "share": 0.5}, {"name": "b", "share": 0.5}]})"));
+  }
+  // Exception: the outages of partitions and of the hub are drawn by their places in one list.
+  if (config["faults"]["partitions"].empty() && config["protocol"].contains("deadline"))
+    configs.emplace_back(config)["faults"]["hub_outage"].push_back({{"from", "1e8 s"}});
+  const bool all_are_honest =
+      std::ranges::all_of(config["miners"], [](const Json& group) { return at(group, "/behavior/type") == "honest"; });
+  if (all_are_honest && !config["protocol"].contains("verification") && !config["protocol"].contains("reputation"))
+    configs.emplace_back(config)["protocol"]["verification"] = {{"type", "audit"}, {"probability", 0.5}};
+  return configs;
+}
+
+void neutral_setting_changes_nothing(const LawCase& law_case) {
+  const Json& config = law_case.base.resolved;
+  std::vector<Json> configs = other_neutral_configs(config);
+  for (const NeutralSetting& setting : kNeutralSettings) {
+    const Json patch = Json::parse(setting.patch);
+    if (!at(config, setting.place).is_null() || (patch.contains("consensus") && !config.contains("consensus")))
+      continue;
+    Json& changed = configs.emplace_back(config);
+    changed.merge_patch(patch);
+    if (patch.contains("faults") && !config["protocol"].contains("deadline")) changed["protocol"]["deadline"] = "1e7 s";
+  }
+  bool applies = false;
+  for (std::size_t index = law_case.number % 3; index < configs.size(); index += 3) {
+    try {
+      expect_alike(law_case.base, law_case.runner.run("neutral", configs[index]));
+      applies = true;
+    } catch (const LawDoesNotApply&) {
+      continue;  // This setting does not go with the config.
+    }
+  }
+  require(applies);
+}
+
+// The resolved config writes times and rates with their units, unless they are parameters of a distribution.
+std::optional<std::string> slowed(const std::string& text, double factor) {
+  const std::size_t space = text.find(' ');
+  if (space == std::string::npos || text.find_first_not_of("0123456789.e+-") != space) return std::nullopt;
+  const std::string unit = text.substr(space + 1);
+  constexpr std::array kDurations{"ns", "us", "ms", "s", "min", "h", "d"};
+  if (unit.ends_with("/s")) return fmt::format("{} {}", std::stod(text) / factor, unit);
+  if (std::ranges::find(kDurations, unit) == kDurations.end()) return std::nullopt;
+  return fmt::format("{} {}", std::stod(text) * factor, unit);
+}
+
+// Scales the parameters of a distribution that have the unit of its values.
+void scale_distribution(Json& distribution, double factor) {
+  for (const auto& [name, value] : distribution.items()) {
+    if (name == "alpha" || name == "exponent" || (name == "sigma" && distribution["type"] == "lognormal")) continue;
+    if (value.is_string()) continue;
+    for (Json& number : value) number = number.get<double>() * factor;  // A single number is a range of one.
+  }
+}
+
+void slow_down(Json& section, double factor) {
+  for (const auto& [name, value] : section.items()) {
+    const bool is_time = name == "latency" || name == "jitter";
+    const bool is_rate = name == "speed" || name == "bandwidth" || name == "upload" || name == "download";
+    if (value.is_string()) {
+      if (name != "step_time") value = slowed(value.get<std::string>(), factor).value_or(value.get<std::string>());
+    } else if ((is_time || is_rate) && value.contains("type")) {
+      scale_distribution(value, is_time ? factor : 1 / factor);
+    } else if (value.is_structured()) {
+      slow_down(value, factor);
+    }
+  }
+}
+
+// Exceptions: times in files are not changed. A "step_time" is an amount of work, which slower miners stretch.
+void slower_world_takes_longer(const LawCase& law_case) {
+  constexpr double kFactor = 4;
+  Json config = law_case.base.resolved;
+  require(!mentions(config, "nodes.csv") && !mentions(config, "outages.csv"));
+  slow_down(config, kFactor);
+  expect_alike(law_case.base, law_case.runner.run("slower", config), kFactor);
+}
+
+Json with_minimum_stake(Json config) {
+  Json& minimum = config["identity"]["minimum_stake"];
+  minimum = std::max(minimum.get<double>(), 0.01);
+  return config;
+}
+
+void miner_below_the_minimum_gets_nothing(const LawCase& law_case) {
+  const LawRun run = law_case.runner.run(
+      "poor", with_group(with_minimum_stake(law_case.base.resolved), {{"name", "poor"}, {"stake", 0.001}}));
+  for (const char* column : {"shards", "results", "reward"}) expect_nothing(run, "poor", column);
+}
+
+// A miner that is out after half of the rounds has no more work and pay after all of them.
+//
+// Exceptions: the epoch in which it drops out pays for its earlier work, so each round is an epoch here. With a budget
+// of privacy, the number of rounds changes the noise.
+void miner_that_is_out_gets_no_more(const LawCase& law_case) {
+  constexpr double kStake = 40;
+  constexpr std::uint64_t kRounds = 12;
+  Json config = with_minimum_stake(law_case.base.resolved);
+  require(at(config, "/privacy/budget").is_null());
+  Json& incentives = config["incentives"];
+  incentives.erase("rounds_per_epoch");
+  incentives["compound"] = false;
+  if (at(config, "/consensus/type") == "yuma") config["consensus"]["rounds_per_epoch"] = 1;
+  Json group{{"name", "out"}, {"stake", kStake}};
+  if (law_case.number % 2 == 0) {
+    config["incentives"]["withdrawals"].push_back({{"group", "out"}, {"round", 1}});
+  } else {
+    group["behavior"] = "infinite";
+    config["incentives"]["slashing"].merge_patch({{"invalid_result", 0.5}, {"jail_rounds", 1000}});
+  }
+  config = with_group(config, group);
+  config["rounds"] = kRounds / 2;
+  const LawRun half = law_case.runner.run("half", config);
+  require(half.miners.contains("stake_at_end") && half.sum_of("out", "stake_at_end") < half.sum_of("out", "stake"));
+  config["rounds"] = kRounds;
+  const LawRun whole = law_case.runner.run("whole", config);
+  // An asynchronous miner may finish the assignment that it has, but its update does not count.
+  for (const char* column : {"shards", "reward", is_asynchronous(config) ? "shards" : "results"})
+    if (whole.sum_of("out", column) != half.sum_of("out", column))
+      throw LawIsBroken{fmt::format("{} of a miner that is out grow from {} to {}", column, half.sum_of("out", column),
+                                    whole.sum_of("out", column))};
+}
+
+}  // namespace
+
+std::span<const Law> laws() {
+  static constexpr std::array kLaws{
+      Law{"an absent miner may be anybody", absent_miner_may_be_anybody},
+      Law{"an absent miner changes nothing", absent_miner_changes_nothing},
+      Law{"a neutral setting changes nothing", neutral_setting_changes_nothing},
+      Law{"a slower world takes longer", slower_world_takes_longer},
+      Law{"a miner below the minimum stake gets nothing", miner_below_the_minimum_gets_nothing},
+      Law{"a miner that is out gets no more", miner_that_is_out_gets_no_more},
+  };
+  return kLaws;
+}
+
+}  // namespace stakemine::test

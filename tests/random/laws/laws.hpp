@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Laws between runs: how a change of a config must change its result, or must not. laws.cpp states their exceptions.
+#pragma once
+
+#include "random/laws/law_runner.hpp"
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+namespace stakemine::test {
+
+struct LawCase {
+  const LawRunner& runner;
+  const LawRun& base;    ///< of a random config
+  std::uint64_t number;  ///< of the case; it chooses among the forms of a law
+};
+
+struct Law {
+  std::string_view name;
+  /// \throws LawIsBroken, LawDoesNotApply
+  void (*check)(const LawCase& law_case);
+};
+
+[[nodiscard]] std::span<const Law> laws();
+
+}  // namespace stakemine::test
