@@ -10,4 +10,4 @@ stakemine_module(NAME aggregation
   DEPENDS core config
   PRIVATE_LIBRARIES fmt::fmt)
 # Fused multiply-adds halve the time for distances. Their results are never compared bit by bit with others.
-set_source_files_properties(pair_kernel.cpp PROPERTIES COMPILE_OPTIONS -ffp-contract=fast)
+set_source_files_properties(pair_kernel.cpp PROPERTIES COMPILE_OPTIONS "${STAKEMINE_FUSE_PRODUCTS}")

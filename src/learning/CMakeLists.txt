@@ -67,6 +67,6 @@ stakemine_module(NAME learning
   LIBRARIES fmt::fmt
   PRIVATE_LIBRARIES ZLIB::ZLIB)
 # Allows fused multiply-adds. The order of every sum is explicit in the code and stays the same.
-set_source_files_properties(model/dense_kernels.cpp model/sparse_kernels.cpp PROPERTIES COMPILE_OPTIONS -ffp-contract=fast)
+set_source_files_properties(model/dense_kernels.cpp model/sparse_kernels.cpp PROPERTIES COMPILE_OPTIONS "${STAKEMINE_FUSE_PRODUCTS}")
 # Square roots of non-negative numbers need no errno; without it, the compiler vectorises the loop.
 set_source_files_properties(training/local_optimizer.cpp PROPERTIES COMPILE_OPTIONS -fno-math-errno)

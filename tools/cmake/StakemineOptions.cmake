@@ -31,6 +31,15 @@ endif()
 # For code that runs for a moment only and leaves the work to other modules. It compiles in 70 % of the time.
 set(STAKEMINE_COMPILE_QUICKLY $<$<CONFIG:Release>:-O1>)
 
+# For kernels that fuse multiplications and additions. Newer versions of g++ leave some of them apart, which changes digests.
+set(STAKEMINE_FUSE_PRODUCTS -ffp-contract=fast)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 12.3)
+  list(APPEND STAKEMINE_FUSE_PRODUCTS --param=avoid-fma-max-bits=0)
+endif()
+if(NOT PROJECT_IS_TOP_LEVEL)  # Products are fused only in optimised code, and the parent may be a debug build.
+  list(APPEND STAKEMINE_FUSE_PRODUCTS -O3)
+endif()
+
 add_library(stakemine_options INTERFACE)
 add_library(stakemine::options ALIAS stakemine_options)
 set_target_properties(stakemine_options PROPERTIES EXPORT_NAME options)
