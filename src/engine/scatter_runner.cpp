@@ -220,7 +220,7 @@ void ScatterRunner::cancel_late_responses(VirtualTime deadline) {
     ++count;
     bytes += round_.bytes[index];
   }
-  cancel(Batch::Way::to_hub, end, count, bytes);
+  cancel(Batch::Way::to_hub, end, count, responses_travel(round_.open->request.travelling) ? bytes : 0);
 }
 
 void ScatterRunner::cancel(Batch::Way way, VirtualTime at, std::uint64_t count, std::uint64_t bytes) {

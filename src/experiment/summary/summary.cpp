@@ -164,9 +164,12 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   }
   if (run.rounds.size() > 1) summary.first_train_loss = run.rounds.front()["train_loss"];
   summary.warnings = run.warnings;
-  if (run.hub && summary.virtual_time_s > 0)
-    summary.compute_utilisation =
-        tree_sum(result.miners.compute_s) / (static_cast<double>(summary.miners) * summary.virtual_time_s);
+  if (run.hub && summary.virtual_time_s > 0) {
+    // A deadline or the end of the run cuts work short, so no miner computes for longer than the run takes.
+    std::vector<double> busy_s = result.miners.compute_s;
+    for (double& time_s : busy_s) time_s = std::min(time_s, summary.virtual_time_s);
+    summary.compute_utilisation = tree_sum(busy_s) / (static_cast<double>(summary.miners) * summary.virtual_time_s);
+  }
   if (run.hub && summary.virtual_time_s > 0)
     summary.hub = HubUse{.bytes_to_nodes = run.hub->bytes_to_nodes,
                          .bytes_to_hub = run.hub->bytes_to_hub,
