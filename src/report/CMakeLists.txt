@@ -22,6 +22,7 @@ stakemine_module(NAME report
     job/run_files.cpp
     job/run_job.cpp
     job/run_place.cpp
+    job/scale_advice.cpp
     job/scale_report.cpp
     job/stress_report.cpp
     job/sweep_advice.cpp
@@ -66,6 +67,7 @@ stakemine_module(NAME report
     text/incentives_words.cpp
     text/journal_damage.cpp
     text/judgement_words.cpp
+    text/limit_words.cpp
     text/privacy_words.cpp
     text/progress.cpp
     text/run_sentences.cpp

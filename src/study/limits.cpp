@@ -1,26 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/study/limits.hpp"
 
-#include "stakemine/config/description.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/assert.hpp"
 #include "stakemine/experiment/population.hpp"
 #include "stakemine/statistics/statistics.hpp"
 #include "stakemine/study/scale.hpp"
 
+#include "study/candidates.hpp"
+
 #include <algorithm>
 #include <array>
-#include <initializer_list>
-#include <sstream>
 
 namespace stakemine::study {
 namespace {
 
-using config::Value;
 using experiment::ExperimentConfig;
 using experiment::MinerGroup;
-
-constexpr double kUnlimited_bps = 1e15, kNoLatency_s = 1e-9;
 
 // Whether all groups have the same constant. \param quantities one per group.
 bool is_common(const std::vector<config::Quantity>& quantities) {
@@ -39,12 +34,6 @@ bool has_unequal_work(const ExperimentConfig& config) {
   std::vector<config::Quantity> stakes;
   for (const MinerGroup& group : config.miners) stakes.push_back(*group.stake);
   return config.allocation_or_default().weighting.name() != "equal" && !is_common(stakes);
-}
-
-void give_equal_work(ExperimentConfig& config) {
-  stake::AllocationConfig allocation = config.allocation_or_default();
-  allocation.weighting = stake::Weighting::family().choose("equal");
-  config.allocation = std::move(allocation);
 }
 
 bool has_unequal_speeds(const ExperimentConfig& config) {
@@ -71,63 +60,6 @@ void give_equal_speeds(ExperimentConfig& config) {
   }
 }
 
-// Replaces a number or all numbers in nested lists.
-void replace_numbers(Value& value, double number) {
-  if (!value.is_array()) {
-    value = number;
-    return;
-  }
-  for (Value& item : value.array()) replace_numbers(item, number);
-}
-
-// Replaces the values of these keys everywhere in a section, except for the coordinator's own link.
-void replace_values(Value& section, std::initializer_list<std::string_view> keys, double number) {
-  if (section.is_array())
-    for (Value& item : section.array()) replace_values(item, keys, number);
-  if (!section.is_object()) return;
-  for (config::Entry& entry : section.object()) {
-    if (entry.key == "hub") continue;
-    if (std::ranges::find(keys, entry.key) == keys.end()) {
-      replace_values(entry.value, keys, number);
-    } else if (!entry.value.is_null()) {
-      replace_numbers(entry.value, number);
-    }
-  }
-}
-
-// Edits the section "network". Its models have different options, so this works on the section's text.
-void edit_network(ExperimentConfig& config, std::initializer_list<std::string_view> keys, double number) {
-  std::ostringstream text;
-  config::JsonTextWriter writer{text, config::Layout::compact};
-  config.network.info().options->write(config.network.options(), writer);
-  Value section = config::parse_json(std::move(text).str(), "network");
-  replace_values(section, keys, number);
-  section.set("type", config.network.name());
-  config = experiment::edit_config(config, {{{"network"}, std::move(section)}});
-}
-
-void widen_hub(ExperimentConfig& config) {
-  config = experiment::edit_config(config, {{{"network", "hub", "bandwidth"}, kUnlimited_bps},
-                                            {{"network", "hub", "upload"}, nullptr},
-                                            {{"network", "hub", "download"}, nullptr}});
-}
-
-void widen_links(ExperimentConfig& config) {
-  edit_network(config, {"bandwidth", "upload", "download", "uplink", "downlink"}, kUnlimited_bps);
-  for (auto& group : config.miners) {
-    group.bandwidth = kUnlimited_bps;
-    group.upload.reset();
-    group.download.reset();
-  }
-  for (auto& group : config.validators) group.bandwidth = kUnlimited_bps;
-}
-
-void remove_latency(ExperimentConfig& config) {
-  edit_network(config, {"latency", "jitter", "side"}, kNoLatency_s);
-  for (auto& group : config.miners) group.latency = kNoLatency_s;
-  for (auto& group : config.validators) group.latency = kNoLatency_s;
-}
-
 bool always(const ExperimentConfig&) {
   return true;
 }
@@ -136,18 +68,16 @@ struct LimitRow {
   Limit limit;
   std::string_view name;
   bool (*exists)(const ExperimentConfig&);
-  void (*lift)(ExperimentConfig&);
 };
 
 constexpr std::array kLimits{
-    LimitRow{Limit::stake, "unequal stake", has_unequal_work, give_equal_work},
-    LimitRow{Limit::speed, "unequal speeds", has_unequal_speeds, give_equal_speeds},
-    LimitRow{Limit::hub, "the coordinator's link", always, widen_hub},
-    LimitRow{Limit::links, "the nodes' links", always, widen_links},
-    LimitRow{Limit::latency, "latency", always, remove_latency},
+    LimitRow{Limit::stake, "unequal stake", has_unequal_work},
+    LimitRow{Limit::speed, "unequal speeds", has_unequal_speeds},
+    LimitRow{Limit::hub, "the coordinator's link", always},
+    LimitRow{Limit::links, "the nodes' links", always},
+    LimitRow{Limit::latency, "latency", always},
     LimitRow{Limit::audits, "the coordinator's audits",
-             [](const ExperimentConfig& config) { return config.protocol.coordinator_speed_flops.has_value(); },
-             [](ExperimentConfig& config) { config.protocol.coordinator_speed_flops.reset(); }},
+             [](const ExperimentConfig& config) { return config.protocol.coordinator_speed_flops.has_value(); }},
 };
 
 const LimitRow& row_of(Limit limit) {
@@ -170,7 +100,9 @@ std::vector<Limit> limits_of(const ExperimentConfig& config) {
 }
 
 void lift(Limit limit, ExperimentConfig& config) {
-  row_of(limit).lift(config);
+  // Every other limit is the name of a relief. This one also slows down the miners that are faster than the median.
+  if (limit == Limit::speed) return give_equal_speeds(config);
+  config = with_overrides(config, overrides_of(of_limit(candidates_of(config), name_of(limit))));
 }
 
 }  // namespace stakemine::study

@@ -7,6 +7,9 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/stake/apportionment.hpp"
 
+#include "study/candidates.hpp"
+#include "study/probes.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <functional>
@@ -20,6 +23,47 @@ namespace {
 
 constexpr std::uint64_t kMinersOfASize = 100'000, kMostRepetitionsOfASize = 5;
 
+// Refuses a column of a file that has fewer rows than its group has miners, and shows how to draw from it instead.
+void refuse_short_columns(const experiment::ExperimentConfig& config, std::uint64_t nodes) {
+  std::string sets;
+  std::uint64_t rows = 0;
+  for (std::size_t index = 0; index < config.miners.size(); ++index) {
+    const experiment::MinerGroup& group = config.miners[index];
+    const auto check = [&](std::string_view field, const std::optional<config::Quantity>& quantity) {
+      if (!quantity || quantity->is_constant() || quantity->distribution().name() != "csv") return;
+      const std::uint64_t length = quantity->length().value_or(0);
+      if (length >= group.count.value_or(0)) return;
+      rows = length;
+      sets += fmt::format(" --set /miners/{}/{}/type=empirical", index, field);
+    };
+    check("stake", group.stake);
+    check("speed", group.speed);
+    check("latency", group.latency);
+    check("bandwidth", group.bandwidth);
+    check("upload", group.upload);
+    check("download", group.download);
+    check("work_cost", group.work_cost);
+  }
+  if (!sets.empty())
+    throw UserError(
+        fmt::format("{}: /miners: a file lists {} values, too few for {} nodes; to let each miner draw its values "
+                    "from the file, each column by itself, add{}",
+                    config.file, rows, nodes, sets));
+}
+
+// Groups that share the rows of a file get the rows that a config with their new counts would give them.
+void divide_rows_again(experiment::ExperimentConfig& config) {
+  std::vector<config::Override> shares;
+  for (std::size_t index = 0; index < config.miners.size(); ++index) {
+    const experiment::MinerGroup& group = config.miners[index];
+    if (!group.rows.first_place) continue;
+    const double share = static_cast<double>(group.count.value_or(0)) / static_cast<double>(group.rows.total);
+    shares.push_back({{"miners", std::to_string(index), "share"},
+                      group.share && share > 0 ? config::Value{share} : config::Value{}});
+  }
+  if (!shares.empty()) config = with_overrides(config, shares);
+}
+
 }  // namespace
 
 void rescale(experiment::ExperimentConfig& config, std::uint64_t nodes) {
@@ -28,6 +72,8 @@ void rescale(experiment::ExperimentConfig& config, std::uint64_t nodes) {
   std::vector<std::uint64_t> rescaled(counts.size());
   stake::Apportionment::family().choose("largest_remainder").make()->apportion(nodes, counts, {}, rescaled);
   for (std::size_t i = 0; i < rescaled.size(); ++i) config.miners[i].count = rescaled[i];
+  refuse_short_columns(config, nodes);
+  if (rescaled != counts) divide_rows_again(config);
   experiment::check_lists(config);
 }
 
@@ -55,7 +101,7 @@ ScaleStudy::ScaleStudy(experiment::ExperimentConfig config, ScaleOptions options
   if (base_.runtime.clock == experiment::Clock::wall)
     throw UserError(
         fmt::format("{}: /runtime/clock: scale measures the network in simulated time; expected \"virtual\" "
-                    "(--clock virtual)",
+                    "(--set /runtime/clock=virtual)",
                     base_.file));
   if (std::ranges::any_of(base_.miners, [](const experiment::MinerGroup& group) { return group.identities > 1; }))
     throw UserError(fmt::format(
@@ -134,15 +180,16 @@ std::vector<std::optional<double>> ScaleStudy::measure(const Trial&, const exper
     set(ScaleMeasure::hub_utilisation_to_nodes, summary.hub->utilisation_to_nodes);
     set(ScaleMeasure::hub_utilisation_to_hub, summary.hub->utilisation_to_hub);
   }
-  if (!summary.speed_up) return values;
-  const double speed_up = *summary.speed_up;
-  set(ScaleMeasure::speed_up, speed_up);
-  set(ScaleMeasure::work_flop, speed_up * round_time_s * statistics::median(result.miners.speed_flops));
-  set(ScaleMeasure::efficiency, speed_up / static_cast<double>(summary.miners));
-  if (summary.hub) {
-    const double busier = std::max(summary.hub->utilisation_to_nodes, summary.hub->utilisation_to_hub);
+  if (summary.speed_up) {
+    const double speed_up = *summary.speed_up;
+    set(ScaleMeasure::speed_up, speed_up);
+    set(ScaleMeasure::work_flop, speed_up * round_time_s * statistics::median(result.miners.speed_flops));
+    set(ScaleMeasure::efficiency, speed_up / static_cast<double>(summary.miners));
+    const double busier =
+        summary.hub ? std::max(summary.hub->utilisation_to_nodes, summary.hub->utilisation_to_hub) : 0;
     if (busier > 0) set(ScaleMeasure::hub_limit_speed_up, speed_up / busier);
   }
+  append_probe_values(result, values);
   return values;
 }
 
@@ -154,6 +201,7 @@ std::vector<Gain> gains_without_limits(const ScaleStudy& study, std::span<const 
   std::map<std::uint64_t, double> usual_s;  // by repetition
   std::map<Limit, std::vector<double>> factors;
   for (const TrialRecord& record : records) {
+    if (record.trial >= study.trial_count()) continue;
     const Trial trial = study.trial(record.trial);
     const ScaleStudy::Cell cell = study.cell(trial.cell);
     const double time_s = round_time_s(record);

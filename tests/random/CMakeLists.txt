@@ -19,3 +19,9 @@ set_tests_properties(RandomRuns.ForTwoMinutes PROPERTIES LABELS random TIMEOUT 1
 # Half an hour, of other configs: ctest -C long -L long
 add_test(NAME RandomRuns.ForHalfAnHour COMMAND random_runs --seconds 1800 --seed 2 CONFIGURATIONS long)
 set_tests_properties(RandomRuns.ForHalfAnHour PROPERTIES LABELS long TIMEOUT 3600)
+
+# The answers to random configs: advice, planted limits and the laws of summaries.
+stakemine_test(NAME random_answers_test
+  SOURCES random_answers_test.cpp config_schema.cpp drawing_rules.cpp input_files.cpp matching_sections.cpp
+          random_config.cpp summary_laws.cpp
+  LIBRARIES stakemine_test_program stakemine::config stakemine::statistics fmt::fmt nlohmann_json::nlohmann_json)

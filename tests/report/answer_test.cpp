@@ -141,21 +141,18 @@ ScaleReport scale_report(const std::string& miners) {
               R"(, "task": {"type": "synthetic", "shards_per_miner": 1, "shard_work": "1 Gflop"}})",
           "net.json"),
       {.nodes = {10}, .threads = {1}, .repetitions = 1}};
-  std::vector<study::TrialRecord> records(study.trial_count());
-  for (std::uint64_t index = 0; index < records.size(); ++index) {
-    const experiment::ExperimentConfig config = study.config(study.trial(index).cell);
-    records[index].trial = index;
-    records[index].values = study.measure(study.trial(index), config, experiment::simulate(config));
-  }
-  return make_scale_report(study, records);
+  study::Journal journal = study::Journal::in_memory();
+  EXPECT_TRUE(study::run_study(study, study::check_cells(study), journal, {}));
+  study::search_limits(study, journal, {});
+  return make_scale_report(study, journal.records());
 }
 
 // One miner receives and computes all ten shards in 10.248 s. With one shard each, a round takes 1.068 s.
 TEST(ScaleAnswer, NamesTheBottleneckAndWhatItsRemovalBrings) {
   EXPECT_EQ(
       answer_of(scale_report(R"([{"count": 9, "stake": 1}, {"count": 1, "stake": 1e6}])")).text,
-      "Unequal stake holds this network back: one miner computes for 98 % of each round. With equal work, 10 nodes "
-      "would be 9.6 times as fast.");
+      "Unequal stake holds this network back, for 90 % of each round. With `/allocation/weighting=equal`, 10 nodes "
+      "are 9.6 times as fast.");
 }
 
 TEST(ScaleAnswer, NamesNoneIfThereIsNone) {

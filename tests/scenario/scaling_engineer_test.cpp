@@ -52,7 +52,8 @@ class ScalingEngineer : public testing::Test {
 };
 
 TEST_F(ScalingEngineer, RemovesOneBottleneckAfterTheOtherAndGetsWhatWasPromised) {
-  EXPECT_THAT(scale("first"), AllOf(StartsWith("Unequal stake holds this network back"), HasSubstr("With equal work")));
+  EXPECT_THAT(scale("first"), AllOf(StartsWith("Unequal stake holds this network back"),
+                                    HasSubstr("--set /allocation/weighting=equal")));
   changes_.emplace_back("/allocation/weighting=equal");
   EXPECT_THAT(scale("equal"), StartsWith("The coordinator's link holds this network back"));
   changes_.emplace_back("/network/hub/bandwidth=1 Tbit/s");
@@ -62,6 +63,48 @@ TEST_F(ScalingEngineer, RemovesOneBottleneckAfterTheOtherAndGetsWhatWasPromised)
   // A link of 1 Tbit/s is nearly as good as the unlimited one of the promise.
   const double promised = number("equal/limits.csv", "the coordinator's link");
   EXPECT_NEAR(round_time_s("equal") / round_time_s("wide"), promised, 0.02 * promised);
+}
+
+TEST_F(ScalingEngineer, GetsTheFactorOfTheLimitsTableByPastingThePrintedChange) {
+  changes_.emplace_back("/allocation/weighting=equal");
+  const std::string answer = scale("slow");
+  const std::size_t begin = answer.find("--set ") + 6;
+  changes_.push_back(answer.substr(begin, answer.find(' ', begin) - begin));
+  EXPECT_THAT(changes_.back(), StartsWith("/network/hub/bandwidth="));
+  scale("fast");
+  EXPECT_NEAR(round_time_s("slow") / round_time_s("fast"), number("slow/limits.csv", "/network/hub/bandwidth"), 1e-9);
+}
+
+TEST_F(ScalingEngineer, SeesASpeedUpThatIsTheWorkOverTheRound) {
+  ASSERT_EQ(run_program({"scale", config_, "--nodes", "100", "--quiet", "--out", (folder_ / "s").string()}).status, 0);
+  // A round has 400 shards, for each of which a miner needs 1 s.
+  EXPECT_NEAR(number("s/summary.csv", "100,speed_up,5") * number("s/summary.csv", "100,round_time_s,5"), 400, 1e-6);
+}
+
+TEST_F(ScalingEngineer, IsToldHowToScaleBeyondAFileOfStakes) {
+  folder_.write("stakes.csv", "stake\n1\n2\n30\n");
+  changes_.emplace_back(R"(/miners=[{"stake": {"type": "csv", "path": "stakes.csv", "column": "stake"}}])");
+  const Outcome refused = run_program({"scale", config_, "--nodes", "10", "--set", changes_.back()});
+  EXPECT_EQ(refused.status, 2);
+  EXPECT_THAT(refused.err, HasSubstr("--set /miners/0/stake/type=empirical"));
+  changes_.emplace_back("/miners/0/stake/type=empirical");
+  EXPECT_THAT(scale("drawn"), HasSubstr("this network back"));
+}
+
+TEST_F(ScalingEngineer, OpensAndResumesAStudyThatWasKilledDuringTheSearch) {
+  const auto command = [&](const std::string& out) -> std::vector<std::string> {
+    return {"scale", config_,   "--nodes",  "10,100", "--repetitions",
+            "1",     "--quiet", "--resume", "--out",  (folder_ / out).string()};
+  };
+  ASSERT_EQ(run_program(command("whole")).status, 0);
+  // The first line of the journal and the six trials come before the search.
+  ASSERT_EQ(run_until({"write:10", folder_ / "s" / "trials.journal"}, SIGKILL, command("s")).status, -SIGKILL);
+  const Outcome report = run_program({"report", (folder_ / "s").string()});
+  EXPECT_EQ(report.status, 0) << report.err;
+  EXPECT_NE(read_file(folder_ / "s" / "report.html").find("The study was interrupted"), std::string::npos);
+  ASSERT_EQ(run_program(command("s")).status, 0);
+  for (const char* file : {"advice.json", "advice-base-100.json", "limits.csv"})
+    EXPECT_EQ(read_file(folder_ / "s" / file), read_file(folder_ / "whole" / file)) << file;
 }
 
 }  // namespace

@@ -72,9 +72,10 @@ TEST_F(Scale, WritesTablesAndPage) {
   const Outcome outcome = scale("s", {"--nodes", "10,100,1e3,30", "--threads", "1,2", "--rounds", "3"});
   ASSERT_EQ(outcome.status, 0) << outcome.err;
   EXPECT_THAT(names_in(folder_ / "s"),
-              testing::ElementsAre("config.json", "fits.csv", "limits.csv", "manifest.json", "report.html", "scale.csv",
-                                   "scale.json", "summary.csv", "times.csv", "times_fits.csv", "times_summary.csv",
-                                   "trials.journal"));
+              testing::ElementsAre("advice-base-10.json", "advice-base-100.json", "advice-base-1000.json",
+                                   "advice-base-30.json", "advice.json", "config.json", "fits.csv", "limits.csv",
+                                   "manifest.json", "report.html", "scale.csv", "scale.json", "summary.csv",
+                                   "times.csv", "times_fits.csv", "times_summary.csv", "trials.journal"));
   const auto rows = rows_of(folder_ / "s" / "scale.csv");
   ASSERT_EQ(rows.size(), 20U) << "four sizes with five seeds each";
   EXPECT_EQ(rows[0].at("nodes"), "10");
@@ -103,7 +104,7 @@ TEST_F(Scale, HasTheResultsOfSingleRunsInItsRows) {
 TEST_F(Scale, HasResultsThatDoNotDependOnThreads) {
   ASSERT_EQ(scale("one", {"--nodes", "10,500", "--rounds", "3", "--threads", "1", "--quiet"}).status, 0);
   ASSERT_EQ(scale("three", {"--nodes", "10,500", "--rounds", "3", "--threads", "3", "--quiet"}).status, 0);
-  for (const char* file : {"scale.csv", "summary.csv", "limits.csv", "fits.csv"})
+  for (const char* file : {"scale.csv", "summary.csv", "limits.csv", "fits.csv", "advice.json"})
     EXPECT_EQ(read_file(folder_ / "one" / file), read_file(folder_ / "three" / file)) << file;
 }
 
@@ -119,7 +120,7 @@ TEST_F(Scale, KeepsFinishedRunsAfterAnInterruptionAndResumes) {
   EXPECT_EQ(run_until(journal_line(2, folder_ / "s"), SIGKILL, command("s", resumed)).status, -SIGKILL);
   outcome = scale("s", resumed);
   ASSERT_EQ(outcome.status, 0) << outcome.err;
-  for (const char* file : {"scale.csv", "summary.csv", "limits.csv", "fits.csv"})
+  for (const char* file : {"scale.csv", "summary.csv", "limits.csv", "fits.csv", "advice.json"})
     EXPECT_EQ(read_file(folder_ / "s" / file), read_file(folder_ / "whole" / file)) << file;
 }
 

@@ -3,6 +3,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/ids.hpp"
 #include "stakemine/engine/signals.hpp"
+#include "stakemine/report/advice.hpp"
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/scale_report.hpp"
 #include "stakemine/report/wording.hpp"
@@ -11,6 +12,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
+#include <optional>
 #include <set>
 #include <stop_token>
 
@@ -46,6 +48,7 @@ class ScaleTable final : public study::TrialObserver {
         quiet_(arguments.quiet),
         progress_(STDERR_FILENO, progress_style(arguments), 0),
         records_(std::move(finished)) {
+    std::erase_if(records_, [](const study::TrialRecord& record) { return study::is_search_trial(record.trial); });
     if (quiet_) return;
     std::fputs(report::scale_table_head().c_str(), stdout);
     print_finished();
@@ -66,11 +69,12 @@ class ScaleTable final : public study::TrialObserver {
     std::vector<std::uint64_t> left(study_.cell_count());
     for (std::uint64_t index = 0; index < study_.trial_count(); ++index) ++left[study_.trial(index).cell];
     for (const study::TrialRecord& record : records_) --left[study_.trial(record.trial).cell];
-    const report::ScaleReport report = report::make_scale_report(study_, records_);
+    std::optional<report::ScaleReport> report;
     for (std::uint64_t cell = 0; cell < study_.grid_cells(); ++cell) {
       if (left[cell] > 0 || !printed_.insert(cell).second) continue;
+      if (!report) report = report::make_scale_report(study_, records_);
       progress_.finish();
-      std::fputs(report::scale_table_line(report, cell).c_str(), stdout);
+      std::fputs(report::scale_table_line(*report, cell).c_str(), stdout);
       std::fflush(stdout);
     }
   }
@@ -79,7 +83,7 @@ class ScaleTable final : public study::TrialObserver {
   std::string next_trial() const {
     std::uint64_t next = 0;
     while (next < records_.size() && records_[next].trial == next) ++next;
-    if (next == study_.trial_count()) return "writing the results";
+    if (next == study_.trial_count()) return "the search for limits follows";
     const study::Trial trial = study_.trial(next);
     const study::ScaleStudy::Cell cell = study_.cell(trial.cell);
     return fmt::format("now {}{}, seed {} of {}", report::plural(cell.nodes, "node"),
@@ -94,16 +98,23 @@ class ScaleTable final : public study::TrialObserver {
   std::set<std::uint64_t> printed_;
 };
 
+void search_with_progress(const study::ScaleStudy& study, study::Journal& journal, const study::StudyOptions& options,
+                          const StudyArguments& arguments) {
+  report::Progress progress{STDERR_FILENO, progress_style(arguments), 0};
+  std::uint64_t runs = 0;
+  study::search_limits(study, journal, options, [&](double share, std::uint64_t nodes) {
+    progress.step(share, fmt::format("searching the limit of {}, run {}", report::plural(nodes, "node"), ++runs));
+  });
+  progress.finish();
+}
+
 void print_closing(const report::ScaleReport& report, const std::filesystem::path& directory) {
   std::printf("\n%s", report::terminal_text(report::answer_of(report)).c_str());
-  for (const study::Gain& gain : report.gains)
-    std::printf("  %5.2f times as fast without %s\n", gain.factor, std::string{study::name_of(gain.limit)}.c_str());
-  if (!report.gains.empty() && report.gains.back().factor < 0.995)
-    std::puts("A factor below 1 means slower: without that limit, a full link is shared in another way.");
+  std::printf("%s\n", report::limits_table(report).c_str());
   for (const std::string& sentence : report::describe(report)) std::printf("%s\n", sentence.c_str());
   std::fflush(stdout);
-  std::fprintf(stderr, "\nPage: %s\nTable: %s\n", (directory / "report.html").c_str(),
-               (directory / "scale.csv").c_str());
+  std::fprintf(stderr, "\nPage: %s\nTable: %s\nAdvice: %s\n", (directory / "report.html").c_str(),
+               (directory / "scale.csv").c_str(), (directory / report::kAdviceName).c_str());
 }
 
 int status_of(const report::ScaleReport& report) {
@@ -130,19 +141,22 @@ int scale_command(const ScaleArguments& arguments) {
 
   std::stop_source interrupt;
   const engine::InterruptHandler handler{interrupt};
+  const std::string resolved = experiment::resolved_text(study.base());
+  manifest.seed = study.base().seed;
+  report::begin_scale_files(directory, study, resolved, manifest);
   ScaleTable table{study, arguments.study, journal.records()};
   study::StudyOptions options;
   options.order = study::StudyOptions::Order::one_at_a_time;
   options.stop = interrupt.get_token();
   options.observer = &table;
   options.inputs = &inputs;
-  (void)study::run_study(study, estimates, journal, options);
+  const bool has_all_trials = study::run_study(study, estimates, journal, options);
   table.finish();
+  if (has_all_trials) search_with_progress(study, journal, options, arguments.study);
 
   const report::ScaleReport report = report::make_scale_report(study, journal.records());
-  manifest.seed = report.seed;
   manifest.finished = report::current_time_utc();
-  report::write_scale_files(directory, study, report, experiment::resolved_text(study.base()), manifest);
+  report::write_scale_files(directory, study, report, resolved, manifest);
   if (!report.is_complete) std::fputs(resume_hint(directory.path()).c_str(), stderr);
   if (!arguments.study.quiet) print_closing(report, directory.path());
   return status_of(report);

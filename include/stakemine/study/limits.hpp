@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// What limits the speed of a network. A scaling study runs its largest network again without each limit, with the same
-/// seeds. The limit without which rounds become shortest is the bottleneck, and the quotient of the durations says what
-/// removing it would bring. No fitted law is involved.
+/// seeds, and the quotient of the durations says what removing it would bring. limit_search.hpp finds further limits,
+/// and the fields that cause them.
 #pragma once
 
 #include "stakemine/experiment/config.hpp"

@@ -28,7 +28,7 @@ struct ScaleOptions {
 /// \throws UserError if a group's lists have fewer values than it now has miners.
 void rescale(experiment::ExperimentConfig& config, std::uint64_t nodes);
 
-/// The measures that `scale` stores for each trial, as indices into its values.
+/// The measures that `scale` stores for each trial, as indices into its values. Those of the search follow.
 enum class ScaleMeasure : std::size_t {
   round_time_s,  ///< mean over the rounds
   work_flop,     ///< per round

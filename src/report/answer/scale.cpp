@@ -1,86 +1,141 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "stakemine/config/changes.hpp"
+#include "stakemine/config/json.hpp"
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/wording.hpp"
+
+#include "report/answer/choice.hpp"
+#include "report/text/judgement_words.hpp"
+#include "report/text/limit_words.hpp"
+
+#include <algorithm>
 
 #include <fmt/core.h>
 
 namespace stakemine::report {
 namespace {
 
-using study::Gain;
-using study::Limit;
+using study::Remedy;
 using study::ScaleMeasure;
-
-// A limit whose absence saves less time than this is not worth naming.
-constexpr double kLeastFactor = 1.1;
+using study::SizeLimits;
 
 // Mean of a measure in the largest network.
 double largest(const ScaleReport& report, ScaleMeasure measure) {
   return report.network.summary(report.network.cells.size() - 1, static_cast<std::size_t>(measure)).mean;
 }
 
-// The part of a round that this takes for the miner that responds last.
-std::string part_of_round(const ScaleReport& report, ScaleMeasure measure) {
-  const double round_s = largest(report, ScaleMeasure::round_time_s);
-  return fmt::format("{:.0f} %", round_s > 0 ? 100 * largest(report, measure) / round_s : 0);
-}
-
-struct Words {
-  std::string cause, remedy;
-  std::string advice;  ///< names the field to change
-};
-
-Words words_for(Limit limit, const ScaleReport& report) {
-  const std::string computing = part_of_round(report, ScaleMeasure::compute_s);
-  switch (limit) {
-    case Limit::stake:
-      return {fmt::format("Unequal stake holds this network back: one miner computes for {} of each round", computing),
-              "With equal work",
-              "Try --set /allocation/weighting=equal, but note that it rewards miners that split their stake."};
-    case Limit::speed:
-      return {fmt::format("Slow miners hold this network back: the last one computes for {} of each round", computing),
-              "If all were as fast as the median miner", "Change \"speed\" in /miners, or set /protocol/deadline."};
-    case Limit::hub:
-      return {fmt::format("The coordinator's link holds this network back: messages wait for it for {} of each "
-                          "round",
-                          part_of_round(report, ScaleMeasure::hub_s)),
-              "If it were unlimited", "Raise /network/hub/bandwidth."};
-    case Limit::links:
-      return {fmt::format("The miners' own links hold this network back: transfers take {} of each round",
-                          part_of_round(report, ScaleMeasure::transfer_s)),
-              "If they were unlimited", "Raise the rates in /network/link."};
-    case Limit::latency:
-      return {fmt::format("Latency holds this network back: messages are under way for {} of each round",
-                          part_of_round(report, ScaleMeasure::transfer_s)),
-              "Without it", "Lower /network/link/latency, or give miners more work in a round."};
-    case Limit::audits:
-      return {"The coordinator holds this network back: it recomputes audited updates one after another",
-              "If audits took no time", "Audit less often in /protocol/verification."};
-  }
-  return {};
-}
-
-// "11", "3.2"
-std::string factor_text(double factor) {
-  return fmt::format("{:.{}f}", factor, factor < 10 ? 1 : 0);
-}
-
 std::string nodes_text(const ScaleReport& report) {
   return plural(std::stoull(report.network.cells.back()[0]), "node");
 }
 
-std::string without_bottleneck(const ScaleReport& report) {
-  const std::string computing = part_of_round(report, ScaleMeasure::compute_s);
-  return fmt::format(
-      "No single limit holds this network back: with {}, computing takes {} of each round, and the removal "
-      "of any one limit would save less than {:.0f} % of the time.",
-      nodes_text(report), computing, 100 * (1 - 1 / kLeastFactor));
+// "Latency holds this network back", "Faults hold this network back"
+std::string holds_back(const std::vector<std::string>& limits) {
+  const std::string subject = capitalised(limits_text(limits));
+  if (limits.size() > 1) return subject + " together hold this network back";
+  return subject + (subject.ends_with('s') ? " hold" : " holds") + " this network back";
 }
 
-std::string name_bottleneck(const ScaleReport& report, const Gain& gain) {
-  const Words words = words_for(gain.limit, report);
-  return fmt::format("{}. {}, {} would be {} times as fast.", words.cause, words.remedy, nodes_text(report),
-                     factor_text(gain.factor));
+// The values of a change, or their number if a headline has no room for them.
+std::string change_text(const Remedy& remedy) {
+  constexpr std::size_t kMostCharacters = 80;
+  std::string text;
+  for (const config::Override& change : remedy.set)
+    text += fmt::format("{}`{}={}`", text.empty() ? "" : " and ", config::pointer_of(change.path),
+                        change.value.is_string() ? change.value.string() : config::to_json(change.value));
+  if (text.size() <= kMostCharacters) return text;
+  return fmt::format("the advised change of `{}`{}", config::pointer_of(remedy.set.front().path),
+                     remedy.set.size() > 1 ? " and " + plural(remedy.set.size() - 1, "other field") : "");
+}
+
+// What the judgement of the unchanged network says, if it is bad news.
+std::string failure_sentence(const SizeLimits& size) {
+  using experiment::Outcome;
+  const Outcome outcome = size.outcome.value_or(Outcome::cut_short);
+  if (outcome == Outcome::learned || outcome == Outcome::completed) return "";
+  return fmt::format("With {}, the run {}.", plural(size.nodes, "node"), outcome_words(outcome));
+}
+
+std::string effect_sentence(const Remedy& remedy, std::uint64_t nodes) {
+  if (!remedy.factor)
+    return fmt::format("With {}, updates arrive, and the speed-up is {}.", change_text(remedy),
+                       factor_text(remedy.after));
+  return fmt::format("With {}, {} {} {} times as fast.", change_text(remedy), plural(nodes, "node"),
+                     nodes == 1 ? "is" : "are", factor_text(remedy.factor->value));
+}
+
+std::string seeds_sentence(const Remedy& remedy) {
+  if (!remedy.factor || !remedy.factor->interval) return "This compares two simulations with one seed.";
+  const std::string low = factor_text(remedy.factor->interval->low), high = factor_text(remedy.factor->interval->high);
+  if (low == high) return "The factor is the same under every seed.";
+  return fmt::format(
+      "The factor is the geometric mean over the seeds, and its 95 % interval is {} to {}; the first seed gives {}.{}",
+      low, high, factor_text(first_seed_factor(remedy)),
+      remedy.factor->interval->low <= 1 ? " The gain is uncertain; more seeds (--repetitions) would tell." : "");
+}
+
+// "With 10 to 1,000 nodes, the limit is unequal stake. " for each range of sizes with another limit than the largest.
+std::string smaller_sizes_sentences(const std::vector<SizeLimits>& sizes) {
+  const auto limit_of = [](const SizeLimits& size) {
+    return size.remedies.empty() || size.only_faster_miners_help ? "" : limits_text(size.remedies.front().limits);
+  };
+  std::string text;
+  for (auto first = sizes.rbegin(); first != sizes.rend();) {
+    const std::string limit = limit_of(*first);
+    auto last = first;
+    while (last + 1 != sizes.rend() && limit_of(*(last + 1)) == limit) ++last;
+    if (!limit.empty() && limit != limit_of(sizes.front()))
+      text += fmt::format("With {}{}, the limit is {}. ", first == last ? "" : format_count(first->nodes) + " to ",
+                          plural(last->nodes, "node"), limit);
+    first = last + 1;
+  }
+  return text;
+}
+
+Answer name_bottleneck(const SizeLimits& size) {
+  const Remedy& best = size.remedies.front();
+  const std::string cost =
+      best.time_share ? fmt::format(", for {:.0f} % of each round", std::min(99.0, 100 * *best.time_share)) : "";
+  return {fmt::format("{}{}. {}", holds_back(best.limits), cost, effect_sentence(best, size.nodes)),
+          fmt::format("{}{}{} After the change, run scale again: another limit may take its place.", best.caution,
+                      best.caution.empty() ? "" : " ", seeds_sentence(best))};
+}
+
+Answer without_bottleneck(const ScaleReport& report, const SizeLimits& size) {
+  const double round_s = largest(report, ScaleMeasure::round_time_s);
+  const double computing = round_s > 0 ? std::min(1.0, largest(report, ScaleMeasure::compute_s) / round_s) : 0;
+  if (!size.only_faster_miners_help)
+    return {fmt::format("No change that was simulated makes {} {:.0f} % faster without losing work. The limit of this "
+                        "network is unknown.",
+                        plural(size.nodes, "node"), 100 * (study::kLeastGain - 1)),
+            ""};
+  const Remedy& faster = size.remedies.front();
+  return {fmt::format("No single limit holds this network back: with {}, computing takes {:.0f} % of each round. Only "
+                      "faster miners help.",
+                      plural(size.nodes, "node"), 100 * faster.time_share.value_or(computing)),
+          fmt::format("{} {}", effect_sentence(faster, size.nodes), seeds_sentence(faster))};
+}
+
+Answer of_largest_size(const ScaleReport& report, const SizeLimits& size) {
+  using experiment::Outcome;
+  if (!size.remedies.empty() && !size.only_faster_miners_help) return name_bottleneck(size);
+  if (!size.is_complete) return {"The search for the limit was interrupted, so the bottleneck is unknown.", ""};
+  const Outcome outcome = size.outcome.value_or(Outcome::cut_short);
+  if (size.remedies.empty() && outcome != Outcome::completed && outcome != Outcome::learned &&
+      outcome != Outcome::not_learned)
+    return {"There is no advice for a network that fails.", "`stakemine run` at this size says why it fails."};
+  return without_bottleneck(report, size);
+}
+
+// Releases up to 0.2.0 only removed whole limits.
+Answer without_search(const ScaleReport& report) {
+  const std::string basis = "The release that stored this study simulated no advice. Run scale again to get one.";
+  if (report.gains.empty() || report.gains.front().factor < study::kLeastGain)
+    return {"The bottleneck of this network is unknown.", basis};
+  const study::Gain& best = report.gains.front();
+  return {
+      fmt::format("{}. Without this limit, {} would be {} times as fast.",
+                  holds_back({std::string{study::name_of(best.limit)}}), nodes_text(report), factor_text(best.factor)),
+      basis};
 }
 
 }  // namespace
@@ -89,30 +144,14 @@ Answer answer_of(const ScaleReport& report) {
   const auto measure = static_cast<std::size_t>(ScaleMeasure::round_time_s);
   if (report.network.summary(report.network.cells.size() - 1, measure).count == 0)
     return {"The largest network was not simulated, so its bottleneck is unknown.", ""};
-  if (report.gains.empty())
-    return {"The network was not simulated without its limits, so its bottleneck is unknown.", ""};
-  const Gain& best = report.gains.front();
-  if (best.factor < kLeastFactor) return {without_bottleneck(report), ""};
-  const std::string nodes = nodes_text(report), factor = factor_text(best.factor);
-  const std::string advice =
-      " " + words_for(best.limit, report).advice + " Then run scale again: another limit may take its place.";
-  if (!best.interval)
-    return {name_bottleneck(report, best),
-            "One seed. The factor compares two simulations that differ only in this limit." + advice};
-  const std::string range = fmt::format("{} to {}", factor_text(best.interval->low), factor_text(best.interval->high));
-  if (best.interval->low <= 1)
-    return {
-        fmt::format(
-            "The bottleneck is uncertain, because the seeds differ too much: {} may be {} times as fast without {}.",
-            nodes, range, study::name_of(best.limit)),
-        "This is a 95 % interval. More seeds (--repetitions) make it shorter."};
-  return {
-      name_bottleneck(report, best),
-      range == fmt::format("{} to {}", factor, factor)
-          ? "The factor compares simulations that differ only in this limit, and is the same under every seed." + advice
-          : fmt::format("The factor compares simulations that differ only in this limit. It is the geometric mean over "
-                        "the seeds, and its 95 % interval is {}.{}",
-                        range, advice)};
+  const std::vector<SizeLimits>& sizes = report.search.sizes;
+  if (sizes.empty()) return without_search(report);
+  Answer answer = of_largest_size(report, sizes.front());
+  answer.basis = smaller_sizes_sentences(sizes) + answer.basis;
+  if (!sizes.front().is_complete && !sizes.front().remedies.empty())
+    answer.basis += " The search was interrupted, so there may be a better change.";
+  if (answer.basis.ends_with(' ')) answer.basis.pop_back();
+  return fit_headline({failure_sentence(sizes.front()), answer.text}, answer.basis);
 }
 
 }  // namespace stakemine::report

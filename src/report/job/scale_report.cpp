@@ -9,6 +9,7 @@
 #include "stakemine/report/scale_page.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <functional>
 #include <map>
 #include <set>
@@ -48,6 +49,47 @@ std::vector<std::optional<double>> costs_of(const TrialRecord& record, double no
   return costs;
 }
 
+// The mean speed-up is the mean work divided by the mean round, so that the two agree. A mean of quotients would be
+// larger. Its intervals follow from how far each seed moves the logarithm of this quotient (the delta method).
+void average_speed_ups_by_time(StudyResult& result, std::span<const std::uint64_t> sizes, std::uint64_t seed) {
+  using study::ScaleMeasure;
+  const auto work_of = [](const TrialRecord& record) {
+    return measure_of(record, ScaleMeasure::speed_up).value_or(0) *
+           measure_of(record, ScaleMeasure::round_time_s).value_or(0);
+  };
+  const auto summary = [&](std::uint64_t cell, ScaleMeasure measure) -> study::MeasureSummary& {
+    return result.summaries[cell * result.measures.size() + static_cast<std::size_t>(measure)];
+  };
+  std::vector<TrialRecord> effects = result.records;
+  std::erase_if(effects, [](const TrialRecord& record) { return !measure_of(record, ScaleMeasure::speed_up); });
+  std::vector<double> work(sizes.size());
+  for (const TrialRecord& record : effects) {
+    const std::uint64_t cell = result.trials[record.trial].cell;
+    work[cell] += work_of(record) / static_cast<double>(summary(cell, ScaleMeasure::speed_up).count);
+  }
+  for (TrialRecord& record : effects) {
+    const std::uint64_t cell = result.trials[record.trial].cell;
+    record.values = {work_of(record) / work[cell] - measure_of(record, ScaleMeasure::round_time_s).value_or(0) /
+                                                        summary(cell, ScaleMeasure::round_time_s).mean};
+  }
+  const auto spread = study::summarise_cells(result.trials, effects, sizes.size(), 1, std::nullopt, seed);
+  for (std::uint64_t cell = 0; cell < sizes.size(); ++cell) {
+    if (summary(cell, ScaleMeasure::speed_up).count < 2 || work[cell] <= 0) continue;
+    const auto replace = [&](study::MeasureSummary& measure, double mean) {
+      const auto around = [&](const std::optional<statistics::Interval>& log) -> std::optional<statistics::Interval> {
+        if (!log) return std::nullopt;
+        return statistics::Interval{mean * std::exp(log->low), mean * std::exp(log->high)};
+      };
+      measure.mean = mean;
+      measure.student = around(spread[cell].student);
+      measure.bootstrap = around(spread[cell].bootstrap);
+    };
+    const double speed_up = work[cell] / summary(cell, ScaleMeasure::round_time_s).mean;
+    replace(summary(cell, ScaleMeasure::speed_up), speed_up);
+    replace(summary(cell, ScaleMeasure::efficiency), speed_up / static_cast<double>(sizes[cell]));
+  }
+}
+
 // Uses only the trials with the first number of threads, renumbered: the network's results do not depend on threads.
 StudyResult network_result(const ScaleStudy& study, const std::vector<TrialRecord>& records) {
   StudyResult result;
@@ -71,6 +113,7 @@ StudyResult network_result(const ScaleStudy& study, const std::vector<TrialRecor
   }
   result.summaries = study::summarise_cells(result.trials, result.records, result.cells.size(), result.measures.size(),
                                             std::nullopt, study.base().seed);
+  average_speed_ups_by_time(result, study.sizes(), study.base().seed);
   return result;
 }
 
@@ -140,8 +183,18 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   report.rounds = study.base().rounds;
   report.seed = study.base().seed;
   report.fits = study::fit_scale(study, records);
-  report.whole = report.is_complete = records.size() == study.trial_count();
+  report.search = study::found_limits(study, records);
+  std::erase_if(records, [&](const TrialRecord& record) { return record.trial >= study.trial_count(); });
+  // 0.1.0 ran only the grid. A later study with all its trials of the grid has a search.
+  const bool is_only_grid = report.search.sizes.empty() && records.size() == study.grid_trials();
+  report.is_complete = is_only_grid || (records.size() == study.trial_count() && report.search.is_complete());
+  report.whole = report.is_complete;
   report.gains = study::gains_without_limits(study, records);
+  report.limits = named_gains(report.gains);
+  if (!report.search.sizes.empty())
+    for (const study::LimitGain& gain : report.search.sizes.front().gains) report.limits.push_back(gain);
+  std::ranges::stable_sort(report.limits, std::greater<>{},
+                           [](const study::LimitGain& gain) { return gain.factor.value; });
   std::erase_if(records, [&](const TrialRecord& record) { return record.trial >= study.grid_trials(); });
   report.diverged = diverged_sizes(study, records);
   report.network = network_result(study, records);
@@ -167,18 +220,6 @@ void write_scale_fits_csv(std::ostream& out, const ScaleFits& fits) {
     rows.add("serial_share", law->serial_share);
   } else {
     unsupported(csv, "amdahl", fits.amdahl.why_not);
-  }
-}
-
-void write_gains_csv(std::ostream& out, const std::vector<study::Gain>& gains) {
-  CsvWriter csv{out};
-  csv.header({"without", "times_as_fast", "low", "high"});
-  for (const study::Gain& gain : gains) {
-    csv.cell(study::name_of(gain.limit));
-    csv.cell(gain.factor);
-    gain.interval ? csv.cell(gain.interval->low) : csv.cell("");
-    gain.interval ? csv.cell(gain.interval->high) : csv.cell("");
-    csv.end_row();
   }
 }
 
@@ -247,6 +288,15 @@ study::ScaleOptions read_scale_options(const std::filesystem::path& file) {
   return {std::move(stored.nodes), std::move(stored.threads), stored.repetitions};
 }
 
+void begin_scale_files(const StudyDirectory& directory, const ScaleStudy& study, std::string_view resolved_config,
+                       const Manifest& manifest) {
+  if (std::error_code ignored; std::filesystem::exists(directory.path() / "manifest.json", ignored)) return;
+  Manifest begun = manifest;
+  begun.files.push_back(directory.write("scale.json", [&](std::ostream& out) { write_scale_options(out, study); }));
+  begun.files.push_back(directory.write("config.json", [&](std::ostream& out) { out << resolved_config; }));
+  directory.write("manifest.json", [&](std::ostream& out) { write_manifest(out, begun); });
+}
+
 void write_scale_files(const StudyDirectory& directory, const ScaleStudy& study, const ScaleReport& report,
                        std::string_view resolved_config, const Manifest& manifest) {
   Manifest whole = manifest;
@@ -257,7 +307,8 @@ void write_scale_files(const StudyDirectory& directory, const ScaleStudy& study,
   write("config.json", [&](std::ostream& out) { out << resolved_config; });
   write("scale.csv", [&](std::ostream& out) { write_trials_csv(out, report.network); });
   write("summary.csv", [&](std::ostream& out) { write_summary_csv(out, report.network); });
-  write("limits.csv", [&](std::ostream& out) { write_gains_csv(out, report.gains); });
+  write("limits.csv", [&](std::ostream& out) { write_limits_csv(out, report); });
+  for (NamedHash& file : write_scale_advice(directory, study, report.search)) whole.files.push_back(std::move(file));
   write("fits.csv", [&](std::ostream& out) { write_scale_fits_csv(out, report.fits); });
   write("times.csv", [&](std::ostream& out) { write_times_csv(out, report.simulator); });
   write("times_summary.csv", [&](std::ostream& out) { write_summary_csv(out, report.simulator); });

@@ -2,13 +2,13 @@
 // Fills the page of `stakemine scale`.
 'use strict';
 
-const {nodes, network, simulator, fits, gains} = data;
+const {nodes, network, simulator, fits, gains, advice} = data;
 const nodeCount = (n) => `${count(n)} ${n === 1 ? 'node' : 'nodes'}`;
 const axisCount = (n) => n >= 1e6 ? `${significant(n / 1e6)}M` : n >= 1e3 ? `${significant(n / 1e3)}k` : significant(n);
 const ofNetwork = (measure) => nodes.map((x, i) => ({x, y: finite(network[measure].mean[i]), low: finite(network[measure].low[i]), high: finite(network[measure].high[i])}));
 const known = (points) => points.filter((p) => p.y !== null);
 const largest = nodes[nodes.length - 1];
-const speedUps = known(ofNetwork('speed_up'));
+const speedUps = known(ofNetwork('speed_up')).filter(({y}) => y > 0);  // a logarithmic axis has no 0
 
 // The numbers of nodes at which fitted curves are drawn: enough of them to look smooth.
 function grid() {
@@ -44,21 +44,25 @@ function addCards() {
   if (finite(cost) !== null) addCard('Cost of the simulation', duration(cost * 1e-9), `of real time per miner and round, with ${nodeCount(largest)}`);
 }
 
-// What the largest network would gain without each of its limits.
+// The simulated changes for each size, and what the largest network would gain without each of its limits.
 function addLimits() {
+  if (!gains.length && !advice.length) return;
+  addPart('limits', 'What limits the speed', 'Each row compares simulations that differ only in one change. advice.json has the configs to repeat them.');
+  if (advice.length) byId('limits-tables').append(table({caption: 'The limit at each size', rows: advice, columns: [{head: 'Nodes', cell: (row) => count(row.nodes)},
+    {head: 'Limit', cell: (row) => row.limit}, {head: 'Times as fast', number: true, cell: (row) => row.factor}, {head: 'Change', cell: (row) => row.change && element('code', {}, row.change)}]}));
   if (!gains.length) return;
-  addPart('limits', 'What limits the speed', `Each row is a simulation of the same network with ${nodeCount(largest)} in which one limit is removed.`);
   const most = Math.max(...gains.map(({factor}) => factor.value));
-  const text = ({value, low, high}) => `${significant(value)}${low < high ? ` [${significant(low)}, ${significant(high)}]` : ''}`;
-  byId('limits-tables').append(table({label: 'Speed without each limit', rows: gains, columns: [{head: 'Without', cell: (row) => row.without},
-    {head: 'Rounds are … times as fast', cell: ({factor}) => bar(text(factor), factor.value / most, 'run')}]}));
+  const text = ({value, low, high}) => `${significant(value)}${significant(low) !== significant(high) ? ` [${significant(low)}, ${significant(high)}]` : ''}`;
+  // A bar shows the gain beyond a factor of 1, and only one that matters.
+  byId('limits-tables').append(table({caption: `${nodeCount(largest)} with one limit removed completely`, rows: gains, columns: [{head: 'Without', cell: (row) => row.without},
+    {head: 'Times as fast', cell: ({factor}) => factor.value < 1.1 ? text(factor) : bar(text(factor), (factor.value - 1) / (most - 1), 'run')}]}));
 }
 
 function addNetwork() {
   const id = addPart('network', 'The simulated network', data.kind_text);
   if (speedUps.length) {
-    const series = [{name: 'simulated', colour: 'run', dash: 'solid', points: ofNetwork('speed_up')}, ...lawCurves()];
-    const limit = known(ofNetwork('hub_limit_speed_up')).map(({x, y}) => ({x, y}));
+    const series = [{name: 'simulated', colour: 'run', dash: 'solid', points: speedUps}, ...lawCurves()];
+    const limit = known(ofNetwork('hub_limit_speed_up')).filter(({y}) => y > 0).map(({x, y}) => ({x, y}));
     if (limit.length > 1) series.push({name: 'limit set by the coordinator’s link', colour: 'fifth', dash: 'long', symbol: 'none', points: limit});
     series.push({name: 'linear', colour: 'soft', dash: 'mixed', symbol: 'none', points: grid().map((x) => ({x, y: x}))});
     const ends = [speedUps[0], speedUps[speedUps.length - 1]];
@@ -67,7 +71,7 @@ function addNetwork() {
       option: (colours) => pointsOption(colours, {series, xName: 'nodes', logX: true, logY: true, writeX: axisCount, writeY: (y) => significant(y), xTitle: (x) => nodeCount(Math.round(x))})});
   }
   const times = known(ofNetwork('round_time_s'));
-  addChart(id, {title: 'Duration of a round', gist: `${duration(times[0].y)} with ${nodeCount(times[0].x)}, ${duration(times[times.length - 1].y)} with ${nodeCount(largest)}, in simulated time.`,
+  addChart(id, {title: 'Duration of a round', gist: `${duration(times[0].y)} with ${nodeCount(times[0].x)}, ${duration(times.at(-1).y)} with ${nodeCount(times.at(-1).x)}, in simulated time.`,
     option: (colours) => pointsOption(colours, {series: [{name: 'duration', colour: 'run', points: ofNetwork('round_time_s')}], xName: 'nodes', logX: true, logY: true,
       writeX: axisCount, writeY: duration, xTitle: (x) => nodeCount(x)})});
   addParts(id);
@@ -75,7 +79,7 @@ function addNetwork() {
 }
 
 function addParts(id) {
-  const parts = [['computing', 'compute_s', 'run'], ['the miner’s link', 'transfer_s', 'good'], ['the coordinator’s link, waiting for it included', 'hub_s', 'bad']]
+  const parts = [['computing', 'compute_s', 'run'], ['the miner’s link', 'transfer_s', 'good'], ['the rest, such as shared links, validators and time limits', 'hub_s', 'bad']]
       .map(([name, measure, colour]) => ({name, colour, symbol: 'rect', times: nodes.map((_, i) => network[measure].mean[i] || 0)}));
   const whole = nodes.map((_, i) => parts.reduce((sum, part) => sum + part.times[i], 0) || 1);
   for (const part of parts) part.values = part.times.map((t, i) => t / whole[i]);
@@ -125,7 +129,7 @@ function addTables() {
     {head: 'Nodes', number: true, cell: (i) => count(nodes[i]), by: (i) => nodes[i]}, {head: 'Seeds', number: true, wide: true, cell: (i) => count(network.round_time_s.count[i]), by: (i) => network.round_time_s.count[i]},
     column('Duration of a round', 'round_time_s', duration, false), column('Speed-up', 'speed_up', (x) => significant(x), false), column('Efficiency', 'efficiency', finePercent),
     column('Messages', 'messages', (x) => count(Math.round(x))), column('Bytes', 'bytes', (x) => bytes(Math.round(x))), column('Participants', 'participants', (x) => count(Math.round(x))),
-    column('Computing', 'compute_s', duration), column('Miner’s link', 'transfer_s', duration), column('Coordinator’s link', 'hub_s', duration)]}));
+    column('Computing', 'compute_s', duration), column('Miner’s link', 'transfer_s', duration), column('The rest', 'hub_s', duration)]}));
   const rows = simulator.flatMap((run) => nodes.map((_, i) => ({run, i})));
   const cost = (head, measure, write, wide = true) => ({head, number: true, wide, by: ({run, i}) => finite(run.measures[measure].mean[i]),
     cell: ({run, i}) => finite(run.measures[measure].mean[i]) === null ? '–' : write(run.measures[measure].mean[i])});
@@ -149,8 +153,10 @@ function addTables() {
 fillHead({title: data.title, kicker: ['node-count scaling', `seed ${data.seed}`], story: data.story, notice: data.notice});
 addCards();
 addLimits();
-addNetwork();
-addSimulator();
+if (known(ofNetwork('round_time_s')).length) {
+  addNetwork();
+  addSimulator();
+}
 addTables();
 fillStudyConfig('The configuration of the study, default values included');
 footLine('All results except the real times depend only on configuration and seed: another run with the same build gives the same scale.csv, with any number of threads.');

@@ -8,6 +8,7 @@
 
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
+#include "report/text/limit_words.hpp"
 
 #include <sstream>
 
@@ -97,15 +98,26 @@ void write_fits(JsonTextWriter& json, const ScaleReport& report) {
   json.end_object();
 }
 
-void write_gains(JsonTextWriter& json, const std::vector<study::Gain>& gains) {
+void write_limits(JsonTextWriter& json, const ScaleReport& report) {
   JsonMembers members{json};
   json.key("gains");
   json.begin_array();
-  for (const study::Gain& gain : gains) {
+  for (const auto& [limit, factor] : report.limits) {
     json.begin_object();
-    members.text("without", study::name_of(gain.limit));
+    members.text("without", limit);
     write_estimate(json, "factor",
-                   {gain.factor, gain.interval.value_or(statistics::Interval{gain.factor, gain.factor})});
+                   {factor.value, factor.interval.value_or(statistics::Interval{factor.value, factor.value})});
+    json.end_object();
+  }
+  json.end_array();
+  json.key("advice");
+  json.begin_array();
+  for (const AdviceRow& row : advice_rows(report.search)) {
+    json.begin_object();
+    members.count("nodes", row.nodes);
+    members.text("factor", row.factor);
+    members.text("limit", row.limit);
+    members.text("change", row.change);
     json.end_object();
   }
   json.end_array();
@@ -159,7 +171,7 @@ void render_scale_page(std::ostream& out, const ScaleReport& report, std::string
     json.end_object();
   }
   json.end_array();
-  write_gains(json, report.gains);
+  write_limits(json, report);
   write_fits(json, report);
   write_page_config(json, resolved_config);
   write_page_origin(json, manifest);

@@ -2,6 +2,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/stored_files.hpp"
 #include "stakemine/report/wording.hpp"
+#include "stakemine/study/limit_search.hpp"
 
 #include <algorithm>
 
@@ -15,6 +16,7 @@ std::string describe_damage(const std::filesystem::path& journal, const study::D
   constexpr std::size_t kMostNamedFiles = 5;
   std::vector<bool> has_result(study.trial_count());
   for (const study::TrialRecord& record : records) {
+    if (study::is_search_trial(record.trial)) continue;
     if (record.trial >= has_result.size())
       throw UserError(
           fmt::format("{}: contains a result of run {}, but the study has only {}; start again with --force",

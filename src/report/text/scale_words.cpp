@@ -35,8 +35,13 @@ std::string as_count(double value) {
 std::string as_bytes(double value) {
   return format_bytes(static_cast<std::uint64_t>(std::llround(std::max(0.0, value))));
 }
+// Three digits, or a whole number; never a power of ten.
+std::string as_figure(double value) {
+  return value >= 999.5 ? as_count(value) : format_significant(value);
+}
 std::string as_share(double value) {
-  return fmt::format("{:.3g} %", 100 * value);
+  if (value > 0 && value < 1e-5) return "<0.001 %";
+  return as_figure(100 * value) + " %";
 }
 std::string as_rate(double value) {
   return value >= 1e6 ? fmt::format("{:.3g} M/s", value / 1e6) : fmt::format("{:.3g} k/s", value / 1e3);
@@ -51,7 +56,7 @@ std::string with_interval(const Estimate& estimate, std::string (*write)(double)
   return fmt::format("{} [{}, {}]", write(estimate.value), end(estimate.interval.low), end(estimate.interval.high));
 }
 
-constexpr const char* kLine = "{:>9} {:>7} {:>10} {:>10} {:>8} {:>8} {:>11} {:>9} {:>9} {:>10} {:>9} {:>9}\n";
+constexpr const char* kLine = "{:>9} {:>7} {:>11} {:>10} {:>9} {:>9} {:>11} {:>9} {:>11} {:>10} {:>9} {:>9}\n";
 
 std::string describe_growth(const std::string& threads, const statistics::Fitted<statistics::PowerLaw>& fit) {
   const std::string subject = fmt::format("The real time of a simulation on {}",
@@ -76,7 +81,7 @@ std::string scale_table_line(const ScaleReport& report, std::uint64_t cell) {
   const auto& names = report.simulator.cells[cell];
   return fmt::format(fmt::runtime(kLine), as_count(std::stod(names[0])), names[1],
                      words(network(ScaleMeasure::round_time_s), format_duration),
-                     words(network(ScaleMeasure::speed_up), format_significant),
+                     words(network(ScaleMeasure::speed_up), as_figure),
                      words(network(ScaleMeasure::efficiency), as_share), words(hub, as_share),
                      words(network(ScaleMeasure::messages), as_count), words(network(ScaleMeasure::bytes), as_bytes),
                      words(cost_mean(report, cell, 0), format_duration), words(cost_mean(report, cell, 3), as_rate),

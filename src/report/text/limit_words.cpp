@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/text/limit_words.hpp"
+
+#include "stakemine/report/advice.hpp"
+#include "stakemine/report/scale_report.hpp"
+#include "stakemine/report/wording.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+std::string printed_change(const study::Remedy& remedy) {
+  constexpr std::size_t kMostFields = 12;
+  if (remedy.set.size() <= kMostFields) return set_arguments(remedy.set);
+  return fmt::format("{}: see {}", plural(remedy.set.size(), "field"), kAdviceName);
+}
+
+}  // namespace
+
+std::string factor_text(double factor) {
+  if (factor >= 999.5 && factor < 1e18) return format_count(static_cast<std::uint64_t>(std::llround(factor)));
+  return factor < 0.995 ? format_significant(factor) : fmt::format("{:.{}f}", factor, factor < 9.95 ? 1 : 0);
+}
+
+std::string limits_text(const std::vector<std::string>& limits) {
+  std::string text;
+  for (const std::string& limit : limits) {
+    if (!text.empty()) text += &limit == &limits.back() ? " and " : ", ";
+    text += limit;
+  }
+  return text;
+}
+
+double first_seed_factor(const study::Remedy& remedy) {
+  return std::max(remedy.before, remedy.after) / std::min(remedy.before, remedy.after);
+}
+
+std::vector<AdviceRow> advice_rows(const study::LimitSearch& search) {
+  std::vector<AdviceRow> rows;
+  for (const study::SizeLimits& size : search.sizes) {
+    if (size.remedies.empty()) rows.push_back({size.nodes, "–", size.is_complete ? "none found" : "unknown", ""});
+    for (const study::Remedy& remedy : size.remedies)
+      rows.push_back({size.nodes, remedy.factor ? factor_text(remedy.factor->value) : "–",
+                      size.only_faster_miners_help ? "computing" : limits_text(remedy.limits), printed_change(remedy)});
+  }
+  return rows;
+}
+
+std::string limits_table(const ScaleReport& report) {
+  const std::vector<AdviceRow> rows = advice_rows(report.search);
+  std::size_t width = 0;
+  for (const AdviceRow& row : rows) width = std::max(width, row.limit.size());
+  std::string text;
+  const auto add = [&](const std::string& nodes, const AdviceRow& row) {
+    text += fmt::format("{:>10} {:>14}  {:<{}}  {}", nodes, row.factor, row.limit, width, row.change);
+    text.erase(text.find_last_not_of(' ') + 1);
+    text += '\n';
+  };
+  if (!rows.empty()) add("nodes", {0, "times as fast", "limit", "simulated change"});
+  for (const AdviceRow& row : rows) add(format_count(row.nodes), row);
+  if (report.limits.empty()) return text;
+  text += fmt::format("\nWith {} and one limit removed completely:\n",
+                      plural(std::stoull(report.network.cells.back()[0]), "node"));
+  for (const study::LimitGain& gain : report.limits)
+    text += fmt::format("{:>10.2f} times as fast without {}\n", gain.factor.value, gain.limit);
+  if (report.limits.back().factor.value < 0.995) text += "A factor below 1 means slower.\n";
+  return text;
+}
+
+}  // namespace stakemine::report

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Words for the limits that `scale` has found, which the terminal and the page share.
+#pragma once
+
+#include "stakemine/study/limit_search.hpp"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace stakemine::report {
+
+/// "11", "3.2", "1,200"
+[[nodiscard]] std::string factor_text(double factor);
+/// "latency", "faults and latency"
+[[nodiscard]] std::string limits_text(const std::vector<std::string>& limits);
+/// How many times as fast a replay of the remedy is. Requires a remedy with a factor.
+[[nodiscard]] double first_seed_factor(const study::Remedy& remedy);
+
+/// A row of the table of advice.
+struct AdviceRow {
+  std::uint64_t nodes = 0;
+  std::string factor, limit, change;
+};
+/// A row for each remedy, and one for each size without a remedy; the largest size first.
+[[nodiscard]] std::vector<AdviceRow> advice_rows(const study::LimitSearch& search);
+
+}  // namespace stakemine::report

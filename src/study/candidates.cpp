@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/candidates.hpp"
+
+#include "stakemine/config/description.hpp"
+#include "stakemine/config/quantity.hpp"
+#include "stakemine/statistics/statistics.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <cstdlib>
+#include <map>
+
+#include <fmt/core.h>
+
+namespace stakemine::study {
+namespace {
+
+using ReliefKind = config::Relief::Kind;
+
+constexpr double kHighestRate_bps = 1e15, kHighestSpeed_flops = 1e18, kShortestTime_s = 1e-9;
+
+// The number of a field; for a distribution, the median of a sample with three digits.
+double typical_value(const config::Value& value, const config::FieldOptions& options) {
+  constexpr std::uint64_t kDraws = 255;
+  config::Reader reader{"", ""};
+  config::Quantity quantity;
+  config::Codec<config::Quantity>::read(quantity, value, options, reader);
+  reader.throw_if_errors();
+  if (quantity.is_constant()) return quantity.constant();
+  const auto distribution = quantity.make();
+  const std::uint64_t length = distribution->length().value_or(kDraws), draws = std::min(length, kDraws);
+  std::vector<double> sample;
+  for (std::uint64_t draw = 0; draw < draws; ++draw) {
+    KeyedRandom random{0, Purpose::bootstrap, draw};
+    sample.push_back(distribution->sample(draw * length / draws, random));
+  }
+  return sample.empty() ? 0 : std::strtod(fmt::format("{:.3g}", statistics::median(sample)).c_str(), nullptr);
+}
+
+config::Value switched_value(const config::Relief& relief) {
+  return config::Override::parse(fmt::format("/field={}", relief.value)).value;
+}
+
+bool is_switched_already(const config::Value& value, const config::Relief& relief) {
+  const config::Value wanted = switched_value(relief);
+  if (wanted.is_number()) return value.is_number() && value.number() == wanted.number();
+  const config::Value& name = value.find("type") != nullptr ? *value.find("type") : value;
+  return name.is_string() && name.string() == relief.value;
+}
+
+// Visits a resolved config beside its descriptions.
+class CandidateFinder {
+ public:
+  explicit CandidateFinder(experiment::ExperimentConfig config) : miners_(static_cast<double>(config.miner_count())) {
+    if (!config.task.make()->miners_hold_data()) config.allocation = config.allocation_or_default();
+    // There may be a million groups, so only one at a time becomes a document.
+    const std::vector<experiment::MinerGroup> groups = std::exchange(config.miners, {});
+    visit_struct(config);
+    for (std::size_t index = 0; index < groups.size(); ++index) {
+      path_ = {"miners", std::to_string(index)};
+      if (groups[index].nodes() > 0) visit_struct(groups[index]);
+    }
+  }
+
+  Candidates take_candidates() {
+    std::map<const config::FieldOptions*, double> best;
+    for (const Candidate& peer : peers_) best[peer.field] = std::max(best[peer.field], peer.current);
+    for (Candidate& peer : peers_) {
+      peer.target = best[peer.field];
+      if (peer.is_drawn || peer.current < peer.target) found_.push_back(std::move(peer));
+    }
+    return std::move(found_);
+  }
+
+  Candidates take_speeds(double factor) {
+    Candidates speeds;
+    for (Candidate& peer : peers_) {
+      if (peer.field->dimension != config::Dimension::speed || peer.current <= 0) continue;
+      peer.target = round_number(step_at_most(factor * peer.current));
+      speeds.push_back(std::move(peer));
+    }
+    return speeds;
+  }
+
+ private:
+  template <class Struct>
+  void visit_struct(const Struct& object) {
+    config::ValueBuilder builder;
+    Struct::description().write(&object, builder);
+    visit_object(Struct::description(), builder.take());
+  }
+
+  void visit_object(const config::ObjectDescription& description, const config::Value& object) {
+    if (const config::FamilyBase* family = description.inline_choice().family) visit_member(*family, object);
+    for (const auto& field : description.fields()) {
+      const config::Value* value = object.find(field->name());
+      if (value == nullptr || value->is_null()) continue;
+      path_.push_back(field->name());
+      visit_field(*field, *value);
+      path_.pop_back();
+    }
+  }
+
+  void visit_member(const config::FamilyBase& family, const config::Value& object) {
+    const config::Value* type = object.find("type");
+    const std::size_t index = type != nullptr ? family.index_of(type->string()) : family.size();
+    if (index < family.size()) visit_object(*family.info(index).options, object);
+  }
+
+  void visit_field(const config::Field& field, const config::Value& value) {
+    const config::FieldOptions& options = field.options();
+    const ReliefKind kind = options.relief.kind;
+    if (kind == ReliefKind::none) return;
+    if (kind == ReliefKind::loses_element) {
+      const auto list = std::make_shared<const config::Value>(value);
+      for (std::size_t index = 0; index < value.array().size(); ++index)
+        found_.push_back({.path = path_, .field = &options, .list = list, .element = index});
+    } else if (value.is_array()) {
+      for (std::size_t index = 0; index < value.array().size(); ++index) {
+        path_.push_back(std::to_string(index));
+        visit_field(field, value.array()[index]);
+        path_.pop_back();
+      }
+    } else if (kind == ReliefKind::becomes) {
+      if (!is_switched_already(value, options.relief)) found_.push_back({.path = path_, .field = &options});
+    } else if (kind != ReliefKind::unstated) {
+      add_number(options, value);
+    } else if (field.nested() != nullptr) {
+      visit_object(*field.nested(), value);
+    } else if (field.family() != nullptr) {
+      visit_member(*field.family(), value);
+    }
+  }
+
+  void add_number(const config::FieldOptions& options, const config::Value& value) {
+    const double current = typical_value(value, options);
+    Candidate candidate{
+        .path = path_, .field = &options, .current = current, .target = current, .is_drawn = value.is_object()};
+    const ReliefKind kind = options.relief.kind;
+    if (kind == ReliefKind::catches_up) {
+      peers_.push_back(std::move(candidate));
+      return;
+    }
+    if (kind == ReliefKind::one_per_miner) candidate.target = std::max(current, miners_);
+    if (kind == ReliefKind::falls)
+      candidate.target =
+          std::max(options.range.minimum, candidate.is_drawn ? kShortestTime_s : std::min(current, kShortestTime_s));
+    if (kind == ReliefKind::rises)
+      candidate.target =
+          std::max(current, options.dimension == config::Dimension::speed ? kHighestSpeed_flops : kHighestRate_bps);
+    if (candidate.target != current || candidate.is_drawn || kind == ReliefKind::shortens)
+      found_.push_back(std::move(candidate));
+  }
+
+  double miners_;
+  std::vector<std::string> path_;
+  Candidates found_;
+  Candidates peers_;  // their targets depend on the other groups
+};
+
+// Without a space, a value needs no quotes in a shell.
+config::Value target_value(const Candidate& candidate) {
+  if (candidate.kind() == ReliefKind::becomes) return switched_value(candidate.field->relief);
+  if (candidate.field->dimension == config::Dimension::none) return static_cast<std::uint64_t>(candidate.target);
+  std::string text = config::format_quantity(candidate.target, candidate.field->dimension);
+  std::erase(text, ' ');
+  return text;
+}
+
+config::Override without_elements(const Candidate& first, std::span<const Candidate> candidates) {
+  config::Value::Array rest;
+  for (std::size_t index = 0; index < first.list->array().size(); ++index) {
+    const auto removes_it = [&](const Candidate& one) { return one.list == first.list && one.element == index; };
+    if (std::ranges::none_of(candidates, removes_it)) rest.push_back(first.list->array()[index]);
+  }
+  return {first.path, std::move(rest)};
+}
+
+}  // namespace
+
+Candidates candidates_of(const experiment::ExperimentConfig& config) {
+  return CandidateFinder{config}.take_candidates();
+}
+
+Candidates faster_miners(const experiment::ExperimentConfig& config) {
+  return CandidateFinder{config}.take_speeds(1000);
+}
+
+Candidates of_limit(std::span<const Candidate> candidates, std::string_view limit) {
+  Candidates chosen;
+  for (const Candidate& candidate : candidates)
+    if (candidate.limit() == limit) chosen.push_back(candidate);
+  return chosen;
+}
+
+double round_number(int step) {
+  constexpr std::array kDigits{"1", "1.25", "1.6", "2", "2.5", "3.2", "4", "5", "6.4", "8"};
+  const int place = (step % 10 + 10) % 10;
+  // A number that is read from its digits is also written with them.
+  return std::strtod(fmt::format("{}e{}", kDigits.at(static_cast<std::size_t>(place)), (step - place) / 10).c_str(),
+                     nullptr);
+}
+
+int step_at_most(double value) {
+  int step = static_cast<int>(std::floor(10 * std::log10(value))) + 2;
+  while (round_number(step) > value) --step;
+  return step;
+}
+
+Candidates moderated(Candidates candidates, double factor) {
+  for (Candidate& candidate : candidates) {
+    if (candidate.current <= 0 || candidate.field->dimension == config::Dimension::none) continue;
+    if (candidate.target < candidate.current) {
+      candidate.target = std::max(candidate.target, round_number(step_at_most(candidate.current / factor)));
+    } else if (const double wanted = candidate.current * factor; wanted < candidate.target) {
+      const int step = step_at_most(wanted);
+      candidate.target = std::min(candidate.target, round_number(round_number(step) < wanted ? step + 1 : step));
+    }
+  }
+  return candidates;
+}
+
+std::pair<std::size_t, double> size_of(std::span<const Candidate> candidates) {
+  constexpr double kSwitch = 100;
+  double distance = 0;
+  for (const Candidate& candidate : candidates) {
+    const bool moves = candidate.current > 0 && candidate.target != candidate.current;
+    distance += moves ? std::abs(std::log(candidate.target / candidate.current)) : kSwitch;
+  }
+  return {candidates.size(), distance};
+}
+
+std::vector<config::Override> overrides_of(std::span<const Candidate> candidates) {
+  std::vector<config::Override> overrides;
+  std::vector<const config::Value*> lists;
+  for (const Candidate& candidate : candidates) {
+    if (candidate.list == nullptr) {
+      overrides.push_back({candidate.path, target_value(candidate)});
+    } else if (std::ranges::find(lists, candidate.list.get()) == lists.end()) {
+      lists.push_back(candidate.list.get());
+      overrides.push_back(without_elements(candidate, candidates));
+    }
+  }
+  return overrides;
+}
+
+experiment::ExperimentConfig with_overrides(experiment::ExperimentConfig base,
+                                            const std::vector<config::Override>& overrides) {
+  base.aggregation.share_is_assumed = false;  // the resolved text states the share
+  return experiment::edit_config(base, overrides);
+}
+
+}  // namespace stakemine::study

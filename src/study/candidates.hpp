@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The changes of a config that may make it faster. They follow from the descriptions of its fields
+/// (config/relief.hpp); nothing here knows a field by name.
+#pragma once
+
+#include "stakemine/config/reader.hpp"
+#include "stakemine/experiment/config.hpp"
+
+#include <cstddef>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace stakemine::study {
+
+/// A change of one field.
+struct Candidate {
+  std::vector<std::string> path;
+  const config::FieldOptions* field = nullptr;
+  /// For a number: its value (the median, if it is drawn), and the value that replaces it.
+  double current = 0, target = 0;
+  bool is_drawn = false;
+  /// For an element that is removed: its list and its index.
+  std::shared_ptr<const config::Value> list = nullptr;
+  std::size_t element = 0;
+
+  [[nodiscard]] config::Relief::Kind kind() const { return field->relief.kind; }
+  [[nodiscard]] std::string_view limit() const { return field->relief.limit; }
+};
+using Candidates = std::vector<Candidate>;
+
+/// All candidates of a config, in the order of its fields, each with the furthest target: 1 ns, or 10^15 bit/s. A time
+/// limit keeps its value as the target, because only a simulation can tell how short it may be.
+[[nodiscard]] Candidates candidates_of(const experiment::ExperimentConfig& config);
+/// The speeds of all groups of miners, each with a target of 1,000 times its value.
+[[nodiscard]] Candidates faster_miners(const experiment::ExperimentConfig& config);
+[[nodiscard]] Candidates of_limit(std::span<const Candidate> candidates, std::string_view limit);
+
+/// The same candidates with round targets that change each number by at least `factor`, but go no further than before.
+[[nodiscard]] Candidates moderated(Candidates candidates, double factor);
+/// Ten round numbers for each power of ten: 1 at step 0, 1.25 at step 1, 10 at step 10.
+[[nodiscard]] double round_number(int step);
+/// The last step whose number is at most `value`, which is positive.
+[[nodiscard]] int step_at_most(double value);
+
+/// Orders changes by size: by the number of fields, then by how far their numbers move. A switch moves furthest.
+[[nodiscard]] std::pair<std::size_t, double> size_of(std::span<const Candidate> candidates);
+
+/// The values for `--set`.
+[[nodiscard]] std::vector<config::Override> overrides_of(std::span<const Candidate> candidates);
+/// The config that `--set` makes of the resolved text of `base`. \throws UserError if it is not legal.
+[[nodiscard]] experiment::ExperimentConfig with_overrides(experiment::ExperimentConfig base,
+                                                          const std::vector<config::Override>& overrides);
+
+}  // namespace stakemine::study

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/change_judge.hpp"
+
+#include "stakemine/core/assert.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+namespace stakemine::study {
+namespace {
+
+// Faults and quorums hit other updates if the timing changes, so the work of two runs differs by chance.
+constexpr double kSameWork = 0.05, kLeastWorkKept = 0.9;
+constexpr double kWorkRounding = 1e-9;
+
+// Whether the speed-up describes the change, and not the time. It does if the work differs and the median speed, which
+// is its unit, stays.
+bool is_told_by_speed_up(const Probe& before, const Probe& after) {
+  if (!before.speed_up || !after.speed_up || after.work <= 0) return false;
+  if (before.work <= 0) return true;
+  const double units = (*after.speed_up * after.time_s / after.work) / (*before.speed_up * before.time_s / before.work);
+  return std::abs(after.work / before.work - 1) > kSameWork && std::abs(units - 1) < kSameWork;
+}
+
+double times_as_fast(const Probe& before, const Probe& after) {
+  constexpr double kStalledSpeedUp = 1e-12;
+  if (is_told_by_speed_up(before, after))
+    return after.speed_up.value_or(0) / std::max(before.speed_up.value_or(0), kStalledSpeedUp);
+  return after.time_s > 0 ? before.time_s / after.time_s : 0;
+}
+
+// A few rounds may be too few to learn anything. That is no reason against a change which does not cause it.
+bool has_not_failed(const Probe& before, const Probe& after) {
+  using experiment::Outcome;
+  if (after.outcome == Outcome::not_learned) return before.outcome != Outcome::learned;
+  return after.outcome == Outcome::learned || after.outcome == Outcome::completed;
+}
+
+bool keeps_everything(const Probe& before, const Probe& after) {
+  return after.work >= before.work * (1 - kWorkRounding) && after.decisions >= before.decisions * (1 - kWorkRounding);
+}
+
+}  // namespace
+
+std::optional<Probe> ChangeJudge::run(const Candidates& change, std::uint64_t seed) {
+  return probes_.run(nodes_, seed, overrides_of(change));
+}
+
+double ChangeJudge::gain(const Candidates& change) {
+  const std::optional<Probe> after = run(change, 0);
+  if (!after || !has_not_failed(base_, *after) || after->work <= 0) return 0;
+  const bool moves_time_limit = std::ranges::any_of(
+      change, [](const Candidate& candidate) { return candidate.kind() == config::Relief::Kind::shortens; });
+  const bool keeps_work =
+      moves_time_limit ? keeps_everything(base_, *after) : after->work >= kLeastWorkKept * base_.work;
+  return keeps_work ? times_as_fast(base_, *after) : 0;
+}
+
+std::optional<SpeedFactor> ChangeJudge::factor(const Candidates& change) {
+  if (is_stalled()) return std::nullopt;
+  std::vector<double> factors;
+  for (std::uint64_t seed = 0; seed < seeds_; ++seed) {
+    const std::optional<Probe> before = run({}, seed), after = before ? run(change, seed) : std::nullopt;
+    if (!before || !after || before->work <= 0 || after->work <= 0) continue;
+    if (const double times = times_as_fast(*before, *after); times > 0) factors.push_back(times);
+  }
+  if (factors.empty()) return std::nullopt;
+  if (factors.size() == 1) return SpeedFactor{factors.front()};
+  for (double& times : factors) times = std::log(times);
+  SpeedFactor mean{std::exp(statistics::mean(factors)), statistics::student_interval(factors)};
+  if (mean.interval) mean.interval = {std::exp(mean.interval->low), std::exp(mean.interval->high)};
+  return mean;
+}
+
+bool ChangeJudge::loses_nothing(const Candidate& time_limit, std::uint64_t seed) {
+  const std::optional<Probe> before = run({}, seed);
+  if (!before) return true;
+  const std::optional<Probe> after = run({time_limit}, seed);
+  return after && keeps_everything(*before, *after);
+}
+
+std::optional<Candidate> ChangeJudge::tuned(Candidate time_limit) {
+  constexpr int kMostSteps = 64;  // of round_number()
+  if (is_stalled()) return lengthened(std::move(time_limit));
+  const auto at = [&](int step) -> const Candidate& {
+    time_limit.target = round_number(step);
+    return time_limit;
+  };
+  const int first = step_at_most(0.9 * time_limit.current);
+  if (gain({at(first)}) <= 1) return std::nullopt;
+  int safe = first;
+  for (int unsafe = first - kMostSteps; safe - unsafe > 1;) {
+    const int middle = unsafe + (safe - unsafe) / 2;
+    (gain({at(middle)}) > 1 ? safe : unsafe) = middle;
+  }
+  for (std::uint64_t seed = 1; seed < seeds_; ++seed)
+    while (!loses_nothing(at(safe), seed))
+      if (++safe > first) return std::nullopt;
+  return at(safe);
+}
+
+// No update is in time. Finds the shortest of a few longer limits under which as many arrive as under the longest.
+std::optional<Candidate> ChangeJudge::lengthened(Candidate time_limit) {
+  const int now = step_at_most(time_limit.current);
+  time_limit.target = round_number(now + 40);
+  const std::optional<Probe> most = run({time_limit}, 0);
+  if (!most || most->work <= 0) return std::nullopt;
+  for (const int steps : {3, 7, 10, 15, 20, 30, 40}) {
+    time_limit.target = round_number(now + steps);
+    if (const std::optional<Probe> after = run({time_limit}, 0); after && keeps_everything(*most, *after)) break;
+  }
+  return time_limit;
+}
+
+Remedy ChangeJudge::remedy(const Candidates& change, const Candidates& complete) {
+  const std::optional<Probe> probe = run(change, 0);
+  STAKEMINE_ASSERT(probe.has_value(), "a change with a gain was simulated");
+  const Probe after = probe.value_or(base_);
+  Remedy remedy;
+  for (const Candidate& candidate : change) {
+    if (std::ranges::find(remedy.limits, candidate.limit()) != remedy.limits.end()) continue;
+    remedy.limits.emplace_back(candidate.limit());
+    if (const std::string_view caution = candidate.field->relief.caution; !caution.empty())
+      remedy.caution.append(remedy.caution.empty() ? "" : " ").append(caution);
+  }
+  if (std::ranges::any_of(change, &Candidate::is_drawn))
+    remedy.caution.append(remedy.caution.empty() ? "" : " ").append("One value replaces a whole distribution.");
+  remedy.set = overrides_of(change);
+  remedy.factor = factor(change);
+  if (is_told_by_speed_up(base_, after)) {
+    remedy.metric = "speed_up";
+    remedy.before = base_.speed_up.value_or(0);
+    remedy.after = after.speed_up.value_or(0);
+    return remedy;
+  }
+  remedy.metric = "virtual_time_s";
+  remedy.before = base_.time_s;
+  remedy.after = after.time_s;
+  remedy.time_share = 1 - std::min(after.time_s, run(complete, 0).value_or(after).time_s) / base_.time_s;
+  return remedy;
+}
+
+}  // namespace stakemine::study

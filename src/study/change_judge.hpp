@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Compares a network of one size with the same network after a change.
+#pragma once
+
+#include "study/candidates.hpp"
+#include "study/probes.hpp"
+
+#include <cstdint>
+#include <optional>
+
+namespace stakemine::study {
+
+class ChangeJudge {
+ public:
+  /// \param base the unchanged network under the first seed. \param seeds number of seeds for factors and time limits.
+  ChangeJudge(Probes& probes, std::uint64_t nodes, const Probe& base, std::uint64_t seeds)
+      : probes_(probes), nodes_(nodes), seeds_(seeds), base_(base) {}
+
+  /// Whether the unchanged network does no useful work. Gains then only compare changes with each other.
+  [[nodiscard]] bool is_stalled() const { return base_.work <= 0; }
+
+  /// How many times as fast the change makes the network under the first seed; 0 if it must not be advised.
+  [[nodiscard]] double gain(const Candidates& change);
+  /// The same over all seeds; absent if no run has a result, or if the network is stalled.
+  [[nodiscard]] std::optional<SpeedFactor> factor(const Candidates& change);
+  /// A time limit with the shortest round value that loses nothing under any seed; absent if it does not matter.
+  [[nodiscard]] std::optional<Candidate> tuned(Candidate time_limit);
+  /// \param change has a gain. \param complete the same fields, relieved completely.
+  [[nodiscard]] Remedy remedy(const Candidates& change, const Candidates& complete);
+
+ private:
+  [[nodiscard]] std::optional<Probe> run(const Candidates& change, std::uint64_t seed);
+  [[nodiscard]] bool loses_nothing(const Candidate& time_limit, std::uint64_t seed);
+  [[nodiscard]] std::optional<Candidate> lengthened(Candidate time_limit);
+
+  Probes& probes_;
+  std::uint64_t nodes_, seeds_;
+  Probe base_;
+};
+
+}  // namespace stakemine::study

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The runs of the search for limits. Each is simulated at most once: its record stays in the journal.
+#pragma once
+
+#include "stakemine/study/limit_search.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <vector>
+
+namespace stakemine::study {
+
+/// What the search knows about a finished run.
+struct Probe {
+  experiment::Outcome outcome = experiment::Outcome::completed;
+  double time_s = 0;
+  std::optional<double> speed_up;
+  double work = 0;       ///< useful work of a round: flop, or shards if they take no work
+  double decisions = 0;  ///< changes of the model, committed rounds and ratings that arrived in time
+};
+
+/// The values that a trial stores for the search, behind those of ScaleMeasure.
+void append_probe_values(const experiment::RunResult& result, std::vector<std::optional<double>>& values);
+/// Whether a record has them. Those of 0.1.0 and 0.2.0 do not.
+[[nodiscard]] bool has_probe_values(const TrialRecord& record);
+
+class Probes {
+ public:
+  struct Simulator {
+    Journal& journal;
+    const StudyOptions& options;
+    const SearchObserver& observer;
+  };
+  /// \param simulator null: only the records are used.
+  Probes(const ScaleStudy& study, std::span<const TrialRecord> records, const Simulator* simulator);
+
+  /// The network of this size with the changes. Absent if that config is not legal, or its run fails or is missing.
+  [[nodiscard]] std::optional<Probe> run(std::uint64_t nodes, std::uint64_t repetition,
+                                         const std::vector<config::Override>& set);
+  /// Number of calls whose run was neither recorded nor simulated.
+  [[nodiscard]] std::uint64_t missing() const { return missing_; }
+
+ private:
+  void simulate(std::uint64_t number, std::uint64_t nodes, std::uint64_t repetition,
+                const std::vector<config::Override>& set);
+
+  const ScaleStudy& study_;
+  const Simulator* simulator_;
+  std::map<std::uint64_t, std::optional<Probe>> known_;  ///< by the number of the trial
+  std::uint64_t missing_ = 0;
+  double simulated_nodes_ = 0;
+};
+
+}  // namespace stakemine::study

@@ -1,0 +1,234 @@
+// SPDX-License-Identifier: Apache-2.0
+// Networks with a known limit: the search names its field, and the advised change replays exactly.
+#include "stakemine/study/limit_search.hpp"
+
+#include "stakemine/config/changes.hpp"
+#include "stakemine/experiment/simulate.hpp"
+#include "stakemine/study/journal.hpp"
+
+#include <algorithm>
+
+#include <fmt/core.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace stakemine::study::limit_search_test {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+using testing::UnorderedElementsAre;
+
+// Each miner computes for 4 s, and its messages take 28 ms.
+constexpr const char* kHealthy = R"({"seed": 1, "rounds": 3, "miners": [{"count": 20}],
+  "task": {"type": "synthetic", "shards_per_miner": 4, "shard_work": "1 Gflop", "shard_size": "10 kB", "result_size": "1 MB"},
+  "network": {"type": "star", "hub": {"bandwidth": "1000 Gbit/s"}, "link": {"bandwidth": "1 Gbit/s", "latency": "10 ms"}}})";
+
+ScaleStudy study_of(const std::vector<std::string>& sets, std::vector<std::uint64_t> nodes = {20},
+                    std::uint64_t seeds = 1) {
+  std::vector<config::Override> overrides;
+  for (const std::string& set : sets) overrides.push_back(config::Override::parse(set));
+  return {experiment::read_config_text(kHealthy, "net.json", ".", overrides),
+          {.nodes = std::move(nodes), .threads = {1}, .repetitions = seeds}};
+}
+
+LimitSearch search(const ScaleStudy& study, Journal& journal) {
+  StudyOptions options;
+  options.threads = 1;
+  EXPECT_TRUE(run_study(study, check_cells(study), journal, options));
+  return search_limits(study, journal, options);
+}
+
+void expect_replay(const ScaleStudy& study, std::uint64_t nodes, const Remedy& remedy) {
+  const std::string base = experiment::resolved_text(base_of_size(study, nodes));
+  const auto metric = [&](const std::vector<config::Override>& set) {
+    const auto summary = experiment::simulate(experiment::read_config_text(base, "base.json", ".", set)).summary;
+    return remedy.metric == "speed_up" ? summary.speed_up.value_or(-1) : summary.virtual_time_s;
+  };
+  EXPECT_EQ(metric({}), remedy.before);
+  EXPECT_EQ(metric(remedy.set), remedy.after);
+}
+
+struct Found {
+  SizeLimits size;
+  Remedy best;
+  std::vector<std::string> fields;
+  double factor = 0;
+  std::size_t runs = 0;
+};
+
+Found find(const ScaleStudy& study) {
+  Journal journal = Journal::in_memory();
+  Found found;
+  found.size = search(study, journal).sizes.front();
+  found.runs = journal.records().size();
+  EXPECT_TRUE(found.size.is_complete);
+  for (const Remedy& remedy : found.size.remedies) expect_replay(study, found.size.nodes, remedy);
+  if (found.size.remedies.empty()) return found;
+  found.best = found.size.remedies.front();
+  for (const config::Override& change : found.best.set) found.fields.push_back(config::pointer_of(change.path));
+  found.factor = found.best.factor.value_or(SpeedFactor{0}).value;
+  return found;
+}
+
+double gain_without(const Found& found, const std::string& limit) {
+  const auto gain = std::ranges::find(found.size.gains, limit, &LimitGain::limit);
+  return gain == found.size.gains.end() ? 0 : gain->factor.value;
+}
+
+void expect_limit(const std::vector<std::string>& sets, const std::string& field, double factor) {
+  const Found found = find(study_of(sets));
+  EXPECT_THAT(found.fields, ElementsAre(field));
+  EXPECT_NEAR(found.factor, factor, 0.08 * factor) << field;
+}
+
+TEST(LimitSearch, FindsTheUplinkOfARegion) {
+  // Ten updates of 8 Mbit share 2 Mbit/s: 40 s.
+  expect_limit({"/network/type=regions", "/network/latency=[[0, 0.1], [0.1, 0]]",
+                R"(/network/regions=[{"name": "eu", "share": 0.5}, {"name": "asia", "share": 0.5, "uplink": 2e6}])"},
+               "/network/regions/1/uplink", 44.2 / 4.23);
+}
+
+TEST(LimitSearch, FindsOneDirectionOfTheHub) {
+  expect_limit({R"(/network/hub={"upload": "10 Gbit/s", "download": "2 Mbit/s"})"}, "/network/hub/download", 84 / 4.03);
+}
+
+TEST(LimitSearch, FindsTheUploadOfAGroup) {
+  expect_limit({R"(/miners=[{"count": 18}, {"count": 2, "upload": "200 kbit/s"}])"}, "/miners/1/upload", 44 / 4.03);
+}
+
+TEST(LimitSearch, FindsJitter) {
+  expect_limit({"/network/link/jitter=10 s"}, "/network/link/jitter", 24 / 4.03);
+}
+
+TEST(LimitSearch, FindsASlowMajority) {
+  expect_limit({R"(/miners=[{"count": 2}, {"count": 18, "speed": "100 Mflop/s"}])"}, "/miners/1/speed", 40 / 4.03);
+}
+
+TEST(LimitSearch, FindsTheEvaluationOfValidators) {
+  const Found found = find(study_of(
+      {R"(/validators=[{"count": 4, "evaluation_time": "2 s"}])", "/consensus=yuma", "/incentives/reward=consensus"}));
+  EXPECT_THAT(found.fields, ElementsAre("/validators/0/evaluation_time"));
+  EXPECT_NEAR(gain_without(found, "the validators' evaluation"), 44.2 / 4.2, 0.3);
+}
+
+TEST(LimitSearch, FindsTheKeyAgreementOfSecureAggregation) {
+  const Found found = find(study_of({R"(/privacy={"secure_aggregation": {"key_agreement": "1 s"}})"}));
+  EXPECT_THAT(found.fields, ElementsAre("/privacy/secure_aggregation/key_agreement"));
+  EXPECT_GT(found.factor, 5);
+}
+
+TEST(LimitSearch, GivesIdleMinersShardsAndMeasuresThatByTheSpeedUp) {
+  const Found found = find(study_of({R"(/task={"type": "synthetic", "shards": 2, "shard_work": "10 Gflop"})"}));
+  EXPECT_THAT(found.fields, ElementsAre("/task/shards"));
+  EXPECT_EQ(found.best.metric, "speed_up");
+  EXPECT_NEAR(found.factor, 10, 0.1);
+}
+
+TEST(LimitSearch, PrefersAShorterDeadlineToANetworkWithoutLosses) {
+  const Found found = find(study_of({"/faults/loss/rate=0.015", "/protocol/deadline=60 s"}, {200}));
+  ASSERT_THAT(found.fields, ElementsAre("/protocol/deadline"));
+  EXPECT_EQ(found.best.set.front().value.string(), "5s") << "4 s would lose every update";
+  EXPECT_NEAR(found.factor, 12, 1e-9);
+  EXPECT_GT(gain_without(found, "faults"), 14);
+}
+
+TEST(LimitSearch, NeverCutsOffSlowMiners) {
+  const Found found =
+      find(study_of({R"(/miners=[{"count": 19}, {"count": 1, "speed": "100 Mflop/s"}])", "/protocol/deadline=41 s"}));
+  ASSERT_EQ(found.size.remedies.size(), 1U);
+  EXPECT_THAT(found.fields, ElementsAre("/miners/1/speed"));
+}
+
+TEST(LimitSearch, RemovesOnlyTheFaultThatCosts) {
+  const Found found =
+      find(study_of({"/protocol/deadline=200 s", R"(/faults/churn=[{"type": "window", "from": 1000, "effect": "pause"},
+                                        {"type": "window", "from": 1, "until": 100, "effect": "pause"}])"}));
+  ASSERT_THAT(found.fields, ElementsAre("/faults/churn"));
+  EXPECT_EQ(found.best.set.front().value.array().size(), 1U);
+  EXPECT_GT(found.factor, 8);
+}
+
+TEST(LimitSearch, NamesTwoLimitsThatHideEachOther) {
+  // Twenty links of 1 Mbit/s carry as much as the hub.
+  const Found found = find(study_of({"/network/hub/bandwidth=20 Mbit/s", "/network/link/bandwidth=1 Mbit/s"}));
+  EXPECT_THAT(found.fields, UnorderedElementsAre("/network/hub/bandwidth", "/network/link/bandwidth"));
+  EXPECT_NEAR(found.factor, 12.3 / 4.02, 0.15);
+}
+
+TEST(LimitSearch, TellsTheShareOfLatencyInARing) {
+  const Found found = find(study_of({R"(/task={"type": "timing", "parameters": 1000, "step_time": "1 s"})",
+                                     "/exchange=all_reduce", "/network/link/latency=120 ms"}));
+  EXPECT_THAT(found.fields, ElementsAre("/network/link/latency"));
+  EXPECT_NEAR(found.best.time_share.value_or(0), 0.9, 0.02);
+}
+
+TEST(LimitSearch, FindsOneLinkAmongManyInFewRuns) {
+  std::string nodes = R"({"name": "hub", "share": 0.5}, {"name": "n0", "share": 0})", links;
+  for (int k = 1; k <= 200; ++k) nodes += fmt::format(R"(, {{"name": "n{}", "share": {}}})", k, k == 137 ? 0.5 : 0);
+  for (int k = 0; k <= 200; ++k)
+    links += fmt::format(R"({}{{"name": "l{}", "from": "hub", "to": "n{}", "bandwidth": "2 Mbit/s"}})",
+                         k == 0 ? "" : ",", k, k);
+  const Found found =
+      find(study_of({"/network/type=graph", "/network/nodes=[" + nodes + "]", "/network/links=[" + links + "]"}));
+  EXPECT_THAT(found.fields, ElementsAre("/network/links/137/bandwidth"));
+  EXPECT_LT(found.runs, 30U);
+}
+
+TEST(LimitSearch, LetsUpdatesArriveInANetworkWhereNoneDoes) {
+  const Found found = find(study_of({"/network/hub/bandwidth=2 Mbit/s", "/protocol/deadline=10 s"}));
+  EXPECT_EQ(found.size.outcome, experiment::Outcome::no_updates);
+  EXPECT_THAT(found.fields, ElementsAre("/network/hub/bandwidth"));
+  EXPECT_EQ(found.best.before, 0);
+  EXPECT_GT(found.best.after, 18);
+}
+
+TEST(LimitSearch, AdvisesFasterMinersOnlyIfNothingElseHelps) {
+  const Found found = find(study_of({}));
+  EXPECT_TRUE(found.size.only_faster_miners_help);
+  EXPECT_THAT(found.fields, ElementsAre("/miners/0/speed"));
+}
+
+TEST(LimitSearch, AdvisesNothingIfTheTrainingDiverges) {
+  const Found found = find(study_of({"/network/link/latency=10 s", "/rounds=10", R"(/task={"type": "learning",
+      "data": {"type": "make_regression", "n_samples": 200, "n_features": 4}, "placement": "iid", "model": "linear_regression",
+      "training": {"type": "federated_averaging", "learning_rate": 50}})"}));
+  EXPECT_EQ(found.size.outcome, experiment::Outcome::diverged);
+  EXPECT_THAT(found.size.remedies, IsEmpty());
+}
+
+TEST(LimitSearch, NamesTheLimitAtEachSize) {
+  // Latency takes 8 s of each round, and the hub 80 ms for each miner.
+  const ScaleStudy study = study_of({"/network/hub/bandwidth=100 Mbit/s", "/network/link/latency=4 s"}, {10, 1000});
+  Journal journal = Journal::in_memory();
+  const LimitSearch found = search(study, journal);
+  ASSERT_EQ(found.sizes.size(), 2U);
+  EXPECT_THAT(found.sizes[0].remedies.at(0).limits, ElementsAre("the coordinator's link"));
+  EXPECT_THAT(found.sizes[1].remedies.at(0).limits, ElementsAre("latency"));
+}
+
+TEST(LimitSearch, GoesOnFromEveryPartOfItsJournal) {
+  const ScaleStudy study = study_of({"/faults/loss/rate=0.1", "/protocol/deadline=60 s"}, {5, 10}, 2);
+  Journal whole = Journal::in_memory();
+  const Remedy expected = search(study, whole).sizes.front().remedies.at(0);
+  const std::vector<TrialRecord> records = whole.records();
+  EXPECT_TRUE(found_limits(study, records).is_complete());
+  for (std::size_t kept = study.trial_count(); kept < records.size(); kept += 7) {
+    Journal part = Journal::in_memory();
+    for (std::size_t index = 0; index < kept; ++index) part.append(records[index]);
+    EXPECT_FALSE(found_limits(study, part.records()).is_complete());
+    EXPECT_EQ(search(study, part).sizes.front().remedies.at(0).after, expected.after);
+    EXPECT_EQ(part.records().size(), records.size());
+  }
+}
+
+TEST(LimitSearch, AddsFewRunsToAStudyOfUnequalStake) {
+  const ScaleStudy study{experiment::read_config(STAKEMINE_SOURCE_DIR "/configs/star-scaling.json"),
+                         {.nodes = {300}, .threads = {1}, .repetitions = 1}};
+  const Found found = find(study);
+  EXPECT_THAT(found.fields, ElementsAre("/allocation/weighting"));
+  EXPECT_LE(found.runs, study.trial_count() + 2);
+}
+
+}  // namespace
+}  // namespace stakemine::study::limit_search_test
