@@ -170,6 +170,23 @@ TEST_F(HubTest, ListsRunsAndOnlyTheFieldsThatDiffer) {
   EXPECT_EQ(json::parse(get("/api/runs").body)["runs"][0]["state"], "failed");
 }
 
+TEST_F(HubTest, ListsTheJudgementOfRunsAndTheStudiesBesideThem) {
+  store("private", {config::Override::parse(R"(/privacy={"clip": 1, "budget": 2})"),
+                    config::Override::parse("/task/placement=iid")});
+  std::filesystem::create_directory(folder_ / "grid");
+  (void)folder_.write("grid/sweep.json", R"({"description": "Which rule?"})");
+  (void)folder_.write("grid/report.html", "");
+  const json table = json::parse(get("/api/runs").body);
+  ASSERT_EQ(table["runs"].size(), 1U);
+  const json summary = json::parse(get("/api/runs/private/summary.json").body);
+  EXPECT_EQ(table["runs"][0]["outcome"], summary["judgement"]["outcome"]);
+  EXPECT_EQ(table["runs"][0]["test_auc"], summary["scores"]["auc"]);
+  EXPECT_NEAR(table["runs"][0]["epsilon"].get<double>(), 2, 0.01);
+  EXPECT_EQ(table["figures"]["test_auc"]["label"], "AUC");
+  EXPECT_EQ(table["studies"],
+            json::parse(R"([{"id": "grid", "kind": "sweep", "started": "", "description": "Which rule?"}])"));
+}
+
 TEST_F(HubTest, OpensNothingOutsideItsFolder) {
   store("run");
   const ScratchFolder outside;

@@ -136,6 +136,18 @@ await runTests({
     assert.match(await page.evaluate('document.getElementById("command").textContent'), /^stakemine whatif config.json --vary '\/network\/hub/);
   },
 
+  async 'the table keeps real time apart from simulated time, and links to studies'() {
+    stakemine('run', config, '--rounds', '2', '--clock', 'wall', '--out', join(runs, 'wall'));
+    writeFileSync(join(folder, 'grid.json'), JSON.stringify({base: config, set: {'/rounds': 2}, axes: [], repetitions: 1, metrics: ['bytes']}));
+    stakemine('sweep', 'grid.json', '--out', join(runs, 'grid'));
+    const page = await open(link);
+    await page.waitForSelector('#studies a[href$="grid/report.html"]');
+    await page.waitForSelector('tr[data-run=wall]');
+    const cell = (column) => page.evaluate(`document.querySelector("tr[data-run=wall]").cells[document.querySelector("th[data-column=${column}]").cellIndex].textContent`);
+    assert.equal(await cell('virtual_time_s'), '');
+    assert.match(await cell('real_time_s'), /s$/);
+  },
+
   'whatif replaces no file of the user'() {
     writeFileSync(join(folder, 'notes.html'), 'mine');
     for (const out of ['notes.html', 'nowhere/page.html']) assert.throws(() => stakemine('whatif', config, '--vary', '/rounds=1', '--out', out), {status: 2});

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Every shipped config with 5 rounds in virtual time must give the same digest with 1, 2, 3 and 8 threads and for any
 // size of a logical process. A failure names the first event that differs.
+#include "stakemine/config/json_writer.hpp"
 #include "stakemine/engine/event_log.hpp"
 #include "stakemine/experiment/simulate.hpp"
+#include "stakemine/report/metrics.hpp"
+#include "stakemine/report/result_figures.hpp"
+#include "stakemine/report/tables.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -56,6 +60,17 @@ TEST_P(ShippedConfig, HasTheSameDigestForAnyNumberOfThreads) {
     EXPECT_EQ(other.digest, reference.digest) << threads << " threads, LPs of " << lp_size;
     EXPECT_EQ(other.parameters, reference.parameters);
   }
+}
+
+TEST_P(ShippedConfig, HasOnlyNumbersThatAreDescribedAndThatSweepsAccept) {
+  config::ValueBuilder builder;
+  report::write_summary(builder, simulate(read_config(GetParam(), {{{"rounds"}, std::uint64_t{5}}})).summary);
+  study::SweepConfig sweep;
+  for (const report::SummaryNumber& number : report::summary_numbers(builder.take())) {
+    EXPECT_NE(report::find_figure(number.path), nullptr) << number.path;
+    if (number.path != "wall_time_s") sweep.metrics.emplace_back().field = number.path;
+  }
+  EXPECT_NO_THROW(report::Metrics{sweep});
 }
 
 INSTANTIATE_TEST_SUITE_P(Configs, ShippedConfig, testing::ValuesIn(shipped_configs()), [](const auto& instance) {

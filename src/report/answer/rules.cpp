@@ -135,7 +135,7 @@ std::string none_withstands(const RuleRanking& ranking) {
 std::string without_attackers(const experiment::Judgement& own, const experiment::Judgement& honest) {
   if (!honest.value) return {};
   const bool is_alike = own.interval ? own.interval->contains(*honest.value) : !is_clearly_better(honest, own);
-  if (is_alike && own.is_usable()) return {};
+  if ((is_alike || own.value == honest.value) && own.is_usable()) return {};
   return fmt::format("Without attackers, the {} is {}.", measure_label(honest), measure_text(honest));
 }
 
@@ -168,9 +168,10 @@ RuleComparison compare_rules(const experiment::Summary& summary) {
     sentences.push_back(fmt::format("With `{}`, the attack succeeds on {} of the targeted rows.", best.name,
                                     format_percent(*best.judgement.attack_success)));
   }
-  if (best.baseline->byzantine_share && best.judgement.is_usable() && best.name == best.baseline->aggregation)
-    sentences.push_back(fmt::format("For this result, `{}` needs \"byzantine_share\": {:.3g}.", best.name,
-                                    *best.baseline->byzantine_share));
+  for (const AttackedRun& run : runs)
+    if (run.baseline->byzantine_share && best.judgement.is_usable() && run.name == run.baseline->aggregation)
+      sentences.push_back(fmt::format("For this result, `{}` needs \"byzantine_share\": {:.3g}.", run.name,
+                                      *run.baseline->byzantine_share));
   sentences.push_back(without_attackers(own, honest));
   if (summary.attack->weight_share >= 0.5)
     sentences.emplace_back("Attackers have half of the weight or more, so no rule is safe.");

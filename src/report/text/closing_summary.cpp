@@ -35,6 +35,19 @@ std::string printable(std::string_view text) {
   return safe;
 }
 
+// The first space at which a line may end. An option stays with its value, so that it can be copied, and a number with
+// its percent sign and its margin.
+std::size_t first_break(std::string_view text) {
+  std::size_t end = text.find(' ');
+  for (; end != std::string_view::npos; end = text.find(' ', end + 1)) {
+    const std::string_view before = text.substr(0, end), after = text.substr(end + 1);
+    const bool is_joined =
+        before.ends_with("--set") || before.ends_with(" ±") || after.starts_with("± ") || after.starts_with('%');
+    if (!is_joined || before.ends_with('.')) break;
+  }
+  return end;
+}
+
 // Builds lines of the form "  label    text". Long text is wrapped between words and indented to the column of the
 // text.
 class Lines {
@@ -57,10 +70,7 @@ class Lines {
     std::string_view text = safe;
     std::size_t column = indent;
     while (!text.empty()) {
-      // An option stays on one line with its value, so that it can be copied.
-      constexpr std::string_view kOption = "--set ";
-      const std::size_t option = text.substr(0, kOption.size() + 1).find(kOption);
-      const std::size_t end = text.find(' ', option == std::string_view::npos ? 0 : option + kOption.size());
+      const std::size_t end = first_break(text);
       const std::string_view word = text.substr(0, end);
       if (column > indent && column + word.size() > kLineWidth + 2) {
         text_ += '\n';
