@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstring>
 #include <span>
+#include <string_view>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -14,6 +15,36 @@ namespace stakemine::protocol {
 [[nodiscard]] inline bool equal_bits(std::span<const double> a, std::span<const double> b) {
   return a.empty() || std::memcmp(a.data(), b.data(), a.size_bytes()) == 0;
 }
+
+/// Compares the updates of a plan bit by bit. If the task's updates have no numbers, the behaviours decide: the update
+/// of a dishonest miner is wrong, and equals those of miners with the same behaviour.
+class UpdateComparison {
+ public:
+  UpdateComparison(const RoundState& round, const Population& population) : round_(round), population_(population) {}
+  /// Compares the updates of another plan of the same round.
+  UpdateComparison(const RoundState& round, const Population& population, const WorkPlan& plan,
+                   const UpdateStore& updates)
+      : round_(round), population_(population), plan_(plan), updates_(updates) {}
+
+  [[nodiscard]] bool agree(std::size_t a, std::size_t b) const {
+    return updates_.row(a).empty() ? behavior_of(a) == behavior_of(b) : equal_bits(updates_.row(a), updates_.row(b));
+  }
+  [[nodiscard]] bool is_honest(std::size_t update) const {
+    const MinerIndex miner = plan_.miner[update];
+    return population_.behavior(miner).is_honest() || round_.is_paused_attacker(miner);
+  }
+
+ private:
+  [[nodiscard]] std::string_view behavior_of(std::size_t update) const {
+    if (is_honest(update)) return {};
+    return population_.groups[population_.group[plan_.miner[update]]].behavior_name;
+  }
+
+  const RoundState& round_;
+  const Population& population_;
+  const WorkPlan& plan_ = round_.plan;
+  const UpdateStore& updates_ = round_.updates;
+};
 
 /// Recomputes updates to find out whether they are correct: for audits, and for metrics on how many wrong updates
 /// verification has missed, which no node could know.
@@ -23,6 +54,7 @@ class Recomputation {
       : round_(round), population_(population), workload_(workload), result_(workload.update_size()) {}
 
   [[nodiscard]] bool confirms(std::size_t update) {
+    if (result_.empty()) return UpdateComparison{round_, population_}.is_honest(update);
     if (round_.true_updates.rows > 0) return equal_bits(round_.true_updates.row(update), round_.updates.row(update));
     workload_.recompute(round_.plan.miner[update], round_.plan.shards[update], result_);
     return equal_bits(result_, round_.updates.row(update));

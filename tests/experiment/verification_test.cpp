@@ -247,5 +247,20 @@ TEST(Verification, RefusesTasksThatItCannotVerify) {
               testing::HasSubstr("cannot be intermittent in the mode"));
 }
 
+// Two of ten miners skip their work in a task whose updates have no numbers.
+TEST(VerificationWithoutNumbers, CatchesMinersThatSkipTheirWork) {
+  for (const char* rule : {R"({"type": "audit", "probability": 1})", R"({"type": "majority", "copies": 5})"}) {
+    const RunResult result = simulate(
+        read_config_text(fmt::format(R"({{"seed": 1, "rounds": 4, "task": {{"type": "synthetic", "shards": 10}},
+            "miners": [{{"count": 8}}, {{"count": 2, "behavior": "free_rider"}}], "protocol": {{"verification": {}}}}})",
+                                     rule),
+                         "test.json"));
+    EXPECT_GE(report(result).wrong, 8U) << rule;
+    EXPECT_EQ(report(result).caught, report(result).wrong) << rule;
+    EXPECT_EQ(report(result).right_rejected, 0U) << rule;
+    EXPECT_EQ(result.miners.reward.back(), 0U) << rule;
+  }
+}
+
 }  // namespace
 }  // namespace stakemine::experiment::verification_test

@@ -2,6 +2,7 @@
 #include "protocol/stages/collect_updates.hpp"
 
 #include "protocol/grouped_updates.hpp"
+#include "protocol/recomputation.hpp"
 #include "protocol/shared_metrics.hpp"
 #include "protocol/stages/take_majority.hpp"
 
@@ -114,7 +115,8 @@ void CollectUpdates::finish(RoundState& round, engine::Context& context) {
   const auto select = [&](WorkPlan& plan, UpdateStore& updates) {
     if (is_replicated)
       keep_updates(plan, updates,
-                   takes_first ? first_copies(plan) : majority_copies(plan, updates, replication.copies));
+                   takes_first ? first_copies(plan)
+                               : majority_copies(plan, {round, parts_.population, plan, updates}, replication.copies));
     parts_.aggregator.merge_miners(plan, updates);
   };
   parts_.aggregator.apply_attacks(round, 0, runner_of(context),

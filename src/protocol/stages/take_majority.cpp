@@ -18,11 +18,12 @@ void for_each_range_of_shards(const WorkPlan& plan, const Visit& visit) {
 
 }  // namespace
 
-std::vector<std::size_t> majority_copies(const WorkPlan& plan, const UpdateStore& updates, std::uint32_t copies) {
+std::vector<std::size_t> majority_copies(const WorkPlan& plan, const UpdateComparison& comparison,
+                                         std::uint32_t copies) {
   std::vector<std::size_t> accepted;
   for_each_range_of_shards(plan, [&](std::span<const std::size_t> arrived) {
     const auto winner = std::ranges::find_if(arrived, [&](std::size_t update) {
-      const auto agrees = [&](std::size_t other) { return equal_bits(updates.row(update), updates.row(other)); };
+      const auto agrees = [&](std::size_t other) { return comparison.agree(update, other); };
       return 2 * std::ranges::count_if(arrived, agrees) > copies;
     });
     if (winner != arrived.end()) accepted.push_back(*winner);
@@ -32,7 +33,8 @@ std::vector<std::size_t> majority_copies(const WorkPlan& plan, const UpdateStore
 }
 
 std::optional<Request> TakeMajority::begin(RoundState& round, engine::Context&) {
-  const auto accepted = majority_copies(round.plan, round.updates, parts_.setup.protocol.replication.copies);
+  const auto accepted =
+      majority_copies(round.plan, {round, parts_.population}, parts_.setup.protocol.replication.copies);
   if (parts_.workload.can_recompute()) count_wrong_copies(round, accepted);
   if (round.plan.size() > 0) round.why_no_update = "no majority of copies agreed";
   keep_updates(round.plan, round.updates, accepted);
@@ -43,6 +45,7 @@ std::optional<Request> TakeMajority::begin(RoundState& round, engine::Context&) 
 
 void TakeMajority::count_wrong_copies(RoundState& round, std::span<const std::size_t> accepted) const {
   Recomputation recomputation{round, parts_.population, parts_.workload};
+  const UpdateComparison comparison{round, parts_.population};
   double checked_shards = 0, wrong = 0, caught = 0, accepted_wrong = 0, right_rejected = 0;
   for_each_range_of_shards(round.plan, [&](std::span<const std::size_t> arrived) {
     const auto winner =
@@ -50,7 +53,7 @@ void TakeMajority::count_wrong_copies(RoundState& round, std::span<const std::si
     const bool has_majority = winner != arrived.end();
     checked_shards += static_cast<double>((arrived.size() - 1) * round.plan.shards[arrived.front()].count);
     for (const std::size_t update : arrived) {
-      const bool agrees = has_majority && equal_bits(round.updates.row(update), round.updates.row(*winner));
+      const bool agrees = has_majority && comparison.agree(update, *winner);
       if (!recomputation.is_wrong(update)) {
         if (has_majority && !agrees) ++right_rejected;
         continue;

@@ -14,8 +14,10 @@
 
 namespace stakemine::protocol {
 
+class UpdateComparison;
+
 /// For each range of shards, the first update that equals more than half of `copies` updates bit by bit; ascending.
-[[nodiscard]] std::vector<std::size_t> majority_copies(const WorkPlan& plan, const UpdateStore& updates,
+[[nodiscard]] std::vector<std::size_t> majority_copies(const WorkPlan& plan, const UpdateComparison& comparison,
                                                        std::uint32_t copies);
 
 class TakeMajority final : public RoundStage {

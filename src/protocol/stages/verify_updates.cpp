@@ -96,11 +96,11 @@ void VerifyUpdates::recompute(RoundState& round, RangeToVerify& range) {
 }
 
 bool VerifyUpdates::wants_more(RoundState& round, RangeToVerify& range) {
+  const UpdateComparison comparison{round, parts_.population};
   std::vector<UpdateCopy> copies;
   for (const std::size_t update : range.updates) {
-    const auto first = std::ranges::find_if(range.updates, [&](std::size_t other) {
-      return equal_bits(round.updates.row(update), round.updates.row(other));
-    });
+    const auto first =
+        std::ranges::find_if(range.updates, [&](std::size_t other) { return comparison.agree(update, other); });
     copies.push_back({.value = *first, .passed = round.checks_passed[round.plan.miner[update]]});
   }
   const Verdict verdict = rule_.judge(copies, range.draw);
@@ -242,6 +242,7 @@ std::optional<Request> VerifyUpdates::conclude(RoundState& round) {
 
 void VerifyUpdates::finish(RoundState& round) {
   Recomputation recomputation{round, parts_.population, parts_.workload};
+  const UpdateComparison comparison{round, parts_.population};
   MetricRow& metrics = round.record.metrics;
   std::vector<MinerIndex> passed, failed;  // once for each check
   accepted_.clear();
@@ -250,7 +251,7 @@ void VerifyUpdates::finish(RoundState& round) {
     if (range.accepted) accepted_.push_back(*range.accepted);
     for (const std::size_t update : range.updates) {
       const MinerIndex miner = round.plan.miner[update];
-      const bool agrees = range.accepted && equal_bits(round.updates.row(update), round.updates.row(*range.accepted));
+      const bool agrees = range.accepted && comparison.agree(update, *range.accepted);
       if (agrees) round.accepted_work[miner] += round.plan.shards[update].count;
       if (range.is_checked) (agrees ? passed : failed).push_back(miner);
       if (!recomputation.is_wrong(update)) {
