@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"
 
 #include "game/game_study.hpp"
+#include "game/strategy_line.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <map>
 #include <numeric>
 #include <optional>
+#include <span>
 #include <utility>
 
 namespace stakemine::game {
@@ -18,16 +21,6 @@ using Alternative = std::shared_ptr<const experiment::ExperimentConfig>;
 
 constexpr int kMostMoves = 12, kMixtureHalvings = 8;
 
-// Returns the index of the only parameter in which two different strategies differ; nothing if they differ in more.
-std::optional<std::size_t> differing_parameter(const StrategyReport& a, const StrategyReport& b) {
-  for (std::size_t i = 0; i < std::min(a.parameters.size(), b.parameters.size()); ++i) {
-    StrategyReport changed = a;
-    changed.parameters[i] = b.parameters[i];
-    if (changed == b) return i;
-  }
-  return std::nullopt;
-}
-
 class Dynamics {
  public:
   Dynamics(Study& study, std::vector<GainRow>& tried) : study_(study), tried_(tried) {}
@@ -36,33 +29,32 @@ class Dynamics {
     for (const auto& group : study_.rules.miners) state_.strategies.emplace_back(group.name, StrategyReport{});
     for (const auto& group : study_.rules.validators) state_.strategies.emplace_back(group.name, StrategyReport{});
     visit(*study_.honest);
-    for (int move = 0; move < kMostMoves; ++move) {
+    // Without a measured strategy, nothing is known about a state.
+    for (int move = 0; move < kMostMoves && !best.empty(); ++move) {
       const Candidate* const next = best_response(best);
       if (next == nullptr) {
         report_.status = DynamicsStatus::equilibrium;
         report_.has_small_gains = has_undecided(best);
-        return std::move(report_);
+        break;
       }
       const std::string group = next->deviation.group;
-      const StrategyReport before = strategy_of(group);
-      const Alternative old = played_[group];
+      moves_.push_back(*next);
       strategy_of(group) = next->deviation.strategy;
       if (next->deviation.leaves) {  // Nobody of the group is left to respond.
-        state_.test_accuracy = report_.test_accuracy = std::nullopt;
+        state_.test_accuracy = report_.test_accuracy = state_.score = report_.score = std::nullopt;
         report_.leaving_group = group;
         report_.path.push_back(state_);
-        return std::move(report_);
+        break;
       }
       played_[group] = next->deviation.alternative;
-      const bool returns =
-          std::ranges::any_of(report_.path, [&](const State& earlier) { return earlier.has_same_strategies(state_); });
+      const auto same = [&](const State& earlier) { return earlier.has_same_strategies(state_); };
+      const auto earlier = static_cast<std::size_t>(std::ranges::find_if(report_.path, same) - report_.path.begin());
       const auto setting = study_.make_setting(config_of(played_), study_.honest);
       visit(*setting);
-      if (returns) {
+      if (earlier < moves_.size()) {
         report_.status = DynamicsStatus::cycle;
-        if (alternates() && !settles_between(*next, before))
-          mix(group, {before, old}, {strategy_of(group), played_[group]});
-        return std::move(report_);
+        look_inside(std::span{moves_}.subspan(earlier));
+        break;
       }
       if (!study_.runs.can_run(*setting, kFirstCertifyingSeed)) break;
       best = search(setting, {});
@@ -71,20 +63,23 @@ class Dynamics {
   }
 
  private:
-  struct Played {
-    StrategyReport strategy;
-    Alternative alternative;  // null: the group's own description
-  };
+  using Eligible = std::map<std::string, std::vector<std::uint64_t>>;
 
   StrategyReport& strategy_of(const std::string& group) {
     return std::ranges::find(state_.strategies, group, [](const auto& entry) { return entry.first; })->second;
   }
 
+  void measure_learning(const Setting& setting) {
+    const std::uint64_t last = kFirstCertifyingSeed + kSeedsOfMeans;
+    report_.test_accuracy = study_.runs.test_accuracy(setting, kFirstCertifyingSeed, last);
+    report_.score = study_.runs.score(setting, study_.measure, kFirstCertifyingSeed, last);
+  }
+
   void visit(const Setting& setting) {
-    state_.test_accuracy =
-        study_.runs.test_accuracy(setting, kFirstCertifyingSeed, kFirstCertifyingSeed + kSeedsOfMeans);
+    measure_learning(setting);
+    state_.test_accuracy = report_.test_accuracy;
+    state_.score = report_.score;
     report_.path.push_back(state_);
-    report_.test_accuracy = state_.test_accuracy;
   }
 
   static const Candidate* best_response(const std::vector<Candidate>& candidates) {
@@ -114,74 +109,76 @@ class Dynamics {
     return config;
   }
 
-  // Members may also return to their own description.
-  std::vector<Candidate> search(const std::shared_ptr<const Setting>& setting,
-                                const std::vector<StrategyReport>& excluded) {
+  // Members may also return to their own description. \param eligible the members of a mixed group that may deviate.
+  std::vector<Candidate> search(const std::shared_ptr<const Setting>& setting, const Eligible& eligible) {
     SearchTask task{.rules = &study_.rules,
                     .setting = setting,
                     .options = study_.options,
                     .tolerance = study_.rules.game.tolerance,
-                    .most_pairs = std::min<std::uint64_t>(256, study_.rules.game.pairs)};
+                    .most_pairs = std::min<std::uint64_t>(256, study_.rules.game.pairs),
+                    .eligible = eligible};
     for (const auto& [group, strategy] : state_.strategies) {
-      if (strategy == StrategyReport{}) continue;
+      if (strategy == StrategyReport{} && !eligible.contains(group)) continue;
       Option& honest = task.options.emplace_back();
       honest.change.name = StrategyReport{}.name;
       honest.change.group = group;
     }
     std::vector<Candidate> found = find_best_strategies(task, study_.runs, tried_);
-    std::erase_if(found, [&](const Candidate& candidate) {
-      return candidate.deviation.strategy == strategy_of(candidate.deviation.group) ||
-             std::ranges::find(excluded, candidate.deviation.strategy) != excluded.end();
-    });
+    // To keep one's strategy is no move.
+    for (Candidate& candidate : found)
+      if (const Deviation& one = candidate.deviation;
+          !eligible.contains(one.group) && one.strategy == strategy_of(one.group))
+        candidate.measured.gain.verdict = statistics::Verdict::not_profitable;
     return found;
   }
 
-  // Whether the last three states are A, B, A.
-  [[nodiscard]] bool alternates() const {
-    const std::vector<State>& path = report_.path;
-    return path.size() >= 3 && path[path.size() - 3].has_same_strategies(path.back());
+  // Looks for an equilibrium between the strategies of a cycle in which only one group moves.
+  void look_inside(std::span<const Candidate> cycle) {
+    const std::string& group = cycle.front().deviation.group;
+    if (std::ranges::any_of(cycle, [&](const Candidate& move) { return move.deviation.group != group; })) return;
+    if (const auto line = StrategyLine::through(study_, cycle)) {
+      try {
+        settle_on(*line, cycle);
+      } catch (const UserError&) {
+        return;  // A number between two legal ones is not legal.
+      }
+    }
+    if (report_.status == DynamicsStatus::cycle && cycle.size() == 2)
+      mix(group, {cycle[0].deviation.strategy, cycle[0].deviation.alternative},
+          {cycle[1].deviation.strategy, cycle[1].deviation.alternative});
   }
 
-  // If two strategies differ in one number, looks between them for a value at which nobody gains. The best response to
-  // each value says on which side the search continues. Returns whether it has found an equilibrium.
-  bool settles_between(const Candidate& last, const StrategyReport& before) {
-    const std::string& group = last.deviation.group;
-    StrategyReport strategy = last.deviation.strategy;
-    const auto axis = differing_parameter(strategy, before);
-    if (!axis || last.option >= study_.options.size()) return false;
-    const auto& axes = study_.options[last.option].change.axes;
-    auto& [pointer, value] = strategy.parameters[*axis];
-    const auto described = std::ranges::find(axes, pointer, &config::AxisConfig::pointer);
-    config::Value low = value, high = before.parameters[*axis].second;
-    if (described == axes.end() || !low.is_number() || !high.is_number()) return false;
-    if (low.number() > high.number()) std::swap(low, high);
+  // Looks for a number at which nobody gains. The best response to each number says on which side the search continues.
+  // If it ends between two neighbours, they are mixed.
+  void settle_on(const StrategyLine& line, std::span<const Candidate> cycle) {
+    const std::string& group = cycle.front().deviation.group;
+    std::vector<config::Value> values;
+    for (const Candidate& move : cycle) values.push_back(line.value_of(move.deviation.strategy).value());
+    std::ranges::sort(values, {}, &config::Value::number);
+    config::Value low = values.front(), high = values.back();
     for (int halving = 0; halving < kMixtureHalvings; ++halving) {
-      const auto middle = value_between(*described, low, high);
-      if (!middle || !middle->is_number()) break;
-      value = *middle;
-      std::vector<config::Override> changes = last.changes;
-      for (config::Override& change : changes)
-        if (config::pointer_of(change.path) == pointer) change.value = value;
-      std::map<std::string, Alternative> played = played_;
-      played[group] =
-          std::make_shared<const experiment::ExperimentConfig>(with_group_changes(study_.rules, group, changes));
-      const auto setting = study_.make_setting(config_of(played), study_.honest);
-      strategy_of(group) = strategy;
+      const auto middle = line.between(low, high);
+      if (!middle) {
+        if (halving > 0) mix(group, line.at(low), line.at(high));
+        return;
+      }
+      const Played all = line.at(*middle);
+      strategy_of(group) = all.strategy;
+      played_[group] = all.alternative;
+      const auto setting = study_.make_setting(config_of(played_), study_.honest);
       const std::vector<Candidate> found = search(setting, {});
+      if (found.empty()) return;
       const Candidate* const next = best_response(found);
       if (next == nullptr) {
         visit(*setting);
         report_.status = DynamicsStatus::equilibrium;
         report_.has_small_gains = has_undecided(found);
-        return true;
+        return;
       }
-      if (next->deviation.group != group || differing_parameter(strategy, next->deviation.strategy) != axis) break;
-      const config::Value& response = next->deviation.strategy.parameters[*axis].second;
-      if (!response.is_number()) break;
-      (response.number() > value.number() ? low : high) = value;
+      const auto response = line.value_of(next->deviation.strategy);
+      if (next->deviation.group != group || !response) return;
+      (response->number() > middle->number() ? low : high) = *middle;
     }
-    strategy_of(group) = last.deviation.strategy;
-    return false;
   }
 
   // Looks for shares of two strategies at which members of neither gain by changing to the other.
@@ -205,22 +202,17 @@ class Dynamics {
       std::map<std::string, Alternative> played = played_;
       played[group] = first.alternative;
       experiment::ExperimentConfig config = config_of(played);
-      const Alternative to_first = first.alternative ? first.alternative : own_description();
-      const Alternative to_second = second.alternative ? second.alternative : own_description();
-      experiment::describe_members(config, *to_second, group, seconds);
+      experiment::describe_members(config, *second.alternative, group, seconds);
       const auto setting = study_.make_setting(std::move(config), study_.honest);
-      const std::vector<Deviation> changes{{.setting = setting,
-                                            .alternative = to_second,
-                                            .strategy = second.strategy,
-                                            .group = group,
-                                            .with = {},
-                                            .eligible = firsts},
-                                           {.setting = setting,
-                                            .alternative = to_first,
-                                            .strategy = first.strategy,
-                                            .group = group,
-                                            .with = {},
-                                            .eligible = seconds}};
+      const auto change = [&](const std::vector<std::uint64_t>& members, const Played& to) {
+        return Deviation{.setting = setting,
+                         .alternative = to.alternative,
+                         .strategy = to.strategy,
+                         .group = group,
+                         .with = {},
+                         .eligible = members};
+      };
+      const std::vector<Deviation> changes{change(firsts, second), change(seconds, first)};
       const std::vector<Measured> gains =
           measure(study_.runs, changes,
                   {.looks = {16, 64, 256}, .comparisons = kTestComparisons, .tolerance = study_.rules.game.tolerance});
@@ -229,23 +221,30 @@ class Dynamics {
       } else if (gains[1].gain.verdict == statistics::Verdict::profitable) {
         high = middle;
       } else {
-        if (best_response(search(setting, {first.strategy, second.strategy})) != nullptr) return;
+        if (!is_stable(setting, group, firsts) || !is_stable(setting, group, seconds)) return;
         const double share = static_cast<double>(middle) / static_cast<double>(size);
         report_.status = DynamicsStatus::mixed_equilibrium;
         report_.mixed_group = group;
         report_.shares = {{first.strategy, 1 - share}, {second.strategy, share}};
-        report_.test_accuracy =
-            study_.runs.test_accuracy(*setting, kFirstCertifyingSeed, kFirstCertifyingSeed + kSeedsOfMeans);
+        measure_learning(*setting);
         return;
       }
     }
   }
 
-  Alternative own_description() const { return std::make_shared<const experiment::ExperimentConfig>(study_.rules); }
+  // Whether no strategy gains for these members of a mixed group, nor for a member of another group.
+  bool is_stable(const std::shared_ptr<const Setting>& setting, const std::string& group,
+                 const std::vector<std::uint64_t>& members) {
+    const std::vector<Candidate> found = search(setting, {{group, members}});
+    const bool stays = !found.empty() && best_response(found) == nullptr;
+    report_.has_small_gains = stays && (report_.has_small_gains || has_undecided(found));
+    return stays;
+  }
 
   Study& study_;
   std::vector<GainRow>& tried_;
   State state_;
+  std::vector<Candidate> moves_;  // move k leads from state k of the path to state k + 1
   std::map<std::string, Alternative> played_;
   DynamicsReport report_;
 };

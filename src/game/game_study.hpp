@@ -2,13 +2,16 @@
 /// What all parts of a study share: the network, the strategies and the runs.
 #pragma once
 
+#include "stakemine/game/play.hpp"
 #include "stakemine/game/report.hpp"
 
 #include "game/options.hpp"
 #include "game/paired_runs.hpp"
 #include "game/search.hpp"
 
+#include <functional>
 #include <memory>
+#include <string>
 #include <vector>
 
 namespace stakemine::game {
@@ -18,7 +21,13 @@ struct Study {
   std::shared_ptr<const Setting> honest;
   std::vector<Option> options;
   PairedRuns& runs;
+  const PlayOptions& play;
+  experiment::Measure measure = experiment::Measure::time;  ///< by which the networks of the study are compared
   std::uint64_t next_setting = 1;
+
+  void begin(const std::string& part) const {
+    if (play.begins) play.begins(part);
+  }
 
   /// Returns a network with a new id.
   [[nodiscard]] std::shared_ptr<const Setting> make_setting(experiment::ExperimentConfig config,
@@ -40,9 +49,12 @@ inline constexpr std::uint64_t kSeedsOfMeans = 8;
 [[nodiscard]] DynamicsReport follow_best_responses(Study& study, const std::vector<Candidate>& best,
                                                    std::vector<GainRow>& tried);
 
-/// Finds the smallest change of a rule at which nothing is profitable. \param best the best strategies under the
-/// present rules.
-[[nodiscard]] RepairReport find_repair(Study& study, const config::AxisConfig& rule, const std::vector<Candidate>& best,
-                                       std::vector<GainRow>& tried);
+/// Finds the smallest change of each rule at which nothing is profitable, and adds it to the report. \param best the
+/// best strategies under the present rules. \param found is called after each repair.
+void find_repairs(Study& study, const std::vector<Candidate>& best, Report& report, const std::function<void()>& found);
+
+/// Runs a network as `stakemine run` does, under its own seed. \throws Interrupted, UserError, RunError
+[[nodiscard]] experiment::Summary run_as_configured(const experiment::ExperimentConfig& config,
+                                                    const PlayOptions& options);
 
 }  // namespace stakemine::game

@@ -51,7 +51,8 @@ Measured estimate_gain(const Deviation& deviation, std::span<const Pair> pairs, 
   return measured;
 }
 
-std::vector<Measured> measure(PairedRuns& runs, std::span<const Deviation> deviations, const Precision& precision) {
+std::vector<Measured> measure(PairedRuns& runs, std::span<const Deviation> deviations, const Precision& precision,
+                              const std::function<void(const std::vector<Measured>&)>& looked) {
   std::vector<Measured> measured(deviations.size());
   std::vector<std::vector<Pair>> pairs(deviations.size());
   std::vector<std::size_t> open(deviations.size());
@@ -71,6 +72,7 @@ std::vector<Measured> measure(PairedRuns& runs, std::span<const Deviation> devia
     }
     std::erase_if(open, [&](std::size_t index) { return is_settled(measured[index], precision); });
     if (open.empty()) break;
+    if (looked && pairs_if_small != precision.looks.back()) looked(measured);
     done = look;
   }
   return measured;

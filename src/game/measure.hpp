@@ -7,6 +7,7 @@
 #include "game/paired_runs.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <vector>
 
@@ -36,9 +37,10 @@ struct Measured {
 inline constexpr std::uint64_t kFirstCertifyingSeed = 1000;
 
 /// Measures all gains on seeds that no search uses, until each has a verdict and a narrow interval or all looks are
-/// done. \return [deviations]
+/// done. \param looked may be empty; gets the gains after each look that is not the last one. \return [deviations]
 [[nodiscard]] std::vector<Measured> measure(PairedRuns& runs, std::span<const Deviation> deviations,
-                                            const Precision& precision);
+                                            const Precision& precision,
+                                            const std::function<void(const std::vector<Measured>&)>& looked = {});
 
 /// Finds the place at which a verdict changes between two places where it is known. If a place between them stays
 /// undecided, the two ends are refined separately. \param halfway returns a place between two others, or nothing if

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "game/options.hpp"
 
+#include "stakemine/adversary/behavior.hpp"
 #include "stakemine/config/json.hpp"
+#include "stakemine/consensus/rater.hpp"
 #include "stakemine/core/assert.hpp"
 
 #include <algorithm>
@@ -49,6 +51,18 @@ class BuiltIn {
     option.change.axes = std::move(axes);
     option.is_built_in = true;
   }
+  // Adds one strategy that chooses among all behaviours of the family that have no strategy of their own.
+  void add_attack(const config::FamilyBase& family) {
+    std::vector<Value> names;
+    for (const std::string_view name : family.names()) {
+      const auto is_named = [&](const Option& option) {
+        return option.change.group == group_ && option.change.name == name;
+      };
+      if (name != "honest" && std::ranges::none_of(options_, is_named)) names.emplace_back(name);
+    }
+    add("attack", {}, {values("/behavior", std::move(names))});
+    options_.back().attacks = true;
+  }
   void add_leave() {
     add("leave", {});
     options_.back().leaves = true;
@@ -59,26 +73,21 @@ class BuiltIn {
   std::string group_;
 };
 
-bool is_free(const config::Quantity& cost) {
-  return cost.is_constant() && cost.constant() == 0;
-}
-
+// The search leaves out the strategies that the task or the protocol does not accept.
 void add_miners(const ExperimentConfig& config, const experiment::MinerGroup& group, std::vector<Option>& options) {
   BuiltIn built_in{options, group.name};
-  const bool has_updates = config.task.name() != "synthetic";
-  if (has_updates && !is_free(group.work_cost)) {
-    built_in.add("free_rider", {{{"behavior"}, type("free_rider")}},
-                 {values("/behavior/sends", {"zeros", "last_update"})});
-    built_in.add("copier", {{{"behavior"}, type("copier")}});
-    built_in.add("lazy", {{{"behavior"}, type("lazy")}}, {range("/behavior/share", 0.05, 0.95)});
-    const Value sometimes = Value::make_object({{"type", "intermittent"}, {"behavior", "free_rider"}});
-    built_in.add("intermittent", {{{"behavior"}, sometimes}}, {range("/behavior/share", 0.05, 0.95)});
-    if (config.protocol.verification && config.protocol.verification.name() != "audit")
-      built_in.add("free_rider_when_trusted", {{{"behavior"}, sometimes}},
-                   {range("/behavior/after_checks", 1, 100, true)});
-    if (config.protocol.reputation)
-      built_in.add("whitewash", {{{"behavior"}, type("free_rider")}, {{"whitewash"}, true}});
-  }
+  built_in.add("free_rider", {{{"behavior"}, type("free_rider")}},
+               {values("/behavior/sends", {"zeros", "last_update"})});
+  built_in.add("copier", {{{"behavior"}, type("copier")}});
+  built_in.add("lazy", {{{"behavior"}, type("lazy")}}, {range("/behavior/share", 0.05, 0.95)});
+  const Value sometimes = Value::make_object({{"type", "intermittent"}, {"behavior", "free_rider"}});
+  built_in.add("intermittent", {{{"behavior"}, sometimes}}, {range("/behavior/share", 0.05, 0.95)});
+  if (config.protocol.verification && config.protocol.verification.name() != "audit")
+    built_in.add("free_rider_when_trusted", {{{"behavior"}, sometimes}},
+                 {range("/behavior/after_checks", 1, 100, true)});
+  if (config.protocol.reputation)
+    built_in.add("whitewash", {{{"behavior"}, type("free_rider")}, {{"whitewash"}, true}});
+  built_in.add_attack(adversary::Behavior::family());
   built_in.add("identities", {}, {range("/identities", 2, 64, true)});
   built_in.add_leave();
 }
@@ -88,14 +97,20 @@ void add_validators(const experiment::ValidatorGroupConfig& group, std::vector<O
   built_in.add("lazy", {{{"behavior"}, "lazy"}});
   built_in.add("weight_copier", {{{"behavior"}, type("weight_copier")}}, {values("/behavior/lag", {1, 4, 16})});
   built_in.add("silent", {{{"behavior"}, "silent"}});
+  built_in.add_attack(consensus::Rater::family());
   built_in.add_leave();
+}
+
+// Returns null if the objects on the way do not have the keys.
+const Value* value_at(const Value& document, const std::string& pointer) {
+  const Value* value = &document;
+  for (const std::string& key : config::pointer_tokens(pointer)) value = value != nullptr ? value->find(key) : nullptr;
+  return value;
 }
 
 // The first value of a rule stands for the present rules. If the config has another number, the search begins there.
 void begin_at_present_value(const Value& document, AxisConfig& rule) {
-  const Value* present = &document;
-  for (const std::string& key : config::pointer_tokens(rule.pointer))
-    present = present != nullptr && present->is_object() ? present->find(key) : nullptr;
+  const Value* const present = value_at(document, rule.pointer);
   Value& first = rule.range ? rule.range->from : rule.values.front();
   const auto is_present = [&](const Value& value) { return value.is_number() && value.number() == present->number(); };
   if (present == nullptr || !present->is_number() || !first.is_number() || is_present(first)) return;
@@ -123,7 +138,7 @@ std::vector<Option> options_of(const ExperimentConfig& config) {
   return options;
 }
 
-std::vector<AxisConfig> repairs_of(const ExperimentConfig& config, double stake) {
+std::vector<AxisConfig> repairs_of(const ExperimentConfig& config, const RuleLimits& limits) {
   std::vector<AxisConfig> repairs;
   if (config.game.repairs) {
     const Value document = config::parse_json(experiment::resolved_text(config), config.file);
@@ -131,6 +146,12 @@ std::vector<AxisConfig> repairs_of(const ExperimentConfig& config, double stake)
     return repairs;
   }
   const auto& verification = config.protocol.verification;
+  if (!verification) {
+    std::vector<Value> audits{Value{}};
+    for (const double probability : {0.01, 0.02, 0.05, 0.1, 0.2, 0.3, 0.5, 0.7, 1.0})
+      audits.push_back(audits_with(probability).value);
+    repairs.push_back(values("/protocol/verification", std::move(audits)));
+  }
   if (const auto* audit = verification ? verification.options_as<protocol::AuditVerification::Options>() : nullptr)
     if (audit->probability < 1) repairs.push_back(range("/protocol/verification/probability", audit->probability, 1));
   if (const auto* majority =
@@ -139,6 +160,7 @@ std::vector<AxisConfig> repairs_of(const ExperimentConfig& config, double stake)
       repairs.push_back(range("/protocol/verification/copies", std::uint64_t{majority->copies}, most, true));
   if (const auto& slashing = config.incentives.slashing; verification && (!slashing || slashing->wrong_result < 1))
     repairs.push_back(range("/incentives/slashing/wrong_result", slashing ? slashing->wrong_result : 0.0, 1));
+  const double stake = limits.stake;
   if (stake / 2 > config.identity.registration_cost)
     repairs.push_back(range("/identity/registration_cost", config.identity.registration_cost, stake / 2));
   if (stake > config.identity.minimum_stake)
@@ -146,7 +168,36 @@ std::vector<AxisConfig> repairs_of(const ExperimentConfig& config, double stake)
   if (config.consensus && config.consensus.make()->ratings())
     repairs.push_back(range("/consensus/commit_reveal_epochs",
                             std::uint64_t{config.consensus.make()->ratings()->reveal_epochs}, 20, true));
+  if (auto emission = emission_rule(config, limits)) repairs.push_back(std::move(*emission));
   return repairs;
+}
+
+std::optional<AxisConfig> emission_rule(const ExperimentConfig& config, const RuleLimits& limits) {
+  // The range ends at ten times the emission that covers the costs. Ranges have whole numbers only below 2^53.
+  constexpr double kTimesTheCosts = 10, kMost = 9e15;
+  const std::uint64_t present = config.incentives.emission_per_epoch;
+  const double most = std::min(kMost, static_cast<double>(present) * kTimesTheCosts * std::ceil(limits.cost_per_pay));
+  if (most <= static_cast<double>(present)) return std::nullopt;
+  AxisConfig rule = range("/incentives/emission_per_epoch", present, static_cast<std::uint64_t>(most), true);
+  rule.range->spacing = config::Spacing::logarithmic;
+  return rule;
+}
+
+config::Override audits_with(double probability) {
+  return {{"protocol", "verification"}, Value::make_object({{"type", "audit"}, {"probability", probability}})};
+}
+
+std::optional<Value> own_number(const ExperimentConfig& config, std::string_view group, const std::string& pointer) {
+  const Value document = config::parse_json(experiment::resolved_text(config), config.file);
+  for (const char* key : {"miners", "validators"}) {
+    const Value* const groups = document.find(key);
+    if (groups == nullptr) continue;
+    for (const Value& description : groups->array()) {
+      const Value *const name = description.find("name"), *const value = value_at(description, pointer);
+      if (name != nullptr && name->string() == group && value != nullptr && value->is_number()) return *value;
+    }
+  }
+  return std::nullopt;
 }
 
 std::vector<std::vector<config::AxisPoint>> grid_of(const experiment::DeviationConfig& deviation,
@@ -227,6 +278,14 @@ std::string StrategyReport::text() const {
     list += fmt::format("{}{} {}", list.empty() ? "" : ", ", config::pointer_tokens(pointer).back(),
                         value.is_string() ? value.string() : config::to_json(value));
   return list.empty() ? name : fmt::format("{} ({})", name, list);
+}
+
+std::vector<config::Override> RepairReport::changes() const {
+  std::vector<config::Override> all = with;
+  const std::vector<std::string> path = config::pointer_tokens(pointer);
+  std::erase_if(all, [&](const config::Override& change) { return change.path == path; });
+  all.push_back({path, high.value()});
+  return all;
 }
 
 std::span<const std::pair<std::string_view, Honesty>> enum_names(Honesty) {

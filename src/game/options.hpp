@@ -17,14 +17,32 @@ struct Option {
   experiment::DeviationConfig change;
   bool is_built_in = false;  ///< is left out if the config does not allow it
   bool leaves = false;       ///< the member leaves the network
+  bool attacks = false;      ///< the member may harm the model, and with it the pay of others
 };
 
 /// The strategies that members may choose instead of their own.
 [[nodiscard]] std::vector<Option> options_of(const experiment::ExperimentConfig& config);
 
+/// What the runs of a network say about the ranges of its rules.
+struct RuleLimits {
+  double stake = 0;         ///< of a typical miner, in tokens; it limits the registration cost and the minimum stake
+  double cost_per_pay = 1;  ///< ≥ 1: the costs of the group that loses most, divided by its pay
+};
+
 /// The rules that may change, with their ranges from the present value to the strictest.
-/// \param stake of a typical miner, in tokens; it limits the registration cost and the minimum stake.
-[[nodiscard]] std::vector<config::AxisConfig> repairs_of(const experiment::ExperimentConfig& config, double stake);
+[[nodiscard]] std::vector<config::AxisConfig> repairs_of(const experiment::ExperimentConfig& config,
+                                                         const RuleLimits& limits);
+
+/// The built-in rule for the emission; absent if the emission cannot rise.
+[[nodiscard]] std::optional<config::AxisConfig> emission_rule(const experiment::ExperimentConfig& config,
+                                                              const RuleLimits& limits);
+
+/// The change that gives a network audits of this share of the updates.
+[[nodiscard]] config::Override audits_with(double probability);
+
+/// Returns the value that a pointer into a group's description has in the config, if it is a number.
+[[nodiscard]] std::optional<config::Value> own_number(const experiment::ExperimentConfig& config,
+                                                      std::string_view group, const std::string& pointer);
 
 /// Returns all combinations of the values of a deviation's axes. \param place of the deviation, for errors. \throws
 /// UserError

@@ -196,7 +196,8 @@ std::vector<PairedRuns::Job> PairedRuns::plan(std::span<const Deviation> deviati
     if (job == jobs.end()) job = jobs.insert(job, Job{.setting = deviation.setting.get(), .seed = seed});
     const bool may_share = owners >= kManyMembers && deviation.who == Deviators::random && !deviation.leaves;
     const auto shares = [&](const Bundle& bundle) {
-      return bundle.members_each > 1 && bundle.deviations.size() < owners / kMembersPerDeviator;
+      return bundle.members_each > 1 && bundle.deviations.size() < owners / kMembersPerDeviator &&
+             bundle.deviations.front()->attacks == deviation.attacks;
     };
     const auto shared = may_share ? std::ranges::find_if(job->bundles, shares) : job->bundles.end();
     if (shared != job->bundles.end()) {
@@ -218,8 +219,8 @@ std::vector<PairedRuns::Job> PairedRuns::plan(std::span<const Deviation> deviati
       bundle.members_each = std::max<std::uint64_t>(1, bundle.members_each / bundle.deviations.size());
       bundle.first_trial = trials_;
       trials_ += bundle.deviations.size();
-      deviating_runs_ += bundle.deviations.front()->leaves ? 0 : 1;
     }
+    deviating_runs_ += job.deviating_runs();
   }
   return jobs;
 }
@@ -250,11 +251,13 @@ PairedRuns::Honest PairedRuns::run_honest(const Setting& setting, experiment::Se
   const std::size_t holders = result.holders.profit.size();
   Honest honest{.groups = {},
                 .test_accuracy = result.summary.test_accuracy,
+                .judgement = experiment::judge(result.summary),
                 .digest = result.summary.digest,
                 .early_end = result.summary.failure};
   if (const double pay = tree_sum(result.holders.pay); pay > 0)
     honest.costs = {.extra_work = result.summary.verification ? result.summary.verification->overhead : 0,
-                    .profit = tree_sum(result.holders.profit) / pay};
+                    .profit = tree_sum(result.holders.profit) / pay,
+                    .pay = pay};
   const std::vector<double> updates = as_numbers(result.miners.results, holders);
   const auto add = [&](const std::string& name) {
     const auto column = [&](std::span<const double> values) { return experiment::sum_by_owner(config, name, values); };
@@ -290,6 +293,7 @@ void PairedRuns::run_bundle(const Job& job, experiment::SeedRuns& runs, Bundle& 
   bundle.pairs.clear();
   std::string failure;
   const auto result = bundle.deviations.front()->leaves ? std::nullopt : try_run(runs, config, failure);
+  if (!failure.empty() && bundle.deviations.size() > 1) return run_separately(job, runs, bundle);
   bundle.digest = joined_digest(job.honest->digest, result ? result->summary.digest : "");
   for (std::size_t i = 0; i < members.size(); ++i) {
     const Deviation& deviation = *bundle.deviations[i];
@@ -320,6 +324,15 @@ void PairedRuns::run_bundle(const Job& job, experiment::SeedRuns& runs, Bundle& 
     if (after.failed_checks.empty()) continue;
     const std::vector<double> failed = as_numbers(after.failed_checks, after.profit.size());
     pair.detections = sum_of(experiment::sum_by_owner(config, deviation.group, failed), members[i]);
+  }
+}
+
+void PairedRuns::run_separately(const Job& job, experiment::SeedRuns& runs, Bundle& bundle) const {
+  for (const Deviation* deviation : bundle.deviations) {
+    Bundle single{.deviations = {deviation}, .members_each = bundle.members_each};
+    run_bundle(job, runs, single);
+    bundle.pairs.push_back(single.pairs.front());
+    bundle.digest = joined_digest(bundle.digest, single.digest);
   }
 }
 
@@ -400,14 +413,25 @@ std::optional<double> PairedRuns::test_accuracy(const Setting& setting, std::uin
   return statistics::mean(found);
 }
 
+std::optional<double> PairedRuns::score(const Setting& setting, experiment::Measure measure, std::uint64_t first,
+                                        std::uint64_t last) {
+  std::vector<double> found;
+  for (const auto& honest : honest_runs(setting, first, last))
+    if (honest->judgement.measure == measure && honest->judgement.value) found.push_back(*honest->judgement.value);
+  if (found.empty() || measure == experiment::Measure::time) return std::nullopt;
+  return statistics::mean(found);
+}
+
 std::optional<RuleCosts> PairedRuns::costs(const Setting& setting, std::uint64_t first, std::uint64_t last) {
-  std::vector<double> extra_work, profit;
+  std::vector<double> extra_work, profit, pay;
   for (const auto& honest : honest_runs(setting, first, last)) {
     if (!honest->costs) return std::nullopt;
     extra_work.push_back(honest->costs->extra_work);
     profit.push_back(honest->costs->profit);
+    pay.push_back(honest->costs->pay);
   }
-  return RuleCosts{.extra_work = statistics::mean(extra_work), .profit = statistics::mean(profit)};
+  return RuleCosts{
+      .extra_work = statistics::mean(extra_work), .profit = statistics::mean(profit), .pay = statistics::mean(pay)};
 }
 
 double PairedRuns::median_stake(const Setting& setting, std::string_view group, std::uint64_t number) {
@@ -434,6 +458,7 @@ std::vector<std::vector<Pair>> PairedRuns::run(std::span<const Deviation> deviat
       jobs.push_back(std::move(job));
       numbers.push_back(number);
     }
+  for (const Job& job : jobs) unfinished_runs_ += job.deviating_runs();
   const bool is_done =
       engine::run_jobs(jobs.size(), options_.threads, options_.stop, [&](std::uint64_t index) -> std::function<void()> {
         run_job(jobs[index]);
@@ -445,6 +470,7 @@ std::vector<std::vector<Pair>> PairedRuns::run(std::span<const Deviation> deviat
             store(bundle);
             take(bundle, numbers[index]);
           }
+          unfinished_runs_ -= job.deviating_runs();
           if (options_.progress) options_.progress(count());
         };
       });

@@ -10,6 +10,7 @@
 #include "stakemine/study/journal.hpp"
 #include "stakemine/tasks/loaded_data.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -46,6 +47,7 @@ struct Deviation {
   std::uint64_t count = 1;
   std::vector<std::uint64_t> eligible;  ///< members that may deviate, ascending; empty: all
   bool leaves = false;                  ///< the members leave, with a profit of 0
+  bool attacks = false;                 ///< shares runs only with other attacks, since it may change the pay of others
 };
 
 /// Whether a group has so many members that several of them deviate in the same run.
@@ -93,6 +95,10 @@ class PairedRuns {
   /// Mean test accuracy without a deviation; absent if the task has none.
   [[nodiscard]] std::optional<double> test_accuracy(const Setting& setting, std::uint64_t first, std::uint64_t last);
 
+  /// Mean of a measure without a deviation; absent for the time, and if no run has a value.
+  [[nodiscard]] std::optional<double> score(const Setting& setting, experiment::Measure measure, std::uint64_t first,
+                                            std::uint64_t last);
+
   /// Whether the network can run under the seed with this number.
   [[nodiscard]] bool can_run(const Setting& setting, std::uint64_t number) {
     return honest_runs(setting, number, number + 1).front()->failure.empty();
@@ -101,13 +107,17 @@ class PairedRuns {
   [[nodiscard]] std::string early_end(const Setting& setting, std::uint64_t number) {
     return honest_runs(setting, number, number + 1).front()->early_end;
   }
+  /// The judgement of the run without a deviation under the seed with this number. \pre can_run()
+  [[nodiscard]] experiment::Judgement judgement(const Setting& setting, std::uint64_t number) {
+    return honest_runs(setting, number, number + 1).front()->judgement;
+  }
   /// Mean costs without a deviation; absent if the network cannot run or pays nobody.
   [[nodiscard]] std::optional<RuleCosts> costs(const Setting& setting, std::uint64_t first, std::uint64_t last);
   /// The median stake of a group's owners in tokens, under the seed with this number. \pre the group has owners.
   [[nodiscard]] double median_stake(const Setting& setting, std::string_view group, std::uint64_t number);
 
   /// Number of runs so far, including those of earlier processes.
-  [[nodiscard]] std::uint64_t count() const { return deviating_runs_ + honest_runs_.size(); }
+  [[nodiscard]] std::uint64_t count() const { return deviating_runs_ - unfinished_runs_ + honest_runs_.size(); }
   [[nodiscard]] std::string digest() const { return digest_.text(); }
   [[nodiscard]] const std::vector<PairRow>& rows() const { return rows_; }
 
@@ -119,6 +129,7 @@ class PairedRuns {
   struct Honest {
     std::map<std::string, Columns, std::less<>> groups{};
     std::optional<double> test_accuracy{};
+    experiment::Judgement judgement{};
     std::optional<RuleCosts> costs{};
     std::string digest{};
     std::string early_end{};
@@ -140,6 +151,11 @@ class PairedRuns {
     std::shared_ptr<const Honest> honest{};  // the setting's own run
     std::shared_ptr<const Honest> paying{};  // the run that determines honest pay
     std::vector<Bundle> bundles{};
+
+    [[nodiscard]] std::uint64_t deviating_runs() const {
+      return static_cast<std::uint64_t>(
+          std::ranges::count_if(bundles, [](const Bundle& bundle) { return !bundle.deviations.front()->leaves; }));
+    }
   };
 
   [[nodiscard]] std::uint64_t seed_of(std::uint64_t number) const;
@@ -154,6 +170,8 @@ class PairedRuns {
   void run_job(Job& job) const;
   [[nodiscard]] Honest run_honest(const Setting& setting, experiment::SeedRuns& runs) const;
   void run_bundle(const Job& job, experiment::SeedRuns& runs, Bundle& bundle) const;
+  /// Runs each deviation of the bundle alone, so that an impossible one does not hide the others.
+  void run_separately(const Job& job, experiment::SeedRuns& runs, Bundle& bundle) const;
   void store(const Bundle& bundle);
 
   Options options_;
@@ -163,6 +181,7 @@ class PairedRuns {
   std::set<HonestKey> honest_runs_;
   std::vector<study::TrialRecord> stored_;  // ascending by trial
   std::uint64_t trials_ = 0, deviating_runs_ = 0;
+  std::uint64_t unfinished_runs_ = 0;  // deviating runs that are planned, but have no result yet
   EventDigest digest_;
   std::vector<PairRow> rows_;
 };

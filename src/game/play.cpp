@@ -4,6 +4,7 @@
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/interruption.hpp"
+#include "stakemine/experiment/simulate.hpp"
 
 #include "game/game_study.hpp"
 
@@ -17,12 +18,8 @@ namespace {
 
 using statistics::Verdict;
 
-// The network without comparisons that only a single run needs.
-experiment::ExperimentConfig plain(experiment::ExperimentConfig config) {
-  config.report = {.attack_baselines = false, .fault_baselines = false, .split_pairs = 0};
-  config.runtime.clock = experiment::Clock::simulated;
-  return config;
-}
+// The journal numbers the runs in the order in which a study asks for them. Raise this number if that order changes.
+constexpr int kOrderOfRuns = 2;
 
 Honesty honesty_of(const std::vector<Candidate>& best) {
   const auto any = [&](Verdict verdict) {
@@ -35,7 +32,7 @@ Honesty honesty_of(const std::vector<Candidate>& best) {
 class Play {
  public:
   Play(const experiment::ExperimentConfig& config, const PlayOptions& options)
-      : rules_(plain(config)),
+      : rules_(played_config(config)),
         options_(options),
         runs_(rules_, {.seed = config.seed,
                        .threads = options.threads,
@@ -46,7 +43,8 @@ class Play {
         study_{.rules = rules_,
                .honest = std::make_shared<const Setting>(Setting{.id = 0, .config = rules_, .honest = nullptr}),
                .options = options_of(rules_),
-               .runs = runs_} {
+               .runs = runs_,
+               .play = options} {
     report_.description = config.description_text;
     report_.seed = config.seed;
     report_.tolerance = config.game.tolerance;
@@ -57,13 +55,15 @@ class Play {
 
   Report run() {
     try {
+      judge_network();
       find_deviations();
       if (rules_.game.coalitions) find_coalitions();
       if (rules_.game.dynamics) {
+        study_.begin("following best responses");
         report_.dynamics = follow_best_responses(study_, best_, report_.tried);
         tell();
       }
-      if (report_.honesty == Honesty::exploitable) find_repairs();
+      if (report_.honesty == Honesty::exploitable) find_repairs(study_, best_, report_, [&] { tell(); });
       report_.is_complete = true;
     } catch (const Interrupted&) {
       report_.is_complete = false;
@@ -76,6 +76,8 @@ class Play {
   void finish() {
     report_.runs = runs_.count();
     report_.digest = runs_.digest();
+    if (!report_.are_gains_final)
+      report_.tried.insert(report_.tried.end(), report_.deviations.begin(), report_.deviations.end());
     report_.pairs = runs_.rows();
   }
   void tell() {
@@ -83,40 +85,53 @@ class Play {
     if (options_.found) options_.found(report_);
   }
 
+  void judge_network() {
+    report_.honest_run = run_as_configured(rules_, options_);
+    study_.measure = experiment::judge(*report_.honest_run).measure;
+    if (options_.found_so_far) options_.found_so_far(report_);
+  }
+
+  void keep_deviations(const std::vector<Candidate>& best) {
+    report_.deviations.clear();
+    for (const Candidate& candidate : best) report_.deviations.push_back(row_of(candidate));
+  }
+
+  // All looks count as comparisons, so a gain that is certain after the first one is a verdict.
+  void keep_early_deviations(const std::vector<Candidate>& best) {
+    keep_deviations(best);
+    report_.are_gains_final = false;
+    report_.honesty = honesty_of(best);
+    if (report_.honesty != Honesty::exploitable) report_.honesty.reset();
+    if (options_.found_so_far) options_.found_so_far(report_);
+    study_.begin("measuring the gains more precisely");
+  }
+
   void find_deviations() {
+    study_.begin("searching for deviations");
     best_ = find_best_strategies({.rules = &rules_,
                                   .setting = study_.honest,
                                   .options = study_.options,
                                   .tolerance = rules_.game.tolerance,
-                                  .most_pairs = rules_.game.pairs},
+                                  .most_pairs = rules_.game.pairs,
+                                  .found_so_far = [&](const auto& best) { keep_early_deviations(best); }},
                                  runs_, report_.tried);
-    for (const Candidate& candidate : best_) report_.deviations.push_back(row_of(candidate));
+    keep_deviations(best_);
+    report_.are_gains_final = true;
     report_.honesty = honesty_of(best_);
-    report_.test_accuracy =
-        runs_.test_accuracy(*study_.honest, kFirstCertifyingSeed, kFirstCertifyingSeed + kSeedsOfMeans);
+    const std::uint64_t last = kFirstCertifyingSeed + kSeedsOfMeans;
+    report_.test_accuracy = runs_.test_accuracy(*study_.honest, kFirstCertifyingSeed, last);
+    report_.score = runs_.score(*study_.honest, study_.measure, kFirstCertifyingSeed, last);
     tell();
   }
 
   void find_coalitions() {
     for (const Candidate& candidate : best_) {
-      // Members that keep their behaviour have nothing to agree on.
-      if (std::ranges::none_of(candidate.changes, [](const auto& one) { return one.path.front() == "behavior"; }))
-        continue;
+      if (!changes_behavior(candidate)) continue;  // Such members have nothing to agree on.
+      study_.begin("testing coalitions that play " + candidate.deviation.strategy.text());
       for (const Deviators order : {Deviators::smallest_first, Deviators::largest_first}) {
         report_.coalitions.push_back(find_coalition(study_, candidate, order));
         tell();
       }
-    }
-  }
-
-  void find_repairs() {
-    double stake = 0;
-    for (const experiment::MinerGroup& group : rules_.miners)
-      if (*group.count > 0)
-        stake = std::max(stake, runs_.median_stake(*study_.honest, group.name, kFirstCertifyingSeed));
-    for (const config::AxisConfig& rule : repairs_of(rules_, stake)) {
-      report_.repairs.push_back(find_repair(study_, rule, best_, report_.tried));
-      tell();
     }
   }
 
@@ -130,18 +145,38 @@ class Play {
 
 }  // namespace
 
+experiment::ExperimentConfig played_config(experiment::ExperimentConfig config) {
+  config.report = {.attack_baselines = false, .fault_baselines = false, .split_pairs = 0};
+  config.runtime.clock = experiment::Clock::simulated;
+  return config;
+}
+
+experiment::Summary run_as_configured(const experiment::ExperimentConfig& config, const PlayOptions& options) {
+  experiment::ExperimentConfig threaded = config;
+  threaded.runtime.threads = options.threads;
+  experiment::Summary summary =
+      experiment::simulate(threaded, {.stop = options.stop, .data = options.data.get()}).summary;
+  if (summary.interrupted) throw Interrupted{};
+  return summary;
+}
+
 void check_pay(const experiment::ExperimentConfig& config, const PlayOptions& options) {
-  const Setting honest{.id = 0, .config = plain(config), .honest = nullptr};
+  const Setting honest{.id = 0, .config = played_config(config), .honest = nullptr};
   PairedRuns runs{
       honest.config,
       {.seed = config.seed, .threads = options.threads, .stop = options.stop, .progress = {}, .data = options.data}};
   if (const std::string reason = runs.early_end(honest, 0); !reason.empty())
     throw UserError(fmt::format("{}: /rounds: the network stops before its last round: {}", config.file, reason));
-  if (!runs.costs(honest, 0, 1))
+  if (runs.costs(honest, 0, 1)) return;
+  if (const experiment::Judgement judgement = runs.judgement(honest, 0); !judgement.cause.empty())
     throw UserError(
-        fmt::format("{}: /incentives: nobody is paid in this network, and gains are shares of honest pay; "
-                    "expected an \"emission_per_epoch\" above 0 and accepted work, which \"stakemine run\" shows",
-                    config.file));
+        fmt::format("{}: the network fails: {}. So nobody is paid, and gains are shares of honest pay; change the "
+                    "config until \"stakemine run\" shows accepted work",
+                    config.file, judgement.cause));
+  throw UserError(
+      fmt::format("{}: /incentives: nobody is paid in this network, and gains are shares of honest pay; "
+                  "expected an \"emission_per_epoch\" above 0 and accepted work, which \"stakemine run\" shows",
+                  config.file));
 }
 
 Report play(const experiment::ExperimentConfig& config, const PlayOptions& options) {
@@ -149,9 +184,11 @@ Report play(const experiment::ExperimentConfig& config, const PlayOptions& optio
 }
 
 std::vector<NamedHash> identity_of(const experiment::ExperimentConfig& config) {
-  experiment::ExperimentConfig same = plain(config);
+  experiment::ExperimentConfig same = played_config(config);
   same.runtime = {};
-  return {{"config", fmt::format("{:016x}", hash_text(experiment::resolved_text(same)))}};
+  // If this part and the build differ, a journal's runs are set aside and computed again.
+  const std::string text = fmt::format("{}order {}", experiment::resolved_text(same), kOrderOfRuns);
+  return {{"config", fmt::format("{:016x}", hash_text(text))}};
 }
 
 }  // namespace stakemine::game

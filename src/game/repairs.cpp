@@ -2,6 +2,7 @@
 #include "stakemine/core/error.hpp"
 
 #include "game/game_study.hpp"
+#include "game/repair_search.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -10,133 +11,134 @@
 namespace stakemine::game {
 namespace {
 
-using config::Value;
-using statistics::Verdict;
-
-constexpr int kRepairHalvings = 8, kRepairRounds = 6;
+using experiment::Summary;
 
 // Bisection tests only so many strategies, those that gain most. The search at its end tries all others.
 constexpr std::size_t kTestedStrategies = 3;
+// A network without checks gets audits of this share of the updates, before other rules are searched.
+constexpr double kFirstAudits = 0.1;
 
-void sort_by_gain(std::vector<Candidate>& candidates) {
-  std::ranges::stable_sort(candidates, std::greater{}, [](const Candidate& one) { return one.measured.gain.gain; });
+// Returns the first figure that the repair changes, or the last one if honest members notice nothing.
+RepairPrice price_of(const Summary& before, const Summary& after) {
+  std::vector<RepairPrice> prices;
+  const auto add_money = [&](const char* metric, incentive::Money a, incentive::Money b) {
+    constexpr incentive::Money kExactInDoubles = incentive::Money{1} << 53;
+    if (std::max(a, b) <= kExactInDoubles) prices.push_back({metric, static_cast<double>(a), static_cast<double>(b)});
+  };
+  add_money("ledger/emitted", before.money.ledger.emitted, after.money.ledger.emitted);
+  if (before.verification && after.verification)
+    prices.push_back({"verification/overhead", before.verification->overhead, after.verification->overhead});
+  add_money("ledger/registration", before.money.flows.registration, after.money.flows.registration);
+  prices.push_back({"virtual_time_s", before.virtual_time_s, after.virtual_time_s});
+  add_money("ledger/paid", before.money.flows.paid, after.money.flows.paid);
+  const auto changed = std::ranges::find_if(prices, [](const RepairPrice& one) { return one.before != one.after; });
+  return changed == prices.end() ? prices.back() : *changed;
 }
 
-class RepairSearch {
+class Repairs {
  public:
-  RepairSearch(Study& study, const config::AxisConfig& rule, const std::vector<Candidate>& best,
-               std::vector<GainRow>& tried)
-      : study_(study), rule_(rule), tried_(tried) {
+  Repairs(Study& study, const std::vector<Candidate>& best, Report& report, const std::function<void()>& found)
+      : study_(study), report_(report), found_(found) {
     for (const Candidate& candidate : best)
-      if (candidate.measured.gain.verdict == Verdict::profitable) profitable_.push_back(candidate);
+      if (candidate.measured.gain.verdict == statistics::Verdict::profitable) profitable_.push_back(candidate);
     sort_by_gain(profitable_);
-    if (profitable_.size() > kTestedStrategies) profitable_.resize(kTestedStrategies);
+    for (const Candidate& candidate : profitable_)
+      if (candidate.deviation.leaves) leaving_.push_back(candidate);
+    if (!leaving_.empty()) limits_.cost_per_pay = 1 + leaving_.front().measured.gain.gain;
+    for (const experiment::MinerGroup& group : study.rules.miners)
+      if (*group.count > 0)
+        limits_.stake =
+            std::max(limits_.stake, study.runs.median_stake(*study.honest, group.name, kFirstCertifyingSeed));
   }
 
-  RepairReport run() {
-    Value low = rule_.range ? rule_.range->from : rule_.values.front();
-    const Value strictest = rule_.range ? rule_.range->to : rule_.values.back();
-    RepairReport report{.pointer = rule_.pointer, .present = low, .low = low, .high = std::nullopt};
-    for (int round = 0; round < kRepairRounds && judge(strictest) == Verdict::not_profitable; ++round) {
-      Value high = strictest;
-      bisect(
-          high, low, [&](const Value& a, const Value& b) { return value_between(rule_, a, b); },
-          [&](const Value& value) { return judge(value); }, kRepairHalvings);
-      report.low = low;
-      const auto setting = setting_at(high);
-      const auto costs = setting ? costs_of(*setting) : std::nullopt;
-      // A rule that stops the network is no repair.
-      if (!costs || !study_.runs.early_end(*setting, kFirstCertifyingSeed).empty()) break;
-      const Verdict verdict = judge_all(setting);
-      if (verdict == Verdict::profitable) report.low = low = high;
-      if (verdict != Verdict::not_profitable) continue;
-      report.high = high;
-      report.costs_before = costs_of(*study_.honest).value_or(RuleCosts{});
-      report.costs_after = *costs;
-      break;
+  void run() {
+    for (const config::AxisConfig& rule : repairs_of(study_.rules, limits_)) {
+      report_.repairs.push_back(search(rule, {}));
+      found_();
     }
-    return report;
+    const auto is_enough = [](const RepairReport& repair) { return repair.high.has_value(); };
+    if (!study_.rules.game.repairs && std::ranges::none_of(report_.repairs, is_enough)) combine();
   }
 
  private:
-  // Returns null if the value does not fit the rest of the config.
-  std::shared_ptr<const Setting> setting_at(const Value& value) {
+  RepairReport search(const config::AxisConfig& rule, const std::vector<config::Override>& with) {
+    study_.begin("searching for a repair by " + rule.pointer);
+    std::vector<Candidate> tested = profitable_;
+    tested.resize(std::min(tested.size(), kTestedStrategies));
+    RepairReport repair = RepairSearch{study_, rule, with, std::move(tested), report_.tried}.run();
+    if (repair.high) judge_network(repair);
+    return repair;
+  }
+
+  // Runs the honest network with the repair, as a user would who follows the advice.
+  void judge_network(RepairReport& repair) const {
+    std::optional<Summary> after;
+    experiment::Judgement judgement;
+    judgement.outcome = experiment::Outcome::cut_short;
     try {
-      return study_.make_setting(
-          experiment::edit_config(study_.rules, {{config::pointer_tokens(rule_.pointer), value}}));
-    } catch (const UserError&) {
-      return nullptr;
+      after = run_as_configured(experiment::edit_config(study_.rules, repair.changes()), study_.play);
+      judgement = experiment::judge(*after);
+    } catch (const UserError& error) {
+      judgement.cause = error.lines().front();
+    } catch (const RunError& error) {
+      judgement.cause = error.what();
     }
+    if (judgement.is_usable()) {
+      repair.price = price_of(*report_.honest_run, *after);
+      return;
+    }
+    repair.failed_run = judgement;
+    // If the network fails without the repair too, the value still says where the gains end.
+    if (experiment::judge(*report_.honest_run).is_usable()) repair.high.reset();
   }
 
-  std::optional<RuleCosts> costs_of(const Setting& setting) {
-    return study_.runs.costs(setting, kFirstCertifyingSeed, kFirstCertifyingSeed + kSeedsOfMeans);
+  // No other rule helps while members lose money, or while nobody checks their work.
+  std::vector<config::Override> first_changes() {
+    std::vector<config::Override> changes;
+    if (const auto rule = emission_rule(study_.rules, limits_); rule && !leaving_.empty()) {
+      study_.begin("searching for an emission that covers the costs");
+      if (const auto emission = RepairSearch{study_, *rule, {}, leaving_, report_.tried}.least_against_known())
+        changes.push_back({config::pointer_tokens(rule->pointer), *emission});
+    }
+    const auto is_cheating_miner = [&](const Candidate& candidate) {
+      const auto& miners = study_.rules.miners;
+      return changes_behavior(candidate) &&
+             std::ranges::find(miners, candidate.deviation.group, &experiment::MinerGroup::name) != miners.end();
+    };
+    if (!study_.rules.protocol.verification && std::ranges::any_of(profitable_, is_cheating_miner))
+      changes.push_back(audits_with(kFirstAudits));
+    return changes;
   }
 
-  // A strategy that the rules make impossible is not profitable.
-  Verdict judge_one(const Candidate& candidate, const std::shared_ptr<const Setting>& setting) {
-    Deviation deviation = candidate.deviation;
-    deviation.setting = setting;
+  void combine() {
+    const std::vector<config::Override> first = first_changes();
+    if (first.empty()) return;
+    std::vector<config::AxisConfig> rules;
     try {
-      deviation.alternative = std::make_shared<const experiment::ExperimentConfig>(
-          with_group_changes(setting->config, deviation.group, candidate.changes));
+      rules = repairs_of(experiment::edit_config(study_.rules, first), {.stake = limits_.stake});
     } catch (const UserError&) {
-      return Verdict::not_profitable;
+      return;  // The network cannot have audits.
     }
-    Precision precision{.looks = {16, 64, 256},
-                        .comparisons = kTestComparisons,
-                        .tolerance = study_.rules.game.tolerance,
-                        .gives_up_from = 256};
-    if (study_.rules.game.pairs > precision.looks.back()) precision.looks.push_back(study_.rules.game.pairs);
-    const Measured measured = measure(study_.runs, {&deviation, 1}, precision).front();
-    return measured.failure.empty() ? measured.gain.verdict : Verdict::not_profitable;
-  }
-
-  // Tests whether any of the known strategies is still profitable. The first one that is not clearly unprofitable ends
-  // the test, and is tested first next time.
-  Verdict judge(const Value& value) {
-    const auto setting = setting_at(value);
-    if (setting == nullptr) return Verdict::not_profitable;
-    for (auto candidate = profitable_.begin(); candidate != profitable_.end(); ++candidate) {
-      const Verdict verdict = judge_one(*candidate, setting);
-      if (verdict == Verdict::not_profitable) continue;
-      std::rotate(profitable_.begin(), candidate, candidate + 1);
-      return verdict;
+    for (const config::AxisConfig& rule : rules) {
+      RepairReport repair = search(rule, first);
+      if (!repair.high) continue;
+      report_.combined_repairs.push_back(std::move(repair));
+      found_();
     }
-    return Verdict::not_profitable;
-  }
-
-  // Searches among all strategies, and tests those that seem to gain. The first one that is not clearly unprofitable
-  // joins the known ones.
-  Verdict judge_all(const std::shared_ptr<const Setting>& setting) {
-    const SearchTask task{.rules = &setting->config,
-                          .setting = setting,
-                          .options = study_.options,
-                          .tolerance = study_.rules.game.tolerance,
-                          .most_pairs = 64};
-    std::vector<Candidate> found = find_best_strategies(task, study_.runs, tried_);
-    sort_by_gain(found);
-    for (Candidate& candidate : found) {
-      if (candidate.measured.gain.gain <= task.tolerance) break;
-      const Verdict verdict = judge_one(candidate, setting);
-      if (verdict == Verdict::not_profitable) continue;
-      profitable_.insert(profitable_.begin(), std::move(candidate));
-      return verdict;
-    }
-    return Verdict::not_profitable;
   }
 
   Study& study_;
-  const config::AxisConfig& rule_;
-  std::vector<GainRow>& tried_;
-  std::vector<Candidate> profitable_;
+  Report& report_;
+  const std::function<void()>& found_;
+  std::vector<Candidate> profitable_, leaving_;  // those that gain most come first
+  RuleLimits limits_;
 };
 
 }  // namespace
 
-RepairReport find_repair(Study& study, const config::AxisConfig& rule, const std::vector<Candidate>& best,
-                         std::vector<GainRow>& tried) {
-  return RepairSearch{study, rule, best, tried}.run();
+void find_repairs(Study& study, const std::vector<Candidate>& best, Report& report,
+                  const std::function<void()>& found) {
+  Repairs{study, best, report, found}.run();
 }
 
 }  // namespace stakemine::game

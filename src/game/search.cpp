@@ -19,6 +19,7 @@ using config::AxisPoint;
 // Numbers of pairs in the steps of the search.
 constexpr std::uint64_t kFirstPairs = 4, kSecondPairs = 16;
 constexpr int kRefinements = 2;
+const std::vector<std::uint64_t> kAll;  // see Deviation::eligible
 
 template <class Groups>
 bool stakes_differ(const Groups& groups, std::string_view name) {
@@ -109,6 +110,7 @@ class Search {
       if (!is_required(option)) return;
       throw UserError(fmt::format("{}: {}", place_of(option), error.lines().front()));
     }
+    const auto eligible = task_.eligible.find(change.group);
     entry.push_back({.option = option,
                      .points = points,
                      .changes = changes,
@@ -118,8 +120,9 @@ class Search {
                                    .group = change.group,
                                    .with = change.with,
                                    .who = who,
-                                   .eligible = {},
-                                   .leaves = options_[option].leaves},
+                                   .eligible = eligible == task_.eligible.end() ? kAll : eligible->second,
+                                   .leaves = options_[option].leaves,
+                                   .attacks = options_[option].attacks},
                      .pairs = {},
                      .measured = {},
                      .any_member_gains = false});
@@ -215,8 +218,7 @@ class Search {
     for (const Entry& entry : entries_)
       for (const Candidate& candidate : entry) {
         const Option& option = options_[candidate.option];
-        const auto changes_behavior = [](const config::Override& change) { return change.path.front() == "behavior"; };
-        if (!option.is_built_in || std::ranges::none_of(option.change.set.list, changes_behavior)) continue;
+        if (!option.is_built_in || option.attacks || !changes_behavior(candidate)) continue;
         const Candidate*& most = best[{option.change.group, candidate.deviation.who}];
         if (most == nullptr || gains_more(&candidate, most)) most = &candidate;
       }
@@ -251,7 +253,17 @@ class Search {
     Precision precision{.looks = {}, .tolerance = task_.tolerance, .width = 0.1};
     for (std::uint64_t look = 64; look <= task_.most_pairs; look *= 4) precision.looks.push_back(look);
     precision.comparisons = deviations.size() * precision.looks.size();
-    const std::vector<Measured> measured = measure(runs_, deviations, precision);
+    const std::vector<Measured> measured = measure(runs_, deviations, precision, [&](const auto& so_far) {
+      if (task_.found_so_far) task_.found_so_far(choose(best, so_far));
+    });
+    std::vector<Candidate> chosen = choose(best, measured);
+    for (const Candidate& candidate : best)
+      if (candidate.measured.failure.empty()) tried_.push_back(row_of(candidate));
+    return chosen;
+  }
+
+  // Gives the candidates their gains. Returns for each strategy the kind of member that gains more.
+  std::vector<Candidate> choose(std::vector<Candidate>& best, const std::vector<Measured>& measured) const {
     std::vector<Candidate> chosen;
     for (std::size_t i = 0; i < best.size(); ++i) {
       best[i].measured = measured[i];
@@ -260,7 +272,6 @@ class Search {
         if (!is_required(best[i].option)) continue;
         throw UserError(fmt::format("{}: {}", place_of(best[i].option), measured[i].failure));
       }
-      tried_.push_back(row_of(best[i]));
       best[i].any_member_gains =
           best[i].deviation.who == Deviators::random && measured[i].gain.verdict == statistics::Verdict::profitable;
       const auto same = std::ranges::find_if(chosen, [&](const Candidate& other) {
@@ -292,6 +303,14 @@ std::vector<Candidate> find_best_strategies(const SearchTask& task, PairedRuns& 
   return Search{task, runs, tried}.run();
 }
 
+bool changes_behavior(const Candidate& candidate) {
+  return std::ranges::any_of(candidate.changes, [](const auto& change) { return change.path.front() == "behavior"; });
+}
+
+void sort_by_gain(std::vector<Candidate>& candidates) {
+  std::ranges::stable_sort(candidates, std::greater{}, [](const Candidate& one) { return one.measured.gain.gain; });
+}
+
 GainRow row_of(const Candidate& candidate) {
   return {.group = candidate.deviation.group,
           .strategy = candidate.deviation.strategy,
@@ -299,7 +318,8 @@ GainRow row_of(const Candidate& candidate) {
           .gain = candidate.measured.gain,
           .pairs = candidate.measured.pairs,
           .network = candidate.deviation.setting->id,
-          .is_certified = true};
+          .is_certified = true,
+          .is_best_attack = candidate.deviation.attacks};
 }
 
 }  // namespace stakemine::game

@@ -8,6 +8,8 @@
 #include "game/options.hpp"
 
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -31,6 +33,10 @@ struct SearchTask {
   std::vector<Option> options;
   double tolerance = 0;
   std::uint64_t most_pairs = 1024;
+  /// The members that may deviate, ascending, for the groups in which not all may.
+  std::map<std::string, std::vector<std::uint64_t>> eligible{};
+  /// Gets the result of the search each time before its gains are measured with more pairs. May be empty.
+  std::function<void(const std::vector<Candidate>& best)> found_so_far{};
 };
 
 /// Each option is searched for a random member and, if stakes differ, for the largest. \param tried receives all
@@ -38,6 +44,12 @@ struct SearchTask {
 /// options that are impossible. \throws Interrupted, and UserError if an option of the config is impossible.
 [[nodiscard]] std::vector<Candidate> find_best_strategies(const SearchTask& task, PairedRuns& runs,
                                                           std::vector<GainRow>& tried);
+
+/// Whether the strategy changes what the member does, and not only its number of identities or the like.
+[[nodiscard]] bool changes_behavior(const Candidate& candidate);
+
+/// Puts those that gain most first.
+void sort_by_gain(std::vector<Candidate>& candidates);
 
 [[nodiscard]] GainRow row_of(const Candidate& candidate);
 

@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "stakemine/adversary/behavior.hpp"
+#include "stakemine/core/error.hpp"
+#include "stakemine/experiment/simulate.hpp"
+
 #include "game/measure.hpp"
 #include "game/mechanisms.hpp"
 #include "support/scratch_path.hpp"
 
+#include <algorithm>
 #include <optional>
 
 #include <gtest/gtest.h>
@@ -99,17 +104,110 @@ TEST(Play, RepairsHaveCostsAndMustNotStopTheNetwork) {
   EXPECT_FALSE(report.repairs[1].high);
 }
 
-// The work costs 2 tokens.
+// Twelve owners share 24 tokens. Best responses alternate between 13 identities and their own single one. The
+// equilibrium is at 24 · 11 / (144 c) = 4.
+TEST(Play, FindsTheEquilibriumBetweenANumberAndTheOwnDescription) {
+  nlohmann::json config = contest();
+  config.merge_patch(nlohmann::json::parse(R"({"task": {"shards": 24000}, "identity": {"registration_cost": 0.4583},
+      "miners": [{"name": "owners", "count": 12, "stake": 100}], "incentives": {"emission_per_epoch": 24000000000},
+      "game": {"dynamics": true, "coalitions": false, "tolerance": 0.01}})"));
+  config["game"]["deviations"][0]["axes"] =
+      nlohmann::json::parse(R"([{"pointer": "/identities", "range": {"from": 2, "to": 16, "whole": true}}])");
+  const DynamicsReport dynamics = play_mechanism(config, 1).dynamics.value();
+  EXPECT_EQ(dynamics.status, incentive::DynamicsStatus::equilibrium);
+  EXPECT_EQ(dynamics.path.back().strategies.front().second.text(), "splitting into 4 identities");
+}
+
+// The strategies are no numbers of one axis. Against a mixture of 1 and 13 identities, 4 gain for those with 13.
+TEST(Play, AMixtureIsNoEquilibriumIfAThirdStrategyGainsForOneOfItsParts) {
+  nlohmann::json config = contest();
+  config.merge_patch(nlohmann::json::parse(R"({"task": {"shards": 24000}, "identity": {"registration_cost": 0.4583},
+      "miners": [{"name": "owners", "count": 12, "stake": 100}], "incentives": {"emission_per_epoch": 24000000000},
+      "game": {"dynamics": true, "coalitions": false, "tolerance": 0.01, "deviations": [
+        {"name": "many", "group": "owners", "set": {"/identities": 13}},
+        {"name": "some", "group": "owners", "set": {"/identities": 7}}]}})"));
+  EXPECT_EQ(play_mechanism(config, 1).dynamics.value().status, incentive::DynamicsStatus::cycle);
+  config["game"]["deviations"].erase(1);
+  config["game"]["tolerance"] = 0.25;  // With twelve members, nobody is exactly indifferent.
+  EXPECT_EQ(play_mechanism(config, 1).dynamics.value().status, incentive::DynamicsStatus::mixed_equilibrium);
+}
+
+// Nobody checks the work, which costs 0.6 of the 1 token that is paid by stake.
+nlohmann::json unchecked_network() {
+  return nlohmann::json::parse(R"({"rounds": 1, "task": {"type": "synthetic", "shards": 60},
+      "miners": [{"name": "owners", "count": 6, "stake": 10, "work_cost": 10000000}], "incentives": {"reward": "stake"},
+      "game": {"pairs": 64, "coalitions": false, "dynamics": false, "repairs": []}})");
+}
+
+const GainRow* row_named(const Report& report, const std::string& name) {
+  const auto row = std::ranges::find(report.deviations, name, [](const GainRow& one) { return one.strategy.name; });
+  return row == report.deviations.end() ? nullptr : &*row;
+}
+
+TEST(Play, TriesEveryBehaviourThatATaskWithoutAModelAccepts) {
+  const Report report = play_mechanism(unchecked_network(), 1);
+  EXPECT_EQ(report.honesty, Honesty::exploitable);
+  ASSERT_NE(row_named(report, "free_rider"), nullptr);
+  EXPECT_NEAR(row_named(report, "free_rider")->gain.gain, 0.6, 1e-6);
+  for (const std::string_view behavior : adversary::Behavior::family().names()) {
+    nlohmann::json config = unchecked_network();
+    config["seed"] = 1;
+    config["miners"][0]["behavior"] = behavior;
+    try {
+      (void)experiment::simulate(experiment::read_config_text(config.dump(), "network.json"));
+    } catch (const UserError&) {
+      continue;
+    }
+    const auto plays_it = [&](const GainRow& row) { return row.strategy.text().find(behavior) != std::string::npos; };
+    EXPECT_TRUE(behavior == "honest" || std::ranges::any_of(report.tried, plays_it)) << behavior;
+  }
+}
+
+// With a work cost of 5 % of the pay, five times the emission would push the gain below the tolerance.
+TEST(Play, MorePayIsNoRepairIfTheSameMoneyIsGained) {
+  nlohmann::json config = unchecked_network();
+  config["miners"][0]["work_cost"] = 833333;
+  config["game"]["repairs"] = nlohmann::json::parse(
+      R"([{"pointer": "/incentives/emission_per_epoch", "range": {"from": 1e9, "to": 1e11, "whole": true}}])");
+  const RepairReport repair = play_mechanism(config, 1).repairs.at(0);
+  EXPECT_FALSE(repair.high);
+  EXPECT_TRUE(repair.remaining);
+}
+
+// The work costs 2 tokens, and every update is audited.
 TEST(Play, MembersLeaveUntilPayCoversTheirCosts) {
   nlohmann::json config = contest();
   config.erase("identity");
   config.erase("allocation");
   config["miners"][0]["work_cost"] = 20000;
-  config["game"] = nlohmann::json::parse(R"({"pairs": 64, "repairs": [
-      {"pointer": "/incentives/emission_per_epoch", "range": {"from": 1e9, "to": 4e9, "whole": true}}]})");
+  config["protocol"] = nlohmann::json::parse(R"({"verification": {"type": "audit", "probability": 1}})");
+  config["incentives"]["slashing"] = {{"wrong_result", 1}};
+  config["game"] = {{"pairs", 64}, {"coalitions", false}};
   const Report report = play_mechanism(config, 1);
   EXPECT_EQ(report.dynamics.value().leaving_group, "owners");
-  EXPECT_NEAR(report.repairs.at(0).high.value().number(), 2e9, 0.03e9);
+  const RepairReport& repair = report.repairs.back();
+  EXPECT_EQ(repair.pointer, "/incentives/emission_per_epoch");
+  EXPECT_NEAR(repair.high.value().number(), 2e9, 0.03e9);
+  EXPECT_EQ(repair.price.value().after, repair.high.value().number());
+}
+
+TEST(Play, KeepsAnEarlyVerdictIfItIsInterrupted) {
+  nlohmann::json config = unchecked_network();
+  config["miners"][0]["work_cost"] = 30000000;
+  config["incentives"]["reward"] = "work";
+  config["protocol"] = nlohmann::json::parse(R"({"verification": {"type": "audit", "probability": 0.3}})");
+  config["game"]["pairs"] = 1024;
+  config["game"]["deviations"] =
+      nlohmann::json::parse(R"([{"name": "free_rider", "group": "owners", "set": {"/behavior": "free_rider"}}])");
+  std::stop_source stop;
+  const Report report = play_mechanism(config, 1, {.stop = stop.get_token(), .found_so_far = [&](const Report& known) {
+                                                     if (known.honesty) stop.request_stop();
+                                                   }});
+  EXPECT_FALSE(report.is_complete);
+  EXPECT_FALSE(report.are_gains_final);
+  EXPECT_EQ(report.honesty, Honesty::exploitable);
+  EXPECT_EQ(report.deviations.at(0).pairs, 64U);
+  EXPECT_TRUE(report.tried.back().is_certified);
 }
 
 // The verdict changes at 37; between 30 and 45 it is not known.

@@ -195,6 +195,15 @@ TEST_F(ProgressTest, WritesALineAfterEachTenth) {
   EXPECT_THAT(text, testing::EndsWith("round 1000/1000, accuracy 93.1 %\n"));
 }
 
+TEST_F(ProgressTest, WritesANoteEveryFiveSecondsIfTheAmountOfWorkIsUnknown) {
+  Progress progress = make({.form = ProgressStyle::Form::lines}, 0);
+  for (int second = 1; second <= 7; ++second) {
+    pass(std::chrono::seconds{1});
+    progress.note("searching");
+  }
+  EXPECT_EQ(shown(), "searching, 1 s so far\nsearching, 6 s so far\n");
+}
+
 TEST_F(ProgressTest, WritesNoLinesForAShortRun) {
   Progress progress = make({.form = ProgressStyle::Form::lines}, 100);
   for (std::uint64_t i = 1; i <= 100; ++i) {

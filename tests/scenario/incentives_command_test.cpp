@@ -124,5 +124,68 @@ TEST_F(Incentives, ANetworkWhoseMinersAreAllExcludedStillHasAnAccuracy) {
   EXPECT_LT(summary("all").at("dynamics").at("test_accuracy").get<double>(), 0.6);
 }
 
+// Nobody checks the work, and pay goes by stake. So neither audits nor slashing help alone.
+constexpr const char* kUnchecked = R"({"seed": 1, "rounds": 2, "task": {"type": "synthetic", "shards": 40},
+  "miners": [{"name": "a", "count": 4, "stake": 100, "work_cost": 15000000}], "incentives": {"reward": "stake"},
+  "game": {"coalitions": false, "dynamics": false, "pairs": 256,
+           "deviations": [{"name": "free", "group": "a", "set": {"/behavior": "free_rider"}}]}})";
+
+TEST_F(Incentives, AdviceReplaysAndStopsTheGains) {
+  config_ = json::parse(kUnchecked);
+  const Outcome outcome = play("all");
+  ASSERT_EQ(outcome.status, 0) << outcome.err;
+  EXPECT_THAT(outcome.out, HasSubstr("advice       --set "));
+  const json advice = json::parse(read_file(folder_ / "all" / "advice.json"));
+  ASSERT_FALSE(advice.empty());
+  for (const json& entry : advice) {
+    const std::string base = (folder_ / "all" / entry.at("base").get<std::string>()).string();
+    const auto summary_of = [&](const char* name, const json& set) {
+      std::vector<std::string> arguments{name, base, "--json", "--force", "--out", (folder_ / name).string()};
+      for (const auto& [pointer, value] : set.items())
+        arguments.insert(arguments.end(), {"--set", pointer + "=" + value.dump()});
+      return json::parse(run_program(arguments).out);
+    };
+    const json::json_pointer metric{"/" + entry.at("metric").get<std::string>()};
+    EXPECT_EQ(summary_of("run", json::object()).at(metric), entry.at("before"));
+    EXPECT_EQ(summary_of("run", entry.at("set")).at(metric), entry.at("after"));
+    EXPECT_EQ(summary_of("incentives", entry.at("set")).at("honesty"), "best_response");
+  }
+}
+
+TEST_F(Incentives, SaysFirstThatTheNetworkFailsAndAdvisesNothing) {
+  config_ = json::parse(kRareAudits);
+  config_["task"]["training"] = {{"type", "distributed_gradient"}, {"learning_rate", 1e300}};
+  config_["task"]["model"] = {{"type", "softmax_regression"}, {"l2", 1}};
+  config_["game"]["repairs"] = json::parse(R"([{"pointer": "/incentives/slashing/wrong_result", "values": [0, 1]},
+      {"pointer": "/protocol/verification/probability", "values": [0.05, 1]}])");
+  const Outcome outcome = play("all");
+  ASSERT_EQ(outcome.status, 0) << outcome.err;
+  EXPECT_THAT(outcome.out, testing::StartsWith("The training diverged"));
+  EXPECT_THAT(outcome.out, HasSubstr("but is not advised: the run diverged"));
+  EXPECT_EQ(summary("all").at("outcome"), "diverged");
+  EXPECT_EQ(json::parse(read_file(folder_ / "all" / "advice.json")), json::array());
+}
+
+TEST_F(Incentives, ForceRemovesItsFilesButNotThoseOfTheUser) {
+  ASSERT_EQ(play("all").status, 0);
+  folder_.write("all/notes.csv", "mine");
+  const std::string network = (folder_ / "network.json").string(), out = (folder_ / "all").string();
+  ASSERT_EQ(run_program({"scale", network, "--nodes", "10", "--repetitions", "1", "--force", "--out", out}).status, 0);
+  for (const char* name : {"summary.json", "deviations.csv", "pairs.csv", "coalitions.csv", "path.csv", "repairs.csv"})
+    EXPECT_FALSE(std::filesystem::exists(folder_ / "all" / name)) << name;
+  EXPECT_EQ(read_file(folder_ / "all" / "notes.csv"), "mine");
+}
+
+// That release asked for its runs in another order.
+TEST_F(Incentives, TheJournalOfAnOlderReleaseIsSetAside) {
+  const std::filesystem::path old = std::filesystem::path{STAKEMINE_SOURCE_DIR} / "tests/releases/0.2.0/folders";
+  std::filesystem::copy(old / "incentives", folder_ / "old");
+  config_ = json::parse(read_file(old / "game.json"));
+  const Outcome outcome = play("old", {"--resume"});
+  ASSERT_EQ(outcome.status, 0) << outcome.err;
+  EXPECT_THAT(outcome.err, HasSubstr("computed again"));
+  EXPECT_EQ(read_file(folder_ / "old" / "old-1" / "pairs.csv"), read_file(old / "incentives" / "pairs.csv"));
+}
+
 }  // namespace
 }  // namespace stakemine::test::incentives_command_test

@@ -5,6 +5,7 @@
 #include "stakemine/engine/signals.hpp"
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/game/play.hpp"
+#include "stakemine/report/advice.hpp"
 #include "stakemine/report/incentives_report.hpp"
 #include "stakemine/report/wording.hpp"
 
@@ -29,35 +30,62 @@ class Printer {
   Printer(const StudyArguments& arguments, std::FILE* out)
       : out_(arguments.quiet ? nullptr : out), progress_(STDERR_FILENO, progress_style(arguments), 0) {}
 
+  // Prints what is certain before the table of deviations is.
+  void found_so_far(const game::Report& report) {
+    if (const std::string failure = report::describe_failure(report); !failure.empty() && !has_failure_) {
+      print(failure + " The gains below are those in this network, which fails even if all are honest.\n");
+      has_failure_ = true;
+    }
+    if (!report.honesty || has_verdict_) return;
+    print(line("so far", "honest work " + report::describe_honesty(report)));
+    has_verdict_ = true;
+  }
+
   void found(const game::Report& report) {
-    progress_.finish();
     std::string text;
     if (!has_deviations_) text += report::deviations_text(report);
     has_deviations_ = true;
-    const auto add = [&](std::string_view label, const std::string& phrase) {
-      text += fmt::format("  {:<12} {}\n", label, phrase);
-    };
     for (; coalitions_ < report.coalitions.size(); ++coalitions_) {
       const game::CoalitionReport& coalition = report.coalitions[coalitions_];
       const bool is_known = coalition.members == 1 && !groups_with_enough_.insert(coalition.group).second;
-      if (!is_known) add("coalition", report::describe_coalition(coalition));
+      if (!is_known) text += line("coalition", report::describe_coalition(coalition));
     }
-    if (report.dynamics && !has_dynamics_) add("in the end", report::describe_end(report));
+    if (report.dynamics && !has_dynamics_) text += line("in the end", report::describe_end(report));
     has_dynamics_ = report.dynamics.has_value();
     for (; repairs_ < report.repairs.size(); ++repairs_)
-      add("repair", report::describe_repair(report.repairs[repairs_]));
+      text += line("repair", report::describe_repair(report.repairs[repairs_]));
+    for (; combined_ < report.combined_repairs.size(); ++combined_)
+      text += line("repair", report::describe_repair(report.combined_repairs[combined_]));
+    print(text);
+  }
+
+  void begin(const std::string& part) { part_ = part; }
+  void show_progress(std::uint64_t runs) { progress_.note(fmt::format("{}: {}", part_, report::plural(runs, "run"))); }
+
+  // An interrupted study may know gains that were not printed yet.
+  void finish(const game::Report& report) {
+    progress_.finish();
+    if (!report.deviations.empty()) found(report);
+    if (const auto advised = report::advised_repairs(report); !advised.empty())
+      print(line("advice", report::set_arguments(advised.front()->changes())));
+  }
+
+ private:
+  static std::string line(std::string_view label, const std::string& phrase) {
+    return fmt::format("  {:<12} {}\n", label, phrase);
+  }
+  void print(const std::string& text) {
     if (out_ == nullptr) return;
+    progress_.finish();
     std::fputs(text.c_str(), out_);
     std::fflush(out_);
   }
-  void show_progress(std::uint64_t runs) { progress_.step(0, report::plural(runs, "run")); }
-  void finish() { progress_.finish(); }
 
- private:
   std::FILE* out_;
   report::Progress progress_;
-  bool has_deviations_ = false, has_dynamics_ = false;
-  std::size_t coalitions_ = 0, repairs_ = 0;
+  std::string part_;
+  bool has_failure_ = false, has_verdict_ = false, has_deviations_ = false, has_dynamics_ = false;
+  std::size_t coalitions_ = 0, repairs_ = 0, combined_ = 0;
   std::set<std::string> groups_with_enough_;  // in which one member is enough
 };
 
@@ -97,13 +125,16 @@ int incentives_command(const IncentivesArguments& arguments) {
   Printer printer{arguments.study, arguments.json ? stderr : stdout};
   options.journal = &journal;
   options.found = [&](const game::Report& report) { printer.found(report); };
+  options.found_so_far = [&](const game::Report& report) { printer.found_so_far(report); };
+  options.begins = [&](const std::string& part) { printer.begin(part); };
   options.progress = [&](std::uint64_t runs) { printer.show_progress(runs); };
   const game::Report report = game::play(config, options);
-  printer.finish();
+  printer.finish(report);
   journal.sync();
 
   manifest.threads = options.threads;
   manifest.finished = report::current_time_utc();
+  report::write_incentives_advice(directory, report, config, manifest);
   report::write_incentives_files(directory, report, experiment::resolved_text(config), manifest);
   if (arguments.json) report::write_incentives_json(std::cout, report);
   if (!arguments.study.quiet) {

@@ -12,6 +12,7 @@
 #include <functional>
 #include <memory>
 #include <stop_token>
+#include <string>
 
 namespace stakemine::game {
 
@@ -24,6 +25,11 @@ struct PlayOptions {
   std::function<void(std::uint64_t runs)> progress{};  ///< called after each pair of runs
   /// check_pay() and play() share the data, because a pipe can be read only once.
   std::shared_ptr<tasks::LoadedData> data = std::make_shared<tasks::LoadedData>();
+  /// Called before the table of deviations is final: after the honest network's run, and whenever gains were measured
+  /// with more pairs. Report::honesty is present as soon as one deviation is certainly profitable.
+  std::function<void(const Report& report)> found_so_far{};
+  /// Called when a part of the study begins, with a phrase such as "searching for deviations".
+  std::function<void(const std::string& part)> begins{};
 };
 
 /// Applies every deviation and repair of the section "game" to the config, without running anything. \throws UserError
@@ -36,6 +42,9 @@ void check_pay(const experiment::ExperimentConfig& config, const PlayOptions& op
 /// Plays the network of a config. If it is interrupted, the report has the parts that were found. \throws UserError if
 /// the config or one of its deviations is impossible.
 [[nodiscard]] Report play(const experiment::ExperimentConfig& config, const PlayOptions& options);
+
+/// The config as the study runs it: with the virtual clock, and without runs for comparison.
+[[nodiscard]] experiment::ExperimentConfig played_config(experiment::ExperimentConfig config);
 
 /// Hashes of everything on which the runs depend, except the build and the contents of files.
 [[nodiscard]] std::vector<NamedHash> identity_of(const experiment::ExperimentConfig& config);

@@ -2,7 +2,10 @@
 /// The results of `stakemine incentives`, as plain values. They depend only on the config and its seed.
 #pragma once
 
+#include "stakemine/config/document.hpp"
 #include "stakemine/config/value.hpp"
+#include "stakemine/experiment/judgement.hpp"
+#include "stakemine/experiment/result.hpp"
 #include "stakemine/incentive/game.hpp"
 #include "stakemine/statistics/paired_gain.hpp"
 
@@ -34,6 +37,7 @@ struct GainRow {
   std::uint64_t pairs = 0;
   std::uint64_t network = 0;  ///< see PairRow
   bool is_certified = false;  ///< measured under seeds that the search has not used
+  bool is_best_attack = false;  ///< stands for all behaviours that have no built-in strategy of their own
 };
 
 /// One pair of runs. Amounts are in units of money, and include all members that share the profit.
@@ -71,6 +75,7 @@ struct CoalitionReport {
 struct State {
   std::vector<std::pair<std::string, StrategyReport>> strategies;
   std::optional<double> test_accuracy;
+  std::optional<double> score{};  ///< see Report::score
 
   [[nodiscard]] bool has_same_strategies(const State& other) const { return strategies == other.strategies; }
 };
@@ -84,12 +89,20 @@ struct DynamicsReport {
   std::string mixed_group;
   std::vector<std::pair<StrategyReport, double>> shares;
   std::optional<double> test_accuracy;  ///< at the end
+  std::optional<double> score{};        ///< at the end; see Report::score
 };
 
 /// Describes what the rules cost if everybody is honest.
 struct RuleCosts {
   double extra_work = 0;  ///< of verification, divided by the assigned work
   double profit = 0;      ///< of all members, divided by their pay
+  double pay = 0;         ///< of all members, in units of money
+};
+
+/// A figure of the honest network's run under the config's own seed, without and with a repair.
+struct RepairPrice {
+  std::string metric;  ///< a path in summary.json
+  double before = 0, after = 0;
 };
 
 /// How much a rule must change for honest work to be the best strategy.
@@ -99,6 +112,17 @@ struct RepairReport {
   config::Value low;                        ///< something is profitable here
   std::optional<config::Value> high;        ///< nothing is profitable here; absent if the whole range does not suffice
   RuleCosts costs_before{}, costs_after{};  ///< as configured, and at `high`
+  std::vector<config::Override> with{};     ///< further changes that were made before this rule was searched
+  /// Without `high`: a strategy that is not clearly unprofitable at the end of the range, if that is the reason.
+  std::optional<StrategyReport> remaining{};
+  /// The honest network's run with the value that stops all gains, if that run failed. The repair is then no advice.
+  std::optional<experiment::Judgement> failed_run{};
+  std::optional<RepairPrice> price{};  ///< present if the repair can be advised
+  /// The largest gain that the search found at `high`; absent if no deviation is possible there.
+  std::optional<GainRow> largest_gain{};
+
+  /// All changes of the config that make this repair. \pre `high` is present.
+  [[nodiscard]] std::vector<config::Override> changes() const;
 };
 
 enum class Honesty { best_response, exploitable, undecided };
@@ -108,7 +132,7 @@ struct Report {
   std::string description;
   std::uint64_t seed = 0;
   double tolerance = 0;
-  bool work_is_free = false;  ///< so nobody gains by avoiding it
+  bool work_is_free = false;  ///< so avoiding it saves no money
   std::optional<Honesty> honesty;
   std::vector<GainRow> deviations;  ///< for each deviation, its best strategy and the member that gains more
   std::vector<GainRow> tried;       ///< all strategies that were tried
@@ -120,6 +144,15 @@ struct Report {
   std::uint64_t runs = 0;
   std::string digest;
   bool is_complete = false;
+  /// The run of the config as it is, with its own seed. Absent if the study was interrupted before its end.
+  std::optional<experiment::Summary> honest_run{};
+  /// The honest network's mean of the measure that experiment::judge() chooses for `honest_run`; absent without a
+  /// model.
+  std::optional<double> score{};
+  /// Repairs that need several changes. They are searched only if no single built-in rule is enough.
+  std::vector<RepairReport> combined_repairs{};
+  /// False if the study was interrupted while it measured `deviations`, which then have fewer pairs than planned.
+  bool are_gains_final = true;
 };
 
 }  // namespace stakemine::game

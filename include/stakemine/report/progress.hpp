@@ -41,6 +41,8 @@ class Progress {
   /// Shows progress that is not counted in rounds. \param share finished part of the work, in [0, 1]. \param what a
   /// short description of the last step.
   void step(double share, std::string_view what);
+  /// Shows work whose amount is not known: one line that changes on a terminal, elsewhere a line every five seconds.
+  void note(std::string_view what);
   /// Sets the share that was finished before this process began, if it resumes earlier work.
   void begin_at(double share);
 

@@ -3,6 +3,8 @@
 
 #include "stakemine/config/json.hpp"
 #include "stakemine/config/json_writer.hpp"
+#include "stakemine/game/play.hpp"
+#include "stakemine/report/advice.hpp"
 #include "stakemine/report/csv_writer.hpp"
 
 #include "report/store/incentives_json.hpp"
@@ -39,7 +41,36 @@ std::string text_of(const config::Value& value) {
   return value.is_string() ? value.string() : config::to_json(value);
 }
 
+config::Value gain_value(const GainRow& row) {
+  return config::Value::make_object({{"group", row.group},
+                                     {"strategy", row.strategy.text()},
+                                     {"gain", row.gain.gain},
+                                     {"low", row.gain.interval.low},
+                                     {"high", row.gain.interval.high}});
+}
+
 }  // namespace
+
+void write_incentives_advice(const StudyDirectory& directory, const game::Report& report,
+                             const experiment::ExperimentConfig& config, Manifest& manifest) {
+  const std::string base = advice_base_name(config.miner_count());
+  std::vector<Advice> advice;
+  for (const game::RepairReport* repair : advised_repairs(report)) {
+    const auto most = std::ranges::max_element(report.deviations, {}, [](const GainRow& row) { return row.gain.gain; });
+    advice.push_back({.base = base,
+                      .set = repair->changes(),
+                      .metric = repair->price->metric,
+                      .before = repair->price->before,
+                      .after = repair->price->after,
+                      .details = {{"largest_gain_before", gain_value(*most)}}});
+    if (repair->largest_gain)
+      advice.back().details.push_back({"largest_gain_after", gain_value(*repair->largest_gain)});
+  }
+  if (!advice.empty())
+    manifest.files.push_back(directory.write(
+        base, [&](std::ostream& out) { out << experiment::resolved_text(game::played_config(config)); }));
+  manifest.files.push_back(directory.write(kAdviceName, [&](std::ostream& out) { write_advice_json(out, advice); }));
+}
 
 void write_deviations_csv(std::ostream& out, const game::Report& report) {
   CsvWriter csv{out};
@@ -94,7 +125,7 @@ void write_coalitions_csv(std::ostream& out, const game::Report& report) {
 
 void write_path_csv(std::ostream& out, const game::Report& report) {
   CsvWriter csv{out};
-  csv.header({"state", "group", "name", "parameters", "test_accuracy"});
+  csv.header({"state", "group", "name", "parameters", "test_accuracy", "score"});
   if (!report.dynamics) return;
   for (std::size_t state = 0; state < report.dynamics->path.size(); ++state)
     for (const auto& [group, strategy] : report.dynamics->path[state].strategies) {
@@ -103,6 +134,7 @@ void write_path_csv(std::ostream& out, const game::Report& report) {
       csv.cell(strategy.name);
       csv.cell(parameters_text(strategy));
       csv.cell(report.dynamics->path[state].test_accuracy);
+      csv.cell(report.dynamics->path[state].score);
       csv.end_row();
     }
 }

@@ -4,9 +4,10 @@
 
 const {deviations, coalitions, coalition_tests: coalitionTests, dynamics, repairs} = data;
 const inPercent = (share) => `${share > 0 ? '+' : ''}${significant(share * 100)} %`;
-const valueText = (value) => typeof value === 'number' ? significant(value, 4) : String(value);
-const parameterText = (parameters) => Object.entries(parameters).map(([pointer, value]) => `${pointer.split('/').at(-1)} ${valueText(value)}`).join(', ');
-const strategyText = ({name, parameters}) => Object.keys(parameters).length ? `${name} (${parameterText(parameters)})` : name;
+const valueText = (value) => value === null ? 'none' : typeof value === 'object' ? JSON.stringify(value) : Number.isInteger(value) ? count(value) : String(value);
+const strategyText = (row) => data.deviation_texts[deviations.indexOf(row)] ?? coalitionTests[coalitions.indexOf(row)].strategy;
+const measure = data.figures[data.measure] ?? {label: 'score'};
+const measureName = capitalised(measure.label), scoreText = writerOf(measure);
 const verdicts = {profitable: 'profitable', not_profitable: 'not profitable', undecided: 'undecided'};
 const kGain = 'gain, as a share of honest pay';
 const zeroPoints = (xs) => ({name: 'honest work', colour: 'soft', dash: 'dashed', symbol: 'none', points: xs.map((x) => ({x, y: 0}))});
@@ -23,7 +24,7 @@ function addCards() {
   if (best) addCard('Largest gain of one member', inPercent(best.gain), `of honest pay, by ${strategyText(best)}; with its 95 % interval: [${inPercent(best.low)}, ${inPercent(best.high)}]`);
   const smallest = coalitions.filter((row) => row.high !== null).sort((a, b) => a.high - b.high)[0];
   if (smallest && !best) addCard('Stake that an attack needs', finePercent(smallest.high), `${plural(smallest.members, 'member')} of ${smallest.group}, by ${smallest.name}`);
-  if (dynamics && finite(dynamics.test_accuracy) !== null) addCard('Accuracy in the end', percent(dynamics.test_accuracy), data.test_accuracy === undefined ? '' : `${percent(data.test_accuracy)} if all are honest`);
+  if (dynamics && finite(dynamics.score) !== null) addCard(`${measureName} in the end`, scoreText(dynamics.score), finite(data.score) === null ? '' : `${scoreText(data.score)} if all are honest`);
 }
 
 function addGains() {
@@ -70,14 +71,15 @@ function addCoalitions() {
 function addDynamics() {
   if (!dynamics) return;
   const id = addPart('dynamics', 'Where the network ends', `Each step moves the group that gains most to its best response. In the end: ${data.end_text}.`);
-  const rows = dynamics.path.map((state, i) => ({i, state}));
-  const accuracies = data.accuracies.map((y, i) => ({x: i, y: finite(y)}));
-  if (varies(accuracies.map((point) => point.y)))
-    addChart(id, {title: 'Accuracy on the way', quantity: 'test accuracy', gist: 'Test accuracy at the end of a run in which all members of a group play the same strategy.',
-      option: (colours) => pointsOption(colours, {series: [{name: 'accuracy', colour: 'run', points: accuracies}], xName: 'step', writeX: (x) => (Number.isInteger(x) ? String(x) : ''), writeY: finePercent, isShare: true})});
+  const rows = data.states.map((state, i) => ({i, ...state}));
+  const scores = rows.map(({i, score}) => ({x: i, y: finite(score)}));
+  if (varies(scores.map((point) => point.y)))
+    addChart(id, {title: `${measureName} on the way`, quantity: measure.label, gist: `${measureName} at the end of a run in which all members of a group play the same strategy.`,
+      option: (colours) => pointsOption(colours, {series: [{name: measure.label, colour: 'run', points: scores}], xName: 'step', writeX: (x) => (Number.isInteger(x) ? String(x) : ''), writeY: scoreText, isShare: measure.unit === 'share'})});
+  const scoreColumn = {head: measureName, number: true, cell: ({i}) => scores[i].y === null ? '–' : scoreText(scores[i].y)};
   byId('dynamics-tables').append(table({caption: 'The path of best responses (path.csv)', rows, columns: [{head: 'Step', number: true, cell: ({i}) => count(i)},
-    ...Object.keys(dynamics.path[0]).map((group) => ({head: group, cell: ({state}) => strategyText(state[group])})),
-    {head: 'Accuracy', number: true, cell: ({i}) => accuracies[i].y === null ? '–' : percent(accuracies[i].y)}]}));
+    ...data.path_groups.map((group, k) => ({head: group, cell: ({strategies}) => strategies[k]})),
+    ...(scores.some((point) => point.y !== null) ? [scoreColumn] : [])]}));
 }
 
 function addRepairs() {
@@ -87,11 +89,15 @@ function addRepairs() {
   byId('repairs-tables').append(table({caption: 'Rules (repairs.csv)', rows: repairs, columns: [{head: 'Rule', cell: (row) => row.pointer}, {head: 'Now', number: true, cell: (row) => valueText(row.present)},
     {head: 'Still profitable at', number: true, cell: (row) => valueText(row.low)}, {head: 'Enough', number: true, cell: (row) => row.high === null ? 'no value in the range' : valueText(row.high)},
     {head: 'Extra work for checks', number: true, cell: cost('extra_work')}, {head: 'Honest profit, share of pay', number: true, cell: cost('profit')}]}));
+  const failed = data.repair_texts.filter((text, i) => repairs[i].outcome);
+  byId('repairs-tables').append(...failed.map((text) => element('p', {class: 'notice'}, `${text}.`)));
+  if (data.advice_texts.length)
+    byId('repairs-tables').append(table({caption: 'Advice, the cheapest first (advice.json)', rows: data.advice_texts, columns: [{head: 'Add to the command', cell: (text) => text}]}));
 }
 
 const story = [];
 if (data.interrupted) story.push('The study was interrupted. This page shows the finished parts.');
-if (data.work_is_free) story.push('Work costs nothing in this config, so nobody gains by avoiding it.');
+if (data.work_is_free) story.push('Work costs nothing in this config, so avoiding it saves no money.');
 fillHead({title: data.description || 'Incentives', kicker: ['incentives', `seed ${data.seed}`], story, notice: data.interrupted});
 addCards();
 if (deviations.length) addGains();

@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/json_writer.hpp"
+#include "stakemine/report/advice.hpp"
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/incentives_report.hpp"
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/wording.hpp"
 
-#include "report/store/incentives_json.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
+#include "report/store/incentives_json.hpp"
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <sstream>
 #include <string>
 
@@ -53,6 +55,7 @@ void write_coalition_tests(JsonTextWriter& json, const game::Report& report) {
     };
     json.begin_object();
     members.text("text", describe_coalition(coalition));
+    members.text("strategy", coalition.strategy.text());
     column("stake_share", [](const auto& test) { return test.stake_share; });
     column("gain", [](const auto& test) { return test.gain.gain; });
     column("low", [](const auto& test) { return test.gain.interval.low; });
@@ -62,20 +65,46 @@ void write_coalition_tests(JsonTextWriter& json, const game::Report& report) {
   json.end_array();
 }
 
+template <class Items, class TextOf>
+void write_each(JsonTextWriter& json, std::string_view key, const Items& items, const TextOf& text_of) {
+  json.key(key);
+  json.begin_array();
+  for (const auto& item : items) json.string(text_of(item));
+  json.end_array();
+}
+
 void write_path(JsonTextWriter& json, const game::Report& report) {
   if (!report.dynamics) return;
   JsonMembers members{json};
   members.text("end_text", describe_end(report));
-  json.key("accuracies");
+  write_each(json, "path_groups", report.dynamics->path.front().strategies,
+             [](const auto& entry) { return entry.first; });
+  json.key("states");
   json.begin_array();
-  for (const game::State& state : report.dynamics->path)
-    state.test_accuracy ? json.number(*state.test_accuracy) : json.null();
+  for (const game::State& state : report.dynamics->path) {
+    json.begin_object();
+    members.number("score", state.score);
+    write_each(json, "strategies", state.strategies, [](const auto& entry) { return entry.second.text(); });
+    json.end_object();
+  }
   json.end_array();
+}
+
+// The page has the same words as the terminal.
+void write_texts(JsonTextWriter& json, const game::Report& report) {
+  std::set<std::string> measures;
+  if (report.honest_run) measures.emplace(experiment::path_of(experiment::judge(*report.honest_run).measure));
+  write_page_figures(json, measures);
+  write_each(json, "deviation_texts", report.deviations, [](const auto& row) { return row.strategy.text(); });
+  write_each(json, "repair_texts", report.repairs, describe_repair);
+  write_each(json, "advice_texts", advised_repairs(report),
+             [](const game::RepairReport* repair) { return set_arguments(repair->changes()); });
 }
 
 // The sentence about honesty. If single members gain nothing, a second one names the smallest coalition that gains.
 std::string answer_text(const game::Report& report) {
-  std::string text = fmt::format("Honest work {}.", describe_honesty(report));
+  const std::string failure = describe_failure(report);
+  std::string text = fmt::format("{}Honest work {}.", failure.empty() ? "" : failure + " ", describe_honesty(report));
   std::optional<double> least;
   for (const game::CoalitionReport& coalition : report.coalitions)
     if (coalition.high && (!least || *coalition.high < *least)) least = coalition.high;
@@ -105,6 +134,7 @@ void render_incentives_page(std::ostream& out, const game::Report& report, std::
   write_members(json, report);
   write_coalition_tests(json, report);
   write_path(json, report);
+  write_texts(json, report);
   write_page_config(json, resolved_config);
   write_page_origin(json, manifest);
   json.end_object();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/store/incentives_json.hpp"
 
+#include "stakemine/config/changes.hpp"
 #include "stakemine/report/json_members.hpp"
 
 #include <optional>
@@ -21,20 +22,18 @@ class IncentivesJson {
     report.honesty ? json_.string(name_of(*report.honesty)) : json_.null();
     members_.number("tolerance", report.tolerance);
     members_.number("test_accuracy", report.test_accuracy);
+    if (report.honest_run) {
+      const experiment::Judgement judgement = experiment::judge(*report.honest_run);
+      members_.text("outcome", experiment::name_of(judgement.outcome));
+      members_.text("measure", experiment::path_of(judgement.measure));
+    }
+    members_.number("score", report.score);
     list("deviations", report.deviations, [&](const game::GainRow& row) { write_row(row); });
     list("coalitions", report.coalitions, [&](const game::CoalitionReport& coalition) { write_coalition(coalition); });
     if (report.dynamics) write_dynamics(*report.dynamics);
-    list("repairs", report.repairs, [&](const game::RepairReport& repair) {
-      members_.text("pointer", repair.pointer);
-      value("present", repair.present);
-      value("low", repair.low);
-      value("high", repair.high.value_or(config::Value{}));
-      if (!repair.high) return;
-      members_.number("extra_work_before", repair.costs_before.extra_work);
-      members_.number("extra_work_after", repair.costs_after.extra_work);
-      members_.number("profit_before", repair.costs_before.profit);
-      members_.number("profit_after", repair.costs_after.profit);
-    });
+    const auto write_one = [&](const game::RepairReport& repair) { write_repair(repair); };
+    list("repairs", report.repairs, write_one);
+    list("combined_repairs", report.combined_repairs, write_one);
     members_.count("runs", report.runs);
     members_.text("digest", report.digest);
   }
@@ -91,6 +90,23 @@ class IncentivesJson {
     coalition.members ? json_.unsigned_integer(*coalition.members) : json_.null();
   }
 
+  void write_repair(const game::RepairReport& repair) {
+    members_.text("pointer", repair.pointer);
+    value("present", repair.present);
+    value("low", repair.low);
+    value("high", repair.high.value_or(config::Value{}));
+    if (repair.failed_run) members_.text("outcome", experiment::name_of(repair.failed_run->outcome));
+    if (!repair.high) return;
+    json_.key("set");
+    json_.begin_object();
+    for (const config::Override& change : repair.changes()) value(config::pointer_of(change.path), change.value);
+    json_.end_object();
+    members_.number("extra_work_before", repair.costs_before.extra_work);
+    members_.number("extra_work_after", repair.costs_after.extra_work);
+    members_.number("profit_before", repair.costs_before.profit);
+    members_.number("profit_after", repair.costs_after.profit);
+  }
+
   void write_dynamics(const game::DynamicsReport& dynamics) {
     json_.key("dynamics");
     json_.begin_object();
@@ -114,6 +130,8 @@ class IncentivesJson {
       members_.number("share", entry.second);
     });
     members_.number("test_accuracy", dynamics.test_accuracy);
+    members_.number("score", dynamics.score);
+    members_.flag("has_small_gains", dynamics.has_small_gains);
     json_.end_object();
   }
 

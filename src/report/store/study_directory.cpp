@@ -43,6 +43,20 @@ bool is_study_file(std::string_view name) {
   return std::ranges::find(kStudyFiles, name) != kStudyFiles.end() || is_advice_base(name);
 }
 
+// `incentives` also writes these files. In the folders of other studies, they belong to the user.
+constexpr std::array<std::string_view, 6> kIncentivesFiles{"summary.json",   "deviations.csv", "pairs.csv",
+                                                           "coalitions.csv", "path.csv",       "repairs.csv"};
+
+bool is_incentives_file(std::string_view name) {
+  return std::ranges::find(kIncentivesFiles, name) != kIncentivesFiles.end();
+}
+
+// `incentives` writes config.json before its own files.
+bool holds_incentives(const fs::path& folder) {
+  return path_exists(folder / "config.json") && !path_exists(folder / "scale.json") &&
+         !path_exists(folder / "sweep.json");
+}
+
 // Returns a free name for the unfinished version of a file.
 fs::path partial_name(const fs::path& file) {
   fs::path name;
@@ -53,8 +67,9 @@ fs::path partial_name(const fs::path& file) {
 
 bool is_partial_file(std::string_view name) {
   const std::size_t end = name.find(kPartial);
-  if (end == std::string_view::npos || !(is_study_file(name.substr(0, end)) || name.substr(0, end) == kJournalName))
-    return false;
+  if (end == std::string_view::npos) return false;
+  const std::string_view whole = name.substr(0, end);
+  if (!is_study_file(whole) && !is_incentives_file(whole) && whole != kJournalName) return false;
   return name.substr(end + kPartial.size()).find_first_not_of("0123456789-") == std::string_view::npos;
 }
 
@@ -245,6 +260,7 @@ study::Journal StudyDirectory::open(std::vector<NamedHash> identity) {
   remove_parts(path());
   remove_partial_files(path());
   remove_kept_runs(path() / "runs");
+  if (holds_incentives(path())) folder_.remove_files(is_incentives_file);
   folder_.remove_files(is_study_file);
   // The old journal is replaced last and in one step, so that the study can be resumed if the process is killed.
   const fs::path partial = partial_name(file);

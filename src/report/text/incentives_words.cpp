@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/json.hpp"
+#include "stakemine/report/advice.hpp"
 #include "stakemine/report/incentives_report.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/text/judgement_words.hpp"
+
 #include <algorithm>
 #include <cmath>
+#include <tuple>
 
 #include <fmt/core.h>
 
@@ -51,9 +55,8 @@ const GainRow* most_profitable(const game::Report& report) {
 }
 
 std::string value_text(const config::Value& value) {
-  return value.is_string()   ? value.string()
-         : value.is_number() ? format_significant(value.number())
-                             : config::to_json(value);
+  if (value.is_unsigned_integer()) return format_count(value.unsigned_integer());
+  return value.is_string() ? value.string() : value.is_null() ? "none" : config::to_json(value);
 }
 
 // "all clinics play lazy (share 0.05)"
@@ -81,7 +84,35 @@ std::string costs_text(const game::RepairReport& repair) {
   return work + (work.empty() || profit.empty() ? "" : ", ") + profit;
 }
 
+// "; accuracy goes from 98.0 % to 63.3 %"
+std::string learning_text(const game::Report& report) {
+  if (report.dynamics->path.size() < 2 || !report.honest_run || !report.score || !report.dynamics->score) return "";
+  experiment::Judgement before = experiment::judge(*report.honest_run), after = before;
+  before.value = report.score;
+  after.value = report.dynamics->score;
+  const std::string from = plain_measure_text(before), to = plain_measure_text(after);
+  if (from == to) return fmt::format("; {} stays at {}", measure_label(before), from);
+  return fmt::format("; {} {} from {} to {}", measure_label(before), after.value < before.value ? "falls" : "rises",
+                     from, to);
+}
+
+// "the run got no updates (no miner is present)"
+std::string failure_text(const experiment::Judgement& judgement) {
+  return fmt::format("the run {}{}", outcome_words(judgement.outcome),
+                     judgement.cause.empty() ? "" : " (" + judgement.cause + ")");
+}
+
+std::string why_no_repair(const game::RepairReport& repair) {
+  if (repair.failed_run) return "where the gains end, " + failure_text(*repair.failed_run);
+  if (repair.remaining) return repair.remaining->text() + " may gain even at its end";
+  return "none was found at which the network runs and nothing gains";
+}
+
 }  // namespace
+
+std::string describe_failure(const game::Report& report) {
+  return report.honest_run ? problem_sentence(*report.honest_run, experiment::judge(*report.honest_run)) : "";
+}
 
 std::string describe_honesty(const game::Report& report) {
   if (!report.honesty) return "is unknown, because the study was interrupted";
@@ -100,6 +131,7 @@ std::string describe_honesty(const game::Report& report) {
     case game::Honesty::undecided:
       break;
   }
+  if (tried == 0) return "is unknown, because no deviation is possible in this network";
   return fmt::format("may be the best response: some of the {} that were tried gain too little to tell",
                      plural(tried, "deviation"));
 }
@@ -115,8 +147,11 @@ std::string deviations_text(const game::Report& report) {
   for (const GainRow& row : report.deviations)
     text += fmt::format("  {:<{}}  {:<5} {:<17}  {}\n", row_text(row, has_groups), width, gain_text(row.gain.gain),
                         interval_text(row.gain), verdict_text(row.gain.verdict));
+  if (std::ranges::any_of(report.deviations, [](const GainRow& row) { return row.is_best_attack; }))
+    text += "  An attack is the one that gains most among all other behaviours that this network accepts.\n";
   if (report.work_is_free)
-    text += "  Work costs nothing in this config (/miners/.../work_cost), so nobody gains by avoiding it.\n";
+    text += "  Work costs nothing in this config (/miners/.../work_cost), so avoiding it saves no money.\n";
+  if (!report.are_gains_final) text += "  The study was interrupted, so some intervals are wider than planned.\n";
   return text + "\n";
 }
 
@@ -137,7 +172,6 @@ std::string describe_end(const game::Report& report) {
   switch (dynamics.status) {
     case incentive::DynamicsStatus::equilibrium:
       text = dynamics.path.size() == 1 ? "all stay honest" : strategies_text(dynamics.path.back());
-      if (dynamics.has_small_gains) text += ", as far as these runs can tell";
       break;
     case incentive::DynamicsStatus::mixed_equilibrium:
       for (const auto& [strategy, share] : dynamics.shares)
@@ -145,7 +179,7 @@ std::string describe_end(const game::Report& report) {
                             dynamics.mixed_group, strategy.text());
       break;
     case incentive::DynamicsStatus::cycle:
-      text = "play returns to an earlier state, so there is no equilibrium";
+      text = "play returns to an earlier state, and no equilibrium was found";
       break;
     case incentive::DynamicsStatus::undecided:
       text = dynamics.leaving_group.empty()
@@ -153,19 +187,33 @@ std::string describe_end(const game::Report& report) {
                  : fmt::format("the {} leave, because they lose money", dynamics.leaving_group);
       break;
   }
-  if (dynamics.path.size() > 1 && report.test_accuracy && dynamics.test_accuracy)
-    text += fmt::format("; accuracy {} from {} to {}",
-                        *dynamics.test_accuracy < *report.test_accuracy ? "falls" : "changes",
-                        format_percent(*report.test_accuracy), format_percent(*dynamics.test_accuracy));
-  return text;
+  if (dynamics.has_small_gains) text += ", as far as these runs can tell";
+  return text + learning_text(report);
 }
 
 std::string describe_repair(const game::RepairReport& repair) {
-  if (!repair.high)
-    return fmt::format("{}: no value in its range is enough (now {})", repair.pointer, value_text(repair.present));
   const std::string low = value_text(repair.low), present = value_text(repair.present);
-  return fmt::format("{}: {} is enough (now {}{}); {}", repair.pointer, value_text(*repair.high), present,
-                     low == present ? "" : fmt::format("; {} is too little", low), costs_text(repair));
+  if (!repair.high)
+    return fmt::format("{}: no value in its range is enough (now {}); {}", repair.pointer, present,
+                       why_no_repair(repair));
+  const std::string enough =
+      repair.with.empty() ? fmt::format("{}: {} is enough (now {}{})", repair.pointer, value_text(*repair.high),
+                                        present, low == present ? "" : fmt::format("; {} is too little", low))
+                          : fmt::format("together, these changes are enough: {}", set_arguments(repair.changes()));
+  if (repair.failed_run) return fmt::format("{}, but is not advised: {}", enough, failure_text(*repair.failed_run));
+  return fmt::format("{}; {}", enough, costs_text(repair));
+}
+
+std::vector<const game::RepairReport*> advised_repairs(const game::Report& report) {
+  std::vector<const game::RepairReport*> advised;
+  for (const auto* repairs : {&report.repairs, &report.combined_repairs})
+    for (const game::RepairReport& repair : *repairs)
+      if (repair.price) advised.push_back(&repair);
+  std::ranges::stable_sort(advised, {}, [](const game::RepairReport* repair) {
+    const game::RuleCosts& costs = repair->costs_after;
+    return std::tuple{std::max(costs.pay, repair->costs_before.pay), costs.extra_work, -costs.profit};
+  });
+  return advised;
 }
 
 }  // namespace stakemine::report

@@ -16,7 +16,7 @@
 namespace stakemine::report {
 namespace {
 
-constexpr std::chrono::milliseconds kBetweenUpdates{100}, kBetweenLines{1000};
+constexpr std::chrono::milliseconds kBetweenUpdates{100}, kBetweenLines{1000}, kBetweenNotes{5000};
 constexpr std::uint32_t kNarrowestBar = 8, kWidestBar = 40;
 constexpr std::string_view kToLineStart = "\r", kClearToEnd = "\x1b[K", kGreen = "\x1b[32m", kPlain = "\x1b[0m";
 
@@ -27,6 +27,11 @@ bool is_set(const char* name) {
 
 std::string time_left(double seconds) {
   return fmt::format(", {} left", seconds < 1 ? "under 1 s" : format_duration(seconds));
+}
+
+// Replaces the terminal's current line by as much of the text as fits.
+std::string one_line(std::string_view text, std::uint32_t width) {
+  return fmt::format("{}{}{}", kToLineStart, text.substr(0, width > 1 ? width - 1 : 0), kClearToEnd);
 }
 
 }  // namespace
@@ -78,6 +83,21 @@ void Progress::step(double share, std::string_view what) {
   });
 }
 
+void Progress::note(std::string_view what) {
+  if (style_.form == ProgressStyle::Form::silent) return;
+  const auto now = clock_();
+  if (now < next_) return;
+  const std::string text =
+      fmt::format("{}, {} so far", what, format_duration(std::chrono::duration<double>{now - begin_}.count()));
+  if (style_.form == ProgressStyle::Form::lines) {
+    next_ = now + kBetweenNotes;
+    (void)offer(text + '\n');
+    return;
+  }
+  next_ = now + kBetweenUpdates;
+  if (offer(one_line(text, style_.width))) bar_shown_ = true;
+}
+
 void Progress::begin_at(double share) {
   begin_share_ = share;
   next_tenth_ = static_cast<std::uint64_t>(share * 10) + 1;
@@ -123,10 +143,7 @@ std::string Progress::bar(double share, const std::string& text) const {
   // The last column stays free, since a terminal would wrap the line there.
   const std::uint32_t taken = static_cast<std::uint32_t>(text.size()) + 4;
   const std::uint32_t room = style_.width > taken ? style_.width - taken : 0;
-  if (room < kNarrowestBar) {
-    const std::size_t fits = style_.width > 1 ? style_.width - 1 : 0;
-    return fmt::format("{}{}{}", kToLineStart, std::string_view{text}.substr(0, fits), kClearToEnd);
-  }
+  if (room < kNarrowestBar) return one_line(text, style_.width);
   const std::uint32_t cells = std::min(room, kWidestBar);
   const auto filled = static_cast<std::uint32_t>(std::clamp(share, 0.0, 1.0) * cells);
   return fmt::format("{}[{}{}{}{}] {}{}", kToLineStart, style_.color ? kGreen : "", std::string(filled, '='),

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Finds the smallest change of one rule at which no strategy is profitable.
+#pragma once
+
+#include "game/game_study.hpp"
+
+#include <memory>
+#include <optional>
+#include <vector>
+
+namespace stakemine::game {
+
+class RepairSearch {
+ public:
+  /// \param with changes of the config that are made before the rule changes. \param profitable the strategies that
+  /// gain under the present rules, those that gain most first. \param tried receives all strategies that are tried.
+  RepairSearch(Study& study, config::AxisConfig rule, std::vector<config::Override> with,
+               std::vector<Candidate> profitable, std::vector<GainRow>& tried);
+
+  /// The report has no price, and the honest network with the repair is not judged. \throws Interrupted
+  [[nodiscard]] RepairReport run();
+  /// Returns the smallest change that stops the given strategies, without a search for others. \throws Interrupted
+  [[nodiscard]] std::optional<config::Value> least_against_known();
+
+ private:
+  /// Returns null if the value does not fit the rest of the config.
+  [[nodiscard]] std::shared_ptr<const Setting> setting_at(const config::Value& value);
+  [[nodiscard]] std::optional<RuleCosts> costs_of(const Setting& setting);
+  [[nodiscard]] statistics::Verdict judge_one(const Candidate& candidate, const std::shared_ptr<const Setting>& setting,
+                                              double tolerance);
+  [[nodiscard]] statistics::Verdict judge_known(const config::Value& value);
+  [[nodiscard]] statistics::Verdict judge_all(const std::shared_ptr<const Setting>& setting);
+
+  Study& study_;
+  config::AxisConfig rule_;
+  std::vector<Candidate> profitable_;
+  std::vector<GainRow>& tried_;
+  RepairReport report_;
+};
+
+}  // namespace stakemine::game
