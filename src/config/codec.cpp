@@ -48,12 +48,27 @@ std::string package_of(const std::filesystem::path& file) {
   return folder.parent_path() == "/usr/share/datasets" ? "dataset-" + folder.filename().string() : std::string{};
 }
 
+// The script that fetches a data set of the shipped configs: tools/get-NAME for configs/data/NAME.csv. Empty if there
+// is none.
+std::string script_of(const std::filesystem::path& file) {
+  const std::filesystem::path folder = file.parent_path();
+  if (folder.filename() != "data" || folder.parent_path().filename() != "configs") return {};
+  const std::filesystem::path script = folder.parent_path().parent_path() / "tools" / ("get-" + file.stem().string());
+  return ::access(script.c_str(), X_OK) == 0 ? script.string() : std::string{};
+}
+
 bool can_be_read(const InputFile& file) {
   return ::access(file.path.c_str(), R_OK) == 0;  // opening a pipe could wait for ever
 }
 
 void report_missing(const Value& value, Reader& reader) {
   const InputFile& file = reader.files.back().file;
+  std::error_code ignored;
+  const std::filesystem::path whole = std::filesystem::absolute(file.path, ignored).lexically_normal();
+  if (const std::string script = script_of(whole); !script.empty())
+    return reader.error(
+        value, fmt::format("{} does not come with the program; to fetch it, enter{}: '{}' '{}'", shown(value),
+                           ::access(whole.parent_path().c_str(), W_OK) == 0 ? "" : " as root", script, whole.string()));
   const std::string package = package_of(file.path);
   if (package.empty())
     return reader.error(value, fmt::format("no file {} that can be read (looked for {})", shown(value), file.path));

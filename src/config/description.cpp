@@ -5,6 +5,7 @@
 #include "stakemine/core/nearest_name.hpp"
 
 #include "config/old_names.hpp"
+#include "config/required_text.hpp"
 
 #include <algorithm>
 
@@ -92,7 +93,7 @@ void ObjectDescription::read_own(void* object, const Value& value, Reader& reade
     if (const Entry* given = entry_of(*field, value)) {
       read_entry(*field, *given, value, object, reader);
     } else if (field->options().required) {
-      reader.error_at(field->name(), value, fmt::format("is required: {}", field->type_text()));
+      reader.error_at(field->name(), value, required_text(*field, reader));
     }
   }
 }

@@ -5,6 +5,7 @@
 #include "stakemine/core/nearest_name.hpp"
 
 #include "config/quoted.hpp"
+#include "config/required_text.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -51,15 +52,12 @@ std::size_t FamilyBase::index_of(std::string_view name) const {
 
 std::optional<ReadChoice> read_choice(const FamilyBase& family, std::string_view fallback, const Value& value,
                                       Reader& reader, ChoiceLayout layout) {
-  const auto names = family.names();
   std::optional<std::size_t> index;
   Value nothing = Value::make_object();
   nothing.line = value.line;
   const bool bare = value.is_string();
   if (!bare && !value.is_object()) {
-    reader.error(
-        value, fmt::format("{} is not legal; expected the name of a member of the family {} or an object with \"type\"",
-                           value.kind(), family.name()));
+    reader.error(value, fmt::format("{} is not legal; expected {}", value.kind(), choice_text(family, reader)));
     return std::nullopt;
   }
   if (bare) {
@@ -70,7 +68,7 @@ std::optional<ReadChoice> read_choice(const FamilyBase& family, std::string_view
   } else if (!fallback.empty()) {
     index = family.index_of(fallback);
   } else {
-    reader.error_at("type", value, fmt::format("is required: {}", names_text(names)));
+    reader.error_at("type", value, "is required: write " + choice_text(family, reader));
   }
   if (!index) return std::nullopt;
 

@@ -40,7 +40,9 @@ std::vector<ShippedConfig> list_shipped_configs(const std::string& folder) {
     std::ostringstream text;
     text << std::ifstream{entry.path()}.rdbuf();
     const Value content = parse_json(text.str(), entry.path().string());
-    const Value* const description = content.is_object() ? content.find("description") : nullptr;
+    // A network has a task, a sweep a base, and a stress file a load. Other JSON files are no configs.
+    if (content.find("task") == nullptr && content.find("base") == nullptr && content.find("load") == nullptr) continue;
+    const Value* const description = content.find("description");
     configs.push_back({fs::relative(entry.path(), folder).replace_extension().generic_string(),
                        description != nullptr && description->is_string() ? description->string() : std::string{}});
   }

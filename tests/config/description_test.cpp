@@ -173,7 +173,7 @@ TEST(Description, ReportsAllErrorsWithLinePointerAndLegalValues) {
           "\"speed\": {\"type\": \"uniform\", \"minimum\": 3, \"maximum\": \"2 flop/s\"}}")
           .errors;
   ASSERT_EQ(errors.size(), 8U) << testing::PrintToString(errors);
-  EXPECT_EQ(errors[0], "car.json:1: /name: is required: text");
+  EXPECT_EQ(errors[0], R"(car.json:1: /name: is required: the name. Write a text, such as "name": "NAME")");
   EXPECT_EQ(errors[1], "car.json:2: /dors: unknown key; did you mean \"doors\"?");
   EXPECT_EQ(errors[2],
             "car.json:3: /colour: \"gren\" is not legal; expected \"red\" or \"green\" (did you mean \"green\"?)");

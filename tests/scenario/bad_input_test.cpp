@@ -159,7 +159,7 @@ TEST_F(BadInput, NoMiners) {
          {"config.json: /miners: the groups have no miners"});
   refuse(R"({"seed": 1, "rounds": 1, "task": "synthetic", "miners": []})",
          {"config.json: /miners: the groups have no miners"});
-  refuse(R"({"seed": 1, "rounds": 1, "task": "synthetic"})", {"config.json:1: /miners: is required: list of: object"});
+  refuse(R"({"seed": 1, "rounds": 1, "task": "synthetic"})", {"config.json:1: /miners: is required: "});
 }
 
 // An empty name and times beyond the range of the clock are mistakes of the user and must not cause an assertion.

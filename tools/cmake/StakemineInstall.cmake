@@ -48,6 +48,7 @@ install(DIRECTORY include/stakemine include/compat/stakemine DESTINATION ${CMAKE
 
 # pbc3.csv, which tools/get-pbc3 fetches, has another licence.
 install(DIRECTORY configs DESTINATION ${data_dir} COMPONENT configs PATTERN pbc3.csv EXCLUDE)
+install(PROGRAMS tools/get-pbc3 DESTINATION ${data_dir}/tools COMPONENT configs)
 # The manual lies beside the configs, as in the source tree, so that its links work.
 install(DIRECTORY docs DESTINATION ${data_dir} COMPONENT configs)
 install(FILES README.md ARCHITECTURE.md CONTRIBUTING.md DESTINATION ${data_dir} COMPONENT configs)

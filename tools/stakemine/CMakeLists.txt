@@ -19,7 +19,7 @@ target_link_libraries(stakemine_hub PUBLIC stakemine::report PRIVATE Boost::head
 set_source_files_properties(hub/server.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 add_executable(stakemine
-  main.cpp calc_command.cpp command_parts.cpp diff_command.cpp explain_command.cpp list_command.cpp report_command.cpp
+  main.cpp calc_command.cpp command_parts.cpp diff_command.cpp explain_command.cpp list_command.cpp new_command.cpp report_command.cpp
   run_command.cpp scale_command.cpp schema_command.cpp stress_command.cpp stress_explore.cpp
   sweep_command.cpp validate_command.cpp calc/examples.cpp incentives_command.cpp inspect_command.cpp predict_command.cpp
   stress_limits.cpp whatif_command.cpp help_command.cpp hub_command.cpp browser.cpp figures.cpp

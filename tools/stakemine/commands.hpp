@@ -107,9 +107,14 @@ struct DiffArguments {
 int diff_command(const DiffArguments& arguments);
 
 struct ValidateArguments {
-  std::vector<std::string> configs;
+  std::vector<std::string> configs, sets;
 };
 int validate_command(const ValidateArguments& arguments);
+
+struct NewArguments {
+  std::string shipped = "quickstart";  ///< the name of a config that comes with the program
+};
+int new_command(const NewArguments& arguments);
 
 struct InspectArguments {
   std::string file, label, miners;  ///< label, miners: names of columns; empty: guessed

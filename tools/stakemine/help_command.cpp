@@ -125,9 +125,10 @@ std::vector<std::string> values_of(const CLI::App& app, const std::string& type)
   if (type == "FAMILY") return listed_names();
   if (type == "TOPIC") return calc_topic_names();
   std::vector<std::string> values;
-  if (type.starts_with("CONFIG") || type == "SWEEP")
+  if (type.starts_with("CONFIG") || type == "SWEEP" || type == "SHIPPED")
     for (config::ShippedConfig& shipped : config::list_shipped_configs(shipped_folder()))
       values.push_back(std::move(shipped.name));
+  if (type == "SHIPPED") return values;
   if (!values.empty() || type.starts_with("DIR") || type == "FILE") values.emplace_back(kFiles);
   return values;
 }
@@ -143,15 +144,23 @@ int help_command(const CLI::App& app, const HelpArguments& arguments) {
     fmt::print("{}", app.get_formatter()->make_help(&app, app.get_name(), CLI::AppFormatMode::Normal));
     return kDone;
   }
-  const std::vector<const CLI::App*> commands = commands_of(app);
-  const auto command = std::ranges::find(commands, arguments.command, &CLI::App::get_name);
-  if (command == commands.end()) {
-    const std::vector<std::string> names = names_of(commands);
-    const std::vector<std::string_view> legal{names.begin(), names.end()};
-    throw UserError(fmt::format("help: no command \"{}\"; expected {}", arguments.command, quoted_list(legal)));
-  }
-  fmt::print("{}", (*command)->help(app.get_name()));
+  check_command(app, arguments.command);
+  fmt::print("{}", app.get_subcommand(arguments.command)->help(app.get_name()));
   return kDone;
+}
+
+void check_command(const CLI::App& app, const std::string& word) {
+  const std::vector<std::string> names = names_of(commands_of(app));
+  if (std::ranges::find(names, word) != names.end()) return;
+  const std::vector<std::string_view> legal{names.begin(), names.end()};
+  std::string meant;
+  if (word.ends_with(".json") || config::find_config(word, shipped_folder()) != word) {
+    meant = "run " + word;
+  } else if (const auto near = nearest_name(word, legal)) {
+    meant = *near;
+  }
+  throw UserError(fmt::format("stakemine: no command \"{}\"; {}", word,
+                              meant.empty() ? "expected " + quoted_list(legal) : "did you mean \"" + meant + "\"?"));
 }
 
 int completion_command(const std::string& shell) {

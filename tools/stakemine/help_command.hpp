@@ -17,6 +17,9 @@ struct HelpArguments {
 };
 int help_command(const CLI::App& app, const HelpArguments& arguments);
 
+/// \throws UserError if the word is not a command. It names the command that was probably meant.
+void check_command(const CLI::App& app, const std::string& word);
+
 /// Prints the script that makes a shell complete commands of this program. \param shell bash, zsh or fish.
 int completion_command(const std::string& shell);
 

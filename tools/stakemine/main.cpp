@@ -280,6 +280,16 @@ void add_validate(CLI::App& app, ValidateArguments& validate) {
       "validate",
       "Check configs, sweep files and stress files; status 0 if all are valid and their data exist, else 2.");
   add_config(*validate_app, "configs", validate.configs, "Files to check").type_name("CONFIG...");
+  validate_app->add_option("--set", validate.sets, "Set one value of each file (null: its default); may be repeated")
+      ->type_name("/POINTER=VALUE")
+      ->allow_extra_args(false);
+}
+
+void add_new(CLI::App& app, NewArguments& arguments) {
+  app.add_subcommand("new", "Print a config to start from, which runs from any folder: stakemine new >my.json")
+      ->add_option("shipped", arguments.shipped, "A config that comes with the program; see \"list configs\"")
+      ->capture_default_str()
+      ->type_name("SHIPPED");
 }
 
 void add_explain(CLI::App& app, ExplainArguments& explain) {
@@ -368,6 +378,7 @@ int dispatch(int argc, char** argv) {
   add(add_stress, stress_command).command_line = command_line;
   add(add_report, report_command).command_line = command_line;
   add(add_diff, diff_command);
+  add(add_new, new_command);
   add(add_validate, validate_command);
   add(add_inspect, inspect_command);
   add(add_predict, predict_command);
@@ -385,6 +396,7 @@ int dispatch(int argc, char** argv) {
   // The scripts of `completion` call this. Its words are no arguments, so they are not parsed.
   if (argc > 2 && std::string_view{argv[1]} == "complete") return complete_command(app, {argv + 3, argv + argc});
 
+  if (argc > 1 && argv[1][0] != '-') check_command(app, argv[1]);
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {
