@@ -5,6 +5,7 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/config/shipped_configs.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/core/interruption.hpp"
 #include "stakemine/core/platform.hpp"
 #include "stakemine/core/tree_sum.hpp"
@@ -20,6 +21,7 @@
 #include <algorithm>
 #include <limits>
 #include <numeric>
+#include <optional>
 #include <sstream>
 
 #include <fmt/core.h>
@@ -151,6 +153,8 @@ py::dict run(const std::string& text, const std::string& file, const std::vector
              const py::dict& functions, const py::object& on_round, const py::object& show,
              const std::optional<std::string>& out, const std::string& start, const Stop* stop) {
   Calls calls;
+  std::vector<std::string> input_notes;  // The listener fills it on any thread, so it is read after the listener ends.
+  std::optional<InputListener> listener{std::in_place, [&](const std::string& line) { input_notes.push_back(line); }};
   experiment::ExperimentConfig config = read(text, file, changes);
   put_functions(config, functions, calls);
   Watcher watcher{on_round, show, calls};
@@ -172,6 +176,8 @@ py::dict run(const std::string& text, const std::string& file, const std::vector
   if (calls.error() != nullptr && !is_interrupt) throw py::error_already_set{*calls.error()};
   py::dict made = describe(std::move(result), config);
   made["is_interrupt"] = is_interrupt;
+  listener.reset();
+  notes.insert(notes.begin(), input_notes.begin(), input_notes.end());
   made["notes"] = notes;
   return made;
 }

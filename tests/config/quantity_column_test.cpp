@@ -39,7 +39,8 @@ TEST_F(QuantityColumns, BareNumbersHaveTheUnitOfTheKeyOrOfTheName) {
   EXPECT_EQ(input.notes(), "");
   options.unit = "us";
   EXPECT_THAT(read("ping_ms\n104\n", "latency", Dimension::duration), ElementsAre(104e-6));
-  EXPECT_THAT(input.error_of([&] { return read("stake\n1\n"); }), HasSubstr(R"(the unit "us" is not legal)"));
+  EXPECT_THAT(test::InputLines::error_of([&] { return read("stake\n1\n"); }),
+              HasSubstr(R"(the unit "us" is not legal)"));
 }
 
 TEST_F(QuantityColumns, UnitsHaveSeveralSpellings) {
@@ -50,13 +51,13 @@ TEST_F(QuantityColumns, UnitsHaveSeveralSpellings) {
   EXPECT_EQ(unit_in_name("avg_d_kbps", Dimension::bandwidth), "kbit/s");
   EXPECT_EQ(unit_in_name("gflops", Dimension::speed), "Gflop/s");
   EXPECT_EQ(unit_in_name("rttMs", Dimension::duration), "ms");
-  for (const char* const name : {"rtt_min", "latency_us_east", "latency", "items"})
+  for (const char* const name : {"rtt_min", "latency_us_east", "ping_30_days", "link_d", "items"})
     EXPECT_EQ(unit_in_name(name, Dimension::duration), "") << name;
 }
 
 TEST_F(QuantityColumns, StakesWithManyDecimalsNameTheKeyThatScalesThem) {
   const std::string text = "stake\n12500000000000000000\n";
-  EXPECT_THAT(input.error_of([&] { return read(text); }), HasSubstr(R"(add "divide_by": 1e18)"));
+  EXPECT_THAT(test::InputLines::error_of([&] { return read(text); }), HasSubstr(R"(add "divide_by": 1e18)"));
   options.divide_by = 1e18;
   EXPECT_THAT(read(text), ElementsAre(12.5));
 }

@@ -124,6 +124,10 @@ TEST_F(Tables, AnAmbiguousNumberFollowsItsColumnOrGetsAWarning) {
   EXPECT_EQ(input.notes(), "");
 }
 
+TEST_F(Tables, AUnitOfOnlySomeNumbersIsNotDropped) {
+  EXPECT_EQ(read("a\n1.2 M\n3 M\n950\n"), (Texts{{"a"}, {"1.2 M"}, {"3 M"}, {"950"}}));
+}
+
 TEST_F(Tables, AnUnquotedSeparatorIsRefused) {
   EXPECT_THAT(error("a,b,c\n1,2,\n3,4,\n1,234,5,\n"), HasSubstr(":4: 4 fields, but the header has 3"));
   EXPECT_THAT(error("a,b\nx,1,5\ny,2,5\nz,3,5\n"), HasSubstr(":2: 3 fields, but the header has 2"));

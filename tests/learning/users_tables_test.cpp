@@ -125,7 +125,7 @@ TEST_F(UsersTables, RecordsThatAreNoRowsLeaveNoGapInAnyPart) {
 }
 
 TEST_F(UsersTables, FeaturesThatDoNotFitNameTheFileAndTheNeed) {
-  EXPECT_THAT(input.error_of([] { return allocate_rows("rows.csv", 50'000, 5000, 1e9); }),
+  EXPECT_THAT(test::InputLines::error_of([] { return allocate_rows("rows.csv", 50'000, 5000, 1e9); }),
               HasSubstr("rows.csv: 50000 rows of 5000 features need 2 GB"));
 }
 
@@ -174,7 +174,9 @@ TEST_F(UsersTables, NewRowsMayHaveAnotherFormThanTheTrainingRows) {
 
 TEST_F(UsersTables, LibsvmFilesMayBeCompressedAndHaveQueries) {
   EXPECT_THAT(libsvm(test::gzipped("1 qid:3 1:2\n2 qid:3 2:4\n")).features.data, ElementsAre(2, 0, 0, 4));
-  const auto error = [&](const std::string& bytes) { return input.error_of([&] { return libsvm(bytes); }); };
+  const auto error = [&](const std::string& bytes) {
+    return test::InputLines::error_of([&] { return libsvm(bytes); });
+  };
   EXPECT_THAT(error("1 1:2\n1:0.9 2:1\n"), HasSubstr(R"(:2: "1:0.9" is not a label)"));
   EXPECT_THAT(error("1,3 1:2\n"), HasSubstr(R"(:1: "1,3" is not a label)"));
   EXPECT_THAT(error("1 0:2 1:1\n"), HasSubstr(R"(set "first_index" to 0)"));
@@ -190,7 +192,8 @@ TEST_F(UsersTables, AnIdxFileWithoutItsChecksumIsRefused) {
   of_files.images.path = other.write("\0\0\x08\2\0\0\0\2\0\0\0\1\5\6"s);
   of_files.test_share = 0;
   of_files.labels.path = input.write(labels.substr(0, labels.size() - 8));
-  EXPECT_THAT(input.error_of([&] { return IdxSource{of_files}.load({}); }), HasSubstr("ends early, or is damaged"));
+  EXPECT_THAT(test::InputLines::error_of([&] { return IdxSource{of_files}.load({}); }),
+              HasSubstr("ends early, or is damaged"));
 }
 
 }  // namespace

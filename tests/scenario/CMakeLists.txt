@@ -14,7 +14,7 @@ stakemine_test(NAME commands_test
   SOURCES bad_input_test.cpp calc_flows_test.cpp calc_refusals_test.cpp commands_test.cpp compare_commands_test.cpp
           first_steps_test.cpp hardship_test.cpp hospital_test.cpp incentives_command_test.cpp inputs_test.cpp interrupt_test.cpp
           large_config_test.cpp long_run_test.cpp researcher_test.cpp scaling_engineer_test.cpp
-          stress_command_test.cpp study_commands_test.cpp
+          stress_command_test.cpp study_commands_test.cpp saved_tables_test.cpp
   LIBRARIES stakemine_test_program fmt::fmt nlohmann_json::nlohmann_json)
 stakemine_test(NAME whole_runs_test
   SOURCES attack_report_test.cpp byzantine_digits_test.cpp learning_scenario_test.cpp local_steps_test.cpp

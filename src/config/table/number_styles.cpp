@@ -42,10 +42,10 @@ struct NumberEvidence {
     unit = number.unit;
   }
 
-  // A word after a few numbers, as in "5 or more", is no unit.
+  // Only a currency may be absent from some numbers: "1.2 M" and "45 %" have another scale than the bare ones.
   [[nodiscard]] bool has_unit() const {
     const bool is_sign = unit == "$" || (!unit.empty() && static_cast<unsigned char>(unit.front()) >= 0x80);
-    return with_unit > 0 && !has_two_units && (is_sign || 2 * with_unit > numbers);
+    return with_unit > 0 && !has_two_units && (is_sign || with_unit == numbers);
   }
 };
 

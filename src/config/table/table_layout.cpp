@@ -116,8 +116,7 @@ bool has_values_below(std::span<const HeadRecord> records, std::size_t above, st
 bool is_repeated_below(std::span<const HeadRecord> records, std::size_t row, std::size_t column) {
   const std::vector<std::string>& cells = records[row].cells;
   return std::ranges::any_of(records.subspan(row + 1), [&](const HeadRecord& other) {
-    return column < other.cells.size() && other.cells[column] == cells[column] &&
-           other.cells != cells;
+    return column < other.cells.size() && other.cells[column] == cells[column] && other.cells != cells;
   });
 }
 

@@ -22,6 +22,11 @@ bool is_blank(std::string_view field) {
   return trimmed(field).empty();
 }
 
+// Nearly all fields of a clean file are decided by this test.
+bool begins_like_number(std::string_view field) {
+  return !field.empty() && field.front() >= '+' && field.front() <= '9';
+}
+
 // Reads the usual form, such as "27,4", without the cost of read_written_number().
 bool parse_with_decimal_comma(std::string_view text, double& number) {
   std::array<char, 64> with_point{};
@@ -109,6 +114,7 @@ bool TableReader::next() {
 // The first field decides for nearly all rows.
 bool TableReader::is_skipped() const {
   const std::span<const std::string_view> row = records_.row();
+  if (begins_like_number(row.front()) && row.front().front() != header().front().c_str()[0]) return false;
   const std::string_view first = trimmed(row.front());
   if (first.empty() && header().size() > 1 && std::ranges::all_of(row, is_blank)) return true;
   if (row.size() != header().size()) {
@@ -142,6 +148,7 @@ bool TableReader::is_named_total() const {
                                                     "summe",   "gesamt", "totale",     "totaal",   "somme",
                                                     "average", "mean",   "итого",      "合计",     "合計"};
   constexpr std::size_t kLongest = 16;
+  if (begins_like_number(records_.row().front())) return false;
   const auto first = std::ranges::find_if_not(records_.row(), is_blank);
   if (first == records_.row().end() || first->size() > kLongest) return false;
   const std::string_view word = trimmed(*first);
@@ -149,6 +156,8 @@ bool TableReader::is_named_total() const {
 }
 
 std::string_view TableReader::text(std::size_t column) const {
+  const auto is_visible = [](char byte) { return byte > ' ' && byte < 0x7F; };
+  if (std::ranges::all_of(field(column), is_visible)) return field(column);
   const std::string_view text = trimmed(field(column));
   if (is_utf8(text)) return text;
   if (!std::exchange(has_told_encoding_, true)) note_windows_1252(path());

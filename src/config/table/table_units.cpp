@@ -53,6 +53,17 @@ std::string config_unit(std::string_view unit, Dimension dimension) {
   return prefix + (is_bytes ? "B/s" : "bit/s");
 }
 
+// In "rtt_min", "latency_us_east" and "ping_30_days", the words for times mean something else.
+bool may_be_unit_of_time(std::string_view name, const std::vector<std::string>& words, std::size_t place) {
+  if (name.find("(" + words[place] + ")") != std::string_view::npos) return true;
+  const std::string key = spelling_key(words[place]);
+  const bool is_last = place + 1 == words.size();
+  if (key == "s" || key == "us") return is_last;
+  if (in_base_unit(1, key, Dimension::duration).value_or(0) <= 1) return true;
+  const bool follows_number = place > 0 && words[place - 1].find_first_not_of("0123456789") == std::string::npos;
+  return is_last && key.ends_with('s') && !follows_number;
+}
+
 }  // namespace
 
 std::optional<double> in_base_unit(double number, std::string_view unit, Dimension dimension) {
@@ -64,10 +75,7 @@ std::string unit_in_name(std::string_view name, Dimension dimension) {
   if (dimension == Dimension::none || dimension == Dimension::share) return {};
   const std::vector<std::string> words = words_of_name(name);
   for (std::size_t i = words.size(); i-- > 0;) {
-    // In "rtt_min" and "latency_us_east", these words mean something else.
-    const std::string key = spelling_key(words[i]);
-    const bool is_in_brackets = name.find("(" + words[i] + ")") != std::string_view::npos;
-    if (!is_in_brackets && (key == "min" || ((key.size() == 1 || key == "us") && i + 1 < words.size()))) continue;
+    if (dimension == Dimension::duration && !may_be_unit_of_time(name, words, i)) continue;
     const auto is_at = [&](std::size_t place, std::string_view word) {
       return place < words.size() && spelling_key(words[place]) == word;
     };

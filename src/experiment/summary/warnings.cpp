@@ -42,6 +42,26 @@ std::string hostile_weight_below_one_update(const Network& network, const Networ
       hostile, smallest);
 }
 
+// Adds a warning for each recorded trace whose first outage comes too late to happen.
+void add_late_traces(const network::FaultsConfig& faults, const NetworkRun& run, std::vector<std::string>& warnings) {
+  if (run.rounds.empty()) return;
+  const double end_s = run.rounds.back()["virtual_time_s"].value_or(0);
+  const auto check = [&](std::string_view key, const auto& list) {
+    for (std::size_t index = 0; index < list.size(); ++index) {
+      const auto* options = list[index].process.template options_as<network::TraceOutages::Options>();
+      const VirtualTime begin = options == nullptr ? kNever : network::TraceOutages{*options}.first_begin();
+      if (begin == kNever || seconds(begin) <= end_s) continue;
+      warnings.push_back(fmt::format(
+          "/faults/{}/{}: the trace's first outage begins at {:.4g} s, but the run ends at {:.4g} s, so none happens; "
+          "\"down_from\" counts from the start of the run",
+          key, index, seconds(begin), end_s));
+    }
+  };
+  check("churn", faults.churn);
+  check("partitions", faults.partitions);
+  check("hub_outage", faults.hub_outage);
+}
+
 }  // namespace
 
 std::vector<std::string> find_warnings(const Network& network, const NetworkRun& run,
@@ -49,6 +69,7 @@ std::vector<std::string> find_warnings(const Network& network, const NetworkRun&
   std::vector<std::string> warnings = config_warnings(network.config);
   warnings.push_back(hostile_weight_below_one_update(network, run, workload));
   std::erase(warnings, std::string{});
+  add_late_traces(network.config.faults, run, warnings);
   return warnings;
 }
 

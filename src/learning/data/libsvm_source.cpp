@@ -69,6 +69,18 @@ double bytes_of(Storage storage, const LibsvmExtent& extent, std::uint64_t featu
                                    : static_cast<double>(extent.numbers) * kBytesOfNumber + rows * sizeof(RowExtent);
 }
 
+// Refuses a file that is no text or has no line ends, before a run spends time on its hash.
+void check_first_lines(const LibsvmSource::Options& options, const config::ReportError& report_error) {
+  constexpr std::uint64_t kCheckedBytes = std::uint64_t{1} << 20;
+  if (!config::FileStamp::of(options.path.path).is_regular) return;  // A pipe is read only once.
+  try {
+    const auto text = config::open_text_file(options.path.path, {.extent = config::TextRequest::Extent::head});
+    (void)scan_lines({*text.bytes, 0, std::min(kCheckedBytes, *text.bytes->size())});
+  } catch (const UserError& error) {
+    report_error("path", error.lines().front());
+  }
+}
+
 }  // namespace
 
 const config::ObjectDescription& LibsvmSource::Options::description() {
@@ -85,6 +97,7 @@ const config::ObjectDescription& LibsvmSource::Options::description() {
               .field("storage", &Self::storage,
                      "How rows are stored: all numbers, or only those that the file lists. Default: sparse if the file "
                      "lists at most one number in four, the model reads sparse rows and standardize is off."))
+          .check(check_first_lines)
           .check([](const Self& options, const config::ReportError& report_error) {
             if (options.storage == Storage::sparse && options.standardize)
               report_error("standardize", "would make sparse rows dense; set it to false, or the storage to dense");

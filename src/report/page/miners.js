@@ -87,8 +87,8 @@ function addMiners() {
   byId('miners-title').textContent = everyone ? `All ${plural(summary.miners, 'miner')}, sorted by stake` : `The ${top.miner.length} miners with the most stake, of ${count(summary.miners)}`;
   const number = (head, cell, wide = true) => ({head, cell, number: true, wide});
   const onScreen = (head, cell) => ({head, cell, number: true, wide: true, onScreen: true});
-  // Addresses are long; the beginning identifies them, and the whole name is in miners.csv.
-  const shortName = (name) => name.length > 16 ? element('span', {title: name}, `${name.slice(0, 14)}…`) : name;
+  // Addresses are long; their two ends identify them, and the whole name is in miners.csv. Other names stay whole.
+  const shortName = (name) => /^(?=.*\d)[A-Za-z0-9]{25,}$/.test(name) ? element('span', {title: name}, `${name.slice(0, 8)}…${name.slice(-6)}`) : name;
   const columns = [
     {head: 'Miner', cell: (i) => String(top.miner[i])},
     ...(top.name ? [{head: 'Name', cell: (i) => shortName(top.name[i])}] : []),
