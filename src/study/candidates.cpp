@@ -213,7 +213,8 @@ Candidates moderated(Candidates candidates, double factor) {
     if (candidate.current <= 0 || candidate.field->dimension == config::Dimension::none) continue;
     if (candidate.target < candidate.current) {
       candidate.target = std::max(candidate.target, round_number(step_at_most(candidate.current / factor)));
-    } else if (const double wanted = candidate.current * factor; wanted < candidate.target) {
+    } else if (const double wanted = candidate.current * factor;
+               wanted < candidate.target && candidate.kind() != ReliefKind::shortens) {
       const int step = step_at_most(wanted);
       candidate.target = std::min(candidate.target, round_number(round_number(step) < wanted ? step + 1 : step));
     }

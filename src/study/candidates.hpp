@@ -40,6 +40,7 @@ using Candidates = std::vector<Candidate>;
 [[nodiscard]] Candidates of_limit(std::span<const Candidate> candidates, std::string_view limit);
 
 /// The same candidates with round targets that change each number by at least `factor`, but go no further than before.
+/// A time limit that was made longer stays so, because a shorter one would lose updates.
 [[nodiscard]] Candidates moderated(Candidates candidates, double factor);
 /// Ten round numbers for each power of ten: 1 at step 0, 1.25 at step 1, 10 at step 10.
 [[nodiscard]] double round_number(int step);

@@ -16,6 +16,7 @@ namespace {
 
 // The gain of a change is measured from 1, which is none. These are shares of another gain.
 constexpr double kKeptByFewerFields = 0.9, kKeptByModerateValues = 0.95, kAlikeGain = 0.75, kSecondaryGain = 0.25;
+constexpr double kClearGain = 2;
 constexpr std::size_t kMostRemedies = 3;
 
 double part_of_gain(double gain, double share) {
@@ -88,14 +89,18 @@ class SizeSearch {
     if (is_largest) measure_limits(limits);
     advise_single_limits(limits, is_largest ? kSecondaryGain : kAlikeGain);
     advise_combination(limits);
-    if (changes_.empty()) advise_faster_miners();
-    for (const Change& change : ranked()) found_.remedies.push_back(judge_.remedy(change.moderate, change.complete));
+    if (changes_.empty() || (is_largest && best_gain_ < kClearGain)) advise_faster_miners();
+    for (const Change& change : ranked()) {
+      Remedy& remedy = found_.remedies.emplace_back(judge_.remedy(change.moderate, change.complete));
+      if (change.speeds_up_computing) remedy.limits = {"computing"};
+    }
   }
 
  private:
   struct Change {
     Candidates complete, moderate;
     double gain = 0;
+    bool speeds_up_computing = false;
   };
 
   // The candidates, grouped by their limits. Unequal stake is a limit only if the stakes differ.
@@ -146,7 +151,7 @@ class SizeSearch {
   }
 
   void advise_combination(const std::vector<Candidates>& limits) {
-    constexpr double kClearGain = 2, kLeastCombinedGain = 1.25;
+    constexpr double kLeastCombinedGain = 1.25;
     if (best_gain_ >= kClearGain || limits.size() < 2) return;
     const double gain = judge_.gain(joined_changes(limits));
     if (gain < (changes_.empty() ? kLeastCombinedGain : kClearGain * best_gain_)) return;
@@ -154,12 +159,16 @@ class SizeSearch {
     advise(Narrowing{judge_, limits, part_of_gain(gain, kKeptByFewerFields)}.run());
   }
 
+  // Faster computers help nearly every network, so they must gain far more than the best other change.
   void advise_faster_miners() {
+    constexpr double kFarMore = 5;
     const Candidates speeds = faster_miners(config_);
-    best_gain_ = judge_.gain(speeds);
-    if (best_gain_ < kLeastGain) return;
-    found_.only_faster_miners_help = true;
+    const double gain = judge_.gain(speeds);
+    if (gain < (changes_.empty() ? kLeastGain : kFarMore * best_gain_)) return;
+    found_.only_faster_miners_help = changes_.empty();
+    best_gain_ = gain;
     advise(speeds);
+    changes_.back().speeds_up_computing = true;
   }
 
   // Makes a change as small as its gain allows: first fewer fields, then values nearer to the present ones.

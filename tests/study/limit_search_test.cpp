@@ -183,10 +183,24 @@ TEST(LimitSearch, LetsUpdatesArriveInANetworkWhereNoneDoes) {
   EXPECT_GT(found.best.after, 18);
 }
 
-TEST(LimitSearch, AdvisesFasterMinersOnlyIfNothingElseHelps) {
+TEST(LimitSearch, LengthensADeadlineUntilEveryUpdateArrives) {
+  const Found found =
+      find(study_of({R"(/miners=[{"count": 19}, {"count": 1, "speed": "100 Mflop/s"}])", "/protocol/deadline=1 s"}));
+  ASSERT_THAT(found.fields, ElementsAre("/protocol/deadline"));
+  EXPECT_EQ(found.best.set.front().value.string(), "100s") << "the slow miner needs 40 s";
+}
+
+TEST(LimitSearch, AdvisesFasterMinersIfNothingElseHelps) {
   const Found found = find(study_of({}));
   EXPECT_TRUE(found.size.only_faster_miners_help);
   EXPECT_THAT(found.fields, ElementsAre("/miners/0/speed"));
+}
+
+TEST(LimitSearch, PutsFasterMinersBeforeASmallGain) {
+  const Found found = find(study_of({"/miners/0/speed=10 Mflop/s", "/miners/0/background=0.3"}));
+  ASSERT_EQ(found.size.remedies.size(), 2U);
+  EXPECT_THAT(found.fields, ElementsAre("/miners/0/speed"));
+  EXPECT_THAT(found.size.remedies[1].limits, ElementsAre("slow miners"));
 }
 
 TEST(LimitSearch, AdvisesNothingIfTheTrainingDiverges) {

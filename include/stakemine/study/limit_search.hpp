@@ -6,7 +6,7 @@
 /// 2. If that gains at least 10 %, halving finds the few fields that bring 90 % of the gain. Then their values go only
 ///    as far as that gain needs.
 /// 3. If no limit alone doubles the speed, all are relieved together, and halving finds those that hide each other.
-/// 4. If nothing helps, the miners get faster computers.
+/// 4. If nothing helps, or nothing doubles the speed of the largest size, the miners get faster computers.
 ///
 /// A change counts only if its run did not fail and did the same useful work. Of two changes that gain alike, the
 /// smaller one wins. Every run goes into the study's journal, so the search can be resumed, and repeated from there.

@@ -73,7 +73,7 @@ std::string seeds_sentence(const Remedy& remedy) {
       remedy.factor->interval->low <= 1 ? " The gain is uncertain; more seeds (--repetitions) would tell." : "");
 }
 
-// "With 10 to 1,000 nodes, the limit is unequal stake. " for each range of sizes with another limit than the largest.
+// " With 10 to 1,000 nodes, the limit is unequal stake." for each range of sizes with another limit than the largest.
 std::string smaller_sizes_sentences(const std::vector<SizeLimits>& sizes) {
   const auto limit_of = [](const SizeLimits& size) {
     return size.remedies.empty() || size.only_faster_miners_help ? "" : limits_text(size.remedies.front().limits);
@@ -84,7 +84,7 @@ std::string smaller_sizes_sentences(const std::vector<SizeLimits>& sizes) {
     auto last = first;
     while (last + 1 != sizes.rend() && limit_of(*(last + 1)) == limit) ++last;
     if (!limit.empty() && limit != limit_of(sizes.front()))
-      text += fmt::format("With {}{}, the limit is {}. ", first == last ? "" : format_count(first->nodes) + " to ",
+      text += fmt::format(" With {}{}, the limit is {}.", first == last ? "" : format_count(first->nodes) + " to ",
                           plural(last->nodes, "node"), limit);
     first = last + 1;
   }
@@ -147,10 +147,10 @@ Answer answer_of(const ScaleReport& report) {
   const std::vector<SizeLimits>& sizes = report.search.sizes;
   if (sizes.empty()) return without_search(report);
   Answer answer = of_largest_size(report, sizes.front());
-  answer.basis = smaller_sizes_sentences(sizes) + answer.basis;
   if (!sizes.front().is_complete && !sizes.front().remedies.empty())
     answer.basis += " The search was interrupted, so there may be a better change.";
-  if (answer.basis.ends_with(' ')) answer.basis.pop_back();
+  answer.basis += smaller_sizes_sentences(sizes);
+  if (answer.basis.starts_with(' ')) answer.basis.erase(0, 1);
   return fit_headline({failure_sentence(sizes.front()), answer.text}, answer.basis);
 }
 

@@ -36,7 +36,7 @@ std::string fields_text(const study::Remedy& remedy) {
 Advice advice_for(const study::SizeLimits& size, const study::Remedy& remedy) {
   Advice advice{advice_base_name(size.nodes), remedy.set, remedy.metric, remedy.before, remedy.after};
   advice.details.push_back({"nodes", size.nodes});
-  advice.details.push_back({"limit", size.only_faster_miners_help ? "computing" : limits_text(remedy.limits)});
+  advice.details.push_back({"limit", limits_text(remedy.limits)});
   if (!remedy.factor) return advice;
   advice.details.push_back({"times_as_fast", remedy.factor->value});
   if (const auto& interval = remedy.factor->interval) {

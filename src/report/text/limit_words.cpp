@@ -44,8 +44,8 @@ std::vector<AdviceRow> advice_rows(const study::LimitSearch& search) {
   for (const study::SizeLimits& size : search.sizes) {
     if (size.remedies.empty()) rows.push_back({size.nodes, "–", size.is_complete ? "none found" : "unknown", ""});
     for (const study::Remedy& remedy : size.remedies)
-      rows.push_back({size.nodes, remedy.factor ? factor_text(remedy.factor->value) : "–",
-                      size.only_faster_miners_help ? "computing" : limits_text(remedy.limits), printed_change(remedy)});
+      rows.push_back({size.nodes, remedy.factor ? factor_text(remedy.factor->value) : "–", limits_text(remedy.limits),
+                      printed_change(remedy)});
   }
   return rows;
 }

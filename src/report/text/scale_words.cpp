@@ -65,6 +65,13 @@ std::string describe_growth(const std::string& threads, const statistics::Fitted
                      with_interval(fit.law->exponent, format_significant), as_share(fit.law->relative_error));
 }
 
+bool has_work_at_two_sizes(const ScaleReport& report) {
+  int sizes = 0;
+  for (std::uint64_t size = 0; size < report.network.cells.size(); ++size)
+    if (report.network.summary(size, static_cast<std::size_t>(ScaleMeasure::work_flop)).mean > 0) ++sizes;
+  return sizes >= 2;
+}
+
 }  // namespace
 
 std::string scale_table_head() {
@@ -98,8 +105,10 @@ std::vector<std::string> describe(const ScaleReport& report) {
       sentences.emplace_back("Strong scaling: the work of a round is the same at every size.");
       break;
     case ScalingKind::mixed:
-      sentences.emplace_back(
-          "The work of a round grows with the nodes, but not in proportion. This is neither weak nor strong scaling.");
+      sentences.emplace_back(!has_work_at_two_sizes(report)
+                                 ? "To tell how the work of a round grows, two sizes with accepted work are needed."
+                                 : "The work of a round grows with the nodes, but not in proportion. This is neither "
+                                   "weak nor strong scaling.");
       break;
   }
   for (std::size_t i = 0; i < report.fits.cost_growth.size(); ++i)
