@@ -69,7 +69,7 @@ class Judged : public testing::Test {
 
   // Replays the first advice, and returns it.
   json replayed_advice() {
-    const json advice = stored("advice.json").at(0);
+    json advice = stored("advice.json").at(0);
     const json::json_pointer metric{"/" + advice["metric"].get<std::string>()};
     std::vector<std::string> arguments{"run",    (folder_ / "out" / advice["base"].get<std::string>()).string(),
                                        "--json", "--force",
