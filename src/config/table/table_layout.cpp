@@ -235,7 +235,8 @@ Probe find_separator(const std::shared_ptr<const ByteSource>& head, const TableR
   const bool is_regular = spaced.width > 1 && 10 * spaced.agreeing >= 9 * spaced.records.size();
   const bool is_better =
       best.width <= 1 || fits(spaced) || (best.separator == TableSeparator::comma && spaced.agreeing > best.agreeing);
-  return is_regular && is_better ? spaced : best;
+  if (is_regular && is_better) return spaced;
+  return best;
 }
 
 // Excel writes and reads a first line such as "sep=;".

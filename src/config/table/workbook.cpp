@@ -124,14 +124,14 @@ Workbook read_workbook(const ZipArchive& zip) {
 std::string text_of_number(const Workbook& book, CellStyle style, std::string_view number) {
   constexpr double kDay_s = 86'400, kLastDay = 2'958'465;  // 9999-12-31
   double days = 0;
-  if (style == CellStyle::number || !parse_number(number, days) || !(days >= 0 && days <= kLastDay))
+  if (style == CellStyle::number || !parse_number(number, days) || std::isnan(days) || days < 0 || days > kLastDay)
     return std::string{number};
   const std::int64_t seconds = std::llround(days * kDay_s);
   if (style == CellStyle::time) return fmt::format("{}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60);
   const std::time_t since_1970 = seconds - std::llround(book.day_of_1970 * kDay_s);
   std::tm parts{};
   ::gmtime_r(&since_1970, &parts);
-  const std::string date = fmt::format("{}-{:02}-{:02}", parts.tm_year + 1900, parts.tm_mon + 1, parts.tm_mday);
+  std::string date = fmt::format("{}-{:02}-{:02}", parts.tm_year + 1900, parts.tm_mon + 1, parts.tm_mday);
   if (parts.tm_hour + parts.tm_min + parts.tm_sec == 0) return date;
   return fmt::format("{} {:02}:{:02}:{:02}", date, parts.tm_hour, parts.tm_min, parts.tm_sec);
 }

@@ -27,7 +27,7 @@ using config::TableReader;
 
 // Part of a column's fields that must be numbers, or dates. Where many differ they cannot be the names of categories.
 constexpr double kNearlyAll = 0.95, kHalf = 0.5;
-constexpr std::size_t kMostCategories = 20;
+constexpr std::size_t kMostCategories = 20, kRowsWithWarnings = 200;
 
 // How many fields of a column can be read in each way.
 struct Readings {
@@ -146,6 +146,7 @@ CsvProfile profile_csv(const std::string& file, const config::TextRequest& reque
         continue;
       }
       readings[i].add(text, reader.parse(i, text));
+      if (profile.rows <= kRowsWithWarnings) (void)reader.number_with_unit(i);  // warns of a doubtful decimal mark
       add_value(text, profile.columns[i]);
     }
   });
