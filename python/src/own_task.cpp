@@ -24,7 +24,7 @@ namespace {
 class OwnWorkload final : public protocol::Workload {
  public:
   OwnWorkload(const OwnTask::Options& task, const tasks::TaskRequest& request)
-      : task_(task), seed_(request.seed), parameters_(task.parameters) {
+      : task_(task), seed_(request.seed), parameters_(task.parameters.begin(), task.parameters.end()) {
     for (MinerIndex miner = 0; miner < request.miners; ++miner) {
       held_.push_back({shards_, task_.samples[miner]});
       shards_ += task_.samples[miner];
@@ -44,8 +44,10 @@ class OwnWorkload final : public protocol::Workload {
   [[nodiscard]] bool computes_in_order() const override { return true; }
 
   void compute(MinerIndex miner, protocol::ShardRange shards, std::span<double> update) override {
-    std::ranges::fill(update, 0.0);
-    if (shards.count == 0) return;
+    if (shards.count == 0) {
+      std::ranges::fill(update, 0.0);
+      return;
+    }
     task_.train.call(begun_, [&] {
       const KeyedRandom random{seed_, Purpose::shard_shuffle, miner + 1U, begun_};
       read_answer(task_.train.callable(
@@ -61,9 +63,8 @@ class OwnWorkload final : public protocol::Workload {
   [[nodiscard]] protocol::Evaluation evaluate(const BlockRunner&) const override {
     protocol::Evaluation result;
     task_.evaluate.call(begun_, [&] { read_measures(task_.evaluate.callable(copy(parameters_)), result); });
-    std::vector<double> squares(parameters_.size());
-    std::ranges::transform(parameters_, squares.begin(), [](double number) { return number * number; });
-    result.parameter_norm = std::sqrt(tree_sum(squares));
+    result.parameter_norm =
+        std::sqrt(tree_sum_of(parameters_.size(), [this](std::size_t i) { return parameters_[i] * parameters_[i]; }));
     return result;
   }
 
@@ -99,6 +100,36 @@ class OwnWorkload final : public protocol::Workload {
   Round begun_ = 1;
 };
 
+// The simulator cannot change the rows that the object trains on, and gives all miners the same parameters.
+void refuse_what_needs_a_model(const experiment::ExperimentConfig& config) {
+  constexpr std::string_view kRemedy = "give the task \"learning\" a stakemine.TorchModel and stakemine.Arrays instead";
+  std::vector<std::string> errors;
+  for (std::size_t index = 0; index < config.miners.size(); ++index)
+    if (const auto& group = config.miners[index]; group.nodes() > 0 && !group.behavior.make()->computes_honestly())
+      errors.push_back(
+          fmt::format("/miners/{}/behavior: \"{}\" changes the rows that a miner trains on, but a task "
+                      "object keeps its rows to itself; {}",
+                      index, group.behavior.name(), kRemedy));
+  if (config.exchange.pattern.name() == "gossip")
+    errors.push_back(fmt::format(
+        "/exchange/type: \"gossip\" needs a model for each miner, but a task object has one for all; {}", kRemedy));
+  if (!errors.empty()) throw UserError(std::move(errors));
+}
+
+// Gives model.json the object's name. Only the object can compute anything with the parameters.
+config::Choice<learning::Model> model_named(const std::string& name) {
+  const auto row = std::make_shared<config::Member<learning::Model>>();
+  row->info = {.name = name,
+               .summary = {},
+               .source = {},
+               .options = &config::NoOptions::description(),
+               .options_type = &typeid(config::NoOptions)};
+  row->make = [](const void*) -> std::unique_ptr<learning::Model> {
+    throw UserError("/task: the model of a task object exists only in Python");
+  };
+  return {*row, row};
+}
+
 }  // namespace
 
 const config::ObjectDescription& OwnTask::Options::description() {
@@ -110,17 +141,28 @@ std::unique_ptr<protocol::Workload> OwnTask::build(const tasks::TaskRequest& req
   return std::make_unique<OwnWorkload>(options_, request);
 }
 
+tasks::FinalModel OwnTask::final_model(std::span<const double> parameters, const BlockRunner&) const {
+  tasks::FinalModel final;
+  final.trained.emplace().model = model_named(options_.name);
+  final.trained->parameters.assign(parameters.begin(), parameters.end());
+  return final;
+}
+
 tasks::TaskNeeds OwnTask::needs() const {
   return {.data = {},
           .update_bytes = sizeof(double) * static_cast<double>(options_.parameters.size()),
           .most_updates = static_cast<double>(options_.samples.size())};
 }
 
-config::Choice<tasks::Task> make_own_task(const py::dict& parts, std::uint64_t miners, Calls& calls) {
+config::Choice<tasks::Task> make_own_task(const py::dict& parts, const experiment::ExperimentConfig& config,
+                                          Calls& calls) {
+  refuse_what_needs_a_model(config);
+  const std::uint64_t miners = config.miner_count();
+  const auto parameters = py::reinterpret_borrow<py::array_t<double>>(parts["parameters"]);
   OwnTask::Options task{.train = {parts["train"].ptr(), &calls, "/task, train"},
                         .evaluate = {parts["evaluate"].ptr(), &calls, "/task, evaluate"},
                         .name = parts["name"].cast<std::string>(),
-                        .parameters = parts["parameters"].cast<std::vector<double>>(),
+                        .parameters = {parameters.data(), static_cast<std::size_t>(parameters.size())},
                         .samples = parts["samples"].cast<std::vector<std::uint64_t>>(),
                         .flops = parts["flops"].cast<double>(),
                         .bytes = parts["bytes"].cast<std::uint64_t>()};

@@ -361,7 +361,7 @@ void put_functions(experiment::ExperimentConfig& config, const py::dict& functio
   const Function step = at("/task/training"), server = at("/task/training/server_optimizer");
   if (step || server) put_training(config.task, step, server);
   if (const Function task = at("/task"))
-    config.task = make_own_task(py::reinterpret_borrow<py::dict>(task.callable), config.miner_count(), calls);
+    config.task = make_own_task(py::reinterpret_borrow<py::dict>(task.callable), config, calls);
   experiment::check_lists(config);
 }
 

@@ -17,7 +17,8 @@ _PLACES = {
     r"/task/training(/type)?": "federated_averaging",
     r"/task/training/server_optimizer": "average",
 }
-_TASK = {"type": "learning", "data": "make_blobs", "placement": "iid"}  # like a user's own, its miners hold the data
+# Like a user's own task, its miners hold the data and send the change of their parameters.
+_TASK = {"type": "learning", "data": "make_blobs", "placement": "iid", "training": "federated_averaging"}
 
 
 class Request:
@@ -33,6 +34,11 @@ class Request:
             self.file = find(config)
         self.changes = []
         for pointer, value in changes.items():
+            if pointer.startswith("/task/") and "/task" in self.functions:
+                raise ConfigError(
+                    [f"{pointer}: has no effect on a task object, which trains in its own way; remove it, or give the task "
+                     '"learning" a stakemine.TorchModel and stakemine.Arrays instead']
+                )
             for place in list(self.functions):
                 if f"{place}/".startswith(f"{pointer}/") or pointer == f"{place}/type":
                     del self.functions[place]

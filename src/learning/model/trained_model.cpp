@@ -3,6 +3,7 @@
 
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/document.hpp"
+#include "stakemine/config/python_name.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/learning/multilayer_perceptron.hpp"
 
@@ -72,8 +73,10 @@ const config::ObjectDescription& TrainedModel::description() {
 void write_trained_model(std::ostream& out, const TrainedModel& trained) {
   config::JsonTextWriter json{out, config::Layout::indented};
   TrainedModel described = trained;
-  described.order = weight_order_of(trained);
-  described.layers = layer_shapes_of(trained);
+  if (!trained.model.name().ends_with(config::kPythonMark)) {  // Only Python knows the layers of its models.
+    described.order = weight_order_of(trained);
+    described.layers = layer_shapes_of(trained);
+  }
   TrainedModel::description().write(&described, json);
   out << '\n';
 }
