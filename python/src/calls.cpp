@@ -31,6 +31,7 @@ void raise_errors_of(const std::function<void()>& work) {
 }  // namespace
 
 void Calls::serve(const std::function<void()>& simulation, const std::function<void()>& watch) {
+  server_ = std::this_thread::get_id();
   std::exception_ptr failure;
   std::thread thread{[&] {
     try {
@@ -70,6 +71,7 @@ void Calls::serve(const std::function<void()>& simulation, const std::function<v
 }
 
 void Calls::call(const std::string& place, Round round, const std::function<void()>& work) {
+  if (std::this_thread::get_id() == server_) return work();
   const std::function<void()> noted = [&] {
     if (error_) return;
     perform([&] {

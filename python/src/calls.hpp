@@ -10,6 +10,7 @@
 #include <mutex>
 #include <stop_token>
 #include <string>
+#include <thread>
 
 #include <pybind11/pybind11.h>
 
@@ -25,6 +26,7 @@ class Calls {
 
   /// For the simulation's threads: runs `work` on the thread of serve() and waits for it. If it raises a Python
   /// exception, the simulation ends. \param place names the function for the exception's note.
+  /// Within another call, `work` runs at once, and its exceptions go to the function that is running.
   /// \throws stakemine::Interrupted if this call or an earlier one has raised an exception
   void call(const std::string& place, Round round, const std::function<void()>& work);
 
@@ -40,6 +42,7 @@ class Calls {
 
   std::stop_source stop_;
   std::unique_ptr<pybind11::error_already_set> error_;  // set and read with the interpreter's lock
+  std::thread::id server_;                              // the thread of serve()
   std::mutex one_call_;
   std::mutex mutex_;  // guards the members below
   std::condition_variable is_wanted_, is_done_;

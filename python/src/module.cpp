@@ -101,6 +101,10 @@ std::string text_of(const Write& write) {
   return std::move(out).str();
 }
 
+bool is_table_of_rounds(const protocol::ResultTable& results) {
+  return !results.columns.empty() && results.columns.front() == "round";
+}
+
 py::dict describe(report::RunJobResult&& job, const experiment::ExperimentConfig& config) {
   const auto kept = std::make_shared<experiment::RunResult>(std::move(job.result));
   const py::capsule owner{new std::shared_ptr{kept},
@@ -112,6 +116,9 @@ py::dict describe(report::RunJobResult&& job, const experiment::ExperimentConfig
                 "rounds"_a = text_of([&](auto& out) { report::write_rounds_csv(out, kept->rounds); }),
                 "parameters"_a = view_of(std::span<const double>{kept->parameters}, owner)};
   made["parameters"].attr("setflags")("write"_a = false);
+  made["results"] = is_table_of_rounds(kept->results)
+                        ? text_of([&](auto& out) { report::write_results_csv(out, kept->results); })
+                        : "";
   const experiment::MinerTable& miners = kept->miners;
   if (miners.holders.empty()) {
     py::dict columns;

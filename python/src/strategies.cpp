@@ -7,8 +7,10 @@
 #include "stakemine/learning/federated_averaging.hpp"
 #include "stakemine/learning/sequential_training.hpp"
 
+#include "array_source.hpp"
 #include "arrays.hpp"
 #include "own_task.hpp"
+#include "torch_model.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -315,6 +317,21 @@ void put_behavior(experiment::MinerGroup& group, const Function& function) {
       choose_outsider<PythonBehavior, adversary::Behavior>(name_of(function.callable), {function, given->knowledge});
 }
 
+void replace_options(config::Choice<tasks::Task>& task, learning::LearningTaskConfig options) {
+  const auto& family = tasks::Task::family();
+  task = {family.members()[family.index_of(task.name())],
+          std::make_shared<learning::LearningTaskConfig>(std::move(options))};
+}
+
+void put_model_and_data(config::Choice<tasks::Task>& task, const Function& model, const Function& data) {
+  const auto* const given = task.options_as<learning::LearningTaskConfig>();
+  if (given == nullptr) throw UserError(fmt::format("{}: needs the task \"learning\"", (model ? model : data).place));
+  learning::LearningTaskConfig changed = *given;
+  if (model) changed.model = make_torch_model(model.callable, *model.calls);
+  if (data) changed.data = make_array_source(data.callable);
+  replace_options(task, std::move(changed));
+}
+
 // Keeps the task's data and model, and replaces parts of its training.
 void put_training(config::Choice<tasks::Task>& task, const Function& step, const Function& server) {
   const auto* const given = task.options_as<learning::LearningTaskConfig>();
@@ -328,11 +345,10 @@ void put_training(config::Choice<tasks::Task>& task, const Function& step, const
   options.step = step;
   options.server = server;
   if (server) options.server_name = name_of(server.callable);
-  auto changed = std::make_shared<learning::LearningTaskConfig>(*given);
-  changed->training = choose_outsider<PythonTraining, learning::Training>(
+  learning::LearningTaskConfig changed = *given;
+  changed.training = choose_outsider<PythonTraining, learning::Training>(
       step ? name_of(step.callable) : given->training.name(), std::move(options));
-  const auto& family = tasks::Task::family();
-  task = {family.members()[family.index_of(task.name())], std::move(changed)};
+  replace_options(task, std::move(changed));
 }
 
 }  // namespace
@@ -358,6 +374,8 @@ void put_functions(experiment::ExperimentConfig& config, const py::dict& functio
   for (std::size_t group = 0; group < config.miners.size(); ++group)
     if (const Function behavior = at(fmt::format("/miners/{}/behavior", group)))
       put_behavior(config.miners[group], behavior);
+  const Function model = at("/task/model"), data = at("/task/data");
+  if (model || data) put_model_and_data(config.task, model, data);
   const Function step = at("/task/training"), server = at("/task/training/server_optimizer");
   if (step || server) put_training(config.task, step, server);
   if (const Function task = at("/task"))

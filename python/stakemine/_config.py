@@ -6,7 +6,7 @@ import math
 import os
 import re
 
-from . import _core
+from . import _core, _learning
 from ._errors import ConfigError
 
 # Where functions are legal, and the built-in strategy that takes their place while the config is read.
@@ -40,9 +40,14 @@ class Request:
                      '"learning" a stakemine.TorchModel and stakemine.Arrays instead']
                 )
             for place in list(self.functions):
+                if place in _learning.PLACES and pointer.startswith(f"{place}/"):
+                    raise ConfigError([f"{pointer}: {self.functions[place]!r} has no such option; remove it, or replace {place}"])
                 if f"{place}/".startswith(f"{pointer}/") or pointer == f"{place}/type":
                     del self.functions[place]
             self.changes.append(f"{pointer}={to_json(value, pointer, self.functions)}")
+        if self.functions.keys() & _learning.PLACES.keys():
+            following = _learning.prepare(self.functions, _learning.task_of(self.file or config, changes))
+            self.changes += [f"{pointer}={to_json(value)}" for pointer, value in following.items()]
 
 
 def find(config):
@@ -69,6 +74,11 @@ def _plain(value, pointer, functions):
         return os.path.abspath(value)
     if hasattr(value, "tolist"):  # NumPy and pandas
         return _plain(value.tolist(), pointer, functions)
+    if functions is not None and isinstance(value, _learning.PLACES.get(pointer, ())):
+        functions[pointer] = value
+        return "object"  # _learning.prepare() replaces it.
+    if functions is not None and pointer == _learning.MODEL and callable(value):
+        raise ConfigError([f"{pointer}: a function or a module is not legal here; expected stakemine.TorchModel(module)"])
     if functions is not None and pointer == "/task" and hasattr(value, "train"):
         functions[pointer] = _task_parts(value)
         return _TASK

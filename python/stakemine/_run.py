@@ -6,9 +6,10 @@ import json
 import os
 import pathlib
 import re
+import types
 import warnings
 
-from . import _config, _core
+from . import _config, _core, _learning
 from ._errors import ConfigError, Interrupted
 from ._progress import Line
 
@@ -24,14 +25,20 @@ class Run:
 
     summary     the content of summary.json
     config      the config with all defaults
-    rounds      a DataFrame with the columns of rounds.csv
+    rounds      a DataFrame with the columns of rounds.csv, and the metrics of a TorchModel
     miners      a DataFrame with the columns of miners.csv
     parameters  of the final model; empty if nothing is learned
+    buffers     by name, the buffers of a TorchModel that training has changed
+    model       a trained copy of the module of a TorchModel; None for other models, and if the run was opened
     """
 
-    def __init__(self, *, summary, config, rounds, miners, parameters):
+    # Runs that earlier releases pickled have none of these.
+    model, buffers, _metrics = None, types.MappingProxyType({}), ""
+
+    def __init__(self, *, summary, config, rounds, miners, parameters, buffers=None, results=""):
         self.summary = json.loads(summary)
-        self.parameters = parameters
+        self.parameters, self.buffers = parameters, buffers or {}
+        self._metrics = results if results.startswith("round,") else ""
         self._config, self._rounds, self._miners = config, rounds, miners  # read when they are needed
 
     @property
@@ -45,7 +52,8 @@ class Run:
 
     @functools.cached_property
     def rounds(self):
-        return _read_csv(self._rounds, "round")
+        rounds = _read_csv(self._rounds, "round")
+        return rounds.join(_read_csv(self._metrics, "round").astype(float)) if self._metrics else rounds
 
     @functools.cached_property
     def miners(self):
@@ -69,6 +77,10 @@ class Run:
         )
         frame.index.name = "miner"
         return frame
+
+    def _final_metrics(self):
+        table = _read_csv(self._metrics, "round") if self._metrics else ()
+        return table.iloc[-1].astype(float).to_dict() if len(table) else {}
 
     def __getstate__(self):
         return {key: value for key, value in self.__dict__.items() if key not in ("config", "rounds", "miners")}
@@ -144,11 +156,17 @@ def execute(request, *, out=None, start="fresh", show=None, on_round=None, stop=
     )
     for note in made["notes"]:
         warnings.warn(note, RuntimeWarning, stacklevel=3)
+    working = request.functions.get(_learning.MODEL)
     if made["was_complete"]:
-        return open(made["directory"])
-    if made["directory"]:  # has all rounds, however many there are
-        made["rounds"] = pathlib.Path(made["directory"], "rounds.csv").read_text()
-    result = Run(**{key: made[key] for key in ("summary", "config", "rounds", "miners", "parameters")})
+        result = open(made["directory"])
+    else:
+        if made["directory"]:  # has all rounds, however many there are
+            made["rounds"] = pathlib.Path(made["directory"], "rounds.csv").read_text()
+        result = Run(**{key: made[key] for key in ("summary", "config", "rounds", "miners", "parameters", "results")})
+        if working:
+            result.parameters, result.buffers = working.split(result.parameters)
+    if working and len(result.parameters):
+        result.model = working.model.trained(result)
     if made["is_interrupt"]:
         raise Interrupted(result)
     return result
@@ -184,7 +202,11 @@ def open(directory):
     for change in _core.describe_changes(str(folder)):
         warnings.warn(change, RuntimeWarning, stacklevel=2)
     model = json.loads(read("model.json")) if (folder / "model.json").exists() else {}
+    kind = model.get("model")
+    buffers = kind.get("buffers", ()) if isinstance(kind, dict) else ()
     return Run(
+        buffers={buffer["name"]: numpy.array(buffer["values"], dtype=float) for buffer in buffers},
+        results=read("results.csv") if (folder / "results.csv").exists() else "",
         summary=read("summary.json"),
         config=read("config.json"),
         rounds=read("rounds.csv"),

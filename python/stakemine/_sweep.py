@@ -112,7 +112,7 @@ def sweep(config, axes, *, seeds=5, set=None, threads=None):
         cell, _, seed = job
         run = execute(_config.Request(config, {**changes[cell], "/seed": seed, "/runtime/threads": 1}), stop=stop)
         if not run.summary["interrupted"]:
-            done[job] = run.summary
+            done[job] = {**run.summary, **run._final_metrics()}
         if line:
             line.show(f"{len(done)} of {len(jobs)} runs")
 

@@ -45,6 +45,17 @@ void check_storage(const LearningTaskConfig& task, const config::ReportError& re
 
 }  // namespace
 
+const config::ObjectDescription& EvaluationConfig::description() {
+  using Self = EvaluationConfig;
+  static const auto described =
+      config::Description<Self>("evaluation", "When the model is evaluated, and on which rows.")
+          .field("every", &Self::every,
+                 "Number of rounds from one evaluation to the next. The last round is always evaluated.",
+                 {.range = config::at_least(1)})
+          .field("train_loss", &Self::train_loss, "Whether the loss on all training rows is computed.");
+  return described;
+}
+
 const config::ObjectDescription& LearningTaskConfig::description() {
   using Self = LearningTaskConfig;
   static const auto described =
@@ -56,6 +67,8 @@ const config::ObjectDescription& LearningTaskConfig::description() {
                  "The training method: how miners compute updates and how the coordinator applies them.")
           .field("precision", &Self::precision,
                  "The floating-point type of features, parameters and updates, and of the miners' arithmetic.")
+          .field("evaluation", &Self::evaluation,
+                 "Saves real time, and does not change what is learned. Default: all rows after each round.")
           .check(check_target)
           .check(check_storage)
           .check([](const Self& task, const config::ReportError& report_error) {

@@ -8,6 +8,7 @@
 #include "stakemine/tasks/task.hpp"
 
 #include "tasks/check_fragments.hpp"
+#include "tasks/external_state.hpp"
 #include "tasks/test_outputs.hpp"
 
 #include <algorithm>
@@ -174,6 +175,7 @@ std::unique_ptr<protocol::Workload> LearningTask::build(const TaskRequest& reque
         .ranks = request.ranks,
         .work_weights = request.work_weights,
         .auc_class = auc_class(*data_),
+        .evaluation = options_.evaluation.value_or(learning::EvaluationConfig{}),
     });
   } catch (const UserError& error) {  // as above
     throw UserError(fmt::format("{}: /task/model/{}", request.file, error.what()));
@@ -183,9 +185,11 @@ std::unique_ptr<protocol::Workload> LearningTask::build(const TaskRequest& reque
 }
 
 FinalModel LearningTask::final_model(std::span<const double> parameters, const BlockRunner& runner) const {
-  const auto model = options_.model.make();
+  config::Choice<learning::Model> trained = options_.model;
+  separate_buffers(trained, parameters);
+  const auto model = trained.make();
   const std::vector<std::string>& classes = data_->class_names;
-  FinalModel result{.trained = learning::TrainedModel{.model = options_.model,
+  FinalModel result{.trained = learning::TrainedModel{.model = trained,
                                                       .classes = classes,
                                                       .preparation = data_->preparation,
                                                       .parameters = {parameters.begin(), parameters.end()}},

@@ -11,6 +11,7 @@
 #include "stakemine/privacy/attacks.hpp"
 #include "stakemine/protocol/work_plan.hpp"
 
+#include "tasks/external_state.hpp"
 #include "tasks/group_models.hpp"
 #include "tasks/matched_steps.hpp"
 #include "tasks/own_models.hpp"
@@ -54,6 +55,12 @@ LearningWorkload::LearningWorkload(Parts parts)
     poisoning_.copies = poisoned_copies(*parts_.population, parts_.data->train(), parts_.data->class_names.size());
   shape_ = {.features = parts_.data->features.columns,
             .classes = std::max<std::size_t>(1, parts_.data->class_names.size())};
+  if (const auto* const external = dynamic_cast<const learning::ExternalModel*>(parts_.model.get())) {
+    external_ = std::make_unique<ExternalState>(*external, shape_, *parts_.data);
+    if (parts_.protection) refuse_buffers(external_->facts(), "\"privacy\" cannot protect");
+    parts_.model = external_->shared_model();
+    buffer_bytes_ = external_->buffer_size() * number_bytes();
+  }
   parameters_.resize(parts_.model->parameter_count(shape_));
   for (const learning::RowRange& own : parts_.partition.held) shards_of_miners_.push_back({own.begin, own.size()});
   KeyedRandom random{parts_.seed, Purpose::model_initial};
@@ -78,6 +85,7 @@ LearningWorkload::LearningWorkload(Parts parts)
 }
 
 void LearningWorkload::average_in_groups(const network::GossipOptions& options) {
+  if (external_ != nullptr) refuse_buffers(external_->facts(), "\"gossip\" does not average", "/task/model/");
   std::vector<MinerIndex> holders;
   bool has_attackers = false;
   for (MinerIndex miner = 0; miner < shards_of_miners_.size(); ++miner) {
@@ -112,9 +120,11 @@ learning::RowRange LearningWorkload::rows(protocol::ShardRange shards) const {
 
 std::uint64_t LearningWorkload::assignment_bytes(protocol::ShardRange shards) const {
   const std::uint64_t changed = parts_.sharing.news_after(begun_, parameters_.size()).size();
-  const std::uint64_t model_bytes = (changed + broadcast().size()) * number_bytes();
+  const std::uint64_t model_bytes = (changed + broadcast().size()) * number_bytes() + buffer_bytes_;
   if (!shards_of_miners_.empty()) return model_bytes;
-  const std::uint64_t target_bytes = parts_.data->labels.empty() ? number_bytes() : sizeof(std::uint32_t);
+  const std::uint64_t target_bytes = parts_.data->labels.empty()
+                                         ? parts_.data->targets.size() / parts_.data->rows() * number_bytes()
+                                         : sizeof(std::uint32_t);
   const learning::RowRange range = rows(shards);
   if (!parts_.data->is_sparse()) return model_bytes + range.size() * (shape_.features * number_bytes() + target_bytes);
   constexpr std::uint64_t kInteger = sizeof(std::uint32_t);  // the column of a value, or the length of a row
@@ -131,6 +141,7 @@ std::optional<std::uint64_t> LearningWorkload::steps_of(MinerIndex miner) const 
 
 void LearningWorkload::begin_round(Round round, const protocol::WorkPlan& plan) {
   begun_ = round;
+  if (external_ != nullptr) external_->begin_round(round);
   if (!steps_.empty())
     match_steps(
         *parts_.training->steps_of_fastest(), plan, parts_.population,
@@ -182,7 +193,8 @@ void LearningWorkload::compute(MinerIndex miner, protocol::ShardRange shards, st
   std::optional<learning::OwnModel> model;
   if (own_models_ != nullptr) model = own_models_->of(miner, steps(miner, shards), parameters_);
   if (group_models_ != nullptr) model = learning::OwnModel{.parameters = group_models_->of(miner)};
-  learn(miner, own, memory_of(miner), model ? &*model : nullptr, update);
+  std::vector<double> buffers = learn(miner, own, memory_of(miner), model ? &*model : nullptr, update);
+  if (!buffers.empty()) external_->receive(miner, shards, std::move(buffers));
   if (own.size() == 0) return;
   if (parts_.protection && is_honest(miner)) protect(miner, own.size(), update);
   send(miner, memory_of(miner), update);
@@ -226,31 +238,37 @@ void LearningWorkload::recompute(MinerIndex miner, protocol::ShardRange shards, 
   if (range.size() > 0) send(miner, {}, update);
 }
 
-void LearningWorkload::learn(MinerIndex miner, const learning::LabelledRows& own, std::span<double> memory,
-                             const learning::OwnModel* model, std::span<double> update) const {
+std::vector<double> LearningWorkload::learn(MinerIndex miner, const learning::LabelledRows& own,
+                                            std::span<double> memory, const learning::OwnModel* model,
+                                            std::span<double> update) const {
   thread_local learning::ModelScratch scratch;
   if (own.size() == 0) {
     std::ranges::fill(update, 0.0);
-    return;
+    return {};
   }
   std::optional<double> record_clip;
   if (clips_records(parts_.protection))
     record_clip = is_honest(miner) ? parts_.protection->clip : std::numeric_limits<double>::infinity();
-  parts_.training->compute_update({.model = *parts_.model,
-                                   .shape = shape_,
-                                   .parameters = parameters_,
-                                   .rows = own,
-                                   .miner = miner,
-                                   .round = round_ + 1,
-                                   // Node 0 is reserved for the initial distribution of the data.
-                                   .random = KeyedRandom{parts_.seed, Purpose::shard_shuffle, miner + 1U, round_ + 1},
-                                   .broadcast = broadcast(),
-                                   .memory = memory.first(std::min(memory.size(), training_memory())),
-                                   .steps = steps_of(miner),
-                                   .own = model,
-                                   .record_clip = record_clip},
-                                  scratch, update);
-  round_to_precision(update);
+  const auto train = [&](const learning::Model& trained) {
+    parts_.training->compute_update({.model = trained,
+                                     .shape = shape_,
+                                     .parameters = parameters_,
+                                     .rows = own,
+                                     .miner = miner,
+                                     .round = round_ + 1,
+                                     // Node 0 is reserved for the initial distribution of the data.
+                                     .random = KeyedRandom{parts_.seed, Purpose::shard_shuffle, miner + 1U, round_ + 1},
+                                     .broadcast = broadcast(),
+                                     .memory = memory.first(std::min(memory.size(), training_memory())),
+                                     .steps = steps_of(miner),
+                                     .own = model,
+                                     .record_clip = record_clip},
+                                    scratch, update);
+    round_to_precision(update);
+  };
+  if (external_ != nullptr) return external_->train(parts_.seed, miner, std::max(begun_, round_ + 1), train);
+  train(*parts_.model);
+  return {};
 }
 
 void LearningWorkload::send(MinerIndex miner, std::span<double> memory, std::span<double> update) const {
@@ -292,6 +310,7 @@ void LearningWorkload::serialize(Archive& archive) {
   archive(found, parameters_, state_, memory_, round_, begun_);
   if (own_models_ != nullptr) archive(*own_models_);
   if (group_models_ != nullptr) archive(*group_models_);
+  if (external_ != nullptr) archive(*external_);
   if (record_reader_) archive(*record_reader_);
   if (found != *data_hash_) throw UserError("the task's data has changed since the checkpoint was written");
 }
@@ -325,6 +344,22 @@ std::optional<protocol::Leakage> LearningWorkload::leakage() const {
 
 void LearningWorkload::accept(const protocol::WorkPlan& plan) {
   if (group_models_ != nullptr) group_models_->meet(begun_, plan.miner);
+}
+
+std::span<const double> LearningWorkload::parameters() const {
+  return external_ != nullptr ? external_->with_buffers(parameters_) : parameters_;
+}
+
+void LearningWorkload::combine_buffers(const protocol::AggregatedUpdates& updates) {
+  if (external_ != nullptr) external_->combine(updates);
+}
+
+void LearningWorkload::record_metrics(Round round) {
+  if (external_ != nullptr) external_->record_metrics(round, parameters_);
+}
+
+protocol::ResultTable LearningWorkload::results() const {
+  return external_ != nullptr ? external_->metrics() : protocol::ResultTable{};
 }
 
 void LearningWorkload::apply(std::span<const double> aggregate) {
@@ -403,14 +438,15 @@ protocol::Evaluation LearningWorkload::evaluate(const BlockRunner& runner) const
     return learning::evaluate_rows(*parts_.model, shape_, parameters_, rows, runner, division);
   };
   protocol::Evaluation result;
-  result.train_loss = evaluate_on(parts_.data->train(), divided_.train).mean_loss() +
-                      parts_.model->penalty(shape_, parameters_);  // the objective
+  if (parts_.evaluation.train_loss)
+    result.train_loss = evaluate_on(parts_.data->train(), divided_.train).mean_loss() +
+                        parts_.model->penalty(shape_, parameters_);  // the objective
   if (const learning::LabelledRows test = parts_.data->test(); test.size() > 0) {
     const learning::Evaluation evaluation = evaluate_on(test, divided_.test);
     result.test_loss = evaluation.mean_loss();
     if (parts_.model->target() == learning::Target::classes) {
       result.test_accuracy = evaluation.accuracy();
-    } else {
+    } else if (external_ == nullptr || external_->facts().measures_error) {
       result.test_rmse = evaluation.rmse();
     }
     if (parts_.auc_class)
@@ -419,9 +455,8 @@ protocol::Evaluation LearningWorkload::evaluate(const BlockRunner& runner) const
   }
   if (const learning::LabelledRows& attacked = poisoning_.goal.rows(); attacked.size() > 0)
     result.attack_success = evaluate_on(attacked, Division::evenly(*parts_.ranks, attacked.size())).accuracy();
-  std::vector<double> squares(parameters_.size());
-  for (std::size_t i = 0; i < squares.size(); ++i) squares[i] = parameters_[i] * parameters_[i];
-  result.parameter_norm = std::sqrt(tree_sum(squares));
+  result.parameter_norm =
+      std::sqrt(tree_sum_of(parameters_.size(), [this](std::size_t i) { return parameters_[i] * parameters_[i]; }));
   return result;
 }
 

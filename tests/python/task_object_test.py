@@ -55,7 +55,7 @@ class TaskObjects(unittest.TestCase):
             self.assertEqual(sm.run(network(), out=f"{folder}/run", resume=True).parameters.tolist(), [5, 6, 7])
 
     def test_are_called_in_order_with_any_number_of_threads(self):
-        miners = [{"count": 40, "speed": {"type": "uniform", "low": 1, "high": 9}}]
+        miners = [{"count": 40, "speed": {"type": "uniform", "minimum": 1, "maximum": 9}}]
         for more in ({}, {"aggregation": "coordinate_median"}, {"protocol": {"quorum": 0.5}}):
             config = network(miners=miners, **more)
             sm.run(config, threads=4)

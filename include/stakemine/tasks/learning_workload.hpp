@@ -4,13 +4,14 @@
 #pragma once
 
 #include "stakemine/learning/compression.hpp"
+#include "stakemine/learning/config.hpp"
 #include "stakemine/learning/dataset.hpp"
 #include "stakemine/learning/model.hpp"
 #include "stakemine/learning/placement.hpp"
 #include "stakemine/learning/training.hpp"
 #include "stakemine/network/gossip_groups.hpp"
+#include "stakemine/protocol/model_workload.hpp"
 #include "stakemine/protocol/population.hpp"
-#include "stakemine/protocol/workload.hpp"
 #include "stakemine/tasks/divided_data.hpp"
 #include "stakemine/tasks/poisoned_rows.hpp"
 #include "stakemine/tasks/task.hpp"
@@ -21,6 +22,7 @@
 
 namespace stakemine::tasks {
 
+class ExternalState;
 class GroupModels;
 class OwnModels;
 class RecordReader;
@@ -29,7 +31,7 @@ class RecordReader;
 /// Parameters, features and regression targets take 8 bytes each, or 4 with data in single precision; labels take 4. A
 /// sparse row consists of its length (4 bytes) and of its non-zero values with their columns (4 bytes each). Headers
 /// are not counted. With data in single precision, parameters and updates are rounded to it but stored as double.
-class LearningWorkload final : public protocol::Workload {
+class LearningWorkload final : public protocol::ModelWorkload {
  public:
   struct Parts {
     std::shared_ptr<const learning::Dataset> data;  ///< training rows in the order of the partition
@@ -46,6 +48,7 @@ class LearningWorkload final : public protocol::Workload {
     Ranks* ranks = &Ranks::single();
     std::span<const std::uint64_t> work_weights{};  ///< as in TaskRequest
     std::optional<std::size_t> auc_class{};         ///< the class whose AUC each evaluation measures; absent: none
+    learning::EvaluationConfig evaluation{};
   };
   explicit LearningWorkload(Parts parts);
   ~LearningWorkload() override;
@@ -58,7 +61,7 @@ class LearningWorkload final : public protocol::Workload {
   [[nodiscard]] std::uint64_t shards() const override { return parts_.partition.shard_count(); }
   [[nodiscard]] std::uint64_t assignment_bytes(protocol::ShardRange shards) const override;
   [[nodiscard]] std::uint64_t update_message_bytes() const override {
-    return parts_.compressor.message_bytes(sent_part(update_size()).size(), number_bytes());
+    return parts_.compressor.message_bytes(sent_part(update_size()).size(), number_bytes()) + buffer_bytes_;
   }
   void begin_round(Round round, const protocol::WorkPlan& plan) override;
   [[nodiscard]] std::uint64_t steps(MinerIndex miner, protocol::ShardRange shards) const override {
@@ -82,10 +85,15 @@ class LearningWorkload final : public protocol::Workload {
   void accept(const protocol::WorkPlan& plan) override;
   void observe(std::span<const protocol::ShardRange> from, std::span<const double> seen) override;
   [[nodiscard]] std::optional<protocol::Leakage> leakage() const override;
+  [[nodiscard]] Round evaluation_interval() const override { return parts_.evaluation.every; }
+  void combine_buffers(const protocol::AggregatedUpdates& updates) override;
+  void record_metrics(Round round) override;
+  [[nodiscard]] protocol::ResultTable results() const override;
   void apply(std::span<const double> aggregate) override;
   [[nodiscard]] protocol::Evaluation evaluate(const BlockRunner& runner) const override;
   [[nodiscard]] std::unique_ptr<protocol::HeldOutRows> held_out(std::uint64_t rows, KeyedRandom random) const override;
-  [[nodiscard]] std::span<const double> parameters() const override { return parameters_; }
+  /// The buffers of an external model follow the parameters.
+  [[nodiscard]] std::span<const double> parameters() const override;
   [[nodiscard]] Division miners_of_ranks() const override { return divided_.miners; }
   void gather_state() override;
   void serialize(Archive& archive) override;
@@ -117,9 +125,9 @@ class LearningWorkload final : public protocol::Workload {
   void send(MinerIndex miner, std::span<double> memory, std::span<double> update) const;
   /// In gossip with attackers: computes the change that the miner makes to its own model.
   void learn_change(MinerIndex miner, const learning::LabelledRows& own, std::span<double> update);
-  /// Computes the update on these rows, before protection and compression.
-  void learn(MinerIndex miner, const learning::LabelledRows& own, std::span<double> memory,
-             const learning::OwnModel* model, std::span<double> update) const;
+  /// Computes the update on these rows, before protection and compression. Returns the miner's buffers.
+  std::vector<double> learn(MinerIndex miner, const learning::LabelledRows& own, std::span<double> memory,
+                            const learning::OwnModel* model, std::span<double> update) const;
   [[nodiscard]] bool is_honest(MinerIndex miner) const {
     return parts_.population == nullptr || parts_.population->behavior(miner).is_honest();
   }
@@ -151,6 +159,8 @@ class LearningWorkload final : public protocol::Workload {
   Round round_ = 0;                                 // number of times that the model has changed
   Round begun_ = 0;                                 // the last round that has begun
   std::unique_ptr<RecordReader> record_reader_;     // null if leakage is not measured, or if records cannot be read
+  std::unique_ptr<ExternalState> external_;         // null unless another library computes the model
+  std::uint64_t buffer_bytes_ = 0;                  // that travel with each model and each update
 };
 
 }  // namespace stakemine::tasks

@@ -22,7 +22,7 @@ Baseline baseline(std::string name, const std::string& rule, const RunResult& ru
   result.name = std::move(name);
   result.aggregation = rule;
   for (const RoundRecord& round : run.rounds) {
-    result.rounds.push_back(round.round);
+    if (round["parameter_norm"]) result.rounds.push_back(round.round);  // The round was evaluated.
     if (const auto accuracy = round["test_accuracy"]) result.accuracy_by_round.push_back(*accuracy);
     if (const auto loss = round["train_loss"]) result.loss_by_round.push_back(*loss);
   }

@@ -195,6 +195,14 @@ void compare_ranks(Ranks& ranks, const engine::RunReport& report) {
       ShareWith::first_rank);
 }
 
+void evaluate_last_round(const protocol::Workload& workload, protocol::MetricRow& metrics) {
+  const protocol::Evaluation evaluation = workload.evaluate({});
+  metrics.set(protocol::MetricId{"train_loss"}, evaluation.train_loss);
+  metrics.set(protocol::MetricId{"test_accuracy"}, evaluation.test_accuracy);
+  metrics.set(protocol::MetricId{"test_rmse"}, evaluation.test_rmse);
+  metrics.set(protocol::MetricId{"parameter_norm"}, evaluation.parameter_norm);
+}
+
 // Says why an unfinished run has no further rounds. A run without a single round has no result.
 void check_end(NetworkRun& run, Round rounds) {
   if (run.report.interrupted() || run.totals.rounds() == rounds) return run.failure.clear();
@@ -302,9 +310,9 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   compare_ranks(*options.ranks, run.report);
   static_cast<protocol::RunOutcome&>(run) = protocol.outcome();
   check_end(run, config.rounds);
-  // A run without curves evaluates only its last configured round, which a failed run has not reached.
-  if (!run.failure.empty() && run.totals.rounds() < setup.first_evaluated_round)
-    run.rounds.back().metrics.set(protocol::MetricId{"test_accuracy"}, parts.workload->evaluate({}).test_accuracy);
+  // A run that does not evaluate each round relies on its last configured round, which a failed run has not reached.
+  if (!run.failure.empty() && !run.rounds.back()["parameter_norm"])
+    evaluate_last_round(*parts.workload, run.rounds.back().metrics);
   run.messages = faulty.tally();
   run.faults_by_request = faulty.faults_by_request();
   for (RoundRecord& round : run.rounds) protocol::note(run.faults_by_request, round);

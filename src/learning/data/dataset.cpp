@@ -59,9 +59,10 @@ std::vector<bool> constant_columns(ConstMatrix rows) {
 LabelledRows LabelledRows::range(std::size_t begin, std::size_t end) const {
   STAKEMINE_ASSERT(begin <= end && end <= size());
   const std::size_t count = end - begin, offset = is_sparse() ? 0 : begin * features.columns;
+  const std::size_t width = targets.empty() ? 0 : targets.size() / size();
   return {{features.data == nullptr ? nullptr : features.data + offset, count, features.columns},
           labels.empty() ? labels : labels.subspan(begin, count),
-          targets.empty() ? targets : targets.subspan(begin, count),
+          targets.subspan(begin * width, count * width),
           narrow == nullptr ? nullptr : narrow + offset,
           is_sparse() ? extents + begin : nullptr,
           columns};
@@ -76,7 +77,7 @@ void Dataset::reorder(std::span<const std::uint32_t> order) {
     permute_rows(features.view(), order);
   }
   if (!labels.empty()) permute_items(std::span{labels}, order);
-  if (!targets.empty()) permute_items(std::span{targets}, order);
+  if (!targets.empty()) permute_rows({targets.data(), rows(), targets.size() / rows()}, order);
   permute_items(std::span{source_rows}, order);
   if (!placement_values.empty()) permute_items(std::span{placement_values}, order);
 }

@@ -79,7 +79,10 @@ void gather_items(std::span<const T> from, std::span<const std::uint32_t> chosen
 LabelledRows RowBlock::gather(const LabelledRows& rows, std::span<const std::uint32_t> chosen,
                               const TriggerPattern& trigger) {
   gather_items(rows.labels, chosen, labels_);
-  gather_items(rows.targets, chosen, targets_);
+  targets_.clear();
+  if (!rows.targets.empty())
+    gather_dense(ConstMatrix{rows.targets.data(), rows.size(), rows.targets.size() / rows.size()}, chosen, {},
+                 targets_);
   LabelledRows block{{nullptr, chosen.size(), rows.features.columns}, labels_, targets_};
   if (!rows.is_sparse()) {
     rows.visit([&]<class T>(MatrixView<const T> features) {

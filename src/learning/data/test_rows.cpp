@@ -22,7 +22,7 @@ double error_of_training_mean(const Dataset& data) {
 
 TestRows describe_test_rows(const Dataset& data) {
   TestRows rows{.count = data.rows() - data.train_count};
-  if (!data.targets.empty() && rows.count > 0) rows.rmse_of_mean = error_of_training_mean(data);
+  if (data.targets.size() == data.rows() && rows.count > 0) rows.rmse_of_mean = error_of_training_mean(data);
   if (data.labels.empty() || rows.count == 0) return rows;
   std::vector<std::uint64_t> by_class(data.class_names.size());
   for (std::size_t row = data.train_count; row < data.rows(); ++row) ++by_class[data.labels[row]];

@@ -18,7 +18,9 @@ namespace {
 
 void check_rows(const Model& model, const ModelShape& shape, const LabelledRows& rows) {
   STAKEMINE_ASSERT(rows.features.columns == shape.features);
-  STAKEMINE_ASSERT((model.target() == Target::classes ? rows.labels.size() : rows.targets.size()) == rows.size());
+  // An external model may have several targets in a row.
+  STAKEMINE_ASSERT(model.target() == Target::classes ? rows.labels.size() == rows.size()
+                                                     : rows.targets.size() >= rows.size());
 }
 
 }  // namespace

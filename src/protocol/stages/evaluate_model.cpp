@@ -12,9 +12,19 @@ const MetricId kTrainLoss{"train_loss"}, kTestLoss{"test_loss"}, kTestAccuracy{"
 }  // namespace
 
 std::optional<Request> EvaluateModel::begin(RoundState& round, engine::Context& context) {
-  if (!round.aggregate.result.empty()) parts_.workload.apply(round.aggregate.result);
+  if (!round.aggregate.result.empty()) {
+    if (model_ != nullptr)
+      model_->combine_buffers({.round = round.number,
+                               .plan = &round.plan,
+                               .rejected = round.aggregate.rejected,
+                               .is_mean = parts_.aggregator.rule().is_weighted_mean()});
+    parts_.workload.apply(round.aggregate.result);
+  }
   if (round.number < parts_.setup.first_evaluated_round) return std::nullopt;
+  const bool is_last = round.number == parts_.setup.rounds || round.ends_run;
+  if (model_ != nullptr && round.number % model_->evaluation_interval() != 0 && !is_last) return std::nullopt;
   const Evaluation evaluation = parts_.workload.evaluate(runner_of(context));
+  if (model_ != nullptr) model_->record_metrics(round.number);
   MetricRow& metrics = round.record.metrics;
   metrics.set(kTrainLoss, evaluation.train_loss);
   metrics.set(kTestLoss, evaluation.test_loss);

@@ -3,6 +3,7 @@
 /// other stage changes the model.
 #pragma once
 
+#include "stakemine/protocol/model_workload.hpp"
 #include "stakemine/protocol/round_stage.hpp"
 
 #include "protocol/run_parts.hpp"
@@ -22,13 +23,14 @@ class EvaluateModel final : public RoundStage {
   };
 
   /// \param parts must outlive this.
-  explicit EvaluateModel(RunParts& parts) : parts_(parts) {}
+  explicit EvaluateModel(RunParts& parts) : parts_(parts), model_(dynamic_cast<ModelWorkload*>(&parts.workload)) {}
 
   [[nodiscard]] std::string_view name() const override { return "evaluate_model"; }
   std::optional<Request> begin(RoundState& round, engine::Context& context) override;
 
  private:
   RunParts& parts_;
+  ModelWorkload* model_;  // the workload, or null if it is of another kind
 };
 
 }  // namespace stakemine::protocol

@@ -54,7 +54,10 @@ void write_rounds(JsonTextWriter& json, const RunResult& result) {
     column(metric, metric);
   json.end_object();
 
-  // The curves use the same rounds; a baseline has one entry per round, beginning with the first.
+  // The curves use the same rounds; a baseline has one entry for each round that this run has evaluated.
+  std::vector<std::size_t> evaluated_before{0};
+  for (const auto& round : rounds)
+    evaluated_before.push_back(evaluated_before.back() + (round["train_loss"] || round["test_accuracy"] ? 1 : 0));
   json.key("baseline_curves");
   json.begin_array();
   if (result.summary.attack) {
@@ -62,7 +65,9 @@ void write_rounds(JsonTextWriter& json, const RunResult& result) {
       const auto curve = [&](std::string_view name, const std::vector<double>& by_round) {
         std::vector<double> values;
         for (const std::size_t step : steps) {
-          if (step < by_round.size()) values.push_back(by_round[step]);
+          const std::size_t entry = evaluated_before[step];
+          if (entry >= by_round.size()) break;
+          values.push_back(evaluated_before[step + 1] > entry ? by_round[entry] : std::nan(""));
         }
         members.numbers(name, values);
       };

@@ -139,7 +139,7 @@ void read_baselines(const fs::path& file, experiment::RunResult& result) {
   auto& baselines = result.summary.attack->baselines;
   if (!baselines.empty()) {
     for (const RoundRecord& round : result.rounds) {
-      baselines.front().rounds.push_back(round.round);
+      if (round["parameter_norm"]) baselines.front().rounds.push_back(round.round);  // The round was evaluated.
       if (const auto accuracy = round["test_accuracy"]) baselines.front().accuracy_by_round.push_back(*accuracy);
       if (const auto loss = round["train_loss"]) baselines.front().loss_by_round.push_back(*loss);
     }

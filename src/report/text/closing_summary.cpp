@@ -104,7 +104,8 @@ std::string rounds_text(const Summary& summary) {
 std::string model_text(const Summary& summary) {
   std::string loss = summary.train_loss ? "training loss " + format_significant(*summary.train_loss) : "";
   if (summary.test_rmse)
-    return fmt::format("root mean squared error {} on test rows; {}", format_significant(*summary.test_rmse), loss);
+    return fmt::format("root mean squared error {} on test rows{}{}", format_significant(*summary.test_rmse),
+                       loss.empty() ? "" : "; ", loss);
   if (!summary.test_accuracy) return loss;
   return fmt::format("{} on test rows{}{}", format_percent(*summary.test_accuracy), loss.empty() ? "" : "; ", loss);
 }
@@ -276,7 +277,8 @@ std::string closing_summary(const RunResult& result, const std::filesystem::path
   Lines lines;
   if (!summary.description.empty()) lines.title(summary.description);
   lines.add("rounds", rounds_text(summary));
-  if (summary.train_loss) lines.add(summary.test_accuracy ? "accuracy" : "model", model_text(summary));
+  if (summary.train_loss || summary.test_accuracy || summary.test_rmse)
+    lines.add(summary.test_accuracy ? "accuracy" : "model", model_text(summary));
   if (summary.time_to_target_s) lines.add("target", target_text(summary));
   if (summary.aggregation != "none") lines.add("aggregation", summary.aggregation);
   if (summary.scores) lines.add("predictions", scores_text(*summary.scores));

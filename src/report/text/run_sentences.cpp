@@ -21,7 +21,8 @@ std::string_view kind_of_time(const Summary& summary) {
 }
 
 std::string outcome(const Summary& summary) {
-  std::string done = summary.train_loss ? "trained one model together for " : "completed ";
+  const bool has_model = summary.train_loss || summary.test_accuracy || summary.test_rmse;
+  std::string done = has_model ? "trained one model together for " : "completed ";
   done = fmt::format("{} {}{} ({} {})", plural(summary.miners, "miner"), done, plural(summary.rounds, "round"),
                      format_duration(summary.virtual_time_s), kind_of_time(summary));
   const experiment::Judgement judgement = experiment::judge(summary);

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+/// A workload whose model needs more from the end of a round than the aggregate.
+#pragma once
+
+#include "stakemine/protocol/workload.hpp"
+
+#include <cstddef>
+#include <span>
+
+namespace stakemine::protocol {
+
+/// The updates of which the aggregate of a round was made.
+struct AggregatedUpdates {
+  Round round = 1;
+  const WorkPlan* plan = nullptr;         ///< their miners, shards and weights
+  std::span<const std::size_t> rejected;  ///< indices in the plan of those that did not count, ascending
+  bool is_mean = true;                    ///< false: the rule is robust
+};
+
+class ModelWorkload : public Workload {
+ public:
+  /// Number of rounds from one evaluation to the next, ≥ 1. The last round is evaluated in any case.
+  [[nodiscard]] virtual Round evaluation_interval() const = 0;
+  /// Combines the numbers that miners send beside their updates. Called before apply().
+  virtual void combine_buffers(const AggregatedUpdates& updates) = 0;
+  /// Adds the model's own metrics of this round to results(). Called after evaluate().
+  virtual void record_metrics(Round round) = 0;
+};
+
+}  // namespace stakemine::protocol

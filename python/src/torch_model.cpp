@@ -1,0 +1,259 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "torch_model.hpp"
+
+#include "stakemine/config/description.hpp"
+#include "stakemine/config/python_name.hpp"
+#include "stakemine/core/interruption.hpp"
+#include "stakemine/learning/external_model.hpp"
+
+#include "arrays.hpp"
+#include "strategies.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/core.h>
+#include <pybind11/stl.h>
+
+namespace stakemine::python {
+
+namespace py = pybind11;
+
+namespace {
+
+using learning::LabelledRows;
+using learning::ModelScratch;
+using learning::ModelShape;
+
+// Calls `visit` with the numbers of a contiguous array of floats or doubles.
+template <class Visit>
+void visit_numbers(const py::handle& array, const Visit& visit) {
+  auto numbers = py::reinterpret_borrow<py::array>(array);
+  const auto size = static_cast<std::size_t>(numbers.size());
+  if (py::isinstance<py::array_t<float>>(array))
+    return visit(std::span{static_cast<float*>(numbers.mutable_data()), size});
+  visit(std::span{static_cast<double*>(numbers.mutable_data()), size});
+}
+
+// Python gets copies of rows, because a module may change or keep what it receives.
+py::object features_of(const LabelledRows& rows) {
+  return rows.visit([](const auto& x) -> py::object { return vector_array(x.rows * x.columns, x.data); });
+}
+
+py::object targets_of(const LabelledRows& rows) {
+  return rows.labels.empty() ? py::object{copy(rows.targets)} : py::object{copy_integers(rows.labels)};
+}
+
+/// What all models of a run share. Only inspect() changes it.
+struct TorchSession {
+  py::handle working;
+  Calls* calls = nullptr;
+  std::string name;
+  learning::Target target = learning::Target::classes;
+  std::span<const double> initial;
+  learning::ModelFacts facts;
+  double flops_per_row = 0;
+  std::size_t evaluated_rows = 1;  ///< in one call
+};
+
+struct TrainedBuffer {
+  std::string name;
+  std::vector<double> values;
+
+  static const config::ObjectDescription& description() {
+    static const auto described = config::Description<TrainedBuffer>("python_buffer", "A buffer of a PyTorch module.")
+                                      .field("name", &TrainedBuffer::name, "Its name in the module.")
+                                      .field("values", &TrainedBuffer::values, "Its numbers, in one row.");
+    return described;
+  }
+};
+
+class TorchModel final : public learning::ExternalModel {
+ public:
+  struct Options {
+    std::shared_ptr<TorchSession> session;
+    std::string checksum;
+    std::vector<TrainedBuffer> buffers;
+
+    static const config::ObjectDescription& description() {
+      static const auto described =
+          config::Description<Options>("python_model", "A PyTorch module.")
+              .field("checksum", &Options::checksum, "Tells this module from others when a run is resumed.")
+              .field("buffers", &Options::buffers, "In a trained model, the buffers that training has changed.");
+      return described;
+    }
+  };
+  explicit TorchModel(Options options, learning::ModelContext* context = nullptr)
+      : options_(std::move(options)), context_(context) {}
+
+  [[nodiscard]] learning::Target target() const override { return session().target; }
+
+  [[nodiscard]] learning::ModelFacts inspect(const ModelShape& shape, const LabelledRows& rows) const override {
+    constexpr std::size_t kRows = 2;  // Batch normalisation needs more than one.
+    const LabelledRows some = rows.range(0, std::min(kRows, rows.size()));
+    TorchSession& shared = *options_.session;
+    call(shared.initial, [&] {
+      const py::object found =
+          shared.working.attr("inspect")(features_of(some), targets_of(some), some.size(), shape.classes);
+      shared.facts = {.buffers = {},
+                      .metrics = found.attr("metrics").cast<std::vector<std::string>>(),
+                      .measures_error = found.attr("measures_error").cast<bool>()};
+      for (const py::handle buffer : found.attr("buffers"))
+        shared.facts.buffers.push_back({.name = buffer.attr("name").cast<std::string>(),
+                                        .layer = buffer.attr("layer").cast<std::string>(),
+                                        .is_integer = buffer.attr("is_integer").cast<bool>(),
+                                        .values = buffer.attr("values").cast<std::vector<double>>()});
+      shared.flops_per_row = found.attr("flops_per_row").cast<double>();
+      shared.evaluated_rows = found.attr("evaluated_rows").cast<std::size_t>();
+    });
+    return shared.facts;
+  }
+
+  [[nodiscard]] std::unique_ptr<ExternalModel> in_context(learning::ModelContext& context) const override {
+    return std::make_unique<TorchModel>(options_, &context);
+  }
+
+  [[nodiscard]] config::Choice<Model> with_buffers(std::span<const double> buffers) const override {
+    Options trained{.session = options_.session, .checksum = options_.checksum, .buffers = {}};
+    for (const learning::ModelBuffer& buffer : session().facts.buffers) {
+      const auto values = buffers.first(buffer.values.size());
+      trained.buffers.push_back({buffer.name, {values.begin(), values.end()}});
+      buffers = buffers.subspan(values.size());
+    }
+    return choose_outsider<TorchModel, Model>(session().name, std::move(trained));
+  }
+
+  [[nodiscard]] std::vector<double> measure(std::span<const double> parameters,
+                                            const LabelledRows& rows) const override {
+    std::vector<double> means(session().facts.metrics.size());
+    in_batches(parameters, rows, [&](std::size_t, const LabelledRows& batch) {
+      const auto sums = compute("measure", batch).cast<std::vector<double>>();
+      std::ranges::transform(means, sums, means.begin(), std::plus{});
+    });
+    for (double& mean : means) mean /= static_cast<double>(rows.size());
+    return means;
+  }
+
+ private:
+  [[nodiscard]] const TorchSession& session() const { return *options_.session; }
+
+  // Runs `work` on Python's thread, after the module has got the parameters.
+  void call(std::span<const double> parameters, const std::function<void()>& work) const {
+    interruption_point();
+    const bool has_miner = context_ != nullptr && context_->miner;
+    const std::string place =
+        has_miner ? fmt::format("/task/model, miner {}", context_->miner.value_or(0)) : "/task/model";
+    session().calls->call(place, context_ != nullptr ? context_->round : 0, [&] {
+      const double* next = parameters.data();
+      for (const py::handle array : session().working.attr("parameter_arrays"))
+        visit_numbers(array, [&]<class T>(std::span<T> numbers) {
+          std::transform(next, next + numbers.size(), numbers.begin(), [](double x) { return static_cast<T>(x); });
+          next += numbers.size();
+        });
+      work();
+    });
+  }
+
+  // Calls `work` with the index of the first row and the rows of each batch.
+  void in_batches(std::span<const double> parameters, const LabelledRows& rows,
+                  const std::function<void(std::size_t, const LabelledRows&)>& work) const {
+    const std::size_t most = session().evaluated_rows;
+    for (std::size_t begin = 0; begin < rows.size(); begin += most)
+      call(parameters, [&] { work(begin, rows.range(begin, std::min(rows.size(), begin + most))); });
+  }
+
+  [[nodiscard]] py::object buffers() const {
+    if (context_ != nullptr) return copy(context_->buffers);
+    std::vector<double> values;
+    for (const TrainedBuffer& buffer : options_.buffers)
+      values.insert(values.end(), buffer.values.begin(), buffer.values.end());
+    return copy(values);
+  }
+
+  template <class... More>
+  [[nodiscard]] py::object compute(const char* function, const LabelledRows& rows, More... more) const {
+    return session().working.attr(function)(features_of(rows), targets_of(rows), buffers(), more...);
+  }
+
+  [[nodiscard]] std::size_t do_parameter_count(const ModelShape& /*shape*/) const override {
+    return session().initial.size();
+  }
+  [[nodiscard]] const learning::InitialParameters& initial() const override {
+    static const learning::RandomInitialParameters drawn;
+    return drawn;
+  }
+  void draw(const ModelShape& /*shape*/, KeyedRandom& /*random*/, std::span<double> parameters) const override {
+    std::ranges::copy(session().initial, parameters.begin());
+  }
+
+  void do_gradient_sum(const ModelShape& /*shape*/, std::span<const double> parameters, const LabelledRows& rows,
+                       ModelScratch& /*scratch*/, std::span<double> out) const override {
+    STAKEMINE_ASSERT(context_ != nullptr, "a gradient needs a miner's buffers and random numbers");
+    if (rows.size() == 0) {
+      std::ranges::fill(out, 0.0);
+      return;
+    }
+    call(parameters, [&] {
+      const py::tuple answer = compute("gradient", rows, context_->random.bits());
+      const auto count = static_cast<double>(rows.size());  // The module's loss is a mean.
+      auto next = out.begin();
+      for (const py::handle array : answer[0])
+        visit_numbers(array, [&](auto numbers) {
+          next = std::ranges::transform(numbers, next, [count](double x) { return count * x; }).out;
+        });
+      const Numbers changed{py::object{answer[1]}};
+      std::copy_n(changed.data(), context_->buffers.size(), context_->buffers.begin());
+    });
+  }
+
+  void do_add_penalty_gradient(const ModelShape& /*shape*/, std::span<const double> /*parameters*/,
+                               std::span<double> /*gradient*/) const override {}
+  [[nodiscard]] double do_penalty(const ModelShape& /*shape*/, std::span<const double> /*parameters*/) const override {
+    return 0;
+  }
+
+  [[nodiscard]] learning::Evaluation do_evaluate(const ModelShape& /*shape*/, std::span<const double> parameters,
+                                                 const LabelledRows& rows, ModelScratch& /*scratch*/) const override {
+    learning::Evaluation sums{.rows = rows.size()};
+    in_batches(parameters, rows, [&](std::size_t, const LabelledRows& batch) {
+      const auto [loss, correct, squares] =
+          compute("evaluate", batch).cast<std::tuple<double, std::uint64_t, double>>();
+      sums.loss_sum += loss;
+      sums.correct += correct;
+      sums.squared_error_sum += squares;
+    });
+    return sums;
+  }
+
+  void do_predict(const ModelShape& shape, std::span<const double> parameters, const LabelledRows& rows,
+                  ModelScratch& /*scratch*/, std::span<double> out) const override {
+    STAKEMINE_ASSERT(target() == learning::Target::classes, "a run asks only classifiers for predictions");
+    in_batches(parameters, rows, [&](std::size_t first, const LabelledRows& batch) {
+      const Numbers probabilities = session().working.attr("predict")(features_of(batch), buffers(), shape.classes);
+      std::copy_n(probabilities.data(), batch.size() * shape.classes, out.subspan(first * shape.classes).begin());
+    });
+  }
+
+  [[nodiscard]] double do_gradient_flops_per_row(const ModelShape& /*shape*/) const override {
+    return session().flops_per_row;
+  }
+
+  Options options_;
+  learning::ModelContext* context_;  // null: the buffers are those of the options
+};
+
+}  // namespace
+
+config::Choice<learning::Model> make_torch_model(py::handle working, Calls& calls) {
+  const auto session = std::make_shared<TorchSession>();
+  const auto initial = py::reinterpret_borrow<py::array_t<double>>(working.attr("initial"));
+  session->working = working;
+  session->calls = &calls;
+  session->name = working.attr("name").cast<std::string>() + std::string{config::kPythonMark};
+  session->target = working.attr("has_classes").cast<bool>() ? learning::Target::classes : learning::Target::numbers;
+  session->initial = {initial.data(), static_cast<std::size_t>(initial.size())};
+  return choose_outsider<TorchModel, learning::Model>(
+      session->name, {.session = session, .checksum = working.attr("checksum").cast<std::string>(), .buffers = {}});
+}
+
+}  // namespace stakemine::python

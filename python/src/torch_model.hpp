@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+/// stakemine.TorchModel as a member of the family of models. This side knows nothing of PyTorch: it copies numbers to
+/// and from the arrays of a WorkingModule of `_working_module.py`, and calls its functions.
+#pragma once
+
+#include "stakemine/learning/model.hpp"
+
+#include "calls.hpp"
+
+namespace stakemine::python {
+
+/// \param working a WorkingModule, which must outlive the result, as must `calls`.
+[[nodiscard]] config::Choice<learning::Model> make_torch_model(pybind11::handle working, Calls& calls);
+
+}  // namespace stakemine::python

@@ -1,0 +1,86 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Fits a TorchModel and Arrays into the task "learning"."""
+
+from __future__ import annotations
+
+import json
+import pathlib
+from collections.abc import Mapping
+from typing import Any
+
+from ._arrays import Arrays, CheckedArrays
+from ._errors import ConfigError
+from ._torch_model import TorchModel
+
+MODEL, DATA = "/task/model", "/task/data"
+PLACES = {MODEL: TorchModel, DATA: Arrays}
+# These built-in members take the places while the config is read.
+_MODELS = {"classes": "multilayer_perceptron", "numbers": "linear_regression"}
+_SOURCES = {"classes": "make_blobs", "numbers": "make_regression"}
+
+
+def task_of(config: Any, changes: Mapping[str, Any]) -> dict[str, Any]:
+    """The keys of the task after the changes. `config` is a dict or a file, whose mistakes are reported later."""
+    if not isinstance(config, Mapping):
+        try:
+            config = json.loads(pathlib.Path(config).read_bytes())
+        except (OSError, ValueError):
+            config = {}
+    task = _section(_section(config).get("task"))
+    for pointer, value in changes.items():
+        section, key, inner, *_ = [*pointer.split("/")[1:], None, None, None]
+        if section != "task":
+            continue
+        if key is None:
+            task = _section(value)
+        else:
+            task[key] = value if inner is None else {**_section(task.get(key)), inner: value}
+    return {key: value for key, value in task.items() if value is not None}
+
+
+def prepare(objects: dict[str, Any], task: Mapping[str, Any]) -> dict[str, Any]:
+    """Replaces the objects by what the compiled half needs of them. Returns the changes of the config that follow."""
+    model, arrays = objects.get(MODEL), objects.get(DATA)
+    source = _section(task.get("data"))
+    changes: dict[str, Any] = {}
+    precision = str(task.get("precision"))
+    if model is None:
+        predicts: str | None = "numbers" if _section(task.get("model")).get("type") == _MODELS["numbers"] else "classes"
+    else:
+        from . import _working_module
+
+        _working_module.check_options(model)
+        predicts = _working_module.suggested_target(model)
+        if "precision" not in task:
+            precision = changes["/task/precision"] = _working_module.precision_of(model)
+    precision = "float32" if precision == "float32" else "float64"
+    checked = None
+    if arrays is not None:
+        checked = objects[DATA] = CheckedArrays(arrays, predicts, precision)
+        predicts = "classes" if checked.classes else "numbers"
+        changes[DATA] = _SOURCES[predicts]
+        changes.update(_placement(checked, task))
+        if model is None and checked.y.size != checked.rows:
+            raise ConfigError([f"{DATA}: y has several numbers in a row; expected one, or a TorchModel"])
+    if model is not None:
+        if source.get("storage") == "sparse":
+            raise ConfigError([f'{DATA}/storage: a TorchModel reads dense rows only; expected "dense"'])
+        predicts = predicts or ("numbers" if source.get("type") == _SOURCES["numbers"] else "classes")
+        objects[MODEL] = _working_module.WorkingModule(model, checked, predicts, precision)
+        changes[MODEL] = _MODELS[predicts]
+    return changes
+
+
+def _section(value: Any) -> dict[str, Any]:
+    """A name alone is short for a section with this type."""
+    return {"type": value} if isinstance(value, str) else dict(value) if isinstance(value, Mapping) else {}
+
+
+def _placement(arrays: CheckedArrays, task: Mapping[str, Any]) -> dict[str, Any]:
+    if not arrays.holders:
+        return {}
+    if "placement" in task:
+        raise ConfigError(
+            ["/task/placement: `miner` of the arrays already says who holds each row; remove one of them"]
+        )
+    return {"/task/placement": {"type": "column", "column": "miner"}}

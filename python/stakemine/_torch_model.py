@@ -1,0 +1,56 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A user's PyTorch module as the model of the task "learning". Importing this file does not import PyTorch."""
+
+from __future__ import annotations
+
+import copy
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+Measure = Callable[[Any, Any], Any]
+
+
+class TorchModel:
+    """A PyTorch module for "model" in the task "learning". A run trains a copy of it: `run.model`.
+
+    module       its values are the initial parameters, and its number type is the default "precision"
+    loss         loss(outputs, targets) is the mean over a batch; default: cross entropy
+    metrics      such functions by name; the mean of each over the test rows is the column `test_<name>` of `run.rounds`
+    input_shape  the shape in which the module gets a row, such as (1, 28, 28)
+    flops        the work of one row's gradient; default: PyTorch's count, or else 6 for each parameter
+    predicts     "classes" or "numbers"; default: what the data and the loss suggest
+    """
+
+    def __init__(
+        self,
+        module: Any,
+        *,
+        loss: Measure | None = None,
+        metrics: Mapping[str, Measure] | None = None,
+        input_shape: Sequence[int] | None = None,
+        flops: float | None = None,
+        predicts: str | None = None,
+    ) -> None:
+        self.module, self.loss, self.metrics = module, loss, {} if metrics is None else metrics
+        self.input_shape, self.flops, self.predicts = input_shape, flops, predicts
+
+    def __repr__(self) -> str:
+        return f"TorchModel({type(self.module).__name__})"
+
+    def trained(self, run: Any) -> Any:
+        """A copy of the module with the values that `run` has learned, in evaluation mode. The run may be opened."""
+        import torch
+
+        module = copy.deepcopy(self.module)
+        parameters = [parameter for parameter in module.parameters() if parameter.requires_grad]
+        sizes = [parameter.numel() for parameter in parameters]
+        if sum(sizes) != len(run.parameters):
+            raise ValueError(f"the run has {len(run.parameters)} parameters, and the module trains {sum(sizes)}")
+        pairs = list(zip(parameters, torch.split(torch.tensor(run.parameters), sizes)))
+        for name, values in run.buffers.items():
+            pairs.append((module.get_buffer(name), torch.tensor(values)))
+        with torch.no_grad():
+            for tensor, values in pairs:
+                tensor.copy_(values.reshape(tensor.shape))
+        module.zero_grad()
+        return module.eval()

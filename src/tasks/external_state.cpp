@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tasks/external_state.hpp"
+
+#include "stakemine/aggregation/aggregator.hpp"
+#include "stakemine/core/error.hpp"
+#include "stakemine/protocol/work_plan.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include <fmt/core.h>
+
+namespace stakemine::tasks {
+namespace {
+
+double largest_in_column(const Matrix& rows, std::size_t column) {
+  double largest = rows.view().at(0, column);
+  for (std::size_t row = 1; row < rows.rows; ++row) largest = std::max(largest, rows.view().at(row, column));
+  return largest;
+}
+
+}  // namespace
+
+ExternalState::ExternalState(const learning::ExternalModel& model, const learning::ModelShape& shape,
+                             const learning::Dataset& data)
+    : facts_(model.inspect(shape, data.train())), test_(data.test()), model_(model.in_context(context_)) {
+  if (!facts_.metrics.empty() && test_.size() == 0)
+    throw UserError("metrics: are measured on the test rows, but the data have none; add test rows");
+  for (const learning::ModelBuffer& buffer : facts_.buffers)
+    buffers_.insert(buffers_.end(), buffer.values.begin(), buffer.values.end());
+  context_.buffers = buffers_;
+}
+
+std::span<const double> ExternalState::with_buffers(std::span<const double> parameters) {
+  if (buffers_.empty()) return parameters;
+  joined_.resize(parameters.size() + buffers_.size());
+  std::ranges::copy(buffers_, std::ranges::copy(parameters, joined_.begin()).out);
+  return joined_;
+}
+
+void ExternalState::begin_round(Round round) {
+  context_.round = round;
+  received_.clear();
+}
+
+std::vector<double> ExternalState::train(std::uint64_t seed, MinerIndex miner, Round round,
+                                         const std::function<void(const learning::Model&)>& train) const {
+  std::vector<double> buffers = buffers_;
+  // The initial parameters are drawn with node 0.
+  learning::ModelContext context{.buffers = buffers,
+                                 .round = round,
+                                 .miner = miner,
+                                 .random = KeyedRandom{seed, Purpose::model_initial, miner + 1U, round}};
+  train(*model_->in_context(context));
+  return buffers;
+}
+
+void ExternalState::receive(MinerIndex miner, protocol::ShardRange shards, std::vector<double> buffers) {
+  const std::scoped_lock lock{mutex_};
+  received_[{miner, shards.first}] = std::move(buffers);
+}
+
+void ExternalState::combine(const protocol::AggregatedUpdates& updates) {
+  context_.round = updates.round;
+  const protocol::WorkPlan& plan = *updates.plan;
+  Matrix rows{0, buffers_.size()};
+  std::vector<double> weights;
+  for (std::size_t update = 0; update < plan.size(); ++update) {
+    const auto sent = received_.find({plan.miner[update], plan.shards[update].first});
+    if (sent == received_.end() || std::ranges::binary_search(updates.rejected, update)) continue;
+    if (!std::ranges::all_of(sent->second, [](double number) { return std::isfinite(number); })) continue;
+    rows.data.insert(rows.data.end(), sent->second.begin(), sent->second.end());
+    ++rows.rows;
+    weights.push_back(plan.weight[update]);
+  }
+  if (rows.rows == 0) return;
+  const auto rule = aggregation::Aggregator::family().choose(updates.is_mean ? "mean" : "coordinate_median").make();
+  const aggregation::Aggregate combined = rule->try_aggregate({.rows = std::as_const(rows).view(), .weights = weights});
+  if (combined.refused()) return;
+  std::size_t column = 0;
+  for (const learning::ModelBuffer& buffer : facts_.buffers)
+    for (const std::size_t end = column + buffer.values.size(); column < end; ++column)
+      buffers_[column] = buffer.is_integer ? largest_in_column(rows, column) : combined.result[column];
+}
+
+void ExternalState::record_metrics(Round round, std::span<const double> parameters) {
+  if (facts_.metrics.empty()) return;
+  const std::vector<double> means = model_->measure(parameters, test_);
+  metrics_.push_back(static_cast<double>(round));
+  metrics_.insert(metrics_.end(), means.begin(), means.end());
+}
+
+protocol::ResultTable ExternalState::metrics() const {
+  if (facts_.metrics.empty()) return {};
+  const std::size_t columns = 1 + facts_.metrics.size();
+  protocol::ResultTable table{.columns = {"round"}, .rows = Matrix{metrics_.size() / columns, columns}};
+  for (const std::string& name : facts_.metrics) table.columns.push_back("test_" + name);
+  table.rows.data = metrics_;
+  return table;
+}
+
+void ExternalState::serialize(Archive& archive) {
+  archive.numbers(std::span{buffers_});
+  archive(metrics_);
+}
+
+void refuse_buffers(const learning::ModelFacts& facts, std::string_view reason, std::string_view place) {
+  if (facts.buffers.empty()) return;
+  throw UserError(
+      fmt::format("{}module: the layer {} keeps statistics of the miners' rows, which {}; "
+                  "replace it with a layer without statistics, such as GroupNorm",
+                  place, facts.buffers.front().layer, reason));
+}
+
+void separate_buffers(config::Choice<learning::Model>& model, std::span<const double>& parameters) {
+  const auto made = model.make();
+  const auto* const external = dynamic_cast<const learning::ExternalModel*>(made.get());
+  if (external == nullptr) return;
+  const std::size_t count = external->parameter_count({});
+  model = external->with_buffers(parameters.subspan(count));
+  parameters = parameters.first(count);
+}
+
+}  // namespace stakemine::tasks
