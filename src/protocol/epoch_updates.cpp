@@ -19,18 +19,26 @@ bool somebody_evaluates_by(const ValidatorPopulation& validators, EvaluationMeth
 
 }  // namespace
 
-EpochUpdates::EpochUpdates(const Population& population, const ValidatorPopulation& validators,
-                           const Workload& workload)
-    : population_(population),
-      workload_(workload),
-      needs_similarity_(somebody_evaluates_by(validators, EvaluationMethod::similarity)),
-      needs_values_(somebody_evaluates_by(validators, EvaluationMethod::loss_improvement)) {}
+EpochUpdates::EpochUpdates(const RunParts& parts)
+    : parts_(parts),
+      needs_samples_(somebody_evaluates_by(*parts.setup.validators, EvaluationMethod::recomputation)),
+      needs_similarity_(somebody_evaluates_by(*parts.setup.validators, EvaluationMethod::similarity)),
+      needs_values_(somebody_evaluates_by(*parts.setup.validators, EvaluationMethod::loss_improvement)) {}
+
+// An asynchronous round merges the updates of a fast miner. Only the number of their shards is then known.
+double EpochUpdates::samples_of(ShardRange shards) const {
+  const Workload& workload = parts_.workload;
+  if (!parts_.setup.protocol.is_asynchronous()) return workload.samples(shards);
+  return workload.samples({.first = 0, .count = workload.shards()}) * static_cast<double>(shards.count) /
+         static_cast<double>(workload.shards());
+}
 
 EpochUpdate EpochUpdates::describe(const RoundState& round, std::size_t update) const {
   EpochUpdate described;
   described.miner = round.plan.miner[update];
-  if (population_.behavior(described.miner).is_honest() || round.is_paused_attacker(described.miner))
-    described.correct_samples = workload_.samples(round.plan.shards[update]);
+  const bool is_correct =
+      parts_.population.behavior(described.miner).is_honest() || round.is_paused_attacker(described.miner);
+  if (needs_samples_ && is_correct) described.correct_samples = samples_of(round.plan.shards[update]);
   if (!needs_similarity_ && !needs_values_) return described;
   const std::span<const double> row = round.updates.row(update);
   if (!std::ranges::all_of(row, [](double number) { return std::isfinite(number); })) return described;

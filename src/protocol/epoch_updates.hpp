@@ -3,8 +3,9 @@
 #pragma once
 
 #include "stakemine/core/archive.hpp"
-#include "stakemine/protocol/population.hpp"
 #include "stakemine/protocol/round_state.hpp"
+
+#include "protocol/run_parts.hpp"
 
 #include <span>
 #include <vector>
@@ -21,8 +22,8 @@ struct EpochUpdate {
 
 class EpochUpdates {
  public:
-  /// \param population, workload must outlive this.
-  EpochUpdates(const Population& population, const ValidatorPopulation& validators, const Workload& workload);
+  /// \param parts must outlive this.
+  explicit EpochUpdates(const RunParts& parts);
 
   /// Adds the updates of a round that has its aggregate. Forgets those of identities that the round has replaced.
   void add(const RoundState& round);
@@ -33,10 +34,10 @@ class EpochUpdates {
 
  private:
   [[nodiscard]] EpochUpdate describe(const RoundState& round, std::size_t update) const;
+  [[nodiscard]] double samples_of(ShardRange shards) const;
 
-  const Population& population_;
-  const Workload& workload_;
-  bool needs_similarity_, needs_values_;
+  const RunParts& parts_;
+  bool needs_samples_, needs_similarity_, needs_values_;
   std::vector<EpochUpdate> latest_;
 };
 

@@ -62,6 +62,12 @@ TEST(Ratings, CoverEveryMinerThatWorkedInTheEpoch) {
   }
 }
 
+TEST(Ratings, CoverMergedUpdates) {
+  const Changes unequal = yuma() + central_data() + Changes{R"(/miners=[{"speed": 1e5}, {"count": 4}])"};
+  for (const Changes& merging : {asynchronous(12), Changes{"/protocol/replication/copies=3"}})
+    EXPECT_GT(sum_from(0, run_with(unequal + merging).miners.reward), 0U);
+}
+
 TEST(Validators, AreAsManyAsTheirListHasValues) {
   const Changes listed = yuma() + Changes{R"(/validators=[{"stake": {"type": "explicit", "values": [5, 6, 7]}}])"};
   EXPECT_EQ(config_with(listed).validator_count(), 3U);

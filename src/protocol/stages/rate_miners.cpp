@@ -53,7 +53,7 @@ RateMiners::RateMiners(RunParts& parts)
             consensus_nodes(parts.population, validators_)),
       tasks_(validators_.size()),
       ratings_(validators_.size()),
-      epoch_(parts.population, validators_, parts.workload),
+      epoch_(parts),
       lasting_(validators_.size()) {
   const std::uint32_t count = validators_.size();
   message_.bytes.resize(count);
