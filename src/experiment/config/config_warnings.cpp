@@ -60,29 +60,28 @@ void warn_of_small_buffer(const ExperimentConfig& config, ConfigWarnings& warnin
   if (pays_by_similarity(config)) warn("each update is compared with itself, and is paid as if it were perfect");
 }
 
-void warn_of_unpaid_rounds(const ExperimentConfig& config, const std::optional<consensus::RatingOptions>& ratings,
-                           ConfigWarnings& warnings) {
+void warn_of_unpaid_rounds(const ExperimentConfig& config, std::uint64_t rounds,
+                           const std::optional<consensus::RatingOptions>& ratings, ConfigWarnings& warnings) {
   constexpr double kNotableShare = 0.25;
   const std::uint64_t epoch = ratings ? ratings->rounds_per_epoch : config.incentives.rounds_per_epoch.value_or(1);
-  const std::uint64_t unpaid = config.rounds % epoch;
-  if (static_cast<double>(unpaid) < kNotableShare * static_cast<double>(config.rounds)) return;
+  const std::uint64_t unpaid = rounds % epoch;
+  if (unpaid == 0 || static_cast<double>(unpaid) < kNotableShare * static_cast<double>(rounds)) return;
   warnings.push_back(fmt::format(
       "/{}/rounds_per_epoch is {}, and rewards are paid at the end of an epoch, so nobody is paid for {}; make "
       "/rounds a multiple of it",
       ratings ? "consensus" : "incentives", epoch,
-      unpaid == config.rounds ? fmt::format("this run of {} rounds", unpaid)
-                              : fmt::format("the last {} of {} rounds", unpaid, config.rounds)));
+      unpaid == rounds ? fmt::format("this run of {} rounds", unpaid)
+                       : fmt::format("the last {} of {} rounds", unpaid, rounds)));
 }
 
 // A miner is paid once validators with a share kappa of the stake have rated it.
-void warn_of_small_samples(const ExperimentConfig& config, const consensus::RatingOptions& ratings,
-                           ConfigWarnings& warnings) {
+void warn_of_small_samples(const ExperimentConfig& config, std::uint64_t rounds,
+                           const consensus::RatingOptions& ratings, ConfigWarnings& warnings) {
   auto miners = static_cast<double>(config.miner_count());
   if (const auto* const task = config.task.options_as<learning::LearningTaskConfig>())
     if (const auto clients = task->training.make()->clients())
       miners = std::min(miners, static_cast<double>(clients->count) * static_cast<double>(ratings.rounds_per_epoch));
-  const std::uint64_t epochs =
-      std::min(config.rounds / ratings.rounds_per_epoch, ratings.rating_epochs.value_or(config.rounds));
+  const std::uint64_t epochs = std::min(rounds / ratings.rounds_per_epoch, ratings.rating_epochs.value_or(rounds));
   constexpr double kNearlyAll = 0.9;
   for (std::size_t index = 0; index < config.validators.size(); ++index) {
     const std::optional<std::uint64_t> sample = config.validators[index].sample;
@@ -109,13 +108,17 @@ void warn_of_single_validators(const ExperimentConfig& config, ConfigWarnings& w
 }  // namespace
 
 std::vector<std::string> config_warnings(const ExperimentConfig& config) {
+  return config_warnings(config, config.rounds);
+}
+
+std::vector<std::string> config_warnings(const ExperimentConfig& config, std::uint64_t rounds) {
   ConfigWarnings warnings;
   const auto ratings = config.consensus ? config.consensus.make()->ratings() : std::nullopt;
   warn_of_small_buffer(config, warnings);
-  warn_of_unpaid_rounds(config, ratings, warnings);
+  warn_of_unpaid_rounds(config, rounds, ratings, warnings);
   warn_of_single_validators(config, warnings);
   if (!ratings) return warnings;
-  warn_of_small_samples(config, *ratings, warnings);
+  warn_of_small_samples(config, rounds, *ratings, warnings);
   if (config.protocol.is_asynchronous() && config.faults.concern_messages())
     warnings.emplace_back(
         "/faults concerns only the miners' messages: those of validators have no faults in the mode \"asynchronous\"");

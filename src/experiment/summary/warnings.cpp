@@ -66,7 +66,7 @@ void add_late_traces(const network::FaultsConfig& faults, const NetworkRun& run,
 
 std::vector<std::string> find_warnings(const Network& network, const NetworkRun& run,
                                        const protocol::Workload& workload) {
-  std::vector<std::string> warnings = config_warnings(network.config);
+  std::vector<std::string> warnings = config_warnings(network.config, run.totals.rounds());
   warnings.push_back(hostile_weight_below_one_update(network, run, workload));
   std::erase(warnings, std::string{});
   add_late_traces(network.config.faults, run, warnings);
