@@ -7,15 +7,23 @@
 #include <algorithm>
 #include <cstdlib>
 #include <fstream>
+#include <limits>
+#include <optional>
 #include <sstream>
 
 #include <fmt/core.h>
 #include <gmock/gmock.h>
 
-namespace stakemine::experiment::pairs_test {
+namespace stakemine::experiment::small_network::pairs_test {
 namespace {
 
-using namespace small_network;
+// Every comparison with it fails.
+constexpr double kAbsent = std::numeric_limits<double>::quiet_NaN();
+
+double epsilon_of(const RunResult& result) {
+  const std::optional<PrivacyReport>& privacy = result.summary.privacy;
+  return privacy ? privacy->epsilon : kAbsent;
+}
 
 Changes noise_by_miners() {
   return {R"(/privacy={"unit": "miner", "clip": 1, "noise_multiplier": 0.05})"};
@@ -28,9 +36,9 @@ Changes two_attackers(const std::string& behavior) {
 TEST(Pairs, CompressionFollowsTheNoise) {
   const Changes compressed{R"(/exchange={"compression": [{"type": "top_k", "count": 3}], "error_feedback": 1})"};
   const RunResult both = run_with(noise_by_miners() + compressed);
-  EXPECT_EQ(both.summary.privacy->epsilon, run_with(noise_by_miners()).summary.privacy->epsilon);
+  EXPECT_EQ(epsilon_of(both), epsilon_of(run_with(noise_by_miners())));
   EXPECT_EQ(both.summary.bytes, run_with(compressed).summary.bytes);
-  EXPECT_GT(both.summary.test_accuracy.value(), 0.85);
+  EXPECT_GT(both.summary.test_accuracy.value_or(kAbsent), 0.85);
   const RunResult one = run_with(noise_by_miners() + compressed + Changes{"/rounds=1", "/miners/0/count=1"});
   EXPECT_EQ(std::ranges::count_if(one.parameters, [](double parameter) { return parameter != 0; }), 3);
 }
@@ -38,9 +46,9 @@ TEST(Pairs, CompressionFollowsTheNoise) {
 TEST(Pairs, RobustRulesGetNoisyUpdates) {
   const Changes attacked = noise_by_miners() + two_attackers(R"({"type": "sign_flip", "scale": 10})");
   const RunResult mean = run_with(attacked), robust = run_with(attacked + Changes{"/aggregation=trimmed_mean"});
-  EXPECT_EQ(robust.summary.privacy->epsilon, mean.summary.privacy->epsilon);
-  EXPECT_LT(mean.summary.test_accuracy.value(), 0.4);
-  EXPECT_GT(robust.summary.test_accuracy.value(), 0.85);
+  EXPECT_EQ(epsilon_of(robust), epsilon_of(mean));
+  EXPECT_LT(mean.summary.test_accuracy.value_or(kAbsent), 0.4);
+  EXPECT_GT(robust.summary.test_accuracy.value_or(kAbsent), 0.85);
   EXPECT_THROW((void)config_with(attacked + Changes{"/aggregation=trimmed_mean", "/privacy/noise_by=coordinator"}),
                UserError);
 }
@@ -49,7 +57,7 @@ TEST(Pairs, ARingAddsUpNoisyUpdates) {
   const RunResult both = run_with(noise_by_miners() + Changes{"/exchange=all_reduce"});
   const RunResult hub = run_with(noise_by_miners()), ring = run_with({"/exchange=all_reduce"});
   EXPECT_EQ(both.parameters, hub.parameters);
-  EXPECT_EQ(both.summary.privacy->epsilon, hub.summary.privacy->epsilon);
+  EXPECT_EQ(epsilon_of(both), epsilon_of(hub));
   EXPECT_EQ(both.summary.virtual_time_s, ring.summary.virtual_time_s);
   EXPECT_EQ(both.summary.bytes, ring.summary.bytes);
 }
@@ -79,7 +87,7 @@ TEST(Pairs, AttackersInGossipChangeTheirOwnModels) {
   const Changes pairs{R"(/exchange={"type": "gossip", "size": 2})", "/report/attack_baselines=true"};
   const RunResult result = run_with(two_attackers(R"({"type": "sign_flip", "scale": 10})") + pairs);
   EXPECT_GT(result.summary.attack->accuracy_damage.value(), 0.3);
-  EXPECT_GT(run_with(two_attackers(R"("infinite")") + pairs).summary.test_accuracy.value(), 0.85);
+  EXPECT_GT(run_with(two_attackers(R"("infinite")") + pairs).summary.test_accuracy.value_or(kAbsent), 0.85);
 }
 
 TEST(Pairs, AsynchronousUpdatesAreAuditedOnTheirOwnModel) {
@@ -89,12 +97,13 @@ TEST(Pairs, AsynchronousUpdatesAreAuditedOnTheirOwnModel) {
               "/protocol/asynchronous/staleness=polynomial", "/incentives/slashing/wrong_result=0.1"};
   for (const char* behavior : {R"("gaussian_noise")", R"("label_flip")"}) {
     const RunResult result = run_with(audited + two_attackers(behavior));
+    const VerificationReport report = result.summary.verification.value_or(VerificationReport{});
     EXPECT_GT(result.totals["staleness_most"].maximum, 0);
-    EXPECT_EQ(result.summary.verification->caught_share, 1.0) << behavior;
-    EXPECT_EQ(result.summary.verification->right_rejected, 0U);
-    EXPECT_EQ(result.summary.money.flows.offences, result.summary.verification->caught);
+    EXPECT_EQ(report.caught_share, 1.0) << behavior;
+    EXPECT_EQ(report.right_rejected, 0U);
+    EXPECT_EQ(result.summary.money.flows.offences, report.caught);
     EXPECT_EQ(sum_from(8, result.miners.reward), 0U);
-    EXPECT_GT(result.summary.test_accuracy.value(), 0.85);
+    EXPECT_GT(result.summary.test_accuracy.value_or(kAbsent), 0.85);
   }
   const RunResult pausing =
       run_with(audited + two_attackers(R"({"type": "intermittent", "behavior": "sign_flip", "after_rounds": 60})"));
@@ -198,4 +207,4 @@ TEST(Pairs, TheManualHasTheTableThatTheChecksGive) {
 }
 
 }  // namespace
-}  // namespace stakemine::experiment::pairs_test
+}  // namespace stakemine::experiment::small_network::pairs_test

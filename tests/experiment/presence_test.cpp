@@ -7,10 +7,9 @@
 
 #include <gmock/gmock.h>
 
-namespace stakemine::experiment::presence_test {
+namespace stakemine::experiment::small_network::presence_test {
 namespace {
 
-using namespace small_network;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
@@ -163,4 +162,4 @@ TEST(Warnings, NameAnEpochThatTheRunDoesNotFinish) {
 }
 
 }  // namespace
-}  // namespace stakemine::experiment::presence_test
+}  // namespace stakemine::experiment::small_network::presence_test

@@ -9,10 +9,9 @@
 
 #include <gmock/gmock.h>
 
-namespace stakemine::experiment::ratings_test {
+namespace stakemine::experiment::small_network::ratings_test {
 namespace {
 
-using namespace small_network;
 using testing::ElementsAre;
 using testing::HasSubstr;
 
@@ -89,4 +88,4 @@ TEST(Validators, TakeTheRowsOfAFileThatNoOtherGroupTakes) {
 }
 
 }  // namespace
-}  // namespace stakemine::experiment::ratings_test
+}  // namespace stakemine::experiment::small_network::ratings_test

@@ -80,11 +80,11 @@ void check_validators(const ExperimentConfig& config, config::Reader& reader) {
   const auto section = reader.enter("incentives");
   const bool by_consensus = config.incentives.reward.name() == "consensus";
   if (by_consensus && !ratings)
-    reader.error_at("reward", place, "\"consensus\" needs ratings; add a section \"consensus\" of the type \"yuma\"");
+    reader.error_at("reward", place, R"("consensus" needs ratings; add a section "consensus" of the type "yuma")");
   if (!by_consensus && ratings)
     reader.error_at(
         "reward", place,
-        fmt::format("\"{}\" contradicts Yuma, which divides the same money; expected \"consensus\" (not the default)",
+        fmt::format(R"("{}" contradicts Yuma, which divides the same money; expected "consensus" (not the default))",
                     config.incentives.reward.name()));
   if (ratings && config.incentives.rounds_per_epoch)
     reader.error_at("rounds_per_epoch", place, "has no effect; set it only in the section \"consensus\"");
@@ -93,7 +93,7 @@ void check_validators(const ExperimentConfig& config, config::Reader& reader) {
   if (config.incentives.slashing->equivocation > 0 && !votes)
     reader.error_at("equivocation", place, "has no effect without votes; set \"quorum\" in the consensus");
   if (config.incentives.slashing->wrong_result > 0 && !config.protocol.verification)
-    reader.error_at("wrong_result", place, "has no effect without a \"verification\" in the section \"protocol\"");
+    reader.error_at("wrong_result", place, R"(has no effect without a "verification" in the section "protocol")");
 }
 
 }  // namespace stakemine::experiment

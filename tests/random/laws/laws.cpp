@@ -87,7 +87,7 @@ void absent_miner_may_be_anybody(const LawCase& law_case) {
                      {"speed", law_case.number % 2 == 0 ? "1 kflop/s" : "1 Tflop/s"},
                      {"latency", "9 s"},
                      {"bandwidth", "1 kbit/s"}};
-  LawRun other = law_case.runner.run("unusual", with_absent(config, unusual));
+  const LawRun other = law_case.runner.run("unusual", with_absent(config, unusual));
   expect_alike(usual, other);
 }
 
