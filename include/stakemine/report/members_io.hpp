@@ -109,7 +109,7 @@ class MembersReader {
   }
   template <class Report>
   void operator()(std::string_view key, std::optional<Report>& report) {
-    group(key, [&](MembersReader& inner) { members_of(inner, report.emplace()); });
+    group(key, [&](MembersReader& inner) { members_of(inner, report.emplace(Report{})); });
   }
   template <class Report>
   void operator()(std::string_view key, std::vector<Report>& list) {
