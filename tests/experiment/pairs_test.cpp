@@ -80,13 +80,14 @@ TEST(Pairs, ARingCrossesRegions) {
 TEST(Pairs, AttackersInGossipChangeTheirOwnModels) {
   for (const char* behavior : {R"("sign_flip")", R"("label_flip")", R"("free_rider")"}) {
     const Changes attacked = two_attackers(behavior) + Changes{"/aggregation/weighting=equal"};
-    EXPECT_NEAR(run_with(attacked + Changes{R"(/exchange={"type": "gossip", "size": 10})"}).summary.train_loss.value(),
-                run_with(attacked).summary.train_loss.value(), 1e-9)
+    EXPECT_NEAR(run_with(attacked + Changes{R"(/exchange={"type": "gossip", "size": 10})"})
+                    .summary.train_loss.value_or(kAbsent),
+                run_with(attacked).summary.train_loss.value_or(kAbsent), 1e-9)
         << behavior;
   }
   const Changes pairs{R"(/exchange={"type": "gossip", "size": 2})", "/report/attack_baselines=true"};
   const RunResult result = run_with(two_attackers(R"({"type": "sign_flip", "scale": 10})") + pairs);
-  EXPECT_GT(result.summary.attack->accuracy_damage.value(), 0.3);
+  EXPECT_GT(result.summary.attack.value_or(AttackReport{}).accuracy_damage.value_or(kAbsent), 0.3);
   EXPECT_GT(run_with(two_attackers(R"("infinite")") + pairs).summary.test_accuracy.value_or(kAbsent), 0.85);
 }
 
@@ -117,11 +118,12 @@ TEST(Pairs, ValidatorsRateWhileAsynchronousMinersGoOn) {
                                 "/validators/0/evaluation_time=1 s"};
   const RunResult result = run_with(rated);
   EXPECT_EQ(result.summary.virtual_time_s, run_with(miners).summary.virtual_time_s);
-  EXPECT_EQ(result.summary.consensus->epochs, 5U);
-  EXPECT_EQ(result.summary.consensus->unpaid_honest_miners, 0U);
+  EXPECT_EQ(result.summary.consensus.value_or(ConsensusReport{}).epochs, 5U);
+  EXPECT_EQ(result.summary.consensus.value_or(ConsensusReport{}).unpaid_honest_miners, 0U);
   EXPECT_EQ(sum_from(8, result.miners.reward), 0U);
-  EXPECT_EQ(run_with(rated + Changes{"/consensus/rating_deadline=2 s"}).summary.consensus->groups[0].ratings_arrived,
-            0);
+  const RunResult hurried = run_with(rated + Changes{"/consensus/rating_deadline=2 s"});
+  const ConsensusReport late = hurried.summary.consensus.value_or(ConsensusReport{});
+  EXPECT_EQ(late.groups.at(0).ratings_arrived, 0);
 }
 
 struct Feature {

@@ -54,8 +54,8 @@ TEST(Ratings, CoverEveryMinerThatWorkedInTheEpoch) {
     const RunResult result =
         run_with(yuma() + Changes{"/rounds=5", "/consensus/rounds_per_epoch=5", "/task/training/clients_per_round=2",
                                   "/task/training/learning_rate=0.02", "/validators/0/evaluation=" + evaluation});
-    EXPECT_GT(result.summary.consensus->honest_miners, 4U);
-    EXPECT_EQ(result.summary.consensus->unpaid_honest_miners, 0U) << evaluation;
+    EXPECT_GT(result.summary.consensus.value_or(ConsensusReport{}).honest_miners, 4U);
+    EXPECT_EQ(result.summary.consensus.value_or(ConsensusReport{}).unpaid_honest_miners, 0U) << evaluation;
     for (std::size_t miner = 0; miner < 10; ++miner)
       EXPECT_EQ(result.miners.reward[miner] > 0, result.miners.results[miner] > 0) << evaluation;
   }
