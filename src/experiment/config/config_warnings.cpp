@@ -113,10 +113,14 @@ std::vector<std::string> config_warnings(const ExperimentConfig& config) {
 
 std::vector<std::string> config_warnings(const ExperimentConfig& config, std::uint64_t rounds) {
   ConfigWarnings warnings;
-  const auto ratings = config.consensus ? config.consensus.make()->ratings() : std::nullopt;
   warn_of_small_buffer(config, warnings);
-  warn_of_unpaid_rounds(config, rounds, ratings, warnings);
   warn_of_single_validators(config, warnings);
+  if (!config.consensus) {
+    warn_of_unpaid_rounds(config, rounds, std::nullopt, warnings);
+    return warnings;
+  }
+  const auto ratings = config.consensus.make()->ratings();
+  warn_of_unpaid_rounds(config, rounds, ratings, warnings);
   if (!ratings) return warnings;
   warn_of_small_samples(config, rounds, *ratings, warnings);
   if (config.protocol.is_asynchronous() && config.faults.concern_messages())
