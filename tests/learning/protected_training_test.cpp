@@ -81,6 +81,8 @@ TEST(PoissonSampling, DrawsEachMinerAtItsRate) {
   EXPECT_NEAR(drawn[0], 0.125 * kRounds, 300);
   EXPECT_NEAR(drawn[3], 0.625 * kRounds, 300);
   draw.count = 4;
+  EXPECT_THAT(sampling.independent_rates(draw).value(), ElementsAre(1, 1, 1)) << "the others have left during the run";
+  draw.round = 0;
   EXPECT_THROW((void)sampling.draw(draw), UserError);
 }
 

@@ -33,7 +33,9 @@ std::string with_unit(FigureUnit unit, double value) {
   if (value < 0 || value > kLargestCount) return format_significant(value);
   const auto whole = static_cast<std::uint64_t>(std::llround(value));
   if (unit == FigureUnit::bytes) return format_bytes(whole);
-  return unit == FigureUnit::count && whole >= 100 ? format_count(whole) : format_significant(value);
+  constexpr std::uint64_t kLargestWithoutExponent = 999'999;
+  const bool is_whole = unit == FigureUnit::count ? whole >= 100 : whole >= 1000 && whole <= kLargestWithoutExponent;
+  return is_whole ? format_count(whole) : format_significant(value);
 }
 
 std::string quoted_names(const std::vector<std::string>& names, std::string_view last) {
