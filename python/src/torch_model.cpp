@@ -44,7 +44,7 @@ py::object targets_of(const LabelledRows& rows) {
   return rows.labels.empty() ? py::object{copy(rows.targets)} : py::object{copy_integers(rows.labels)};
 }
 
-/// What all models of a run share. Only inspect() changes it.
+/// All models of a run share this state. Only inspect() changes it.
 struct TorchSession {
   py::handle working;
   Calls* calls = nullptr;

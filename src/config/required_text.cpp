@@ -13,7 +13,7 @@
 namespace stakemine::config {
 namespace {
 
-// What Field::type_text() begins with for a list and for a whole number.
+// Field::type_text() begins with these words for a list and for a whole number.
 constexpr std::string_view kListOf = "list of: ", kWholeNumber = "a whole number";
 
 struct Wanted {

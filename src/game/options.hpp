@@ -23,7 +23,7 @@ struct Option {
 /// The strategies that members may choose instead of their own.
 [[nodiscard]] std::vector<Option> options_of(const experiment::ExperimentConfig& config);
 
-/// What the runs of a network say about the ranges of its rules.
+/// These figures from the runs of a network set the ranges of its rules.
 struct RuleLimits {
   double stake = 0;         ///< of a typical miner, in tokens; it limits the registration cost and the minimum stake
   double cost_per_pay = 1;  ///< ≥ 1: the costs of the group that loses most, divided by its pay

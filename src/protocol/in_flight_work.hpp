@@ -41,7 +41,7 @@ class InFlightWork {
   [[nodiscard]] MinerIndex miner(std::size_t slot) const { return slots_[slot].miner; }
   /// The shards that the plan gives the slot's miner; nothing if it is not in the plan.
   [[nodiscard]] std::optional<ShardRange> planned_shards(std::size_t slot) const;
-  /// Of the slot's latest assignment.
+  /// Returns the shards of the slot's latest assignment.
   [[nodiscard]] ShardRange shards(std::size_t slot) const { return slots_[slot].shards; }
   [[nodiscard]] VirtualTime sent_at(std::size_t slot) const { return slots_[slot].sent_at; }
 

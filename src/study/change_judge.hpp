@@ -19,7 +19,7 @@ class ChangeJudge {
   /// Whether the unchanged network does no useful work. Gains then only compare changes with each other.
   [[nodiscard]] bool is_stalled() const { return base_.work <= 0; }
 
-  /// How many times as fast the change makes the network under the first seed; 0 if it must not be advised.
+  /// Returns the factor that the change gains under the first seed; 0 if it must not be advised.
   [[nodiscard]] double gain(const Candidates& change);
   /// The same over all seeds; absent if no run has a result, or if the network is stalled.
   [[nodiscard]] std::optional<SpeedFactor> factor(const Candidates& change);

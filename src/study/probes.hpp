@@ -12,7 +12,7 @@
 
 namespace stakemine::study {
 
-/// What the search knows about a finished run.
+/// The search keeps these figures of a finished run.
 struct Probe {
   experiment::Outcome outcome = experiment::Outcome::completed;
   double time_s = 0;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What a run keeps for an external model beside its parameters: the buffers, and the model's own metrics.
+/// Keeps the state of an external model beside its parameters: the buffers, and the model's own metrics.
 #pragma once
 
 #include "stakemine/core/archive.hpp"

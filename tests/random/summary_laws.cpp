@@ -40,7 +40,7 @@ Columns read_columns(const std::filesystem::path& file) {
   return columns;
 }
 
-// What is wrong with a number of this name; empty if nothing is.
+// Describes the fault of a number of this name; empty if it has none.
 std::string_view fault_of(std::string_view name, double value) {
   if (std::isnan(value)) return "is not a number";
   if (name.ends_with("_s") && value < 0) return "is a negative time";

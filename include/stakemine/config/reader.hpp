@@ -37,7 +37,7 @@ struct Range {
 /// minimum ≤ x < maximum.
 [[nodiscard]] Range half_open_range(double minimum, double maximum);
 
-/// How an earlier release spelled a field. The reader accepts it; the reference and the resolved config do not show it.
+/// The name of a field in an earlier release. The reader accepts it; the reference and the resolved config omit it.
 struct OldName {
   std::string_view key = {};
   /// Texts that the field had under this key, each with today's text.

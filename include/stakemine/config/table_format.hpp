@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What a config says about how a table is written. The reader (table_reader.hpp) finds out what is absent.
+/// The format of a table, as far as a config states it. The reader (table_reader.hpp) finds out what is absent.
 #pragma once
 
 #include "stakemine/config/forward.hpp"

@@ -30,7 +30,7 @@ struct TableLayout;
 
 struct TableRequest {
   TextRequest text{};
-  /// What the caller expects. It is tried first, and needs no note.
+  /// The caller expects this format. It is tried first, and needs no note.
   TableSeparator usual_separator = TableSeparator::comma;
   bool usual_decimal_comma = false;
 };
@@ -88,7 +88,7 @@ class TableReader {
   [[nodiscard]] double number(std::size_t column) const;
   /// The field as a finite number with any unit; absent if it is none.
   [[nodiscard]] std::optional<NumberWithUnit> number_with_unit(std::size_t column) const;
-  /// What number() would give for a clean text in this column; absent instead of an error. It writes no notes.
+  /// Reads a clean text like number(), but returns nothing instead of an error, and writes no notes.
   [[nodiscard]] std::optional<double> parse(std::size_t column, std::string_view text) const;
 
   /// Creates the error `file:line: column "x": what` for the current row.

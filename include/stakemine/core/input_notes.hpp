@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What the readers of users' files assumed, and what they doubt. Files are read in many places and on any thread, so
+/// Reports the assumptions and doubts of the readers of files. Files are read in many places and on any thread, so
 /// the lines go to the listeners of the whole process, like those of a log. No result depends on them.
 #pragma once
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What stakemine needs from Linux beyond POSIX. A port to another system replaces src/core/platform.
+/// These functions need Linux, not only POSIX. A port to another system replaces src/core/platform.
 /// core/free_memory.hpp also belongs to this interface. All functions are thread-safe.
 #pragma once
 

@@ -16,7 +16,7 @@ struct Baseline;
 struct Summary;
 struct UnprotectedRun;
 
-/// What became of a run. The first value that applies counts. Journals of sweeps store the numbers, so they must stay.
+/// The outcome of a run. The first value that applies counts. Journals of sweeps store the numbers, so they must stay.
 enum class Outcome : std::uint8_t {
   no_updates = 0,   ///< the model never changed; without a model, no computed update was accepted
   diverged = 1,     ///< the loss is not finite, or more than ten times that of a guess or of the first round

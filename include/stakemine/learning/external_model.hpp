@@ -24,7 +24,7 @@ struct ModelBuffer {
   std::vector<double> values;  ///< before the first round
 };
 
-/// What is only known of a model when it has seen some rows.
+/// These properties of a model are known only after it has seen some rows.
 struct ModelFacts {
   std::vector<ModelBuffer> buffers;  ///< those that training changes
   std::vector<std::string> metrics;  ///< names of the numbers that measure() returns

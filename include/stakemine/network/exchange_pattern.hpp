@@ -20,7 +20,7 @@ struct PeerLink {
   double latency_s = 0;     ///< ≥ 0; 0 for the hub
 };
 
-/// What lies between the links of two neighbours in a ring.
+/// Describes the network between the links of two neighbours in a ring.
 struct RingHop {
   double latency_s = 0;  ///< ≥ 0
   double rate_Bps = 0;   ///< > 0, or infinite: this hop's share of the links that it crosses

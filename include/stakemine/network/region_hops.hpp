@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What the hops of a ring cross if its nodes are in regions.
+/// Describes the hops of a ring whose nodes are in regions.
 #pragma once
 
 #include "stakemine/network/exchange_pattern.hpp"

@@ -100,7 +100,7 @@ class Assigner {
   [[nodiscard]] double weight_share(MinerIndex miner) const;
   /// The miners that can take part if miners hold the data, ascending: those with shards, and attackers that need none.
   [[nodiscard]] std::vector<MinerIndex> able_miners() const;
-  /// What a draw among these miners depends on.
+  /// Returns the inputs of a draw among these miners.
   [[nodiscard]] learning::ClientDraw draw_among(std::span<const MinerIndex> able, Round round) const;
   /// Those that take part in the round.
   [[nodiscard]] std::vector<MinerIndex> clients(Round round) const;

@@ -37,7 +37,7 @@ class Metrics {
 /// The path of a metric's description (result_figures.hpp).
 [[nodiscard]] std::string figure_path_of(const study::MetricConfig& metric);
 
-/// What the journal of a sweep keeps of the judgement of a run.
+/// The journal of a sweep keeps this part of the judgement of a run.
 struct TrialJudgement {
   experiment::Outcome outcome = experiment::Outcome::completed;
   experiment::Measure measure = experiment::Measure::time;

@@ -27,7 +27,7 @@ namespace stakemine::study {
 /// A change that makes a network this many times as fast is worth an advice.
 inline constexpr double kLeastGain = 1.1;
 
-/// How many times as fast a change makes a network: the geometric mean over the seeds, with its 95 % interval.
+/// The factor by which a change speeds up a network: the geometric mean over the seeds, with its 95 % interval.
 struct SpeedFactor {
   double value = 1;
   std::optional<statistics::Interval> interval = std::nullopt;
@@ -47,7 +47,7 @@ struct Remedy {
   std::optional<double> time_share;
 };
 
-/// What a network gains if all fields of one limit are relieved.
+/// The gain of a network if all fields of one limit are relieved.
 struct LimitGain {
   std::string limit;
   SpeedFactor factor;

@@ -7,7 +7,7 @@
 namespace stakemine::config {
 namespace {
 
-// What the sample says about the numbers of one column.
+// Collects the evidence of the sample about the numbers of one column.
 struct NumberEvidence {
   std::size_t texts = 0, numbers = 0;
   std::size_t points = 0, commas = 0;  // numbers that have a reading with only this decimal mark

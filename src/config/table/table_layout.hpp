@@ -12,7 +12,7 @@
 
 namespace stakemine::config {
 
-/// How the numbers of a column are written.
+/// The format of the numbers in a column.
 struct NumberStyle {
   enum class Basis {
     given,  ///< by the config; numbers with the other decimal mark are refused

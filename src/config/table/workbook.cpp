@@ -28,7 +28,7 @@ struct Sheet {
   bool is_hidden = false;
 };
 
-// What all sheets share.
+// All sheets share these data.
 struct Workbook {
   std::vector<Sheet> sheets;
   std::vector<std::string> texts;

@@ -18,7 +18,7 @@ constexpr double kDivergedFactor = 10;
 constexpr double kBelowGuess = 0.98;
 constexpr double kAucOfGuess = 0.5;
 
-// What is known of a final model. Runs for comparison share everything else with the main run.
+// The figures of a final model. Runs for comparison share everything else with the main run.
 struct FinalScores {
   std::optional<double> first_loss, loss, accuracy, auc, rmse, attack_success;
 };

@@ -26,7 +26,7 @@ std::vector<std::size_t> spaced_rows(std::size_t rows, std::size_t most) {
 
 using ValueAndLabel = std::pair<double, std::uint32_t>;
 
-// How the labels of the sampled rows are distributed.
+// The distribution of the labels in the sampled rows.
 struct LabelShares {
   double classes = 0;
   double minority = 0;  // rows that do not have the most frequent label

@@ -29,7 +29,7 @@ using config::TableReader;
 constexpr double kNearlyAll = 0.95, kHalf = 0.5;
 constexpr std::size_t kMostCategories = 20, kRowsWithWarnings = 200;
 
-// How many fields of a column can be read in each way.
+// Counts the fields of a column that can be read in each way.
 struct Readings {
   static constexpr std::size_t kMostOthers = 20;
 
@@ -69,7 +69,7 @@ void add_value(std::string_view text, ColumnProfile& column) {
   if (++column.values[std::string{text}] > 1) column.has_repeated_values = true;
 }
 
-// What the columns that hold mostly dates say about their order.
+// Finds the order of day and month from the columns that hold mostly dates.
 DateEvidence dates_of(const std::vector<Readings>& columns) {
   DateEvidence all;
   for (const Readings& column : columns)

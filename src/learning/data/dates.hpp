@@ -17,7 +17,7 @@ namespace stakemine::learning {
 /// the text is no date in this order, with a year from 1000 to 9999.
 [[nodiscard]] bool parse_date(std::string_view text, DateOrder order, double& days);
 
-/// What some texts say about the order of their dates.
+/// The evidence in some texts about the order of their dates.
 class DateEvidence {
  public:
   /// \return whether the text is a date in some order.

@@ -47,7 +47,7 @@ std::string change_text(const Remedy& remedy) {
                      remedy.set.size() > 1 ? " and " + plural(remedy.set.size() - 1, "other field") : "");
 }
 
-// What the judgement of the unchanged network says, if it is bad news.
+// Describes the judgement of the unchanged network if it has failed.
 std::string failure_sentence(const SizeLimits& size) {
   using experiment::Outcome;
   const Outcome outcome = size.outcome.value_or(Outcome::cut_short);

@@ -20,7 +20,7 @@ using experiment::Judgement;
 using experiment::Measure;
 using experiment::Outcome;
 
-// How much better the first is; negative if it is worse.
+// Returns the advantage of the first; it is negative if the first is worse.
 double advantage(const Judgement& first, const Judgement& second) {
   const double difference = first.value.value_or(0) - second.value.value_or(0);
   return figure_of(path_of(first.measure)).better == Better::higher ? difference : -difference;

@@ -14,7 +14,7 @@ namespace stakemine::report {
 [[nodiscard]] std::string factor_text(double factor);
 /// "latency", "faults and latency"
 [[nodiscard]] std::string limits_text(const std::vector<std::string>& limits);
-/// How many times as fast a replay of the remedy is. Requires a remedy with a factor.
+/// Returns the factor that a replay of the remedy gains. Requires a remedy with a factor.
 [[nodiscard]] double first_seed_factor(const study::Remedy& remedy);
 
 /// A row of the table of advice.
