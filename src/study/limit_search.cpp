@@ -89,7 +89,7 @@ class SizeSearch {
     if (is_largest) measure_limits(limits);
     advise_single_limits(limits, is_largest ? kSecondaryGain : kAlikeGain);
     advise_combination(limits);
-    if (changes_.empty() || (is_largest && best_gain_ < kClearGain)) advise_faster_miners();
+    if (changes_.empty() || (is_largest && (best_gain_ < kClearGain || only_frees_miners()))) advise_faster_miners();
     for (const Change& change : ranked()) {
       Remedy& remedy = found_.remedies.emplace_back(judge_.remedy(change.moderate, change.complete));
       if (change.speeds_up_computing) remedy.limits = {"computing"};
@@ -157,6 +157,14 @@ class SizeSearch {
     if (gain < (changes_.empty() ? kLeastCombinedGain : kClearGain * best_gain_)) return;
     best_gain_ = gain;
     advise(Narrowing{judge_, limits, part_of_gain(gain, kKeptByFewerFields)}.run());
+  }
+
+  // Whether the best change only takes other load off the miners. Their speed may then be the larger limit.
+  [[nodiscard]] bool only_frees_miners() const {
+    const Candidates speeds = faster_miners(config_);
+    return !speeds.empty() && std::ranges::all_of(changes_.front().complete, [&](const Candidate& candidate) {
+      return candidate.limit() == speeds.front().limit() && candidate.kind() == config::Relief::Kind::becomes;
+    });
   }
 
   // Faster computers help nearly every network, so they must gain far more than the best other change.

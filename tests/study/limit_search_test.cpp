@@ -203,6 +203,12 @@ TEST(LimitSearch, PutsFasterMinersBeforeASmallGain) {
   EXPECT_THAT(found.size.remedies[1].limits, ElementsAre("slow miners"));
 }
 
+TEST(LimitSearch, PutsFasterMinersBeforeAClearGainFromLessBackgroundLoad) {
+  const Found found = find(study_of({"/miners/0/speed=10 Mflop/s", "/miners/0/background=0.9"}));
+  ASSERT_EQ(found.size.remedies.size(), 2U);
+  EXPECT_THAT(found.fields, ElementsAre("/miners/0/speed"));
+}
+
 TEST(LimitSearch, AdvisesNothingIfTheTrainingDiverges) {
   const Found found = find(study_of({"/network/link/latency=10 s", "/rounds=10", R"(/task={"type": "learning",
       "data": {"type": "make_regression", "n_samples": 200, "n_features": 4}, "placement": "iid", "model": "linear_regression",

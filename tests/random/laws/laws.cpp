@@ -119,7 +119,6 @@ struct NeutralSetting {
 constexpr std::array kNeutralSettings{
     NeutralSetting{"/protocol/deadline", R"({"protocol": {"deadline": "1e7 s"}})"},
     NeutralSetting{"/protocol/quorum", R"({"protocol": {"quorum": 1}})"},
-    NeutralSetting{"/protocol/deadline", R"({"protocol": {"deadline": "1e7 s", "reassign": 2}})"},
     NeutralSetting{"/faults/churn/0", R"({"faults": {"churn": [{"from": "1e8 s", "effect": "leave"}]}})"},
     NeutralSetting{"/faults/churn/0", R"({"faults": {"churn": [{"from": "1e8 s", "effect": "pause"}]}})"},
     NeutralSetting{"/faults/loss/windows/0", R"({"faults": {"loss": {"windows": [{"from": "1e8 s", "rate": 1}]}}})"},
@@ -141,6 +140,9 @@ std::vector<Json> other_neutral_configs(const Json& config) {
     network.merge_patch(Json::parse(R"({"type": "regions", "latency": [[0, 0], [0, 0]],
         "regions": [{"name": "a", "share": 0.5}, {"name": "b", "share": 0.5}]})"));
   }
+  // Exception: with "reassign", validators evaluate updates in another way by default.
+  if (!config["protocol"].contains("deadline") && config["validators"].empty())
+    configs.emplace_back(config)["protocol"].merge_patch({{"deadline", "1e7 s"}, {"reassign", 2}});
   // Exception: the outages of partitions and of the hub are drawn by their places in one list.
   if (config["faults"]["partitions"].empty() && config["protocol"].contains("deadline"))
     configs.emplace_back(config)["faults"]["hub_outage"].push_back({{"from", "1e8 s"}});
