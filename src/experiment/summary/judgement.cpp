@@ -53,7 +53,8 @@ std::optional<statistics::Interval> interval_of_auc(const Summary& summary, std:
   if (!is_share_value(auc) || !summary.test_rows || !has_two_classes(summary)) return std::nullopt;
   const auto rows = static_cast<double>(summary.test_rows->count);
   const double frequent = std::round(rows * summary.test_rows->most_frequent_class);
-  if (!(frequent >= 1 && rows - frequent >= 1)) return std::nullopt;
+  const bool has_both_outcomes = frequent >= 1 && rows - frequent >= 1;
+  if (!has_both_outcomes) return std::nullopt;
   return statistics::auc_interval(auc.value_or(0), rows - frequent, frequent);
 }
 
