@@ -37,6 +37,16 @@ TEST(Presence, NobodyWaitsForMinersThatHaveLeft) {
     EXPECT_LT(run_with(five_are_gone() + Changes{exchange}).summary.virtual_time_s, 20) << exchange;
 }
 
+TEST(Presence, MinersThatHaveLeftDoNotChangeHowCheckersAreDrawn) {
+  const Changes checked{R"(/task={"type": "synthetic", "shards": 12})", "/allocation=largest_remainder",
+                        R"(/protocol/verification={"type": "majority", "copies": 7, "checkers": "stake"})"};
+  const RunResult alone = run_with(Changes{R"(/miners=[{"count": 3}])", "/protocol/deadline=1000 s"} + checked);
+  const RunResult with_absent =
+      run_with(five_are_gone() + checked + Changes{"/miners/0/count=3", "/protocol/deadline=1000 s"});
+  EXPECT_EQ(alone.totals["lost_shards"].count(), 0U);
+  EXPECT_EQ(with_absent.totals["lost_shards"].count(), 0U);
+}
+
 TEST(Presence, ClientsAreDrawnAmongThoseThatArePresent) {
   const RunResult fixed = run_with(five_are_gone() + Changes{"/task/training/clients_per_round=4"});
   EXPECT_EQ(fixed.totals["results"].count(), 20 * 4U);

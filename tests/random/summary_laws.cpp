@@ -67,12 +67,15 @@ void check_numbers(const Json& summary, const std::filesystem::path& run, std::v
 }
 
 // Only a synthetic task states the work of a shard.
-void check_speed_up(const Json& summary, const Json& task, Columns& miners, std::vector<std::string>& broken) {
+void check_speed_up(const Json& summary, const Json& network, Columns& miners, std::vector<std::string>& broken) {
+  const Json& task = network.at("task");
   if (!summary.contains("speed_up") || task.at("type") != "synthetic") return;
   const double shard_flop =
       config::parse_quantity(task.at("shard_work").get<std::string>(), config::Dimension::work).value_or(0);
-  const double shards =
-      summary.at("work").at("total").get<double>() - summary.value("/faults/lost_shards"_json_pointer, 0.0);
+  // An asynchronous run may lose the same shards many times.
+  const bool is_asynchronous = network.at("protocol").at("mode") == "asynchronous";
+  const double lost = is_asynchronous ? 0 : summary.value("/faults/lost_shards"_json_pointer, 0.0);
+  const double shards = summary.at("work").at("total").get<double>() - lost;
   const double most =
       shards * shard_flop / summary.at("virtual_time_s").get<double>() / statistics::median(miners["speed_flops"]);
   if (const auto speed_up = summary.at("speed_up").get<double>(); speed_up > most * (1 + kLawRounding))
@@ -102,7 +105,7 @@ std::vector<std::string> broken_laws(const std::filesystem::path& run) {
   Columns miners = read_columns(run / "miners.csv");
   std::vector<std::string> broken;
   check_numbers(summary, run, broken);
-  check_speed_up(summary, Json::parse(read_file(run / "config.json")).at("task"), miners, broken);
+  check_speed_up(summary, Json::parse(read_file(run / "config.json")), miners, broken);
   check_pay(summary, miners, broken);
   return broken;
 }

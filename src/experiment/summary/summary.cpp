@@ -170,11 +170,12 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
     for (double& time_s : busy_s) time_s = std::min(time_s, summary.virtual_time_s);
     summary.compute_utilisation = tree_sum(busy_s) / (static_cast<double>(summary.miners) * summary.virtual_time_s);
   }
+  // The hub's busy time includes the whole of transfers that a deadline has ended.
   if (run.hub && summary.virtual_time_s > 0)
     summary.hub = HubUse{.bytes_to_nodes = run.hub->bytes_to_nodes,
                          .bytes_to_hub = run.hub->bytes_to_hub,
-                         .utilisation_to_nodes = run.hub->busy_to_nodes_s / summary.virtual_time_s,
-                         .utilisation_to_hub = run.hub->busy_to_hub_s / summary.virtual_time_s};
+                         .utilisation_to_nodes = std::min(1.0, run.hub->busy_to_nodes_s / summary.virtual_time_s),
+                         .utilisation_to_hub = std::min(1.0, run.hub->busy_to_hub_s / summary.virtual_time_s)};
   summary.last_refusal = run.last_refusal;
   summary.work_largest_deviation = run.largest_deviation;
   summary.task = network.task->summary();

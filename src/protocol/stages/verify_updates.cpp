@@ -158,7 +158,10 @@ std::vector<VerifyUpdates::Copy> VerifyUpdates::draw_by_stake(const RoundState& 
   std::vector<Copy> copies;
   // If there are more copies than miners, all draws are independent, so that a miner has votes in proportion to its
   // stake.
-  const bool draws_again = rule_.maximum_copies() > parts_.population.size();
+  std::uint32_t present = 0;
+  for (MinerIndex miner = 0; miner < parts_.population.size() && present < rule_.maximum_copies(); ++miner)
+    if (parts_.presence.may_work(miner, round.began)) ++present;
+  const bool draws_again = rule_.maximum_copies() > present;
   std::vector<MinerIndex> excluded;
   for (const std::size_t index : open_ranges) {
     const RangeToVerify& range = ranges_[index];
