@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # The manual must be true: its links, its tutorials and its page of commands.
+if(STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the program.
+  return()
+endif()
 add_test(NAME Manual.Pages COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/pages_test.py)
 add_test(NAME Manual.Tutorials COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/tutorials_test.py $<TARGET_FILE:stakemine>)
 # If this fails, run: tools/command_page PROGRAM >docs/commands.md

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # Tests that what earlier releases offered and stored keeps working. tools/add_release adds a release. The test
 # package.outside_program compiles the programs of the releases.
+if(STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the program.
+  return()
+endif()
 if(NOT Python_EXECUTABLE)
   find_package(Python 3.9 COMPONENTS Interpreter QUIET)
 endif()
