@@ -12,8 +12,3 @@ add_library(stakemine::stakemine ALIAS stakemine_library)
 set_target_properties(stakemine_library PROPERTIES EXPORT_NAME stakemine)
 target_link_libraries(stakemine_library INTERFACE stakemine::report)
 install(TARGETS stakemine_library EXPORT stakemine-targets)
-
-# These modules call their own small functions for every message. Position-independent code would not inline them.
-foreach(module IN ITEMS core engine network protocol)
-  target_compile_options(stakemine_${module} PRIVATE -fno-semantic-interposition)
-endforeach()

@@ -3,6 +3,7 @@ include(GoogleTest)
 # Tests call optimised modules, but their own code runs for a moment only. With -Og, it compiles much faster.
 add_library(stakemine_test_options INTERFACE)
 target_compile_options(stakemine_test_options INTERFACE $<$<CONFIG:Release,RelWithDebInfo>:-Og -Wno-maybe-uninitialized>)
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)  # More tests in one unit need too much memory.
 if(CMAKE_UNITY_BUILD)
   # A clean build parses GoogleTest's headers once.
   add_library(stakemine_test_headers OBJECT support/headers.cpp)

@@ -4,4 +4,3 @@ stakemine_module(NAME game
           repair_search.cpp strategy_line.cpp
   DEPENDS core config engine adversary consensus incentive protocol statistics tasks experiment study
   PRIVATE_LIBRARIES fmt::fmt)
-target_compile_options(stakemine_game PRIVATE ${STAKEMINE_COMPILE_QUICKLY})

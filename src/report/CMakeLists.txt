@@ -7,6 +7,8 @@ add_custom_target(stakemine_git_id BYPRODUCTS ${git_id}
   COMMAND ${CMAKE_COMMAND} -DSOURCE=${PROJECT_SOURCE_DIR} -DHEADER=${git_id}
     -P ${PROJECT_SOURCE_DIR}/tools/cmake/WriteGitId.cmake)
 set_source_files_properties(store/manifest.cpp PROPERTIES COMPILE_DEFINITIONS "STAKEMINE_VERSION=\"${PROJECT_VERSION}\"")
+# It writes every cell of the tables.
+set_source_files_properties(store/csv_writer.cpp PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O3>)
 
 stakemine_module(NAME report
   SOURCES
@@ -98,3 +100,4 @@ stakemine_module(NAME report
   PRIVATE_LIBRARIES fmt::fmt)
 target_include_directories(stakemine_report PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)
 add_dependencies(stakemine_report stakemine_git_id)
+set_target_properties(stakemine_report PROPERTIES UNITY_BUILD_BATCH_SIZE 48)  # One unit would need over 1.5 GB.

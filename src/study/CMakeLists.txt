@@ -4,4 +4,3 @@ stakemine_module(NAME study
           limits.cpp study.cpp sweep.cpp sweep_config.cpp candidates.cpp change_judge.cpp limit_search.cpp probes.cpp
           plan.cpp
   DEPENDS core config engine network stake statistics tasks experiment)
-target_compile_options(stakemine_study PRIVATE ${STAKEMINE_COMPILE_QUICKLY})

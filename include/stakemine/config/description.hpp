@@ -163,8 +163,10 @@ class MemberField final : public Field {
     Codec<M>::write(member(object), options(), writer);
   }
   [[nodiscard]] bool present(const void* object) const override { return Codec<M>::present(member(object)); }
-  [[nodiscard]] Value schema(SchemaBuilder& builder) const override { return Codec<M>::schema(options(), builder); }
-  [[nodiscard]] std::string type_text() const override { return Codec<M>::type_text(options()); }
+  [[nodiscard, gnu::cold]] Value schema(SchemaBuilder& builder) const override {
+    return Codec<M>::schema(options(), builder);
+  }
+  [[nodiscard, gnu::cold]] std::string type_text() const override { return Codec<M>::type_text(options()); }
   [[nodiscard]] const ObjectDescription* nested() const override { return Codec<M>::nested(); }
   [[nodiscard]] const FamilyBase* family() const override { return Codec<M>::family(); }
   void read_element(void* object, std::size_t index, const Value& value, Reader& reader) const override {
@@ -204,13 +206,14 @@ class Description final : public ObjectDescription {
   using Rule = void (*)(const T& object, const ReportError& report_error);
 
   /// \param name name of the struct in the schema and the reference page. \param summary one sentence.
-  Description(std::string_view name, std::string_view summary) : ObjectDescription(name, summary) {
+  [[gnu::cold]] Description(std::string_view name, std::string_view summary) : ObjectDescription(name, summary) {
     defaults_ = std::make_shared<const T>();
   }
   Description(Description&&) noexcept = default;
 
   template <class M>
-  Description&& field(std::string_view name, M T::*member, std::string_view text, const FieldOptions& options = {}) && {
+  [[gnu::cold]] Description&& field(std::string_view name, M T::*member, std::string_view text,
+                                    const FieldOptions& options = {}) && {
     add(std::unique_ptr<Field>{new MemberField<M>(name, offset_of(member), text, options)});
     return std::move(*this);
   }

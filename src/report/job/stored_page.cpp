@@ -65,7 +65,7 @@ class FolderPage {
     } else if (holds_plan(folder_) && has("manifest.json")) {
       Manifest manifest = read_manifest(folder_ / "manifest.json");
       manifest.files.clear();
-      write_plan_files(memory, read_plan_report(folder_), text_of(folder_ / "config.json"), manifest);
+      write_plan_files(memory, read_plan_report(folder_), report::text_of(folder_ / "config.json"), manifest);
     } else {
       throw UserError(fmt::format(
           "{}: this study was killed before it wrote its results; repeat its command with --resume", folder_.string()));

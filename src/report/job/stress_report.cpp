@@ -23,7 +23,6 @@ namespace {
 
 using config::JsonTextWriter;
 using stress::kQuantiles;
-using stress::Outcome;
 using stress::StressCell;
 
 constexpr const char* kNotMeasured = "-";
@@ -32,11 +31,11 @@ std::string rounded(double number) {
   return format_count(static_cast<std::uint64_t>(std::llround(number)));
 }
 
-void write_outcomes(JsonTextWriter& json, const std::vector<Outcome>& outcomes) {
+void write_outcomes(JsonTextWriter& json, const std::vector<stress::Outcome>& outcomes) {
   JsonMembers members{json};
   json.key("invariants");
   json.begin_array();
-  for (const Outcome& outcome : outcomes) {
+  for (const stress::Outcome& outcome : outcomes) {
     json.begin_object();
     members.text("name", stress::invariant_name(outcome.invariant));
     members.count("checks", outcome.checks);
@@ -123,8 +122,8 @@ bool StressReport::interrupted() const {
   return std::ranges::any_of(cells, [](const StressCell& cell) { return cell.interrupted; });
 }
 
-std::vector<Outcome> sum_of_outcomes(std::span<const StressCell> cells) {
-  std::vector<Outcome> sums;
+std::vector<stress::Outcome> sum_of_outcomes(std::span<const StressCell> cells) {
+  std::vector<stress::Outcome> sums;
   for (const StressCell& cell : cells) {
     sums.resize(std::max(sums.size(), cell.outcomes.size()));
     for (std::size_t i = 0; i < cell.outcomes.size(); ++i) {
@@ -158,7 +157,7 @@ std::string stress_table_line(const StressCell& cell) {
 
 std::vector<std::string> describe_outcomes(const StressReport& report) {
   std::vector<std::string> lines;
-  for (const Outcome& outcome : sum_of_outcomes(report.cells)) {
+  for (const stress::Outcome& outcome : sum_of_outcomes(report.cells)) {
     if (outcome.checks == 0 && outcome.broken == 0) continue;
     if (outcome.broken == 0) {
       lines.push_back(
@@ -228,7 +227,7 @@ void write_stress_csv(std::ostream& out, const StressReport& report) {
     csv.cell(cell.cpu_s);
     csv.cell(cell.peak_memory_bytes);
     std::uint64_t broken = 0;
-    for (const Outcome& outcome : cell.outcomes) broken += outcome.broken;
+    for (const stress::Outcome& outcome : cell.outcomes) broken += outcome.broken;
     csv.cell(broken);
     csv.end_row();
   }

@@ -1,0 +1,63 @@
+# SPDX-License-Identifier: Apache-2.0
+# Keeps the first build short: the targets form groups with equal options, and each group parses its usual headers once.
+# tests/bench/first_result_bench measures the effect.
+
+# stakemine_compile_group(NAME name TARGETS target… [OPTIONS option…] HEADERS header…)
+# Gives the options to the targets. In a unity build with g++, they also share a precompiled header. g++ silently
+# applies some options of a precompiled header to the source, so a source with options of its own does not use it.
+function(stakemine_compile_group)
+  cmake_parse_arguments(PARSE_ARGV 0 arg "" "NAME" "TARGETS;OPTIONS;HEADERS")
+  set(targets "")
+  foreach(target IN LISTS arg_TARGETS)
+    if(TARGET ${target})
+      list(APPEND targets ${target})
+      target_compile_options(${target} PRIVATE ${arg_OPTIONS})
+    endif()
+  endforeach()
+  if(NOT CMAKE_UNITY_BUILD OR NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    return()
+  endif()
+
+  set(headers stakemine_${arg_NAME}_headers)
+  file(CONFIGURE OUTPUT ${headers}.cpp CONTENT "")
+  add_library(${headers} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/${headers}.cpp)
+  set_target_properties(${headers} PROPERTIES POSITION_INDEPENDENT_CODE ON)
+  target_include_directories(${headers} PRIVATE ${PROJECT_SOURCE_DIR}/include)
+  target_link_libraries(${headers} PRIVATE stakemine::options fmt::fmt)
+  target_compile_options(${headers} PRIVATE ${arg_OPTIONS})
+  target_precompile_headers(${headers} PRIVATE ${arg_HEADERS})
+  foreach(target IN LISTS targets)
+    target_precompile_headers(${target} REUSE_FROM ${headers})
+    set_target_properties(${target} PROPERTIES PCH_WARN_INVALID OFF)
+    get_target_property(sources ${target} SOURCES)
+    get_target_property(folder ${target} SOURCE_DIR)
+    list(TRANSFORM sources PREPEND ${folder}/)
+    foreach(source IN LISTS sources)
+      get_source_file_property(options ${source} TARGET_DIRECTORY ${target} COMPILE_OPTIONS)
+      if(options)
+        set_source_files_properties(${source} TARGET_DIRECTORY ${target} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+      endif()
+    endforeach()
+  endforeach()
+endfunction()
+
+set(usual_headers
+  <algorithm> <cmath> <filesystem> <functional> <map> <numeric> <set> <stop_token> <fmt/core.h>
+  <stakemine/core/archive.hpp> <stakemine/config/description.hpp> <stakemine/config/quantity.hpp>)
+
+# These modules call their own small functions for every message. Position-independent code would not inline them.
+stakemine_compile_group(NAME messaging
+  TARGETS stakemine_core stakemine_engine stakemine_network stakemine_protocol
+  OPTIONS -fno-semantic-interposition
+  HEADERS ${usual_headers})
+
+stakemine_compile_group(NAME computing
+  TARGETS stakemine_config stakemine_learning stakemine_stake stakemine_aggregation stakemine_adversary stakemine_consensus
+          stakemine_incentive stakemine_privacy stakemine_statistics stakemine_tasks stakemine_stress
+  HEADERS ${usual_headers})
+
+# This code leaves the work to the modules above. With -O1, it compiles in 70 % of the time.
+stakemine_compile_group(NAME directing
+  TARGETS stakemine_experiment stakemine_study stakemine_game stakemine_report stakemine_calc stakemine_hub stakemine
+  OPTIONS $<$<CONFIG:Release>:-O1> -fPIC
+  HEADERS ${usual_headers} <fstream> <sstream> <stakemine/experiment/simulate.hpp> <stakemine/study/study.hpp>)
