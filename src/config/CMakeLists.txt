@@ -1,12 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 stakemine_module(NAME config
-  SOURCES changes.cpp codec.cpp csv.cpp csv_parts.cpp description.cpp document.cpp distribution.cpp distribution/constant.cpp distribution/csv_column.cpp distribution/empirical.cpp
-          distribution/explicit.cpp distribution/exponential.cpp distribution/lognormal.cpp distribution/normal.cpp
-          distribution/pareto.cpp distribution/uniform.cpp distribution/zipf.cpp explain.cpp family.cpp input_files.cpp json.cpp json_writer.cpp number_text.cpp quantity.cpp
-          reader.cpp reference.cpp required_text.cpp schema.cpp shipped_configs.cpp units.cpp value.cpp axis.cpp old_names.cpp
-          table/cell_text.cpp table/file_kinds.cpp table/number_styles.cpp table/quantity_column.cpp table/table_format.cpp
-          table/table_layout.cpp table/table_reader.cpp table/table_units.cpp table/text_file.cpp table/written_number.cpp condition.cpp
-          schedule.cpp
+  SOURCES
+    csv.cpp csv_parts.cpp distribution/constant.cpp distribution/empirical.cpp distribution/explicit.cpp
+    distribution/exponential.cpp distribution/lognormal.cpp distribution/normal.cpp distribution/pareto.cpp
+    distribution/uniform.cpp distribution/zipf.cpp json.cpp json_writer.cpp number_text.cpp quantity.cpp
+    table/cell_text.cpp table/number_styles.cpp table/quantity_column.cpp table/table_reader.cpp table/text_file.cpp
+    table/written_number.cpp value.cpp
+  SETUP_SOURCES
+    axis.cpp changes.cpp codec.cpp condition.cpp description.cpp distribution.cpp distribution/csv_column.cpp
+    document.cpp explain.cpp family.cpp input_files.cpp old_names.cpp reader.cpp reference.cpp required_text.cpp
+    schedule.cpp schema.cpp shipped_configs.cpp table/file_kinds.cpp table/table_format.cpp table/table_layout.cpp
+    table/table_units.cpp units.cpp
   DEPENDS core
   PRIVATE_LIBRARIES nlohmann_json::nlohmann_json fmt::fmt ZLIB::ZLIB)
 

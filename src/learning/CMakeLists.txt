@@ -1,45 +1,59 @@
 # SPDX-License-Identifier: Apache-2.0
 stakemine_module(NAME learning
   SOURCES
-    config.cpp
     data/column_doubts.cpp
-    data/column_guesses.cpp
-    data/csv_profile.cpp
-    data/csv_proposal.cpp
     data/csv_rows.cpp
-    data/csv_source.cpp
-    data/data_source.cpp
     data/dataset.cpp
     data/dates.cpp
     data/encode_columns.cpp
-    data/features.cpp
     data/idx_file.cpp
-    data/idx_source.cpp
     data/kept_rows.cpp
     data/libsvm_rows.cpp
-    data/libsvm_source.cpp
     data/line_blocks.cpp
-    data/make_blobs_source.cpp
     data/make_classification.cpp
-    data/make_classification_source.cpp
-    data/make_regression_source.cpp
     data/numpy_random.cpp
     data/row_block.cpp
-    data/test_rows.cpp
-    data/text_classes.cpp
-    data/train_test_split.cpp
     model/classifier_scores.cpp
     model/dense_kernels.cpp
     model/evaluate_rows.cpp
     model/holder_scores.cpp
-    model/initial_parameters.cpp
     model/linear_regression.cpp
     model/linear_svm.cpp
     model/model.cpp
     model/multilayer_perceptron.cpp
-    model/new_rows.cpp
+    model/score_curves.cpp
     model/softmax_regression.cpp
     model/sparse_kernels.cpp
+    training/client_sampling.cpp
+    training/clipping.cpp
+    training/compression.cpp
+    training/compressions.cpp
+    training/distributed_gradient.cpp
+    training/federated_averaging.cpp
+    training/local_descent.cpp
+    training/local_optimizer.cpp
+    training/scaffold.cpp
+  SETUP_SOURCES
+    config.cpp
+    data/column_guesses.cpp
+    data/csv_files_source.cpp
+    data/csv_profile.cpp
+    data/csv_proposal.cpp
+    data/csv_source.cpp
+    data/data_source.cpp
+    data/features.cpp
+    data/idx_source.cpp
+    data/libsvm_source.cpp
+    data/make_blobs_source.cpp
+    data/make_classification_source.cpp
+    data/make_regression_source.cpp
+    data/repeat_preparation.cpp
+    data/test_rows.cpp
+    data/text_classes.cpp
+    data/train_test_split.cpp
+    model/decision_rule.cpp
+    model/initial_parameters.cpp
+    model/new_rows.cpp
     model/trained_model.cpp
     placement/column.cpp
     placement/coordinator_placement.cpp
@@ -50,23 +64,10 @@ stakemine_module(NAME learning
     placement/quantity.cpp
     placement/shares.cpp
     placement/skew.cpp
-    training/client_sampling.cpp
-    training/clipping.cpp
-    training/compression.cpp
-    training/compressions.cpp
-    training/distributed_gradient.cpp
-    training/federated_averaging.cpp
-    training/fragments.cpp
-    training/local_descent.cpp
-    training/local_optimizer.cpp
-    training/participation_rates.cpp
-    training/scaffold.cpp
-    training/training.cpp
-    model/decision_rule.cpp
-    data/repeat_preparation.cpp
     task_codecs.cpp
-    data/csv_files_source.cpp
-    model/score_curves.cpp
+    training/fragments.cpp
+    training/participation_rates.cpp
+    training/training.cpp
   DEPENDS config core
   LIBRARIES fmt::fmt
   PRIVATE_LIBRARIES ZLIB::ZLIB)

@@ -100,4 +100,3 @@ stakemine_module(NAME report
   PRIVATE_LIBRARIES fmt::fmt)
 target_include_directories(stakemine_report PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)
 add_dependencies(stakemine_report stakemine_git_id)
-set_target_properties(stakemine_report PROPERTIES UNITY_BUILD_BATCH_SIZE 48)  # One unit would need over 1.5 GB.

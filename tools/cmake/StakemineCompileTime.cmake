@@ -21,7 +21,7 @@ function(stakemine_compile_group)
   set(headers stakemine_${arg_NAME}_headers)
   file(CONFIGURE OUTPUT ${headers}.cpp CONTENT "")
   add_library(${headers} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/${headers}.cpp)
-  set_target_properties(${headers} PROPERTIES POSITION_INDEPENDENT_CODE ON)
+  set_target_properties(${headers} PROPERTIES POSITION_INDEPENDENT_CODE ON UNITY_BUILD OFF)
   target_include_directories(${headers} PRIVATE ${PROJECT_SOURCE_DIR}/include)
   target_link_libraries(${headers} PRIVATE stakemine::options fmt::fmt)
   target_compile_options(${headers} PRIVATE ${arg_OPTIONS})
@@ -31,6 +31,7 @@ function(stakemine_compile_group)
     set_target_properties(${target} PROPERTIES PCH_WARN_INVALID OFF)
     get_target_property(sources ${target} SOURCES)
     get_target_property(folder ${target} SOURCE_DIR)
+    list(FILTER sources INCLUDE REGEX "[.]cpp$")
     list(TRANSFORM sources PREPEND ${folder}/)
     foreach(source IN LISTS sources)
       get_source_file_property(options ${source} TARGET_DIRECTORY ${target} COMPILE_OPTIONS)
@@ -45,19 +46,20 @@ set(usual_headers
   <algorithm> <cmath> <filesystem> <functional> <map> <numeric> <set> <stop_token> <fmt/core.h>
   <stakemine/core/archive.hpp> <stakemine/config/description.hpp> <stakemine/config/quantity.hpp>)
 
-# These modules call their own small functions for every message. Position-independent code would not inline them.
-stakemine_compile_group(NAME messaging
-  TARGETS stakemine_core stakemine_engine stakemine_network stakemine_protocol
+# These modules do the work. They call their own small functions for every message, and position-independent code would
+# not inline them.
+stakemine_compile_group(NAME working
+  TARGETS stakemine_core stakemine_config stakemine_engine stakemine_network stakemine_learning stakemine_stake
+          stakemine_aggregation stakemine_adversary stakemine_consensus stakemine_incentive stakemine_privacy
+          stakemine_protocol stakemine_statistics stakemine_tasks stakemine_stress
   OPTIONS -fno-semantic-interposition
   HEADERS ${usual_headers})
 
-stakemine_compile_group(NAME computing
-  TARGETS stakemine_config stakemine_learning stakemine_stake stakemine_aggregation stakemine_adversary stakemine_consensus
-          stakemine_incentive stakemine_privacy stakemine_statistics stakemine_tasks stakemine_stress
-  HEADERS ${usual_headers})
-
-# This code leaves the work to the modules above. With -O1, it compiles in 70 % of the time.
+# This code prepares the work and reports on it. With -O1, it compiles in 70 % of the time. -Og would slow runs down,
+# since the linker may take a template such as std::sort from here for all modules.
 stakemine_compile_group(NAME directing
-  TARGETS stakemine_experiment stakemine_study stakemine_game stakemine_report stakemine_calc stakemine_hub stakemine
+  TARGETS stakemine_config_setup stakemine_network_setup stakemine_learning_setup stakemine_experiment stakemine_study
+          stakemine_game stakemine_report stakemine_calc stakemine_hub stakemine
   OPTIONS $<$<CONFIG:Release>:-O1> -fPIC
-  HEADERS ${usual_headers} <fstream> <sstream> <stakemine/experiment/simulate.hpp> <stakemine/study/study.hpp>)
+  HEADERS ${usual_headers} <fstream> <sstream> <fmt/format.h> <stakemine/experiment/simulate.hpp>
+          <stakemine/game/report.hpp> <stakemine/report/answer.hpp>)

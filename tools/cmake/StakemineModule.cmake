@@ -2,10 +2,12 @@
 # Functions that declare a module and its tests. The declared dependencies define the layers: the link tests link each
 # module only with its dependencies, and tests/contract/source_rules_test checks the includes.
 
-# stakemine_module(NAME name SOURCES file… [DEPENDS module…] [LIBRARIES target…] [PRIVATE_LIBRARIES target…])
-# A static library stakemine_<name> (alias stakemine::<name>) of the sources in the calling folder.
+# stakemine_module(NAME name SOURCES file… [SETUP_SOURCES file…] [DEPENDS module…] [LIBRARIES target…]
+#                  [PRIVATE_LIBRARIES target…])
+# A static library stakemine_<name> (alias stakemine::<name>) of the sources in the calling folder. SETUP_SOURCES read
+# options and prepare a run. They are the target stakemine_<name>_setup, which is optimised less (StakemineCompileTime).
 function(stakemine_module)
-  cmake_parse_arguments(PARSE_ARGV 0 arg "" "NAME" "SOURCES;DEPENDS;LIBRARIES;PRIVATE_LIBRARIES")
+  cmake_parse_arguments(PARSE_ARGV 0 arg "" "NAME" "SOURCES;SETUP_SOURCES;DEPENDS;LIBRARIES;PRIVATE_LIBRARIES")
   set(target stakemine_${arg_NAME})
   add_library(${target} STATIC ${arg_SOURCES})
   add_library(stakemine::${arg_NAME} ALIAS ${target})
@@ -15,6 +17,12 @@ function(stakemine_module)
     PRIVATE ${PROJECT_SOURCE_DIR}/src)
   list(TRANSFORM arg_DEPENDS PREPEND stakemine:: OUTPUT_VARIABLE depends)
   target_link_libraries(${target} PUBLIC stakemine::options ${depends} ${arg_LIBRARIES} PRIVATE ${arg_PRIVATE_LIBRARIES})
+  if(arg_SETUP_SOURCES)
+    add_library(${target}_setup OBJECT ${arg_SETUP_SOURCES})
+    target_include_directories(${target}_setup PRIVATE ${PROJECT_SOURCE_DIR}/include ${PROJECT_SOURCE_DIR}/src)
+    target_link_libraries(${target}_setup PRIVATE stakemine::options ${depends} ${arg_LIBRARIES} ${arg_PRIVATE_LIBRARIES})
+    target_sources(${target} PRIVATE $<TARGET_OBJECTS:${target}_setup>)
+  endif()
   install(TARGETS ${target} EXPORT stakemine-targets ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT development)
   set_property(GLOBAL APPEND PROPERTY STAKEMINE_MODULES ${arg_NAME})
 endfunction()

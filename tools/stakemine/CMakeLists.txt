@@ -19,7 +19,6 @@ endif()
 add_library(stakemine_hub STATIC hub/access.cpp hub/http.cpp hub/hub.cpp hub/run_files.cpp hub/server.cpp hub/simulations.cpp hub/table_rows.cpp)
 target_include_directories(stakemine_hub PUBLIC ${PROJECT_SOURCE_DIR}/tools)
 target_link_libraries(stakemine_hub PUBLIC stakemine::report PRIVATE Boost::headers Threads::Threads fmt::fmt)
-set_source_files_properties(hub/server.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 add_executable(stakemine
   main.cpp calc_command.cpp command_parts.cpp diff_command.cpp explain_command.cpp list_command.cpp new_command.cpp report_command.cpp

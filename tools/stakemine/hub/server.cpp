@@ -69,6 +69,8 @@ bool is_ambiguous(const HttpRequest& message) {
   return message.count(http::field::host) != 1 || message.count(http::field::origin) > 1;
 }
 
+}  // namespace
+
 // A client that follows running simulations.
 class Follower : public std::enable_shared_from_this<Follower> {
  public:
@@ -123,15 +125,13 @@ class Follower : public std::enable_shared_from_this<Follower> {
     });
   }
 
-  websocket::stream<beast::tcp_stream> stream_;
+  websocket::stream<beast::tcp_stream, false> stream_;  ///< without compression
   std::shared_ptr<void> place_;
   beast::flat_buffer incoming_;
   std::map<std::string, std::string> waiting_;  ///< the latest message of each topic
   std::string topic_, sent_;                    ///< the message that was sent last
   bool is_open_ = false, is_sending_ = false, awaits_pong_ = false;
 };
-
-}  // namespace
 
 struct Server::State {
   class Connection;
