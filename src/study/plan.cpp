@@ -48,6 +48,28 @@ std::uint64_t plan_trial_number(const config::Value& value, std::uint64_t repeti
   return hash_text(fmt::format("{} {}", config::to_json(value), repetition)) >> 2U | std::uint64_t{1} << 62U;
 }
 
+enum PlanValue : std::uint8_t { kPlanFigure, kPlanOutcome, kPlanLostShare, kPlanValues };
+
+std::vector<std::optional<double>> plan_values(std::optional<double> figure, const experiment::Summary& summary) {
+  std::vector<std::optional<double>> values(kPlanValues);
+  values[kPlanFigure] = figure;
+  values[kPlanOutcome] = static_cast<double>(experiment::judge(summary).outcome);
+  if (summary.faults && summary.work_total > 0)
+    values[kPlanLostShare] = static_cast<double>(summary.faults->lost_shards) / static_cast<double>(summary.work_total);
+  return values;
+}
+
+PlanRun plan_run_of(const TrialRecord& record) {
+  std::vector<std::optional<double>> values = record.values;
+  values.resize(kPlanValues);
+  PlanRun run{
+      .figure = values[kPlanFigure], .failure = record.failure, .lost_share = values[kPlanLostShare].value_or(0)};
+  if (const double code = values[kPlanOutcome].value_or(-1);
+      code >= 0 && code <= static_cast<double>(experiment::Outcome::completed))
+    run.outcome = static_cast<experiment::Outcome>(code);
+  return run;
+}
+
 bool rises_and_falls(std::span<const PlanAttempt> attempts) {
   bool rises = false, falls = false;
   for (std::size_t later = 1; later < attempts.size(); ++later)
@@ -101,8 +123,7 @@ class PlanSearch {
         result_.wanted.push_back(value);
         return false;
       }
-      const TrialRecord& record = *found->second;
-      made.runs.push_back({record.values.empty() ? std::nullopt : record.values.front(), record.failure});
+      made.runs.push_back(plan_run_of(*found->second));
       sum += made.runs.back().figure.value_or(std::numeric_limits<double>::quiet_NaN());
     }
     // The sum of equal figures can be rounded, and their mean then lie on the wrong side of an equal limit.
@@ -157,7 +178,7 @@ class PlanRuns final : public Study {
   [[nodiscard]] std::vector<std::optional<double>> measure(const Trial& /*trial*/,
                                                            const experiment::ExperimentConfig& /*config*/,
                                                            const experiment::RunResult& result) const override {
-    return {subject_.figure(result)};
+    return plan_values(subject_.figure(result), result.summary);
   }
 
   [[nodiscard]] std::uint64_t number_in_plan(std::uint64_t index) const {

@@ -100,6 +100,18 @@ TEST_F(Plan, SaysIfThePreferredEndIsEnough) {
   EXPECT_FALSE(exists(path("p/fails")));
 }
 
+TEST_F(Plan, SaysIfALimitIsMetByLosingTheWork) {
+  const auto answer = [&](const std::string& change, const std::string& out) {
+    const Outcome outcome = run_program(command(least_servers({"--set", change}), out));
+    EXPECT_EQ(outcome.status, 0) << outcome.err;
+    EXPECT_EQ(outcome.out.find("meets, but ") != std::string::npos, out != "whole") << outcome.out;
+    return summary(out)["answer"].get<std::string>();
+  };
+  EXPECT_THAT(answer("/protocol/deadline=15 s", "none"), HasSubstr("But with 1, 2 of 2 runs got no updates."));
+  EXPECT_THAT(answer("/protocol/quorum=0.5", "half"), HasSubstr(", 50 % of the shards had no accepted update."));
+  EXPECT_THAT(answer("/protocol/deadline=200 s", "whole"), testing::Not(HasSubstr("But")));
+}
+
 TEST_F(Plan, NamesTheClosestAttemptIfNothingIsEnough) {
   const json found = search({"--least", "/network/hub/servers=1,4", "--require", "virtual_time_s <= 20 s"}, 1);
   EXPECT_EQ(found["outcome"], "out_of_reach");

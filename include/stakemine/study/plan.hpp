@@ -8,6 +8,7 @@
 
 #include "stakemine/config/condition.hpp"
 #include "stakemine/config/value.hpp"
+#include "stakemine/experiment/judgement.hpp"
 #include "stakemine/study/study.hpp"
 
 #include <cstdint>
@@ -45,6 +46,9 @@ struct PlanConfig {
 struct PlanRun {
   std::optional<double> figure;  ///< absent if the run failed or does not have the figure
   std::string failure;           ///< empty if the run did not fail
+  // The journals of 0.4.0 may lack the next two.
+  experiment::Outcome outcome = experiment::Outcome::completed;
+  double lost_share = 0;  ///< of the assigned shards: those without an accepted update
 };
 
 /// One value of the field, under all seeds.

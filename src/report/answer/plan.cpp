@@ -6,6 +6,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
+#include "report/text/judgement_words.hpp"
 
 #include <algorithm>
 
@@ -31,6 +32,21 @@ std::string result_of_attempt(const PlanReport& report, const PlanAttempt& attem
   if (attempt.mean) return fmt::format("{} gives {}", value, mean_of_attempt(report, attempt));
   if (!attempt.failure().empty()) return fmt::format("with {}, a run failed ({})", value, attempt.failure());
   return fmt::format("with {}, a run has no `{}`", value, report.condition.figure);
+}
+
+// A network can meet a limit because it does not do its work. Returns words such as "the run got no updates", or none.
+std::string defect_of_attempt(const PlanAttempt& attempt) {
+  const std::vector<study::PlanRun>& runs = attempt.runs;
+  const experiment::Outcome worst = std::ranges::min(runs, {}, &study::PlanRun::outcome).outcome;
+  if (worst != experiment::Outcome::learned && worst != experiment::Outcome::completed) {
+    const auto count = std::ranges::count(runs, worst, &study::PlanRun::outcome);
+    return fmt::format("{} {}", runs.size() == 1 ? "the run" : fmt::format("{} of {} runs", count, runs.size()),
+                       outcome_words(worst));
+  }
+  double lost_share = 0;
+  for (const study::PlanRun& run : runs) lost_share += run.lost_share / static_cast<double>(runs.size());
+  if (lost_share <= kLostShareWorthMentioning) return {};
+  return fmt::format("{} of the shards had no accepted update", format_percent(lost_share));
 }
 
 std::string outcome_of_plan(const PlanReport& report) {
@@ -61,6 +77,8 @@ std::string outcome_of_plan(const PlanReport& report) {
 Answer answer_of(const PlanReport& report) {
   const study::PlanResult& result = report.result;
   Answer answer{.text = outcome_of_plan(report), .basis = {}};
+  if (const std::string defect = result.meets ? defect_of_attempt(*result.meets) : ""; !defect.empty())
+    answer.text += fmt::format(" But with {}, {}.", value_of_attempt(result.meets->value), defect);
   if (!result.monotonic)
     answer.text +=
         fmt::format(" The {} both rises and falls in this range, so better values may lie between those tried.",
@@ -80,14 +98,17 @@ std::string plan_table(const PlanReport& report) {
   std::vector<const PlanAttempt*> attempts;
   for (const PlanAttempt& attempt : report.result.attempts) attempts.push_back(&attempt);
   std::ranges::sort(attempts, {}, &PlanAttempt::number);
-  const auto line = [&](const std::string& value, const std::string& mean, const char* verdict) {
+  const auto line = [&](const std::string& value, const std::string& mean, const std::string& verdict) {
     constexpr std::size_t kLeastWidth = 16;
     return fmt::format("{:>{}}  {:>{}}{}\n", value, std::max(kLeastWidth, report.plan.pointer.size()), mean,
                        std::max(kLeastWidth, report.condition.figure.size()), verdict);
   };
   std::string text = line(report.plan.pointer, report.condition.figure, "");
-  for (const PlanAttempt* attempt : attempts)
-    text += line(value_of_attempt(attempt->value), mean_of_attempt(report, *attempt), attempt->meets ? "  meets" : "");
+  for (const PlanAttempt* attempt : attempts) {
+    const std::string defect = defect_of_attempt(*attempt);
+    const std::string verdict = defect.empty() ? "  meets" : "  meets, but " + defect;
+    text += line(value_of_attempt(attempt->value), mean_of_attempt(report, *attempt), attempt->meets ? verdict : "");
+  }
   return text;
 }
 

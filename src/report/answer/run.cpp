@@ -76,11 +76,10 @@ std::string partly_unchanged(const RunResult& result) {
 }
 
 std::string lost_work(const RunResult& result) {
-  constexpr double kWorthMentioning = 0.05;
   const Summary& summary = result.summary;
   if (summary.train_loss || !summary.faults || summary.speed_up.value_or(0) <= 0) return {};
   const auto lost = static_cast<double>(summary.faults->lost_shards);
-  if (lost <= kWorthMentioning * static_cast<double>(summary.work_total)) return {};
+  if (lost <= kLostShareWorthMentioning * static_cast<double>(summary.work_total)) return {};
   return fmt::format("{} had no accepted update and {} not count.", plural(summary.faults->lost_shards, "shard"),
                      lost == 1 ? "does" : "do");
 }

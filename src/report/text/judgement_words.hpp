@@ -9,6 +9,9 @@
 
 namespace stakemine::report {
 
+/// An answer names the shards without an accepted update if their share is larger.
+inline constexpr double kLostShareWorthMentioning = 0.05;
+
 /// The label of the measure, such as "accuracy".
 [[nodiscard]] std::string measure_label(const experiment::Judgement& judgement);
 /// Its value with the interval, such as "96 % ± 2".
