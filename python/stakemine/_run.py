@@ -27,6 +27,7 @@ class Run:
     config      the config with all defaults
     rounds      a DataFrame with the columns of rounds.csv, and the metrics of a TorchModel
     miners      a DataFrame with the columns of miners.csv
+    validators  a DataFrame with the columns of validators.csv; without rows if the network has no validators
     parameters  of the final model; empty if nothing is learned
     buffers     by name, the buffers of a TorchModel that training has changed
     model       a trained copy of the module of a TorchModel; None for other models, and if the run was opened
@@ -34,13 +35,15 @@ class Run:
 
     # Runs that earlier releases pickled have none of these.
     model, buffers, _metrics = None, types.MappingProxyType({}), ""
+    _validators = ""
     _page = None  # a function that returns the text of the page; it is not pickled
 
-    def __init__(self, *, summary, config, rounds, miners, parameters, buffers=None, results=""):
+    def __init__(self, *, summary, config, rounds, miners, parameters, buffers=None, results="", validators=""):
         self.summary = json.loads(summary)
         self.parameters, self.buffers = parameters, buffers or {}
         self._metrics = results if results.startswith("round,") else ""
         self._config, self._rounds, self._miners = config, rounds, miners  # read when they are needed
+        self._validators = validators
 
     @property
     def digest(self):
@@ -79,13 +82,19 @@ class Run:
         frame.index.name = "miner"
         return frame
 
+    @functools.cached_property
+    def validators(self):
+        frame = _read_csv(self._validators or "validator,group,behavior,stake,reward", "validator")
+        return frame.astype({"group": "category", "behavior": "category", "stake": float, "reward": "int64"})
+
     def _repr_html_(self) -> "str | None":
         from ._page import frame
 
         return frame(self._page and self._page())
 
     def __getstate__(self):
-        return {key: value for key, value in self.__dict__.items() if key not in ("config", "rounds", "miners", "_page")}
+        left_out = ("config", "rounds", "miners", "validators", "_page")
+        return {key: value for key, value in self.__dict__.items() if key not in left_out}
 
     def __repr__(self):
         summary = self.summary
@@ -165,7 +174,8 @@ def execute(request, *, out=None, start="fresh", show=None, on_round=None):
     else:
         if made["directory"]:  # has all rounds, however many there are
             made["rounds"] = pathlib.Path(made["directory"], "rounds.csv").read_text()
-        result = Run(**{key: made[key] for key in ("summary", "config", "rounds", "miners", "parameters", "results")})
+        parts = ("summary", "config", "rounds", "miners", "validators", "parameters", "results")
+        result = Run(**{key: made[key] for key in parts})
         result._page = made["page"]
         if working:
             result.parameters, result.buffers = working.split(result.parameters)
@@ -222,6 +232,7 @@ def open(directory):
         config=read("config.json"),
         rounds=read("rounds.csv"),
         miners=read("miners.csv"),
+        validators=read("validators.csv") if (folder / "validators.csv").exists() else "",
         parameters=numpy.array(model.get("parameters", []), dtype=float),
     )
     page = folder.absolute() / "report.html"

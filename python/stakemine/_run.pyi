@@ -24,6 +24,7 @@ class Run:
         parameters: NDArray[numpy.float64],
         buffers: Mapping[str, NDArray[numpy.float64]] | None = None,
         results: str = "",
+        validators: str = "",
     ) -> None: ...
     @property
     def digest(self) -> str: ...
@@ -33,6 +34,8 @@ class Run:
     def rounds(self) -> pandas.DataFrame: ...
     @cached_property
     def miners(self) -> pandas.DataFrame: ...
+    @cached_property
+    def validators(self) -> pandas.DataFrame: ...
 
 def run(
     config: Config,

@@ -45,6 +45,17 @@ class Runs(unittest.TestCase):
             pd.testing.assert_frame_equal(run.rounds, stored.rounds)
             pd.testing.assert_frame_equal(run.miners, stored.miners)
 
+    def test_have_a_table_of_validators(self):
+        with tempfile.TemporaryDirectory() as folder:
+            run = sm.run("validators", rounds=3, out=f"{folder}/run")
+            stored = pd.read_csv(f"{folder}/run/validators.csv", index_col="validator")
+            pd.testing.assert_frame_equal(run.validators, sm.open(f"{folder}/run").validators)
+        self.assertGreater(stored["reward"].sum(), 0)
+        self.assertEqual(run.validators["reward"].to_dict(), stored["reward"].to_dict())
+        pd.testing.assert_frame_equal(pickle.loads(pickle.dumps(run)).validators, run.validators)
+        none = sm.run(BLOBS).validators
+        self.assertEqual((len(none), list(none)), (0, list(stored)))
+
     def test_the_table_of_miners_can_be_edited(self):
         run = sm.run("quickstart", rounds=2)
         run.miners.loc[0, ["stake", "shards"]] = [1.5, 7]
