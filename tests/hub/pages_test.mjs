@@ -148,6 +148,18 @@ await runTests({
     assert.match(await cell('real_time_s'), /s$/);
   },
 
+  async 'a sweep links to its kept runs, and names their folders in the hub'() {
+    writeFileSync(join(folder, 'kept.json'), JSON.stringify({base: config, axes: [{pointer: '/rounds', values: [1, 2]}], repetitions: 1, metrics: ['bytes'], keep_runs: 'first'}));
+    stakemine('sweep', 'kept.json', '--out', join(runs, 'kept'));
+    const page = await open(`file://${runs}/kept/report.html`);
+    const links = 'document.querySelectorAll("a[href^=runs]").length';
+    assert.equal(await page.evaluate(links), 2);
+    await page.goto(link);
+    await page.goto(`${new URL(link).origin}/api/runs/kept/report.html`);
+    await page.waitForFunction('[...document.querySelectorAll("td code")].some((code) => code.textContent.startsWith("runs/cell-1-seed-"))');
+    assert.equal(await page.evaluate(links), 0);
+  },
+
   'whatif replaces no file of the user'() {
     writeFileSync(join(folder, 'notes.html'), 'mine');
     for (const out of ['notes.html', 'nowhere/page.html']) assert.throws(() => stakemine('whatif', config, '--vary', '/rounds=1', '--out', out), {status: 2});

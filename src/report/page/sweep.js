@@ -94,7 +94,10 @@ function commandOf(cell) {
   if (cell >= data.commands.length) return element('span', {}, `see cell ${count(data.cell[cell])} in sweep.csv`);
   const command = element('details', {class: 'inline'}, element('summary', {}, 'command'), element('code', {}, data.commands[cell]));
   if (!data.runs_kept) return command;
-  return element('span', {}, element('a', {href: `runs/cell-${data.cell[cell]}-seed-${data.first_seed}/report.html`}, 'report'), ' ', command);
+  const folder = `runs/cell-${data.cell[cell]}-seed-${data.first_seed}`;
+  // The hub shows this page in a sandbox, from which no other file can be opened.
+  const isInHub = location.protocol.startsWith('http') && window.origin === 'null';
+  return element('span', {}, isInHub ? element('code', {}, folder) : element('a', {href: `${folder}/report.html`}, 'report'), ' ', command);
 }
 
 function cellTable(measure, limit) {
