@@ -177,6 +177,17 @@ TEST(StartFrom, TwentyAndTwentyMoreRoundsEqualForty) {
   }
 }
 
+TEST(StartFrom, AlsoStartsTheModelsOfAComparison) {
+  const ScratchPath folder;
+  const Changes data = hospitals(folder.write("a.csv", patients(1))) + Changes{"/task/data/standardize=true"};
+  const Changes frozen = data + Changes{"/task/training/learning_rate=1e-300", "/rounds=1", "/task/compare=true"};
+  const RunResult run = run_with(frozen + Changes{start_from(run_with(data), folder)});
+  const JoiningFigures all = run.summary.joining.value_or(JoiningReport{}).all;
+  EXPECT_GT(all.together, run_with(frozen).summary.joining.value_or(JoiningReport{}).all.together);
+  EXPECT_EQ(all.alone, all.together);
+  EXPECT_EQ(all.pooled, all.together);
+}
+
 TEST(StartFrom, PreparesOtherRowsAsTheModelDid) {
   const ScratchPath folder;
   const RunResult first =

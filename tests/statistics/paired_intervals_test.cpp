@@ -83,6 +83,16 @@ TEST(PairedIntervals, OfSharesCountOnlyTheRowsThatDiffer) {
   EXPECT_FALSE(paired_share_interval({}, {}));
 }
 
+// The numbers are those of the example of diffpropci.mp in the R package PropCIs.
+TEST(PairedIntervals, OfSharesEqualAPublishedExample) {
+  Numbers first(160, 1);
+  Numbers second(160, 1);
+  for (std::size_t row = 0; row < 60; ++row) (row < 40 ? first : second)[row] = 0;
+  const Interval interval = paired_share_interval(first, second).value_or(Interval{});
+  EXPECT_NEAR(interval.low, -0.21601726, 1e-8);
+  EXPECT_NEAR(interval.high, -0.03089632, 1e-8);
+}
+
 TEST(PairedIntervals, OfRootsLieAroundTheDifferenceOfTheRoots) {
   const Numbers first{8, 9, 10};
   const Numbers second{4, 4, 4};
