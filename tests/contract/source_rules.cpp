@@ -270,6 +270,8 @@ Violations library_violations(const SourceFile& file) {
       refuse("has no place in a family, which knows neither threads nor clocks");
     }
   }
+  if (file.text.find("fmt::join(") != std::string::npos && file.text.find("<fmt/ranges.h>") == std::string::npos)
+    found.push_back(at(file, 1) + "fmt::join needs <fmt/ranges.h> in newer versions of fmt");
   return found;
 }
 

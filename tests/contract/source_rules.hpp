@@ -44,8 +44,8 @@ using Violations = std::vector<std::string>;
 /// Finds includes against the direction of the subfolders of src/report: `store` uses no other one, and no other one
 /// uses `job`. A public header belongs to the subfolder that has a source of its name.
 [[nodiscard]] Violations report_folder_violations(const std::vector<SourceFile>& files);
-/// Finds libraries in the wrong modules (nlohmann/json, Asio, TBB), third-party headers in public headers, and threads
-/// and clocks in families.
+/// Finds libraries in the wrong modules (nlohmann/json, Asio, TBB), third-party headers in public headers, threads and
+/// clocks in families, and a missing header of fmt that only its older versions forgive.
 [[nodiscard]] Violations library_violations(const SourceFile& file);
 
 /// Checks the SPDX line, the length of the file and `#pragma once`, and finds notes of unfinished work, random numbers

@@ -172,6 +172,12 @@ TEST(HabitRule, RequiresTheSpdxLine) {
   EXPECT_THAT(habit_violations({"tools/a", "#!/bin/sh\n"}), ElementsAre("tools/a:2: is not the SPDX line"));
 }
 
+TEST(LibraryRule, RequiresTheHeaderOfJoin) {
+  EXPECT_THAT(library_violations(file("src/core/a.cpp", "#include <fmt/ranges.h>\nfmt::join(a, b);\n")), IsEmpty());
+  EXPECT_THAT(library_violations(file("src/core/a.cpp", "#include <fmt/format.h>\nfmt::join(a, b);\n")),
+              ElementsAre("src/core/a.cpp:1: fmt::join needs <fmt/ranges.h> in newer versions of fmt"));
+}
+
 TEST(HabitRule, LimitsTheLengthOfAFile) {
   std::string body;
   for (int i = 0; i < 499; ++i) body += "\n";
