@@ -47,7 +47,7 @@ class Runs(unittest.TestCase):
 
     def test_have_a_table_of_validators(self):
         with tempfile.TemporaryDirectory() as folder:
-            run = sm.run("validators", rounds=3, out=f"{folder}/run")
+            run = sm.run("validators", out=f"{folder}/run")
             stored = pd.read_csv(f"{folder}/run/validators.csv", index_col="validator")
             pd.testing.assert_frame_equal(run.validators, sm.open(f"{folder}/run").validators)
         self.assertGreater(stored["reward"].sum(), 0)
