@@ -108,7 +108,7 @@ TEST_F(Plan, SaysIfALimitIsMetByLosingTheWork) {
     return summary(out)["answer"].get<std::string>();
   };
   EXPECT_THAT(answer("/protocol/deadline=15 s", "none"), HasSubstr("But with 1, 2 of 2 runs got no updates."));
-  EXPECT_THAT(answer("/protocol/quorum=0.5", "half"), HasSubstr(", 50 % of the shards had no accepted update."));
+  EXPECT_THAT(answer("/protocol/quorum=0.5", "half"), HasSubstr(", 50.0 % of the shards had no accepted update."));
   EXPECT_THAT(answer("/protocol/deadline=200 s", "whole"), testing::Not(HasSubstr("But")));
 }
 
