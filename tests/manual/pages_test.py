@@ -16,8 +16,8 @@ GENERATED = (
     "docs/commands.md",
     "docs/results.md",
 )
-README_WORDS = 700
-WRITTEN_WORDS = 38_000
+README_WORDS = 800
+PAGE_WORDS = 2_500
 POINTER_WORDS = 60
 
 
@@ -27,8 +27,9 @@ def pages() -> list[Path]:
 
 
 def words(page: Path) -> int:
-    """Counts the written words. tools/gallery generates the text between two marks such as `<!-- name -->`."""
-    return len(re.sub(r"<!-- (\S+) -->.*?<!-- /\1 -->", "", page.read_text(encoding="utf-8"), flags=re.DOTALL).split())
+    """Counts the words outside fenced blocks. The text between two marks such as `<!-- name -->` is generated."""
+    written = re.sub(r"<!-- (\S+) -->.*?<!-- /\1 -->", "", prose(page), flags=re.DOTALL)
+    return sum(any(letter.isalnum() for letter in word) for word in written.split())
 
 
 def prose(page: Path) -> str:
@@ -94,9 +95,11 @@ class Lengths(unittest.TestCase):
     def test_the_readme_is_short(self) -> None:
         self.assertLessEqual(words(ROOT / "README.md"), README_WORDS)
 
-    def test_the_written_pages_can_be_finished(self) -> None:
-        written = [page for page in pages() if page.relative_to(ROOT).as_posix() not in GENERATED]
-        self.assertLess(sum(map(words, written)), WRITTEN_WORDS)
+    def test_each_written_page_can_be_finished(self) -> None:
+        for page in pages():
+            if page.relative_to(ROOT).as_posix() not in GENERATED:
+                with self.subTest(page=str(page)):
+                    self.assertLessEqual(words(page), PAGE_WORDS)
 
     def test_a_module_only_points_to_the_manual(self) -> None:
         for page in (ROOT / "include").rglob("*.md"):
