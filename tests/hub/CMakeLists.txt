@@ -3,12 +3,11 @@ stakemine_test(NAME hub_test
   SOURCES hub_test.cpp server_test.cpp
   LIBRARIES stakemine_hub stakemine_test_program Threads::Threads fmt::fmt nlohmann_json::nlohmann_json)
 
-# Uses the pages like a person, with the keyboard and in Chromium.
+# Uses the pages like a person, with the keyboard and in Chromium. ctest finds `node` in the PATH of each run.
 if(NOT STAKEMINE_SANITIZE)
-  find_program(STAKEMINE_NODE node)
-  add_test(NAME HubPages COMMAND ${STAKEMINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/pages_test.mjs $<TARGET_FILE:stakemine>)
-  add_test(NAME SavedFigures COMMAND ${STAKEMINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/figures_test.mjs $<TARGET_FILE:stakemine>)
-  add_test(NAME HubBehindProxy COMMAND ${STAKEMINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/proxy_test.mjs $<TARGET_FILE:stakemine>)
+  add_test(NAME HubPages COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/pages_test.mjs $<TARGET_FILE:stakemine>)
+  add_test(NAME SavedFigures COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/figures_test.mjs $<TARGET_FILE:stakemine>)
+  add_test(NAME HubBehindProxy COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/proxy_test.mjs $<TARGET_FILE:stakemine>)
   set_tests_properties(HubPages HubBehindProxy SavedFigures PROPERTIES TIMEOUT 300)
   # tools/test -C latex -L latex
   add_test(NAME LatexPaper COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/paper_test.sh $<TARGET_FILE:stakemine> paper CONFIGURATIONS latex)

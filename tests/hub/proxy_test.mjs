@@ -38,7 +38,7 @@ await runTests({
     const runs = join(folder, 'runs'), spare = createServer(), hubPort = await listen(spare);
     stakemine('run', config, '--rounds', '3', '--set', '/report/attack_baselines=false', '--out', join(runs, 'usual'));
     const url = `http://hub.localhost:${await startProxy(hubPort)}${kPrefix}/`;
-    await once(spare.close(), 'close');
+    await new Promise((closed) => spare.close(closed));
     const page = await open(await startHub(runs, '--port', hubPort, '--url', url));
     await page.waitForSelector('a[href$="from=usual"]');
     assert.equal(page.url(), url);
@@ -46,7 +46,8 @@ await runTests({
     await page.waitForFunction('document.getElementById("result").dataset.digest');
     await press(page, '#start');
     await page.waitForFunction('document.getElementById("kept").dataset.run');
-    assert.equal(await page.evaluate('fetch(document.getElementById("kept").href).then((answer) => answer.status)'), 200);
+    const status = page.evaluate('fetch(document.getElementById("kept").href).then((answer) => answer.status)');
+    assert.equal(await status, 200);
     assert.deepEqual(outside, []);
   },
 });
