@@ -74,6 +74,7 @@ class Lint(unittest.TestCase):
             "src/a/name.hpp": ("#pragma once\nint WrongName();\n", r"name.hpp:2:.*identifier-naming"),
             "src/a/using.cpp": ("namespace a {\nint b();\n}\nusing a::b;\n", r"using.cpp:4:.*unused-using"),
             "src/report/page/new.js": ("function f() { return kShared == 1; }\n", r"eqeqeq"),
+            "src/report/page/long.js": (f"// {'long ' * 24}\n", r"max-len"),
             "tests/new_test.py": ("import os\n", r"F401"),
             "tools/typed": ("#!/usr/bin/env python3\ndef f(x):\n    return x\n", r"typed:2:.*no-untyped-def"),
             "tools/new": ("#!/bin/sh\necho $1\n", r"SC2086"),

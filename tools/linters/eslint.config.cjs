@@ -20,7 +20,8 @@ function declaredNames(file) {
   }
   const {variables} = eslintScope.analyze(tree, {ecmaVersion: espree.latestEcmaVersion}).globalScope;
   const isWritable = (variable) => ['let', 'var'].includes(variable.defs[0].parent?.kind);
-  return Object.fromEntries(variables.map((variable) => [variable.name, isWritable(variable) ? 'writable' : 'readonly']));
+  return Object.fromEntries(
+    variables.map((variable) => [variable.name, isWritable(variable) ? 'writable' : 'readonly']));
 }
 
 const pageScripts = fs.readdirSync(kPageFolder, {recursive: true}).filter((name) => name.endsWith('.js'));
@@ -29,9 +30,14 @@ const pageNames = Object.assign({}, ...pageScripts.map((name) => declaredNames(`
 module.exports = [
   js.configs.recommended,
   {rules: {'eqeqeq': ['error', 'smart'], 'no-var': 'error', 'no-eval': 'error', 'no-implied-eval': 'error'}},
+  {ignores: [`${kPageFolder}/risks.js`], rules: {'max-len': ['error', {code: 120}]}},
   {ignores: [`${kPageFolder}/**`], languageOptions: {globals: globals.node}},
   // Tests send functions to the browser, where they run in the page.
-  {files: ['tests/**'], languageOptions: {globals: {...globals.browser, ...pageNames, echarts: 'readonly'}}, rules: {'no-redeclare': ['error', {builtinGlobals: false}]}},
+  {
+    files: ['tests/**'],
+    languageOptions: {globals: {...globals.browser, ...pageNames, echarts: 'readonly'}},
+    rules: {'no-redeclare': ['error', {builtinGlobals: false}]},
+  },
   // The scripts of a page are joined, so page_names.cjs checks their names.
   {
     files: [`${kPageFolder}/**/*.js`],

@@ -15,7 +15,8 @@ const kSettings = {
 
 function remarksOn(page, scripts) {
   const lines = scripts.flatMap((name) =>
-    fs.readFileSync(`${kFolder}/${name}`, 'utf8').split('\n').map((text, i) => ({text, place: `${kFolder}/${name}:${i + 1}`})));
+    fs.readFileSync(`${kFolder}/${name}`, 'utf8').split('\n')
+      .map((text, i) => ({text, place: `${kFolder}/${name}:${i + 1}`})));
   return new Linter().verify(lines.map((line) => line.text).join('\n'), kSettings)
     .map((remark) => `${lines[remark.line - 1].place}: in the page "${page}": ${remark.message}`);
 }

@@ -7,7 +7,8 @@ const searched = data.figures[data.figure];
 const writeFigure = writerOf(searched);
 const attemptAt = (value) => attempts.find((one) => one.value === value);
 const meanOf = (attempt) => finite(attempt.mean ?? null);
-const meanText = (attempt) => (meanOf(attempt) !== null ? writeFigure(attempt.mean) : attempt.mean ?? (attempt.failure ? 'a run failed' : 'no such number'));
+const meanText = (attempt) => (meanOf(attempt) !== null ? writeFigure(attempt.mean) :
+  attempt.mean ?? (attempt.failure ? 'a run failed' : 'no such number'));
 
 function addCards() {
   const [meets, fails] = [data.meets, data.fails].map(attemptAt);
@@ -21,22 +22,28 @@ function addCurve(id) {
   const measured = attempts.filter((one) => meanOf(one) !== null);
   if (!measured.length) return;
   const pointOf = (one) => ({x: one.value, y: meanOf(one)});
-  const withRange = (one) => (varies(one.figures) ? {...pointOf(one), low: Math.min(...one.figures), high: Math.max(...one.figures)} : pointOf(one));
+  const withRange = (one) => (varies(one.figures) ?
+    {...pointOf(one), low: Math.min(...one.figures), high: Math.max(...one.figures)} : pointOf(one));
   const series = [
-    {name: 'meets the condition', colour: 'good', symbol: 'rect', line: false, points: measured.filter((one) => one.meets).map(pointOf)},
+    {name: 'meets the condition', colour: 'good', symbol: 'rect', line: false,
+     points: measured.filter((one) => one.meets).map(pointOf)},
     {name: 'mean', colour: 'run', points: attempts.map(withRange)},
-    {name: 'limit', colour: 'bad', dash: 'dashed', symbol: 'none', points: [attempts[0], last(attempts)].map((one) => ({x: one.value, y: data.limit}))},
+    {name: 'limit', colour: 'bad', dash: 'dashed', symbol: 'none',
+     points: [attempts[0], last(attempts)].map((one) => ({x: one.value, y: data.limit}))},
   ];
   const heights = [data.limit, ...measured.map(meanOf)];
   const writeValue = (x) => (x >= 1e6 ? withPrefix(x, '').trim() : significant(x));
   addChart(id, {
     title: capitalised(searched.label), quantity: searched.label,
-    gist: `Each point is the mean of ${plural(data.seeds, 'seed')}. Where they differ, a bar spans the lowest and the highest.`,
+    gist: `Each point is the mean of ${plural(data.seeds, 'seed')}. ` +
+      'Where they differ, a bar spans the lowest and the highest.',
     key: [{name: series[0].name, colour: 'good', symbol: 'rect'}, ...lineKeys(series.slice(1))],
     option: (colours) => pointsOption(colours, {
-      series, xName: data.pointer, writeX: writeValue, writeY: writeFigure, xTitle: (x) => attemptAt(x)?.label ?? writeValue(x),
+      series, xName: data.pointer, writeX: writeValue, writeY: writeFigure,
+      xTitle: (x) => attemptAt(x)?.label ?? writeValue(x),
       writeAxis: searched.unit === 'seconds' ? tickSeconds : writeFigure,
-      logX: attempts[0].value > 0 && isWide(attempts.map((one) => one.value), 10), logY: heights.every((y) => y > 0) && isWide(heights, 30),
+      logX: attempts[0].value > 0 && isWide(attempts.map((one) => one.value), 10),
+      logY: heights.every((y) => y > 0) && isWide(heights, 30),
       ...axisEnds(searched, heights)}),
   });
 }
@@ -50,7 +57,8 @@ function addAttempts() {
 }
 
 const unfinished = data.outcome === 'unfinished';
-fillHead({title: '', kicker: ['plan'], story: unfinished ? ['Repeat the command with --resume to continue the search.'] : [], notice: unfinished});
+fillHead({title: '', kicker: ['plan'],
+  story: unfinished ? ['Repeat the command with --resume to continue the search.'] : [], notice: unfinished});
 addCards();
 addAttempts();
 fillStudyConfig('The complete configuration, with the preferred end of the range');
