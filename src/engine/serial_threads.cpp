@@ -193,13 +193,6 @@ void SerialThreads::sleep() {
   leave();
 }
 
-void SerialThreads::wake_one() {
-  std::vector<Thread*> asleep;
-  for (const auto& thread : threads_)
-    if (thread->state == Thread::State::asleep) asleep.push_back(thread.get());
-  if (!asleep.empty()) asleep[random_.below(asleep.size())]->state = Thread::State::ready;
-}
-
 void SerialThreads::wake_all() {
   for (const auto& thread : threads_)
     if (thread->state == Thread::State::asleep) thread->state = Thread::State::ready;

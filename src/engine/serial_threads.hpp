@@ -51,8 +51,6 @@ class SerialThreads {
   }
   /// Puts the running thread to sleep until it is woken. No other thread runs before it sleeps.
   void sleep();
-  /// Wakes one sleeping thread, if there is one, chosen at random.
-  void wake_one();
   void wake_all();
 
   /// Adds line() to the trace, if there is one.

@@ -54,7 +54,6 @@ class Steps final : public AnySteps {
   void compute_voting_power(const YumaEpoch& epoch);
   void compute_row_totals(const Ratings& ratings, const ForEach& for_each);
   void rate(const Ratings& ratings, std::size_t task);
-  void rank_all();
   void bond(const Ratings& ratings, std::size_t task);
   YumaOutcome settle(std::uint64_t emission);
 
