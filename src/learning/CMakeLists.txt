@@ -54,6 +54,7 @@ stakemine_module(NAME learning
     model/decision_rule.cpp
     model/initial_parameters.cpp
     model/new_rows.cpp
+    model/old_formats.cpp
     model/trained_model.cpp
     placement/column.cpp
     placement/coordinator_placement.cpp

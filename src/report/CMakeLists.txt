@@ -51,6 +51,7 @@ stakemine_module(NAME report
     store/members_io.cpp
     store/metrics.cpp
     store/money_figures.cpp
+    store/old_formats.cpp
     store/output_file.cpp
     store/result_figures.cpp
     store/run_directory.cpp

@@ -7,6 +7,8 @@
 #include "stakemine/core/now_ns.hpp"
 #include "stakemine/core/versions.hpp"
 
+#include "study/old_formats.hpp"
+
 #include <cerrno>
 #include <charconv>
 #include <cstring>
@@ -125,7 +127,7 @@ std::optional<JournalHead> parse_head(const std::filesystem::path& file, std::st
   if (words.failed()) return std::nullopt;
   refuse_newer(StoredFormat::journal, format, file.string());
   const std::string_view identity = words.rest().substr(0, words.rest().rfind(' '));
-  const bool is_intact = format == 1 ? identity == words.rest() : without_checksum(line).has_value();
+  const bool is_intact = has_head_checksum(format) ? without_checksum(line).has_value() : identity == words.rest();
   return is_intact ? std::optional{JournalHead{format, std::string{identity}}} : std::nullopt;
 }
 

@@ -6,6 +6,7 @@
 
 #include "study/candidates.hpp"
 #include "study/change_judge.hpp"
+#include "study/old_formats.hpp"
 #include "study/probes.hpp"
 
 #include <algorithm>
@@ -306,7 +307,7 @@ LimitSearch search_all_sizes(const ScaleStudy& study, Probes& probes) {
       SizeSearch of_size{config, judge, found};
       if (base->outcome != experiment::Outcome::diverged) of_size.run(is_largest);
       found.is_complete = probes.missing() == missing_before;
-      // Studies of earlier releases lack these runs, and are complete without them.
+      // These runs are optional: a stored study is complete without them.
       if (is_largest && found.is_complete) {
         of_size.advise_work_by_speed();
         of_size.advise_shape();
@@ -335,7 +336,7 @@ LimitSearch search_limits(const ScaleStudy& study, Journal& journal, const Study
 }
 
 LimitSearch found_limits(const ScaleStudy& study, std::span<const TrialRecord> records) {
-  if (std::ranges::none_of(records, has_probe_values)) return {};
+  if (!has_limit_search(records)) return {};
   Probes probes{study, records, nullptr};
   return search_all_sizes(study, probes);
 }

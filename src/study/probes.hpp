@@ -23,7 +23,7 @@ struct Probe {
 
 /// The values that a trial stores for the search, behind those of ScaleMeasure.
 void append_probe_values(const experiment::RunResult& result, std::vector<std::optional<double>>& values);
-/// Whether a record has them. Those of 0.1.0 and 0.2.0 do not.
+/// Whether a record has them.
 [[nodiscard]] bool has_probe_values(const TrialRecord& record);
 
 class Probes {

@@ -12,6 +12,7 @@
 #include "support/input_lines.hpp"
 
 #include <functional>
+#include <sstream>
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -169,6 +170,9 @@ TEST_F(UsersTables, NewRowsMayHaveAnotherFormThanTheTrainingRows) {
     feature.column.insert(0, " ");
     if (!feature.text.empty()) feature.text.insert(0, " ");
   }
+  std::ostringstream stored;
+  write_trained_model(stored, trained);
+  trained = read_trained_model(input.write(stored.str()));
   EXPECT_EQ(predict_file(trained, input.write(text), {}).outputs.data, expected);
 }
 

@@ -25,7 +25,7 @@ stakemine_test(NAME judgement_test
   LIBRARIES stakemine_test_program nlohmann_json::nlohmann_json)
 stakemine_test(NAME plan_test
   SOURCES plan_test.cpp
-  LIBRARIES stakemine_test_program nlohmann_json::nlohmann_json)
+  LIBRARIES stakemine::study stakemine_test_program nlohmann_json::nlohmann_json)
 stakemine_test(NAME training_commands_test
   SOURCES training_commands_test.cpp
   LIBRARIES stakemine_test_program nlohmann_json::nlohmann_json)

@@ -63,7 +63,7 @@ struct SizeLimits {
 };
 
 struct LimitSearch {
-  std::vector<SizeLimits> sizes;  ///< the largest first; empty for a study of a release without this search
+  std::vector<SizeLimits> sizes;  ///< the largest first; empty for a stored study without this search
   [[nodiscard]] bool is_complete() const;
 };
 
@@ -76,6 +76,8 @@ LimitSearch search_limits(const ScaleStudy& study, Journal& journal, const Study
                           const SearchObserver& observer = {});
 /// The result of the search as far as the records tell it. Simulates nothing.
 [[nodiscard]] LimitSearch found_limits(const ScaleStudy& study, std::span<const TrialRecord> records);
+/// Whether the records are those of a finished study that consists only of its grid, without limits and search.
+[[nodiscard]] bool is_finished_grid(const ScaleStudy& study, std::span<const TrialRecord> records);
 
 /// Whether a record with this number is a run of the search. These numbers are hashes of size, seed and change.
 [[nodiscard]] constexpr bool is_search_trial(std::uint64_t trial) {

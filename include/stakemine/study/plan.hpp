@@ -46,7 +46,7 @@ struct PlanConfig {
 struct PlanRun {
   std::optional<double> figure;  ///< absent if the run failed or does not have the figure
   std::string failure;           ///< empty if the run did not fail
-  // The journals of 0.4.0 may lack the next two.
+  // The next two keep their defaults if a line of the journal has only the figure.
   experiment::Outcome outcome = experiment::Outcome::completed;
   double lost_share = 0;  ///< of the assigned shards: those without an accepted update
 };

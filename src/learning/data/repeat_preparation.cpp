@@ -46,13 +46,10 @@ void check_same_columns(const std::vector<RawColumn>& columns, const std::vector
       refuse(fmt::format("the model lacks \"{}\"; leave this column out of the data", config::shown_text(name)));
 }
 
-// A model of 0.2.0 may have texts with spaces around them, which the reader removes.
-void match_texts(const std::string& file, const std::vector<RawColumn>& columns, std::vector<Feature>& features) {
+void warn_of_new_texts(const std::string& file, const std::vector<RawColumn>& columns,
+                       const std::vector<Feature>& features) {
   std::set<std::pair<std::string, std::string>> known;
   for (const Feature& feature : features) known.emplace(feature.column, feature.text);
-  for (Feature& feature : features)
-    if (std::string clean = config::clean_text(feature.text); known.emplace(feature.column, clean).second)
-      feature.text = std::move(clean);
   for (const RawColumn& column : columns) {
     const auto is_new = [&](const std::string& text) { return !known.contains({column.name, text}); };
     if (const auto text = std::ranges::find_if(column.texts, is_new); text != column.texts.end())
@@ -104,7 +101,7 @@ void repeat_preparation(Dataset& data, std::vector<RawColumn> columns, const App
   if (!data.is_sparse() && !stored.features.empty()) {
     check_same_columns(columns, stored.features);
     features = stored.features;
-    match_texts(data.name, columns, features);
+    warn_of_new_texts(data.name, columns, features);
     count_filled(data.features, columns, features);
     const bool are_features = std::ranges::equal(columns, features, {}, &RawColumn::name, &Feature::name);
     if (!are_features || std::ranges::any_of(features, [](const Feature& feature) { return feature.filled > 0; }))

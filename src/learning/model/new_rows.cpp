@@ -33,18 +33,6 @@ config::TableReader open_new_rows(const TrainedModel& trained, const NewRows& ro
                               .usual_decimal_comma = usual.decimal_comma}};
 }
 
-// A model of 0.2.0 may have texts with spaces around them, which the reader removes.
-std::vector<Feature> with_clean_texts(std::vector<Feature> features, KnownTexts& known) {
-  for (const Feature& feature : features)
-    if (feature.kind == FieldKind::text) known.emplace(feature.column, feature.text);
-  for (Feature& feature : features) {
-    if (feature.kind != FieldKind::text) continue;
-    std::string clean = config::clean_text(feature.text);
-    if (known.emplace(feature.column, clean).second) feature.text = std::move(clean);
-  }
-  return features;
-}
-
 // Finds the columns of the features, and reports those that are absent. \param[out] named as the model names them.
 CsvColumns columns_of_features(const config::TableReader& table, const std::vector<Feature>& features,
                                std::vector<RawColumn>& named) {
@@ -106,8 +94,10 @@ std::vector<std::string> unusual_values(const std::vector<Feature>& features, co
 
 Predictions predict_rows(const TrainedModel& trained, const NewRows& rows, const BlockRunner& runner) {
   config::TableReader table = open_new_rows(trained, rows);
+  const std::vector<Feature>& features = trained.preparation.features;
   KnownTexts known;
-  const std::vector<Feature> features = with_clean_texts(trained.preparation.features, known);
+  for (const Feature& feature : features)
+    if (feature.kind == FieldKind::text) known.emplace(feature.column, feature.text);
   std::vector<RawColumn> columns;
   CsvLoad load{.columns = columns_of_features(table, features, columns),
                .missing = MissingValues::fill,

@@ -2,13 +2,14 @@
 #include "stakemine/learning/trained_model.hpp"
 
 #include "stakemine/config/cell_text.hpp"
-#include "stakemine/config/csv.hpp"
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/document.hpp"
 #include "stakemine/config/python_name.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/learning/model_start.hpp"
 #include "stakemine/learning/multilayer_perceptron.hpp"
+
+#include "learning/model/old_formats.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -130,6 +131,7 @@ TrainedModel read_stored_model(const std::string& file) {
   config::read_document_file(file, {}, TrainedModel::description(), &trained, reader);
   refuse_newer(StoredFormat::model, trained.format, file);
   reader.throw_if_errors();
+  upgrade(trained);
   const std::vector<Feature>& features = trained.preparation.features;
   if (trained.preparation.divide_by <= 0 ||
       std::ranges::any_of(features, [](const Feature& one) { return one.deviation <= 0; }))
@@ -163,14 +165,11 @@ DecisionRule decision_rule(const TrainedModel& trained, std::optional<double> th
   if (!std::isfinite(*threshold)) throw UserError(fmt::format("{} is not legal; expected a number", *threshold));
   if (trained.model.make()->predicts_probabilities() && (*threshold < 0 || *threshold > 1))
     throw UserError(fmt::format("{} is not a probability; expected a number from 0 to 1", *threshold));
-  // Older files do not name the positive class. Among numbers it is the larger one.
-  double ignored = 0;
-  const bool are_numbers = config::parse_number(classes[0], ignored) && config::parse_number(classes[1], ignored);
-  if (!trained.positive && are_numbers) return {.threshold = threshold, .positive = 1};
-  if (trained.positive != classes[0] && trained.positive != classes[1])
+  const std::optional<std::string> positive = positive_class_of(trained);
+  if (positive != classes[0] && positive != classes[1])
     throw UserError(fmt::format(R"(needs the class that is to be found; set "positive" in model.json to "{}" or "{}")",
                                 classes[0], classes[1]));
-  return {.threshold = threshold, .positive = trained.positive == classes[0] ? 0U : 1U};
+  return {.threshold = threshold, .positive = positive == classes[0] ? 0U : 1U};
 }
 
 }  // namespace stakemine::learning

@@ -22,7 +22,7 @@ struct AttackedRun {
   std::string name;
 };
 
-// The first is the run itself. Baselines of the first two releases may lack the measure, and are then left out.
+// The first is the run itself. Baselines without a value of the measure are left out.
 std::vector<AttackedRun> attacked_runs(const experiment::Summary& summary,
                                        const std::vector<experiment::Baseline>& baselines) {
   std::vector<AttackedRun> runs;

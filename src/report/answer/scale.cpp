@@ -126,7 +126,7 @@ Answer of_largest_size(const ScaleReport& report, const SizeLimits& size) {
   return without_bottleneck(report, size);
 }
 
-// Releases up to 0.2.0 only removed whole limits.
+// A study without a search knows only the gains of removing whole limits.
 Answer without_search(const ScaleReport& report) {
   const std::string basis = "The release that stored this study simulated no advice. Run scale again to get one.";
   if (report.gains.empty() || report.gains.front().factor < study::kLeastGain)

@@ -10,6 +10,8 @@
 #include "stakemine/report/difference.hpp"
 #include "stakemine/report/stored_run.hpp"
 
+#include "report/store/old_formats.hpp"
+
 #include <fmt/core.h>
 
 namespace stakemine::report {
@@ -63,7 +65,7 @@ Stored stored_in(const fs::path& target, const experiment::ExperimentConfig& con
   const StoredRun stored = read_run_directory(target);
   const bool is_complete = !stored.result.summary.interrupted;
   if (const std::string changed = changed_part(stored.manifest.inputs, inputs);
-      is_complete && !changed.empty() && stored.manifest.format > 1)  // Format 1 has no hashes of inputs.
+      is_complete && !changed.empty() && has_input_hashes(stored.manifest))
     throw UserError(
         fmt::format("{}: contains a complete run, but {} has changed since; undo the change, name another --out, or "
                     "start again with --force",

@@ -184,9 +184,8 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   report.seed = study.base().seed;
   report.fits = study::fit_scale(study, records);
   report.search = study::found_limits(study, records);
+  const bool is_only_grid = study::is_finished_grid(study, records);
   std::erase_if(records, [&](const TrialRecord& record) { return record.trial >= study.trial_count(); });
-  // 0.1.0 ran only the grid. A later study with all its trials of the grid has a search.
-  const bool is_only_grid = report.search.sizes.empty() && records.size() == study.grid_trials();
   report.is_complete = is_only_grid || (records.size() == study.trial_count() && report.search.is_complete());
   report.whole = report.is_complete;
   report.gains = study::gains_without_limits(study, records);

@@ -4,8 +4,6 @@
 #include "stakemine/config/changes.hpp"
 #include "stakemine/config/csv.hpp"
 #include "stakemine/config/json.hpp"
-#include "stakemine/core/error.hpp"
-#include "stakemine/experiment/config.hpp"
 #include "stakemine/report/metrics.hpp"
 
 #include <algorithm>
@@ -73,15 +71,6 @@ std::vector<ConfigDifference> config_differences(const std::vector<const Value*>
     differences.push_back({pointer, std::move(found), changes_results(pointer)});
   }
   return differences;
-}
-
-std::string current_config_text(const StoredRun& run) {
-  if (run.manifest.version == begin_manifest({}).version) return run.config_text;
-  try {
-    return experiment::resolved_text(experiment::read_config(run.directory / "config.json"));
-  } catch (const UserError&) {
-    return run.config_text;
-  }
 }
 
 std::optional<double> MetricDifference::relative() const {

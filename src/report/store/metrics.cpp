@@ -7,6 +7,8 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/tables.hpp"
 
+#include "report/store/old_formats.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <limits>
@@ -162,16 +164,12 @@ TrialJudgement judgement_in(const std::vector<std::optional<double>>& values, st
     const double number = values[metrics + place].value_or(0);
     return number >= 0 && number <= static_cast<double>(last) ? static_cast<decltype(last)>(number) : last;
   };
-  TrialJudgement judgement;
-  if (values.size() >= metrics + kValuesOfJudgement) {
-    judgement = {.outcome = code(0, experiment::Outcome::completed),
-                 .measure = code(1, experiment::Measure::rmse),
-                 .value = values[metrics + 2],
-                 .guess_accuracy = values[metrics + 3]};
-  } else if (!values.empty() && std::isnan(values.front().value_or(0))) {
-    judgement.outcome = experiment::Outcome::diverged;
-  }
-  return judgement;
+  if (values.size() < metrics + kValuesOfJudgement)
+    return {.outcome = outcome_from_metrics(values), .value = {}, .guess_accuracy = {}};
+  return {.outcome = code(0, experiment::Outcome::completed),
+          .measure = code(1, experiment::Measure::rmse),
+          .value = values[metrics + 2],
+          .guess_accuracy = values[metrics + 3]};
 }
 
 void check_summary_number(const std::string& path, const std::string& place) {

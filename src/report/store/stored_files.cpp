@@ -8,6 +8,7 @@
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/study_directory.hpp"
 
+#include "report/store/old_formats.hpp"
 #include "report/store/stored_summary.hpp"
 
 #include <algorithm>
@@ -51,10 +52,8 @@ std::vector<std::string> describe_changes(const fs::path& directory) {
     lines.push_back(fmt::format("{}: {}", changed.string(), what));
   };
   const config::Value* const own = document.find(kManifestHash);
-  // Older manifests have no hash and end with the list of files. A text after this list is a hash with a damaged key.
-  const bool has_hash = own != nullptr || (!manifest.files.empty() && document.object().back().value.is_string());
-  if (has_hash && !(own != nullptr && own->is_string() && own->string() == hash_of_manifest(document)))
-    describe(file, "was changed after it was written");
+  const bool is_intact = own != nullptr && own->is_string() && own->string() == hash_of_manifest(document);
+  if (!is_intact && has_own_hash(document, manifest)) describe(file, "was changed after it was written");
   for (const NamedHash& written : manifest.files) {
     if (!is_beside_manifest(written.name)) continue;
     std::error_code ignored;

@@ -10,6 +10,7 @@
 
 #include "report/store/formula_text.hpp"
 #include "report/store/joining_columns.hpp"
+#include "report/store/old_formats.hpp"
 #include "report/store/stored_summary.hpp"
 
 #include <algorithm>
@@ -184,8 +185,7 @@ StoredRun read_run_directory(const fs::path& directory) {
   run.summary = config::parse_json_file(directory / "summary.json");
   run.result.summary = summary_from(run.summary, (directory / "summary.json").string());
   read_rounds(directory / "rounds.csv", run.result);
-  if (run.result.rounds.size() > 1)  // The first two releases did not store it in the summary.
-    run.result.summary.first_train_loss = run.result.rounds.front()["train_loss"];
+  upgrade(run.result);
   read_groups(run.config, run.result.miners);
   read_miners(directory / "miners.csv", run.result.miners);
   read_joining_columns(directory / "miners.csv", run.result);

@@ -7,6 +7,8 @@
 #include "stakemine/core/versions.hpp"
 #include "stakemine/report/result_members.hpp"
 
+#include "report/store/old_formats.hpp"
+
 #include <fstream>
 #include <iterator>
 #include <system_error>
@@ -48,8 +50,7 @@ Manifest manifest_from(const config::Value& document, const std::string& file) {
   MembersReader{document, file}("format", manifest.format);
   refuse_newer(StoredFormat::folder, manifest.format, file);
   manifest = read<Manifest>(document, file);
-  // The first two releases stored neither number.
-  if (manifest.format == 0) manifest.format = manifest.results_version = manifest.version == "0.1.0" ? 1 : 2;
+  upgrade(manifest);
   return manifest;
 }
 

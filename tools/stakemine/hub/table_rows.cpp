@@ -56,10 +56,9 @@ void add_judgement(const config::Value& summary, config::Value& row) {
   if (read.test_rmse) row.set("test_rmse", *read.test_rmse);
   if (read.privacy) row.set("epsilon", read.privacy->epsilon);
   if (judgement.measure == experiment::Measure::time) return;
-  // The first two releases did not store the AUC of each round.
-  const bool lacks_auc =
-      judgement.measure == experiment::Measure::auc && !read.metrics[protocol::MetricId{"test_auc"}.index()];
-  row.set("curve", std::string{column_of(lacks_auc ? experiment::Measure::accuracy : judgement.measure)});
+  const bool has_curve =
+      judgement.measure != experiment::Measure::auc || read.metrics[protocol::MetricId{"test_auc"}.index()];
+  row.set("curve", std::string{column_of(has_curve ? judgement.measure : experiment::Measure::accuracy)});
 }
 
 config::Value column_figures() {

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/store/old_formats.hpp"
+
+#include "stakemine/core/error.hpp"
+#include "stakemine/experiment/config.hpp"
+#include "stakemine/report/difference.hpp"
+
+#include "report/store/stored_summary.hpp"
+
+#include <cmath>
+
+namespace stakemine::report {
+
+// 0.1.0 and 0.2.0 stored neither number.
+void upgrade(Manifest& manifest) {
+  if (manifest.format == 0) manifest.format = manifest.results_version = manifest.version == "0.1.0" ? 1 : 2;
+}
+
+// 0.1.0 and 0.2.0 did not store the first loss in the summary.
+void upgrade(experiment::RunResult& result) {
+  if (result.rounds.size() > 1) result.summary.first_train_loss = result.rounds.front()["train_loss"];
+}
+
+// 0.1.0 and 0.2.0 stored no judgement of a trial.
+experiment::Outcome outcome_from_metrics(const std::vector<std::optional<double>>& values) {
+  const bool has_diverged = !values.empty() && std::isnan(values.front().value_or(0));
+  return has_diverged ? experiment::Outcome::diverged : experiment::Outcome::completed;
+}
+
+bool has_input_hashes(const Manifest& manifest) {
+  return manifest.format > 1;
+}
+
+// Older manifests end with the list of files. A text after this list is a hash with a damaged key.
+bool has_own_hash(const config::Value& document, const Manifest& manifest) {
+  return document.find(kManifestHash) != nullptr ||
+         (!manifest.files.empty() && document.object().back().value.is_string());
+}
+
+std::string current_config_text(const StoredRun& run) {
+  if (run.manifest.version == begin_manifest({}).version) return run.config_text;
+  try {
+    return experiment::resolved_text(experiment::read_config(run.directory / "config.json"));
+  } catch (const UserError&) {
+    return run.config_text;
+  }
+}
+
+}  // namespace stakemine::report

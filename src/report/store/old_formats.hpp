@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+/// What the folders of earlier releases lack. Readers fill it in, and other code asks for a named fact.
+#pragma once
+
+#include "stakemine/experiment/judgement.hpp"
+#include "stakemine/report/stored_run.hpp"
+
+#include <optional>
+#include <vector>
+
+namespace stakemine::report {
+
+void upgrade(Manifest& manifest);
+void upgrade(experiment::RunResult& result);
+/// The outcome of a sweep's trial whose journal has only the values of the metrics.
+[[nodiscard]] experiment::Outcome outcome_from_metrics(const std::vector<std::optional<double>>& values);
+
+[[nodiscard]] bool has_input_hashes(const Manifest& manifest);
+/// Whether manifest.json was written with a hash of itself.
+[[nodiscard]] bool has_own_hash(const config::Value& document, const Manifest& manifest);
+
+}  // namespace stakemine::report

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+/// What the journals of earlier releases lack, as named facts.
+#pragma once
+
+#include "stakemine/study/study.hpp"
+
+#include <cstdint>
+#include <span>
+
+namespace stakemine::study {
+
+/// Whether the first line of a journal in this format ends with a checksum.
+[[nodiscard]] bool has_head_checksum(std::uint64_t format);
+/// Whether the records belong to a scaling study that searches for limits.
+[[nodiscard]] bool has_limit_search(std::span<const TrialRecord> records);
+
+}  // namespace stakemine::study
