@@ -5,7 +5,7 @@
 
 namespace stakemine::engine {
 
-void ActorGroup::on_gathered(const Responses&, Context&) {
+void ActorGroup::answered(const Responses&, Context&) {
   STAKEMINE_ASSERT(false, "a group that sends scatter requests must override on_gathered()");
 }
 

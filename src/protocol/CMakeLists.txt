@@ -11,7 +11,7 @@ stakemine_module(NAME protocol
           miner_clocks.cpp stages/reduce_updates.cpp presence.cpp epoch_updates.cpp
           differential_privacy.cpp stages/protect_aggregate.cpp stages/secure_aggregation.cpp stages/take_majority.cpp
           stages/stop_when.cpp
-          downtime.cpp miner_speeds.cpp
+          downtime.cpp miner_speeds.cpp old_round_members.cpp
           tree_rule.cpp
           matches.cpp overlap_verification.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy)

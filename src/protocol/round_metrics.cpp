@@ -76,13 +76,20 @@ std::optional<double> MetricTotal::mean() const {
 }
 
 void RoundTotals::add(const MetricRow& round) {
-  ++rounds_;
+  ++rounds.count_;
   for (std::size_t i = 0; i < totals_.size(); ++i)
     if (const auto value = round.at(i)) totals_[i].add(*value);
   static const MetricId kAccuracyColumn{"test_accuracy"}, kTimeColumn{"virtual_time_s"}, kBytesColumn{"bytes"};
   const std::optional<double> accuracy = round[kAccuracyColumn];
   if (accuracy && (accuracy_records_.empty() || *accuracy > accuracy_records_.back().accuracy))
     accuracy_records_.push_back({*accuracy, round[kTimeColumn].value_or(0), totals_[kBytesColumn.index()].sum.value()});
+  fill_old_members(*this);
+}
+
+void RoundTotals::serialize(Archive& archive) {
+  archive(rounds.count_, totals_, accuracy_records_);
+  if (totals_.size() != round_metrics().size()) throw UserError("the checkpoint has a different number of totals");
+  fill_old_members(*this);
 }
 
 const AccuracyRecord* RoundTotals::first_with_accuracy(double accuracy) const {

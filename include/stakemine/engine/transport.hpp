@@ -18,7 +18,12 @@ namespace stakemine::engine {
 
 /// All messages of one scatter request, or all of its responses, as arrays indexed by target.
 struct Batch {
-  enum class Way { to_nodes, to_hub };
+  enum class Way {
+    to_nodes,
+    to_hub,
+    outward [[deprecated("use to_nodes")]] = to_nodes,
+    homeward [[deprecated("use to_hub")]] = to_hub,
+  };
 
   Way way = Way::to_nodes;         ///< from `hub` to the nodes, or from the nodes to `hub`
   ActorId hub = 0;                 ///< the actor that sent the request

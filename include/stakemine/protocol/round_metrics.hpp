@@ -14,6 +14,13 @@
 #include <string_view>
 #include <vector>
 
+// Programs have include/compat in their include path; the sources of this project do not.
+#if __has_include("stakemine/protocol/old_round_members.hpp")
+#include "stakemine/protocol/old_round_members.hpp"
+#else
+#include "../../compat/stakemine/protocol/old_round_members.hpp"
+#endif
+
 namespace stakemine::protocol {
 
 /// Says how the values of all rounds are combined into one value for the run.
@@ -119,12 +126,23 @@ struct AccuracyRecord {
 };
 
 /// Totals of all metrics over all rounds, including rounds that the history does not keep.
-class RoundTotals {
+class RoundTotals : public OldRoundTotals {
  public:
+  /// The number of rounds. Write `rounds()`; programs for 0.1.0 read it as a member.
+  class RoundCount {
+   public:
+    [[nodiscard]] std::uint64_t operator()() const { return count_; }
+    operator std::uint64_t() const { return count_; }
+
+   private:
+    friend RoundTotals;
+    std::uint64_t count_ = 0;
+  } rounds;
+
   RoundTotals() : totals_(round_metrics().size()) {}
 
   void add(const MetricRow& round);
-  [[nodiscard]] std::uint64_t rounds() const { return rounds_; }
+  [[nodiscard]] const MetricTotal& operator[](MetricId metric) const { return totals_[metric.index()]; }
   [[nodiscard]] const MetricTotal& operator[](std::string_view name) const { return totals_[MetricId{name}.index()]; }
   /// The value for the run, combined as the metric's `combine` says.
   [[nodiscard]] std::optional<double> combined(std::size_t index) const;
@@ -136,10 +154,9 @@ class RoundTotals {
   /// The first round with at least this test accuracy; null if there is none.
   [[nodiscard]] const AccuracyRecord* first_with_accuracy(double accuracy) const;
 
-  void serialize(Archive& archive) { archive(rounds_, totals_, accuracy_records_); }
+  void serialize(Archive& archive);
 
  private:
-  std::uint64_t rounds_ = 0;
   std::vector<MetricTotal> totals_;
   std::vector<AccuracyRecord> accuracy_records_;  // ascending
 };

@@ -25,6 +25,7 @@ struct RoundRecord {
   MetricRow metrics;                              ///< measured by the stages
   std::string digest;                             ///< of all events, models and balances up to the end of this round
   std::uint64_t first_request = 0, requests = 0;  ///< first tag and number of its requests for updates
+  STAKEMINE_OLD_ROUND_MEMBERS;                    ///< deprecated: copies of the metrics, such as `test_accuracy`
 
   [[nodiscard]] std::optional<double> operator[](std::string_view metric) const { return metrics[metric]; }
   void set(std::string_view metric, double value) { metrics.set(MetricId{metric}, value); }

@@ -58,8 +58,12 @@ class Load {
   /// The number of messages and timers in one round, from which the number of rounds follows.
   [[nodiscard]] std::uint64_t messages_a_round(std::uint32_t actors) const;
   /// Whether the load continues if messages are refused or dropped.
-  [[nodiscard]] virtual bool tolerates_losses() const { return false; }
-  [[nodiscard]] virtual std::uint32_t maximum_actors() const { return 1'000'000; }
+  [[nodiscard]] virtual bool tolerates_losses() const { return bears_losses(); }
+  [[nodiscard]] virtual std::uint32_t maximum_actors() const { return most_actors(); }
+
+  // Deprecated: loads for 0.1.0 override these instead of the two above.
+  [[nodiscard]] virtual bool bears_losses() const { return false; }
+  [[nodiscard]] virtual std::uint32_t most_actors() const { return 1'000'000; }
 
  private:
   [[nodiscard]] virtual std::unique_ptr<LoadRun> do_build(const LoadRequest& request) const = 0;

@@ -34,6 +34,7 @@ RoundSource rounds_of(RoundSpool& spool, protocol::RequestFaults tallies) {
     spool.for_each([&](const RoundRecord& record) {
       RoundRecord noted = record;
       protocol::note(tallies, noted);
+      protocol::fill_old_members(noted);
       see(noted);
     });
   };

@@ -157,6 +157,7 @@ std::string aggregation_text(const aggregation::AggregationConfig& config, aggre
 void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   const ExperimentConfig& config = network.config;
   result.rounds = run.rounds;
+  for (RoundRecord& round : result.rounds) protocol::fill_old_members(round);
   result.totals = run.totals;
   result.miners = miner_table(network.population, run);
   result.validators = validator_rows(network.population, run);

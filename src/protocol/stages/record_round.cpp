@@ -43,6 +43,7 @@ std::optional<Request> RecordRound::begin(RoundState& round, engine::Context& co
   record.digest = digest.text();
   round.finished = round.number;
   history_.add(record);
+  if (!parts_.setup.observers.empty()) fill_old_members(record);
   for (RoundObserver* observer : parts_.setup.observers) observer->round_finished(record);
   return std::nullopt;
 }
