@@ -13,7 +13,7 @@ if(NOT Python_EXECUTABLE)
   return()
 endif()
 
-set(environment PYTHONDONTWRITEBYTECODE=1)
+set(environment PYTHONDONTWRITEBYTECODE=1 CXX=${CMAKE_CXX_COMPILER})
 if(TARGET stakemine_python)
   list(APPEND environment "PYTHONPATH=$<TARGET_FILE_DIR:stakemine_python>/..")
 endif()

@@ -14,6 +14,8 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
+import cpp_names
+
 SCHEMAS = {"config": [], "sweep": ["--sweep"], "stress": ["--stress"]}
 PAGES = ["GET /", "GET /network"]
 
@@ -176,6 +178,7 @@ def write_lists(program: Path, source: Path, release: Path) -> None:
         "routes": answered_routes(program, documented_routes(source)),
         "columns": columns(release / "folders"),
         "headers": headers(source),
+        "cpp": cpp_names.lines_of(cpp_names.offered(source, headers(source))),
         "targets": cmake_targets(program.parents[2]),
         "python": python_names(source),
     }
