@@ -64,3 +64,4 @@
 #include "stakemine/stake/weighting.hpp"
 #include "stakemine/stress/load.hpp"
 #include "stakemine/tasks/task.hpp"
+#include "stakemine/tasks/update_workload.hpp"

@@ -65,7 +65,8 @@ class WithSteps final : public Aggregator {
                                                .senders = prepared.senders,
                                                .round = updates.round,
                                                .runner = updates.runner,
-                                               .diagnostics = updates.diagnostics},
+                                               .diagnostics = updates.diagnostics,
+                                               .parameters = updates.parameters},
                                               memory);
     out.result = std::move(combined.result);
     out.alpha = std::move(combined.alpha);

@@ -21,9 +21,9 @@ struct Screening {
   std::string refusal;  ///< why nothing can be combined; empty if something can
 
   [[nodiscard]] Aggregator::Checked checked(const Updates& updates) const {
-    return {updates.rows,        weights,         live,           rejected,       total_weight,
-            hostile_weight,      updates.senders, updates.round,  updates.random, updates.runner,
-            updates.diagnostics, updates.hostile, updates.ratings};
+    return {updates.rows,    weights,           live,           rejected,       total_weight,        hostile_weight,
+            updates.senders, updates.round,     updates.random, updates.runner, updates.diagnostics, updates.hostile,
+            updates.ratings, updates.parameters};
   }
 };
 

@@ -114,7 +114,7 @@ constexpr StageEntry kStages[] = {
     stage<TakeMajority>(takes_majority),                // keeps the replicated copies on which a majority agrees
     stage<VerifyUpdates>(is_verified),                  // finds wrong updates by audits and copies
     stage<AggregateUpdates>(),                          // applies the rule; streamed updates are computed only now
-    stage<ProtectAggregate>(has_differential_privacy),  // adds noise, and counts the privacy that is lost
+    stage<ProtectAggregate>(has_differential_privacy),  // adds the coordinator's noise; keeps the budget
     stage<RateMiners>(has_ratings),                     // validators rate the updates at the end of an epoch
     stage<CommitAggregate>(has_votes),                  // validators vote on the aggregate
     stage<MeasureContributions>(pays_by_contribution),  // measures what each update was worth

@@ -18,27 +18,33 @@ std::vector<double> unit_rates(const PrivacySetup& setup, std::size_t miners) {
 
 }  // namespace
 
-DifferentialPrivacy::DifferentialPrivacy(const PrivacySetup& setup, Round rounds, const Assigner& assigner,
-                                         const Workload& workload)
+DifferentialPrivacy::DifferentialPrivacy(const PrivacySetup& setup, std::uint64_t seed, Round rounds,
+                                         const Assigner& assigner, Workload& workload)
     : setup_(setup),
       assigner_(assigner),
       workload_(workload),
       participation_(assigner.independent_rates()),
       amounts_(assigner.shards().size()),
-      account_(hides_participants() ? participation_ : unit_rates(setup, amounts_.size()), setup.config.delta,
-               setup.record_steps) {
+      releases_({.seed = seed,
+                 .miners = amounts_.size(),
+                 .protects_single_updates = setup.config.protects_single_updates(),
+                 .are_remembered = workload.remembers_releases(),
+                 .hides_participants = hides_participants()},
+                {hides_participants() ? participation_ : unit_rates(setup, amounts_.size()), setup.config.delta,
+                 setup.record_steps}) {
+  workload.draw_releases_from([this](MinerIndex miner) { return releases_.draws_of(miner); });
   read_weights();
   const std::optional<double> budget = setup.config.budget;
   if (setup.config.noise_multiplier) {
-    account_.set_noise_multiplier(*setup.config.noise_multiplier);
+    releases_.set_noise_multiplier(*setup.config.noise_multiplier);
   } else if (budget) {
-    account_.set_noise_multiplier(account_.required_noise(*budget, static_cast<double>(rounds)));
+    releases_.set_noise_multiplier(releases_.account().required_noise(*budget, static_cast<double>(rounds)));
   }
   if (is_spent())
     throw UserError(
         fmt::format("/privacy/budget: {} does not allow a single round, which costs {:.4g}; expected a "
                     "larger budget or noise_multiplier",
-                    *budget, account_.largest(1).epsilon));
+                    *budget, releases_.epsilon_after_next_round()));
 }
 
 bool DifferentialPrivacy::hides_participants() const {
@@ -51,19 +57,26 @@ void DifferentialPrivacy::read_weights() {
   const double clip = setup_.config.clip.value();
   for (MinerIndex miner = 0; miner < amounts_.size(); ++miner) {
     if (owned[miner].count == 0) continue;
-    amounts_[miner] = assigner_.weight_of(miner, owned[miner]) * clip;
+    const double weight = assigner_.weight_of(miner, owned[miner], workload_.reported_samples(miner));
+    if (!participation_.empty() && weight != assigner_.weight_of(miner, owned[miner]))
+      throw RunError(
+          fmt::format("/task: miner {} has reported {} samples instead of {}, but privacy with independently drawn "
+                      "miners needs all "
+                      "weights in advance; give the task its `samples`, or choose the weighting \"equal\"",
+                      miner, weight, workload_.samples(owned[miner])));
+    amounts_[miner] = weight * clip;
     if (setup_.config.unit == privacy::Unit::record)
       amounts_[miner] /= setup_.record_rate * workload_.samples(owned[miner]);
   }
   largest_amount_ = std::ranges::max(amounts_);
   if (!setup_.config.protects_single_updates()) {
-    account_.set_amounts(amounts_);
+    releases_.set_amounts(amounts_);
     return;
   }
   // Each update has the noise that it needs, so weights do not matter.
   std::vector<double> alike(amounts_.size());
   std::ranges::transform(owned, alike.begin(), [](const ShardRange& own) { return own.count > 0 ? 1.0 : 0.0; });
-  account_.set_amounts(alike);
+  releases_.set_amounts(alike);
 }
 
 double DifferentialPrivacy::largest_term(MinerIndex miner) const {
@@ -82,32 +95,24 @@ std::optional<double> DifferentialPrivacy::expected_weight(Round round) const {
   return expected > 0 ? std::optional{expected} : std::nullopt;
 }
 
-void DifferentialPrivacy::count_round(std::span<const MinerIndex> miners) {
-  ++published_;
-  if (hides_participants()) {
-    account_.count_all();
-  } else {
-    account_.count(miners);
-  }
-}
-
 bool DifferentialPrivacy::is_spent() const {
-  return setup_.config.budget && account_.largest(1).epsilon > *setup_.config.budget;
+  return setup_.config.budget && releases_.epsilon_after_next_round() > *setup_.config.budget;
 }
 
 PrivacyOutcome DifferentialPrivacy::outcome() const {
   const double delta = setup_.config.delta;
-  const privacy::PrivacyAccount::Largest most = account_.largest();
-  PrivacyOutcome outcome{.epsilons = account_.epsilons(),
+  const privacy::PrivacyAccount::Largest most = releases_.account().largest();
+  PrivacyOutcome outcome{.epsilons = releases_.account().epsilons(),
                          .epsilon = most.epsilon,
                          .best_guess = privacy::measure_loss(most.exposure, delta).best_guess,
-                         .noise_multiplier = account_.noise_multiplier(),
+                         .noise_multiplier = releases_.account().noise_multiplier(),
                          .epsilon_at_mean_rate = {}};
   if (const std::optional<double> drawn = assigner_.mean_participation()) {
     const double rate = *drawn * (setup_.config.unit == privacy::Unit::record ? setup_.record_rate : 1);
-    outcome.epsilon_at_mean_rate = privacy::epsilon_of(
-        {rate, account_.noise_multiplier(), static_cast<double>(published_) * static_cast<double>(setup_.record_steps)},
-        delta);
+    outcome.epsilon_at_mean_rate =
+        privacy::epsilon_of({rate, releases_.account().noise_multiplier(),
+                             static_cast<double>(releases_.publications()) * static_cast<double>(setup_.record_steps)},
+                            delta);
   }
   return outcome;
 }

@@ -3,10 +3,11 @@
 /// hides it, and the privacy that has been lost.
 #pragma once
 
-#include "stakemine/privacy/privacy_account.hpp"
 #include "stakemine/protocol/assigner.hpp"
 #include "stakemine/protocol/privacy_setup.hpp"
 #include "stakemine/protocol/workload.hpp"
+
+#include "protocol/releases.hpp"
 
 #include <optional>
 #include <vector>
@@ -17,12 +18,14 @@ namespace stakemine::protocol {
 class DifferentialPrivacy {
  public:
   /// \param assigner, \param workload must outlive this. \throws UserError if the budget does not allow a single round.
-  DifferentialPrivacy(const PrivacySetup& setup, Round rounds, const Assigner& assigner, const Workload& workload);
+  DifferentialPrivacy(const PrivacySetup& setup, std::uint64_t seed, Round rounds, const Assigner& assigner,
+                      Workload& workload);
+  DifferentialPrivacy(const DifferentialPrivacy&) = delete;  // The workload refers to it.
 
-  /// Reads the aggregation weights, which change with stakes. O(n).
+  /// Reads the aggregation weights, which change with stakes and with the samples that miners report. O(n).
   void read_weights();
   /// Standard deviation of the noise that a sum needs.
-  [[nodiscard]] double noise() const { return account_.noise_multiplier() * largest_amount_; }
+  [[nodiscard]] double noise() const { return releases_.account().noise_multiplier() * largest_amount_; }
   /// The largest |w_i u_i| of an honest miner, without noise.
   [[nodiscard]] double largest_term(MinerIndex miner) const;
   /// Σ w_i over all miners, each times the probability that it takes part in this round. Absent unless miners are drawn
@@ -31,14 +34,13 @@ class DifferentialPrivacy {
   /// Whether epsilon counts on outsiders not knowing which miners were drawn.
   [[nodiscard]] bool hides_participants() const;
 
-  /// Counts the round for the units that it concerns. \param miners those whose updates were used.
-  void count_round(std::span<const MinerIndex> miners);
-  [[nodiscard]] double epsilon() const { return account_.largest().epsilon; }
+  [[nodiscard]] Releases& releases() { return releases_; }
+  [[nodiscard]] double epsilon() const { return releases_.account().largest().epsilon; }
   /// Whether another round might exceed the budget.
   [[nodiscard]] bool is_spent() const;
   [[nodiscard]] PrivacyOutcome outcome() const;
   [[nodiscard]] const privacy::PrivacyConfig& config() const { return setup_.config; }
-  void serialize(Archive& archive) { archive(account_, published_); }
+  void serialize(Archive& archive) { archive(releases_); }
 
  private:
   PrivacySetup setup_;
@@ -47,8 +49,7 @@ class DifferentialPrivacy {
   std::vector<double> participation_;  // [miners] probability of each; empty unless miners are drawn independently
   std::vector<double> amounts_;        // [miners] the most that a unit can add to the sum
   double largest_amount_ = 0;
-  privacy::PrivacyAccount account_;
-  std::uint32_t published_ = 0;  // number of counted rounds
+  Releases releases_;
 };
 
 }  // namespace stakemine::protocol

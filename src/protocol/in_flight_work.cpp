@@ -118,6 +118,7 @@ void InFlightWork::take(std::size_t slot, std::uint64_t finished_rounds) {
   arrived.miner = miner(slot);
   arrived.shards = shards(slot);
   arrived.staleness = finished_rounds - slots_[slot].finished_rounds;
+  arrived.reported_samples = parts_.workload.reported_samples(arrived.miner);
   const auto update = updates_.row(slot);
   arrived.update.assign(update.begin(), update.end());
   if (const auto found = true_updates_.find(slot); found != true_updates_.end()) arrived.true_update = found->second;
@@ -136,7 +137,8 @@ void InFlightWork::fill(RoundState& round) {
   for (const Arrived& arrived : arrived_) {
     if (round.plan.size() > 0 && round.plan.miner.back() == arrived.miner) round.one_update_per_miner = false;
     round.updates.set(round.plan.size(), arrived.update);
-    round.plan.add(arrived.miner, arrived.shards, parts_.assigner.weight_of(arrived.miner, arrived.shards));
+    round.plan.add(arrived.miner, arrived.shards,
+                   parts_.assigner.weight_of(arrived.miner, arrived.shards, arrived.reported_samples));
     mean += static_cast<double>(arrived.staleness) / static_cast<double>(arrived_.size());
     most = std::max(most, static_cast<double>(arrived.staleness));
   }

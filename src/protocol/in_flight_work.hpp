@@ -81,6 +81,7 @@ class InFlightWork {
     MinerIndex miner = 0;
     ShardRange shards;
     std::uint64_t staleness = 0;
+    std::optional<double> reported_samples;
     std::vector<double> update;
     std::vector<double> true_update;  // empty unless the miner is an attacker and updates are verified
   };

@@ -4,6 +4,7 @@
 #include "stakemine/engine/actor.hpp"
 #include "stakemine/protocol/apply_attacks.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -26,6 +27,8 @@ RoundAggregator::RoundAggregator(const Setup& setup) : setup_(setup) {
 }
 
 aggregation::Updates RoundAggregator::updates_of(const RoundState& round, const BlockRunner& runner) const {
+  // The buffers of a model follow its parameters, and are no part of an update.
+  const std::span<const double> model = setup_.workload->parameters();
   return {.rows = round.updates.rows(),
           .weights = round.plan.weight,
           .hostile = setup_.hostile,
@@ -33,12 +36,24 @@ aggregation::Updates RoundAggregator::updates_of(const RoundState& round, const 
           .round = round.number,
           .random = KeyedRandom{setup_.seed, Purpose::bucketing, 0, round.number},
           .runner = runner,
-          .ratings = ratings_};
+          .ratings = ratings_,
+          .parameters = model.first(std::min(model.size(), setup_.workload->update_size()))};
+}
+
+void RoundAggregator::weigh_by_report(WorkPlan& plan, std::size_t update) const {
+  if (setup_.aggregation_weight_source != aggregation::WeightSource::samples) return;
+  if (const auto samples = setup_.workload->reported_samples(plan.miner[update])) plan.weight[update] = *samples;
+}
+
+void RoundAggregator::weigh_by_reports(RoundState& round) const {
+  if (!round.updates.is_stored() || round.updates.rows().columns == 0) return;
+  for (std::size_t update = 0; update < round.plan.size(); ++update) weigh_by_report(round.plan, update);
 }
 
 aggregation::Aggregate RoundAggregator::aggregate(RoundState& round, const aggregation::Updates& updates) {
   if (round.combine) return round.combine(round, updates);
-  aggregation::Aggregate aggregate = round.updates.aggregate(*setup_.rule, updates, round.plan, memory_);
+  aggregation::Aggregate aggregate = round.updates.aggregate(
+      *setup_.rule, updates, round.plan, memory_, [&](std::size_t update) { weigh_by_report(round.plan, update); });
   if (aggregate.selected)
     for (const std::size_t update : *aggregate.selected) ++selected_[round.plan.miner[update]];
   return aggregate;

@@ -30,6 +30,7 @@ class RoundAggregator {
     aggregation::WeightSource aggregation_weight_source = aggregation::WeightSource::samples;
     aggregation::HostileWeight hostile;
     const network::TreeNetwork* tree = nullptr;  ///< each of its parents applies the rule; null: only the coordinator
+    const Workload* workload = nullptr;
   };
   explicit RoundAggregator(const Setup& setup);
 
@@ -37,6 +38,9 @@ class RoundAggregator {
   [[nodiscard]] aggregation::Aggregate aggregate(RoundState& round, const aggregation::Updates& updates);
   /// The input of the rule for the round's updates.
   [[nodiscard]] aggregation::Updates updates_of(const RoundState& round, const BlockRunner& runner) const;
+  /// Gives the stored updates the weights that their miners have reported with them, if updates count by samples.
+  /// Streamed updates get them in aggregate().
+  void weigh_by_reports(RoundState& round) const;
   /// Merges the updates of each miner into one.
   void merge_miners(WorkPlan& plan, UpdateStore& updates) const;
 
@@ -59,6 +63,8 @@ class RoundAggregator {
   }
 
  private:
+  void weigh_by_report(WorkPlan& plan, std::size_t update) const;
+
   Setup setup_;
   std::unique_ptr<TreeRule> tree_rule_;  // if there is one, it is the setup's rule
   aggregation::Memory memory_;  // the rule's state between rounds

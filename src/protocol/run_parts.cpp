@@ -78,7 +78,8 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                   .rule = setup.aggregator,
                   .aggregation_weight_source = setup.aggregation_weight_source,
                   .hostile = setup.hostile,
-                  .tree = setup.tree}),
+                  .tree = setup.tree,
+                  .workload = &run_workload}),
       payroll(setup.payroll, own_stakes(population), stake_unit(population.stake)),
       speeds(make_speeds(setup)),
       downtime(make_downtime(setup)),
@@ -92,8 +93,10 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
   if (speeds) setup.work_observers.push_back(&*speeds);
   if (downtime) setup.work_observers.push_back(&*downtime);
   if (setup.protocol.reputation) reputations.emplace(*setup.protocol.reputation, population);
-  if (setup.privacy != nullptr && setup.privacy->config.clip)
-    differential_privacy.emplace(*setup.privacy, setup.rounds, assigner, workload);
+  if (setup.privacy != nullptr && setup.privacy->config.clip) {
+    differential_privacy.emplace(*setup.privacy, setup.seed, setup.rounds, assigner, workload);
+    exchange.make_releases_in(differential_privacy->releases());
+  }
   // A higher rate would reveal more than the accounting says.
   if (differential_privacy && differential_privacy->hides_participants()) assigner.keep_first_rates();
 }

@@ -53,7 +53,8 @@ aggregation::Aggregate TreeRule::combine(const Checked& updates, const Level& le
                                   .round = updates.round,
                                   .random = KeyedRandom{setup_.seed, Purpose::bucketing, parent, updates.round},
                                   .runner = updates.runner,
-                                  .diagnostics = updates.diagnostics});
+                                  .diagnostics = updates.diagnostics,
+                                  .parameters = updates.parameters});
   if (inputs.size() == 1) {
     if (combined.refused()) combined.result = std::move(rows.data);
     combined.refusal.clear();

@@ -100,7 +100,8 @@ std::vector<std::uint64_t> UpdateStore::sum_integers(const WorkPlan& plan, const
 }
 
 aggregation::Aggregate UpdateStore::aggregate(const aggregation::Aggregator& rule, aggregation::Updates updates,
-                                              const WorkPlan& plan, aggregation::Memory& memory) {
+                                              const WorkPlan& plan, aggregation::Memory& memory,
+                                              const std::function<void(std::size_t update)>& on_streamed) {
   if (is_stored()) {
     for (std::size_t update = 0; update < plan.size(); ++update)
       if (is_own(plan.miner[update])) workload_->observe({&plan.shards[update], 1}, updates_.row(update));
@@ -110,6 +111,7 @@ aggregation::Aggregate UpdateStore::aggregate(const aggregation::Aggregator& rul
   STAKEMINE_ASSERT(rule.is_weighted_mean());
   const auto make = [&](std::size_t update, std::span<double> out) {
     read(update, plan, out);
+    if (on_streamed) on_streamed(update);
     workload_->observe({&plan.shards[update], 1}, out);
   };
   return aggregation::streamed_mean(

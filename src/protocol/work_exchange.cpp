@@ -55,6 +55,7 @@ WorkExchange::WorkExchange(const Setup& setup)
       shards_done_(setup.population->size()) {}
 
 void WorkExchange::begin_round(RoundState& round) {
+  if (releases_ != nullptr) releases_->begin_round(round.number);
   round.record.first_request = tag_ + 1;
   observers_ = observers_of(*setup_.observers, round.number);
   round.assignments.began.clear();
@@ -137,13 +138,17 @@ AssignedWork WorkExchange::work_of(const RoundState& round, std::size_t assignme
   const std::optional<Duration> busy = work(assigned, round.number, now);
   if (!busy) return std::nullopt;
   if (!assignments.done.empty()) assignments.done[assignment] = later(now, *busy);
-  for (std::size_t update = assignments.first_update_of(assignment); update < assignments.end_of(assignment); ++update)
+  for (std::size_t update = assignments.first_update_of(assignment); update < assignments.end_of(assignment);
+       ++update) {
+    if (releases_ != nullptr) releases_->make_update(assigned.miner);
     round.updates.compute(update, assigned.miner, round.plan.shards[update]);
+  }
   return busy;
 }
 
 void WorkExchange::on_responses(RoundState& round, const engine::Responses& responses, VirtualTime now) {
   round.updates.complete(round.plan);
+  if (releases_ != nullptr) deliver_releases(round, responses);
   MetricRow& metrics = round.record.metrics;
   metrics.add(kResults, reason_ == Reason::verification ? copies_in(round.assignments, responses) : responses.count);
   metrics.add(kLateMessages, responses.cancelled);
@@ -158,6 +163,12 @@ void WorkExchange::on_responses(RoundState& round, const engine::Responses& resp
                              .plan = round.plan,
                              .assignments = round.assignments,
                              .responses = responses});
+}
+
+void WorkExchange::deliver_releases(const RoundState& round, const engine::Responses& responses) {
+  for (std::size_t assignment = 0; assignment < responses.arrivals.size(); ++assignment)
+    if (responses.arrivals[assignment] != kNever)
+      releases_->deliver_update(round.plan.miner[round.assignments.first_update_of(assignment)]);
 }
 
 // Records how long the miner that responded last computed, and how long its messages took on its own link.

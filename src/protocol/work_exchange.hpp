@@ -13,6 +13,7 @@
 #include "stakemine/protocol/workload.hpp"
 
 #include "protocol/miner_clocks.hpp"
+#include "protocol/releases.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -39,6 +40,8 @@ class WorkExchange {
   };
   /// The setup's parts must outlive this.
   explicit WorkExchange(const Setup& setup);
+  /// From here on, each update is a release of a private run. \param releases must outlive this.
+  void make_releases_in(Releases& releases) { releases_ = &releases; }
 
   /// Why miners get work.
   enum class Reason { round, reassignment, verification };
@@ -73,10 +76,12 @@ class WorkExchange {
  private:
   /// The total work of an assignment, and the share of it that the miner does.
   [[nodiscard]] AssignedWork work_of(const RoundState& round, std::size_t assignment) const;
+  void deliver_releases(const RoundState& round, const engine::Responses& responses);
   void record_last_response(RoundState& round, const engine::Responses& responses) const;
   void record_waiting_time(MetricRow& metrics, const engine::Responses& responses, VirtualTime now) const;
 
   Setup setup_;
+  Releases* releases_ = nullptr;  // null without differential privacy
   std::uint64_t tag_ = 0;
   Round counted_round_ = 0;                      // the last one whose accepted work was counted
   std::vector<std::uint64_t> response_bytes_;    // [assignments] of the current request, or [1] if all are equal

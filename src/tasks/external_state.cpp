@@ -56,7 +56,7 @@ void ExternalState::begin_round(Round round) {
 }
 
 std::vector<double> ExternalState::train(std::uint64_t seed, MinerIndex miner, Round round,
-                                         const std::function<void(const learning::Model&)>& train) const {
+                                         const Train& train_model) const {
   std::vector<double> buffers = buffers_;
   if (own_buffers_.rows > 0) std::ranges::copy(own_buffers_.row(miner), buffers.begin());
   // The initial parameters are drawn with node 0.
@@ -64,11 +64,12 @@ std::vector<double> ExternalState::train(std::uint64_t seed, MinerIndex miner, R
                                  .round = round,
                                  .miner = miner,
                                  .random = KeyedRandom{seed, Purpose::model_initial, miner + 1U, round}};
-  train(*model_->in_context(context));
+  train_model(*model_->in_context(context));
   return buffers;
 }
 
-void ExternalState::receive(MinerIndex miner, protocol::ShardRange shards, std::vector<double> buffers) {
+void ExternalState::receive(MinerIndex miner, protocol::ShardRange shards, std::vector<double>&& buffers) {
+  if (buffers.empty()) return;
   const std::scoped_lock lock{mutex_};
   if (own_buffers_.rows == 0) {
     received_[{miner, shards.first}] = std::move(buffers);
@@ -79,6 +80,7 @@ void ExternalState::receive(MinerIndex miner, protocol::ShardRange shards, std::
 
 void ExternalState::combine(const protocol::AggregatedUpdates& updates) {
   context_.round = updates.round;
+  if (groups_ != nullptr) return average();
   const protocol::WorkPlan& plan = *updates.plan;
   Matrix rows{0, buffers_.size()};
   std::vector<double> weights;
@@ -98,19 +100,20 @@ void ExternalState::combine(const protocol::AggregatedUpdates& updates) {
   take_largest_integers(facts_, rows, buffers_);
 }
 
-void ExternalState::give_own_buffers(std::size_t miners) {
-  if (buffers_.empty()) return;
+void ExternalState::follow(const MinerModels& models) {
+  if (buffers_.empty() || models.as_groups() == nullptr) return;
+  groups_ = models.as_groups();
+  const std::size_t miners = groups_->miners();
   own_buffers_ = Matrix{miners, buffers_.size()};
   for (std::size_t miner = 0; miner < miners; ++miner) std::ranges::copy(buffers_, own_buffers_.row(miner).begin());
 }
 
-void ExternalState::average(const GroupModels& models) {
-  if (buffers_.empty()) return;
-  for (const auto& group : models.groups()) {
+void ExternalState::average() {
+  for (const auto& group : groups_->groups()) {
     const std::vector<double> mean = mean_of(group);
     for (const MinerIndex miner : group) std::ranges::copy(mean, own_buffers_.row(miner).begin());
   }
-  std::ranges::copy(mean_of(models.holders()), buffers_.begin());
+  std::ranges::copy(mean_of(groups_->holders()), buffers_.begin());
 }
 
 std::vector<double> ExternalState::mean_of(std::span<const MinerIndex> miners) const {
@@ -147,12 +150,17 @@ void ExternalState::serialize(Archive& archive) {
   if (own_buffers_.rows > 0) archive.numbers(std::span{own_buffers_.data});
 }
 
-void refuse_private_buffers(const learning::ModelFacts& facts) {
-  if (facts.buffers.empty()) return;
+std::unique_ptr<ModelBuffers> make_buffers(std::shared_ptr<const learning::Model> model,
+                                           const learning::ModelShape& shape, const learning::Dataset& data,
+                                           const std::optional<UpdateProtection>& protection) {
+  const auto* const external = dynamic_cast<const learning::ExternalModel*>(model.get());
+  if (external == nullptr) return std::make_unique<ModelBuffers>(std::move(model));
+  auto state = std::make_unique<ExternalState>(*external, shape, data);
+  if (!protection || state->facts().buffers.empty()) return state;
   throw UserError(
       fmt::format("module: the layer {} keeps statistics of the miners' rows, which \"privacy\" cannot protect; "
                   "replace it with a layer without statistics, such as GroupNorm",
-                  facts.buffers.front().layer));
+                  state->facts().buffers.front().layer));
 }
 
 void separate_buffers(config::Choice<learning::Model>& model, std::span<const double>& parameters) {

@@ -214,6 +214,7 @@ std::unique_ptr<protocol::Workload> LearningTask::build(const TaskRequest& reque
         .positive_class = positive_class_,
         .class_weights = class_weights_,
         .first_parameters = first_parameters_,
+        .gossip = request.gossip,
     });
   } catch (const UserError& error) {  // as above
     throw UserError(fmt::format("{}: /task/model/{}", request.file, error.what()));

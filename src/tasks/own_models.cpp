@@ -1,16 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tasks/own_models.hpp"
 
+#include "stakemine/protocol/work_plan.hpp"
+
+#include <algorithm>
+#include <limits>
+
 namespace stakemine::tasks {
 
-void OwnModels::begin_round(Round round, std::span<const double> shared, std::uint64_t fewest_steps) {
+void OwnModels::begin_round(Round round, const protocol::WorkPlan& plan, std::span<const double> shared) {
   round_ = round;
   if (round == 1) return;
   const learning::ParameterRange exchanged = sharing_.fragment(round - 1, shared.size());
   const auto result = shared.subspan(exchanged.begin, exchanged.size());
   results_[round - 1] = {result.begin(), result.end()};
+  std::uint64_t fewest_steps = std::numeric_limits<std::uint64_t>::max();
+  for (std::size_t i = 0; i < plan.size(); ++i)
+    fewest_steps = std::min(fewest_steps, workload_.steps(plan.miner[i], plan.shards[i]));
   const Round most_later = 1 + sharing_.overlap_steps / fewest_steps;
   std::erase_if(results_, [&](const auto& entry) { return entry.first + most_later < round; });
+}
+
+void OwnModels::train(const Turn& turn, const Train& train_model) {
+  const learning::OwnModel model = of(turn.miner, workload_.steps(turn.miner, turn.shards), turn.shared);
+  train_model(&model);
 }
 
 learning::OwnModel OwnModels::of(MinerIndex miner, std::uint64_t steps, std::span<const double> shared) {

@@ -2,9 +2,7 @@
 /// The parameters that miners keep between rounds, and the results of exchanges that they have yet to take over.
 #pragma once
 
-#include "stakemine/core/archive.hpp"
-#include "stakemine/core/ids.hpp"
-#include "stakemine/learning/fragments.hpp"
+#include "tasks/miner_models.hpp"
 
 #include <cstdint>
 #include <map>
@@ -15,21 +13,25 @@ namespace stakemine::tasks {
 
 /// Memory: a model for each miner, and a fragment for each result that may still be needed. Different threads may ask
 /// for different miners at the same time.
-class OwnModels {
+class OwnModels final : public MinerModels {
  public:
-  OwnModels(const learning::ModelSharing& sharing, std::size_t miners)
-      : sharing_(sharing), parameters_(miners), last_round_(miners) {}
+  /// \param workload gives the miners' numbers of steps; must outlive this.
+  OwnModels(const learning::ModelSharing& sharing, std::size_t miners, const protocol::Workload& workload)
+      : workload_(workload), sharing_(sharing), parameters_(miners), last_round_(miners) {}
 
-  /// Begins a round. \param shared [p] the shared model after the round before. \param fewest_steps of any miner.
-  void begin_round(Round round, std::span<const double> shared, std::uint64_t fewest_steps);
+  [[nodiscard]] bool are_kept() const override { return true; }
+  void begin_round(Round round, const protocol::WorkPlan& plan, std::span<const double> shared) override;
+  void train(const Turn& turn, const Train& train_model) override;
+
+  void serialize(Archive& archive) override { archive(parameters_, last_round_, results_, round_); }
+  void serialize_miner(MinerIndex miner, Archive& archive) override { archive(parameters_[miner], last_round_[miner]); }
+
+ private:
   /// The model with which a miner begins the current round. A miner that missed the round before begins with the shared
   /// one.
   [[nodiscard]] learning::OwnModel of(MinerIndex miner, std::uint64_t steps, std::span<const double> shared);
 
-  void serialize(Archive& archive) { archive(parameters_, last_round_, results_, round_); }
-  void serialize(MinerIndex miner, Archive& archive) { archive(parameters_[miner], last_round_[miner]); }
-
- private:
+  const protocol::Workload& workload_;
   learning::ModelSharing sharing_;
   std::vector<std::vector<double>> parameters_;   // [miners] each from its first round on
   std::vector<Round> last_round_;                 // [miners] the last round in which the miner computed

@@ -45,6 +45,7 @@ struct Updates {
   BlockRunner runner{};                 ///< runs blocks of coordinates or rows; results do not depend on it
   Diagnostics diagnostics = Diagnostics::nothing;
   std::span<const double> ratings{};  ///< by sender: how well validators rate it, ≥ 0; senders beyond its end have 0
+  std::span<const double> parameters{};  ///< of the model that the result will change; empty if there is none
 };
 
 /// Output of a rule.
@@ -120,6 +121,7 @@ class Aggregator {
     Diagnostics diagnostics = Diagnostics::nothing;  ///< as in Updates
     HostileWeight hostile{};                         ///< as in Updates
     std::span<const double> ratings{};               ///< as in Updates
+    std::span<const double> parameters{};            ///< as in Updates
   };
 
  private:

@@ -141,14 +141,21 @@ struct ExperimentConfig {
   [[nodiscard]] std::uint64_t members_of(std::string_view group) const;
 };
 
+/// Who checks that the sections of a config fit together.
+enum class SectionCheck {
+  by_reader,
+  by_caller,  ///< with check_lists(), after it has put in members that are in no family's table
+};
+
 /// Reads, checks and completes a config. \throws UserError with all errors, one line each. A million explicit miners
 /// (100 MB) take about 2 s and 220 MB.
-[[nodiscard]] ExperimentConfig read_config(const std::string& file,
-                                           const std::vector<config::Override>& overrides = {});
+[[nodiscard]] ExperimentConfig read_config(const std::string& file, const std::vector<config::Override>& overrides = {},
+                                           SectionCheck check = SectionCheck::by_reader);
 /// Reads a config from a text. \param name replaces the file name in errors. \param directory base of relative paths.
 [[nodiscard]] ExperimentConfig read_config_text(std::string_view text, const std::string& name,
                                                 const std::string& directory = ".",
-                                                const std::vector<config::Override>& overrides = {});
+                                                const std::vector<config::Override>& overrides = {},
+                                                SectionCheck check = SectionCheck::by_reader);
 /// Reads a config from a parsed document.
 [[nodiscard]] ExperimentConfig read_config_value(const config::Value& document, const std::string& name,
                                                  const std::string& directory);

@@ -35,6 +35,8 @@ class PrivacyAccount {
   /// Counts a round for these miners.
   void count(std::span<const MinerIndex> miners);
   void count_all();
+  /// Counts this many rounds for one miner.
+  void count(MinerIndex miner, std::uint32_t rounds) { rounds_[miner] += rounds; }
 
   /// What was published about the unit that has lost most.
   struct Largest {

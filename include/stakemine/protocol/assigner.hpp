@@ -44,6 +44,11 @@ class Assigner {
 
   /// Aggregation weight of `range` when `miner` computes it.
   [[nodiscard]] double weight_of(MinerIndex miner, ShardRange range) const;
+  /// The same once the update has been computed. \param reported as Workload::reported_samples().
+  [[nodiscard]] double weight_of(MinerIndex miner, ShardRange range, std::optional<double> reported) const {
+    const bool counts = reported && setup_.aggregation_weight_source == aggregation::WeightSource::samples;
+    return counts ? *reported : weight_of(miner, range);
+  }
 
   /// If miners hold the data and only some of them work in a round: the mean share of the miners that do.
   [[nodiscard]] std::optional<double> mean_participation() const;

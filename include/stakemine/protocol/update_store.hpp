@@ -57,9 +57,11 @@ class UpdateStore {
                                                         const AddIntegers& add);
 
   /// Applies the aggregation rule to all updates. If they are streamed, the rule must be the weighted mean. \param
-  /// updates all inputs of the rule except the rows.
+  /// updates all inputs of the rule except the rows. \param on_streamed is called for each streamed update between its
+  /// computation and the use of its weight, which it may change; may be null.
   [[nodiscard]] aggregation::Aggregate aggregate(const aggregation::Aggregator& rule, aggregation::Updates updates,
-                                                 const WorkPlan& plan, aggregation::Memory& memory);
+                                                 const WorkPlan& plan, aggregation::Memory& memory,
+                                                 const std::function<void(std::size_t update)>& on_streamed = {});
 
  private:
   [[nodiscard]] bool is_own(MinerIndex miner) const { return miners_.own().contains(miner); }

@@ -13,6 +13,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -58,6 +59,17 @@ struct ResultTable {
   std::vector<std::string> columns;
   Matrix rows;  ///< [m, columns]
 };
+
+/// The random numbers of one release: the update that a miner makes from its data in a round of a private run.
+struct ReleaseDraws {
+  KeyedRandom batches;  ///< chooses the records
+  KeyedRandom noise;
+
+  /// \param round keys the noise. \param publication keys the batches.
+  [[nodiscard]] static ReleaseDraws of(std::uint64_t seed, MinerIndex miner, Round round, Round publication);
+};
+/// Returns the draws of the miner's release in the current round. Thread-safe.
+using ReleaseSource = std::function<ReleaseDraws(MinerIndex miner)>;
 
 /// Thread safety: const functions may run in parallel, and so may compute() on disjoint shards. apply() must run alone.
 class Workload {
@@ -135,6 +147,14 @@ class Workload {
   virtual void serialize(Archive& archive) = 0;
   /// Empty if the model is the only result.
   [[nodiscard]] virtual ResultTable results() const { return {}; }
+  /// The number of samples that the miner has sent with its latest update. It replaces samples() as the weight of that
+  /// update. Absent if it has sent none.
+  [[nodiscard]] virtual std::optional<double> reported_samples(MinerIndex) const { return std::nullopt; }
+  /// In a run with differential privacy: tells where compute() must take its noise and its batches from.
+  virtual void draw_releases_from(ReleaseSource) {}  // NOLINT(performance-unnecessary-value-param): overrides keep it
+  /// Whether a miner's update contains parts of its earlier releases that its new noise does not hide, as with error
+  /// feedback. An update that was lost then costs privacy, too.
+  [[nodiscard]] virtual bool remembers_releases() const { return false; }
 };
 
 }  // namespace stakemine::protocol

@@ -13,6 +13,7 @@
 #include "stakemine/learning/skew.hpp"
 #include "stakemine/learning/test_rows.hpp"
 #include "stakemine/learning/trained_model.hpp"
+#include "stakemine/network/gossip_groups.hpp"
 #include "stakemine/privacy/config.hpp"
 #include "stakemine/protocol/population.hpp"
 #include "stakemine/protocol/workload.hpp"
@@ -52,6 +53,8 @@ struct TaskRequest {
   std::span<const std::uint64_t> work_weights{};  ///< [miners] by which shards are assigned; needed for several ranks
   bool draws_test_rows = true;                    ///< whether Workload::held_out() may be asked for rows
   bool needs_auc = false;  ///< whether each evaluation measures the AUC of two classes, even if neither is rare
+  std::optional<network::GossipOptions> gossip{};  ///< if miners average their models in groups
+  bool is_audited = false;                         ///< whether verification calls Workload::recompute()
 };
 
 /// Memory that a run needs because of one config field.
@@ -102,6 +105,8 @@ class Task {
   [[nodiscard]] virtual FinalModel final_model(std::span<const double>, const BlockRunner&) const { return {}; }
   /// The rows on which the model is tested. Available after build(); absent without a model or without test rows.
   [[nodiscard]] virtual std::optional<learning::TestRows> test_rows() const { return std::nullopt; }
+  /// Whether the coordinator can compute a miner's update again, to audit it.
+  [[nodiscard]] virtual bool supports_audits() const { return !miners_hold_data(); }
   /// A description for users, in one line.
   [[nodiscard]] virtual std::string summary() const = 0;
   /// Estimates the memory without building the workload. Reads a data file once.

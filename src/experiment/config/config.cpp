@@ -144,14 +144,15 @@ std::vector<config::NamedFile> joined_files(std::vector<config::NamedFile> files
 }
 
 template <class Read>
-ExperimentConfig read_with(const std::string& name, const std::string& directory, const Read& read) {
+ExperimentConfig read_with(const std::string& name, const std::string& directory, const Read& read,
+                           SectionCheck check = SectionCheck::by_reader) {
   ExperimentConfig config;
   config.file = name;
   config::Reader reader{name, directory};
   read(config, reader);
   if (reader.error_count() == 0) {
     complete(config, reader);
-    check_sections(config, reader);
+    if (check == SectionCheck::by_reader) check_sections(config, reader);
   }
   reader.throw_if_errors();
   config.files = std::move(reader.files);
@@ -363,18 +364,20 @@ std::uint64_t ExperimentConfig::members_of(std::string_view group) const {
   return total;
 }
 
-ExperimentConfig read_config(const std::string& file, const std::vector<config::Override>& overrides) {
-  return read_with(file, std::filesystem::path{file}.parent_path(),
-                   [&](ExperimentConfig& config, config::Reader& reader) {
-                     config::read_document_file(file, overrides, ExperimentConfig::description(), &config, reader);
-                   });
+ExperimentConfig read_config(const std::string& file, const std::vector<config::Override>& overrides,
+                             SectionCheck check) {
+  const auto read = [&](ExperimentConfig& config, config::Reader& reader) {
+    config::read_document_file(file, overrides, ExperimentConfig::description(), &config, reader);
+  };
+  return read_with(file, std::filesystem::path{file}.parent_path(), read, check);
 }
 
 ExperimentConfig read_config_text(std::string_view text, const std::string& name, const std::string& directory,
-                                  const std::vector<config::Override>& overrides) {
-  return read_with(name, directory, [&](ExperimentConfig& config, config::Reader& reader) {
+                                  const std::vector<config::Override>& overrides, SectionCheck check) {
+  const auto read = [&](ExperimentConfig& config, config::Reader& reader) {
     config::read_document_text(text, overrides, ExperimentConfig::description(), &config, reader);
-  });
+  };
+  return read_with(name, directory, read, check);
 }
 
 ExperimentConfig read_config_value(const config::Value& document, const std::string& name,

@@ -10,7 +10,6 @@
 #include "stakemine/protocol/link_delay.hpp"
 #include "stakemine/protocol/network_transport.hpp"
 #include "stakemine/protocol/protocol_run.hpp"
-#include "stakemine/tasks/learning_workload.hpp"
 
 #include "experiment/config/check_workload.hpp"
 #include "experiment/config/stop_condition.hpp"
@@ -248,7 +247,9 @@ std::unique_ptr<protocol::Workload> build_workload(const Network& network, const
   const protocol::Population& population = network.population;
   std::vector<double> stakes;
   for (MinerIndex miner = 0; miner < population.size(); ++miner) stakes.push_back(population.stake.tokens(miner));
-  auto workload = network.task->build(
+  const auto* const gossip = network.config.exchange.pattern.options_as<network::GossipOptions>();
+  const auto& verification = network.config.protocol.verification;
+  return network.task->build(
       {.file = network.config.file,
        .seed = network.config.seed,
        .miners = population.size(),
@@ -264,11 +265,9 @@ std::unique_ptr<protocol::Workload> build_workload(const Network& network, const
        .ranks = options.ranks,
        .work_weights = network.allocation_weights(),
        .draws_test_rows = !network.config.validators.empty() || network.reward->measure() != nullptr,
-       .needs_auc = config::figure_of_condition(network.config.stop_when.value_or("")) == "test_auc"});
-  if (const auto* const groups = network.config.exchange.pattern.options_as<network::GossipOptions>())
-    if (auto* const learning = dynamic_cast<tasks::LearningWorkload*>(workload.get()))
-      learning->average_in_groups(*groups);  // other tasks have no models
-  return workload;
+       .needs_auc = config::figure_of_condition(network.config.stop_when.value_or("")) == "test_auc",
+       .gossip = gossip != nullptr ? std::optional{*gossip} : std::nullopt,
+       .is_audited = verification && verification.make()->recomputes()});
 }
 
 void check_run(const Network& network) {

@@ -119,6 +119,7 @@ void CollectUpdates::finish(RoundState& round, engine::Context& context) {
                                : majority_copies(plan, {round, parts_.population, plan, updates}, replication.copies));
     parts_.aggregator.merge_miners(plan, updates);
   };
+  parts_.aggregator.weigh_by_reports(round);
   parts_.aggregator.apply_attacks(round, 0, runner_of(context),
                                   round.one_update_per_miner ? RoundAggregator::Select{} : select);
   if (!takes_first) return;  // TakeMajority chooses among the copies.

@@ -31,7 +31,7 @@ std::optional<Request> ProtectAggregate::begin(RoundState& round, engine::Contex
     } else if (!round.aggregate.result.empty() && parts_.aggregator.rule().is_weighted_mean()) {
       if (const auto expected = privacy_.expected_weight(round.number)) hide_participants(round, *expected);
     }
-    privacy_.count_round(round.plan.miner);
+    privacy_.releases().end_publication();
   }
   round.record.metrics.set(kEpsilon, privacy_.epsilon());
   round.ends_run = privacy_.is_spent();
@@ -44,6 +44,7 @@ void ProtectAggregate::hide_participants(RoundState& round, double expected_weig
 }
 
 void ProtectAggregate::add_noise(RoundState& round) const {
+  KeyedRandom random = privacy_.releases().make_sum(round.plan.miner).of_coordinator();
   std::vector<double>& result = round.aggregate.result;
   const auto expected = privacy_.expected_weight(round.number);
   if (result.empty()) {
@@ -56,7 +57,6 @@ void ProtectAggregate::add_noise(RoundState& round) const {
     hide_participants(round, *expected);
   }
   const double deviation = privacy_.noise() / expected.value_or(weight_of_aggregate(round));
-  KeyedRandom random{parts_.setup.seed, Purpose::privacy_noise, 0, round.number};
   for (double& number : result) number += deviation * random.normal();
 }
 

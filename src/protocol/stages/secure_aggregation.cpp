@@ -32,7 +32,6 @@ std::optional<Duration> busy_time(network::Availability* availability, MinerInde
 
 std::optional<Request> SecureAggregation::begin(RoundState& round, engine::Context& context) {
   parts_.exchange.begin_round(round);
-  if (parts_.differential_privacy) parts_.differential_privacy->read_weights();
   phase_ = 0;
   asked_ = round.plan.miner;
   answered_.assign(asked_.size(), 0);
@@ -169,6 +168,7 @@ std::optional<Request> SecureAggregation::finish(RoundState& round, engine::Cont
   round.accepted_work.assign(parts_.population.size(), 0);
   for (std::size_t update = 0; update < round.plan.size(); ++update)
     round.accepted_work[round.plan.miner[update]] += round.plan.shards[update].count;
+  parts_.aggregator.weigh_by_reports(round);
   parts_.aggregator.apply_attacks(round, 0, runner_of(context), {});
   parts_.workload.accept(round.plan);
   round.record.metrics.set(kLostShards, parts_.lost_shards(round.plan));
@@ -179,7 +179,10 @@ std::optional<Request> SecureAggregation::finish(RoundState& round, engine::Cont
 }
 
 aggregation::Aggregate SecureAggregation::sum_updates(RoundState& round, const aggregation::Updates& updates) const {
-  const DifferentialPrivacy& privacy = parts_.differential_privacy.value();
+  DifferentialPrivacy& privacy = parts_.differential_privacy.value();
+  privacy.read_weights();
+  std::optional<Releases::SumNoise> shares;  // absent if the coordinator adds the noise later
+  if (privacy.config().noise_by == privacy::NoiseBy::miners) shares = privacy.releases().make_sum(round.plan.miner);
   const std::size_t count = round.plan.size(), columns = parts_.workload.update_size();
   aggregation::Aggregate mean;
   const double weight = tree_sum(round.plan.weight);
@@ -187,22 +190,19 @@ aggregation::Aggregate SecureAggregation::sum_updates(RoundState& round, const a
     mean.refusal = "the total weight of the updates is 0";
     return mean;
   }
-  const bool miners_add_noise = privacy.config().noise_by == privacy::NoiseBy::miners;
-  const double noise = miners_add_noise ? privacy.noise() / std::sqrt(static_cast<double>(plan_.noise_shares)) : 0;
+  const double noise = shares ? privacy.noise() / std::sqrt(static_cast<double>(plan_.noise_shares)) : 0;
   constexpr double kMostDeviations = 12;
   double largest = kMostDeviations * noise * std::sqrt(static_cast<double>(count));
   for (const MinerIndex miner : round.plan.miner) largest += privacy.largest_term(miner);
-  constexpr unsigned kBitsPerByte = 8;
-  const privacy::FixedPoint numbers{
-      largest, count, static_cast<unsigned>(kBitsPerByte * parts_.workload.update_message_bytes() / columns)};
+  const bool is_wide = parts_.workload.update_message_bytes() / columns >= sizeof(std::uint64_t);
+  const privacy::FixedPoint numbers{largest, count, is_wide ? 64U : 32U};
 
   const auto add = [&](std::size_t update, std::span<const double> values, std::span<std::uint64_t> sum) {
     const MinerIndex miner = round.plan.miner[update];
-    KeyedRandom random{parts_.setup.seed, Purpose::privacy_noise, miner + 1U, round.number};
-    const double own_noise = parts_.population.behavior(miner).is_honest() ? noise : 0;
+    std::optional<KeyedRandom> random;
+    if (noise > 0 && parts_.population.behavior(miner).is_honest()) random = shares->of_miner(miner);
     for (std::size_t i = 0; i < columns; ++i)
-      sum[i] +=
-          numbers.encode(round.plan.weight[update] * values[i] + (own_noise > 0 ? own_noise * random.normal() : 0));
+      sum[i] += numbers.encode(round.plan.weight[update] * values[i] + (random ? noise * random->normal() : 0));
   };
   for (const std::uint64_t sum : round.updates.sum_integers(round.plan, updates.runner, add))
     mean.result.push_back(numbers.decode(sum) / weight);

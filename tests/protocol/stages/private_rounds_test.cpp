@@ -50,6 +50,7 @@ class PrivateRounds : public testing::Test {
     run.run(aggregation, round_);
     StageRun{}.run(aggregate, round_);
     aggregation.report(round_, outcome_);
+    ++round_.finished;
   }
   // The sum that real masks reveal, divided by the weight of the updates in it.
   std::vector<double> masked_mean(const std::vector<std::uint8_t>& answered) const {

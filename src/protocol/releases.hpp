@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The one place that makes the releases of a private run. A release is anything with noise that leaves the party that
+/// holds the data: a miner's update, or the sum of a round. Only this class hands out noise, each key of which it uses
+/// once, and only this class charges the account. What a stage does with a release afterwards changes nothing.
+///
+///     protection        a release is made              and charged
+///     of each update    when a miner computes          when it arrives, with all lost ones that it depends on
+///     of the sum        when the noise is added to it  at once
+#pragma once
+
+#include "stakemine/core/archive.hpp"
+#include "stakemine/privacy/privacy_account.hpp"
+#include "stakemine/protocol/workload.hpp"
+
+#include <cstdint>
+#include <span>
+#include <vector>
+
+namespace stakemine::protocol {
+
+class Releases {
+ public:
+  struct Setup {
+    std::uint64_t seed = 0;
+    std::size_t miners = 0;
+    bool protects_single_updates = true;  ///< false: only sums have enough noise
+    bool are_remembered = false;          ///< as Workload::remembers_releases()
+    bool hides_participants = false;      ///< a sum costs every miner, at the rate at which it is drawn
+  };
+  /// The noise of a sum that has been charged.
+  struct SumNoise {
+    [[nodiscard]] KeyedRandom of_coordinator() const;
+    /// The miner's share, if the miners add the noise together.
+    [[nodiscard]] KeyedRandom of_miner(MinerIndex miner) const { return releases_->draws_of(miner).noise; }
+
+   private:
+    friend Releases;
+    explicit SumNoise(const Releases& releases) : releases_(&releases) {}
+    const Releases* releases_;
+  };
+
+  Releases(const Setup& setup, privacy::PrivacyAccount account);
+
+  // The miners' side, called in parallel for different miners.
+  /// The miner computes an update, at most once in a round. Every rank calls it, whichever computes the numbers.
+  void make_update(MinerIndex miner);
+  /// The draws of the update that the miner has made in this round.
+  [[nodiscard]] ReleaseDraws draws_of(MinerIndex miner) const;
+
+  // The coordinator's side, called on its thread.
+  /// \param round larger than all earlier ones.
+  void begin_round(Round round);
+  /// The update that the miner has made in this round has arrived, so that it can be read.
+  void deliver_update(MinerIndex miner);
+  /// Charges the sum of these miners' updates, at most once in a round.
+  [[nodiscard]] SumNoise make_sum(std::span<const MinerIndex> miners);
+  /// Ends a round that was not given up. Records are drawn anew afterwards.
+  void end_publication() { ++publications_; }
+  [[nodiscard]] std::uint32_t publications() const { return publications_; }
+
+  [[nodiscard]] const privacy::PrivacyAccount& account() const { return account_; }
+  /// The largest epsilon after one more round, if all its updates arrive.
+  [[nodiscard]] double epsilon_after_next_round() const;
+  void set_amounts(std::span<const double> amounts) { account_.set_amounts(amounts); }
+  void set_noise_multiplier(double multiplier) { account_.set_noise_multiplier(multiplier); }
+  void serialize(Archive& archive);
+
+ private:
+  Setup setup_;
+  privacy::PrivacyAccount account_;
+  std::vector<Round> made_in_;            // [miners] the round of the latest update
+  std::vector<std::uint32_t> uncharged_;  // [miners] releases that the next update will reveal; empty if none can
+  Round round_ = 0, summed_in_ = 0;
+  std::uint32_t publications_ = 0;
+};
+
+}  // namespace stakemine::protocol
