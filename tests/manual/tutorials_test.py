@@ -90,7 +90,7 @@ def main() -> int:
     parser.add_argument("--update", action="store_true", help="rewrite the printed blocks of the pages")
     arguments = parser.parse_args()
     status = 0
-    for path in (DOCS / "tutorial-network.md", DOCS / "tutorial-data.md"):
+    for path in (DOCS / "tutorial-network.md", DOCS / "tutorial-data.md", DOCS / "privacy.md"):
         page = path.read_text(encoding="utf-8")
         if "```sh\n" not in page or "```text\n" not in page:
             sys.exit(f"{path} has no commands, or does not show what they print")
