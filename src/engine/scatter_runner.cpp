@@ -157,6 +157,8 @@ void ScatterRunner::gather(VirtualTime limit) {
       round_.last = index;
   }
   if (cancels_late(open) && arrived > 0 && transport_->completes_request()) open.request.quorum = arrived;
+  if (cancels_late(open) && transport_->request_ends_at() != kNever)
+    lps_[run_.table->lp_of(open.requester)]->end_request_at(open, transport_->request_ends_at());
   // If too few responses arrive, all of them are committed here, and the deadline ends the request.
   const std::uint64_t last = round_.last;
   if (arrived < open.quorum()) round_.last = open.request.targets.size();

@@ -236,6 +236,12 @@ TimerId VirtualLp::set_deadline(Duration after, std::uint32_t kind, const Body& 
   return push_timer(after, Origin::deadline, kind, body);
 }
 
+void VirtualLp::end_request_at(OpenRequest& open, VirtualTime time) {
+  STAKEMINE_ASSERT(!open.deadline && self() == open.requester);
+  open.deadline = set_deadline(time - now(), open.request.response_kind,
+                               Body::of(ScatterItem{open.request.tag, open.request.targets.size()}));
+}
+
 void VirtualLp::note(std::uint64_t value) {
   Message note;
   compose(note, now(), Origin::note, self(), 0, Body::of(value));

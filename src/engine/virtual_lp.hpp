@@ -77,6 +77,8 @@ class VirtualLp final : public LogicalProcess {
   [[nodiscard]] OpenRequest* take_unsent_request() noexcept { return std::exchange(unsent_request_, nullptr); }
   /// Adds an event that does not come through the mailbox.
   void enqueue(const Message& event) { queue_.push(event); }
+  /// Gives a deadline to a request of this LP that has none.
+  void end_request_at(OpenRequest& open, VirtualTime time);
 
   // Context:
   [[nodiscard]] VirtualTime now() const override { return event_.time; }

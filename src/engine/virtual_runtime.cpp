@@ -254,6 +254,7 @@ void WindowLoop::send_requests() {
     clock_.enter(clock_.deliver_s);
     if (scatter_runner_->run(*open, limit, clock_)) {
       commit(scatter_runner_->active_lps());
+      heads_[requester] = lps_[requester]->head();  // The request may have got a deadline.
     } else {
       scatter_runner_->require_time(*open, limit);
       STAKEMINE_ASSERT(open->request.late == LateResponses::delivered,

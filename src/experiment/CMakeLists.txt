@@ -10,6 +10,7 @@ stakemine_module(NAME experiment
     config/check_workload.cpp
     config/config.cpp
     config/config_warnings.cpp
+    config/conflicts.cpp
     config/game_config.cpp
     config/identity_config.cpp
     config/outside_behaviors.cpp
@@ -41,7 +42,6 @@ stakemine_module(NAME experiment
     run/tcp_pauses.cpp
     summary/tcp_effect.cpp
     config/stop_condition.cpp
-    config/check_allocation.cpp
     run/joining_rows.cpp
     run/joining_run.cpp
     run/lone_trainings.cpp

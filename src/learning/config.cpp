@@ -108,15 +108,7 @@ const config::ObjectDescription& LearningTaskConfig::description() {
           .check(check_compare)
           .check(check_class_settings)
           .check(check_target)
-          .check(check_storage)
-          .check([](const Self& task, const config::ReportError& report_error) {
-            const auto method = task.training.make();
-            if (!method->needs_own_rows() || task.placement.make()->is_miner_held()) return;
-            report_error("training", fmt::format("{} is not simulated with data that the coordinator holds; it needs "
-                                                 "a placement in which miners hold the data",
-                                                 method->clients() ? "has clients_per_round, which"
-                                                                   : fmt::format("\"{}\"", task.training.name())));
-          });
+          .check(check_storage);
   return described;
 }
 

@@ -11,11 +11,13 @@
 
 #include <algorithm>
 #include <numeric>
+#include <utility>
 
 namespace stakemine::network {
 namespace {
 
 constexpr std::size_t kChildrenOfBlock = 8192;
+constexpr Duration kLost = Duration::max();
 
 TreeShape shape_of(const TreeSetup& setup) {
   if (setup.regions == nullptr) return {setup.options, std::vector<std::uint64_t>{setup.miners.latency_s.size()}};
@@ -75,6 +77,7 @@ class TreeNetwork::State {
     VirtualTime gives_up = kNever;       ///< the same, or its time to wait ends
     VirtualTime answers = kNever;        ///< its update departs
     VirtualTime arrives = kNever;        ///< its parent takes the update; in the end: the coordinator does
+    bool has_update = false;             ///< otherwise its answer, if it gives one, is an empty message
     TreeTraffic traffic;
   };
 
@@ -85,6 +88,8 @@ class TreeNetwork::State {
   std::optional<double> wait_s;
   std::optional<Duration> deadline;
   std::function<std::uint64_t(std::uint64_t)> required;
+  std::optional<std::uint64_t> quorum;
+  std::function<MessageFate(const TreeMessage&)> fate;  ///< null: no message is lost
   bool keeps_response_times;
   HubConfig hub;      ///< its usable part
   double usable_bps;  ///< of an aggregator's link
@@ -96,7 +101,9 @@ class TreeNetwork::State {
   std::vector<Parent> parents;            ///< [parents]
   std::vector<std::uint32_t> children;    ///< by parent: indices of the batch at the lowest level, else aggregators
   std::vector<Duration> response_times;   ///< [batch], if they are kept
-  std::optional<bool> has_all_answers;    ///< absent until the updates have been carried
+  std::vector<Duration> delays;           ///< like `children`: by retransmissions, or kLost; empty without losses
+  bool has_all_updates = false;           ///< each child of the coordinator has sent one
+  VirtualTime ends_at = kNever;           ///< the last answer to the coordinator, if some answers are empty
 
   // Of the whole run:
   std::vector<std::uint64_t> bytes_to_children, bytes_from_children;  ///< [parents]
@@ -115,6 +122,14 @@ class TreeNetwork::State {
     return std::span{children}.subspan(parents[parent].first, parents[parent].count);
   }
   [[nodiscard]] bool carry_level(const Pass& pass);
+  [[nodiscard]] VirtualTime departure_of(const Pass& pass, std::uint32_t parent, std::uint32_t child) const;
+  void draw_losses(const Pass& pass, std::uint32_t parent);
+  /// Adds the delay of the message between the parent and its child `index`; kNever if the message is lost.
+  [[nodiscard]] VirtualTime delayed(VirtualTime time, const Parent& parent, std::size_t index) const {
+    if (delays.empty() || time == kNever) return time;
+    return delays[parent.first + index] == kLost ? kNever : later(time, delays[parent.first + index]);
+  }
+  [[nodiscard]] std::size_t wanted_updates(const Pass& pass, std::size_t participants) const;
   void describe(const Pass& pass, std::uint32_t parent, HopTransfers& transfers) const;
   void deliver_messages(const Pass& pass, const HopTransfers& transfers);
   void receive(std::uint32_t aggregator, std::uint32_t level, VirtualTime time);
@@ -129,6 +144,7 @@ TreeNetwork::State::State(const TreeSetup& tree)
       wait_s(tree.options.wait_s),
       deadline(tree.deadline),
       required(tree.required),
+      quorum(tree.quorum),
       keeps_response_times(tree.keeps_response_times),
       hub(usable_hub(tree.hub, tree.miners)),
       usable_bps(payload_share(tree.miners) * tree.options.bandwidth_bps),
@@ -172,6 +188,7 @@ void TreeNetwork::State::plan(const TransferBatch& batch) {
     total += parents[parent].count;
   }
   children.resize(total);
+  if (fate) delays.resize(total);
   if (keeps_response_times) response_times.resize(batch.nodes.size());
   for (std::uint32_t i = 0; i < batch.nodes.size(); ++i)
     children[next[substitute[home_of_miner[batch.nodes[i]]]]++] = i;
@@ -195,8 +212,13 @@ bool TreeNetwork::State::carry_up(const TransferBatch& batch, std::span<VirtualT
   for (std::uint32_t level = 1; level <= shape.levels() + 1; ++level)
     if (!carry_level({batch, arrivals, level})) return false;
   const auto top = children_of(shape.coordinator());
-  has_all_answers =
-      std::none_of(top.begin(), top.end(), [&](std::uint32_t child) { return parents[child].arrives == kNever; });
+  has_all_updates = std::all_of(top.begin(), top.end(), [&](std::uint32_t child) {
+    return parents[child].has_update && parents[child].arrives != kNever;
+  });
+  if (!has_all_updates && !deadline) {
+    ends_at = began;
+    for (const std::uint32_t child : top) ends_at = std::max(ends_at, parents[child].arrives);
+  }
   // What a parent has taken reaches the coordinator with that parent's own update.
   for (std::uint32_t parent = shape.aggregators(); parent-- > 0;)
     for (const std::uint32_t child : children_of(parent)) {
@@ -219,6 +241,7 @@ bool TreeNetwork::State::carry_level(const Pass& pass) {
   std::size_t in_block = kChildrenOfBlock;
   for (std::uint32_t parent = shape.first_of(pass.level); parent < shape.first_of(pass.level + 1); ++parent) {
     if (parents[parent].received == kNever) continue;
+    if (fate) draw_losses(pass, parent);
     if (hops.has_borders()) {
       describe(pass, parent, together.emplace_back());
       if (hops.crosses_border(direction, together.back())) continue;
@@ -251,6 +274,25 @@ bool TreeNetwork::State::carry_level(const Pass& pass) {
   return std::count(never_ends.begin(), never_ends.end(), 1) == 0;
 }
 
+VirtualTime TreeNetwork::State::departure_of(const Pass& pass, std::uint32_t parent, std::uint32_t child) const {
+  if (pass.batch.direction == Direction::to_node) return parents[parent].received;
+  return pass.level == 1 ? pass.batch.starts[child] : parents[child].answers;
+}
+
+void TreeNetwork::State::draw_losses(const Pass& pass, std::uint32_t parent) {
+  const std::span<const std::uint32_t> own = children_of(parent);
+  for (std::size_t i = 0; i < own.size(); ++i) {
+    const VirtualTime departure = departure_of(pass, parent, own[i]);
+    if (departure == kNever) continue;
+    const MessageFate drawn = fate({.child = pass.level == 1 ? pass.batch.nodes[own[i]] : own[i],
+                                    .child_is_miner = pass.level == 1,
+                                    .direction = pass.batch.direction,
+                                    .request = round.request,
+                                    .departure = departure});
+    delays[parents[parent].first + i] = drawn.lost ? kLost : drawn.retransmission_delay;
+  }
+}
+
 void TreeNetwork::State::describe(const Pass& pass, std::uint32_t parent, HopTransfers& transfers) const {
   const std::span<const std::uint32_t> own = children_of(parent);
   const bool is_downward = pass.batch.direction == Direction::to_node;
@@ -264,12 +306,12 @@ void TreeNetwork::State::describe(const Pass& pass, std::uint32_t parent, HopTra
     if (pass.level == 1) {
       transfers.children[i] = pass.batch.nodes[child];
       transfers.bytes[i] = pass.batch.bytes[child];
-      if (!is_downward) transfers.starts[i] = pass.batch.starts[child];
     } else {
       transfers.children[i] = child;
-      transfers.bytes[i] = is_downward ? round.model_bytes + parents[child].shard_bytes : round.result_bytes;
-      if (!is_downward) transfers.starts[i] = parents[child].answers;
+      const std::uint64_t answer_bytes = parents[child].has_update ? round.result_bytes : 0;
+      transfers.bytes[i] = is_downward ? round.model_bytes + parents[child].shard_bytes : answer_bytes;
     }
+    if (!is_downward) transfers.starts[i] = delayed(departure_of(pass, parent, child), parents[parent], i);
   }
 }
 
@@ -279,15 +321,18 @@ void TreeNetwork::State::deliver_messages(const Pass& pass, const HopTransfers& 
   std::uint64_t sent = 0, delivered = 0;
   for (std::size_t i = 0; i < own.size(); ++i) {
     sent += transfers.bytes[i];
-    if (transfers.arrivals[i] >= parent.gives_up) {
-      ++parent.traffic.cancelled;
+    const bool is_lost = !delays.empty() && delays[parent.first + i] == kLost;
+    const VirtualTime arrival = is_lost ? transfers.arrivals[i] : delayed(transfers.arrivals[i], parent, i);
+    if (arrival >= parent.gives_up) {
+      if (!is_lost) ++parent.traffic.cancelled;
       continue;
     }
     delivered += transfers.bytes[i];
+    if (is_lost) continue;
     if (pass.level == 1) {
-      pass.arrivals[own[i]] = transfers.arrivals[i];
+      pass.arrivals[own[i]] = arrival;
     } else {
-      receive(own[i], pass.level - 1, transfers.arrivals[i]);
+      receive(own[i], pass.level - 1, arrival);
     }
   }
   parent.traffic.messages += own.size();
@@ -304,11 +349,17 @@ void TreeNetwork::State::receive(std::uint32_t aggregator, std::uint32_t level, 
   own.gives_up = std::min(own.falls_silent, wait_s ? later(time, duration_from_seconds(level * *wait_s)) : kNever);
 }
 
+std::size_t TreeNetwork::State::wanted_updates(const Pass& pass, std::size_t participants) const {
+  if (pass.level > 1) return participants;
+  const std::uint64_t all = pass.batch.nodes.size();
+  if (quorum) return (std::min(*quorum, all) * participants + all - 1) / all;
+  return required ? std::min(participants, required(participants)) : participants;
+}
+
 void TreeNetwork::State::take_updates(const Pass& pass, HopTransfers& transfers) {
   Parent& parent = parents[transfers.parent];
   const std::span<const std::uint32_t> own = children_of(transfers.parent);
-  const std::size_t wanted = pass.level == 1 && required ? std::min(own.size(), required(own.size())) : own.size();
-  const VirtualTime stops = keep_first_arrivals(transfers.arrivals, wanted, parent.gives_up);
+  const VirtualTime stops = keep_first_arrivals(transfers.arrivals, wanted_updates(pass, own.size()), parent.gives_up);
   std::uint64_t taken = 0, bytes = 0;
   for (std::size_t i = 0; i < own.size(); ++i) {
     if (transfers.arrivals[i] == kNever) {
@@ -320,7 +371,9 @@ void TreeNetwork::State::take_updates(const Pass& pass, HopTransfers& transfers)
     ++taken;
     bytes += transfers.bytes[i];
   }
-  if (taken > 0 && stops < parent.falls_silent) parent.answers = stops;
+  parent.has_update = taken > 0;
+  const bool is_awaited_forever = !deadline && pass.level == shape.levels();
+  if ((parent.has_update || is_awaited_forever) && stops < parent.falls_silent) parent.answers = stops;
   parent.traffic.messages += taken;
   parent.traffic.bytes += bytes;
   bytes_from_children[transfers.parent] += bytes;
@@ -331,10 +384,15 @@ TreeNetwork::TreeNetwork(const TreeSetup& setup)
 
 TreeNetwork::~TreeNetwork() = default;
 
+void TreeNetwork::lose_messages(std::function<MessageFate(const TreeMessage&)> fate) {
+  state_->fate = std::move(fate);
+}
+
 void TreeNetwork::begin_round(const TreeRound& round) {
   state_->round = round;
   state_->parents.assign(state_->substitute.size(), {});
-  state_->has_all_answers.reset();
+  state_->has_all_updates = false;
+  state_->ends_at = kNever;
 }
 
 bool TreeNetwork::carry(const TransferBatch& batch, VirtualTime before, std::span<VirtualTime> arrivals) {
@@ -350,11 +408,11 @@ void TreeNetwork::do_submit(std::span<const Transfer> transfers) {
 }
 
 bool TreeNetwork::completes_request() const {
-  return state_->has_all_answers.value_or(false);
+  return state_->has_all_updates;
 }
 
-bool TreeNetwork::waits_forever() const {
-  return state_->wait_s && !state_->deadline && !state_->has_all_answers.value_or(true);
+VirtualTime TreeNetwork::request_ends_at() const {
+  return state_->ends_at;
 }
 
 TreeTraffic TreeNetwork::round_traffic() const {

@@ -72,7 +72,7 @@ void Assigner::count_quotas(Round round, std::span<const std::uint64_t> weights)
     double total = 0;
     for (const std::uint64_t weight : weights) total += static_cast<double>(weight);
     const auto shards = static_cast<double>(workload_.shards());
-    for (MinerIndex miner = 0; miner < weights.size(); ++miner)
+    for (MinerIndex miner = 0; total > 0 && miner < weights.size(); ++miner)
       earlier_quota_.sum[miner] += shards * (static_cast<double>(weights[miner]) / total);
     return;
   }
@@ -150,6 +150,18 @@ void Assigner::assign_by_weight(Round round, WorkPlan& plan, Assignments& assign
              [&](std::size_t task) { task == 0 ? add_ranges(plan, assignments) : draw(round + 1); });
 }
 
+void Assigner::assign_to_clients(Round round, WorkPlan& plan, Assignments& assignments, const BlockRunner& runner) {
+  const std::span<const std::uint64_t> of_all = weights();
+  const std::vector<MinerIndex> drawn = clients(round);
+  weights_of_clients_.assign(of_all.size(), 0);
+  for (const MinerIndex miner : drawn) weights_of_clients_[miner] = of_all[miner];
+  std::ranges::fill(shards_, 0);
+  if (drawn.empty()) return;
+  use_weights(weights_of_clients_);
+  assign_by_weight(round, plan, assignments, runner);
+  use_weights(of_all);
+}
+
 [[gnu::flatten]] void Assigner::add_ranges(WorkPlan& plan, Assignments& assignments) {
   const auto reserve = [&](auto&... columns) { (columns.reserve(std::min(shards_.size(), workload_.shards())), ...); };
   reserve(plan.miner, plan.shards, plan.weight, assignments.actor, assignments.bytes);
@@ -217,7 +229,9 @@ std::vector<double> Assigner::independent_rates(Round round) const {
 void Assigner::assign(Round round, WorkPlan& plan, Assignments& assignments, const BlockRunner& runner) {
   plan.clear();
   assignments.restart(0);
-  if (workload_.shards_of_miners().empty()) return assign_by_weight(round, plan, assignments, runner);
+  if (workload_.shards_of_miners().empty())
+    return workload_.clients() ? assign_to_clients(round, plan, assignments, runner)
+                               : assign_by_weight(round, plan, assignments, runner);
   std::ranges::fill(shards_, 0);
   for (const MinerIndex miner : clients(round)) {
     const ShardRange own = workload_.shards_of_miners()[miner];

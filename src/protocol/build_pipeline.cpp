@@ -41,9 +41,7 @@ struct StageEntry {
 };
 
 template <class Stage>
-concept ReadsUpdates = requires {
-  Stage::kReadsUpdates;
-};
+concept ReadsUpdates = requires { Stage::kReadsUpdates; };
 
 template <class Stage>
 constexpr StageEntry stage(bool (*is_wanted)(const ProtocolSetup&) = [](const ProtocolSetup&) { return true; }) {
@@ -73,7 +71,7 @@ bool sends_model_separately(const ProtocolSetup& setup) {
   return has_own_clocks(setup) && setup.exchange.is_hub();
 }
 bool gathers_all(const ProtocolSetup& setup) {
-  return setup.exchange.pattern.name() == "all_gather" && !setup.exchange.is_direct();
+  return !setup.exchange.is_hub() && !setup.exchange.is_tree() && !setup.exchange.is_direct();
 }
 bool reduces_in_rings(const ProtocolSetup& setup) {
   return setup.exchange.is_direct();
@@ -90,9 +88,8 @@ bool has_ratings(const ProtocolSetup& setup) {
 bool has_votes(const ProtocolSetup& setup) {
   return setup.consensus != nullptr && setup.consensus->vote_options();
 }
-// Whether the reward rule needs the quality or the contribution of each update.
 bool pays_by_contribution(const ProtocolSetup& setup) {
-  return setup.payroll.rule->reads() == incentive::Evidence::quality || setup.payroll.rule->measure() != nullptr;
+  return setup.payroll.rule->needs_single_updates();
 }
 bool has_stop_condition(const ProtocolSetup& setup) {
   return setup.stop_when.has_value();

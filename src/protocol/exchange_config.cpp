@@ -37,16 +37,18 @@ const config::ObjectDescription& ExchangeConfig::description() {
           .field("overlap", &Self::overlap, "How miners go on computing while updates travel. Default: they wait.")
           .check([](const Self& config, const config::ReportError& report_error) {
             learning::check_compression(config.compression, report_error);
-            const bool selects = std::ranges::any_of(config.compression, [](const auto& step) {
-              return step.make()->kind() == learning::Compression::Kind::selection;
-            });
-            if (selects && config.pattern.name() == "all_reduce")
-              report_error(
-                  "compression",
-                  "selects numbers, but partial sums of selected numbers have no fixed size; remove \"top_k\", "
-                  "or choose another type than \"all_reduce\"");
           });
   return described;
+}
+
+bool ExchangeConfig::selects_numbers() const {
+  return std::ranges::any_of(
+      compression, [](const auto& step) { return step.make()->kind() == learning::Compression::Kind::selection; });
+}
+
+bool ExchangeConfig::is_all_reduce() const {
+  const auto rings = pattern.make()->ring_rules();
+  return rings && rings->adds_up && !is_gossip();
 }
 
 bool ExchangeConfig::may_end_early() const {

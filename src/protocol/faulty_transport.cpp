@@ -35,6 +35,15 @@ void MessageTally::add(const MessageTally& other) {
   reordering_delay += other.reordering_delay;
 }
 
+void MessageTally::count(const network::MessageFate& fate) {
+  add({.lost = fate.lost ? 1U : 0U,
+       .retransmissions = fate.retransmissions,
+       .duplicates = fate.duplicated ? 1U : 0U,
+       .reordered = fate.reordering_delay.count() > 0 ? 1U : 0U,
+       .retransmission_delay = fate.retransmission_delay,
+       .reordering_delay = fate.reordering_delay});
+}
+
 void note(const RequestFaults& tallies, RoundRecord& round) {
   MessageTally tally;
   for (auto next = tallies.lower_bound(round.first_request);
@@ -52,14 +61,8 @@ network::MessageFate FaultyTransport::fate(Way way, engine::ActorId node, std::u
 
 void FaultyTransport::note(const network::MessageFate& fate, std::uint64_t tag) {
   if (fate.plain()) return;
-  const MessageTally tally{.lost = fate.lost ? 1U : 0U,
-                           .retransmissions = fate.retransmissions,
-                           .duplicates = fate.duplicated ? 1U : 0U,
-                           .reordered = fate.reordering_delay.count() > 0 ? 1U : 0U,
-                           .retransmission_delay = fate.retransmission_delay,
-                           .reordering_delay = fate.reordering_delay};
-  total_.add(tally);
-  by_tag_[tag].add(tally);
+  total_.count(fate);
+  by_tag_[tag].count(fate);
 }
 
 void FaultyTransport::send(std::span<const engine::Message> departures) {

@@ -65,7 +65,7 @@ void Presence::assign(const Occasion& occasion, WorkPlan& plan, Assignments& ass
 }
 
 void Presence::count_quotas(Round round) const {
-  if (!weights_.empty()) setup_.assigner->count_quotas(round, weights_);
+  if (const auto weights = changed_weights(); !weights.empty()) setup_.assigner->count_quotas(round, weights);
 }
 
 }  // namespace stakemine::protocol

@@ -69,7 +69,10 @@ class Presence {
   /// Gives work to the miners that may work. If all have left, gives it as if none had.
   void assign(const Occasion& occasion, WorkPlan& plan, Assignments& assignments);
   /// [miners] the weights of the last call of assign(); empty if they were the assigner's own.
-  [[nodiscard]] std::span<const std::uint64_t> changed_weights() const { return weights_; }
+  [[nodiscard]] std::span<const std::uint64_t> changed_weights() const {
+    const auto of_clients = setup_.assigner->weights_of_clients();
+    return of_clients.empty() ? std::span{weights_} : of_clients;
+  }
   /// Counts the quotas of a round by its last assignment. Call it at its end, before stakes change.
   void count_quotas(Round round) const;
   /// As the last call of assign() found it.

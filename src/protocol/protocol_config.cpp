@@ -67,24 +67,8 @@ const config::ObjectDescription& AsynchronousConfig::description() {
 
 namespace {
 
-// Reports options that asynchronous mode does not have. src/experiment/config/refusals.hpp explains the wording.
-void check_asynchronous(const ProtocolConfig& config, const ReportError& report_error) {
-  constexpr std::string_view kContradicts =
-      "contradicts the mode \"asynchronous\": a round ends when the \"buffer\" is full; remove it";
-  constexpr std::string_view kNotSimulated = "is not simulated with the mode \"asynchronous\"; remove it";
-  if (config.quorum) report_error("quorum", kContradicts);
-  if (config.over_provisioning > 0) report_error("over_provisioning", kContradicts);
-  if (config.replication.copies > 1) report_error("replication", kNotSimulated);
-  if (config.reassign > 0) report_error("reassign", kNotSimulated);
-  if (config.verification && config.verification.make()->maximum_copies() > 1)
-    report_error("verification",
-                 "asks for copies, which are not simulated with the mode \"asynchronous\"; expected \"audit\"");
-  if (config.coordinator_speed_flops) report_error("coordinator_speed", kNotSimulated);
-}
-
 void check_audits(const ProtocolConfig& config, const ReportError& report_error) {
-  const std::string name = config.verification ? config.verification.name() : "";
-  const bool audits = name == "audit" || name == "credibility";
+  const bool audits = config.verification && config.verification.make()->audits();
   if (config.coordinator_speed_flops && !audits)
     report_error("coordinator_speed", "has no effect without the verification \"audit\" or \"credibility\"");
   if (config.reputation && config.verification && !audits &&
@@ -141,22 +125,16 @@ const config::ObjectDescription& ProtocolConfig::description() {
               "next miners by stake among those that have responded, with a new deadline each time.",
               {.range = config::between(0, 16)})
           .check([](const ProtocolConfig& config, const ReportError& report_error) {
-            if (config.is_asynchronous()) return check_asynchronous(config, report_error);
+            if (config.is_asynchronous()) return;
             if (config.asynchronous)
               report_error("asynchronous", "has no effect in this mode; set \"mode\" to \"asynchronous\" or remove it");
-            if (config.quorum && config.over_provisioning > 0)
-              report_error("over_provisioning", "cannot be combined with quorum; choose one of the two");
             if (config.quorum && *config.quorum > 1 && *config.quorum != std::floor(*config.quorum))
               report_error("quorum", "is above 1 but not a whole number; expected a share in (0, 1] or a count");
             if (config.reassign > 0 && !config.deadline_s)
               report_error("reassign", "has no effect without a deadline; set \"deadline\" or remove it");
-            if (config.reassign > 0 && config.replication.take == Take::majority)
-              report_error("reassign", "is not simulated with a majority of replicated copies; remove it");
             if (config.reputation && !config.verification)
               report_error("reputation", "needs outcomes of verification; set \"verification\" too");
             check_audits(config, report_error);
-            if (config.verification && config.replication.copies > 1)
-              report_error("verification", "is not simulated with copies in replication; choose one of the two");
           });
   return described;
 }

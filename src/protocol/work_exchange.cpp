@@ -78,7 +78,8 @@ Request WorkExchange::request(RoundState& round, Reason reason, std::optional<Du
   }
   if (setup_.tree != nullptr)
     setup_.tree->begin_round({.model_bytes = setup_.workload->assignment_bytes({}),
-                              .result_bytes = setup_.workload->uncompressed_update_bytes()});
+                              .result_bytes = setup_.workload->uncompressed_update_bytes(),
+                              .request = tag_ + 1});
   return {.targets = assignments.actor,
           .bytes = assignments.bytes,
           .response_bytes = response_bytes_,

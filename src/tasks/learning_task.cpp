@@ -64,20 +64,6 @@ bool measures_auc(const TaskRequest& request, const learning::Dataset& data) {
   return data.class_names.size() == 2 && (request.needs_auc || learning::describe_test_rows(data).has_rare_outcome());
 }
 
-// A PyTorch module has its own loss and its own first parameters.
-void check_external_model(const TaskRequest& request, const learning::LearningTaskConfig& task) {
-  const auto refuse = [&](std::string_view line) { throw UserError(fmt::format("{}: {}", request.file, line)); };
-  const auto model = task.model.make();
-  if (task.class_weights && !model->weighs_classes())
-    refuse(
-        "/task/class_weights: is not simulated with a TorchModel; give the weights to its loss, such as "
-        "nn.CrossEntropyLoss(weight=…)");
-  if (task.start_from && dynamic_cast<const learning::ExternalModel*>(model.get()) != nullptr)
-    refuse(
-        "/task/start_from: is not simulated with a TorchModel, which begins with the parameters of its module; give "
-        "it the trained module, result.model");
-}
-
 void compare_rates(const Matrix& probabilities, std::size_t positive, learning::ClassifierScores& scores) {
   std::vector<double> risks(probabilities.rows);
   for (std::size_t row = 0; row < risks.size(); ++row) risks[row] = probabilities.view().at(row, positive);
@@ -185,7 +171,6 @@ void LearningTask::load(const TaskRequest& request) {
 }
 
 std::unique_ptr<protocol::Workload> LearningTask::build(const TaskRequest& request) {
-  check_external_model(request, options_);
   if (data_ == nullptr) load(request);
   check_poison(request, *data_);
   const std::string predicted =

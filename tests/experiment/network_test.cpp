@@ -101,12 +101,13 @@ TEST(Network, CannotCancelMessagesOnLinksSharedByBothDirections) {
   const std::string graph = R"({"type": "graph", "nodes": [{"name": "a"}, {"name": "b", "count": 6}],
     "links": [{"name": "ab", "from": "a", "to": "b", "bandwidth": "1 Mbit/s", "sharing": "shared"}]})";
   EXPECT_EQ(refusal(graph), "");
-  EXPECT_THAT(refusal(graph, R"(, "protocol": {"deadline": "10 s"})"), HasSubstr("so a round cannot end early"));
+  EXPECT_THAT(refusal(graph, R"(, "protocol": {"deadline": "10 s"})"),
+              HasSubstr("/network/links: deadline is not simulated"));
   const std::string with_validator =
       R"({"type": "graph", "nodes": [{"name": "a"}, {"name": "b", "count": 7}],
           "links": [{"name": "ab", "from": "a", "to": "b", "bandwidth": "1 Mbit/s", "sharing": "shared"}]})";
   EXPECT_THAT(refusal(with_validator, R"(, "validators": [{}], "consensus": "quorum")"),
-              HasSubstr("/network/links: both directions share a link, so a vote cannot end early"));
+              HasSubstr("/network/links: a vote of validators is not simulated"));
 }
 
 TEST(Network, JitterDelaysEachMessageSeparately) {

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// Pairs of features: what those that run mean, and the table of docs/limits.md, which is made by trying each pair.
+// Pairs of features: what those that run mean, and that all others are refused as the table of conflicts says.
 #include "stakemine/core/error.hpp"
 
+#include "experiment/config/conflicts.hpp"
+#include "experiment/feature_examples.hpp"
 #include "experiment/small_network.hpp"
 
 #include <algorithm>
 #include <cstdlib>
 #include <fstream>
 #include <limits>
+#include <map>
 #include <optional>
 #include <sstream>
 
@@ -126,81 +129,131 @@ TEST(Pairs, ValidatorsRateWhileAsynchronousMinersGoOn) {
   EXPECT_EQ(late.groups.at(0).ratings_arrived, 0);
 }
 
-struct Feature {
-  std::string name;
-  Changes changes;
-};
+Changes clients_on_central_data() {
+  return {"/task/placement=coordinator", "/task/training/clients_per_round=4", "/task/training/local_steps=1"};
+}
 
-std::vector<Feature> features() {
-  const std::string deadline = "/protocol/deadline=10 s", central = "/task/placement=coordinator";
-  return {
-      {"asynchronous mode", asynchronous(5)},
-      {"deadline", {deadline}},
-      {"quorum", {"/protocol/quorum=0.8"}},
-      {"churn", {deadline, R"(/faults/churn=[{"type": "exponential", "up": "60 s", "down": "1 s"}])"}},
-      {"lost messages", {deadline, "/faults/loss/rate=0.02"}},
-      {"regions", {R"(/network={"type": "regions", "latency": [[0, 0.05], [0.05, 0]],
-                                "regions": [{"name": "a", "share": 0.5}, {"name": "b", "share": 0.5}]})"}},
-      {"replication", {central, "/protocol/replication/copies=2"}},
-      {"audits", {central, "/protocol/verification=audit"}},
-      {"Yuma", yuma() + Changes{"/consensus/rating_deadline=10 s"}},
-      {"votes", {R"(/validators=[{"count": 4}])", "/consensus/type=quorum"}},
-      {"pay by contribution", {"/incentives/reward=contribution"}},
-      {"robust rule", {"/aggregation=trimmed_mean"}},
-      {"attackers", two_attackers(R"("sign_flip")")},
-      {"noise by miners", noise_by_miners()},
-      {"secure aggregation", {"/privacy/unit=miner", "/privacy/clip=1", "/privacy/secure_aggregation={}"}},
-      {"compression", {R"(/exchange/compression=[{"type": "quantize", "bits": 8}])"}},
-      {"all_reduce", {"/exchange/type=all_reduce"}},
-      {"gossip", {"/exchange/type=gossip"}},
-      {"tree", {"/exchange/type=tree"}},
-      {"overlap", {"/exchange/overlap/steps=1"}},
-      {"clients_per_round", {"/task/training/clients_per_round=6"}},
+// Each update is one full step, so the mean of the clients' updates is that of all miners.
+TEST(Pairs, ClientsShareAllOfTheCoordinatorsData) {
+  const RunResult drawn = run_with(clients_on_central_data());
+  const RunResult all = run_with(clients_on_central_data() + Changes{"/task/training/clients_per_round=null"});
+  EXPECT_THAT(drawn.parameters, testing::Pointwise(testing::DoubleNear(1e-12), all.parameters));
+  EXPECT_EQ(drawn.summary.work_total, all.summary.work_total);
+  for (const RoundRecord& round : drawn.rounds) EXPECT_EQ(round["participants"], 4);
+  // A client is entitled to a quarter of the shards, in each round for which it is drawn.
+  for (std::size_t miner = 0; miner < 10; ++miner)
+    EXPECT_NEAR(drawn.miners.quota[miner],
+                static_cast<double>(drawn.miners.results[miner]) * drawn.rounds[0]["shards"].value_or(0) / 4, 1e-6);
+}
+
+TEST(Pairs, AuditsCatchAttackersInTheRoundsForWhichTheyAreDrawn) {
+  const RunResult result = run_with(clients_on_central_data() + two_attackers(R"("sign_flip")") +
+                                    Changes{R"(/protocol/verification={"type": "audit", "probability": 1})"});
+  const VerificationReport report = result.summary.verification.value_or(VerificationReport{});
+  EXPECT_EQ(sum_from(0, result.miners.results), 20U * 4);
+  EXPECT_GT(report.caught, 0U);
+  EXPECT_EQ(report.caught, sum_from(8, result.miners.results));
+  EXPECT_EQ(report.right_rejected, 0U);
+  EXPECT_EQ(sum_from(8, result.miners.reward), 0U);
+}
+
+TEST(Pairs, ARoundOnTheCoordinatorsDataMayDrawNoClient) {
+  const RunResult result = run_with(clients_on_central_data() + Changes{"/task/training/clients_per_round=1",
+                                                                        "/task/training/client_sampling=poisson",
+                                                                        "/protocol/verification=audit"});
+  const auto empty =
+      std::ranges::count(result.rounds, 0, [](const RoundRecord& round) { return round["participants"].value_or(-1); });
+  EXPECT_GT(empty, 0);
+  EXPECT_EQ(result.summary.rounds_without_update, static_cast<std::uint64_t>(empty));
+  EXPECT_NEAR(std::accumulate(result.miners.quota.begin(), result.miners.quota.end(), 0.0),
+              static_cast<double>(result.summary.work_total), 1e-6);
+}
+
+// The features of the table, in the order in which its rows name them.
+std::vector<const Feature*> features_of_table() {
+  std::vector<const Feature*> all;
+  const auto add = [&](const Feature* feature) {
+    if (std::ranges::find(all, feature) == all.end()) all.push_back(feature);
   };
+  for (const Conflict& row : conflicts()) add(row.with);
+  for (const Conflict& row : conflicts()) std::ranges::for_each(row.refused, add);
+  return all;
 }
 
-enum class Fit { runs, not_simulated, contradictory };
-
-Fit fit_of(const Feature& first, const Feature& second) {
-  const auto is_exchange = [](const Feature& one) { return one.changes.front().starts_with("/exchange/type"); };
-  if (is_exchange(first) && is_exchange(second)) return Fit::contradictory;  // two values of one field
-  const bool is_one_section = first.name == "Yuma" && second.name == "votes";
+// The lines of the refusal, or none if the network has run to its end.
+std::vector<std::string> try_to_run(const Changes& changes) {
   try {
-    const RunResult result = run_with(Changes{"/rounds=2", "/task/data/n_samples=200"} + first.changes +
-                                      (is_one_section ? Changes{"/consensus/quorum={}"} : second.changes));
-    EXPECT_EQ(result.summary.rounds, 2U) << first.name << " with " << second.name;
-    return Fit::runs;
+    EXPECT_EQ(run_with(tiny() + changes).summary.rounds, 2U);
   } catch (const UserError& error) {
-    for (const std::string& line : error.lines())
-      EXPECT_THAT(line, testing::AnyOf(testing::HasSubstr("not simulated"), testing::HasSubstr("contradicts")));
-    return std::string_view{error.what()}.find("contradicts") == std::string_view::npos ? Fit::not_simulated
-                                                                                        : Fit::contradictory;
+    return {error.lines().begin(), error.lines().end()};
   }
+  return {};
 }
 
-// Each refused pair is in the row of its first feature.
-std::string table_of_pairs() {
-  const std::vector<Feature> all = features();
-  std::string table = "| feature | is not simulated with | contradicts |\n| --- | --- | --- |\n";
-  for (auto first = all.begin(); first != all.end(); ++first) {
-    std::string not_simulated, contradictory;
-    for (auto second = first + 1; second != all.end(); ++second) {
-      const Fit fit = fit_of(*first, *second);
-      if (fit == Fit::runs) continue;
-      std::string& cell = fit == Fit::contradictory ? contradictory : not_simulated;
-      cell += (cell.empty() ? "" : ", ") + second->name;
+bool names_a_conflict(const std::string& line) {
+  return line.find("is not simulated with ") != std::string::npos || line.find("contradicts ") != std::string::npos;
+}
+
+TEST(Pairs, EachFeatureOfTheTableHasAnExampleThatRuns) {
+  const auto examples = feature_examples();
+  for (const Feature* feature : features_of_table())
+    EXPECT_TRUE(examples.contains(std::string{feature->name}) || needs_python(feature->name)) << feature->name;
+  for (const auto& [name, changes] : examples)
+    EXPECT_THAT(try_to_run(changes), testing::SizeIs(name == kNeverRuns ? 1 : 0)) << name;
+}
+
+TEST(Pairs, EachRowOfTheTableRefusesItsPairsAtTheirPlace) {
+  const auto examples = feature_examples();
+  for (const Conflict& row : conflicts())
+    for (const Feature* refused : row.refused) {
+      if (needs_python(row.with->name)) continue;
+      const Changes first = examples.at(std::string{row.with->name}), second = examples.at(std::string{refused->name});
+      // One example may undo the other, so both orders are tried.
+      const std::vector<std::string> lines = try_to_run(first + second) + try_to_run(second + first);
+      const std::string_view pointer = row.pointer.empty() ? refused->pointer : row.pointer;
+      const std::string place = fmt::format(": {}: ", fmt::format(fmt::runtime(pointer), 0));
+      EXPECT_THAT(lines, testing::Contains(testing::AllOf(testing::HasSubstr(place), testing::Truly(names_a_conflict))))
+          << refused->name << " with " << row.with->name;
     }
-    table += fmt::format("| {} | {} | {} |\n", first->name, not_simulated, contradictory);
+}
+
+// Two examples may also leave an option without effect, or need one more. No other refusal is outside the table.
+TEST(Pairs, AllOtherPairsRun) {
+  std::map<Changes, std::string> examples;  // Some features have the same one.
+  for (const auto& [name, changes] : feature_examples()) examples.emplace(changes, name);
+  std::size_t finished = 0;
+  for (auto first = examples.begin(); first != examples.end(); ++first)
+    for (auto second = std::next(first); second != examples.end(); ++second) {
+      SCOPED_TRACE(first->second + " with " + second->second);
+      const std::vector<std::string> refusal = try_to_run(first->first + second->first);
+      finished += refusal.empty() ? 1 : 0;
+      if (std::ranges::any_of(refusal, names_a_conflict)) continue;
+      EXPECT_THAT(refusal, testing::Each(testing::ContainsRegex(kNoConflict)));
+    }
+  EXPECT_GT(finished, examples.size() * examples.size() / 4);
+}
+
+std::string table_of_conflicts() {
+  std::string table = "| feature | is not simulated with | contradicts |\n| --- | --- | --- |\n";
+  for (const Feature* feature : features_of_table()) {
+    std::map<ConflictKind, std::string> cells;
+    for (const Conflict& row : conflicts())
+      for (const Feature* refused : row.refused)
+        if (row.with == feature)
+          cells[row.kind] += fmt::format("{}{}", cells[row.kind].empty() ? "" : "; ", refused->name);
+    if (cells.empty()) continue;
+    table += fmt::format("| {} | {} | {} |\n", feature->name, cells[ConflictKind::not_simulated],
+                         cells[ConflictKind::contradicts]);
   }
   return table;
 }
 
-TEST(Pairs, TheManualHasTheTableThatTheChecksGive) {
+TEST(Pairs, TheManualHasTheTableOfConflicts) {
   const std::string path = STAKEMINE_SOURCE_DIR "/docs/limits.md", begins = "<!-- pairs -->\n";
   std::ostringstream text;
   text << std::ifstream{path}.rdbuf();
   std::string page = text.str();
-  const std::string table = table_of_pairs();
+  const std::string table = table_of_conflicts();
   ASSERT_THAT(page, testing::HasSubstr(begins)) << table;
   const std::size_t first = page.find(begins) + begins.size(), length = page.find("<!-- /pairs -->") - first;
   if (std::getenv("STAKEMINE_WRITE_PAIRS") != nullptr) {

@@ -226,7 +226,7 @@ TEST(Verification, RefusesTasksThatItCannotVerify) {
                      .training = R"({"type": "distributed_gradient", "learning_rate": 0.5, "batch_size": 1})"}),
               testing::HasSubstr("/protocol/verification: \"adaptive\" is impossible: miners draw different rows"));
   EXPECT_THAT(error({.protocol = R"({"verification": "audit", "replication": {"copies": 2}})"}),
-              testing::HasSubstr("is not simulated with copies"));
+              testing::HasSubstr("is not simulated with replication"));
   EXPECT_THAT(error({.protocol = R"({"verification": {"type": "majority", "copies": 51}})"}),
               testing::HasSubstr("above the number of miners"));
   EXPECT_THAT(error({.protocol = R"({"mode": "asynchronous", "verification": "majority"})"}),
@@ -244,7 +244,7 @@ TEST(Verification, RefusesTasksThatItCannotVerify) {
   EXPECT_THAT(error({.behavior = sometimes(R"("honest")", R"("share": 0.5)"), .protocol = "{}"}),
               testing::HasSubstr("cannot be intermittent"));
   EXPECT_THAT(error({.behavior = sometimes(R"("lazy")", R"("share": 0.5)"), .protocol = R"({"mode": "asynchronous"})"}),
-              testing::HasSubstr("cannot be intermittent in the mode"));
+              testing::HasSubstr("/miners/1/behavior/behavior: an intermittent attack"));
 }
 
 // Two of ten miners skip their work in a task whose updates have no numbers.

@@ -92,7 +92,7 @@ TEST(WorkBySpeed, OnlyNominalSpeedsWorkWithoutSynchronousRounds) {
   EXPECT_THAT(column(result, "mismatch_s"), testing::Each(-1)) << "nobody waits for the slowest miner";
   for (const Changes& other : {asynchronous(5), Changes{"/runtime/clock=wall"}})
     EXPECT_THAT(refusal_of(kSpeeds, other + Changes{"/allocation/speed=measured"}),
-                HasSubstr(R"(/allocation/speed: "measured" is not simulated with)"));
+                HasSubstr(R"(/allocation/speed: the speed "measured" is not simulated with)"));
 }
 
 TEST(Mismatch, FollowsTheStakesAndIsAbsentIfMinersHoldTheData) {

@@ -96,7 +96,7 @@ class RandomTree {
       EXPECT_NEAR(seconds(arrivals[i]), static_cast<double>(expected_s), 1e-7) << "miner " << miners[i];
       ++arrived;
     }
-    EXPECT_EQ(network.completes_request(), expected.is_complete);
+    EXPECT_EQ(network.completes_request() || network.request_ends_at() != kNever, expected.is_complete);
     EXPECT_EQ(network.round_traffic().messages, expected.messages);
     EXPECT_EQ(network.round_traffic().bytes, expected.bytes);
     EXPECT_EQ(network.traffic().bytes_to_hub - to_hub_before, expected.bytes_to_hub);

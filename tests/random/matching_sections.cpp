@@ -48,7 +48,7 @@ void RandomConfig::match_consensus() {
 }
 
 void RandomConfig::match_protocol() {
-  // An aggregator that gets no update in time stays silent, and only a deadline ends such a round.
+  // Builds before 0.5.0, with which results are compared, need a deadline if an aggregator gets no update in time.
   if (config_.contains(Json::json_pointer{"/exchange/wait"}) && !config_["protocol"].contains("deadline"))
     config_["protocol"]["deadline"] = "8 s";
   if (!config_.contains("protocol")) return;

@@ -7,6 +7,7 @@
 #include "random/result_comparison.hpp"
 #include "random/trial.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstdio>
 #include <optional>
@@ -26,7 +27,7 @@ struct Options {
   std::optional<std::uint64_t> runs, only_case;
   std::uint64_t times = 1;
   std::string program = STAKEMINE_PROGRAM, against, keep = "random_runs.failures";
-  std::vector<std::string> ignored;
+  std::vector<std::string> ignored, lifted;
   bool digests = false;
 };
 
@@ -40,10 +41,12 @@ Options parse(int argc, char** argv) {
   app.add_option("--case", options.only_case, "Only this case, to replay a failure");
   app.add_option("--times", options.times, "How often each case: signals come at other moments (default: 1)");
   app.add_option("--program", options.program, "The stakemine program (default: the one of this build)");
-  app.add_option("--against", options.against, "Another build of it: the results of both are compared, and no others");
+  app.add_option("--against", options.against,
+                 "Another build of it: only the results and the refusals of both are compared");
   app.add_flag("--digests", options.digests, "With --against: the digests of events must be equal too");
   app.add_option("--ignore", options.ignored, "With --against: columns, members or files that may differ")
       ->delimiter(',');
+  app.add_option("--lifted", options.lifted, "With --against: words of a refusal that only the other build gives");
   app.add_option("--keep", options.keep, "Where failures are kept (default: random_runs.failures)");
   try {
     app.parse(argc, argv);
@@ -104,6 +107,7 @@ class RandomRuns {
     fmt::print("fields given: {} of {}; never:{}\n", given, usage_.fields.size(), never);
     fmt::print("{} configs ({} drafts refused, {} repairs), {} runs compared, {} signals, {} failures\n", cases_,
                refused_, repairs_, comparisons_, signals_, failures_);
+    if (!options_.against.empty()) fmt::print("{} refusals compared, {} lifted\n", refusals_compared_, lifted_);
     fmt::print("[figure] comparisons: {}\n", comparisons_);
   }
   [[nodiscard]] bool has_failed() const { return failures_ > 0; }
@@ -123,13 +127,25 @@ class RandomRuns {
           fail(number, config.json(), "the first run", fmt::format("status {}: {}", outcome.status, outcome.err));
           return std::nullopt;
         }
+        if (const std::string wrong = compare_refusal(trial, outcome); !wrong.empty()) {
+          report_failure(number, "a refusal", wrong);
+          return std::nullopt;
+        }
         if (!config.repair(outcome.error_lines())) break;
         ++repairs_;
       }
       ++refused_;
     }
-    fail(number, {}, "drawing", "no draft was accepted");
+    report_failure(number, "drawing", "no draft was accepted");
     return std::nullopt;
+  }
+
+  [[nodiscard]] std::string compare_refusal(const Trial& trial, const Outcome& reference) {
+    if (options_.against.empty() || reference.status != 2) return "";
+    const bool is_lifted = std::ranges::any_of(
+        options_.lifted, [&](const std::string& words) { return reference.err.find(words) != std::string::npos; });
+    ++(is_lifted ? lifted_ : refusals_compared_);
+    return is_lifted ? "" : trial.compare_refusal(reference);
   }
 
   void run_case(std::uint64_t number, std::uint64_t time) {
@@ -156,8 +172,8 @@ class RandomRuns {
     return {Variation::threads, kOthers.at(number % kOthers.size())};
   }
 
-  void fail(std::uint64_t number, const Json& config, std::string_view way, const std::string& wrong,
-            std::optional<Variation> variation = std::nullopt) {
+  // Returns the folder in which the case is kept.
+  fs::path report_failure(std::uint64_t number, std::string_view way, const std::string& wrong) {
     ++failures_;
     const fs::path kept = fs::absolute(options_.keep) / fmt::format("case-{}", number);
     fs::remove_all(kept);
@@ -168,7 +184,12 @@ class RandomRuns {
     fmt::print("FAILURE in case {}, {}: {}\n  kept in {}\n  again: {}\n", number, way, wrong, kept.string(),
                replay_command(number));
     std::fflush(stdout);
-    if (config.is_null()) return;
+    return kept;
+  }
+
+  void fail(std::uint64_t number, const Json& config, std::string_view way, const std::string& wrong,
+            std::optional<Variation> variation = std::nullopt) {
+    const fs::path kept = report_failure(number, way, wrong);
     const Json smaller = smaller_config(
         config, [&](const Json& candidate) { return fails(candidate, number, variation); }, std::chrono::minutes{1});
     std::ofstream{kept / "smaller.json"} << smaller.dump(2) << '\n';
@@ -195,6 +216,7 @@ class RandomRuns {
     if (!options_.against.empty()) command += " --against " + options_.against;
     if (options_.digests) command += " --digests";
     if (!options_.ignored.empty()) command += fmt::format(" --ignore {}", fmt::join(options_.ignored, ","));
+    for (const std::string& words : options_.lifted) command += fmt::format(" --lifted '{}'", words);
     return command;
   }
   [[nodiscard]] fs::path folder_of(std::uint64_t number) const { return work_ / fmt::format("case-{}", number); }
@@ -205,6 +227,7 @@ class RandomRuns {
   ConfigSchema schema_;
   Usage usage_;
   std::uint64_t cases_ = 0, comparisons_ = 0, refused_ = 0, repairs_ = 0, failures_ = 0;
+  std::uint64_t refusals_compared_ = 0, lifted_ = 0;
   int signals_ = 0;
 };
 

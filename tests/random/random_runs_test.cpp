@@ -53,6 +53,22 @@ TEST_F(RandomRuns, ADifferenceBetweenBuildsIsKeptMadeSmallerAndReplayed) {
   EXPECT_THAT(outcome.out, HasSubstr("FAILURE in case 0, other_build"));
 }
 
+TEST_F(RandomRuns, ARefusalThatOnlyOneBuildGivesIsFoundUnlessItIsLifted) {
+  // This build refuses every config the first time that it runs.
+  const std::string strict = folder_.write(
+      "strict_build", std::string{"#!/bin/sh\nif [ \"$1\" = run ] && mkdir \"$0.has_run\" 2>/dev/null; then\n"
+                                  "echo 'config.json: /game: is too new' >&2; exit 2; fi\nexec "} +
+                          STAKEMINE_PROGRAM + " \"$@\"\n");
+  std::filesystem::permissions(strict, std::filesystem::perms::owner_all);
+  const Outcome outcome = random_runs({"--runs", "1", "--against", strict});
+  EXPECT_EQ(outcome.status, 1) << outcome.err;
+  EXPECT_THAT(outcome.out, HasSubstr("FAILURE in case 0, a refusal"));
+  std::filesystem::remove(strict + ".has_run");
+  const Outcome lifted = random_runs({"--runs", "1", "--against", strict, "--lifted", "is too new"});
+  EXPECT_EQ(lifted.status, 0) << lifted.out;
+  EXPECT_THAT(lifted.out, HasSubstr(", 1 lifted"));
+}
+
 TEST_F(RandomRuns, AResultThatDependsOnThreadsIsFound) {
   const Outcome outcome = random_runs({"--runs", "1", "--program", wrong_build("*--threads\\ [2-8]*")});
   EXPECT_EQ(outcome.status, 1) << outcome.err;

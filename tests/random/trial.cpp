@@ -33,10 +33,20 @@ std::string told(const Outcome& outcome) {
   return outcome.err.empty() ? how : fmt::format("{}: {}", how, outcome.error_lines().front());
 }
 
+// The JSON pointers that the errors name.
+std::set<std::string> refused_places(const Outcome& outcome) {
+  std::set<std::string> places;
+  for (const std::string& line : outcome.error_lines())
+    if (const std::size_t begin = line.find(": /"); begin != std::string::npos && !line.starts_with("warning"))
+      places.insert(line.substr(begin + 2, line.find(": ", begin + 2) - begin - 2));
+  return places;
+}
+
 }  // namespace
 
 bool is_legal_end(const Outcome& outcome) {
   constexpr std::array<std::string_view, 3> kNobodyCanWork{"no miner can get work", "no miner can work any more",
+                                                           // Only in builds before 0.5.0:
                                                            "received no update within /exchange/wait"};
   return outcome.status == 2 ||
          (outcome.status == 1 && std::ranges::any_of(kNobodyCanWork, [&](std::string_view reason) {
@@ -86,6 +96,15 @@ Outcome Trial::run_reference() {
   Outcome outcome = run_to_end(builds_.reference, arguments("reference", 1));
   duration_ = std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - begin);
   return outcome;
+}
+
+std::string Trial::compare_refusal(const Outcome& reference) const {
+  const Outcome tested = run_to_end(builds_.tested, arguments("refused", 1));
+  const std::set<std::string> expected = refused_places(reference), found = refused_places(tested);
+  if (tested.status != 2) return fmt::format("{}, but the other build {}", told(tested), told(reference));
+  const bool have_lines = reference.err.find("config.json: /") == std::string::npos;
+  if (found == expected || (have_lines && !found.empty() && std::ranges::includes(expected, found))) return "";
+  return fmt::format("refuses {} instead of {}", fmt::join(found, ", "), fmt::join(expected, ", "));
 }
 
 std::string Trial::compare(const std::string& name, const std::set<std::string>& ignored) const {

@@ -36,6 +36,10 @@ class Trial {
 
   /// Runs the reference. Unless its status is 0 there is no result to compare with.
   [[nodiscard]] Outcome run_reference();
+  /// Runs the tested build on a config that the reference has refused. Returns what is wrong; "" if it refuses the
+  /// same places. Errors with a line were found while the file was read; a build may find some of them after the
+  /// others.
+  [[nodiscard]] std::string compare_refusal(const Outcome& reference) const;
   /// Runs the config in another way. Returns what is wrong; "" if nothing is.
   [[nodiscard]] std::string try_variation(Variation variation, KeyedRandom random);
 

@@ -57,7 +57,7 @@ class PlainRound {
   struct Message {
     std::size_t from = 0, to = 0;
     std::uint64_t bytes = 0;
-    std::vector<std::size_t> updates;  // the miners in an answer; empty on the way down
+    std::vector<std::size_t> updates;  // the miners in an answer; empty on the way down, or if it has none
     FluidTask flow;                    // its `work` is what is left
   };
   struct State {
@@ -73,6 +73,10 @@ class PlainRound {
       for (std::size_t above = miner; tree_.nodes[miner].takes_part && above != 0; above = tree_.nodes[above].parent)
         if (above == node) found.push_back(miner);
     return found;
+  }
+
+  [[nodiscard]] bool is_answer(const Message& message) const {
+    return message.from != 0 && tree_.nodes[message.from].parent == message.to;
   }
 
   void send(std::size_t from, std::size_t to, std::uint64_t size, std::vector<std::size_t> updates, long double at) {
@@ -129,14 +133,15 @@ class PlainRound {
 
   void stop(std::size_t index) {
     states_[index].waits = false;
-    std::erase_if(in_transit_, [&](const Message& one) { return (one.updates.empty() ? one.from : one.to) == index; });
+    std::erase_if(in_transit_, [&](const Message& one) { return (is_answer(one) ? one.to : one.from) == index; });
   }
 
   void answer(std::size_t index) {
     stop(index);
     const std::size_t parent = tree_.nodes[index].parent;
-    if (index != 0 && !states_[index].updates.empty() && states_[parent].waits)
-      send(index, parent, tree_.result_bytes, states_[index].updates, now_);
+    const bool has_updates = !states_[index].updates.empty();
+    if (index != 0 && (has_updates || (parent == 0 && deadline_ == kNoTime)) && states_[parent].waits)
+      send(index, parent, has_updates ? tree_.result_bytes : 0, states_[index].updates, now_);
   }
 
   // Advances to the next event and handles it. Returns false if there is none.
@@ -166,7 +171,7 @@ class PlainRound {
     if (first < flows.size()) {
       const Message message = in_transit_[first];
       in_transit_.erase(in_transit_.begin() + static_cast<std::ptrdiff_t>(first));
-      message.updates.empty() ? receive_message(message.to) : receive_answer(message);
+      is_answer(message) ? receive_answer(message) : receive_message(message.to);
     }
     for (std::size_t index = 0; index < states_.size(); ++index) {
       if (states_[index].waits && states_[index].fails <= now_) stop(index);

@@ -134,7 +134,6 @@ TEST(RobustLearningFederated, SelectsTheConfiguredNumberOfClients) {
     EXPECT_EQ(result.summary.work_total, rows);
     EXPECT_GT(std::ranges::count_if(result.miners.results, [](std::uint64_t count) { return count > 0; }), 12) << by;
   }
-  EXPECT_ANY_THROW((void)federated(R"("coordinator")", R"(, "clients_per_round": 7)", "1"));
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/error.hpp"
+#include "stakemine/experiment/config_warnings.hpp"
 #include "stakemine/experiment/memory.hpp"
 
 #include "experiment/small_network.hpp"
@@ -156,17 +157,83 @@ TEST(Tree, AggregatorsStopWaitingWithoutADeadline) {
 }
 
 TEST(Tree, AppliesTheQuorumAtEachLowestAggregator) {
-  for (const char* share : {"/protocol/quorum=0.975", "/protocol/over_provisioning=0.03"}) {
+  for (const char* share : {"/protocol/quorum=0.975", "/protocol/quorum=975", "/protocol/over_provisioning=0.03"}) {
     const Summary summary = run_timed(stragglers() + Changes{share}).summary;
     EXPECT_THAT(summary.virtual_time_s, near(12.46 - 0.08));
     EXPECT_EQ(summary.faults.value().lost_shards, 25U);
   }
 }
 
-TEST(Tree, SaysWhyARoundCannotEnd) {
-  EXPECT_THAT([] { (void)run_timed({"/exchange/wait=1 s"}); },
-              testing::ThrowsMessage<RunError>(AllOf(HasSubstr("/exchange/wait"), HasSubstr("/protocol/deadline"))));
+// Of three aggregators with 334, 333 and 333 miners, each stops at ⌈100 · n / 1,000⌉ = 34 updates.
+TEST(Tree, DividesAQuorumCountAmongTheLowestAggregators) {
+  const Changes three{"/exchange/aggregators=3", "/protocol/quorum=100"};
+  EXPECT_THAT(column(run_timed(three), "results"), ElementsAre(3 * 34));
+  // The count refers to those that take part: if half of the miners have left, it is twice their share.
+  const Changes half{"/protocol/deadline=99 s", R"(/miners=[{"count": 500}, {"name": "gone", "count": 500}])",
+                     R"(/faults/churn=[{"groups": ["gone"], "effect": "leave"}])", "/exchange/aggregators=4"};
+  EXPECT_THAT(column(run_timed(three + half), "results"), ElementsAre(2 * 50));
+  EXPECT_THAT(column(run_timed(three + half + Changes{"/protocol/quorum=600"}), "results"), ElementsAre(500));
+}
+
+TEST(Tree, AnAggregatorWithoutUpdatesSaysSoIfThereIsNoDeadline) {
+  const RunResult none = run_timed({"/exchange/wait=1 s", "/rounds=2"});
+  EXPECT_THAT(column(none, "duration_s"), ElementsAre(near(hop_s(25, 0.005) + 1.005), near(hop_s(25, 0.005) + 1.005)));
+  EXPECT_THAT(column(none, "lost_shards"), ElementsAre(1000, 1000));
   EXPECT_EQ(run_timed({"/exchange/wait=1 s", "/protocol/deadline=7 s"}).summary.virtual_time_s, 7);
+  // The first aggregator's miners are too slow. Its answer comes before the others', or after them.
+  const Changes slow{R"(/miners=[{"count": 40, "speed": "10 Mflop/s"}, {"count": 960}])"};
+  const Summary early = run_timed(slow + Changes{"/exchange/wait=9 s"}).summary;
+  EXPECT_THAT(early.virtual_time_s, near(12.46 - 0.08));
+  EXPECT_EQ(early.faults.value().lost_shards, 40U);
+  EXPECT_EQ(early.hub.value().bytes_to_hub, 240'000'000U);
+  EXPECT_THAT(run_timed(slow + Changes{"/exchange/wait=30 s"}).summary.virtual_time_s, near(hop_s(25, 0.005) + 30.005));
+}
+
+// Everything that departs in this time is lost. Without losses, the coordinator sends at 0 s, the aggregators at
+// 2.005 s, the miners at 7.23 s, and the aggregators again at 10.455 s.
+Changes losing(const std::string& from, const std::string& until) {
+  return {"/protocol/deadline=30 s", "/faults/loss/windows=[{}]", "/faults/loss/windows/0/from=" + from,
+          "/faults/loss/windows/0/until=" + until};
+}
+
+TEST(Tree, LosesAndRetransmitsMessagesOnEachHop) {
+  for (const auto& [second, messages] : {std::pair{0, 25}, {2, 1000}, {7, 1000}, {10, 25}}) {
+    SCOPED_TRACE(second);
+    const Changes window = losing(std::to_string(second), std::to_string(second + 0.9));
+    const RunResult lost = run_timed(window);
+    EXPECT_THAT(column(lost, "lost_messages"), ElementsAre(messages));
+    EXPECT_THAT(column(lost, "lost_shards"), ElementsAre(1000));
+    EXPECT_EQ(lost.summary.virtual_time_s, 30);
+    const RunResult repeated = run_timed(window + Changes{"/faults/loss/retransmit/timeout=1 s"});
+    EXPECT_THAT(column(repeated, "retransmissions"), ElementsAre(messages));
+    EXPECT_THAT(column(repeated, "lost_shards"), ElementsAre(0));
+    EXPECT_THAT(repeated.summary.virtual_time_s, near(12.46 + 1));
+  }
+}
+
+TEST(Tree, LosesOnlyTheMessagesOfAWindowsGroups) {
+  const Changes one = losing("0", "99") + Changes{R"(/miners=[{"name": "cut"}, {"count": 999}])",
+                                                  R"(/faults/loss/windows/0/groups=["cut"])"};
+  const Summary waiting = run_timed(one + Changes{"/exchange/wait=15 s"}).summary;
+  EXPECT_EQ(waiting.lost_messages, 1U);
+  EXPECT_EQ(waiting.faults.value().lost_shards, 1U);
+  EXPECT_THAT(waiting.virtual_time_s, near(hop_s(25, 0.005) + 15 + hop_s(1, 0.005)));
+  EXPECT_EQ(run_timed(one).summary.faults.value().lost_shards, 40U) << "its aggregator waits until the deadline";
+  EXPECT_THAT(config_warnings(small_network::config_with(timed() + one)), ElementsAre(HasSubstr("/exchange/wait")));
+}
+
+// An update needs four messages. In 20 rounds, the share that arrives has a standard deviation of about 0.007.
+TEST(Tree, LosesMessagesIndependently) {
+  const Summary summary = run_timed({"/rounds=20", "/exchange/aggregators=200", "/exchange/wait=9 s",
+                                     "/protocol/deadline=99 s", "/faults/loss/rate=0.1"})
+                              .summary;
+  EXPECT_NEAR(1 - static_cast<double>(summary.faults.value().lost_shards) / 20'000, 0.9 * 0.9 * 0.9 * 0.9, 0.025);
+}
+
+TEST(Tree, ChecksTheMemoryBeforeItPlacesVeryManyMiners) {
+  const Changes huge = far_region() + failing("crash") +
+                       Changes{"/miners/0/count=1e9", "/network/regions/1/count=1e9", "/runtime/memory_limit=1 GB"};
+  EXPECT_THAT([&] { (void)run_timed(huge); }, testing::ThrowsMessage<UserError>(HasSubstr("would need")));
 }
 
 TEST(Tree, PassesAllShardsDownAndUncompressedUpdatesUp) {
@@ -284,13 +351,11 @@ TEST(Tree, RefusesByNameWhatItDoesNotSimulate) {
       {"/network/type", {R"(/network={"type": "graph", "nodes": [{"name": "a"}]})"}},
       {"/network/type", {"/network=full_mesh"}},
       {"/network/link/jitter", {"/network/link/jitter=1 ms"}},
-      {"/faults/loss", {"/faults/loss/rate=0.1"}},
       {"/faults/duplicates", {"/faults/duplicates/rate=0.1"}},
       {"/faults/reordering", {"/faults/reordering/rate=0.1"}},
       {"/faults/partitions", {R"(/faults/partitions=[{"groups": ["a"]}])"}},
       {"/faults/hub_outage", {"/faults/hub_outage=[{}]"}},
       {"/faults/churn/0/effect", {down}},
-      {"/protocol/quorum", {"/protocol/quorum=5"}},
       {"/aggregation/byzantine_weight", {R"(/aggregation={"type": "krum", "byzantine_weight": 2})"}},
       {"/aggregation/type", {"/aggregation=centered_clipping"}},
       {"/aggregation/type", {"/aggregation=sybil_similarity"}},

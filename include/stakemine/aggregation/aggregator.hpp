@@ -95,6 +95,12 @@ class Aggregator {
   [[nodiscard]] virtual double bytes_per_pair() const { return 0; }
   /// Whether it reads Updates::ratings.
   [[nodiscard]] virtual bool uses_ratings() const { return false; }
+  /// Whether its result depends on earlier rounds, through its Memory.
+  [[nodiscard]] virtual bool has_memory() const { return false; }
+  /// Whether it compares the updates with one that the coordinator trusts.
+  [[nodiscard]] virtual bool needs_trusted_data() const { return false; }
+  /// Whether it does its job on a single update, because it does not compare the updates of a round with each other.
+  [[nodiscard]] virtual bool works_on_one_update() const { return false; }
 
   /// Combines the rows, or returns a refusal if the total weight W is 0, F ≥ hostile_limit() · W, or the rule itself
   /// cannot handle the rows. In a run, a refusal is a normal outcome. \param[in,out] memory the state of this rule in

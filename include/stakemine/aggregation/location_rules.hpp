@@ -55,6 +55,8 @@ class CenteredClipping final : public Aggregator {
     static const config::ObjectDescription& description();
   };
   explicit CenteredClipping(const Options& options) : options_(options) {}
+  [[nodiscard]] bool has_memory() const override { return !options_.center; }
+  [[nodiscard]] bool works_on_one_update() const override { return true; }
 
  private:
   void do_aggregate(const Checked& updates, Memory& memory, Aggregate& out) const override;

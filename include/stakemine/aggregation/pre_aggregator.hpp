@@ -43,6 +43,8 @@ class PreAggregator {
   [[nodiscard]] virtual bool uses_ratings() const { return false; }
   /// Whether the rows have no senders afterwards.
   [[nodiscard]] virtual bool mixes_rows() const { return false; }
+  /// As Aggregator::works_on_one_update().
+  [[nodiscard]] virtual bool works_on_one_update() const { return false; }
   /// Changes the rows in place. \return why this is impossible, in one line that names the field; empty if it
   /// succeeded.
   [[nodiscard]] std::string apply(PreparedRows& rows) const;

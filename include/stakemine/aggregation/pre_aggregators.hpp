@@ -55,6 +55,7 @@ class NormClipping final : public PreAggregator {
     static const config::ObjectDescription& description();
   };
   explicit NormClipping(const Options& options) : options_(options) {}
+  [[nodiscard]] bool works_on_one_update() const override { return true; }
 
  private:
   [[nodiscard]] std::string do_apply(PreparedRows& rows) const override;
@@ -85,6 +86,7 @@ class BestRated final : public PreAggregator {
   };
   explicit BestRated(const Options& options) : options_(options) {}
   [[nodiscard]] bool uses_ratings() const override { return true; }
+  [[nodiscard]] bool works_on_one_update() const override { return true; }
 
  private:
   [[nodiscard]] std::string do_apply(PreparedRows& rows) const override;

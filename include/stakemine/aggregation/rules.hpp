@@ -17,6 +17,7 @@ namespace stakemine::aggregation {
 class Mean final : public Aggregator {
  public:
   [[nodiscard]] bool is_weighted_mean() const override { return true; }
+  [[nodiscard]] bool works_on_one_update() const override { return true; }
 
  private:
   void do_aggregate(const Checked& updates, Memory& memory, Aggregate& out) const override;

@@ -20,6 +20,8 @@ class TrustBootstrapped final : public Aggregator {
     static const config::ObjectDescription& description();
   };
   explicit TrustBootstrapped(const Options& options) : options_(options) {}
+  [[nodiscard]] bool needs_trusted_data() const override { return true; }
+  [[nodiscard]] bool works_on_one_update() const override { return true; }
 
  private:
   void do_aggregate(const Checked& updates, Memory& memory, Aggregate& out) const override;
@@ -39,6 +41,7 @@ class TrustBootstrapped final : public Aggregator {
 class SybilSimilarity final : public Aggregator {
  public:
   [[nodiscard]] double bytes_per_pair() const override { return 8; }
+  [[nodiscard]] bool has_memory() const override { return true; }
 
  private:
   void do_aggregate(const Checked& updates, Memory& memory, Aggregate& out) const override;

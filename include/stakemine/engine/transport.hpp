@@ -68,6 +68,9 @@ class Transport {
   /// Whether the responses of the last batch carried to the hub end their request although some are missing, because
   /// nodes on the way have given up on those. Only asked if late responses are cancelled.
   [[nodiscard]] virtual bool completes_request() const { return false; }
+  /// When the hub learns from nodes on the way that the missing responses of that batch will not come. This ends a
+  /// request that has no deadline. Not before the last response; kNever if the hub does not learn it.
+  [[nodiscard]] virtual VirtualTime request_ends_at() const { return kNever; }
 };
 
 /// A network in which messages do not affect each other. Each arrival depends only on the message itself, so every

@@ -58,6 +58,8 @@ class RewardRule {
   [[nodiscard]] virtual Evidence reads() const = 0;
   /// How to measure the column `contribution`; null if the rule does not read it.
   [[nodiscard]] virtual const ContributionOptions* measure() const { return nullptr; }
+  /// Whether it needs the quality or the contribution of each update.
+  [[nodiscard]] bool needs_single_updates() const { return reads() == Evidence::quality || measure() != nullptr; }
 
   /// Divides an emission. \param emission at most kMaxEmission. \param[out] pay [n], overwritten. \returns the unpaid
   /// rest: payments and rest add up to the emission.

@@ -76,7 +76,7 @@ class Training {
   /// The length of a miner's state.
   [[nodiscard]] virtual std::size_t memory_size(std::size_t) const { return 0; }
   /// Whether the method requires a placement in which miners hold the rows.
-  [[nodiscard]] virtual bool needs_own_rows() const { return clients().has_value(); }
+  [[nodiscard]] virtual bool needs_own_rows() const { return false; }
   /// The number of steps of the fastest miner, if slower miners take fewer steps in a round; nullopt: they do not.
   [[nodiscard]] virtual std::optional<std::uint64_t> steps_of_fastest() const { return std::nullopt; }
   /// Whether miners can go on from parameters of their own (LocalTask::own).

@@ -60,6 +60,14 @@ class ExchangePattern {
   [[nodiscard]] static const config::Family<ExchangePattern>& family();
 
   [[nodiscard]] ExchangeCost cost(const Exchange& exchange) const;
+  /// Who combines the updates.
+  enum class Combiner {
+    coordinator,
+    aggregators,  ///< and then the coordinator
+    all_miners,   ///< all of them get the same result
+    groups,       ///< of miners; each miner has a model of its own
+  };
+  [[nodiscard]] virtual Combiner combiner() const { return Combiner::all_miners; }
   /// Absent if the updates do not travel in rings.
   [[nodiscard]] virtual std::optional<RingRules> ring_rules() const { return std::nullopt; }
 
@@ -70,6 +78,9 @@ class ExchangePattern {
 /// Miners send their updates to the hub. When it has all of them, it sends the model back. \cost FluidSimulation's,
 /// O(n²) if the hub's link is full.
 class HubExchange final : public ExchangePattern {
+ public:
+  [[nodiscard]] Combiner combiner() const override { return Combiner::coordinator; }
+
  private:
   [[nodiscard]] ExchangeCost do_cost(const Exchange& exchange) const override;
 };
@@ -121,6 +132,7 @@ class Gossip final : public ExchangePattern {
   [[nodiscard]] std::optional<RingRules> ring_rules() const override {
     return RingRules{.handshake = options_.handshake.value_or(false)};
   }
+  [[nodiscard]] Combiner combiner() const override { return Combiner::groups; }
 
  private:
   [[nodiscard]] ExchangeCost do_cost(const Exchange& exchange) const override;

@@ -86,6 +86,8 @@ class Network {
   [[nodiscard]] virtual std::uint64_t dropped() const { return 0; }
   /// Whether the hub knows after the last batch to it that no further transfer will come, even if some are missing.
   [[nodiscard]] virtual bool completes_request() const { return false; }
+  /// When the hub learns this from messages that contain no transfer of the batch; kNever if it does not.
+  [[nodiscard]] virtual VirtualTime request_ends_at() const { return kNever; }
   [[nodiscard]] virtual HubTraffic traffic() const = 0;
   /// Saves or restores everything that influences later results, including traffic(), so that another instance can
   /// continue. Only while nothing is in transit.

@@ -66,6 +66,9 @@ class NetworkModel {
   [[nodiscard]] virtual const LinkConfig& link() const = 0;
   /// Null if transfers are plain fluids.
   [[nodiscard]] virtual const TcpConfig* tcp() const { return nullptr; }
+  /// Whether the model can carry messages from miner to miner, and between the aggregators of a tree.
+  [[nodiscard]] virtual bool supports_rings() const { return true; }
+  [[nodiscard]] virtual bool supports_trees() const { return false; }
   /// Names of the places where nodes are, such as regions; empty if the model has no places.
   [[nodiscard]] virtual std::vector<std::string> places() const { return {}; }
   /// Place of each node as an index into places(), [nodes]; empty if the model has no places. Uses only the groups in

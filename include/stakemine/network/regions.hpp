@@ -40,6 +40,7 @@ class Regions final : public NetworkModel {
   explicit Regions(const Options& options) : options_(options) {}
 
   [[nodiscard]] const LinkConfig& link() const override { return options_.link; }
+  [[nodiscard]] bool supports_trees() const override { return true; }
   [[nodiscard]] const TcpConfig* tcp() const override { return options_.tcp ? &*options_.tcp : nullptr; }
   [[nodiscard]] std::vector<std::string> places() const override;
   [[nodiscard]] std::vector<std::uint32_t> place_of_nodes(const LinkColumns& links) const override;

@@ -24,6 +24,7 @@ class Star final : public NetworkModel {
   explicit Star(const Options& options) : options_(options) {}
 
   [[nodiscard]] const LinkConfig& link() const override { return options_.link; }
+  [[nodiscard]] bool supports_trees() const override { return true; }
   [[nodiscard]] const TcpConfig* tcp() const override { return options_.tcp ? &*options_.tcp : nullptr; }
 
  private:

@@ -28,6 +28,7 @@ class TreeExchange final : public ExchangePattern {
  public:
   using Options = TreeOptions;
   explicit TreeExchange(const Options&) {}
+  [[nodiscard]] Combiner combiner() const override { return Combiner::aggregators; }
 
  private:
   [[nodiscard]] ExchangeCost do_cost(const Exchange& exchange) const override;

@@ -7,9 +7,13 @@
 ///     enough updates have arrived. It cancels the rest, and sends one update if it has received any.
 ///  3. An aggregator that is down at any time between receiving and answering cancels its transfers and stays silent.
 ///     The children of one that has left when the round begins move to the next one of its level that has not.
+///  4. If the coordinator has no deadline, a child of it that has received no update says so in an empty message.
+///  5. A message can be lost on any hop. One to a child uses the links once, and retransmissions only delay its
+///     arrival. One to a parent uses them only for the attempt that arrives.
 #pragma once
 
 #include "stakemine/network/faults_config.hpp"
+#include "stakemine/network/message_faults.hpp"
 #include "stakemine/network/regions.hpp"
 #include "stakemine/network/tree.hpp"
 
@@ -33,12 +37,25 @@ struct TreeSetup {
   /// The number of updates at which a lowest aggregator with so many participants stops. Null: all.
   std::function<std::uint64_t(std::uint64_t participants)> required{};
   bool keeps_response_times = false;
+  /// Replaces `required` by a number of updates for the whole tree. A lowest aggregator with n of the N participants
+  /// then stops at ⌈quorum · n / N⌉.
+  std::optional<std::uint64_t> quorum{};
 };
 
 /// The sizes in a round that its batches do not have.
 struct TreeRound {
   std::uint64_t model_bytes = 0;   ///< the part of every assignment that is the same for all miners
   std::uint64_t result_bytes = 0;  ///< an aggregator's update
+  std::uint64_t request = 0;       ///< the number of the round's request, by which faults are drawn
+};
+
+/// A message between a parent and one of its children.
+struct TreeMessage {
+  std::uint32_t child = 0;  ///< the number of a miner or of an aggregator
+  bool child_is_miner = true;
+  Direction direction = Direction::to_node;
+  std::uint64_t request = 0;
+  VirtualTime departure{};
 };
 
 /// The messages of a round, on all hops. Those to children count when they are sent, and updates when they are taken.
@@ -61,12 +78,14 @@ class TreeNetwork final : public Network {
   explicit TreeNetwork(const TreeSetup& setup);
   ~TreeNetwork() override;
 
+  /// From now on, asks `fate` once for each message whether it is lost or retransmitted, one call at a time.
+  void lose_messages(std::function<MessageFate(const TreeMessage&)> fate);
+
   void begin_round(const TreeRound& round);
   [[nodiscard]] bool carry(const TransferBatch& batch, VirtualTime before, std::span<VirtualTime> arrivals) override;
   [[nodiscard]] bool completes_request() const override;
-  /// Whether the last round cannot end, because `wait` has left a child of the coordinator without any update, and
-  /// there is no deadline.
-  [[nodiscard]] bool waits_forever() const;
+  [[nodiscard]] VirtualTime request_ends_at() const override;
+  [[deprecated("every round ends")]] [[nodiscard]] bool waits_forever() const { return false; }
   [[nodiscard]] TreeTraffic round_traffic() const;
   /// For each miner of the last batch whose update has arrived: the time from when its aggregator sent the assignment
   /// until it had the update. Empty unless the setup asks for it.

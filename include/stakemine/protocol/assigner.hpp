@@ -38,8 +38,8 @@ class Assigner {
   Assigner(const AssignerSetup& setup, const Workload& workload);
 
   /// Fills the plan and the assignments of a round. If miners hold the data, those that hold shards take part, and
-  /// attackers whose behaviour needs no data. Excluded miners get no work. O(n), plus the cost of the apportionment.
-  /// \throws RunError if no miner can get work.
+  /// attackers whose behaviour needs no data. If the task draws clients, only those get work. Excluded miners get none.
+  /// O(n), plus the cost of the apportionment. \throws RunError if no miner can get work.
   void assign(Round round, WorkPlan& plan, Assignments& assignments, const BlockRunner& runner = {});
 
   /// Aggregation weight of `range` when `miner` computes it.
@@ -72,6 +72,10 @@ class Assigner {
   void use_weights(std::span<const std::uint64_t> weights);
   [[nodiscard]] std::span<const std::uint64_t> weights() const { return setup_.allocation_weights; }
 
+  /// [n] the weights of the last round's clients, and 0 for all other miners. Empty unless clients are drawn for the
+  /// coordinator's data.
+  [[nodiscard]] std::span<const std::uint64_t> weights_of_clients() const { return weights_of_clients_; }
+
   /// Which stakes count, and which miners get no work.
   struct Standing {
     std::span<const std::uint64_t> stakes;   ///< [n]
@@ -102,6 +106,8 @@ class Assigner {
  private:
   /// Divides the shards by stake weight, if the coordinator holds the data.
   void assign_by_weight(Round round, WorkPlan& plan, Assignments& assignments, const BlockRunner& runner);
+  /// Does the same among the round's clients.
+  void assign_to_clients(Round round, WorkPlan& plan, Assignments& assignments, const BlockRunner& runner);
   /// Makes the random draw of a round, unless it has been made in advance.
   void draw(Round round);
   /// Gives each miner a range with its number of shards.
@@ -151,6 +157,7 @@ class Assigner {
   double largest_deviation_ = 0;
   std::span<const std::uint8_t> absent_;
   std::vector<MinerIndex> first_able_;  // empty unless rates are kept
+  std::vector<std::uint64_t> weights_of_clients_;
 };
 
 }  // namespace stakemine::protocol

@@ -21,6 +21,8 @@ struct OverlapConfig {
 };
 
 struct ExchangeConfig {
+  using Combiner = network::ExchangePattern::Combiner;
+
   config::Choice<network::ExchangePattern> pattern = network::ExchangePattern::family().choose("hub");
   std::vector<config::Choice<learning::Compression>> compression;  ///< in this order
   double error_feedback = 0;                                       ///< in [0, 1]
@@ -28,8 +30,9 @@ struct ExchangeConfig {
   OverlapConfig overlap;
   static const config::ObjectDescription& description();
 
-  [[nodiscard]] bool is_hub() const { return pattern.name() == "hub"; }
-  [[nodiscard]] bool is_tree() const { return pattern.name() == "tree"; }
+  [[nodiscard]] bool is_hub() const { return pattern.make()->combiner() == Combiner::coordinator; }
+  [[nodiscard]] bool is_tree() const { return pattern.make()->combiner() == Combiner::aggregators; }
+  [[nodiscard]] bool is_gossip() const { return pattern.make()->combiner() == Combiner::groups; }
   /// Whether aggregators have a time limit, after which they go on without missing updates.
   [[nodiscard]] bool may_end_early() const;
   /// Whether miners exchange updates directly, without the hub.
@@ -38,6 +41,10 @@ struct ExchangeConfig {
   [[nodiscard]] bool has_own_clocks() const {
     return !(is_hub() || is_tree()) || overlap.steps > 0 || overlap.backward > 0;
   }
+  /// Whether a step of the compression selects numbers, so that updates are sparse.
+  [[nodiscard]] bool selects_numbers() const;
+  /// Whether partial sums of the updates travel around one ring of all miners.
+  [[nodiscard]] bool is_all_reduce() const;
   [[nodiscard]] learning::ModelSharing sharing() const { return {fragments, overlap.steps, overlap.keep}; }
   [[nodiscard]] learning::UpdateCompressor compressor() const { return {compression, error_feedback}; }
 };

@@ -25,6 +25,8 @@ struct MessageTally {
   Duration reordering_delay{};      ///< total delay of reordered messages
 
   void add(const MessageTally& other);
+  /// Counts one message.
+  void count(const network::MessageFate& fate);
 };
 
 /// The faults of each request and its responses, by the request's tag. Requests without faults have no entry.

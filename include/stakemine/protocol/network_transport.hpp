@@ -24,6 +24,7 @@ class NetworkTransport final : public engine::Transport {
   void cancel_late(engine::Batch::Way way, VirtualTime at, std::uint64_t bytes) override;
   [[nodiscard]] std::uint64_t dropped() const override { return network_.dropped(); }
   [[nodiscard]] bool completes_request() const override { return network_.completes_request(); }
+  [[nodiscard]] VirtualTime request_ends_at() const override { return network_.request_ends_at(); }
 
  private:
   network::Network& network_;

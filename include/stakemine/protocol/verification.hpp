@@ -62,6 +62,8 @@ class Verification {
   [[nodiscard]] virtual Checkers checkers() const { return Checkers::identity; }
   /// Whether updates are computed again, which needs their rows. Otherwise find_wrong() decides.
   [[nodiscard]] virtual bool recomputes() const { return true; }
+  /// Whether the coordinator itself recomputes some updates.
+  [[nodiscard]] virtual bool audits() const { return false; }
   /// Finds the wrong ones among the updates of a round. \param updates of equal length, from the earliest to the
   /// latest. \returns their indices, ascending.
   [[nodiscard]] virtual std::vector<std::size_t> find_wrong(std::span<const SentUpdate> /*updates*/) const {
@@ -82,6 +84,7 @@ class AuditVerification final : public Verification {
   };
   explicit AuditVerification(const Options& options) : options_(options) {}
   [[nodiscard]] std::uint32_t maximum_copies() const override { return 1; }
+  [[nodiscard]] bool audits() const override { return true; }
 
  private:
   [[nodiscard]] Verdict do_judge(std::span<const UpdateCopy> copies, double draw) const override;
@@ -156,6 +159,7 @@ class CredibilityVerification final : public Verification {
   /// For each group of equal copies, in the order of first occurrence: its value, and the probability that it is
   /// correct.
   [[nodiscard]] std::vector<std::pair<std::size_t, double>> credibilities(std::span<const UpdateCopy> copies) const;
+  [[nodiscard]] bool audits() const override { return true; }
 
  private:
   [[nodiscard]] Verdict do_judge(std::span<const UpdateCopy> copies, double draw) const override;

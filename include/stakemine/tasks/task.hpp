@@ -99,6 +99,11 @@ class Task {
   [[nodiscard]] virtual bool supports_own_models() const { return false; }
   /// Whether miners have memory between rounds, so that each may compute only one update per round.
   [[nodiscard]] virtual bool miners_remember() const { return false; }
+  /// Whether miners can clip their updates and add noise to them (TaskRequest::protection).
+  [[nodiscard]] virtual bool protects_updates() const { return false; }
+  [[nodiscard]] virtual bool supports_secure_aggregation() const { return protects_updates(); }
+  /// How the miners of a round are drawn; absent if all take part.
+  [[nodiscard]] virtual std::optional<learning::ClientsPerRound> clients() const { return std::nullopt; }
   /// How much the miners' data differs. Available after build(); absent if the coordinator holds the data.
   [[nodiscard]] virtual std::optional<learning::DataSkew> skew() const { return std::nullopt; }
   /// Describes and measures the model that a run ended with. Available after build(). Collective.
@@ -126,6 +131,10 @@ class LearningTask final : public Task {
     return miners_hold_data() && options_.training.make()->supports_own_models();
   }
   [[nodiscard]] bool miners_remember() const override { return options_.training.make()->memory_size(1) > 0; }
+  [[nodiscard]] bool protects_updates() const override { return true; }
+  [[nodiscard]] std::optional<learning::ClientsPerRound> clients() const override {
+    return options_.training.make()->clients();
+  }
   [[nodiscard]] std::optional<learning::DataSkew> skew() const override { return skew_; }
   [[nodiscard]] FinalModel final_model(std::span<const double> parameters, const BlockRunner& runner) const override;
   [[nodiscard]] std::optional<learning::TestRows> test_rows() const override;
@@ -169,6 +178,7 @@ class SyntheticTask final : public Task {
 
   [[nodiscard]] std::unique_ptr<protocol::Workload> build(const TaskRequest& request) override;
   [[nodiscard]] std::string summary() const override { return summary_; }
+  [[nodiscard]] bool supports_secure_aggregation() const override { return true; }
   [[nodiscard]] TaskNeeds needs() const override { return {}; }
 
  private:

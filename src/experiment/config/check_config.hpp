@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Completes a config, and checks that its sections fit together. Each function reports errors to the reader.
+/// Completes a config, and checks its names, its counts, and that its options have an effect. Each function reports
+/// errors to the reader. Features that exclude each other are in conflicts.hpp.
 #pragma once
 
 #include "stakemine/config/reader.hpp"
@@ -10,16 +11,14 @@
 
 namespace stakemine::experiment {
 
-/// Checks that the task and the other sections allow what "exchange" asks for.
+/// Checks that compression has an effect, and that a grid has room for all miners.
 void check_exchange(const ExperimentConfig& config, config::Reader& reader);
 /// Checks that the sections "faults" and "protocol" fit together and to the rest of the config. Reads the files of
 /// outage traces.
 void check_faults(const ExperimentConfig& config, std::uint64_t miners, config::Reader& reader);
-/// Checks that speeds can be measured if the allocation asks for that.
-void check_allocation(const ExperimentConfig& config, config::Reader& reader);
 /// Checks that the groups in "incentives" exist, and that all options have an effect.
 void check_incentives(const ExperimentConfig& config, config::Reader& reader);
-/// Checks that all other sections work on protected updates, and that the protection is possible.
+/// Checks that the protection is possible.
 void check_privacy(const ExperimentConfig& config, std::uint64_t miners, config::Reader& reader);
 /// Checks the section's delta against the number of protected units. \param name of the units, in the plural.
 void check_delta(const ExperimentConfig& config, std::uint64_t units, std::string_view name, config::Reader& reader);
@@ -28,6 +27,9 @@ void check_validators(const ExperimentConfig& config, config::Reader& reader);
 
 /// Checks that the groups in "game" exist.
 void check_game(const ExperimentConfig& config, config::Reader& reader);
+/// Placing nodes allocates memory for each. Larger networks are checked when they are built, after the check of their
+/// memory.
+inline constexpr std::uint64_t kMaxPlacedAhead = 100'000'000;
 /// Checks that the network's places fit the number of nodes.
 void check_network(const ExperimentConfig& config, config::Reader& reader);
 

@@ -5,7 +5,6 @@
 #include "stakemine/network/availability.hpp"
 
 #include "experiment/config/check_config.hpp"
-#include "experiment/config/refusals.hpp"
 
 #include <algorithm>
 
@@ -103,13 +102,6 @@ void check_ratings(const ExperimentConfig& config, config::Reader& reader) {
                   "is missing: faults can lose ratings, and then the epoch would never end; expected a duration");
 }
 
-void check_asynchronous(const ExperimentConfig& config, config::Reader& reader) {
-  if (config.consensus && config.consensus.make()->vote_options())
-    reader.error_at("mode", kPlace,
-                    "\"asynchronous\" " +
-                        not_simulated("votes of validators", "expected \"synchronous\", or a consensus without votes"));
-}
-
 // No miner computes the same shards twice, so there cannot be more copies than miners. Checkers by stake are the
 // exception.
 void check_copies(const protocol::ProtocolConfig& protocol, std::uint64_t miners, config::Reader& reader) {
@@ -133,12 +125,8 @@ void check_faults(const ExperimentConfig& config, std::uint64_t miners, config::
                      !protocol.is_asynchronous() && !protocol.verification;
   if (plain) return;
   FaultCheck{config, miners, reader}.check();
-  if (config.runtime.clock == Clock::wall)
-    reader.error_at(config.faults.any() ? "faults" : "protocol", kPlace,
-                    "needs simulated time; choose the clock \"virtual\", or remove the section");
   check_ratings(config, reader);
   const auto section = reader.enter("protocol");
-  if (protocol.is_asynchronous()) check_asynchronous(config, reader);
   if (config.faults.can_lose() && !protocol.deadline_s)
     reader.error_at("deadline", kPlace,
                     "is missing: faults can lose messages, and then the round would never end; expected a duration");
@@ -146,34 +134,12 @@ void check_faults(const ExperimentConfig& config, std::uint64_t miners, config::
     reader.error_at("quorum", kPlace,
                     fmt::format("{} is above the number of participants; expected a share, or a count up to {}",
                                 *protocol.quorum, miners));
-  const bool is_held = config.task.make()->miners_hold_data();
-  const auto held_data = [](std::string_view remedy) {
-    return contradicts("data that miners hold", "nobody else can compute their updates",
-                       fmt::format("{} the placement \"coordinator\"", remedy));
-  };
-  if (is_held && protocol.reassign > 0) reader.error_at("reassign", kPlace, held_data("expected 0, or"));
-  if (is_held && protocol.replication.copies > 1) {
-    const auto replication = reader.enter("replication");
-    reader.error_at("copies", kPlace, held_data("expected 1, or"));
-  }
-  const bool recomputes = protocol.verification && protocol.verification.make()->recomputes();
-  const auto is_top_k = [](const auto& step) { return step.name() == "top_k"; };
-  if (protocol.verification && !recomputes && std::ranges::none_of(config.exchange.compression, is_top_k))
+  if (protocol.verification && !protocol.verification.make()->recomputes() && !config.exchange.selects_numbers())
     reader.error_at(
         "verification", kPlace,
         fmt::format(R"("{}" compares the positions of sparse updates; add "top_k" to /exchange/compression)",
                     protocol.verification.name()));
-  if (is_held && recomputes) reader.error_at("verification", kPlace, held_data("remove it, or choose"));
   check_copies(protocol, miners, reader);
-  const bool remembers = config.task.make()->miners_remember() || config.exchange.compressor().has_residual();
-  if (!is_held && remembers && (protocol.reassign > 0 || protocol.replication.copies > 1 || recomputes))
-    reader.error_at(
-        protocol.reassign > 0 ? "reassign"
-        : recomputes          ? "verification"
-                              : "replication",
-        kPlace,
-        not_simulated("updates that depend on a miner's earlier ones",
-                      "remove it, or worker_momentum, the kept state of the local_optimizer and error_feedback"));
 }
 
 }  // namespace stakemine::experiment

@@ -2,7 +2,6 @@
 #include "stakemine/adversary/behaviors.hpp"
 
 #include "experiment/config/check_config.hpp"
-#include "experiment/config/refusals.hpp"
 
 #include <algorithm>
 #include <string>
@@ -47,10 +46,6 @@ void check_intermittence(const ExperimentConfig& config, config::Reader& reader)
     if (options == nullptr) continue;
     const auto item = reader.enter(index);
     const auto behavior = reader.enter("behavior");
-    if (config.protocol.is_asynchronous() && !config.miners[index].behavior.make()->computes_honestly())
-      reader.error_at("behavior", kNoLine,
-                      "cannot be intermittent in the mode \"asynchronous\", where this is not simulated; expected one "
-                      "that only changes what is sent, such as \"sign_flip\"");
     if (options->after_checks == 0 || config.protocol.verification) continue;
     reader.error_at(
         "after_checks", kNoLine,
@@ -92,14 +87,6 @@ void check_withdrawals(const ExperimentConfig& config, const Names& names, confi
     const auto item = reader.enter(index);
     if (!names.holds(withdrawal.group) && !names.lends(withdrawal.group))
       reader.error_at("group", kNoLine, fmt::format("there is no group \"{}\"", withdrawal.group));
-    if (incentives.compound && names.holds(withdrawal.group))
-      reader.error_at("group", kNoLine,
-                      "cannot withdraw while \"compound\" turns all pay into stake, which is not simulated; remove "
-                      "\"compound\", or name a group of delegators");
-    if (incentives.compound && incentives.vesting_epochs > 0 && names.lends(withdrawal.group))
-      reader.error_at("group", kNoLine,
-                      "a withdrawal of delegators " + not_simulated("locked pay that becomes the pool's stake later",
-                                                                    R"(remove "compound" or "vesting_epochs")"));
     if (withdrawal.round > config.rounds)
       reader.error_at("round", kNoLine, fmt::format("is after the end of the run; expected at most {}", config.rounds));
   }

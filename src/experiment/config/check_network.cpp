@@ -8,13 +8,6 @@
 #include <vector>
 
 namespace stakemine::experiment {
-namespace {
-
-// This check allocates memory for each node. Larger networks are checked when they are built, after the check of their
-// memory.
-constexpr std::uint64_t kMaxPlacedAhead = 100'000'000;
-
-}  // namespace
 
 void check_network(const ExperimentConfig& config, config::Reader& reader) {
   const auto model = config.network.make();

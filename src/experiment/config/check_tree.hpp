@@ -11,6 +11,8 @@ namespace stakemine::experiment {
 
 /// Refuses what a tree does not simulate, and faults of aggregators that do not exist. Call it after check_network().
 void check_tree(const ExperimentConfig& config, config::Reader& reader);
+/// Refuses faults of aggregators beyond this number. check_tree() leaves this to the run if there are very many miners.
+void check_aggregators(const ExperimentConfig& config, std::uint32_t count, config::Reader& reader);
 
 struct UpdatesAtOnce {
   std::uint64_t fewest = 0, most = 0;

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <fmt/core.h>
@@ -39,39 +40,29 @@ void check_validator_groups(const ExperimentConfig& config, const ValidatorTasks
                       "would block the run, because the coordinator waits for all ratings; set \"rating_deadline\" in "
                       "the consensus");
     if (tasks.rate) continue;
-    const auto refuse = [&](const char* field) {
-      reader.error_at(field, place, "has no effect, because these validators vote but do not rate; remove it");
-    };
-    if (rater->rates_all() || (!rater->evaluates() && rater->voting() == consensus::VotingBehavior::faithful))
-      refuse("behavior");
-    if (group.evaluation) refuse("evaluation");
-    if (group.evaluation_rows) refuse("evaluation_rows");
-    if (group.evaluation_noise > 0) refuse("evaluation_noise");
-    if (group.evaluation_time_s > 0) refuse("evaluation_time");
-    if (group.evaluation_cost > 0) refuse("evaluation_cost");
-    if (group.sample) refuse("sample");
+    const bool only_rates =
+        rater->rates_all() || (!rater->evaluates() && rater->voting() == consensus::VotingBehavior::faithful);
+    for (const auto& [field, is_given] : {std::pair{"behavior", only_rates},
+                                          {"evaluation", group.evaluation.has_value()},
+                                          {"evaluation_rows", group.evaluation_rows.has_value()},
+                                          {"evaluation_noise", group.evaluation_noise > 0},
+                                          {"evaluation_time", group.evaluation_time_s > 0},
+                                          {"evaluation_cost", group.evaluation_cost > 0},
+                                          {"sample", group.sample.has_value()}})
+      if (is_given)
+        reader.error_at(field, place, "has no effect, because these validators vote but do not rate; remove it");
   }
 }
 
 // Checks what a behaviour needs to know about the miners.
 void check_rated_miners(const ExperimentConfig& config, config::Reader& reader) {
-  const auto list = reader.enter("validators");
   for (std::size_t index = 0; index < config.validators.size(); ++index) {
     const ValidatorGroupConfig& group = config.validators[index];
-    const auto item = reader.enter(index);
-    const auto refuse = [&](const std::string& message) {
-      if (!message.empty()) reader.error_at("behavior", config::Value{}, message);
-    };
-    if (config.privacy && group.behavior.make()->tests_own_data())
-      refuse("\"own_data\" " + contradicts("privacy", "validators would read the miners' records", "remove it"));
     const auto* const record = group.behavior.options_as<consensus::RecordedRater::Options>();
     if (record == nullptr || config.miner_count() == 0) continue;
-    if (std::ranges::any_of(config.miners, [](const MinerGroup& miners) { return miners.identities > 1; })) {
-      refuse("\"recorded\" " + contradicts("several identities of a miner", "the record has no ratings for new ones",
-                                           R"(expected "identities": 1 in /miners)"));
-    } else {
-      refuse(consensus::RecordedRater{*record}.find_unknown(config.members_of(group.name), config.miner_count()));
-    }
+    const std::string unknown =
+        consensus::RecordedRater{*record}.find_unknown(config.members_of(group.name), config.miner_count());
+    if (!unknown.empty()) refuse(reader, fmt::format("/validators/{}/behavior", index), unknown);
   }
 }
 
@@ -108,22 +99,15 @@ void check_validators(const ExperimentConfig& config, config::Reader& reader) {
     reader.error_at(
         "consensus", place,
         fmt::format("an epoch is longer than the run; expected at most {} rounds per epoch", config.rounds));
-  if (votes && config.runtime.clock == Clock::wall)
-    reader.error_at("consensus", place, "votes need timeouts in simulated time; expected the clock \"virtual\"");
   if (has_consensus)
     check_validator_groups(
         config, {.rate = ratings.has_value(), .vote = votes, .may_be_silent = !ratings || ratings->deadline}, reader);
   if (ratings) check_rated_miners(config, reader);
   if (!ratings) refuse_steps_that_need_ratings(config, reader);
   const auto section = reader.enter("incentives");
-  const bool by_consensus = config.incentives.reward.name() == "consensus";
+  const bool by_consensus = config.incentives.reward.make()->reads() == incentive::Evidence::consensus;
   if (by_consensus && !ratings)
     reader.error_at("reward", place, R"("consensus" needs ratings; add a section "consensus" of the type "yuma")");
-  if (!by_consensus && ratings)
-    reader.error_at(
-        "reward", place,
-        fmt::format(R"("{}" contradicts Yuma, which divides the same money; expected "consensus" (not the default))",
-                    config.incentives.reward.name()));
   if (ratings && config.incentives.rounds_per_epoch)
     reader.error_at("rounds_per_epoch", place, "has no effect; set it only in the section \"consensus\"");
   if (!config.incentives.slashing) return;

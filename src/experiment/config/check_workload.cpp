@@ -13,40 +13,42 @@
 namespace stakemine::experiment {
 namespace {
 
+[[noreturn]] void throw_impossible(const ExperimentConfig& config, std::string_view place, std::string_view why) {
+  throw UserError(fmt::format("{}: {} is impossible: {}", config.file, place, why));
+}
+
 // Some reward rules need updates or test rows, which not every task has.
 void check_reward(const ExperimentConfig& config, const incentive::RewardRule& rule,
                   const protocol::Workload& workload) {
-  const auto refuse = [&](std::string_view what) {
-    throw UserError(fmt::format("{}: /incentives/reward: \"{}\" is impossible: {}", config.file,
-                                config.incentives.reward.name(), what));
-  };
-  const bool needs_updates = rule.reads() == incentive::Evidence::quality || rule.measure() != nullptr;
-  if (needs_updates && workload.update_size() == 0) refuse("the task has no updates; choose a learning task");
+  const std::string place = fmt::format("/incentives/reward: \"{}\"", config.incentives.reward.name());
+  if (rule.needs_single_updates() && workload.update_size() == 0)
+    throw_impossible(config, place, "the task has no updates; choose a learning task");
   const bool evaluates =
       rule.measure() != nullptr && rule.measure()->method != incentive::ContributionMethod::gradient_similarity;
   if (evaluates && workload.held_out(0, KeyedRandom{config.seed, Purpose::held_out}) == nullptr)
-    refuse("the task has no test rows; add some, or choose the method \"gradient_similarity\"");
+    throw_impossible(config, place,
+                     "the task has no test rows; add some, or choose the method \"gradient_similarity\"");
 }
 
 // Verification compares updates bit by bit, so recomputing one must give the same bits.
 void check_verification(const ExperimentConfig& config, const protocol::Verification& rule,
                         const protocol::Workload& workload) {
-  const auto refuse = [&](std::string_view what) {
-    throw UserError(fmt::format("{}: /protocol/verification: \"{}\" is impossible: {}", config.file,
-                                config.protocol.verification.name(), what));
-  };
+  const std::string place = fmt::format("/protocol/verification: \"{}\"", config.protocol.verification.name());
   if (!rule.recomputes()) {
-    if (workload.update_size() == 0) refuse("the task's updates have no numbers; choose a learning task");
+    if (workload.update_size() == 0)
+      throw_impossible(config, place, "the task's updates have no numbers; choose a learning task");
     return;
   }
   if (!workload.can_recompute())
-    refuse("the task's updates cannot be recomputed; choose a learning task without match_speed");
+    throw_impossible(config, place,
+                     "the task's updates cannot be recomputed; choose a learning task without match_speed");
   if (rule.maximum_copies() == 1) return;
   std::vector<double> first(workload.update_size()), second(workload.update_size());
   workload.recompute(0, {0, workload.shards()}, first);
   workload.recompute(1, {0, workload.shards()}, second);
   if (hash_numbers(first) != hash_numbers(second))
-    refuse(
+    throw_impossible(
+        config, place,
         "miners draw different rows, so their updates on the same shards differ; choose training on full batches, or "
         "the type \"audit\"");
 }
@@ -67,13 +69,12 @@ bool merges_updates(const protocol::ProtocolConfig& protocol) {
 
 // A validator that tests own data needs the rows of each update, and test rows to compare them with.
 void check_own_rows(const ExperimentConfig& config, std::size_t group, const protocol::Workload& workload) {
-  const auto refuse = [&](std::string_view what) {
-    throw UserError(fmt::format("{}: /validators/{}/behavior/own_data: is impossible: {}", config.file, group, what));
-  };
+  const std::string place = fmt::format("/validators/{}/behavior/own_data:", group);
   if (workload.held_out(0, KeyedRandom{config.seed, Purpose::held_out}) == nullptr)
-    refuse("the task has no test rows; choose a learning task that has some, or remove it");
+    throw_impossible(config, place, "the task has no test rows; choose a learning task that has some, or remove it");
   if (workload.shards_of_miners().empty() && (merges_updates(config.protocol) || config.protocol.is_asynchronous()))
-    refuse(
+    throw_impossible(
+        config, place,
         "an update may be merged from several assignments; choose a placement in which miners hold the data, or "
         "remove it");
 }

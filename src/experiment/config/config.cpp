@@ -10,6 +10,7 @@
 
 #include "experiment/config/check_config.hpp"
 #include "experiment/config/check_tree.hpp"
+#include "experiment/config/conflicts.hpp"
 #include "experiment/config/outside_behaviors.hpp"
 #include "experiment/config/rare_quantity_codec.hpp"
 #include "experiment/config/stop_condition.hpp"
@@ -69,7 +70,7 @@ void check_group(const MinerGroup& group, const ReportError& report_error) {
 
 void complete(ExperimentConfig& config, config::Reader& reader) {
   // Miners that hold the data count by stake if the config gives them stakes, else by rows.
-  if (!config.aggregation.weighting && config.exchange.pattern.name() == "gossip")
+  if (!config.aggregation.weighting && config.exchange.is_gossip())
     config.aggregation.weighting = aggregation::WeightSource::equal;  // groups average their members' models
   if (!config.aggregation.weighting && config.task.make()->miners_hold_data())
     config.aggregation.weighting =
@@ -115,12 +116,14 @@ void check_sections(const ExperimentConfig& config, config::Reader& reader) {
                     "has no effect if miners hold the data; remove it, or choose the placement \"coordinator\"");
   const std::size_t errors = reader.error_count();
   check_privacy(config, total, reader);
+  check_conflicts(ConflictStep::privacy, config, reader);
   if (reader.error_count() > errors) return;  // Others would refuse the same fields, and suggest what is illegal here.
-  check_allocation(config, reader);
+  check_conflicts(ConflictStep::allocation, config, reader);
   check_network(config, reader);
   const std::size_t errors_without_tree = reader.error_count();
   check_tree(config, reader);
   if (reader.error_count() > errors_without_tree) return;  // The same holds here.
+  check_conflicts(ConflictStep::sections, config, reader);
   check_exchange(config, reader);
   check_faults(config, total, reader);
   check_incentives(config, reader);
@@ -150,6 +153,7 @@ ExperimentConfig read_with(const std::string& name, const std::string& directory
   config.file = name;
   config::Reader reader{name, directory};
   read(config, reader);
+  if (reader.error_count() == 0) check_conflicts(ConflictStep::reading, config, reader);
   if (reader.error_count() == 0) {
     complete(config, reader);
     if (check == SectionCheck::by_reader) check_sections(config, reader);
@@ -409,7 +413,7 @@ ExperimentConfig edit_config(const ExperimentConfig& config, const std::vector<c
     const OutsideBehaviors outside{rest.miners};
     config::read_document_again(&rest, edits, ExperimentConfig::description(), &edited, reader);
     outside.put_back(edits, edited.miners);
-    if (reader.error_count() == 0 && !edited.aggregation.weighting && edited.exchange.pattern.name() != "gossip" &&
+    if (reader.error_count() == 0 && !edited.aggregation.weighting && !edited.exchange.is_gossip() &&
         edited.task.make()->miners_hold_data())
       edited.aggregation.weighting = assumed;
   };

@@ -24,12 +24,6 @@ bool stakes_differ(const ExperimentConfig& config) {
   });
 }
 
-// These rules and steps compare an update with something other than the updates of its round.
-bool works_on_one_update(std::string_view name) {
-  return name == "mean" || name == "centered_clipping" || name == "trust_bootstrapped" || name == "norm_clipping" ||
-         name == "best_rated";
-}
-
 bool pays_by_similarity(const ExperimentConfig& config) {
   const auto reward = config.incentives.reward.make();
   const incentive::ContributionOptions* const measure = reward->measure();
@@ -47,10 +41,10 @@ void warn_of_small_buffer(const ExperimentConfig& config, ConfigWarnings& warnin
     warnings.push_back(fmt::format("/protocol/asynchronous/buffer is {}, so {}; raise the buffer, for example to 5",
                                    buffer, consequence));
   };
-  std::string rule = config.aggregation.rule.name();
+  std::string rule = config.aggregation.rule.make()->works_on_one_update() ? "" : config.aggregation.rule.name();
   for (const auto& step : config.aggregation.pre)
-    if (works_on_one_update(rule)) rule = step.name();
-  if (buffer <= 2 && !works_on_one_update(rule))
+    if (rule.empty() && !step.make()->works_on_one_update()) rule = step.name();
+  if (buffer <= 2 && !rule.empty())
     warn(fmt::format("\"{}\" has no majority of updates to compare with, and protects nothing", rule));
   if (buffer > 1) return;
   if (config.aggregation.weight_source() == aggregation::WeightSource::stake && stakes_differ(config))
@@ -79,10 +73,9 @@ void warn_of_unpaid_rounds(const ExperimentConfig& config, std::uint64_t rounds,
 void warn_of_small_samples(const ExperimentConfig& config, std::uint64_t rounds,
                            const consensus::RatingOptions& ratings, ConfigWarnings& warnings) {
   auto miners = static_cast<double>(config.miner_count());
-  if (const auto* const task = config.task.options_as<learning::LearningTaskConfig>())
-    if (const auto clients = task->training.make()->clients())
-      miners = std::min(miners, static_cast<double>(clients->among(config.miner_count())) *
-                                    static_cast<double>(ratings.rounds_per_epoch));
+  if (const auto clients = config.task.make()->clients())
+    miners = std::min(miners, static_cast<double>(clients->among(config.miner_count())) *
+                                  static_cast<double>(ratings.rounds_per_epoch));
   const std::uint64_t epochs = std::min(rounds / ratings.rounds_per_epoch, ratings.rating_epochs.value_or(rounds));
   constexpr double kNearlyAll = 0.9;
   for (std::size_t index = 0; index < config.validators.size(); ++index) {
@@ -117,6 +110,14 @@ void warn_of_single_validators(const ExperimentConfig& config, ConfigWarnings& w
           index));
 }
 
+void warn_of_waiting_aggregators(const ExperimentConfig& config, ConfigWarnings& warnings) {
+  if (config.exchange.is_tree() && config.faults.can_lose_messages() && !config.faults.loss.retransmit &&
+      !config.exchange.may_end_early() && !config.protocol.quorum && config.protocol.over_provisioning == 0)
+    warnings.emplace_back(
+        "/exchange/wait is not set, so an aggregator that misses one message waits until the deadline, and the updates "
+        "of all its miners are lost; set it, /protocol/quorum or /faults/loss/retransmit");
+}
+
 // These are warnings and no errors, so that a study can vary the weighting and the reward.
 void warn_of_unused_capacities(const ExperimentConfig& config, ConfigWarnings& warnings) {
   if (config.incentives.reward.make()->reads() == incentive::Evidence::weight) return;
@@ -141,6 +142,7 @@ std::vector<std::string> config_warnings(const ExperimentConfig& config, std::ui
   ConfigWarnings warnings;
   warn_of_small_buffer(config, warnings);
   warn_of_single_validators(config, warnings);
+  warn_of_waiting_aggregators(config, warnings);
   warn_of_unused_capacities(config, warnings);
   warn_of_uncovered_parts(config, warnings);
   if (!config.consensus) {

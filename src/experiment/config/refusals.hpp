@@ -1,23 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The two reasons for which a pair of features is refused. The table of pairs in docs/limits.md follows from these
-/// words (tests/experiment/pairs_test.cpp).
+/// Reports what is wrong at a place of a config that has been read.
 #pragma once
 
-#include <string>
-#include <string_view>
+#include "stakemine/config/reader.hpp"
 
-#include <fmt/core.h>
+#include <string_view>
 
 namespace stakemine::experiment {
 
-/// A real network could have both features, but the simulator has no model of that.
-[[nodiscard]] inline std::string not_simulated(std::string_view with, std::string_view remedy) {
-  return fmt::format("is not simulated with {}; {}", with, remedy);
-}
-
-/// No network can have both features.
-[[nodiscard]] inline std::string contradicts(std::string_view what, std::string_view why, std::string_view remedy) {
-  return fmt::format("contradicts {}: {}; {}", what, why, remedy);
+/// \param pointer such as "/protocol/quorum", from the reader's current place.
+inline void refuse(config::Reader& reader, std::string_view pointer, std::string_view message) {
+  const std::size_t next = pointer.find('/', 1);
+  const auto step = reader.enter(pointer.substr(1, next - 1));
+  if (next == std::string_view::npos) return reader.error(config::Value{}, message);
+  refuse(reader, pointer.substr(next), message);
 }
 
 }  // namespace stakemine::experiment

@@ -49,21 +49,23 @@ std::optional<config::Condition> stop_condition(const ExperimentConfig& config) 
 void check_stop_when(const ExperimentConfig& config, config::Reader& reader) {
   if (!config.stop_when) return;
   const std::string& text = *config.stop_when;
-  const auto refuse = [&](const std::string& message) { reader.error_at("stop_when", config::Value{}, message); };
   const std::string_view column = config::figure_of_condition(text);
   if (text.find_first_of("<>") != std::string::npos && !dimension_of_column(column))
-    return refuse(unknown_column(column));
+    return refuse(reader, "/stop_when", unknown_column(column));
   const std::optional<config::Condition> condition = stop_condition(config);
   if (!condition)
-    return refuse(fmt::format(R"("{}" is not legal; expected a column of rounds.csv, one of <, <=, >= and >, and a )"
+    return refuse(reader, "/stop_when",
+                  fmt::format(R"("{}" is not legal; expected a column of rounds.csv, one of <, <=, >= and >, and a )"
                               R"(limit, such as "test_accuracy >= 0.95" or "virtual_time_s > 2 h")",
                               config::shown_text(text)));
   if ((column == "test_accuracy" || column == "test_auc" || column == "attack_success") && condition->limit > 1)
-    refuse(fmt::format(R"({} is at most 1; expected a limit such as 0.95 or 95 %)", column));
-  // The faults of a round's messages are known only after later rounds.
-  if (config.protocol.is_asynchronous() &&
-      (column == "lost_messages" || column == "retransmissions" || column == "duplicates"))
-    refuse(fmt::format("\"{}\" {}", column, not_simulated("the mode \"asynchronous\"", "choose another column")));
+    refuse(reader, "/stop_when", fmt::format(R"({} is at most 1; expected a limit such as 0.95 or 95 %)", column));
+}
+
+bool stops_on_faults(const ExperimentConfig& config) {
+  if (!config.stop_when) return false;
+  const std::string_view column = config::figure_of_condition(*config.stop_when);
+  return column == "lost_messages" || column == "retransmissions" || column == "duplicates";
 }
 
 }  // namespace stakemine::experiment

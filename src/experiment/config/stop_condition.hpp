@@ -17,4 +17,7 @@ namespace stakemine::experiment {
 /// data.
 void check_stop_when(const ExperimentConfig& config, config::Reader& reader);
 
+/// Whether the column counts faults of messages. In asynchronous mode, those of a round are known only later.
+[[nodiscard]] bool stops_on_faults(const ExperimentConfig& config);
+
 }  // namespace stakemine::experiment

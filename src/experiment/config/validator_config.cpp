@@ -44,17 +44,14 @@ void check_group(const ValidatorGroupConfig& group, const ReportError& report_er
     report_error("sample", "has no effect on validators that rate all miners without evaluating; remove it");
   if (rater->tests_own_data() && group.evaluation && *group.evaluation != protocol::EvaluationMethod::loss_improvement)
     report_error("evaluation", R"(contradicts "own_data", which compares losses; expected "loss_improvement")");
-  const auto refuse = [&](const char* field) {
-    report_error(field,
-                 "has no effect on validators that do not evaluate; remove it, or choose the behavior \"honest\"");
-  };
-  if (!rater->evaluates()) {
-    if (group.evaluation) refuse("evaluation");
-    if (group.evaluation_rows) refuse("evaluation_rows");
-    if (group.evaluation_time_s > 0) refuse("evaluation_time");
-    if (group.evaluation_cost > 0) refuse("evaluation_cost");
-    if (group.evaluation_noise > 0 && rater->favours().empty()) refuse("evaluation_noise");
-  }
+  for (const auto& [field, is_given] : {std::pair{"evaluation", group.evaluation.has_value()},
+                                        {"evaluation_rows", group.evaluation_rows.has_value()},
+                                        {"evaluation_time", group.evaluation_time_s > 0},
+                                        {"evaluation_cost", group.evaluation_cost > 0},
+                                        {"evaluation_noise", group.evaluation_noise > 0 && rater->favours().empty()}})
+    if (is_given && !rater->evaluates())
+      report_error(field,
+                   "has no effect on validators that do not evaluate; remove it, or choose the behavior \"honest\"");
   if (group.evaluation_rows && group.evaluation && *group.evaluation != protocol::EvaluationMethod::loss_improvement)
     report_error("evaluation_rows", "has no effect without the evaluation \"loss_improvement\"");
   config::check_length("stake", group.stake, group.count, "validators", report_error);

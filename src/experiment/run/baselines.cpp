@@ -96,7 +96,7 @@ bool is_legal_variant(const ExperimentConfig& config, const Variant& variant) {
 
 // Rules that the config's privacy does not allow are left out, since a run without privacy would prove nothing.
 std::vector<OtherRule> other_rules(const ExperimentConfig& config, const RunResult& run) {
-  if (config.exchange.pattern.name() == "gossip") return {};  // With a hub, miners would learn in another way.
+  if (config.exchange.is_gossip()) return {};  // With a hub, miners would learn in another way.
   const std::string own = config.aggregation.rule.name();
   const double share = needed_share(config.aggregation, run);
   const bool assumed_too_little = !judge(run.summary).is_usable() && share > config.aggregation.byzantine_share;

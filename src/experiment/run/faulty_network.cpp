@@ -46,4 +46,32 @@ engine::Transport& FaultyNetwork::around(engine::Transport& proper) {
   return transport_.emplace(proper, *messages_, faults_by_request_);
 }
 
+engine::Transport& FaultyNetwork::within(network::TreeNetwork& tree, engine::Transport& proper) {
+  if (!messages_) return proper;
+  // Aggregators are in no group, so only the windows for everybody concern them.
+  network::FaultsConfig for_all;
+  for_all.loss = faults_.loss;
+  std::erase_if(for_all.loss.windows, [](const network::FaultWindow& window) { return !window.groups.empty(); });
+  group_of_aggregators_.assign(tree.shape().aggregators(), 0);
+  of_aggregators_.emplace(for_all,
+                          network::FaultyNodes{.seed = nodes_.seed, .group = group_of_aggregators_, .names = names_});
+  tree.lose_messages([this](const network::TreeMessage& message) {
+    // No request has such a number, so an aggregator's draws differ from those of the miner with its index.
+    constexpr std::uint64_t kOfAggregator = std::uint64_t{1} << 62;
+    network::MessageFaults& faults = message.child_is_miner ? *messages_ : *of_aggregators_;
+    const network::MessageFate fate =
+        faults.fate(message.child, message.direction, message.request + (message.child_is_miner ? 0 : kOfAggregator),
+                    message.departure);
+    if (!fate.plain()) faults_by_request_[message.request].count(fate);
+    return fate;
+  });
+  return proper;
+}
+
+protocol::MessageTally FaultyNetwork::tally() const {
+  protocol::MessageTally total;
+  for (const auto& request : faults_by_request_) total.add(request.second);
+  return total;
+}
+
 }  // namespace stakemine::experiment

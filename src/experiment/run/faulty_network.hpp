@@ -5,6 +5,7 @@
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/network/availability.hpp"
 #include "stakemine/network/network_model.hpp"
+#include "stakemine/network/tree_network.hpp"
 #include "stakemine/protocol/faulty_transport.hpp"
 #include "stakemine/protocol/population.hpp"
 #include "stakemine/protocol/round_record.hpp"
@@ -25,6 +26,8 @@ class FaultyNetwork {
   /// Returns a transport that adds the message faults to `proper`, or `proper` itself if there are none. \param proper
   /// must outlive the run.
   [[nodiscard]] engine::Transport& around(engine::Transport& proper);
+  /// Takes the place of around() for a tree, which loses messages on each of its hops. Returns `proper`.
+  [[nodiscard]] engine::Transport& within(network::TreeNetwork& tree, engine::Transport& proper);
   /// Two equal schedules of when miners are down, for the miners' threads and for the coordinator's; null if they never
   /// are.
   [[nodiscard]] network::Availability* of_miners() { return miners_ ? &*miners_ : nullptr; }
@@ -33,14 +36,13 @@ class FaultyNetwork {
   /// Saves or restores the state between rounds. Call after around().
   void serialize(Archive& archive) {
     if (transport_) transport_->serialize(archive);
+    if (of_aggregators_) archive(faults_by_request_);
   }
   /// Information for observers of the run.
   [[nodiscard]] protocol::RunInfo run_info();
 
   /// Counts of message faults: in total, and for each request with faults.
-  [[nodiscard]] protocol::MessageTally tally() const {
-    return transport_ ? transport_->total() : protocol::MessageTally{};
-  }
+  [[nodiscard]] protocol::MessageTally tally() const;
   [[nodiscard]] const protocol::RequestFaults& faults_by_request() const { return faults_by_request_; }
 
  private:
@@ -57,6 +59,8 @@ class FaultyNetwork {
   std::optional<network::Availability> miners_, known_, observed_miners_;
   protocol::RequestFaults faults_by_request_;
   std::optional<protocol::FaultyTransport> transport_;
+  std::vector<std::uint32_t> group_of_aggregators_;       // [aggregators] all 0
+  std::optional<network::MessageFaults> of_aggregators_;  // between each and its parent
 };
 
 }  // namespace stakemine::experiment

@@ -76,7 +76,7 @@ std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, cons
   const bool keeps = update_storage(config) == protocol::UpdateStorage::stored;
   const double copies = protocol.reassign + (protocol.verification ? protocol.verification.make()->maximum_copies()
                                                                    : protocol.replication.copies);
-  const bool has_own_models = config.exchange.sharing().has_own_models() || config.exchange.pattern.name() == "gossip";
+  const bool has_own_models = config.exchange.sharing().has_own_models() || config.exchange.is_gossip();
   const double state_bytes = task.state_bytes +
                              (config.exchange.compressor().has_residual() ? task.update_bytes : 0.0) +
                              (has_own_models ? task.update_bytes : 0.0);

@@ -12,6 +12,7 @@
 #include "stakemine/protocol/protocol_run.hpp"
 
 #include "experiment/config/check_workload.hpp"
+#include "experiment/config/conflicts.hpp"
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/run/faulty_network.hpp"
 #include "experiment/run/joining_run.hpp"
@@ -63,26 +64,6 @@ void check_deadlines(const ExperimentConfig& config, const consensus::ConsensusR
   if (consensus->vote_options())
     check_deadline(config, has_ratings ? "/consensus/quorum/timeout" : "/consensus/timeout",
                    consensus->vote_options()->timeout_s, links);
-}
-
-// If both directions share a link, messages and responses slow each other down, and a request cannot be cancelled.
-void check_ways(const ExperimentConfig& config, const consensus::ConsensusRule* consensus,
-                const network::Network& links) {
-  if (links.carries_batches() || config.protocol.is_asynchronous()) return;
-  const auto refuse = [&](std::string_view what, std::string_view remedy) {
-    throw UserError(fmt::format(
-        "{}: /network/links: both directions share a link, so {} cannot end early; choose \"split_duplex\", or {}",
-        config.file, what, remedy));
-  };
-  if (config.protocol.may_end_early()) refuse("a round", "remove deadline and quorum from /protocol");
-  if (config.exchange.has_own_clocks())
-    throw UserError(
-        fmt::format("{}: /network/links: both directions share a link, which this exchange does not support; choose "
-                    "\"split_duplex\", or the type \"hub\" without overlap in /exchange",
-                    config.file));
-  if (consensus == nullptr) return;
-  if (consensus->vote_options()) refuse("a vote", "remove the votes from /consensus");
-  if (consensus->ratings() && consensus->ratings()->deadline) refuse("an epoch", "remove /consensus/rating_deadline");
 }
 
 std::unique_ptr<network::Network> build_links(const Network& network, const network::TcpConnections& tcp) {
@@ -228,22 +209,19 @@ void evaluate_last_round(const protocol::Workload& workload, protocol::MetricRow
 }
 
 // Says why an unfinished run has no further rounds. A run without a single round has no result.
-void check_end(NetworkRun& run, Round rounds, const network::TreeNetwork* tree) {
+void check_end(NetworkRun& run, Round rounds) {
   if (run.report.interrupted() || run.totals.rounds() == rounds) return run.failure.clear();
   if (run.report.ending == engine::Ending::quiescent)
     run.failure =
         "a message or a computation would end after 292 years, the limit of simulated time; check latencies, "
         "bandwidths, speeds and deadlines";
-  if (run.report.ending == engine::Ending::quiescent && tree != nullptr && tree->waits_forever())
-    run.failure =
-        "an aggregator received no update within /exchange/wait and stayed silent, so the coordinator would wait "
-        "forever; set /protocol/deadline, or a longer wait";
   if (run.totals.rounds() == 0) throw RunError(fmt::format("no round could be finished: {}", run.failure));
 }
 
 }  // namespace
 
 std::unique_ptr<protocol::Workload> build_workload(const Network& network, const SimulateOptions& options) {
+  check_conflicts(ConflictStep::model, network.config);
   const protocol::Population& population = network.population;
   std::vector<double> stakes;
   for (MinerIndex miner = 0; miner < population.size(); ++miner) stakes.push_back(population.stake.tokens(miner));
@@ -278,7 +256,7 @@ void check_run(const Network& network) {
   if (config.runtime.clock == Clock::wall) return;
   const auto links = links_of(network, parts);
   check_deadlines(config, parts.consensus.get(), *links);
-  check_ways(config, parts.consensus.get(), *links);
+  check_conflicts(ConflictStep::links, config, links.get());
 }
 
 NetworkRun run_network(const Network& network, const SimulateOptions& options, const std::string& name) {
@@ -323,8 +301,9 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
     const auto links = links_of(network, parts);
     protocol::NetworkTransport transport{*links};
     check_deadlines(config, parts.consensus.get(), *links);
-    check_ways(config, parts.consensus.get(), *links);
-    engine::Transport& faulty_transport = faulty.around(transport);
+    check_conflicts(ConflictStep::links, config, links.get());
+    engine::Transport& faulty_transport =
+        parts.tree != nullptr ? faulty.within(*parts.tree, transport) : faulty.around(transport);
     runtime.begin = keeper.begin({.workload = parts.workload.get(),
                                   .protocol = &protocol,
                                   .faulty = &faulty,
@@ -338,7 +317,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   const Interruptible to_the_end{nullptr};
   compare_ranks(*options.ranks, run.report);
   static_cast<protocol::RunOutcome&>(run) = protocol.outcome();
-  check_end(run, config.rounds, parts.tree.get());
+  check_end(run, config.rounds);
   if (parts.tree != nullptr)
     run.tree = report_tree(*parts.tree, run.rounds.empty() ? 0 : run.rounds.back()["virtual_time_s"].value_or(0));
   // A run that does not evaluate each round relies on its last configured round, which a failed run has not reached.

@@ -4,6 +4,8 @@
 #include "stakemine/experiment/population.hpp"
 #include "stakemine/network/star.hpp"
 
+#include "experiment/config/check_tree.hpp"
+
 #include <algorithm>
 
 namespace stakemine::experiment {
@@ -25,6 +27,7 @@ std::unique_ptr<network::TreeNetwork> build_tree(const Network& network, const n
       .deadline = config.protocol.deadline(),
       .required = [&config](std::uint64_t participants) { return config.protocol.required_responses(participants); },
       .keeps_response_times = config.allocation_or_default().speed == stake::SpeedSource::measured};
+  if (config.protocol.quorum > 1) setup.quorum = config.protocol.required_responses(population.size());
   if (const auto* const star = config.network.options_as<network::Star::Options>()) {
     setup.hub = star->hub;
     return std::make_unique<network::TreeNetwork>(setup);
@@ -36,7 +39,11 @@ std::unique_ptr<network::TreeNetwork> build_tree(const Network& network, const n
                                                                             .groups = nodes.names});
   setup.miners.place = regions;
   setup.hub = static_cast<const network::HubConfig&>(setup.regions->hub);
-  return std::make_unique<network::TreeNetwork>(setup);
+  auto tree = std::make_unique<network::TreeNetwork>(setup);
+  config::Reader reader{config.file, {}};
+  check_aggregators(config, tree->shape().aggregators(), reader);
+  reader.throw_if_errors();
+  return tree;
 }
 
 TreeReport report_tree(const network::TreeNetwork& tree, double time_s) {

@@ -200,6 +200,8 @@ config::Value averages_of(const ExchangeRequest& request, const network::GossipO
 
 config::Value calc_exchange(const config::Value& value) {
   const auto request = read_request<ExchangeRequest>(value);
+  if (request.exchange.is_all_reduce() && request.exchange.selects_numbers())
+    throw UserError(R"(request: /exchange/compression: sums of selected numbers have no fixed size; remove "top_k")");
   return request.values ? averages_of(request, *gossip_of(request)) : cost_of(request);
 }
 

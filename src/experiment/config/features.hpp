@@ -1,0 +1,318 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The features that have conflicts: each with its name, its place in the config, and its one definition. A definition
+/// asks members for their properties, and never for their names.
+#pragma once
+
+#include "stakemine/adversary/behaviors.hpp"
+#include "stakemine/consensus/recorded_rater.hpp"
+#include "stakemine/learning/distributed_gradient.hpp"
+#include "stakemine/learning/external_model.hpp"
+#include "stakemine/learning/federated_averaging.hpp"
+#include "stakemine/network/regions.hpp"
+
+#include "experiment/config/conflicts.hpp"
+#include "experiment/config/stop_condition.hpp"
+
+#include <algorithm>
+
+namespace stakemine::experiment::features {
+
+using Of = const FeatureFacts&;
+using Averaging = learning::FederatedAveraging::Options;
+using Gradient = learning::DistributedGradient::Options;
+
+inline const learning::LearningTaskConfig* learning_of(Of f) {
+  return f.config.task.options_as<learning::LearningTaskConfig>();
+}
+/// Whether the task learns, and its options pass the test.
+inline bool task_has(Of f, const auto& test) {
+  return learning_of(f) != nullptr && test(*learning_of(f));
+}
+/// Whether the training has options of this type, and they pass the test.
+template <class Options>
+bool training_has(Of f, const auto& test) {
+  const Options* const options = learning_of(f) != nullptr ? learning_of(f)->training.options_as<Options>() : nullptr;
+  return options != nullptr && test(*options);
+}
+inline bool averages(Of f) {
+  return training_has<Averaging>(f, [](const auto&) { return true; });
+}
+inline bool rates(Of f) {
+  return f.config.consensus && f.config.consensus.make()->ratings();
+}
+inline bool protects_records(Of f) {
+  return f.config.privacy && f.task.protects_updates() && f.config.privacy->unit == privacy::Unit::record;
+}
+inline bool happens(const auto& fault) {
+  return fault.rate > 0 || !fault.windows.empty();
+}
+inline bool withdraws(Of f, const auto& groups) {
+  const std::string& name = f.config.incentives.withdrawals[f.item].group;
+  return std::ranges::any_of(groups, [&](const auto& group) { return group.name == name; });
+}
+inline std::size_t withdrawals(const ExperimentConfig& config) {
+  return config.incentives.withdrawals.size();
+}
+inline std::size_t validator_groups(const ExperimentConfig& config) {
+  return config.validators.size();
+}
+
+// The protocol
+constexpr Feature kAsynchronous{R"(the mode "asynchronous")", "/protocol/mode",
+                                [](Of f) { return f.config.protocol.is_asynchronous(); }, R"(expected "synchronous")"};
+constexpr Feature kDeadline{"deadline", "/protocol/deadline",
+                            [](Of f) { return f.config.protocol.deadline_s.has_value(); }};
+constexpr Feature kQuorum{"quorum", "/protocol/quorum", [](Of f) { return f.config.protocol.quorum.has_value(); }};
+constexpr Feature kOverProvisioning{"over_provisioning", "/protocol/over_provisioning",
+                                    [](Of f) { return f.config.protocol.over_provisioning > 0; }};
+constexpr Feature kReassign{"reassign", "/protocol/reassign", [](Of f) { return f.config.protocol.reassign > 0; }};
+constexpr Feature kReplication{"replication", "/protocol/replication",
+                               [](Of f) { return f.config.protocol.replication.copies > 1; }};
+constexpr Feature kTakeMajority{"a majority of replicated copies", "/protocol/replication/take",
+                                [](Of f) { return f.config.protocol.replication.take == protocol::Take::majority; }};
+constexpr Feature kVerification{"verification", "/protocol/verification",
+                                [](Of f) { return static_cast<bool>(f.config.protocol.verification); }};
+constexpr Feature kRecomputation{"verification that recomputes", "/protocol/verification", [](Of f) {
+                                   return kVerification.is_on(f) && f.config.protocol.verification.make()->recomputes();
+                                 }};
+constexpr Feature kCopies{
+    "verification by copies", "/protocol/verification",
+    [](Of f) { return kVerification.is_on(f) && f.config.protocol.verification.make()->maximum_copies() > 1; },
+    R"(expected "audit")"};
+constexpr Feature kCoordinatorSpeed{"coordinator_speed", "/protocol/coordinator_speed",
+                                    [](Of f) { return f.config.protocol.coordinator_speed_flops.has_value(); }};
+constexpr Feature kMeasuredSpeed{
+    R"(the speed "measured")", "/allocation/speed",
+    [](Of f) { return f.config.allocation && f.config.allocation->speed == stake::SpeedSource::measured; },
+    R"(expected "nominal" or "none")"};
+constexpr Feature kStopOnFaults{"a condition on faults of messages", "/stop_when",
+                                [](Of f) { return stops_on_faults(f.config); }, "choose another column"};
+constexpr Feature kWallClock{R"(the clock "wall")", "/runtime/clock",
+                             [](Of f) { return f.config.runtime.clock == Clock::wall; }, R"(expected "virtual")"};
+
+// The exchange
+constexpr Feature kTree{R"(the exchange "tree")", "/exchange/type", [](Of f) { return f.config.exchange.is_tree(); }};
+constexpr Feature kPeers{"an exchange among miners", "/exchange/type",
+                         [](Of f) { return !f.config.exchange.is_hub() && !f.config.exchange.is_tree(); },
+                         R"(expected "hub")"};
+constexpr Feature kRings{"an exchange in rings", "/exchange/type", [](Of f) { return f.config.exchange.is_direct(); }};
+constexpr Feature kRingSums{"an exchange that adds up in rings", "/exchange/type",
+                            [](Of f) { return f.config.exchange.is_all_reduce() || f.config.exchange.is_gossip(); }};
+constexpr Feature kAllReduce{R"(the exchange "all_reduce")", "/exchange/type",
+                             [](Of f) { return f.config.exchange.is_all_reduce(); }, R"(expected "hub")"};
+constexpr Feature kGossip{R"(the exchange "gossip")", "/exchange/type",
+                          [](Of f) { return f.config.exchange.is_gossip(); }, R"(expected "hub")"};
+constexpr Feature kGossipOfModels{R"("gossip" in a task that learns)", "/exchange/type",
+                                  [](Of f) { return f.config.exchange.is_gossip() && learning_of(f) != nullptr; }};
+constexpr Feature kCompression{"compression", "/exchange/compression",
+                               [](Of f) { return !f.config.exchange.compression.empty(); }};
+constexpr Feature kTopK{R"(the compression "top_k")", "/exchange/compression",
+                        [](Of f) { return f.config.exchange.selects_numbers(); }};
+constexpr Feature kFragments{"fragments", "/exchange/fragments", [](Of f) { return f.config.exchange.fragments > 1; }};
+constexpr Feature kOverlapSteps{"overlap.steps", "/exchange/overlap",
+                                [](Of f) { return f.config.exchange.overlap.steps > 0; }};
+constexpr Feature kOverlapKeep{"overlap.keep", "/exchange/overlap",
+                               [](Of f) { return f.config.exchange.overlap.keep > 0; }};
+constexpr Feature kOverlapBackward{"overlap.backward", "/exchange/overlap",
+                                   [](Of f) { return f.config.exchange.overlap.backward > 0; }};
+
+// The network and its faults
+constexpr Feature kGraph{R"(the network "graph")", "/network/type",
+                         [](Of f) { return !f.config.network.make()->supports_rings(); },
+                         R"(expected "star" or "full_mesh")"};
+constexpr Feature kRegions{R"(the network "regions")", "/network/type",
+                           [](Of f) { return f.config.network.options_as<network::Regions::Options>() != nullptr; },
+                           kGraph.remedy};
+constexpr Feature kMesh{R"(the network "graph" or "full_mesh")", "/network/type",
+                        [](Of f) { return !f.config.network.make()->supports_trees(); },
+                        R"(expected "star" or "regions")"};
+constexpr Feature kSharedLink{"synchronous rounds on a link that both directions share", "/network/links", [](Of f) {
+                                return f.links != nullptr && !f.links->carries_batches() && !kAsynchronous.is_on(f);
+                              }};
+constexpr Feature kJitter{"jitter", "/network/link/jitter",
+                          [](Of f) { return f.config.network.make()->link().jitter_s.has_value(); }};
+constexpr Feature kFaults{"faults", "/faults", [](Of f) { return f.config.faults.any(); }};
+constexpr Feature kMessageFaults{"a fault of messages", "/faults",
+                                 [](Of f) { return f.config.faults.concern_messages(); }, R"(keep only "churn")"};
+constexpr Feature kDuplicates{"duplicates", "/faults/duplicates",
+                              [](Of f) { return happens(f.config.faults.duplicates); }};
+constexpr Feature kReordering{"reordering", "/faults/reordering",
+                              [](Of f) { return happens(f.config.faults.reordering); }};
+constexpr Feature kPartitions{"partitions", "/faults/partitions",
+                              [](Of f) { return !f.config.faults.partitions.empty(); }};
+constexpr Feature kHubOutage{"hub_outage", "/faults/hub_outage",
+                             [](Of f) { return !f.config.faults.hub_outage.empty(); }};
+constexpr Feature kPausingAggregator{"an aggregator that pauses", "/faults/churn/{}/effect",
+                                     [](Of f) {
+                                       const network::ChurnConfig& churn = f.config.faults.churn[f.item];
+                                       return churn.aggregators && churn.effect == network::WhenDown::pause;
+                                     },
+                                     R"(expected "crash" or "leave")",
+                                     [](const ExperimentConfig& config) { return config.faults.churn.size(); }};
+
+// Aggregation
+constexpr Feature kRobustRule{R"(a rule other than "mean")", "/aggregation/type",
+                              [](Of f) { return !f.config.aggregation.rule.make()->is_weighted_mean(); },
+                              R"(expected "mean")"};
+constexpr Feature kRuleWithMemory{"a rule with memory", "/aggregation/type",
+                                  [](Of f) { return f.config.aggregation.rule.make()->has_memory(); },
+                                  R"(choose another, such as "trimmed_mean")"};
+constexpr Feature kTrustingRule{"a rule with trusted data", "/aggregation/type",
+                                [](Of f) { return f.config.aggregation.rule.make()->needs_trusted_data(); },
+                                kRuleWithMemory.remedy};
+constexpr Feature kSteps{"a step before the rule", "/aggregation/pre",
+                         [](Of f) { return !f.config.aggregation.pre.empty(); }};
+constexpr Feature kRatedStep{"a step that uses ratings", "/aggregation/pre", [](Of f) {
+                               return std::ranges::any_of(f.config.aggregation.pre,
+                                                          [](auto& step) { return step.make()->uses_ratings(); });
+                             }};
+constexpr Feature kByzantineWeight{"byzantine_weight", "/aggregation/byzantine_weight",
+                                   [](Of f) { return f.config.aggregation.byzantine_weight.has_value(); },
+                                   R"(give "byzantine_share" instead)"};
+constexpr Feature kUnequalWeights{"weighting by samples or stake", "/aggregation/weighting", [](Of f) {
+                                    return f.config.aggregation.weighting &&
+                                           f.config.aggregation.weighting != aggregation::WeightSource::equal;
+                                  }};
+
+// The task
+constexpr Feature kHeldData{"data that miners hold", "/task/placement", [](Of f) { return f.task.miners_hold_data(); }};
+constexpr Feature kCentralData{"data that the coordinator holds", "/task/placement",
+                               [](Of f) { return !f.task.miners_hold_data(); }};
+constexpr Feature kCentralRecords{R"(the placement "coordinator")", "/task/placement",
+                                  [](Of f) { return f.task.protects_updates() && !f.task.miners_hold_data(); },
+                                  R"(expected a placement in which miners hold the data, such as "iid")"};
+constexpr Feature kOneModel{"a task in which miners have no models of their own", "/task",
+                            [](Of f) { return !f.task.supports_own_models(); }};
+constexpr Feature kMemory{"miners with memory on the coordinator's data", "/task", [](Of f) {
+                            return kCentralData.is_on(f) &&
+                                   (f.task.miners_remember() || f.config.exchange.compressor().has_residual());
+                          }};
+constexpr Feature kClients{"clients_per_round", "/task/training/clients_per_round",
+                           [](Of f) { return f.task.clients().has_value(); }};
+constexpr Feature kOwnRows{R"(the training "scaffold")", "/task/training", [](Of f) {
+                             return task_has(f, [](auto& task) { return task.training.make()->needs_own_rows(); });
+                           }};
+constexpr Feature kNoAveraging{R"(a training other than "federated_averaging")", "/task/training",
+                               [](Of f) { return learning_of(f) != nullptr && !averages(f); },
+                               R"(choose "federated_averaging")"};
+constexpr Feature kUnboundedRecords{
+    "a training without private steps", "/privacy/unit",
+    [](Of f) {
+      return !averages(f) && !training_has<Gradient>(f, [](auto&) { return true; }) &&
+             task_has(f, [](auto& task) { return !task.training.make()->record_rate(); });
+    },
+    R"(expected the unit "miner", or the training "federated_averaging" or "distributed_gradient")"};
+constexpr Feature kBatchSize{"batch_size", "/task/training/batch_size",
+                             [](Of f) {
+                               const auto is_given = [](auto& options) { return options.batch_size.has_value(); };
+                               return training_has<Averaging>(f, is_given) || training_has<Gradient>(f, is_given);
+                             },
+                             "use batch_share"};
+constexpr Feature kWorkerMomentum{
+    "worker_momentum", "/task/training/worker_momentum",
+    [](Of f) { return training_has<Gradient>(f, [](auto& options) { return options.worker_momentum > 0; }); },
+    R"(expected 0, or the privacy unit "miner")"};
+constexpr Feature kOptimizerState{"keep_optimizer_state", "/task/training/keep_optimizer_state",
+                                  [](Of f) { return averages(f) && f.task.miners_remember(); }, "expected false"};
+constexpr Feature kServerOptimizer{"server_optimizer", "/task/training/server_optimizer", [](Of f) {
+                                     return training_has<Averaging>(f, [](auto& options) {
+                                       return options.server_optimizer != learning::ServerOptimizer::average;
+                                     });
+                                   }};
+constexpr Feature kServerRate{
+    "server_learning_rate", "/task/training/server_learning_rate",
+    [](Of f) { return training_has<Averaging>(f, [](auto& options) { return options.server_learning_rate != 1; }); }};
+constexpr Feature kProximal{"proximal", "/task/training/proximal", [](Of f) {
+                              return training_has<Averaging>(f, [](auto& options) { return options.proximal > 0; });
+                            }};
+constexpr Feature kBalanced{
+    R"("balanced")", "/task/class_weights",
+    [](Of f) { return task_has(f, [](auto& task) { return task.class_weights && task.class_weights->is_balanced; }); },
+    R"(expected weights from public figures, such as {"died": 10})"};
+constexpr Feature kClassWeights{
+    "class_weights", "/task/class_weights",
+    [](Of f) { return task_has(f, [](auto& task) { return task.class_weights.has_value(); }); },
+    "give the weights to its loss, such as nn.CrossEntropyLoss(weight=…)"};
+constexpr Feature kOwnLoss{"a model with a loss of its own", "/task/model", [](Of f) {
+                             return task_has(f, [](auto& task) { return !task.model.make()->weighs_classes(); });
+                           }};
+constexpr Feature kStartFrom{"start_from", "/task/start_from",
+                             [](Of f) { return task_has(f, [](auto& task) { return task.start_from.has_value(); }); },
+                             "give it the trained module, result.model"};
+constexpr Feature kTorchModel{"a TorchModel", "/task/model", [](Of f) {
+                                return task_has(f, [](auto& task) {
+                                  return dynamic_cast<const learning::ExternalModel*>(task.model.make().get()) !=
+                                         nullptr;
+                                });
+                              }};
+
+// Privacy
+constexpr Feature kPrivacy{"privacy", "/privacy", [](Of f) { return f.config.privacy.has_value(); }};
+constexpr Feature kSecureAggregation{"secure_aggregation", "/privacy/secure_aggregation",
+                                     [](Of f) { return f.config.privacy && f.config.privacy->secure_aggregation; }};
+constexpr Feature kCentralNoise{"noise by the coordinator", "/privacy/noise_by", [](Of f) {
+                                  return f.config.privacy && !f.config.privacy->protects_single_updates() &&
+                                         !kSecureAggregation.is_on(f);
+                                }};
+constexpr Feature kPrivateRecords{"the privacy of records", "/privacy/unit", protects_records};
+constexpr Feature kPrivateSteps{"the privacy of records in local steps", "/privacy/unit",
+                                [](Of f) { return protects_records(f) && averages(f); }};
+constexpr Feature kLostRecords{
+    "the privacy of records if updates can be lost", "/privacy/unit", [](Of f) {
+      return protects_records(f) &&
+             (f.config.protocol.may_end_early() || f.config.exchange.may_end_early() || f.config.faults.any());
+    }};
+
+// Validators, attackers and pay
+constexpr Feature kValidators{"validators", "/validators", [](Of f) { return !f.config.validators.empty(); }};
+constexpr Feature kYuma{"Yuma", "/consensus", rates};
+constexpr Feature kRatingDeadline{"rating_deadline", "/consensus/rating_deadline",
+                                  [](Of f) { return rates(f) && f.config.consensus.make()->ratings()->deadline; }};
+constexpr Feature kVotes{"a vote of validators", "/consensus",
+                         [](Of f) { return f.config.consensus && f.config.consensus.make()->vote_options(); }};
+constexpr Feature kOwnData{
+    R"(a validator with "own_data")", "/validators/{}/behavior",
+    [](Of f) { return rates(f) && f.config.validators[f.item].behavior.make()->tests_own_data(); }, "remove it",
+    validator_groups};
+constexpr Feature kRecorded{
+    R"(a "recorded" validator)", "/validators/{}/behavior",
+    [](Of f) {
+      return rates(f) &&
+             f.config.validators[f.item].behavior.options_as<consensus::RecordedRater::Options>() != nullptr;
+    },
+    R"(expected "identities": 1 in /miners)", validator_groups};
+constexpr Feature kIdentities{
+    "several identities of a miner", "/miners",
+    [](Of f) { return std::ranges::any_of(f.config.miners, [](auto& group) { return group.identities > 1; }); }};
+constexpr Feature kIntermittent{"an intermittent attack on the training", "/miners/{}/behavior/behavior",
+                                [](Of f) {
+                                  const auto& behavior = f.config.miners[f.item].behavior;
+                                  return behavior.options_as<adversary::Intermittent::Options>() != nullptr &&
+                                         !behavior.make()->computes_honestly();
+                                },
+                                R"(expected one that only changes what is sent, such as "sign_flip")",
+                                [](const ExperimentConfig& config) { return config.miners.size(); }};
+constexpr Feature kPayForUpdates{"pay by quality or contribution", "/incentives/reward",
+                                 [](Of f) { return f.config.incentives.reward.make()->needs_single_updates(); },
+                                 R"(expected "work" or "stake")"};
+constexpr Feature kOtherPay{
+    R"(a reward other than "consensus")", "/incentives/reward",
+    [](Of f) { return f.config.incentives.reward.make()->reads() != incentive::Evidence::consensus; },
+    R"(expected "consensus" (not the default))"};
+constexpr Feature kCompound{"compound", "/incentives/compound", [](Of f) { return f.config.incentives.compound; }};
+constexpr Feature kLockedCompound{"compound and vesting_epochs", "/incentives/compound", [](Of f) {
+                                    return f.config.incentives.compound && f.config.incentives.vesting_epochs > 0;
+                                  }};
+constexpr Feature kHoldersWithdraw{
+    "a withdrawal of miners or validators", "/incentives/withdrawals/{}/group",
+    [](Of f) { return withdraws(f, f.config.miners) || withdraws(f, f.config.validators); },
+    R"(remove "compound", or name a group of delegators)", withdrawals};
+constexpr Feature kDelegatorsWithdraw{"a withdrawal of delegators", "/incentives/withdrawals/{}/group",
+                                      [](Of f) {
+                                        return std::ranges::any_of(f.config.incentives.delegation, [&](auto& pool) {
+                                          return withdraws(f, pool.delegators);
+                                        });
+                                      },
+                                      R"(remove "compound" or "vesting_epochs")", withdrawals};
+
+}  // namespace stakemine::experiment::features
