@@ -4,6 +4,8 @@
 #include "stakemine/config/python_name.hpp"
 #include "stakemine/core/interruption.hpp"
 
+#include "arrays.hpp"
+
 #include <chrono>
 #include <exception>
 #include <thread>
@@ -29,6 +31,13 @@ void raise_errors_of(const std::function<void()>& work) {
 }
 
 }  // namespace
+
+// pybind11 imports NumPy within the initialiser of a static variable. A second thread would wait for that variable
+// while it holds the interpreter's lock, which the import needs. So the first array is made before threads start.
+void Calls::allow_concurrent_calls() {
+  (void)zeros(1, 1);
+  is_concurrent_ = true;
+}
 
 void Calls::serve(const std::function<void()>& simulation, const std::function<void()>& watch) {
   server_ = std::this_thread::get_id();

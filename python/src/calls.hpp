@@ -31,8 +31,8 @@ class Calls {
   void call(const std::string& place, Round round, const std::function<void()>& work);
 
   /// From here on, call() runs its work on the thread that asks, so that the functions of several runs can overlap.
-  /// Call it before serve().
-  void allow_concurrent_calls() { is_concurrent_ = true; }
+  /// Call it before serve(), with the interpreter's lock.
+  void allow_concurrent_calls();
 
   /// Ends the simulation. Thread-safe.
   void request_stop() { stop_.request_stop(); }

@@ -6,6 +6,7 @@
 #include "stakemine/core/interruption.hpp"
 
 #include "calls.hpp"
+#include "core/printable.hpp"
 
 #include <atomic>
 #include <functional>
@@ -52,7 +53,7 @@ class LibraryCall {
   [[nodiscard]] std::function<void(const std::string&)> notify() {
     return [this](const std::string& line) {
       const std::scoped_lock lock{mutex_};
-      notes_.push_back(line);
+      notes_.push_back(printable(line));
     };
   }
 

@@ -13,10 +13,12 @@
 #include "stakemine/report/stored_files.hpp"
 #include "stakemine/report/tables.hpp"
 #include "stakemine/statistics/statistics.hpp"
+#include "stakemine/study/study.hpp"
 
 #include "arrays.hpp"
 #include "calls.hpp"
 #include "commands.hpp"
+#include "core/printable.hpp"
 #include "strategies.hpp"
 #include "study_call.hpp"
 
@@ -174,7 +176,7 @@ py::dict run(const std::string& text, const std::string& file, const std::vector
                       .wanted_rounds = all_rounds(config.rounds),
                       .command_line = {"python"},
                       .progress = &watcher,
-                      .notify = [&](const std::string& line) { notes.push_back(line); }}};
+                      .notify = [&](const std::string& line) { notes.push_back(printable(line)); }}};
   report::RunJobResult result;
   calls.serve([&] { result = job.run(calls.stop_token()); }, [&] { watcher.show(); });
   const bool is_interrupt = calls.error() != nullptr && calls.error()->matches(PyExc_KeyboardInterrupt);
@@ -248,9 +250,11 @@ PYBIND11_MODULE(_core, module) {
       if (thrown) std::rethrow_exception(thrown);
     } catch (const UserError& error) {
       const py::object type = py::module_::import("stakemine._errors").attr("ConfigError");
-      PyErr_SetObject(type.ptr(), type(error.lines()).ptr());
+      std::vector<std::string> lines;
+      for (const std::string& line : error.lines()) lines.push_back(printable(line));
+      PyErr_SetObject(type.ptr(), type(lines).ptr());
     } catch (const RunError& error) {
-      PyErr_SetString(py::module_::import("stakemine._errors").attr("RunError").ptr(), error.what());
+      PyErr_SetString(py::module_::import("stakemine._errors").attr("RunError").ptr(), printable(error.what()).c_str());
     }
   });
   module.attr("version") = STAKEMINE_VERSION;
@@ -258,6 +262,7 @@ PYBIND11_MODULE(_core, module) {
              "out"_a, "start"_a);
   module.def("check", &check);
   module.def("describe_changes", [](const std::string& folder) { return report::describe_changes(folder); });
+  module.attr("most_runs") = study::kMostTrials;
   module.def("files_of", &files_of);
   module.def("find_config", [](const std::string& name, const std::string& installed) {
     return config::find_config(name, config::shipped_folder(installed));

@@ -21,11 +21,11 @@ StudyCall::StudyCall(const py::dict& given) : line_(given["line"]) {
   if (line_.is_none()) return;
   options_.found = [this](const std::string& text) {
     const std::scoped_lock lock{mutex_};
-    found_ += text;
+    found_ += printable_lines(text);
   };
   options_.progress = [this](const report::StudyProgress& progress) {
     const std::scoped_lock lock{mutex_};
-    step_ = progress.what;
+    step_ = printable(progress.what);
   };
 }
 

@@ -33,7 +33,7 @@ class Study:
     directory  the folder, or None
     """
 
-    _TABLES: ClassVar[tuple[str, ...]] = ()  # The first one is written only when the study ends.
+    _TABLES: ClassVar[tuple[str, ...]] = ()  # Sweeps and scaling studies write the first one only when they end.
     _DOCUMENTS: ClassVar[tuple[str, ...]] = ()
 
     def __init__(self, files: Mapping[str, str], directory: pathlib.Path | None = None) -> None:
@@ -269,12 +269,22 @@ def open_result(path: pathlib.Path) -> tuple[Any, list[str]]:
         stored = read_text(path / "report.html") if (path / "report.html").exists() else None
         return Stress(summary=read_text(path / "summary.json"), table=read_text(path / "stress.csv"), page=stored), notes
     kind = next((kind for name, kind in _KINDS.items() if (path / name).exists()), None)
-    if kind and (path / f"{kind._TABLES[0]}.csv").exists():
+    is_unfinished = kind in (Plan, Incentives) and _is_unfinished(path)
+    if is_unfinished and kind is Incentives:
+        notes = [*notes, f"{path}: this study is unfinished; if it is not running, repeat its command with --resume"]
+    if kind and (path / f"{kind._TABLES[0]}.csv").exists() and not (is_unfinished and kind is Plan):
         return kind._read(path), notes
     if not (path / "trials.journal").exists() and not any(path.glob("parts/*/trials.journal")):
         return None, notes
     study, of_journal = (kind or Sweep)._read_journal(path)
     return study, [*notes, *of_journal]
+
+
+def _is_unfinished(folder: pathlib.Path) -> bool:
+    """A study writes its manifest when it begins, and again with the time when it ends."""
+    manifest = folder / "manifest.json"
+    has_both = manifest.exists() and (folder / "trials.journal").exists()
+    return has_both and not json.loads(read_text(manifest)).get("finished")
 
 
 def _frame(text: str) -> pandas.DataFrame:

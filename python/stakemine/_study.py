@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import itertools
 import json
 import pathlib
 import warnings
@@ -64,7 +65,9 @@ def values_by_pointer(name: str, lists: Any) -> dict[str, list[Any]]:
         raise ConfigError([f'{name}: {lists!r} is not legal; expected a dict such as {{"/rounds": [10, 20]}}'])
     checked = {}
     for pointer, values in lists.items():
-        checked[str(pointer)] = list(values) if _is_list(values) else []
+        checked[str(pointer)] = list(itertools.islice(values, _core.most_runs + 1)) if _is_list(values) else []
+        if len(checked[str(pointer)]) > _core.most_runs:
+            raise ConfigError([f"{pointer}: has more than {_core.most_runs} values; expected fewer"])
         if not checked[str(pointer)]:
             raise ConfigError([f"{pointer}: {values!r} is not legal as an axis; expected a list with at least one value"])
     return checked

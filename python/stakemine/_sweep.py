@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import itertools
 import json
+import math
 import numbers
 from collections.abc import Iterable, Mapping
 from typing import Any
@@ -98,6 +99,8 @@ def _job_of_file(file: Config, changes: Mapping[str, Any], fields: dict[str, Any
 
 
 def _job_of_axes(config: Config, changes: Mapping[str, Any], axes: dict[str, list[Any]], how: dict[str, Any]) -> Job:
+    if math.prod(map(len, axes.values())) * how["seeds"] > _core.most_runs:
+        raise ConfigError([f"axes: the grid has more than {_core.most_runs} runs; expected fewer values or seeds"])
     cells = list(itertools.product(*axes.values()))
     describe = _config.Describer()
     labels = {key: _labels(values, how["is_stored"]) for key, values in axes.items()}

@@ -7,9 +7,13 @@
 #include "stakemine/config/units.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "config/value_like.hpp"
+
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <cstdlib>
+#include <numeric>
 
 #include <fmt/core.h>
 
@@ -60,7 +64,18 @@ std::optional<Measured> measured(const Value& value) {
   return std::nullopt;
 }
 
-Value as_value(double number, Dimension dimension) {
+std::string percent_text(double share) {
+  return fmt::format("{:.15g} %", 100 * share);
+}
+
+// In this field a plain number is a count, so a share needs its percent sign. Other fields get a share as a fraction,
+// by which stored studies know their runs.
+bool needs_percent_sign(std::string_view pointer) {
+  return pointer.ends_with("/clients_per_round");
+}
+
+Value as_value(double number, Dimension dimension, std::string_view pointer) {
+  if (dimension == Dimension::share && needs_percent_sign(pointer)) return percent_text(number);
   if (dimension != Dimension::none) return format_quantity(number, dimension);
   constexpr double kExactIntegers = 0x1p53;
   if (number == std::floor(number) && std::abs(number) < kExactIntegers) {
@@ -78,10 +93,22 @@ bool is_logarithmic(const RangeConfig& range, double from, double to) {
 
 // Six digits are easy to read and to type again.
 double shortened(double number) {
-  return std::stod(fmt::format("{:.6g}", number));
+  return std::strtod(fmt::format("{:.6g}", number).c_str(), nullptr);
 }
 
-std::vector<Value> values_of(const RangeConfig& range, const std::string& place) {
+// The ratio or the difference of extreme ends is no normal double. The second formula of each pair needs neither.
+double number_between(double from, double to, double share, Spacing spacing) {
+  if (spacing == Spacing::logarithmic)
+    return std::isnormal(to / from) ? from * std::pow(to / from, share)
+                                    : std::pow(from, 1 - share) * std::pow(to, share);
+  return std::isfinite(to - from) ? from + (to - from) * share : from * (1 - share) + to * share;
+}
+
+double geometric_mean(double a, double b) {
+  return std::isnormal(a * b) ? std::sqrt(a * b) : std::sqrt(a) * std::sqrt(b);
+}
+
+std::vector<Value> values_of(const RangeConfig& range, std::string_view pointer, const std::string& place) {
   const auto from = measured(range.from), to = measured(range.to);
   if (!from || !to || from->dimension != to->dimension)
     throw UserError(
@@ -95,11 +122,11 @@ std::vector<Value> values_of(const RangeConfig& range, const std::string& place)
   std::vector<Value> values;
   for (std::uint64_t k = 0; k < count; ++k) {
     const double share = count == 1 ? 0 : static_cast<double>(k) / static_cast<double>(count - 1);
-    double number = logarithmic ? from->number * std::pow(to->number / from->number, share)
-                                : from->number + (to->number - from->number) * share;
+    double number =
+        number_between(from->number, to->number, share, logarithmic ? Spacing::logarithmic : Spacing::linear);
     if (k + 1 == count && k > 0) number = to->number;
     if (k > 0 && k + 1 < count) number = shortened(number);
-    values.push_back(as_value(range.whole ? std::round(number) : number, from->dimension));
+    values.push_back(as_value(range.whole ? std::round(number) : number, from->dimension, pointer));
   }
   return values;
 }
@@ -162,7 +189,7 @@ const ObjectDescription& AxisConfig::description() {
 Axis make_axis(const AxisConfig& config, const std::string& place) {
   std::vector<LinkedConfig> linked = config.linked;
   if (linked.empty())
-    linked.push_back({config.pointer, config.range ? values_of(*config.range, place) : config.values});
+    linked.push_back({config.pointer, config.range ? values_of(*config.range, config.pointer, place) : config.values});
   Axis axis;
   axis.name = config.name.empty() ? pointer_tokens(linked.front().pointer).back() : config.name;
   axis.points.resize(linked.front().values.size());
@@ -196,10 +223,17 @@ std::optional<Value> halfway(const AxisConfig& config, const Value& a, const Val
   const auto from = measured(config.range->from), to = measured(config.range->to);
   const bool is_geometric =
       from && to && is_logarithmic(*config.range, from->number, to->number) && first->number > 0 && second->number > 0;
-  double middle = is_geometric ? std::sqrt(first->number * second->number) : (first->number + second->number) / 2;
+  double middle =
+      is_geometric ? geometric_mean(first->number, second->number) : std::midpoint(first->number, second->number);
   middle = config.range->whole ? std::round(middle) : shortened(middle);
   if (middle == first->number || middle == second->number) return std::nullopt;
-  return as_value(middle, first->dimension);
+  return as_value(middle, first->dimension, config.pointer);
+}
+
+Value value_like(double number, const Value& example) {
+  const Dimension dimension = measured(example).value_or(Measured{}).dimension;
+  if (dimension == Dimension::none) return number;
+  return dimension == Dimension::share ? percent_text(number) : fmt::format("{} {}", number, base_unit(dimension));
 }
 
 }  // namespace stakemine::config

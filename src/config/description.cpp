@@ -80,8 +80,11 @@ void ObjectDescription::read(void* object, const Value& value, Reader& reader) c
     inline_.read(object, source, reader);
     member = inline_.chosen(object).member;
     const Value* type = source.find("type");
-    member_known = type == nullptr || reader.error_count() == errors_of_fields ||
-                   (type->is_string() && inline_.family->index_of(type->string()) < inline_.family->size());
+    if (type != nullptr && reader.error_count() > errors_of_fields) {  // The object still has its default member.
+      const std::size_t named = type->is_string() ? inline_.family->index_of(type->string()) : inline_.family->size();
+      member_known = named < inline_.family->size();
+      if (member_known) member = &inline_.family->info(named);
+    }
   }
   if (member_known) refuse_unknown(source, reader, member, legal_keys(member));
   if (reader.error_count() == errors_before) check(object, source, reader);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/input_notes.hpp"
 
-#include <algorithm>
+#include "core/printable.hpp"
+
 #include <mutex>
 #include <utility>
 #include <vector>
@@ -23,9 +24,7 @@ InputListeners& input_listeners() {
 std::string input_line(std::string_view kind, std::string_view file, std::string_view what) {
   std::string line{kind};
   line.append(": ").append(file).append(": ").append(what);
-  std::ranges::replace_if(
-      line, [](unsigned char c) { return c < 0x20 || c == 0x7F; }, '?');
-  return line;
+  return printable(line);
 }
 
 }  // namespace

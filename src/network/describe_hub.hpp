@@ -5,6 +5,7 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/network/network_model.hpp"
 
+#include <cmath>
 #include <optional>
 #include <utility>
 
@@ -26,7 +27,11 @@ template <class T>
       .template field<std::optional<std::uint32_t>>(
           "servers", &T::servers,
           "Number of parameter servers. Each has this link, and carries an equal slice of every message. Default: 1.",
-          {.range = config::between(1, 1e6), .relief = config::multiplies("the coordinator's link")});
+          {.range = config::between(1, 1e6), .relief = config::multiplies("the coordinator's link")})
+      .check([](const T& hub, const config::ReportError& report_error) {
+        if (!std::isfinite(hub.from_hub_bps()) || !std::isfinite(hub.to_hub_bps()))
+          report_error("servers", "have more than 1e308 bit/s together; expected fewer, or a lower bandwidth");
+      });
 }
 
 /// The text of the field "tcp" in every network model.

@@ -27,6 +27,10 @@ std::vector<std::string> region_names(const Regions::Options& options) {
   return names;
 }
 
+bool has_rows(const RegionMatrix& matrix) {
+  return matrix.file || (!matrix.between_all && !matrix.empty());
+}
+
 // \param key "latency" or "bandwidth".
 void check_matrix(const Regions::Options& options, const RegionMatrix& matrix, std::string_view key,
                   const config::ReportError& report_error) {
@@ -37,6 +41,7 @@ void check_matrix(const Regions::Options& options, const RegionMatrix& matrix, s
     if (regions > 1) report_error(key, "is missing; " + expected);
     return;
   }
+  if (!has_rows(matrix)) return;
   try {
     const RegionMatrix::Rows rows = matrix.rows_for(region_names(options), 0);
     const bool is_square =
@@ -125,8 +130,22 @@ const config::ObjectDescription& Regions::Options::description() {
 }
 
 RegionPairs::RegionPairs(const Regions::Options& options)
-    : hub_region_(region_of_hub(options)), latency_s_(options.latency_s.rows_for(region_names(options), 0)) {
-  if (options.bandwidth_bps) limit_bps_ = options.bandwidth_bps->rows_for(region_names(options), kNoLimit);
+    : hub_region_(region_of_hub(options)),
+      latency_s_(values_of(options, options.latency_s, 0)),
+      limit_bps_(values_of(options, options.bandwidth_bps.value_or(RegionMatrix{}), kNoLimit)) {}
+
+RegionPairs::Values RegionPairs::values_of(const Regions::Options& options, const RegionMatrix& matrix,
+                                           double neutral) {
+  return {.rows = has_rows(matrix) ? matrix.rows_for(region_names(options), neutral) : RegionMatrix::Rows{},
+          .inside = neutral,
+          .between = matrix.between_all.value_or(neutral)};
+}
+
+double RegionPairs::memory_bytes(const Regions::Options& options) {
+  const auto regions = static_cast<double>(options.regions.size());
+  const double matrices =
+      (has_rows(options.latency_s) ? 1 : 0) + (options.bandwidth_bps && has_rows(*options.bandwidth_bps) ? 1 : 0);
+  return matrices * regions * regions * sizeof(double);
 }
 
 std::vector<std::string> Regions::places() const {

@@ -53,6 +53,7 @@ stakemine_module(NAME report
     store/money_figures.cpp
     store/old_formats.cpp
     store/output_file.cpp
+    store/replacing.cpp
     store/result_figures.cpp
     store/run_directory.cpp
     store/stored_files.cpp

@@ -8,6 +8,8 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/study/journal.hpp"
 
+#include "config/value_like.hpp"
+
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -24,6 +26,8 @@ constexpr std::uint64_t kFirstValues = 9;
 constexpr double kPlanTolerance = 0.01;
 // Next to 0, two values never differ by less than 1 %.
 constexpr int kMostBisections = 64;
+// Geometric means stand in for further halvings. Instead of 0, they use this number, which as a time is one tick.
+constexpr double kSmallestPlanNumber = 1e-9;
 
 double number_of_value(const config::Value& value) {
   config::AxisConfig axis;
@@ -116,15 +120,19 @@ class PlanSearch {
     PlanAttempt made;
     made.value = value;
     made.number = number_of_value(value);
+    std::vector<EarlyPlanRun> known;
+    for (std::uint64_t repetition = 0; repetition < plan_.seeds; ++repetition)
+      if (const auto found = records_.find(plan_trial_number(value, repetition)); found != records_.end())
+        known.push_back({.number = made.number, .repetition = repetition, .run = plan_run_of(*found->second)});
+    if (known.size() < plan_.seeds) {
+      result_.wanted.push_back(value);
+      result_.early_runs.insert(result_.early_runs.end(), known.begin(), known.end());
+      return false;
+    }
     double sum = 0;
-    for (std::uint64_t repetition = 0; repetition < plan_.seeds; ++repetition) {
-      const auto found = records_.find(plan_trial_number(value, repetition));
-      if (found == records_.end()) {
-        result_.wanted.push_back(value);
-        return false;
-      }
-      made.runs.push_back(plan_run_of(*found->second));
-      sum += made.runs.back().figure.value_or(std::numeric_limits<double>::quiet_NaN());
+    for (EarlyPlanRun& one : known) {
+      sum += one.run.figure.value_or(std::numeric_limits<double>::quiet_NaN());
+      made.runs.push_back(std::move(one.run));
     }
     // The sum of equal figures can be rounded, and their mean then lie on the wrong side of an equal limit.
     const std::optional<double> first = made.runs.front().figure;
@@ -135,13 +143,27 @@ class PlanSearch {
     return true;
   }
 
+  // The geometric mean of two values; absent if one is negative, or if both are next to 0.
+  [[nodiscard]] std::optional<config::Value> far_middle(const PlanAttempt& one, const PlanAttempt& other) const {
+    const auto [low, high] = std::minmax(one.number, other.number);
+    if (low < 0 || high <= (1 + kPlanTolerance) * kSmallestPlanNumber) return std::nullopt;
+    config::AxisConfig axis = axis_of_plan(plan_);
+    config::RangeConfig& range = axis.range.value();
+    range.from = config::value_like(std::max(low, kSmallestPlanNumber), plan_.to);
+    range.to = config::value_like(high, plan_.to);
+    range.spacing = config::Spacing::logarithmic;
+    return config::halfway(axis, range.from, range.to);
+  }
+
   void bisect(PlanAttempt meets, PlanAttempt fails) {
     const config::AxisConfig axis = axis_of_plan(plan_);
-    for (int step = 0; step < kMostBisections; ++step) {
-      const double close = kPlanTolerance * std::min(std::abs(meets.number), std::abs(fails.number));
-      const std::optional<config::Value> middle = config::halfway(axis, meets.value, fails.value);
-      if (!middle || (!plan_.whole && std::abs(meets.number - fails.number) <= close)) break;
-      if (!attempt(*middle)) break;
+    for (int step = 0;; ++step) {
+      const double gap = std::abs(meets.number - fails.number);
+      if (gap <= (plan_.whole ? 1 : kPlanTolerance * std::min(std::abs(meets.number), std::abs(fails.number)))) break;
+      const std::optional<config::Value> middle =
+          step < kMostBisections ? config::halfway(axis, meets.value, fails.value) : far_middle(meets, fails);
+      result_.gave_up = step >= 2 * kMostBisections || (!middle && step >= kMostBisections);
+      if (!middle || result_.gave_up || !attempt(*middle)) break;
       (result_.attempts.back().meets ? meets : fails) = result_.attempts.back();
     }
     if (result_.wanted.empty()) result_.outcome = PlanOutcome::found;

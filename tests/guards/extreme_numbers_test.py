@@ -26,25 +26,37 @@ FEDERATED = {"type": "learning", "data": DATA, "placement": "iid", "training": {
 TIMING = {"type": "timing", "parameters": 1000, "step_time": "1 s"}
 MINERS = [{"name": "a", "count": 2}, {"name": "b", "count": 6}]
 DEADLINE = {"deadline": "100 s"}
-RATED = {"validators": [{"name": "v", "count": 2}, {"name": "w", "count": 3}], "consensus": {"type": "yuma"}}
+RATED = {"validators": [{"name": "v", "count": 2}, {"name": "w", "count": 3}], "consensus": {"type": "yuma", "rating_deadline": "100 s"}}
 REGIONS = {"type": "regions", "latency": "5 ms", "regions": [{"name": "x", "count": 4}, {"name": "y", "count": 4}]}
+INTERMITTENT = {"type": "intermittent", "share": 0.5, "behavior": "sign_flip"}
+GRAPH = {
+    "type": "graph",
+    "hub": {"node": "x"},
+    "nodes": [{"name": "x", "count": 4}, {"name": "y", "count": 4}],
+    "links": [{"name": "l", "between": ["x", "y"], "bandwidth": 1e9}],
+}
 BASES = [
     {"seed": 1, "rounds": 2, "miners": MINERS, **parts}
     for parts in (
         {"task": LEARNING},
         {"task": FEDERATED},
         {"task": LEARNING, "protocol": {**DEADLINE, "verification": {"type": "audit", "probability": 0.5}}},
-        {"task": LEARNING, "protocol": {**DEADLINE, "rating_deadline": "100 s"}, **RATED},
+        {"task": LEARNING, "protocol": DEADLINE, **RATED},
+        {"task": TIMING, "protocol": DEADLINE, **RATED},
         {"task": FEDERATED, "protocol": {**DEADLINE, "mode": "asynchronous"}},
         {"task": FEDERATED, "privacy": {"clip": 1, "noise_multiplier": 1}},
         {"task": FEDERATED, "privacy": {"clip": 1, "budget": 3}},
         {"task": {**FEDERATED, "data": {"type": "make_regression"}, "model": "linear_regression"}},
         {"task": TIMING, "protocol": DEADLINE},
         {"task": TIMING, "protocol": DEADLINE, "network": REGIONS},
+        {"task": {**FEDERATED, "data": {"type": "csv", "path": "rows.csv", "label": "y"}}},
+        {"task": {**FEDERATED, "training": {"type": "federated_averaging", "clients_per_round": 4}}},
+        {"task": LEARNING, "miners": [{"name": "a", "count": 2, "behavior": "sign_flip"}, MINERS[1]]},
+        {"task": LEARNING, "miners": [{"name": "a", "count": 2, "behavior": INTERMITTENT}, MINERS[1]]},
+        {"task": TIMING, "protocol": DEADLINE, "network": GRAPH},
         {"task": {"type": "synthetic"}, "protocol": DEADLINE},
     )
 ]
-NAMES = {"group": "a", "to": "a", "name": "a"}
 
 
 class Schema:
@@ -72,17 +84,19 @@ class Schema:
             for key, inner in form.get("properties", {}).items():
                 yield from self.fields(inner, (*place, form, key), seen, depth + 1)
 
-    def ordinary(self, node, key=""):
+    def ordinary(self, node):
         form = self.forms(node)[0]
         if "const" in form or "enum" in form:
             return form.get("const") or form["enum"][0]
         if form.get("type") == "object":
-            return {name: self.ordinary(form["properties"][name], name) for name in form.get("required", ())}
+            return {name: self.ordinary(form["properties"][name]) for name in form.get("required", ())}
         if form.get("type") == "array":
             return [self.ordinary(form.get("items", {}))]
         if form.get("type") in ("number", "integer"):
-            return next((number for number in (2, 0.25, 1, 8, 100, 1e4) if allows(form, number)), 0)
-        return NAMES.get(key, "a")
+            if isinstance(node.get("default"), (int, float)):
+                return node["default"]
+            return next((number for number in (0.75, 0.25, 2, 1, 8, 100, 1e4) if allows(form, number)), 0)
+        return "a"
 
     def put(self, old, place, value):
         if not place:
@@ -95,6 +109,8 @@ class Schema:
         if not isinstance(old, dict) or old.get("type") != kind:
             old = {"type": kind} if kind else {}
         made = {**self.ordinary(form), **old}
+        if "groups" in form["properties"] and "count" not in form["properties"]:  # A fault needs someone to hit.
+            made.setdefault("groups", ["a"])
         return {**made, key: self.put(made.get(key), rest, value)}
 
 
@@ -116,6 +132,7 @@ class ExtremeNumbers(unittest.TestCase):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.folder = pathlib.Path(folder.name)
+        (self.folder / "rows.csv").write_text("x,y\n" + "".join(f"{row},{row % 2}\n" for row in range(40)))
 
     def call(self, *words):
         return subprocess.run(
@@ -153,7 +170,7 @@ class ExtremeNumbers(unittest.TestCase):
         cases = [
             (f"{name_of(place)}={number} in base {BASES.index(base)}", schema.put(base, place, number), allows(form, number))
             for index, (place, form) in enumerate(fields)
-            for base in homes[index] or BASES[:1]
+            for base in homes[index] or BASES[:2]
             for number in EXTREMES
         ]
         # One process reads all that the schema forbids.

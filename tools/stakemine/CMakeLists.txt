@@ -23,9 +23,10 @@ target_link_libraries(stakemine_hub PUBLIC stakemine::report PRIVATE Boost::head
 add_executable(stakemine
   main.cpp calc_command.cpp command_parts.cpp diff_command.cpp explain_command.cpp list_command.cpp new_command.cpp report_command.cpp
   run_command.cpp scale_command.cpp schema_command.cpp stress_command.cpp stress_explore.cpp
-  sweep_command.cpp validate_command.cpp calc/examples.cpp incentives_command.cpp inspect_command.cpp predict_command.cpp
+  sweep_command.cpp terminal.cpp validate_command.cpp calc/examples.cpp incentives_command.cpp inspect_command.cpp predict_command.cpp
   whatif_command.cpp help_command.cpp hub_command.cpp browser.cpp figures.cpp
   ranks/cost_estimate.cpp ranks/launched_ranks.cpp ranks/watchdog.cpp huge_pages.cpp plan_command.cpp)
+target_include_directories(stakemine PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_options(stakemine PRIVATE LINKER:--wrap=_Znwm,--wrap=_Znam,--wrap=_ZnwmSt11align_val_t)  # see huge_pages.cpp
 if(STAKEMINE_ARCH STREQUAL "x86-64-v3" AND CMAKE_SYSTEM_PROCESSOR MATCHES "x86_64|AMD64")
   # The check must run on every processor, so this file is compiled alone, without the others' instructions.

@@ -4,6 +4,7 @@
 #include "stakemine/commands.hpp"
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/terminal.hpp"
 
 #include <iostream>
 
@@ -35,7 +36,7 @@ int calc_command(const CalcArguments& arguments) {
   try {
     const config::Value request =
         arguments.in.empty() ? config::parse_json(std::cin, "request") : config::parse_json_file(arguments.in);
-    std::cout << config::to_json(topic.answer(request)) << '\n';
+    print_json([&](std::ostream& out) { out << config::to_json(topic.answer(request)) << '\n'; });
     return kDone;
   } catch (const UserError& error) {
     throw UserError(error.lines().front());  // `calc` reports exactly one line, also if there are several errors.

@@ -6,6 +6,8 @@
 #include "stakemine/config/units.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/platform.hpp"
+#include "stakemine/report/manifest.hpp"
+#include "stakemine/terminal.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -38,11 +40,14 @@ int exit_status_of(const std::exception& error) {
 
 void print_error(const std::exception& error) {
   if (const auto* const mistake = dynamic_cast<const UserError*>(&error)) {
-    for (const std::string& line : mistake->lines()) std::fprintf(stderr, "%s\n", line.c_str());
+    for (const std::string& line : mistake->lines()) print_note(line);
     return;
   }
-  const bool is_memory = dynamic_cast<const std::bad_alloc*>(&error) != nullptr;
-  std::fprintf(stderr, "stakemine: %s\n", is_memory ? "out of memory" : error.what());
+  if (dynamic_cast<const std::bad_alloc*>(&error) != nullptr) {
+    std::fputs("stakemine: out of memory\n", stderr);
+  } else {
+    print_note(std::string{"stakemine: "} + error.what());
+  }
 }
 
 std::string shipped_folder() {
@@ -105,7 +110,7 @@ StudyTerminal::StudyTerminal(const StudyArguments& arguments, std::FILE* results
                    : arguments.force ? report::StudyStart::replace
                                      : report::StudyStart::fresh;
   options_.command_line = arguments.command_line;
-  options_.notify = [](const std::string& line) { fmt::print(stderr, "{}\n", line); };
+  options_.notify = print_note;
   if (arguments.quiet) return;
   options_.progress = [this](const report::StudyProgress& progress) { show(progress); };
   options_.found = [this, results](const std::string& text) {
@@ -130,16 +135,19 @@ int end_study(const report::StudyJobResult& result) {
 }
 
 int end_study(const report::StudyJobResult& result, const std::string& if_interrupted) {
-  for (const std::string& line : result.problems) fmt::print(stderr, "{}\n", line);
+  for (const std::string& line : result.problems) print_note(line);
   if (result.is_complete) return result.problems.empty() ? kDone : kFailed;
   std::fputs(if_interrupted.c_str(), stderr);
   return kInterrupted;
 }
 
+std::string resume_options(const std::filesystem::path& directory) {
+  return report::shell_command({"--resume", "--out", directory.string()});
+}
+
 std::string resume_hint(const std::filesystem::path& directory) {
-  return fmt::format(
-      "Interrupted. The finished runs are saved; to continue, repeat the command with --resume --out {}\n",
-      directory.string());
+  return fmt::format("Interrupted. The finished runs are saved; to continue, repeat the command with {}\n",
+                     resume_options(directory));
 }
 
 }  // namespace stakemine::tools

@@ -41,7 +41,7 @@ namespace stakemine::tools {
 [[nodiscard]] std::vector<std::uint64_t> parse_counts(std::string_view text, std::string_view option,
                                                       std::uint64_t least, std::uint64_t most);
 
-/// Prints the error that ends a command. Allocates no memory.
+/// Prints the error that ends a command. Allocates no memory for std::bad_alloc.
 void print_error(const std::exception& error);
 [[nodiscard]] int exit_status_of(const std::exception& error);
 
@@ -82,6 +82,8 @@ class StudyTerminal {
 /// The same with another line for an interrupted study.
 [[nodiscard]] int end_study(const report::StudyJobResult& result, const std::string& if_interrupted);
 
+/// The options that continue the work in a folder, for the user to paste.
+[[nodiscard]] std::string resume_options(const std::filesystem::path& directory);
 /// The message for an interrupted study, which says how to continue it.
 [[nodiscard]] std::string resume_hint(const std::filesystem::path& directory);
 

@@ -3,6 +3,9 @@
 #include "stakemine/report/incentives_job.hpp"
 #include "stakemine/report/incentives_report.hpp"
 #include "stakemine/report/wording.hpp"
+#include "stakemine/terminal.hpp"
+
+#include "core/printable.hpp"
 
 #include <iostream>
 
@@ -16,11 +19,13 @@ int incentives_command(const IncentivesArguments& arguments) {
                             terminal.options()};
 
   const report::IncentivesJobResult done = terminal.run(job);
-  if (done.report && arguments.json) report::write_incentives_json(std::cout, *done.report);
+  if (done.report && arguments.json)
+    print_json([&](std::ostream& out) { report::write_incentives_json(out, *done.report); });
   if (done.report && !arguments.study.quiet)
     fmt::print(stderr, "  tried        {} in {}, {} on {}\n  report       {}/report.html\n",
                report::plural(done.report->deviations.size(), "deviation"), report::plural(done.report->runs, "run"),
-               report::format_duration(done.wall_s), report::plural(done.threads, "thread"), done.directory.string());
+               report::format_duration(done.wall_s), report::plural(done.threads, "thread"),
+               printable(done.directory.string()));
   return end_study(done);
 }
 

@@ -2,6 +2,7 @@
 #include "stakemine/commands.hpp"
 #include "stakemine/config/table_reader.hpp"
 #include "stakemine/report/inspection.hpp"
+#include "stakemine/terminal.hpp"
 
 #include <iostream>
 
@@ -17,7 +18,7 @@ int inspect_command(const InspectArguments& arguments) {
   std::cerr << inspection.description
             << "A config to start from follows; save it, for example as network.json, and run it with "
                "\"stakemine run network.json\".\n\n";
-  std::cout << inspection.config;
+  print_json([&](std::ostream& out) { out << inspection.config; });
   return kDone;
 }
 

@@ -7,6 +7,7 @@
 #include "stakemine/core/input_notes.hpp"
 #include "stakemine/help_command.hpp"
 #include "stakemine/ranks/launched_ranks.hpp"
+#include "stakemine/terminal.hpp"
 
 #include <cerrno>
 #include <csignal>
@@ -460,8 +461,9 @@ int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);
   std::signal(SIGXFSZ, SIG_IGN);
   tools::explain_termination_without_memory();
-  const stakemine::InputListener notes{[](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); }};
+  const stakemine::InputListener notes{tools::print_note};
   try {
+    tools::filter_standard_streams();
     return tools::check_output(tools::dispatch(argc, argv));
   } catch (const std::exception& error) {
     tools::print_error(error);

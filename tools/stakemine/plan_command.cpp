@@ -4,6 +4,8 @@
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/plan_job.hpp"
 
+#include "core/printable.hpp"
+
 #include <fmt/core.h>
 
 namespace stakemine::tools {
@@ -25,7 +27,7 @@ int plan_command(const PlanArguments& arguments) {
   if (!arguments.study.quiet) {
     fmt::print("{}{}", report::terminal_text(report::answer_of(done.report)), report::plan_table(done.report));
     std::fflush(stdout);
-    fmt::print(stderr, "\nPage: {0}/report.html\nTable: {0}/plan.csv\n", done.directory.string());
+    fmt::print(stderr, "\nPage: {0}/report.html\nTable: {0}/plan.csv\n", printable(done.directory.string()));
   }
   const int status = end_study(done);
   return status == kDone && !done.report.result.meets ? kFailed : status;

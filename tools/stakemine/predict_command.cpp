@@ -3,8 +3,7 @@
 #include "stakemine/config/table_reader.hpp"
 #include "stakemine/report/output_file.hpp"
 #include "stakemine/report/prediction.hpp"
-
-#include <iostream>
+#include "stakemine/terminal.hpp"
 
 namespace stakemine::tools {
 
@@ -15,13 +14,13 @@ int predict_command(const PredictArguments& arguments) {
   const report::PredictionTable table =
       report::predict({.run = arguments.run, .rows = rows, .id = arguments.id, .threshold = arguments.threshold});
   if (arguments.out.empty()) {
-    report::write_predictions_csv(std::cout, table);
+    report::write_predictions_csv(data_output(), table);
   } else {
     report::OutputFile file{arguments.out};
     report::write_predictions_csv(file, table);
     file.finish();
   }
-  for (const std::string& note : table.notes) std::cerr << arguments.file << ": " << note << '\n';
+  for (const std::string& note : table.notes) print_note(arguments.file + ": " + note);
   return kDone;
 }
 

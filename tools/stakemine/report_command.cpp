@@ -2,6 +2,7 @@
 #include "stakemine/commands.hpp"
 #include "stakemine/figures.hpp"
 #include "stakemine/report/stored_page.hpp"
+#include "stakemine/terminal.hpp"
 
 #include <iostream>
 #include <optional>
@@ -11,11 +12,10 @@ namespace stakemine::tools {
 int report_command(const ReportArguments& arguments) {
   std::optional<FigureFolder> figures;
   if (!arguments.figures.empty()) figures.emplace(arguments.figures);
-  const std::filesystem::path page =
-      report::write_stored_page({.folders = arguments.directories,
-                                 .out = arguments.out,
-                                 .command_line = arguments.command_line,
-                                 .notify = [](const std::string& line) { std::cerr << line + "\n"; }});
+  const std::filesystem::path page = report::write_stored_page({.folders = arguments.directories,
+                                                                .out = arguments.out,
+                                                                .command_line = arguments.command_line,
+                                                                .notify = print_note});
   std::cout << page.string() << '\n';
   return figures ? figures->save(page) : kDone;
 }

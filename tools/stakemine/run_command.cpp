@@ -9,6 +9,7 @@
 #include "stakemine/report/progress.hpp"
 #include "stakemine/report/run_job.hpp"
 #include "stakemine/report/tables.hpp"
+#include "stakemine/terminal.hpp"
 
 #include <cstdio>
 #include <filesystem>
@@ -64,13 +65,13 @@ std::string interruption_note(const experiment::ExperimentConfig& config, const 
     return "Interrupted: the finished rounds were kept. A run on the wall clock can't be resumed.\n";
   if (!config.protocol.is_asynchronous())
     return fmt::format(
-        "Interrupted: the finished rounds were kept, but no checkpoint; the same command with --resume --out {} starts "
+        "Interrupted: the finished rounds were kept, but no checkpoint; the same command with {} starts "
         "the run again.\n",
-        job.target.string());
+        resume_options(job.target));
   return fmt::format(
       "Interrupted: the finished rounds were kept. An asynchronous run always has messages in flight and can't be "
-      "resumed; the same command with --resume --out {} starts it again.\n",
-      job.target.string());
+      "resumed; the same command with {} starts it again.\n",
+      resume_options(job.target));
 }
 
 experiment::ExperimentConfig config_of(const RunArguments& arguments) {
@@ -98,7 +99,7 @@ int run_and_print(const RunArguments& arguments, const experiment::ExperimentCon
                       .notify =
                           [&](const std::string& line) {
                             progress.finish();
-                            fmt::print(stderr, "{}\n", line);
+                            print_note(line);
                           },
                       .observers = std::vector<protocol::RoundObserver*>(cost != nullptr ? 1 : 0, cost),
                       .ranks = &ranks}};
@@ -106,13 +107,13 @@ int run_and_print(const RunArguments& arguments, const experiment::ExperimentCon
   const report::RunJobResult done = job.run(interrupt.get_token());
   progress.finish();
   if (done.was_complete) {
-    fmt::print(stderr, "{}: the run is already complete; nothing to resume\n", done.directory.string());
+    print_note(done.directory.string() + ": the run is already complete; nothing to resume");
     return kDone;
   }
   const bool interrupted = done.result.summary.interrupted;
   if (!done.directory.empty()) {
     if (arguments.json) {
-      report::write_summary_json(std::cout, done.result.summary);
+      print_json([&](std::ostream& out) { report::write_summary_json(out, done.result.summary); });
     } else if (!arguments.quiet) {
       std::cout << report::closing_summary(done.result, done.directory) << std::flush;
     }
@@ -121,7 +122,7 @@ int run_and_print(const RunArguments& arguments, const experiment::ExperimentCon
   if (interrupted) std::fputs(interruption_note(config, done).c_str(), stderr);
   if (interrupted) return kInterrupted;
   if (const std::string reason = report::dead_end(done.result.summary); !reason.empty()) {
-    fmt::print(stderr, "{}\n", reason);
+    print_note(reason);
     return kFailed;
   }
   return done.directory == done.target ? kDone : kFailed;

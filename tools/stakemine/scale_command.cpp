@@ -4,6 +4,8 @@
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/scale_job.hpp"
 
+#include "core/printable.hpp"
+
 #include <fmt/core.h>
 
 namespace stakemine::tools {
@@ -24,7 +26,7 @@ int scale_command(const ScaleArguments& arguments) {
     for (const std::string& sentence : report::describe(done.report)) std::printf("%s\n", sentence.c_str());
     std::fflush(stdout);
     fmt::print(stderr, "\nPage: {0}/report.html\nTable: {0}/scale.csv\nAdvice: {0}/advice.json\n",
-               done.directory.string());
+               printable(done.directory.string()));
   }
   return end_study(done);
 }

@@ -4,6 +4,7 @@
 #include "stakemine/core/ids.hpp"
 #include "stakemine/engine/signals.hpp"
 #include "stakemine/report/stress_job.hpp"
+#include "stakemine/terminal.hpp"
 
 #include <iostream>
 #include <stop_token>
@@ -14,8 +15,6 @@
 namespace stakemine::tools {
 namespace {
 
-constexpr const char* kClearLine = "\r\x1b[K";
-
 report::StressJobOptions stress_options(const StressArguments& arguments) {
   report::StressJobOptions options{
       .messages = arguments.messages,
@@ -24,7 +23,7 @@ report::StressJobOptions stress_options(const StressArguments& arguments) {
       .out = arguments.out,
       .overwrite = arguments.force ? report::Overwrite::replace : report::Overwrite::refuse,
       .command_line = arguments.command_line,
-      .notify = [](const std::string& line) { fmt::print(stderr, "{}\n", line); }};
+      .notify = print_note};
   if (!arguments.duration.empty())
     options.duration_s = parse_seconds(arguments.duration, "--duration", report::kShortestStress_s);
   if (!arguments.nodes.empty()) options.nodes = parse_counts(arguments.nodes, "--nodes", 1, kMaximumMiners);
@@ -45,9 +44,13 @@ int stress_command(const StressArguments& arguments) {
   report::StressJobOptions options = stress_options(arguments);
   const bool shows_progress = !arguments.quiet && ::isatty(STDERR_FILENO) == 1;
   const bool shows_table = !arguments.quiet && !arguments.json;
-  if (shows_progress) options.progress = [](const std::string& line) { fmt::print(stderr, "{}{}", kClearLine, line); };
+  if (shows_progress)
+    options.progress = [](const std::string& line) {
+      clear_terminal_line();
+      fmt::print(stderr, "{}", line);
+    };
   options.cell_finished = [&](const stress::StressCell& cell) {
-    if (shows_progress) fmt::print(stderr, "{}", kClearLine);
+    if (shows_progress) clear_terminal_line();
     if (shows_table) std::cout << report::stress_table_line(cell) << std::flush;
   };
   report::StressJob job{input, std::move(options)};
@@ -57,8 +60,8 @@ int stress_command(const StressArguments& arguments) {
   const report::StressJobResult done = job.run(interrupt.get_token());
 
   if (shows_table) std::cout << '\n' << report::stress_conclusion(done.report);
-  if (arguments.json) report::write_stress_json(std::cout, done.report);
-  if (!arguments.quiet) fmt::print(stderr, "report  {}\n", (done.directory / "report.html").string());
+  if (arguments.json) print_json([&](std::ostream& out) { report::write_stress_json(out, done.report); });
+  if (!arguments.quiet) print_note("report  " + (done.directory / "report.html").string());
   for (const std::string& failure : done.report.failed_limits) fmt::print(stderr, "failed  {}\n", failure);
   if (!done.passed() || done.directory != done.target) return kFailed;
   return interrupt.stop_requested() ? kInterrupted : kDone;

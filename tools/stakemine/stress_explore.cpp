@@ -59,22 +59,23 @@ stress::Exploration exploration_of(const StressArguments& arguments) {
   return exploration;
 }
 
-std::string shell_word(const std::string& text) {
-  return report::shell_command({text});
-}
-
 void print_failure(const StressArguments& arguments, const stress::ExploredFailure& failure) {
   fmt::print("\nBroken: {}: {}\n", stress::invariant_name(failure.invariant), failure.example);
   fmt::print("Found in schedule {} of this exploration; reduced to {} and about {} by {} more schedules.\n",
              report::format_count(failure.after), report::plural(failure.actors, "actor"),
              report::plural(failure.messages, "message"), report::format_count(failure.shrinking));
-  std::string again = fmt::format("stakemine stress {} --explore 1 --schedule {} --nodes {} --messages {}",
-                                  shell_word(arguments.config), failure.schedule, failure.actors, failure.messages);
-  for (const std::string& set : arguments.sets) again += " --set " + shell_word(set);
-  if (arguments.seed) again += fmt::format(" --seed {}", *arguments.seed);
-  if (!arguments.threads.empty()) again += " --threads " + arguments.threads;
-  if (arguments.depth) again += fmt::format(" --depth {}", *arguments.depth);
-  fmt::print("To repeat it: {}\n\n", again);
+  std::vector<std::string> again{"stakemine", "stress", arguments.config, "--explore", "1"};
+  const auto add = [&](const char* option, const auto& value) {
+    again.insert(again.end(), {option, fmt::format("{}", value)});
+  };
+  add("--schedule", failure.schedule);
+  add("--nodes", failure.actors);
+  add("--messages", failure.messages);
+  for (const std::string& set : arguments.sets) add("--set", set);
+  if (arguments.seed) add("--seed", *arguments.seed);
+  if (!arguments.threads.empty()) add("--threads", arguments.threads);
+  if (arguments.depth) add("--depth", *arguments.depth);
+  fmt::print("To repeat it: {}\n\n", report::shell_command(again));
   const std::size_t left_out = failure.trace.size() - std::min(failure.trace.size(), kStepsShown);
   if (left_out > 0) fmt::print("({} before these are not shown)\n", report::plural(left_out, "step"));
   for (std::size_t i = left_out; i < failure.trace.size(); ++i) fmt::print("{}\n", failure.trace[i]);

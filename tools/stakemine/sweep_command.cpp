@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/command_parts.hpp"
 #include "stakemine/report/closing_summary.hpp"
+#include "stakemine/report/manifest.hpp"
 #include "stakemine/report/sweep_job.hpp"
+
+#include "core/printable.hpp"
 
 #include <fmt/core.h>
 
@@ -21,15 +24,15 @@ int sweep_command(const SweepArguments& arguments) {
   const report::SweepJobResult done = terminal.run(job);
   if (how.part) {
     if (done.is_complete && !arguments.study.quiet)
-      fmt::print(stderr, "Part {} of {} is finished. When all are, join them: stakemine report {}\n", how.part->number,
-                 how.part->of, arguments.study.out);
+      fmt::print(stderr, "Part {} of {} is finished. When all are, join them: {}\n", how.part->number, how.part->of,
+                 report::shell_command({"stakemine", "report", arguments.study.out}));
     return end_study(done, "Interrupted. The finished runs are saved; to continue, repeat the command\n");
   }
   if (!arguments.study.quiet) {
     std::fputs(report::terminal_text(report::answer_of(*done.report)).c_str(), stdout);
     std::fputs(report::sweep_table(*done.report, kMostTableLines).c_str(), stdout);
     std::fflush(stdout);
-    fmt::print(stderr, "\nPage: {0}/report.html\nTable: {0}/sweep.csv\n", done.directory.string());
+    fmt::print(stderr, "\nPage: {0}/report.html\nTable: {0}/sweep.csv\n", printable(done.directory.string()));
   }
   return end_study(done);
 }

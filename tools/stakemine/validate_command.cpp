@@ -2,6 +2,9 @@
 #include "stakemine/command_parts.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/config_files.hpp"
+#include "stakemine/terminal.hpp"
+
+#include "core/printable.hpp"
 
 #include <fmt/core.h>
 
@@ -13,8 +16,8 @@ int validate_command(const ValidateArguments& arguments) {
   for (const std::string& file : arguments.configs) {
     try {
       report::validate({.file = file, .overrides = overrides},
-                       [&](const std::string& line) { fmt::print(stderr, "{}: {}\n", file, line); });
-      fmt::print("{}: valid\n", file);
+                       [&](const std::string& line) { print_note(fmt::format("{}: {}", file, line)); });
+      fmt::print("{}: valid\n", printable(file));
     } catch (const UserError& error) {
       print_error(error);
       status = kBadInput;

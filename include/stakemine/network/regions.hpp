@@ -60,16 +60,27 @@ class RegionPairs {
   explicit RegionPairs(const Regions::Options& options);
 
   [[nodiscard]] std::size_t hub_region() const { return hub_region_; }
-  [[nodiscard]] double latency_s(std::size_t from, std::size_t to) const {
-    return latency_s_.empty() ? 0 : latency_s_[from][to];
-  }
-  [[nodiscard]] double limit_bps(std::size_t from, std::size_t to) const {
-    return limit_bps_.empty() ? kNoLimit : limit_bps_[from][to];
-  }
+  [[nodiscard]] double latency_s(std::size_t from, std::size_t to) const { return latency_s_.at(from, to); }
+  [[nodiscard]] double limit_bps(std::size_t from, std::size_t to) const { return limit_bps_.at(from, to); }
+
+  /// The memory that a RegionPairs of these options needs.
+  [[nodiscard]] static double memory_bytes(const Regions::Options& options);
 
  private:
+  /// One value for all pairs needs no rows.
+  struct Values {
+    RegionMatrix::Rows rows;
+    double inside = 0, between = 0;
+
+    [[nodiscard]] double at(std::size_t from, std::size_t to) const {
+      if (!rows.empty()) return rows[from][to];
+      return from == to ? inside : between;
+    }
+  };
+  [[nodiscard]] static Values values_of(const Regions::Options& options, const RegionMatrix& matrix, double neutral);
+
   std::size_t hub_region_;
-  RegionMatrix::Rows latency_s_, limit_bps_;
+  Values latency_s_, limit_bps_;
 };
 
 }  // namespace stakemine::network

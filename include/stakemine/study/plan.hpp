@@ -3,7 +3,8 @@
 ///
 /// It tries nine values from one end of a range to the other, with equal ratios (with equal differences if the range
 /// begins at 0). Counted from the preferred end, it then bisects between the first value that meets the condition and
-/// the one before it. It ends at neighbouring whole numbers, or at values that differ by at most 1 %.
+/// the one before it. It ends at neighbouring whole numbers, or at values that differ by at most 1 %. Where
+/// 64 halvings do not get there, it goes on with geometric means, down to 1e-9 of the base unit.
 #pragma once
 
 #include "stakemine/config/condition.hpp"
@@ -63,6 +64,13 @@ struct PlanAttempt {
   [[nodiscard]] std::string failure() const;
 };
 
+/// A run of a value that still lacks others.
+struct EarlyPlanRun {
+  double number = 0;  ///< the value in base units
+  std::uint64_t repetition = 0;
+  PlanRun run;
+};
+
 enum class PlanOutcome : std::uint8_t {
   unfinished,
   found,
@@ -79,6 +87,8 @@ struct PlanResult {
   std::optional<PlanAttempt> meets, fails;
   bool monotonic = true;              ///< false if the means of the nine values both rise and fall by over 1 %
   std::vector<config::Value> wanted;  ///< the values that the search needs next; empty if it has ended
+  std::vector<EarlyPlanRun> early_runs{};  ///< the runs that these values have already
+  bool gave_up = false;  ///< whether the search ended although `meets` and `fails` differ by more than 1 %
 };
 
 /// The nine values, from the preferred end on. They are fewer if whole numbers repeat.

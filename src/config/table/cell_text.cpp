@@ -3,6 +3,7 @@
 
 #include "config/quoted.hpp"
 #include "config/table/code_points.hpp"
+#include "core/printable.hpp"
 
 #include <algorithm>
 #include <array>
@@ -145,9 +146,7 @@ std::string shown_text(std::string_view text) {
   constexpr std::size_t kShown = 40;
   std::size_t cut = std::min(kShown, text.size());
   while (cut > 0 && cut < text.size() && is_continuation_byte(text[cut])) --cut;
-  std::string shown{text.substr(0, cut)};
-  std::ranges::replace_if(
-      shown, [](unsigned char c) { return c < 0x20 || c == 0x7F; }, '?');
+  const std::string shown = printable(text.substr(0, cut));
   return cut < text.size() ? shown + "…" : shown;
 }
 

@@ -6,6 +6,7 @@
 #include "stakemine/core/free_memory.hpp"
 #include "stakemine/core/tree_sum.hpp"
 #include "stakemine/engine/workers.hpp"
+#include "stakemine/network/regions.hpp"
 #include "stakemine/protocol/round_history.hpp"
 
 #include "experiment/config/check_tree.hpp"
@@ -24,6 +25,8 @@ constexpr double kBytesPerMiner = 700;
 constexpr double kBytesPerComparedMiner = 1200;
 constexpr double kBytesPerRound = 600;
 constexpr double kBytesPerDelegator = 160;
+constexpr double kBytesPerRegion = 1000;
+constexpr double kRegionMatrixCopies = 4;  // The config, the model, the links and a tree or ring each have one.
 constexpr double kBytesPerTally = 110;
 constexpr double kBytesPerCopy = 100;       // of an entry in the round's plan
 constexpr double kBytesPerWithdrawal = 40;  // of one holder or delegator, until it has ended
@@ -99,6 +102,9 @@ std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, cons
       needs.push_back({fmt::format("/miners/{}/count", index),
                        static_cast<double>(config.miners[index].nodes()) * bytes_per_miner});
   }
+  if (const auto* const regions = config.network.options_as<network::Regions::Options>())
+    needs.push_back({"/network/regions", kBytesPerRegion * static_cast<double>(regions->regions.size()) +
+                                             kRegionMatrixCopies * network::RegionPairs::memory_bytes(*regions)});
   const double workers = std::min(
       {miners, task.clients.value_or(task.drawn_share * miners), task.most_updates > 0 ? task.most_updates : miners});
   if (copies > 1) needs.push_back({"/protocol", (copies - 1) * workers * kBytesPerCopy});

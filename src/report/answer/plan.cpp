@@ -54,8 +54,10 @@ std::string outcome_of_plan(const PlanReport& report) {
   const study::PlanResult& result = report.result;
   const bool is_least = plan.goal == study::PlanGoal::least;
   if (result.outcome == study::PlanOutcome::unfinished)
-    return fmt::format("The search for the {} `{}` has not ended; it has tried {}.", is_least ? "least" : "largest",
-                       plan.pointer, plural(result.attempts.size(), "value"));
+    return fmt::format(
+        "The search for the {} `{}` has not ended; it has tried {}{}.", is_least ? "least" : "largest", plan.pointer,
+        plural(result.attempts.size(), "value"),
+        result.early_runs.empty() ? "" : ", and has " + plural(result.early_runs.size(), "run") + " of others");
   if (!result.meets)
     return fmt::format("None of the {} of `{}` from {} to {} meets `{}`{} {}.", plural(result.attempts.size(), "value"),
                        plan.pointer, value_of_attempt(plan.from), value_of_attempt(plan.to), plan.require,
@@ -77,6 +79,7 @@ std::string outcome_of_plan(const PlanReport& report) {
 Answer answer_of(const PlanReport& report) {
   const study::PlanResult& result = report.result;
   Answer answer{.text = outcome_of_plan(report), .basis = {}};
+  if (result.gave_up) answer.text += " The search gave up there, so better values may lie between these two.";
   if (const std::string defect = result.meets ? defect_of_attempt(*result.meets) : ""; !defect.empty())
     answer.text += fmt::format(" But with {}, {}.", value_of_attempt(result.meets->value), defect);
   if (!result.monotonic)

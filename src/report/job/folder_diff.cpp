@@ -66,7 +66,8 @@ class DifferenceSearch {
     for (const char* name : {"sweep.json", "scale.json", "plan.json", "config.json"})
       if (exists(left / name) && exists(right / name))
         compare_configs(config::parse_json_file(left / name), config::parse_json_file(right / name));
-    for (const char* name : {"sweep.csv", "scale.csv", "plan.csv", "summary.csv", "fits.csv"})
+    for (const char* name : {"sweep.csv", "scale.csv", "plan.csv", "summary.csv", "fits.csv", "deviations.csv",
+                             "coalitions.csv", "repairs.csv"})
       if (exists(left / name) || exists(right / name)) compare_tables(name);
     if (!found_.differs) out_ << "equal\n";
     return std::move(found_);
@@ -175,12 +176,12 @@ FolderDiff diff(const DiffOptions& options, std::ostream& out, const std::stop_t
   for (const std::filesystem::path& folder : {options.left, options.right})
     for (const std::string& line : notes_on_folder(folder))
       if (options.notify) options.notify(line);
-  const bool is_study = exists(options.left / kJournalName);
-  if (is_study != exists(options.right / kJournalName))
+  const bool are_studies = exists(options.left / kJournalName);
+  if (are_studies != exists(options.right / kJournalName))
     throw UserError(fmt::format("{} and {}: cannot compare a run with a study; expected two runs or two studies",
                                 options.left.string(), options.right.string()));
   DifferenceSearch search{options, out, stop};
-  return is_study ? std::move(search).of_studies() : std::move(search).of_runs();
+  return are_studies ? std::move(search).of_studies() : std::move(search).of_runs();
 }
 
 }  // namespace stakemine::report

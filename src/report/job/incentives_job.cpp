@@ -77,6 +77,14 @@ class IncentivesFindings {
   std::set<std::string> groups_with_enough_;  // in which one member is enough
 };
 
+game::Report report_before_first_run(const experiment::ExperimentConfig& config) {
+  game::Report report;
+  report.description = config.description_text;
+  report.seed = config.seed;
+  report.tolerance = config.game.tolerance;
+  return report;
+}
+
 }  // namespace
 
 IncentivesJob::IncentivesJob(experiment::ExperimentConfig config, std::optional<std::uint32_t> threads,
@@ -99,12 +107,17 @@ IncentivesJobResult IncentivesJob::run(std::stop_token stop) {
   } catch (const Interrupted&) {
     return result;
   }
-  StudySession session{options_, std::filesystem::path{config_.file}.stem().string() + "-incentives",
-                       game::identity_of(config_), inputs_};
+  StudySession session{
+      options_,
+      {FolderKind::incentives, std::filesystem::path{config_.file}.stem().string() + "-incentives", config_.files},
+      game::identity_of(config_),
+      inputs_};
   const std::string resolved = experiment::resolved_text(config_);
-  // With its config, a killed study can be resumed even if that config has no other file.
-  if (!session.directory().has("config.json"))
-    session.directory().write("config.json", [&](std::ostream& out) { out << resolved; });
+  session.manifest().seed = config_.seed;
+  session.manifest().threads = threads_;
+  // With these files, a killed study can be opened, and resumed even if its config has no other file.
+  if (!session.directory().has("manifest.json"))
+    write_incentives_files(session.directory(), report_before_first_run(config_), resolved, session.manifest());
 
   IncentivesFindings findings{options_};
   std::string part;
@@ -119,8 +132,6 @@ IncentivesJobResult IncentivesJob::run(std::stop_token stop) {
   findings.finish(report);
   session.end_work();
 
-  session.manifest().seed = config_.seed;
-  session.manifest().threads = threads_;
   write_incentives_advice(session.directory(), report, config_, session.manifest());
   write_incentives_files(session.directory(), report, resolved, session.manifest());
   session.hand_over(result);

@@ -7,6 +7,8 @@
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "core/printable.hpp"
+
 #include <algorithm>
 #include <cstdint>
 #include <functional>
@@ -30,12 +32,6 @@ bool has_classes(const ColumnProfile& column) {
   return column.values.size() >= 2 && column.values.size() <= CsvProposal::kMostClasses;
 }
 
-std::string on_one_line(std::string text) {
-  std::ranges::replace_if(
-      text, [](unsigned char c) { return c < 0x20 || c == 0x7F; }, ' ');
-  return text;
-}
-
 std::string column_values_text(const ColumnProfile& column) {
   constexpr std::size_t kShown = 4;
   if (column.kind == FieldKind::number && !has_classes(column) && !column.values.empty())
@@ -48,7 +44,7 @@ std::string column_values_text(const ColumnProfile& column) {
   std::string text;
   for (std::size_t i = 0; i < std::min(kShown, frequent.size()); ++i)
     text +=
-        fmt::format("{}{} ({})", i == 0 ? "" : ", ", on_one_line(frequent[i].second), format_count(frequent[i].first));
+        fmt::format("{}{} ({})", i == 0 ? "" : ", ", printable(frequent[i].second), format_count(frequent[i].first));
   return frequent.size() > kShown ? text + fmt::format(", … {} in all", frequent.size()) : text;
 }
 
@@ -64,11 +60,11 @@ std::string describe_doubts(const CsvProposal& proposal, const InspectOptions& o
   std::string text;
   if (options.label.empty())
     text += fmt::format("\nIt is a guess that \"{}\" is to be predicted; --label names another column.\n",
-                        on_one_line(columns[proposal.label].name));
+                        printable(columns[proposal.label].name));
   if (options.miners.empty() && proposal.holder)
     text += fmt::format("It is a guess that \"{}\" says who holds a row; --miners names another column.\n",
-                        on_one_line(columns[*proposal.holder].name));
-  for (const std::string& doubt : proposal.doubts) text += fmt::format("Warning: {}.\n", on_one_line(doubt));
+                        printable(columns[*proposal.holder].name));
+  for (const std::string& doubt : proposal.doubts) text += fmt::format("Warning: {}.\n", printable(doubt));
   return text;
 }
 
@@ -78,7 +74,7 @@ std::string describe_miners(const CsvProposal& proposal) {
   const std::vector<std::string>& names = proposal.file_miners;
   if (names.empty()) return "No column says who holds the rows (--miners names one): 10 equal miners.\n";
   std::string text = "Each file is a miner: ";
-  for (std::size_t i = 0; i < std::min(kShown, names.size()); ++i) text += (i == 0 ? "" : ", ") + on_one_line(names[i]);
+  for (std::size_t i = 0; i < std::min(kShown, names.size()); ++i) text += (i == 0 ? "" : ", ") + printable(names[i]);
   return text + (names.size() > kShown ? ", …\n" : ".\n");
 }
 
@@ -87,20 +83,21 @@ std::string describe_columns(const CsvProposal& proposal, const InspectOptions& 
   const std::string files = options.more_files.empty() ? options.file : plural(1 + options.more_files.size(), "file");
   std::size_t width = 6;
   for (const ColumnProfile& column : profile.columns) width = std::max(width, column.name.size());
-  std::string text =
-      fmt::format("{}: {}, {}\n\n  {:<{}}  {:<6}  {:>8}  {:<29}  values\n", files, plural(profile.rows, "row"),
-                  plural(profile.columns.size(), "column"), "column", width, "type", "missing", "use");
+  std::string text = fmt::format("{}: {}, {}\n\n  {:<{}}  {:<6}  {:>8}  {:<29}  values\n", printable(files),
+                                 plural(profile.rows, "row"), plural(profile.columns.size(), "column"), "column", width,
+                                 "type", "missing", "use");
   for (std::size_t i = 0; i < profile.columns.size(); ++i) {
     const ColumnProfile& column = profile.columns[i];
     std::string kind;
     for (const auto& [name, value] : enum_names(column.kind))
       if (value == column.kind) kind = name;
-    text += fmt::format("  {:<{}}  {:<6}  {:>8}  {:<29}  {}\n", column.name, width, kind, format_count(column.missing),
-                        use_of_column(i, proposal), column_values_text(column));
+    text +=
+        fmt::format("  {:<{}}  {:<6}  {:>8}  {:<29}  {}\n", printable(column.name), width, kind,
+                    format_count(column.missing), printable(use_of_column(i, proposal)), column_values_text(column));
   }
   std::string missing;
   for (const std::string& word : profile.format.missing_texts)
-    missing += fmt::format("{}\"{}\"", missing.empty() ? "" : ", ", on_one_line(word));
+    missing += fmt::format("{}\"{}\"", missing.empty() ? "" : ", ", printable(word));
   if (!missing.empty()) text += fmt::format("\nThese texts count as missing values: {}.\n", missing);
   text += describe_doubts(proposal, options) + "\n";
   text += describe_miners(proposal);

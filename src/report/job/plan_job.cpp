@@ -10,6 +10,7 @@
 #include "stakemine/report/run_job.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "config/value_like.hpp"
 #include "report/job/study_session.hpp"
 
 #include <algorithm>
@@ -35,10 +36,8 @@ config::Axis axis_of_ends(std::vector<config::Value> values) {
 
 // A number beside a quantity, as in "0,5 s", gets the base unit of that.
 config::Value with_unit_of(const config::Value& end, const config::Value& other) {
-  const std::string unit = axis_of_ends({other}).unit;
-  if (!end.is_number() || unit.empty()) return end;
-  return unit == "share" ? config::format_quantity(end.number(), config::Dimension::share)
-                         : fmt::format("{} {}", end.number(), unit);
+  if (!end.is_number() || axis_of_ends({other}).unit.empty()) return end;
+  return config::value_like(end.number(), other);
 }
 
 study::PlanConfig checked_plan(const PlanQuestion& question) {
@@ -151,12 +150,11 @@ study::PlanSubject PlanJob::subject() const {
 // Asks the config, which accepts both ends, whether it also accepts a fraction between them.
 bool PlanJob::takes_only_whole_numbers() const {
   const study::PlanConfig& plan = report_.plan;
-  const auto is_whole = [](const config::Value& end) {
-    return end.is_number() && end.number() == std::floor(end.number());
-  };
-  if (!is_whole(plan.from) || !is_whole(plan.to)) return false;
+  const config::Axis ends = axis_of_ends({plan.from, plan.to});
+  const auto is_whole = [](const config::AxisPoint& end) { return end.number == std::floor(end.number.value_or(0)); };
+  if (ends.unit == "share" || !std::ranges::all_of(ends.points, is_whole)) return false;
   try {
-    (void)config_with(plan.from.number() + 0.5);
+    (void)config_with(config::value_like(ends.points.front().number.value_or(0) + 0.5, plan.from));
     return false;
   } catch (const UserError&) {
     return true;
@@ -165,8 +163,10 @@ bool PlanJob::takes_only_whole_numbers() const {
 
 bool PlanJob::keep_run(const std::filesystem::path& folder, const std::optional<study::PlanAttempt>& attempt,
                        const std::stop_token& stop) const {
-  remove_run_directory(folder);
-  if (!attempt || !attempt->failure().empty()) return true;
+  if (!attempt || !attempt->failure().empty()) {
+    remove_run_directory(folder);
+    return true;
+  }
   show_progress(options_, {.what = fmt::format("writing the run `{}`", folder.filename().string()), .share = {}});
   experiment::ExperimentConfig config = config_with(attempt->value);
   if (question_.threads) config.runtime.threads = *question_.threads;
@@ -191,10 +191,11 @@ PlanJobResult PlanJob::run(const std::stop_token& stop) {
   const std::string resolved = experiment::resolved_text(first);
   study::StudyOptions trials;
   trials.threads = question_.threads.value_or(first.runtime.threads);
-  StudySession session{options_,
-                       std::filesystem::path{question_.network.file}.stem().string() + "-plan",
-                       {study::identity_of(plan), identity_of_network()},
-                       inputs_};
+  StudySession session{
+      options_,
+      {FolderKind::plan, std::filesystem::path{question_.network.file}.stem().string() + "-plan", first.files},
+      {study::identity_of(plan), identity_of_network()},
+      inputs_};
   if (const std::uint64_t damaged = session.journal().damaged().count; damaged > 0 && options_.notify)
     options_.notify(fmt::format("{}: {} damaged; the search repeats the runs that it lacks",
                                 (session.directory().path() / kJournalName).string(), plural(damaged, "line")));

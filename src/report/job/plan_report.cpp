@@ -38,6 +38,15 @@ void write_plan_csv(std::ostream& out, const PlanReport& report) {
       csv.cell(attempt.runs[repetition].failure);
       csv.end_row();
     }
+  for (const study::EarlyPlanRun& early : report.result.early_runs) {
+    csv.cell(early.number);
+    csv.cell(report.plan.first_seed + early.repetition);
+    csv.cell(early.run.figure);
+    csv.cell("");
+    csv.cell("");
+    csv.cell(early.run.failure);
+    csv.end_row();
+  }
 }
 
 void write_end_of_bracket(config::JsonWriter& json, const char* key, const std::optional<study::PlanAttempt>& attempt) {

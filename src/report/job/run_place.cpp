@@ -11,6 +11,7 @@
 #include "stakemine/report/stored_run.hpp"
 
 #include "report/store/old_formats.hpp"
+#include "report/store/replacing.hpp"
 
 #include <fmt/core.h>
 
@@ -84,18 +85,10 @@ void refuse_more_rounds(const fs::path& target, const experiment::ExperimentConf
   if (rounds == nullptr || !rounds->is_unsigned_integer() || rounds->unsigned_integer() >= config.rounds) return;
   throw UserError(fmt::format(
       "{}: contains a run of {} rounds, to which --resume cannot add any; to go on from its model, name another --out "
-      "and add --set /task/start_from={} --rounds {}",
-      target.string(), rounds->unsigned_integer(), fs::absolute(target).lexically_normal().string(),
-      config.rounds - rounds->unsigned_integer()));
-}
-
-// An interrupted run would replace the model from which it has to be resumed.
-void refuse_own_start(const fs::path& target, const experiment::ExperimentConfig& config) {
-  const auto* const task = config.task.options_as<learning::LearningTaskConfig>();
-  if (std::error_code ignored; task != nullptr && task->start_from &&
-                               fs::equivalent(task->start_from->file.path, target / "model.json", ignored))
-    throw UserError(fmt::format(
-        "{}: has the model of /task/start_from, which this run would replace; name another --out", target.string()));
+      "and add {}",
+      target.string(), rounds->unsigned_integer(),
+      shell_command({"--set", "/task/start_from=" + fs::absolute(target).lexically_normal().string(), "--rounds",
+                     std::to_string(config.rounds - rounds->unsigned_integer())})));
 }
 
 }  // namespace
@@ -108,7 +101,6 @@ RunPlace place_run(const experiment::ExperimentConfig& config, const fs::path& o
   const std::string name = fs::path{config.file}.stem().string();
   if (out.empty() && !resumes) return place_numbered_run(name);
   RunPlace place = place_at(out.empty() ? last_target(name) : out);
-  refuse_own_start(place.target, config);
   experiment::Checkpoints::adopt_unmarked(place.checkpoints);
   experiment::Checkpoints::check_folder(place.checkpoints);
   const bool has_checkpoints = experiment::Checkpoints::exist_in(place.checkpoints);
@@ -127,6 +119,7 @@ RunPlace place_run(const experiment::ExperimentConfig& config, const fs::path& o
   // An interrupted run without checkpoints starts again.
   const bool replaces = start == RunStart::replace || has_checkpoints || stored == Stored::interrupted_run;
   if (!place.is_complete) place.directory->check_target(replaces ? Overwrite::replace : Overwrite::refuse);
+  if (replaces) check_replacement(place.directory->target(), FolderKind::run, config.files);
   // Removes the checkpoints of a run that starts again, and files of a run that was killed while it removed them.
   if (!has_checkpoints || start == RunStart::replace) experiment::Checkpoints::remove_from(place.checkpoints);
   if (start == RunStart::replace && experiment::Checkpoints::exist_in(place.checkpoints))

@@ -101,7 +101,9 @@ ScaleJob::ScaleJob(const experiment::ExperimentConfig& config, study::ScaleOptio
 
 ScaleJobResult ScaleJob::run(std::stop_token stop) {
   const experiment::ExperimentConfig& config = study_.base();
-  StudySession session{options_, std::filesystem::path{config.file}.stem().string() + "-scale", study_.identity(),
+  StudySession session{options_,
+                       {FolderKind::scale, std::filesystem::path{config.file}.stem().string() + "-scale", config.files},
+                       study_.identity(),
                        inputs_};
   session.check_journal(study_);
   session.manifest().seed = config.seed;

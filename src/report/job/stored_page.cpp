@@ -14,6 +14,7 @@
 #include "stakemine/report/sweep_report.hpp"
 #include "stakemine/study/sweep.hpp"
 
+#include "report/store/replacing.hpp"
 #include "report/store/stored_summary.hpp"
 
 #include <algorithm>
@@ -35,9 +36,9 @@ class FolderPage {
   void write() const {
     if (const std::vector<std::filesystem::path> parts = part_folders(folder_); !parts.empty()) {
       join_sweep(parts);
-    } else if (has("sweep.json")) {
+    } else if (holds(FolderKind::sweep, "sweep.json")) {
       write_sweep();
-    } else if (has("scale.json")) {
+    } else if (holds(FolderKind::scale, "scale.json")) {
       write_scale();
     } else if (holds_plan(folder_)) {
       write_file_atomically(path(), [&](std::ostream& out) { out << files_from_journal().at("report.html"); });
@@ -53,10 +54,10 @@ class FolderPage {
     const std::vector<std::filesystem::path> parts = part_folders(folder_);
     const std::filesystem::path defined_in = parts.empty() ? folder_ : parts.front();
     StudyDirectory memory = StudyDirectory::in_memory();
-    if (!parts.empty() || has("sweep.json")) {
+    if (!parts.empty() || holds(FolderKind::sweep, "sweep.json")) {
       const study::Sweep sweep{study::read_sweep_config(defined_in / "sweep.json")};
       write_sweep_files(memory, report_of(sweep), read_manifest(defined_in / "manifest.json"));
-    } else if (has("scale.json")) {
+    } else if (holds(FolderKind::scale, "scale.json")) {
       const study::ScaleStudy study = scale_study();
       Manifest manifest = read_manifest(folder_ / "manifest.json");
       manifest.files.clear();
@@ -75,6 +76,11 @@ class FolderPage {
 
  private:
   [[nodiscard]] bool has(const char* file) const { return std::filesystem::exists(folder_ / file); }
+  // In another kind of result, a file of this name is the user's. Without a journal, reading says what is missing.
+  [[nodiscard]] bool holds(FolderKind kind, const char* definition) const {
+    const FolderKind found = kind_of_folder(folder_ / "");
+    return has(definition) && (found == kind || found == FolderKind::foreign);
+  }
 
   [[nodiscard]] std::vector<study::TrialRecord> records_of(const study::Study& study,
                                                            std::string_view described_by) const {
@@ -110,8 +116,9 @@ class FolderPage {
     if (!report.is_complete)
       notify_(
           fmt::format("{0}: some runs have no result yet; repeat the commands of their parts, or run the rest with "
-                      "`stakemine sweep {1} --resume --out {0}`",
-                      folder_.string(), file.string()));
+                      "`{1}`",
+                      folder_.string(),
+                      shell_command({"stakemine", "sweep", file.string(), "--resume", "--out", folder_.string()})));
   }
 
   void write_sweep() const {
@@ -138,6 +145,12 @@ class FolderPage {
   const std::function<void(const std::string&)>& notify_;
 };
 
+// A study writes its manifest when it begins, and again with the time when it ends.
+bool is_unfinished_study(const std::filesystem::path& folder) {
+  const std::filesystem::path manifest = folder / "manifest.json";
+  return has_journal(folder) && path_exists(manifest) && read_manifest(manifest).finished.empty();
+}
+
 }  // namespace
 
 FileTexts files_from_journal(const std::filesystem::path& folder,
@@ -148,6 +161,9 @@ FileTexts files_from_journal(const std::filesystem::path& folder,
 std::vector<std::string> notes_on_folder(const std::filesystem::path& folder) {
   std::vector<std::string> lines = describe_changes(folder);
   if (std::string line = describe_other_math(folder); !line.empty()) lines.push_back(std::move(line));
+  if (is_unfinished_study(folder))
+    lines.push_back(fmt::format("{}: this study is unfinished; if it is not running, repeat its command with --resume",
+                                folder.string()));
   return lines;
 }
 

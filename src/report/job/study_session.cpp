@@ -24,6 +24,12 @@ StudyDirectory lock_study_folder(const StudyJobOptions& options, std::string_vie
   }
 }
 
+StudyDirectory checked_study_folder(const StudyJobOptions& options, const StudyPlace& place) {
+  StudyDirectory directory = lock_study_folder(options, place.name);
+  if (options.out && options.start == StudyStart::replace) check_replacement(directory.path(), place.kind, place.files);
+  return directory;
+}
+
 std::vector<NamedHash> with_inputs(std::vector<NamedHash> identity, const config::InputFiles& inputs) {
   for (NamedHash& file : inputs.hashes()) identity.push_back(std::move(file));
   return identity;
@@ -31,11 +37,11 @@ std::vector<NamedHash> with_inputs(std::vector<NamedHash> identity, const config
 
 }  // namespace
 
-StudySession::StudySession(const StudyJobOptions& options, std::string_view name, std::vector<NamedHash> identity,
+StudySession::StudySession(const StudyJobOptions& options, const StudyPlace& place, std::vector<NamedHash> identity,
                            const config::InputFiles& inputs)
     : options_(&options),
       manifest_(begin_manifest(options.command_line)),
-      directory_(lock_study_folder(options, name)),
+      directory_(checked_study_folder(options, place)),
       journal_(directory_.open(with_inputs(std::move(identity), inputs))) {
   manifest_.inputs = inputs.hashes();
   if (options.notify && !directory_.set_aside().empty()) options.notify(directory_.set_aside());

@@ -7,6 +7,8 @@
 #include "stakemine/report/study_job.hpp"
 #include "stakemine/study/journal.hpp"
 
+#include "report/store/replacing.hpp"
+
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -14,12 +16,19 @@
 
 namespace stakemine::report {
 
+/// Describes a study to the code that chooses and checks its folder.
+struct StudyPlace {
+  FolderKind kind;
+  std::string name;                      ///< of a new folder below `runs`, without its number
+  std::vector<config::NamedFile> files;  ///< what its configs name; StudyStart::replace must not remove them
+};
+
 class StudySession {
  public:
-  /// Locks the folder, and creates or continues the journal. \param options must outlive the session. \param name of a
-  /// new folder below `runs`, without its number. \param identity hashes of the study; those of `inputs` and of the
-  /// build are added. \throws UserError if the folder cannot be used, or if its journal belongs to another study.
-  StudySession(const StudyJobOptions& options, std::string_view name, std::vector<NamedHash> identity,
+  /// Locks the folder, and creates or continues the journal. \param options must outlive the session. \param identity
+  /// hashes of the study; those of `inputs` and of the build are added. \throws UserError if the folder cannot be used,
+  /// or if its journal belongs to another study.
+  StudySession(const StudyJobOptions& options, const StudyPlace& place, std::vector<NamedHash> identity,
                const config::InputFiles& inputs);
 
   [[nodiscard]] const StudyDirectory& directory() const { return directory_; }

@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <set>
 #include <utility>
 
 namespace stakemine::report {
@@ -125,6 +126,17 @@ class OneCell final : public study::Study {
   experiment::ExperimentConfig config_;
 };
 
+std::vector<config::NamedFile> files_of_cells(const study::Sweep& sweep) {
+  std::vector<config::NamedFile> files;
+  std::set<std::string> paths;
+  for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell) {
+    const experiment::ExperimentConfig config = sweep.config(cell);
+    for (const config::NamedFile& file : config.files)
+      if (paths.insert(file.file.path).second) files.push_back(file);
+  }
+  return files;
+}
+
 std::uint64_t runs_of_part(const study::Sweep& sweep, const study::Part& part) {
   std::uint64_t runs = 0;
   for (std::uint64_t trial = 0; trial < sweep.trial_count(); ++trial) runs += contains(part, sweep, trial) ? 1 : 0;
@@ -201,8 +213,9 @@ void SweepJob::write_base(const StudyDirectory& directory) {
 
 SweepJobResult SweepJob::run(std::stop_token stop) {
   const study::SweepConfig& definition = sweep_.sweep_config();
-  StudySession session{options_, std::filesystem::path{definition.file}.stem().string(),
-                       options_.out ? sweep_.identity() : std::vector<NamedHash>{}, inputs_};
+  StudyPlace place{FolderKind::sweep, std::filesystem::path{definition.file}.stem().string(), {}};
+  if (options_.out && options_.start == StudyStart::replace) place.files = files_of_cells(sweep_);
+  StudySession session{options_, place, options_.out ? sweep_.identity() : std::vector<NamedHash>{}, inputs_};
   session.check_journal(sweep_);
   const StudyDirectory& directory = session.directory();
   if (options_.out) {

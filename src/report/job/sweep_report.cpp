@@ -5,6 +5,7 @@
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "core/printable.hpp"
 #include "report/answer/sweep_ranking.hpp"
 #include "report/job/sweep_advice.hpp"
 
@@ -83,7 +84,8 @@ std::string describe_plan(const Sweep& sweep, const std::vector<study::CellEstim
   }
   std::string grid;
   for (const config::Axis& axis : sweep.axes())
-    grid += fmt::format("{}{} of {}", grid.empty() ? "" : " × ", plural(axis.points.size(), "value"), axis.name);
+    grid +=
+        fmt::format("{}{} of {}", grid.empty() ? "" : " × ", plural(axis.points.size(), "value"), printable(axis.name));
   return fmt::format(
       "{} ({}) × {} = {}; about {} of computing time on one core in total, at most {} of memory per run\n",
       plural(sweep.cell_count(), "cell"), grid.empty() ? "no axis" : grid,
@@ -110,6 +112,8 @@ std::string sweep_table(const SweepReport& report, std::size_t most) {
         row.push_back(cell == result.baseline ? "baseline" : describe_difference(result.summary(cell, measure)));
     }
   }
+  for (auto& row : rows)
+    for (std::string& cell : row) cell = printable(cell);
   for (const auto& row : rows)
     for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], characters(row[i]));
   std::string text;

@@ -8,6 +8,7 @@
 #include "stakemine/core/versions.hpp"
 #include "stakemine/report/result_members.hpp"
 
+#include "core/printable.hpp"
 #include "report/store/stored_summary.hpp"
 #include "report_git_id.hpp"
 
@@ -34,6 +35,16 @@ constexpr std::string_view kCompiler =
 
 constexpr std::string_view kPlainCharacters =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_./=:,+@%";
+
+// Spells control characters as escapes, so that the word is still right after the terminal's filter.
+std::string escaped_word(std::string_view argument) {
+  std::string word = "$'";
+  for (const char character : argument) {
+    const bool is_plain = character == ' ' || kPlainCharacters.find(character) != std::string_view::npos;
+    word += is_plain ? std::string{character} : fmt::format("\\{:03o}", static_cast<unsigned char>(character));
+  }
+  return word + '\'';
+}
 
 }  // namespace
 
@@ -87,6 +98,10 @@ std::string shell_command(const std::vector<std::string>& arguments) {
     if (!command.empty()) command += ' ';
     if (!argument.empty() && argument.find_first_not_of(kPlainCharacters) == std::string::npos) {
       command += argument;
+      continue;
+    }
+    if (printable(argument) != argument) {
+      command += escaped_word(argument);
       continue;
     }
     command += '\'';

@@ -9,13 +9,11 @@
 
 #include "core/lock_file.hpp"
 #include "report/store/create_parents.hpp"
+#include "report/store/replacing.hpp"
 
-#include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
-#include <fstream>
 #include <functional>
 #include <stdexcept>
 #include <string>
@@ -29,13 +27,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// All files that `run` and `stress` write. Other files belong to the user.
-constexpr std::array<std::string_view, 14> kRunFiles{
-    "config.json",   "manifest.json", "summary.json", "timeline.json", "rounds.csv", "miners.csv",  "results.csv",
-    "baselines.csv", "stress.csv",    "trace.json",   "report.html",   "model.json", "advice.json", "validators.csv"};
-
 bool is_run_file(std::string_view name) {
-  return std::ranges::find(kRunFiles, name) != kRunFiles.end();
+  return is_file_of(FolderKind::run, name);
 }
 
 // Returns an absolute path, which does not depend on later changes of the working directory, without a trailing slash.
@@ -56,22 +49,10 @@ bool is_name_taken(const fs::path& path) {
          error != std::errc::no_such_file_or_directory && error != std::errc::not_a_directory;
 }
 
-// Other programs write a manifest.json, too. Only that of a run contains the source's "git_id".
-bool is_manifest(const fs::path& file) {
-  std::error_code ignored;
-  if (!fs::is_regular_file(file, ignored)) return false;
-  std::ifstream in{file, std::ios::binary};
-  std::string beginning(512, ' ');
-  in.read(beginning.data(), static_cast<std::streamsize>(beginning.size()));
-  return beginning.find("\"git_id\"") != std::string::npos;
-}
-
-// Protects the user's files from a mistaken `--force`: only run directories and empty folders may be replaced.
+// The folder may have changed since check_target().
 bool may_be_replaced(const fs::path& path) {
-  std::error_code ignored;
-  if (fs::symlink_status(path, ignored).type() != fs::file_type::directory) return false;
-  if (OwnedFolder::is_empty(path)) return true;
-  return fs::is_regular_file(path / "summary.json", ignored) && is_manifest(path / "manifest.json");
+  const FolderKind kind = kind_of_folder(path);
+  return path_exists(path) && (kind == FolderKind::run || kind == FolderKind::free);
 }
 
 // Windows does not rename a folder while a file in it is open. This also holds for its drives under WSL, and for SMB.
@@ -156,10 +137,7 @@ void RunDirectory::check_target(Overwrite overwrite) {
   if (overwrite == Overwrite::refuse)
     throw UserError(
         fmt::format("{}: exists already; name another --out, or replace it with --force", target_.string()));
-  if (!may_be_replaced(target_))
-    throw UserError(
-        fmt::format("{}: is something else than a run directory, which --force does not replace; name another --out",
-                    target_.string()));
+  check_replacement(target_, FolderKind::run);
   refuse_other_owner(target_);
 }
 

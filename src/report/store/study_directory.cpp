@@ -5,13 +5,13 @@
 #include "stakemine/core/file_owner.hpp"
 #include "stakemine/core/owned_folder.hpp"
 #include "stakemine/core/versions.hpp"
-#include "stakemine/report/advice.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/output_file.hpp"
 #include "stakemine/report/run_directory.hpp"
 #include "stakemine/report/stored_run.hpp"
 
 #include "report/store/create_parents.hpp"
+#include "report/store/replacing.hpp"
 
 #include <algorithm>
 #include <array>
@@ -35,36 +35,9 @@ namespace fs = std::filesystem;
 
 constexpr std::string_view kPartial = ".partial-";
 
-// All files that `sweep` and `scale` write, except the journal and runs/. Other files belong to the user.
-constexpr std::array<std::string_view, 15> kStudyFiles{
-    "sweep.json",        "scale.json",     "config.json",  "manifest.json", "sweep.csv",
-    "scale.csv",         "summary.csv",    "limits.csv",   "fits.csv",      "times.csv",
-    "times_summary.csv", "times_fits.csv", "failures.csv", "report.html",   kAdviceName};
-
-bool is_study_file(std::string_view name) {
-  return std::ranges::find(kStudyFiles, name) != kStudyFiles.end() || is_advice_base(name);
-}
-
-// `incentives` also writes these files. In the folders of other studies, they belong to the user.
-constexpr std::array<std::string_view, 6> kIncentivesFiles{"summary.json",   "deviations.csv", "pairs.csv",
-                                                           "coalitions.csv", "path.csv",       "repairs.csv"};
-
-bool is_incentives_file(std::string_view name) {
-  return std::ranges::find(kIncentivesFiles, name) != kIncentivesFiles.end();
-}
-
-// The same for `plan`, which also writes two runs.
-constexpr std::array<std::string_view, 3> kPlanFiles{"plan.json", "plan.csv", "summary.json"};
-constexpr std::array<std::string_view, 2> kPlanRuns{"meets", "fails"};
-
-bool is_plan_file(std::string_view name) {
-  return std::ranges::find(kPlanFiles, name) != kPlanFiles.end();
-}
-
-// `incentives` writes config.json before its own files.
-bool holds_incentives(const fs::path& folder) {
-  return path_exists(folder / "config.json") && !path_exists(folder / "scale.json") &&
-         !path_exists(folder / "sweep.json");
+bool is_file_of_any_study(std::string_view name) {
+  constexpr std::array kStudies{FolderKind::sweep, FolderKind::scale, FolderKind::plan, FolderKind::incentives};
+  return std::ranges::any_of(kStudies, [&](FolderKind kind) { return is_file_of(kind, name); });
 }
 
 // Returns a free name for the unfinished version of a file.
@@ -79,8 +52,7 @@ bool is_partial_file(std::string_view name) {
   const std::size_t end = name.find(kPartial);
   if (end == std::string_view::npos) return false;
   const std::string_view whole = name.substr(0, end);
-  if (!is_study_file(whole) && !is_incentives_file(whole) && !is_plan_file(whole) && whole != kJournalName)
-    return false;
+  if (!is_file_of_any_study(whole) && whole != kJournalName) return false;
   return name.substr(end + kPartial.size()).find_first_not_of("0123456789-") == std::string_view::npos;
 }
 
@@ -89,10 +61,6 @@ void rename_file(const fs::path& from, const fs::path& to) {
 }
 
 constexpr const char* kParts = "parts";
-
-bool contains_study(const fs::path& folder) {
-  return has_journal(folder) || !part_folders(folder).empty();
-}
 
 // Follows a symbolic link only if it belongs to this user, since another user's link may lead anywhere.
 fs::path resolve_own_link(const fs::path& path) {
@@ -114,23 +82,14 @@ void remove_partial_files(const fs::path& folder) {
       fs::remove(file, ignored);
 }
 
-void remove_kept_runs(const fs::path& runs) {
-  std::vector<fs::path> folders;
-  std::error_code ignored;
-  if (!fs::is_directory(fs::symlink_status(runs, ignored))) return;
-  for (const auto& entry : fs::directory_iterator(runs, ignored))
-    if (entry.path().filename().string().starts_with("cell-")) folders.push_back(entry.path());
-  for (const fs::path& folder : folders) remove_run_directory(folder);
-  ::rmdir(runs.c_str());
-}
-
 void remove_parts(const fs::path& study) {
   std::vector<OwnedFolder> parts;
   for (const fs::path& part : part_folders(study))
     if (parts.emplace_back().adopt(part) != OwnedFolder::Claim::taken)
       throw InUseError(fmt::format("{}: another process is writing this part; wait until it ends", part.string()));
   for (OwnedFolder& part : parts) {
-    (void)part.remove_files([](std::string_view name) { return is_study_file(name) || name == kJournalName; });
+    (void)part.remove_files(
+        [](std::string_view name) { return is_file_of(FolderKind::sweep, name) || name == kJournalName; });
     const fs::path path = part.path();
     part.release();
     ::rmdir(path.c_str());
@@ -171,17 +130,31 @@ std::string outdated_trials_because(const fs::path& folder, std::string_view ide
   return match.kind == IdentityMatch::Kind::other_results ? match.reason : "";
 }
 
+// These files are moved and removed last, so that a killed process leaves a folder of the same kind.
+bool tells_kind(std::string_view name) {
+  return name == "sweep.json" || name == "scale.json" || name == "plan.json" || name == "config.json";
+}
+
+void remove_study_files(const OwnedFolder& folder, FolderKind kind) {
+  for (const fs::path& run : kept_run_folders(folder.path(), kind)) remove_run_directory(run);
+  ::rmdir((folder.path() / "runs").c_str());
+  folder.remove_files([&](std::string_view name) { return is_file_of(kind, name) && !tells_kind(name); });
+  folder.remove_files([&](std::string_view name) { return is_file_of(kind, name); });
+}
+
 // Moves the journal last, so that the next attempt moves the rest if this process is killed.
 void move_study_files(const fs::path& from, const fs::path& to) {
-  std::vector<fs::path> names{kStudyFiles.begin(), kStudyFiles.end()};
+  const FolderKind kind = kind_of_folder(from);
+  std::vector<fs::path> names;
   std::error_code ignored;
-  // The manifest also lists the files of kinds of study that kStudyFiles does not know.
+  for (const auto& entry : fs::directory_iterator(from, ignored))
+    if (is_file_of(kind, entry.path().filename().string())) names.push_back(entry.path().filename());
+  // The manifest also lists files that only its own release knows.
   if (fs::is_regular_file(from / "manifest.json", ignored))
     for (const NamedHash& file : read_manifest(from / "manifest.json").files)
       if (fs::path{file.name}.filename() == file.name) names.emplace_back(file.name);
-  for (const auto& entry : fs::directory_iterator(from / "runs", ignored))
-    if (entry.path().filename().string().starts_with("cell-")) names.push_back("runs" / entry.path().filename());
-  if (holds_plan(from)) names.insert(names.end(), kPlanRuns.begin(), kPlanRuns.end());
+  for (const fs::path& run : kept_run_folders(from, kind)) names.push_back(run.lexically_relative(from));
+  std::ranges::stable_partition(names, [](const fs::path& name) { return !tells_kind(name.string()); });
   names.emplace_back(kJournalName);
   for (const fs::path& name : names) {
     if (!path_exists(from / name)) continue;
@@ -228,17 +201,16 @@ bool has_journal(const fs::path& folder) {
   return kBeginning.starts_with(std::string_view{beginning}.substr(0, static_cast<std::size_t>(in.gcount())));
 }
 
-// In the folders of other studies, a plan.json belongs to the user.
 bool holds_plan(const fs::path& folder) {
-  const auto has = [&](const char* name) { return path_exists(folder / name); };
-  return has("plan.json") && has_journal(folder) && !has("sweep.json") && !has("scale.json") && !has("deviations.csv");
+  return kind_of_folder(folder / "") == FolderKind::plan;  // The slash follows a symbolic link.
 }
 
 StudyDirectory::StudyDirectory(const fs::path& path, StudyStart start) : start_(start) {
   fs::path target = fs::absolute(path).lexically_normal();
   if (!target.has_filename()) target = target.parent_path();
   target = resolve_own_link(target);
-  if (path_exists(target) && !OwnedFolder::is_empty(target) && !contains_study(target)) {
+  if (const FolderKind kind = kind_of_folder(target); kind != FolderKind::free && !is_study(kind)) {
+    if (std::error_code ignored; fs::is_symlink(target, ignored)) refuse_other_owner(target);
     if (start == StudyStart::fresh) throw exists_already(target);
     throw not_a_study(target);
   }
@@ -258,7 +230,7 @@ StudyDirectory::StudyDirectory(const fs::path& path, StudyStart start) : start_(
     refuse_other_owner(target);
     throw not_a_study(target);
   }
-  if (start == StudyStart::fresh && contains_study(target)) throw exists_already(target);
+  if (start == StudyStart::fresh && is_study(kind_of_folder(target))) throw exists_already(target);
 }
 
 StudyDirectory StudyDirectory::in_memory() {
@@ -274,7 +246,8 @@ study::Journal StudyDirectory::open(std::vector<NamedHash> identity) {
   const std::string identity_text = join_hashes(identity);
   if (start_ == StudyStart::resume) set_aside_other_results(identity_text);
   const fs::path file = path() / kJournalName;
-  if (start_ == StudyStart::resume || !contains_study(path())) {
+  const FolderKind kind = kind_of_folder(path());
+  if (start_ == StudyStart::resume || !is_study(kind)) {
     const bool is_begun = has_journal(path());
     auto journal = is_begun ? study::Journal::resume(file, identity_text) : study::Journal::begin(file, identity_text);
     if (is_begun) remove_partial_files(path());
@@ -284,14 +257,7 @@ study::Journal StudyDirectory::open(std::vector<NamedHash> identity) {
   }
   remove_parts(path());
   remove_partial_files(path());
-  remove_kept_runs(path() / "runs");
-  if (holds_plan(path())) {
-    for (const std::string_view run : kPlanRuns) remove_run_directory(path() / run);
-    folder_.remove_files(is_plan_file);
-  } else if (holds_incentives(path())) {
-    folder_.remove_files(is_incentives_file);
-  }
-  folder_.remove_files(is_study_file);
+  remove_study_files(folder_, kind);
   // The old journal is replaced last and in one step, so that the study can be resumed if the process is killed.
   const fs::path partial = partial_name(file);
   auto journal = study::Journal::begin(partial, identity_text);

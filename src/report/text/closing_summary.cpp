@@ -3,6 +3,7 @@
 
 #include "stakemine/report/wording.hpp"
 
+#include "core/printable.hpp"
 #include "report/text/joining_words.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/privacy_words.hpp"
@@ -27,15 +28,6 @@ using experiment::Summary;
 
 constexpr std::size_t kLabelWidth = 13;
 constexpr std::size_t kLineWidth = 100;
-
-// Replaces control characters, which could change the state of a terminal.
-std::string printable(std::string_view text) {
-  std::string safe{text};
-  for (char& character : safe) {
-    if (static_cast<unsigned char>(character) < ' ' || character == '\x7f') character = '?';
-  }
-  return safe;
-}
 
 // The first space at which a line may end. An option stays with its value, so that it can be copied, and a number with
 // its percent sign and its margin.

@@ -3,6 +3,8 @@
 
 #include "stakemine/report/wording.hpp"
 
+#include "core/printable.hpp"
+
 #include <algorithm>
 #include <cstdlib>
 #include <string_view>
@@ -87,8 +89,8 @@ void Progress::note(std::string_view what) {
   if (style_.form == ProgressStyle::Form::silent) return;
   const auto now = clock_();
   if (now < next_) return;
-  const std::string text =
-      fmt::format("{}, {} so far", what, format_duration(std::chrono::duration<double>{now - begin_}.count()));
+  const std::string text = fmt::format("{}, {} so far", printable(what),
+                                       format_duration(std::chrono::duration<double>{now - begin_}.count()));
   if (style_.form == ProgressStyle::Form::lines) {
     next_ = now + kBetweenNotes;
     (void)offer(text + '\n');
@@ -110,7 +112,7 @@ void Progress::update(double share, const std::function<std::string(double)>& te
   const auto now = clock_();
   if (now < next_) return;
 
-  const std::string text = text_of(std::chrono::duration<double>{now - begin_}.count());
+  const std::string text = printable(text_of(std::chrono::duration<double>{now - begin_}.count()));
   if (style_.form == ProgressStyle::Form::lines) {
     next_ = now + kBetweenLines;
     if (offer(text + '\n')) next_tenth_ = tenth + 1;

@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/store/replacing.hpp"
+
+#include "stakemine/core/error.hpp"
+#include "stakemine/core/owned_folder.hpp"
+#include "stakemine/report/advice.hpp"
+#include "stakemine/report/stored_run.hpp"
+#include "stakemine/report/study_directory.hpp"
+
+#include <algorithm>
+#include <fstream>
+#include <string>
+#include <system_error>
+#include <utility>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::string_view kFilesOfAllKinds[] = {"config.json", "manifest.json", "report.html"};
+constexpr std::string_view kRunFiles[] = {"summary.json", "timeline.json", "rounds.csv",    "miners.csv",
+                                          "results.csv",  "baselines.csv", "stress.csv",    "trace.json",
+                                          "model.json",   kAdviceName,     "validators.csv"};
+constexpr std::string_view kSweepFiles[] = {"sweep.json", "sweep.csv",    "summary.csv",
+                                            "times.csv",  "failures.csv", kAdviceName};
+constexpr std::string_view kScaleFiles[] = {"scale.json",   "scale.csv", "summary.csv",       "limits.csv",
+                                            "fits.csv",     "times.csv", "times_summary.csv", "times_fits.csv",
+                                            "failures.csv", kAdviceName};
+constexpr std::string_view kPlanFiles[] = {"plan.json", "plan.csv", "summary.json"};
+constexpr std::string_view kIncentivesFiles[] = {"summary.json", "deviations.csv", "pairs.csv", "coalitions.csv",
+                                                 "path.csv",     "repairs.csv",    kAdviceName};
+constexpr std::string_view kPlanRuns[] = {"meets", "fails"};
+
+std::span<const std::string_view> own_files_of(FolderKind kind) {
+  switch (kind) {
+    case FolderKind::run:
+      return kRunFiles;
+    case FolderKind::sweep:
+      return kSweepFiles;
+    case FolderKind::scale:
+      return kScaleFiles;
+    case FolderKind::plan:
+      return kPlanFiles;
+    case FolderKind::incentives:
+      return kIncentivesFiles;
+    case FolderKind::free:
+    case FolderKind::foreign:
+      break;
+  }
+  return {};
+}
+
+bool has_name(std::span<const std::string_view> names, std::string_view name) {
+  return std::ranges::find(names, name) != names.end();
+}
+
+std::vector<std::string> names_in_folder(const fs::path& folder) {
+  std::vector<std::string> names;
+  std::error_code error;
+  for (fs::directory_iterator entry{folder, error}, end; !error && entry != end; entry.increment(error))
+    names.push_back(entry->path().filename().string());
+  std::ranges::sort(names);
+  return names;
+}
+
+// Other programs write a manifest.json, too. Only that of stakemine contains the source's "git_id".
+bool is_manifest(const fs::path& file) {
+  std::error_code ignored;
+  if (!fs::is_regular_file(file, ignored)) return false;
+  std::ifstream in{file, std::ios::binary};
+  std::string beginning(512, ' ');
+  in.read(beginning.data(), static_cast<std::streamsize>(beginning.size()));
+  return beginning.find("\"git_id\"") != std::string::npos;
+}
+
+bool contains_study(const fs::path& folder) {
+  return has_journal(folder) || !part_folders(folder).empty();
+}
+
+// Empty if the manifest is missing or cannot be read.
+std::vector<NamedHash> files_in_manifest(const fs::path& folder) {
+  if (!is_manifest(folder / "manifest.json")) return {};
+  try {
+    return read_manifest(folder / "manifest.json").files;
+  } catch (const UserError&) {
+    return {};
+  }
+}
+
+// Each kind has a file that the others lack. The manifest tells it from a file of the user that has such a name.
+FolderKind kind_of_study(const fs::path& folder) {
+  constexpr std::pair<std::string_view, FolderKind> kSigns[] = {{"sweep.json", FolderKind::sweep},
+                                                                {"scale.json", FolderKind::scale},
+                                                                {"deviations.csv", FolderKind::incentives},
+                                                                {"plan.json", FolderKind::plan}};
+  if (!has_journal(folder)) return FolderKind::sweep;  // It has only parts.
+  const std::vector<NamedHash> listed = files_in_manifest(folder);
+  for (const auto& [name, kind] : kSigns)
+    if (std::ranges::count(listed, name, &NamedHash::name) > 0) return kind;
+  for (const auto& [name, kind] : kSigns)
+    if (path_exists(folder / name)) return kind;
+  return path_exists(folder / "config.json") ? FolderKind::incentives : FolderKind::sweep;  // It writes this first.
+}
+
+bool is_kept_run(const fs::path& folder) {
+  const fs::path above = folder.parent_path();
+  const fs::path study = above.filename() == "runs" ? above.parent_path() : above;
+  if (!contains_study(study)) return false;
+  const std::string name = folder.filename().string();
+  return study == above ? has_name(kPlanRuns, name) && kind_of_study(study) == FolderKind::plan
+                        : name.starts_with("cell-");
+}
+
+// A study that starts again removes the files of its kept runs, and leaves those of the user in their folders.
+bool is_emptied_kept_run(const fs::path& folder) {
+  const auto is_of_run = [](const std::string& name) { return is_file_of(FolderKind::run, name); };
+  return is_kept_run(folder) && std::ranges::none_of(names_in_folder(folder), is_of_run);
+}
+
+bool is_removed_with(const fs::path& folder, FolderKind kind, const fs::path& file) {
+  std::error_code error;
+  const fs::path real = fs::canonical(file, error);
+  if (error) return false;
+  const auto is_in = [&](const fs::path& one, FolderKind of) {
+    return is_file_of(of, real.filename().string()) && fs::equivalent(real.parent_path(), one, error);
+  };
+  const auto is_in_run = [&](const fs::path& run) { return is_in(run, FolderKind::run); };
+  const auto is_in_part = [&](const fs::path& part) { return is_in(part, FolderKind::sweep); };
+  return is_in(folder, kind) || std::ranges::any_of(kept_run_folders(folder, kind), is_in_run) ||
+         std::ranges::any_of(part_folders(folder), is_in_part);
+}
+
+}  // namespace
+
+FolderKind kind_of_folder(const fs::path& folder) {
+  std::error_code ignored;
+  const fs::file_type type = fs::symlink_status(folder, ignored).type();
+  if (type == fs::file_type::not_found) return FolderKind::free;
+  if (type != fs::file_type::directory) return FolderKind::foreign;
+  if (contains_study(folder)) return kind_of_study(folder);
+  if (fs::is_regular_file(folder / "summary.json", ignored) && is_manifest(folder / "manifest.json"))
+    return FolderKind::run;
+  return OwnedFolder::is_empty(folder) || is_emptied_kept_run(folder) ? FolderKind::free : FolderKind::foreign;
+}
+
+bool is_study(FolderKind kind) {
+  return kind != FolderKind::free && kind != FolderKind::foreign && kind != FolderKind::run;
+}
+
+bool is_file_of(FolderKind kind, std::string_view name) {
+  const std::span<const std::string_view> own = own_files_of(kind);
+  if (own.empty()) return false;
+  const bool advises = is_study(kind) && has_name(own, kAdviceName);
+  return has_name(kFilesOfAllKinds, name) || has_name(own, name) || (advises && is_advice_base(name));
+}
+
+std::vector<fs::path> kept_run_folders(const fs::path& study, FolderKind kind) {
+  std::vector<fs::path> folders;
+  if (kind == FolderKind::plan)
+    for (const std::string_view name : kPlanRuns)
+      if (path_exists(study / name)) folders.push_back(study / name);
+  if (std::error_code ignored; is_study(kind) && fs::is_directory(fs::symlink_status(study / "runs", ignored)))
+    for (const std::string& name : names_in_folder(study / "runs"))
+      if (name.starts_with("cell-")) folders.push_back(study / "runs" / name);
+  return folders;
+}
+
+void check_replacement(const fs::path& folder, FolderKind wanted, std::span<const config::NamedFile> inputs) {
+  const FolderKind found = kind_of_folder(folder);
+  if (found == FolderKind::free) return;
+  if (wanted == FolderKind::run && found != FolderKind::run)
+    throw UserError(
+        fmt::format("{}: is something else than a run directory; `--force` replaces only a run folder or an empty one, "
+                    "so name another --out",
+                    folder.string()));
+  if (is_study(wanted) && !is_study(found))
+    throw UserError(fmt::format("{}: not the folder of a study; name another --out", folder.string()));
+  for (const config::NamedFile& input : inputs)
+    if (is_removed_with(folder, found, input.file.path))
+      throw UserError(fmt::format("{}: has the input {}, which the new result would replace; name another --out",
+                                  folder.string(), input.file.path));
+  for (const std::string& name : names_in_folder(folder)) {
+    const bool is_needed = is_file_of(wanted, name) || (wanted == FolderKind::plan && has_name(kPlanRuns, name));
+    const bool is_ours = is_file_of(found, name) || (found == FolderKind::plan && has_name(kPlanRuns, name));
+    if (is_needed && !is_ours && kind_of_folder(folder / name) != FolderKind::free)
+      throw UserError(fmt::format("{}: is yours, and the new result needs this name; rename it, or name another --out",
+                                  (folder / name).string()));
+  }
+}
+
+}  // namespace stakemine::report

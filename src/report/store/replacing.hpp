@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Decides what may be replaced in a folder, for every kind of result. A new file of a result gets its name here.
+#pragma once
+
+#include "stakemine/config/input_file.hpp"
+
+#include <cstdint>
+#include <filesystem>
+#include <span>
+#include <string_view>
+#include <vector>
+
+namespace stakemine::report {
+
+enum class FolderKind : std::uint8_t {
+  free,     ///< nothing, or a folder in which nothing would be replaced
+  foreign,  ///< stakemine did not write it
+  run,      ///< also a stress test
+  sweep,    ///< also a study that was killed before it wrote what it is
+  scale,
+  plan,
+  incentives,
+};
+
+/// Recognises a folder by its content. A symbolic link is foreign.
+[[nodiscard]] FolderKind kind_of_folder(const std::filesystem::path& folder);
+[[nodiscard]] bool is_study(FolderKind kind);
+
+/// Whether a result of this kind writes a file of this name into its folder. Other files, except the journal of a
+/// study, belong to the user.
+[[nodiscard]] bool is_file_of(FolderKind kind, std::string_view name);
+/// The folders of the runs that a study of this kind has kept in `study`.
+[[nodiscard]] std::vector<std::filesystem::path> kept_run_folders(const std::filesystem::path& study, FolderKind kind);
+
+/// Checks that a result of the kind `wanted` may replace what is in the folder. A run replaces only a run, and a study
+/// only a study. Neither replaces a file of the user, or one of its own inputs. Changes nothing. \throws UserError
+void check_replacement(const std::filesystem::path& folder, FolderKind wanted,
+                       std::span<const config::NamedFile> inputs = {});
+
+}  // namespace stakemine::report

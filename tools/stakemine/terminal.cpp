@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/terminal.hpp"
+
+#include "core/printable.hpp"
+
+#include <array>
+#include <cerrno>
+#include <cstdio>
+#include <iostream>
+#include <new>
+#include <sstream>
+#include <streambuf>
+#include <string>
+#include <utility>
+
+#include <fmt/core.h>
+#include <unistd.h>
+
+namespace stakemine::tools {
+namespace {
+
+bool write_unfiltered(int descriptor, std::string_view text) {
+  while (!text.empty()) {
+    const ssize_t written = ::write(descriptor, text.data(), text.size());
+    if (written < 0 && errno != EINTR) return false;
+    if (written > 0) text.remove_prefix(static_cast<std::size_t>(written));
+  }
+  return true;
+}
+
+// A standard stream of C, and the buffer of the same stream in C++. The lock of the C stream guards the filter.
+class FilteredStream final : public std::streambuf {
+ public:
+  // \param buffering as in setvbuf(3).
+  FilteredStream(int descriptor, int buffering)
+      : descriptor_(descriptor),
+        file_(::fopencookie(this, "w", {.read = nullptr, .write = write_text, .seek = nullptr, .close = nullptr})) {
+    if (file_ == nullptr) throw std::bad_alloc{};
+    file_->_fileno = descriptor;  // Libraries such as MPI ask fileno(3) where their own messages go.
+    (void)std::setvbuf(file_, nullptr, buffering, BUFSIZ);
+  }
+
+  [[nodiscard]] std::FILE* file() const { return file_; }
+  void stop_filtering() {
+    (void)std::fflush(file_);
+    is_filtering_ = false;
+  }
+
+ protected:
+  int_type overflow(int_type character) override {
+    if (traits_type::eq_int_type(character, traits_type::eof())) return traits_type::not_eof(character);
+    return std::fputc(character, file_);
+  }
+  std::streamsize xsputn(const char* text, std::streamsize count) override {
+    return static_cast<std::streamsize>(std::fwrite(text, 1, static_cast<std::size_t>(count), file_));
+  }
+  int sync() override { return std::fflush(file_); }
+
+ private:
+  // Returns 0 after an error, as fopencookie(3) demands.
+  static ssize_t write_text(void* stream, const char* text, std::size_t size) {
+    return static_cast<FilteredStream*>(stream)->pass_on({text, size}) ? static_cast<ssize_t>(size) : 0;
+  }
+
+  bool pass_on(std::string_view text) {
+    if (!is_filtering_) return write_unfiltered(descriptor_, text);
+    for (std::array<char, BUFSIZ + 1> safe{}; !text.empty();) {
+      const std::string_view piece = text.substr(0, BUFSIZ);
+      if (!write_unfiltered(descriptor_, {safe.data(), filter_.apply(piece, safe)})) return false;
+      text.remove_prefix(piece.size());
+    }
+    return true;
+  }
+
+  int descriptor_;
+  std::FILE* file_;
+  ControlFilter filter_;
+  bool is_filtering_ = true;
+};
+
+// The streams are never destroyed, because they are flushed after the destructors of static objects have run.
+FilteredStream& filtered_output() {
+  static auto* const stream = new FilteredStream{STDOUT_FILENO, ::isatty(STDOUT_FILENO) == 1 ? _IOLBF : _IOFBF};
+  return *stream;
+}
+
+FilteredStream& filtered_errors() {
+  static auto* const stream = new FilteredStream{STDERR_FILENO, _IONBF};
+  return *stream;
+}
+
+}  // namespace
+
+// The C library of GNU lets a program assign to its standard streams.
+void filter_standard_streams() {
+  stdout = filtered_output().file();
+  stderr = filtered_errors().file();
+  std::cout.rdbuf(&filtered_output());
+  std::cerr.rdbuf(&filtered_errors());
+  std::clog.rdbuf(&filtered_errors());
+}
+
+void print_note(std::string_view line) {
+  (void)std::fputs((printable(line) + '\n').c_str(), stderr);
+}
+
+void print_json(const std::function<void(std::ostream&)>& write) {
+  std::ostringstream out;
+  write(out);
+  const std::string text = std::move(out).str();
+  std::string escaped;
+  for (const char character : text) {
+    const auto byte = static_cast<unsigned char>(character);
+    const bool is_high_control = byte >= 0x80 && byte <= 0x9F && escaped.ends_with('\xC2');
+    if (is_high_control) escaped.pop_back();
+    escaped += is_high_control || byte == 0x7F ? fmt::format("\\u{:04x}", byte) : std::string{character};
+  }
+  std::cout << escaped;
+}
+
+std::ostream& data_output() {
+  if (::isatty(STDOUT_FILENO) != 1) filtered_output().stop_filtering();
+  return std::cout;
+}
+
+void clear_terminal_line() {
+  (void)write_unfiltered(STDERR_FILENO, "\r\x1b[K");
+}
+
+}  // namespace stakemine::tools

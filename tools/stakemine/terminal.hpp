@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The one way from the program to the terminal.
+#pragma once
+
+#include <functional>
+#include <iosfwd>
+#include <string_view>
+
+namespace stakemine::tools {
+
+/// From here on, all that is printed to `stdout`, `stderr`, `std::cout` and `std::cerr` passes a ControlFilter
+/// (core/printable.hpp). Call it once, before anything is printed and before any thread starts.
+void filter_standard_streams();
+
+/// Prints one line to standard error. A line break within it becomes `?`.
+void print_note(std::string_view line);
+
+/// Prints the JSON text that `write` makes to standard output. Its strings keep their values, because the control
+/// characters that JSON allows in them become escapes.
+void print_json(const std::function<void(std::ostream&)>& write);
+
+/// Standard output for a table that must keep the user's texts as they are. It is filtered only if it is a terminal.
+[[nodiscard]] std::ostream& data_output();
+
+/// Clears the current line of standard error, which must be a terminal.
+void clear_terminal_line();
+
+}  // namespace stakemine::tools
