@@ -2,6 +2,4 @@
 # The compiled half of the module. For a type checker, each of its names has any type.
 from typing import Any
 
-most_runs: int
-
 def __getattr__(name: str) -> Any: ...

@@ -52,6 +52,10 @@ using Violations = std::vector<std::string>;
 /// without a key and uses of the time of day.
 [[nodiscard]] Violations habit_violations(const SourceFile& file);
 
+/// Finds code that goes around one of three places: `report/store/replacing.hpp`, which decides what may be replaced;
+/// `tools/stakemine/terminal.hpp`, which filters what is printed; and `shell_command`, which writes what users paste.
+[[nodiscard]] Violations guard_violations(const SourceFile& file);
+
 /// Finds constants, types and functions with the same name in the unnamed namespaces of two sources of a module. Clean
 /// builds compile several sources of a module as one, in which such names would clash.
 [[nodiscard]] Violations name_violations(const std::vector<SourceFile>& files);

@@ -40,6 +40,10 @@ TEST(SourceTree, FollowsTheRules) {
   }
 }
 
+TEST(SourceTree, GoesAroundNoGuard) {
+  for (const auto& source : read_sources(STAKEMINE_SOURCE_DIR)) EXPECT_THAT(guard_violations(source), IsEmpty());
+}
+
 TEST(SourceTree, HasNoClashingNamesInAModule) {
   EXPECT_THAT(name_violations(read_sources(STAKEMINE_SOURCE_DIR)), IsEmpty());
 }
@@ -196,6 +200,22 @@ TEST(HabitRule, RefusesNotesOfUnfinishedWork) {
   const std::string note = std::string("// TO") + "DO: later\n";
   EXPECT_THAT(habit_violations(file("tests/core/a.cpp", note)),
               ElementsAre("tests/core/a.cpp:2: a note of unfinished work"));
+}
+
+TEST(GuardRule, RefusesWaysAroundTheThreePlaces) {
+  const auto violations = [](const std::string& path, const std::string& line) {
+    return guard_violations(file(path, line + "\n")).size();
+  };
+  for (const auto* line :
+       {"fs::remove_all(folder);", " ::unlink(name);", "std::ofstream out{file};", "StudyDirectory folder{out, start};",
+        " ::write(2, text, size);", R"(fmt::format("\x1b[1m{}", name);)", R"(fmt::format("add --out {} to it", out);)",
+        R"(fmt::format("stakemine report {}\n", out);)", R"(advice += " --set " + change;)"})
+    for (const auto* path : {"src/report/job/a.cpp", "tools/stakemine/a.cpp"})
+      EXPECT_EQ(violations(path, line), 1U) << line;
+  EXPECT_EQ(violations("src/report/job/a.cpp", "std::cerr << name;"), 1U);
+  for (const auto* line : {"std::cerr << name;", R"(fmt::format("--set {}: no such element", pointer);)",
+                           "std::remove(names.begin(), names.end(), name);", "directory.write(name, content);"})
+    EXPECT_EQ(violations("tools/stakemine/a.cpp", line), 0U) << line;
 }
 
 TEST(HabitRule, RefusesTheTimeOfDay) {

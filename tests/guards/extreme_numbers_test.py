@@ -9,16 +9,12 @@ in every base that accepts it, and with more numbers.
 """
 
 import json
-import pathlib
-import subprocess
 import sys
-import tempfile
-import unittest
 
-PROGRAM = str(pathlib.Path(sys.argv[1]).absolute())
+from program import ProgramTest, main
+
 IS_LONG = "--long" in sys.argv
 EXTREMES = (1e-300, 1e300, *((-1e300, 5e-324, 1.7e308) if IS_LONG else ()))
-LONGEST_S = 120
 
 DATA = {"type": "make_classification", "n_samples": 48, "n_features": 4, "test_share": 0.25}
 LEARNING = {"type": "learning", "data": DATA, "placement": {"type": "coordinator", "shards": 8}}
@@ -33,7 +29,7 @@ GRAPH = {
     "type": "graph",
     "hub": {"node": "x"},
     "nodes": [{"name": "x", "count": 4}, {"name": "y", "count": 4}],
-    "links": [{"name": "l", "between": ["x", "y"], "bandwidth": 1e9}],
+    "links": [{"name": "l", "from": "x", "to": "y", "bandwidth": 1e9}],
 }
 BASES = [
     {"seed": 1, "rounds": 2, "miners": MINERS, **parts}
@@ -127,21 +123,10 @@ def name_of(place):
     return "".join(kind if kind[0] == "/" else f"({kind})" for kind in kinds if kind)
 
 
-class ExtremeNumbers(unittest.TestCase):
+class ExtremeNumbers(ProgramTest):
     def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.folder = pathlib.Path(folder.name)
-        (self.folder / "rows.csv").write_text("x,y\n" + "".join(f"{row},{row % 2}\n" for row in range(40)))
-
-    def call(self, *words):
-        return subprocess.run(
-            [PROGRAM, *words], cwd=self.folder, capture_output=True, text=True, timeout=LONGEST_S, check=False
-        )
-
-    def write(self, name, content):
-        (self.folder / name).write_text(json.dumps(content))
-        return name
+        super().setUp()
+        self.write("rows.csv", "x,y\n" + "".join(f"{row},{row % 2}\n" for row in range(40)))
 
     def are_valid(self, configs):
         names = [self.write(f"{index}.json", config) for index, config in enumerate(configs)]
@@ -173,7 +158,7 @@ class ExtremeNumbers(unittest.TestCase):
             for base in homes[index] or BASES[:2]
             for number in EXTREMES
         ]
-        # One process reads all that the schema forbids.
+        # One process reads all that the schema forbids, and must survive.
         refused = [(name, config) for name, config, is_allowed in cases if not is_allowed]
         self.are_valid([config for _, config in refused])
         for name, config, is_allowed in cases:
@@ -215,4 +200,4 @@ class ExtremeNumbers(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=[sys.argv[0], *(word for word in sys.argv[2:] if word != "--long")])
+    main()

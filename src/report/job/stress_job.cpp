@@ -12,6 +12,7 @@
 #include "stakemine/study/scale.hpp"
 
 #include "report/job/stress_limits.hpp"
+#include "report/store/replacing.hpp"
 
 #include <cmath>
 #include <sstream>
@@ -119,8 +120,12 @@ void check_stress_options(const StressJobOptions& options) {
 }
 
 RunPlace place_stress(const ConfigInput& input, const std::filesystem::path& out, Overwrite overwrite) {
-  if (!out.empty())
-    return {.target = out, .directory = std::make_unique<RunDirectory>(out, overwrite), .checkpoints = {}};
+  if (!out.empty()) {
+    RunPlace place{.target = out, .directory = std::make_unique<RunDirectory>(out, overwrite), .checkpoints = {}};
+    if (overwrite == Overwrite::replace && input.kind() != ConfigKind::stress)
+      check_replacement(place.directory->target(), FolderKind::run, input.read_network().files);
+    return place;
+  }
   return place_numbered_run((input.file.empty() ? "network" : std::filesystem::path{input.file}.stem().string()) +
                             "-stress");
 }

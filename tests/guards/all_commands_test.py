@@ -1,0 +1,267 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Tests every command against every guard. A new command needs a row in WRITERS, READERS or WITHOUT_NAMES.
+
+Usage: all_commands_test.py PROGRAM
+"""
+
+import importlib.util
+import json
+import re
+import shutil
+import signal
+import subprocess
+import time
+import unittest
+import warnings
+
+from program import LONGEST_S, PROGRAM, ProgramTest, main
+
+# The commands that write a folder: their arguments, and more of them that make the work last.
+FOREVER = ["--set", "/rounds=1000000"]
+WRITERS = {
+    "run": (["network.json"], FOREVER),
+    "stress": (["network.json", "--messages", "50"], None),
+    "sweep": (["grid.json"], ["--set", "/repetitions=20000", "--set", "/keep_runs=none"]),
+    "scale": (["network.json", "--nodes", "4", "--repetitions", "1"], ["--repetitions", "20000"]),
+    "plan": (
+        ["network.json", "--least", "/rounds=1,4", "--require", "virtual_time_s >= 0.1 s", "--seeds", "1"],
+        ["--seeds", "10000"],
+    ),
+    "incentives": (["network.json"], ["--set", "/rounds=100", "--set", "/game/pairs=100000"]),
+}
+STUDIES = [name for name in WRITERS if name not in ("run", "stress")]
+
+RED = "\x1b[31m\x9b1m\r\x07"
+NAME = f"a{RED}\nbroken"
+# The other commands that print names. `result` is a run, and NAME a copy of it.
+READERS = {
+    "whatif": [["network.json", "--vary", "/rounds=1,2", "--seeds", "1", "--out", f"{NAME}.html"]],
+    "report": [[NAME], [NAME, "result"], [f"no {NAME}"]],
+    "diff": [[NAME, "result"], [f"no {NAME}", "result"]],
+    "validate": [["network.json", f"{NAME}.json"], ["network.json", "--set", f"/{NAME}=1"]],
+    "explain": [["network.json"]],
+    "inspect": [["rows.csv"], [f"{NAME}.csv"], ["rows.csv", "--label", "unknown"], ["rows.csv", f"{NAME}.csv"]],
+    "predict": [["result", f"{NAME}.csv", "--out", "new.csv"], ["result", "rows.csv", "--id", NAME + "?"]],
+    "calc": [[NAME], ["apportion", "--in", NAME]],
+    "hub": [["--url", NAME]],
+    "new": [[NAME]],
+    "list": [[NAME]],
+    "help": [[NAME]],
+    "completion": [[NAME]],
+}
+WITHOUT_NAMES = {"schema"}
+CONTROL = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\udc80-\udc9f]|^broken", re.MULTILINE)
+AWKWARD = "Anna's run $(touch gone) \"x\""
+
+
+def network(name):
+    idle = {"name": f"idle {name}", "group": name, "set": {"/behavior": "free_rider"}}
+    data = {"type": "csv", "path": "rows.csv", "label": f"y {name}"}
+    return {
+        "description": name,
+        "not_modelled": [name],
+        "seed": 1,
+        "rounds": 2,
+        "task": {"type": "learning", "data": data, "placement": {"type": "coordinator", "shards": 8}},
+        "miners": [{"name": name, "count": 4}],
+        "game": {"deviations": [idle], "repairs": [], "coalitions": False, "dynamics": False, "pairs": 64},
+        "runtime": {"threads": 1},
+    }
+
+
+class AllCommands(ProgramTest):
+    def begin(self, name="plain"):
+        self.enter_new_folder()
+        rows = "".join(f'{row % 2 + row / 50},"{("no", name)[row % 2]}"\n' for row in range(40))
+        self.write("rows.csv", f'"x {name}","y {name}"\n{rows}')
+        self.write("network.json", network(name))
+        axis = {"name": name, "pointer": "/rounds", "values": [1, 2], "labels": ["one", name]}
+        self.write("grid.json", {"base": "network.json", "repetitions": 1, "keep_runs": "all", "axes": [axis]})
+
+    def each(self, commands, name="plain"):
+        for command in commands:
+            self.begin(name)
+            yield command
+
+    def make(self, command, *more, out="out", status=0):
+        return self.call(command, *WRITERS[command][0], "--out", out, *more, status=status)
+
+    def files(self, name="out"):
+        top = self.folder / name
+        return {str(file.relative_to(top)): file.read_bytes() for file in top.rglob("*") if file.is_file()}
+
+    def stop_midway(self, command, how, out="out"):
+        """Signals the command once it has done some work."""
+        usual, longer = WRITERS[command]
+        if longer[0] in usual:
+            usual = usual[: usual.index(longer[0])]
+        if command == "run":
+            longer = [*longer, "--checkpoint-every", "0"]
+        journal, checkpoints = self.folder / out / "trials.journal", self.folder / f"{out}.checkpoints"
+
+        def has_worked():
+            if command == "run":
+                return checkpoints.is_dir() and len(list(checkpoints.iterdir())) > 3
+            return journal.exists() and journal.read_bytes().count(b"\n") > 4
+
+        words = [PROGRAM, command, *usual, *longer, "--out", out]
+        with subprocess.Popen(words, cwd=self.folder, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as process:
+            end = time.monotonic() + LONGEST_S
+            while process.poll() is None and not has_worked() and time.monotonic() < end:
+                time.sleep(0.002)
+            process.send_signal(how)
+            return process.communicate(timeout=LONGEST_S)[1].decode()
+
+    def words_of(self, command):
+        """What a shell makes of a printed command."""
+        script = f"printf '%s\\0' {command}"
+        done = subprocess.run(["bash", "-c", script], cwd=self.folder, capture_output=True, check=True)
+        self.assertFalse((self.folder / "gone").exists())
+        return done.stdout.decode().split("\0")[:-1]
+
+    def test_the_table_has_every_command(self):
+        listed = set(self.call("complete", "--", "", status=0).stdout.split())
+        self.assertEqual({word for word in listed if word[0] != "-"}, {*WRITERS, *READERS, *WITHOUT_NAMES})
+
+    def test_files_of_the_user_stay_in_every_folder(self):
+        for command in self.each(WRITERS):
+            with self.subTest(command):
+                self.make(command)
+                own = set(self.files())
+                folders = {name.rpartition("/")[0] for name in own}
+                mine = {f"{folder}/mine.csv".lstrip("/") for folder in folders}
+                mine |= {"sweep.json" if command != "sweep" else "scale.json"}
+                for name in mine:
+                    self.write(f"out/{name}", "mine")
+                for option in ["--force"] if command == "stress" else ["--resume", "--force", "--resume"]:
+                    self.make(command, option)
+                    found = self.files()
+                    self.assertEqual(set(found), own | mine, option)
+                    self.assertEqual({found[name] for name in mine}, {b"mine"})
+                self.call("report", "out", status=0)
+
+    def test_a_folder_of_the_user_is_refused(self):
+        for command in self.each(WRITERS):
+            with self.subTest(command):
+                (self.folder / "out").mkdir()
+                self.write("out/summary.json", "mine")
+                self.make(command, "--force", status=2)
+                self.assertEqual(self.files(), {"summary.json": b"mine"})
+
+    def test_the_folder_of_another_kind_is_refused_or_replaced_whole(self):
+        self.begin()
+        for command in WRITERS:
+            self.make(command, out=command)
+        for old in WRITERS:
+            for new in (name for name in WRITERS if name != old):
+                with self.subTest(old=old, new=new):
+                    out = f"{old}-{new}"
+                    shutil.copytree(self.folder / old, self.folder / out)
+                    if (old in STUDIES) == (new in STUDIES):
+                        self.make(new, "--force", out=out)
+                        self.assertEqual(set(self.files(out)), set(self.files(new)))
+                    else:
+                        self.make(new, "--force", out=out, status=2)
+                        self.assertEqual(self.files(out), self.files(old))
+
+    def test_another_kind_does_not_take_the_name_of_a_users_file(self):
+        self.begin()
+        self.make("scale")
+        for command, name in (("plan", "plan.csv"), ("plan", "meets"), ("incentives", "pairs.csv")):
+            with self.subTest(name):
+                self.write(f"out/{name}", "mine")
+                before = self.files()
+                self.assertIn(f"{name}: is yours", self.make(command, "--force", status=2).stderr)
+                self.assertEqual(self.files(), before)
+                (self.folder / "out" / name).unlink()
+
+    def test_an_input_inside_the_output_is_not_replaced(self):
+        for command in self.each(WRITERS):
+            with self.subTest(command):
+                self.make("plan" if command in STUDIES else "run")
+                changed = network("plain")
+                changed["task"]["start_from"] = "out/meets" if command in STUDIES else "out"
+                self.write("network.json", changed)
+                before = self.files()
+                self.assertIn("has the input", self.make(command, "--force", status=2).stderr)
+                self.assertEqual(self.files(), before)
+
+    def test_a_killed_study_opens(self):
+        for command in self.each(STUDIES):
+            with self.subTest(command):
+                self.make(command, out="whole")
+                self.stop_midway(command, signal.SIGKILL)
+                self.assertIn("unfinished", self.call("report", "out", status=0).stderr)
+                self.assertTrue((self.folder / "out" / "report.html").exists())
+                self.assertIn("unfinished", self.call("diff", "out", "whole", status=1).stderr)
+
+    @unittest.skipUnless(all(map(importlib.util.find_spec, ("stakemine", "pandas"))), "needs the Python module")
+    def test_a_killed_study_opens_in_python(self):
+        import stakemine
+
+        for command in self.each(STUDIES):
+            with self.subTest(command), warnings.catch_warnings(record=True) as notes:
+                warnings.simplefilter("always")
+                self.stop_midway(command, signal.SIGKILL)
+                study = stakemine.open(self.folder / "out")
+                self.assertEqual(type(study).__name__.lower(), command)
+                self.assertTrue(notes)
+                self.assertTrue(study.summary["interrupted"] if command == "incentives" else len(study.runs) >= 3)
+
+    def test_the_advice_after_ctrl_c_pastes(self):
+        for command in self.each(name for name, (_, longer) in WRITERS.items() if longer):
+            for out in (AWKWARD, NAME):
+                with self.subTest(command=command, out=out):
+                    advice = re.search("with (--resume.*?)( starts .*)?$", self.stop_midway(command, signal.SIGINT, out))
+                    self.assertEqual(self.words_of(advice[1]), ["--resume", "--out", out])
+
+    def test_other_advice_pastes(self):
+        self.begin()
+        self.make("run", out=AWKWARD)
+        refusal = self.make("run", "--resume", "--rounds", "5", out=AWKWARD, status=2).stderr
+        start = f"/task/start_from={self.folder.resolve() / AWKWARD}"
+        self.assertEqual(self.words_of(refusal.partition(" and add ")[2]), ["--set", start, "--rounds", "3"])
+        out = f"{AWKWARD} 2"
+        finished = self.make("sweep", "--part", "1/2", out=out).stderr
+        self.assertEqual(self.words_of(finished.partition("join them: ")[2]), ["stakemine", "report", out])
+        rest = self.words_of(re.search("`(.*)`", self.call("report", out, status=0).stderr)[1])
+        self.call(*rest[1:], status=0)
+        self.assertEqual((self.folder / out / "sweep.csv").read_text().count("\n"), 3)
+
+    def expect_printable(self, done):
+        self.assertIn(done.returncode, (0, 1, 2))
+        self.assertNotRegex(done.stdout + done.stderr, CONTROL)
+
+    def test_writers_print_no_control_character(self):
+        for command in self.each(WRITERS, NAME):
+            with self.subTest(command):
+                self.expect_printable(self.make(command, out=NAME))
+                self.expect_printable(self.make(command, out=NAME, status=2))
+                self.expect_printable(self.call(command, f"no {NAME}", *WRITERS[command][0][1:], status=2))
+
+    def test_readers_print_no_control_character(self):
+        self.begin(NAME)
+        self.make("run", out="result")
+        self.make("run", "--set", "/description=other", out=NAME)
+        shutil.copy(self.folder / "rows.csv", self.folder / f"{NAME}.csv")
+        shutil.copy(self.folder / "network.json", self.folder / f"{NAME}.json")
+        for command, calls in READERS.items():
+            for words in calls:
+                with self.subTest(command=command, words=words):
+                    self.expect_printable(self.call(command, *words))
+
+    def test_data_keep_the_users_texts(self):
+        self.begin(NAME)
+        config = json.loads(self.call("inspect", "rows.csv", "--label", f"y {NAME}", status=0).stdout)
+        self.assertEqual(config["task"]["data"]["label"], f"y {NAME}")
+        self.assertEqual(json.loads(self.make("run", "--json").stdout)["description"], NAME)
+        self.assertIn(RED, self.call("predict", "out", "rows.csv", status=0).stdout)
+
+    def test_other_characters_pass_the_filter(self):
+        name = "ß€ś😀° " * 3000  # Several of their bytes lie from 0x80 to 0x9F, and the text is longer than a buffer.
+        self.begin()
+        self.assertIn(name, self.call("explain", "network.json", "--set", f"/description={name}", status=0).stdout)
+
+
+if __name__ == "__main__":
+    main()

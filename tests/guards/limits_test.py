@@ -1,0 +1,97 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Tests searches over wide ranges and ranges with units, and inputs that are large in one direction.
+
+Usage: limits_test.py PROGRAM
+"""
+
+import resource
+
+from program import ProgramTest, main
+
+SMALL = {"seed": 1, "rounds": 2, "task": {"type": "synthetic"}, "miners": [{"name": "m", "count": 5}]}
+TIMING = {**SMALL, "task": {"type": "timing", "parameters": 1000000, "step_time": "1 s"}, "protocol": {"deadline": 100}}
+FEDERATED = {
+    **SMALL,
+    "task": {
+        "type": "learning",
+        "data": {"type": "make_classification", "n_samples": 60, "n_features": 4},
+        "placement": "iid",
+        "training": {"type": "federated_averaging"},
+    },
+}
+CLIENTS = "/task/training/clients_per_round"
+
+
+def regions(count, latency):
+    places = [{"name": f"r{index}", "count": 1} for index in range(count)]
+    return {**SMALL, "miners": [{"count": count}], "network": {"type": "regions", "regions": places, "latency": latency}}
+
+
+class Limits(ProgramTest):
+    def plan(self, config, goal, ends, require):
+        words = [self.write("network.json", config), goal, ends, "--require", require, "--seeds", "1", "--threads", "1"]
+        self.call("plan", *words, "--out", "p", "--force", status=0)
+        return self.read("p/summary.json")
+
+    def test_a_wide_range_gives_the_answer_of_a_narrow_one(self):
+        for goal, pointer, narrow, wide in (
+            ("--most", "/network/link/latency", "0,100", ("0,1e30", "0,1e300 s", "1e-300,1e300")),
+            ("--least", "/network/hub/bandwidth", "1,1e9", ("1e-200,1e200",)),
+        ):
+            right = self.plan(SMALL, goal, f"{pointer}={narrow}", "virtual_time_s <= 20 s")["meets"]["value"]
+            for ends in wide:
+                with self.subTest(ends):
+                    found = self.plan(SMALL, goal, f"{pointer}={ends}", "virtual_time_s <= 20 s")
+                    self.assertAlmostEqual(found["meets"]["value"] / right, 1, delta=0.011)
+                    self.assertNotIn("gave up", found["answer"])
+
+    def test_a_search_that_ends_next_to_zero_says_so(self):
+        words = [self.write("network.json", SMALL), "--set", "/network/link/latency=0", "--out", "zero"]
+        self.call("run", *words, status=0)
+        limit = self.read("zero/summary.json")["virtual_time_s"]
+        found = self.plan(SMALL, "--most", "/network/link/latency=0,1e30", f"virtual_time_s <= {limit}")
+        self.assertEqual(found["meets"]["value"], 0)
+        self.assertIn("gave up", found["answer"])
+
+    def test_a_plain_end_takes_the_unit_of_the_other(self):
+        question = "/faults/loss/rate={}", "virtual_time_s <= 50 s"
+        found = [self.plan(TIMING, "--most", question[0].format(ends), question[1]) for ends in ("0,50%", "0%,50%")]
+        self.assertEqual(found[0]["meets"], found[1]["meets"])
+        self.assertEqual(found[0]["outcome"], "found")
+
+    def test_a_quantity_may_be_a_whole_number(self):
+        # 2 rounds of 5 miners move 20 messages of a million numbers.
+        found = self.plan(TIMING, "--most", "/task/number_size=1B,16B", "bytes <= 150 MB")
+        self.assertEqual((found["meets"]["value"], found["fails"]["value"]), (7, 8))
+
+    def test_a_share_of_clients_stays_a_share(self):
+        axis = {"pointer": CLIENTS, "range": {"from": "20%", "to": "100%", "count": 3}}
+        self.write("network.json", FEDERATED)
+        self.write("grid.json", {"base": "network.json", "repetitions": 1, "metrics": ["bytes"], "axes": [axis]})
+        self.call("sweep", "grid.json", "--out", "s", status=0)
+        rows = [line.split(",") for line in (self.folder / "s/sweep.csv").read_text().splitlines()[1:]]
+        self.assertEqual([row[0] for row in rows], ["20 %", "60 %", "100 %"])
+        self.assertEqual([float(row[-1]) / float(rows[0][-1]) for row in rows], [1, 3, 5])
+        found = self.plan(FEDERATED, "--most", f"{CLIENTS}=10%,100%", f"bytes <= {rows[1][-1]}")
+        self.assertAlmostEqual(found["meets"]["value"], 0.6, delta=0.006)
+
+    def test_one_latency_needs_no_matrix(self):
+        def limit_memory():
+            resource.setrlimit(resource.RLIMIT_AS, (2 * 10**9, 2 * 10**9))
+
+        self.write("network.json", regions(20000, "20 ms"))  # A matrix would have 3.2 GB.
+        self.call("run", "network.json", "--threads", "1", "--quiet", status=0, preexec_fn=limit_memory)
+
+    def test_a_matrix_is_in_the_estimate(self):
+        self.write("network.json", regions(200, [[0.01] * 200] * 200))
+        done = self.call("run", "network.json", "--set", "/runtime/memory_limit=1 MB", status=2)
+        self.assertIn("/network/regions: the run would need", done.stderr)
+
+    def test_a_wrong_option_is_one_error(self):
+        self.write("network.json", {**TIMING, "exchange": {"type": "tree", "fan_in": 1, "latency": 0, "fanin": 2}})
+        lines = self.call("validate", "network.json", status=2).stderr.splitlines()
+        self.assertEqual([line.split(": ")[1] for line in lines], ["/exchange/fan_in", "/exchange/fanin"])
+
+
+if __name__ == "__main__":
+    main()
