@@ -18,6 +18,7 @@ from program import LONGEST_S, PROGRAM, ProgramTest, main
 
 # The commands that write a folder: their arguments, and more of them that make the work last.
 FOREVER = ["--set", "/rounds=1000000"]
+MANY_WAYS = {"pointer": "/speed", "range": {"from": 1e9, "to": 2e9, "count": 200}}
 WRITERS = {
     "run": (["network.json"], FOREVER),
     "stress": (["network.json", "--messages", "50"], None),
@@ -27,7 +28,7 @@ WRITERS = {
         ["network.json", "--least", "/rounds=1,4", "--require", "virtual_time_s >= 0.1 s", "--seeds", "1"],
         ["--seeds", "10000"],
     ),
-    "incentives": (["network.json"], ["--set", "/rounds=100", "--set", "/game/pairs=100000"]),
+    "incentives": (["network.json"], ["--set", f"/game/deviations/0/axes={json.dumps([MANY_WAYS])}"]),
 }
 STUDIES = [name for name in WRITERS if name not in ("run", "stress")]
 
@@ -76,7 +77,8 @@ class AllCommands(ProgramTest):
         self.write("rows.csv", f'"x {name}","y {name}"\n{rows}')
         self.write("network.json", network(name))
         axis = {"name": name, "pointer": "/rounds", "values": [1, 2], "labels": ["one", name]}
-        self.write("grid.json", {"base": "network.json", "repetitions": 1, "keep_runs": "all", "axes": [axis]})
+        sweep = {"base": "network.json", "repetitions": 1, "keep_runs": "all", "metrics": ["bytes"], "axes": [axis]}
+        self.write("grid.json", sweep)
 
     def each(self, commands, name="plain"):
         for command in commands:
@@ -213,7 +215,9 @@ class AllCommands(ProgramTest):
             for out in (AWKWARD, NAME):
                 with self.subTest(command=command, out=out):
                     advice = re.search("with (--resume.*?)( starts .*)?$", self.stop_midway(command, signal.SIGINT, out))
-                    self.assertEqual(self.words_of(advice[1]), ["--resume", "--out", out])
+                    *options, folder = self.words_of(advice[1])
+                    self.assertEqual(options, ["--resume", "--out"])
+                    self.assertEqual((self.folder / folder).resolve(), (self.folder / out).resolve())
 
     def test_other_advice_pastes(self):
         self.begin()
@@ -260,7 +264,7 @@ class AllCommands(ProgramTest):
     def test_other_characters_pass_the_filter(self):
         name = "ß€ś😀° " * 3000  # Several of their bytes lie from 0x80 to 0x9F, and the text is longer than a buffer.
         self.begin()
-        self.assertIn(name, self.call("explain", "network.json", "--set", f"/description={name}", status=0).stdout)
+        self.assertIn(name, self.make("run", "--json", "--set", f"/description={name}").stdout)
 
 
 if __name__ == "__main__":

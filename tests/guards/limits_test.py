@@ -16,6 +16,7 @@ FEDERATED = {
         "type": "learning",
         "data": {"type": "make_classification", "n_samples": 60, "n_features": 4},
         "placement": "iid",
+        "model": {"type": "softmax_regression"},
         "training": {"type": "federated_averaging"},
     },
 }
@@ -46,10 +47,10 @@ class Limits(ProgramTest):
                     self.assertNotIn("gave up", found["answer"])
 
     def test_a_search_that_ends_next_to_zero_says_so(self):
-        words = [self.write("network.json", SMALL), "--set", "/network/link/latency=0", "--out", "zero"]
-        self.call("run", *words, status=0)
-        limit = self.read("zero/summary.json")["virtual_time_s"]
-        found = self.plan(SMALL, "--most", "/network/link/latency=0,1e30", f"virtual_time_s <= {limit}")
+        # Even a penalty of 1e-9 raises the loss.
+        self.call("run", self.write("network.json", FEDERATED), "--set", "/task/model/l2=0", "--out", "zero", status=0)
+        limit = self.read("zero/summary.json")["train_loss"]
+        found = self.plan(FEDERATED, "--most", "/task/model/l2=0,1e30", f"train_loss <= {limit}")
         self.assertEqual(found["meets"]["value"], 0)
         self.assertIn("gave up", found["answer"])
 

@@ -4,6 +4,7 @@
 #include "stakemine/browser.hpp"
 #include "stakemine/command_parts.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/printable.hpp"
 #include "stakemine/engine/signals.hpp"
 
 #include <fstream>
@@ -99,7 +100,7 @@ int FigureFolder::save(const std::filesystem::path& page) const {
     const std::filesystem::path path = folder_ / file.first;
     std::filesystem::create_directories(path.parent_path());
     report::write_file_atomically(path, [&](std::ostream& out) { out << file.second; });
-    fmt::print("{}\n", path.string());
+    fmt::print("{}\n", printable(path.string()));
   }
   return kDone;
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/commands.hpp"
+#include "stakemine/core/printable.hpp"
 #include "stakemine/figures.hpp"
 #include "stakemine/report/stored_page.hpp"
 #include "stakemine/terminal.hpp"
@@ -16,7 +17,7 @@ int report_command(const ReportArguments& arguments) {
                                                                 .out = arguments.out,
                                                                 .command_line = arguments.command_line,
                                                                 .notify = print_note});
-  std::cout << page.string() << '\n';
+  std::cout << printable(page.string()) << '\n';
   return figures ? figures->save(page) : kDone;
 }
 

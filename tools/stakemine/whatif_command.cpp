@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/command_parts.hpp"
 #include "stakemine/config/json.hpp"
+#include "stakemine/core/printable.hpp"
 #include "stakemine/report/whatif_job.hpp"
 
 #include <fmt/core.h>
@@ -21,7 +22,7 @@ int whatif_command(const WhatIfArguments& arguments) {
   std::fputs(job.plan().c_str(), stderr);
 
   const report::StudyJobResult done = terminal.run(job);
-  if (done.is_complete) fmt::print("{}\n", job.page().string());
+  if (done.is_complete) fmt::print("{}\n", printable(job.page().string()));
   return end_study(done, "Interrupted: nothing was written. The same command starts again.\n");
 }
 

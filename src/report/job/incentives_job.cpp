@@ -2,6 +2,7 @@
 #include "stakemine/report/incentives_job.hpp"
 
 #include "stakemine/core/interruption.hpp"
+#include "stakemine/core/printable.hpp"
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/game/play.hpp"
 #include "stakemine/report/advice.hpp"
@@ -65,7 +66,7 @@ class IncentivesFindings {
 
  private:
   static std::string line(std::string_view label, const std::string& phrase) {
-    return fmt::format("  {:<12} {}\n", label, phrase);
+    return fmt::format("  {:<12} {}\n", label, printable(phrase));
   }
   void pass_on(const std::string& text) const {
     if (options_->found) options_->found(text);

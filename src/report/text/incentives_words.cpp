@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/json.hpp"
+#include "stakemine/core/printable.hpp"
 #include "stakemine/report/advice.hpp"
 #include "stakemine/report/incentives_report.hpp"
 #include "stakemine/report/wording.hpp"
@@ -141,12 +142,12 @@ std::string deviations_text(const game::Report& report) {
       report.deviations, [&](const GainRow& row) { return row.group != report.deviations.front().group; });
   std::size_t width = kLeastNameWidth;
   for (const GainRow& row : report.deviations) width = std::max(width, row_text(row, has_groups).size());
-  std::string text = report.description.empty() ? "" : report.description + "\n";
-  text += fmt::format("  honesty      {}\n\n", describe_honesty(report));
+  std::string text = report.description.empty() ? "" : printable(report.description) + "\n";
+  text += fmt::format("  honesty      {}\n\n", printable(describe_honesty(report)));
   text += fmt::format("  {:<{}}  {:<23}  {}\n", "deviation", width, "gain, % of honest pay", "verdict");
   for (const GainRow& row : report.deviations)
-    text += fmt::format("  {:<{}}  {:<5} {:<17}  {}\n", row_text(row, has_groups), width, gain_text(row.gain.gain),
-                        interval_text(row.gain), verdict_text(row.gain.verdict));
+    text += fmt::format("  {:<{}}  {:<5} {:<17}  {}\n", printable(row_text(row, has_groups)), width,
+                        gain_text(row.gain.gain), interval_text(row.gain), verdict_text(row.gain.verdict));
   if (std::ranges::any_of(report.deviations, [](const GainRow& row) { return row.is_best_attack; }))
     text += "  An attack is the one that gains most among all other behaviours that this network accepts.\n";
   if (report.work_is_free)
