@@ -31,6 +31,7 @@ set_target_properties(stakemine_python PROPERTIES
 # with which PyTorch cannot be imported afterwards.
 target_link_options(stakemine_python PRIVATE -Wl,--disable-new-dtags)
 target_compile_definitions(stakemine_python PRIVATE STAKEMINE_VERSION="${PROJECT_VERSION}")
+target_include_directories(stakemine_python PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(stakemine_python PRIVATE stakemine_calc stakemine::report fmt::fmt $<TARGET_NAME_IF_EXISTS:stakemine_check_processor>)
 # Only the module's entry point is visible, so that other modules may contain other versions of the same libraries.
 target_link_options(stakemine_python PRIVATE -Wl,--exclude-libs,ALL $<$<CONFIG:Release>:-s>)

@@ -314,30 +314,36 @@ Violations habit_violations(const SourceFile& file) {
 
 Violations guard_violations(const SourceFile& file) {
   struct Guard {
+    std::vector<std::string_view> words;  // Only lines with one of them are searched, since std::regex is slow.
     std::regex around;
     std::vector<std::string_view> allowed_in;  // beginnings of paths
     std::string_view remedy;
   };
   static const std::vector<Guard> guards = {
-      {std::regex(R"re((\b(fs|filesystem|platform)|[^\w]|std)::(remove_all|rename|unlink|unlinkat|rmdir)\()re"
+      {{"remove", "rename(", "unlink", "rmdir", "_file(", "ofstream", "O_TRUNC"},
+       std::regex(R"re((\b(fs|filesystem|platform)|[^\w]|std)::(remove_all|rename|unlink|unlinkat|rmdir)\()re"
                   R"re(|\b(fs|filesystem)::(remove|copy_file|resize_file)\(|\.remove_files\(|\bofstream\b|O_TRUNC)re"),
        {"src/core/", "src/experiment/run/checkpoints.cpp", "src/experiment/run/round_spool.cpp",
         "src/report/store/create_parents.cpp", "src/report/store/run_directory.cpp",
         "src/report/store/study_directory.cpp", "src/report/job/run_job.cpp", "tools/stakemine/browser.cpp"},
        "removes or overwrites a file (use RunDirectory or StudyDirectory, which ask report/store/replacing.hpp)"},
-      {std::regex(R"re(\bStudyDirectory\b[ \w]*[({][^)}]|make_unique<RunDirectory>|\bRunDirectory \w+[({])re"),
+      {{"Directory"},
+       std::regex(R"re(\bStudyDirectory\b[ \w]*[({][^)}]|make_unique<RunDirectory>|\bRunDirectory \w+[({])re"),
        {"include/", "src/report/store/", "src/report/job/study_session.cpp", "src/report/job/run_place.cpp",
         "src/report/job/stress_job.cpp"},
        "takes a folder without a check of its inputs (use StudySession or place_run)"},
-      {std::regex(R"re([^\w]::write\(|\b(dprintf|fdopen|freopen|sync_with_stdio)\(|/dev/(tty|std(out|err))|)re"
+      {{"::write", "dprintf", "open(", "stdio", "/dev/", "rdbuf", "\\x1", "\\033"},
+       std::regex(R"re([^\w>]::write\(|\b(dprintf|fdopen|freopen|sync_with_stdio)\(|/dev/(tty|std(out|err))|)re"
                   R"re(\bc(out|err)\.rdbuf\(.+\)|\\x1[bB]|\\033)re"),
-       {"src/core/file_descriptor.cpp", "src/report/text/progress.cpp", "tools/stakemine/check_processor.cpp",
-        "tools/stakemine/terminal.cpp"},
+       {"src/core/byte_source.cpp", "src/core/file_descriptor.cpp", "src/report/text/progress.cpp",
+        "tools/stakemine/check_processor.cpp", "tools/stakemine/terminal.cpp"},
        "goes around the terminal's filter (print to stdout or stderr)"},
-      {std::regex(R"re(\bstd::c(out|err|log)\b|\bstd(out|err)\b|fmt::print\(|\bprintf\()re"),
+      {{"std::c", "stdout", "stderr", "print"},
+       std::regex(R"re(\bstd::c(out|err|log)\b|\bstd(out|err)\b|fmt::print\(|\bprintf\()re"),
        {"tools/", "src/core/assert.cpp", "src/stress/watchdog.cpp"},
        "prints from the library, where nothing filters it (return the text, or pass it to `notify`)"},
-      {std::regex(R"re((--(out|set|label|miners|id|in|require|least|most|vary)|stakemine [a-z]+) )re"
+      {{"--", "stakemine "},
+       std::regex(R"re((--(out|set|label|miners|id|in|require|least|most|vary)|stakemine [a-z]+) )re"
                   R"re((/[\w/]+=)?(\{\d*\}[^:]|" *\+))re"),
        {"tools/stakemine/calc_command.cpp"},
        "puts a text into a command without quotes (use shell_command)"},
@@ -349,7 +355,9 @@ Violations guard_violations(const SourceFile& file) {
     if (std::ranges::any_of(guard.allowed_in, [&](std::string_view path) { return file.path.starts_with(path); }))
       continue;
     for (std::size_t i = 0; i < lines.size(); ++i)
-      if (std::regex_search(std::string(without_comment(lines[i])), guard.around))
+      if (std::ranges::any_of(guard.words,
+                              [&](std::string_view word) { return lines[i].find(word) != std::string::npos; }) &&
+          std::regex_search(std::string(without_comment(lines[i])), guard.around))
         found.push_back(at(file, i + 1) + std::string(guard.remedy));
   }
   return found;

@@ -4,8 +4,9 @@
 #include "stakemine/browser.hpp"
 #include "stakemine/command_parts.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/printable.hpp"
 #include "stakemine/engine/signals.hpp"
+
+#include "core/printable.hpp"
 
 #include <fstream>
 #include <iterator>

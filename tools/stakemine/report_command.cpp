@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/commands.hpp"
-#include "stakemine/core/printable.hpp"
 #include "stakemine/figures.hpp"
 #include "stakemine/report/stored_page.hpp"
 #include "stakemine/terminal.hpp"
+
+#include "core/printable.hpp"
 
 #include <iostream>
 #include <optional>

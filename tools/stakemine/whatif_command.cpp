@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/command_parts.hpp"
 #include "stakemine/config/json.hpp"
-#include "stakemine/core/printable.hpp"
 #include "stakemine/report/whatif_job.hpp"
+
+#include "core/printable.hpp"
 
 #include <fmt/core.h>
 

@@ -2,13 +2,13 @@
 #include "stakemine/report/incentives_job.hpp"
 
 #include "stakemine/core/interruption.hpp"
-#include "stakemine/core/printable.hpp"
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/game/play.hpp"
 #include "stakemine/report/advice.hpp"
 #include "stakemine/report/incentives_report.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "core/printable.hpp"
 #include "report/job/study_session.hpp"
 
 #include <chrono>

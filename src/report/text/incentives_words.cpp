@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/json.hpp"
-#include "stakemine/core/printable.hpp"
 #include "stakemine/report/advice.hpp"
 #include "stakemine/report/incentives_report.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "core/printable.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
