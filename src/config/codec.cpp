@@ -100,6 +100,10 @@ void read_number(double& out, const Value& value, const FieldOptions& options, R
     reader.error(value, message);
     return;
   }
+  if (std::fpclassify(*number) == FP_SUBNORMAL) {  // A part of such a number may be rounded to 0.
+    reader.error(value, fmt::format("{} is too close to 0 to compute with; expected at least 1e-307", shown(value)));
+    return;
+  }
   out = *number;
 }
 

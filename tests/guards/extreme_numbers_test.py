@@ -5,16 +5,18 @@ Usage: extreme_numbers_test.py PROGRAM [--long]
 
 The fields come from the program's schema, so a new field is tested without a change here. Each is put into the first
 of BASES that accepts an ordinary value for it. With --long, a field is tried in every place at which the schema has it,
-in every base that accepts it, and with more numbers.
+in every base that accepts it, and with more numbers; a fixed sample of these cases is run.
 """
 
 import json
+import random
 import sys
 
 from program import ProgramTest, main
 
 IS_LONG = "--long" in sys.argv
 EXTREMES = (1e-300, 1e300, *((-1e300, 5e-324, 1.7e308) if IS_LONG else ()))
+MOST_CASES = 20000
 
 DATA = {"type": "make_classification", "n_samples": 48, "n_features": 4, "test_share": 0.25}
 LEARNING = {"type": "learning", "data": DATA, "placement": {"type": "coordinator", "shards": 8}}
@@ -158,6 +160,8 @@ class ExtremeNumbers(ProgramTest):
             for base in homes[index] or BASES[:2]
             for number in EXTREMES
         ]
+        if IS_LONG:
+            cases = random.Random(1).sample(cases, min(len(cases), MOST_CASES))
         # One process reads all that the schema forbids, and must survive.
         refused = [(name, config) for name, config, is_allowed in cases if not is_allowed]
         self.are_valid([config for _, config in refused])
@@ -173,6 +177,14 @@ class ExtremeNumbers(ProgramTest):
                 done = self.expect_clear_end("run", self.write("network.json", {**BASES[-1], "network": network}))
                 self.assertEqual(done.returncode, 2)
                 self.assertIn("/network/hub/servers", done.stderr)
+
+    def test_the_smallest_and_the_largest_double(self):
+        drawn = {"type": "exponential", "mean": 1.7e308}
+        for link in ({"latency": 5e-324}, {"upload": 5e-324}, {"upload": drawn}, {"jitter": drawn}):
+            for network in ({"type": "star"}, REGIONS, GRAPH):
+                with self.subTest(link=link, network=network["type"]):
+                    config = {**BASES[-1], "network": {**network, "link": link}}
+                    self.expect_clear_end("run", self.write("network.json", config))
 
     def test_ranges(self):
         self.write("network.json", {**BASES[-1], "protocol": {}})

@@ -2,6 +2,9 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/distributions.hpp"
 
+#include <algorithm>
+#include <limits>
+
 namespace stakemine::config {
 
 const ObjectDescription& Exponential::Options::description() {
@@ -12,7 +15,7 @@ const ObjectDescription& Exponential::Options::description() {
 }
 
 double Exponential::do_sample(std::uint64_t, KeyedRandom& random) const {
-  return options_.mean * random.exponential();
+  return std::min(options_.mean * random.exponential(), std::numeric_limits<double>::max());
 }
 
 }  // namespace stakemine::config
