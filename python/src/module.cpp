@@ -164,7 +164,7 @@ py::dict run(const std::string& text, const std::string& file, const std::vector
   Calls calls;
   std::vector<std::string> input_notes;  // The listener fills it on any thread, so it is read after the listener ends.
   std::optional<InputListener> listener{std::in_place, [&](const std::string& line) { input_notes.push_back(line); }};
-  experiment::ExperimentConfig config = read_request(text, file, changes);
+  experiment::ExperimentConfig config = read_request(text, file, changes, section_check_for(functions));
   put_functions(config, functions, calls);
   Watcher watcher{on_round, show, calls};
   std::vector<std::string> notes;
@@ -190,8 +190,12 @@ py::dict run(const std::string& text, const std::string& file, const std::vector
 }
 
 // Checks a config without running it, and returns its seed.
-std::uint64_t check(const std::string& text, const std::string& file, const std::vector<std::string>& changes) {
-  return read_request(text, file, changes).seed;
+std::uint64_t check(const std::string& text, const std::string& file, const std::vector<std::string>& changes,
+                    const py::dict& functions) {
+  Calls calls;
+  experiment::ExperimentConfig config = read_request(text, file, changes, section_check_for(functions));
+  if (section_check_for(functions) == experiment::SectionCheck::by_caller) put_functions(config, functions, calls);
+  return config.seed;
 }
 
 // The text of a config, and the files that it names: as written, and their absolute paths.
@@ -260,7 +264,7 @@ PYBIND11_MODULE(_core, module) {
   module.attr("version") = STAKEMINE_VERSION;
   module.def("run", &run, py::kw_only(), "text"_a, "file"_a, "changes"_a, "functions"_a, "on_round"_a, "show"_a,
              "out"_a, "start"_a);
-  module.def("check", &check);
+  module.def("check", &check, "text"_a, "file"_a, "changes"_a, "functions"_a = py::dict());
   module.def("describe_changes", [](const std::string& folder) { return report::describe_changes(folder); });
   module.attr("most_runs") = study::kMostTrials;
   module.def("files_of", &files_of);

@@ -70,7 +70,7 @@ class PythonAggregator final : public aggregation::Aggregator {
       }
       const py::object call = make_call(
           updates.round, updates.random,
-          py::dict("updates"_a = rows, "weights"_a = copy(weights),
+          py::dict("updates"_a = rows, "weights"_a = copy(weights), "parameters"_a = copy(updates.parameters),
                    "miners"_a = copy_integers(std::span<const MinerIndex>{miners}),
                    "byzantine_weight"_a = updates.hostile_weight, "state"_a = state_array(memory.numbers, columns)));
       const py::object answer = function_.callable(call);
@@ -366,11 +366,15 @@ py::object make_call(Round round, std::optional<KeyedRandom> random, const py::d
 }
 
 experiment::ExperimentConfig read_request(const std::string& text, const std::string& file,
-                                          const std::vector<std::string>& changes) {
+                                          const std::vector<std::string>& changes, experiment::SectionCheck check) {
   std::vector<config::Override> overrides;
   for (const std::string& change : changes) overrides.push_back(config::Override::parse(change));
-  return text.empty() ? experiment::read_config(file, overrides)
-                      : experiment::read_config_text(text, file, ".", overrides);
+  return text.empty() ? experiment::read_config(file, overrides, check)
+                      : experiment::read_config_text(text, file, ".", overrides, check);
+}
+
+experiment::SectionCheck section_check_for(const py::dict& functions) {
+  return functions.contains("/task") ? experiment::SectionCheck::by_caller : experiment::SectionCheck::by_reader;
 }
 
 void put_functions(experiment::ExperimentConfig& config, const py::dict& functions, Calls& calls) {

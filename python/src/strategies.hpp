@@ -8,9 +8,13 @@
 
 namespace stakemine::python {
 
-/// Reads a config from the parts of a stakemine._config.Request: `text`, or `file` if that is empty.
+/// Reads a config from the parts of a stakemine._config.Request: `text`, or `file` if that is empty. \param check as
+/// section_check_for() says.
 [[nodiscard]] experiment::ExperimentConfig read_request(const std::string& text, const std::string& file,
-                                                        const std::vector<std::string>& changes);
+                                                        const std::vector<std::string>& changes,
+                                                        experiment::SectionCheck check);
+/// A task object runs with other features than the task that stands in for it, so put_functions() checks its config.
+[[nodiscard]] experiment::SectionCheck section_check_for(const pybind11::dict& functions);
 
 /// \param config has a built-in strategy at the place of each function, with the options that the function may have.
 /// \param functions by JSON pointer; must outlive the config, as must `calls`. \throws UserError if a strategy does not

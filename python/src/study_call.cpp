@@ -34,8 +34,9 @@ experiment::ExperimentConfig StudyCall::config_of(py::handle request) {
   const auto text = request.attr("text").cast<std::string>();
   const auto file = request.attr("file").cast<std::string>();
   const auto changes = request.attr("changes").cast<std::vector<std::string>>();
+  const experiment::SectionCheck check = section_check_for(request.attr("functions"));
   locked.reset();
-  experiment::ExperimentConfig config = read_request(text, file, changes);
+  experiment::ExperimentConfig config = read_request(text, file, changes, check);
   locked.emplace();
   put_functions(config, request.attr("functions"), calls());
   return config;

@@ -6,7 +6,7 @@ import math
 import os
 import re
 
-from . import _core, _learning
+from . import _core, _learning, _task_object
 from ._errors import ConfigError
 
 # Where functions are legal, and the built-in strategy that takes their place while the config is read.
@@ -17,8 +17,6 @@ _PLACES = {
     r"/task/training(/type)?": "federated_averaging",
     r"/task/training/server_optimizer": "average",
 }
-# Like a user's own task, its miners hold the data and send the change of their parameters.
-_TASK = {"type": "learning", "data": "make_blobs", "placement": "iid", "training": "federated_averaging"}
 
 
 class Request:
@@ -35,10 +33,10 @@ class Request:
         self.changes = []
         for pointer, value in changes.items():
             if pointer.startswith("/task/") and "/task" in self.functions:
-                raise ConfigError(
-                    [f"{pointer}: has no effect on a task object, which trains in its own way; remove it, or give the task "
-                     '"learning" a stakemine.TorchModel and stakemine.Arrays instead']
-                )
+                if pointer == "/task/type" and _task_object.is_task_object(value):
+                    self.functions["/task"] = _task_object.parts(value)
+                    continue
+                value = _task_object.option(pointer, value)
             for place in list(self.functions):
                 if place in _learning.PLACES and pointer.startswith(f"{place}/"):
                     raise ConfigError([f"{pointer}: {self.functions[place]!r} has no such option; remove it, or replace {place}"])
@@ -87,6 +85,9 @@ def _plain(value, pointer, functions):
     kind = type(value)
     if kind is str or kind is int or kind is bool or value is None or kind is float and math.isfinite(value):
         return value
+    if functions is not None and pointer == "/task" and (task := _task_object.find(value)) is not None:
+        functions[pointer] = _task_object.parts(task)
+        value = _task_object.stand_in(value)
     if isinstance(value, collections.abc.Mapping):
         return {str(key): _plain(item, f"{pointer}/{_token(key)}", functions) for key, item in value.items()}
     if isinstance(value, (list, tuple, range)):
@@ -100,9 +101,6 @@ def _plain(value, pointer, functions):
         return "object"  # _learning.prepare() replaces it.
     if functions is not None and pointer == _learning.MODEL and callable(value):
         raise ConfigError([f"{pointer}: a function or a module is not legal here; expected stakemine.TorchModel(module)"])
-    if functions is not None and pointer == "/task" and hasattr(value, "train"):
-        functions[pointer] = _task_parts(value)
-        return _TASK
     if functions is not None and callable(value):
         for place, stand_in in _PLACES.items():
             if re.fullmatch(place, pointer):
@@ -118,52 +116,3 @@ def _plain(value, pointer, functions):
 
 def _token(key):
     return str(key).replace("~", "~0").replace("/", "~1")
-
-
-def _task_parts(task):
-    """What the simulator needs of a user's own task."""
-    import numpy
-
-    errors = []
-
-    def part(name, convert, expected, default=None):
-        value = getattr(task, name, default)
-        try:
-            return convert(value)
-        except (TypeError, ValueError):
-            errors.append(f"/task: the attribute `{name}` is {'missing' if value is None else 'not legal'}; expected {expected}")
-
-    def numbers(value):
-        array = numpy.array(value, dtype=float)
-        if array.ndim != 1 or array.size == 0 or not numpy.isfinite(array).all():
-            raise ValueError
-        return array
-
-    def amount(value):
-        if not 0 <= value < math.inf:
-            raise ValueError
-        return float(value)
-
-    def count(value):
-        if not 0 <= value < 2**53 or value != int(value):
-            raise ValueError
-        return int(value)
-
-    def function(value):
-        if not callable(value):
-            raise TypeError
-        return value
-
-    parameters = part("parameters", numbers, "a list of finite numbers")
-    parts = {
-        "name": f"{getattr(task, '__name__', type(task).__name__)} (Python)",
-        "train": task.train,
-        "evaluate": part("evaluate", function, "a function of the parameters"),
-        "parameters": parameters,
-        "samples": part("samples", lambda all: [count(one) for one in all], "a whole number for each miner", ()),
-        "flops": part("flops", amount, "the work for a sample, in floating-point operations"),
-        "bytes": part("bytes", count, "the size of an update in bytes", 8 * len(parameters if parameters is not None else ())),
-    }
-    if errors:
-        raise ConfigError(errors)
-    return parts

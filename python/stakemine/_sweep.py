@@ -9,7 +9,7 @@ import numbers
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from . import _config, _core, _learning
+from . import _config, _core, _learning, _task_object
 from ._arguments import Config, Path, real_number, whole_number
 from ._errors import ConfigError
 from ._results import Sweep
@@ -118,9 +118,11 @@ def _job_of_axes(config: Config, changes: Mapping[str, Any], axes: dict[str, lis
         """Reports a mistake in the words of run(). Returns the columns that the user's models add."""
         columns = []
         for request in map(request_of, range(len(cells))):
-            _core.check(request.text, request.file, request.changes)
+            _core.check(request.text, request.file, request.changes, request.functions)
             if working := request.functions.get(_learning.MODEL):
                 columns += [f"test_{name}" for name in working.model.metrics]
+            if _task_object.PLACE in request.functions:
+                columns += filter(_task_object.is_further_column, how["metrics"])
         return list(dict.fromkeys(columns))
 
     def job(given: dict[str, Any]) -> Any:

@@ -15,9 +15,10 @@ inline Changes tiny() {
   return {"/rounds=2", "/task/data/n_samples=60", "/task/training/local_steps=2", "/miners/0/count=7"};
 }
 
-/// tests/python/torch_model_test.py tries the conflicts of PyTorch modules.
+/// tests/python/torch_model_test.py tries the conflicts of PyTorch modules, and task_object_test.py those of objects.
 inline bool needs_python(std::string_view feature) {
-  return feature == "a TorchModel" || feature == "a model with a loss of its own" || feature == "start_from";
+  return feature == "a TorchModel" || feature == "a model with a loss of its own" || feature == "start_from" ||
+         feature.starts_with("a task object") || feature == "an attack on the rows";
 }
 
 /// Only a tree can have this feature, and it conflicts with a tree.
@@ -114,7 +115,6 @@ inline std::map<std::string, Changes> feature_examples() {
       {"a training without private steps", scaffold},
       {"batch_size", training("batch_size=3")},
       {"worker_momentum", gradient + training("worker_momentum=0.5")},
-      {"keep_optimizer_state", training("local_optimizer=adam")},
       {"server_optimizer", training("server_optimizer=momentum")},
       {"server_learning_rate", training("server_learning_rate=0.5")},
       {"proximal", training("proximal=0.1")},
@@ -126,7 +126,6 @@ inline std::map<std::string, Changes> feature_examples() {
       {"noise by the coordinator", of_miners + set("/privacy/noise_by=coordinator")},
       {"the privacy of records", of_records},
       {"the privacy of records in local steps", of_records},
-      {"the privacy of records if updates can be lost", of_records + deadline},
 
       {"validators", yuma()},
       {"Yuma", rated},

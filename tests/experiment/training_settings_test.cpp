@@ -329,7 +329,6 @@ TEST(TrainingSettings, ThoseThatDoNotFitAreRefusedBeforeTheRun) {
       {{privacy, "/task/training/batch_size=5"}, "use batch_share"},
       {{privacy, "/privacy/secure_aggregation={}"}, "/privacy/secure_aggregation: is not simulated"},
       {{privacy, "/privacy/noise_by=coordinator"}, "/privacy/noise_by: noise by the coordinator is not"},
-      {{privacy, "/task/training/local_optimizer=adam", "/protocol/quorum=0.5"}, "keep_optimizer_state"},
       {{"/task/start_from=sweeps"}, "has no model.json"},
       {{"/stop_when=accuracy > 0.9"}, R"(did you mean "test_accuracy"?)"},
       {{"/stop_when=test_accuracy = 0.9"}, "<=, >="},

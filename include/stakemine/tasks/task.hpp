@@ -103,7 +103,13 @@ class Task {
   [[nodiscard]] virtual bool protects_updates() const { return false; }
   [[nodiscard]] virtual bool supports_secure_aggregation() const { return protects_updates(); }
   /// How the miners of a round are drawn; absent if all take part.
-  [[nodiscard]] virtual std::optional<learning::ClientsPerRound> clients() const { return std::nullopt; }
+  [[nodiscard]] virtual std::optional<learning::ClientsPerRound> clients() const {
+    return training() != nullptr ? training()->make()->clients() : std::nullopt;
+  }
+  /// The method that draws the miners and makes the server's step; null if the task trains no model.
+  [[nodiscard]] virtual const config::Choice<learning::Training>* training() const { return nullptr; }
+  /// Whether only the task's own code can read and change the rows, so that the simulator has nothing but updates.
+  [[nodiscard]] virtual bool hides_rows() const { return false; }
   /// How much the miners' data differs. Available after build(); absent if the coordinator holds the data.
   [[nodiscard]] virtual std::optional<learning::DataSkew> skew() const { return std::nullopt; }
   /// Describes and measures the model that a run ended with. Available after build(). Collective.
@@ -132,9 +138,7 @@ class LearningTask final : public Task {
   }
   [[nodiscard]] bool miners_remember() const override { return options_.training.make()->memory_size(1) > 0; }
   [[nodiscard]] bool protects_updates() const override { return true; }
-  [[nodiscard]] std::optional<learning::ClientsPerRound> clients() const override {
-    return options_.training.make()->clients();
-  }
+  [[nodiscard]] const config::Choice<learning::Training>* training() const override { return &options_.training; }
   [[nodiscard]] std::optional<learning::DataSkew> skew() const override { return skew_; }
   [[nodiscard]] FinalModel final_model(std::span<const double> parameters, const BlockRunner& runner) const override;
   [[nodiscard]] std::optional<learning::TestRows> test_rows() const override;

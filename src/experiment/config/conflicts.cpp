@@ -22,6 +22,7 @@ std::vector<Conflict> conflict_rows() {
       kPlacement = R"(choose a "placement" in "task" in which miners hold the data, or remove it)",
       kOwnModel =
           R"(choose a placement in which miners hold the data and the training "federated_averaging", or remove it)",
+      kOwnRowsOnly = "the object keeps its rows to itself",
       kForget = "remove it, or worker_momentum, the kept state of the local_optimizer and error_feedback";
   // clang-format off
   return {
@@ -42,7 +43,8 @@ std::vector<Conflict> conflict_rows() {
     {Step::privacy, {&kBatchSize}, &kPrivateRecords, not_simulated, "the accounting needs random batch sizes"},
     {Step::privacy, {&kWorkerMomentum}, &kPrivateRecords, not_simulated, "it carries a record into later rounds"},
     {Step::privacy, {&kUnboundedRecords}, &kPrivateRecords, not_simulated, "a record changes every local step"},
-    {Step::privacy, {&kOptimizerState}, &kLostRecords, not_simulated, "it carries them into later rounds"},
+    {Step::privacy, {&kPrivateRecords}, &kTaskObject, not_simulated, kOwnRowsOnly,
+     R"(expected the unit "miner", or give the task "learning" a stakemine.TorchModel)"},
     {Step::privacy, {&kSecureAggregation, &kCentralNoise}, &kPrivateSteps, not_simulated,
      "each step needs its miner's own noise",
      R"(remove it, or choose the training "distributed_gradient" or the unit "miner")"},
@@ -103,6 +105,12 @@ std::vector<Conflict> conflict_rows() {
     {Step::sections, {&kVotes}, &kWallClock, not_simulated, "its timeouts need simulated time"},
     {Step::sections, {&kReassign, &kRecomputation}, &kHeldData, contradicts, kHeld, kCentral},
     {Step::sections, {&kReplication}, &kHeldData, contradicts, kHeld, kCentral, "/protocol/replication/copies"},
+    {Step::sections, {&kReassign, &kReplication, &kCopies}, &kTaskObject, contradicts,
+     "no other miner has the data of an update"},
+    {Step::otherwise, {&kRecomputation}, &kObjectWithMemory, not_simulated, "an audit knows only the shared model",
+     "remove it, or error_feedback, fragments and overlap"},
+    {Step::otherwise, {&kRecomputation}, &kPrivateObject, contradicts, "an auditor would read the miners' data"},
+    {Step::sections, {&kAttackOnRows}, &kTaskObject, not_simulated, kOwnRowsOnly},
     {Step::sections, {&kReassign}, &kMemory, not_simulated, "", kForget},
     {Step::otherwise, {&kRecomputation}, &kMemory, not_simulated, "", kForget},
     {Step::otherwise, {&kReplication}, &kMemory, not_simulated, "", kForget},

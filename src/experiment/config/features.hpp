@@ -31,7 +31,7 @@ inline bool task_has(Of f, const auto& test) {
 /// Whether the training has options of this type, and they pass the test.
 template <class Options>
 bool training_has(Of f, const auto& test) {
-  const Options* const options = learning_of(f) != nullptr ? learning_of(f)->training.options_as<Options>() : nullptr;
+  const Options* const options = f.task.training() != nullptr ? f.task.training()->options_as<Options>() : nullptr;
   return options != nullptr && test(*options);
 }
 inline bool averages(Of f) {
@@ -103,7 +103,7 @@ constexpr Feature kAllReduce{R"(the exchange "all_reduce")", "/exchange/type",
 constexpr Feature kGossip{R"(the exchange "gossip")", "/exchange/type",
                           [](Of f) { return f.config.exchange.is_gossip(); }, R"(expected "hub")"};
 constexpr Feature kGossipOfModels{R"("gossip" in a task that learns)", "/exchange/type",
-                                  [](Of f) { return f.config.exchange.is_gossip() && learning_of(f) != nullptr; }};
+                                  [](Of f) { return f.config.exchange.is_gossip() && f.task.training() != nullptr; }};
 constexpr Feature kCompression{"compression", "/exchange/compression",
                                [](Of f) { return !f.config.exchange.compression.empty(); }};
 constexpr Feature kTopK{R"(the compression "top_k")", "/exchange/compression",
@@ -175,7 +175,13 @@ constexpr Feature kUnequalWeights{"weighting by samples or stake", "/aggregation
                                   }};
 
 // The task
-constexpr Feature kHeldData{"data that miners hold", "/task/placement", [](Of f) { return f.task.miners_hold_data(); }};
+constexpr Feature kHeldData{"data that miners hold", "/task/placement",
+                            [](Of f) { return f.task.miners_hold_data() && !f.task.supports_audits(); }};
+constexpr Feature kTaskObject{"a task object", "/task", [](Of f) { return f.task.hides_rows(); }};
+constexpr Feature kObjectWithMemory{"a task object whose miners have memory or models of their own", "/task", [](Of f) {
+                                      return f.task.hides_rows() && (f.config.exchange.compressor().has_residual() ||
+                                                                     f.config.exchange.sharing().has_own_models());
+                                    }};
 constexpr Feature kCentralData{"data that the coordinator holds", "/task/placement",
                                [](Of f) { return !f.task.miners_hold_data(); }};
 constexpr Feature kCentralRecords{R"(the placement "coordinator")", "/task/placement",
@@ -193,7 +199,7 @@ constexpr Feature kOwnRows{R"(the training "scaffold")", "/task/training", [](Of
                              return task_has(f, [](auto& task) { return task.training.make()->needs_own_rows(); });
                            }};
 constexpr Feature kNoAveraging{R"(a training other than "federated_averaging")", "/task/training",
-                               [](Of f) { return learning_of(f) != nullptr && !averages(f); },
+                               [](Of f) { return f.task.training() != nullptr && !averages(f); },
                                R"(choose "federated_averaging")"};
 constexpr Feature kUnboundedRecords{
     "a training without private steps", "/privacy/unit",
@@ -212,8 +218,6 @@ constexpr Feature kWorkerMomentum{
     "worker_momentum", "/task/training/worker_momentum",
     [](Of f) { return training_has<Gradient>(f, [](auto& options) { return options.worker_momentum > 0; }); },
     R"(expected 0, or the privacy unit "miner")"};
-constexpr Feature kOptimizerState{"keep_optimizer_state", "/task/training/keep_optimizer_state",
-                                  [](Of f) { return averages(f) && f.task.miners_remember(); }, "expected false"};
 constexpr Feature kServerOptimizer{"server_optimizer", "/task/training/server_optimizer", [](Of f) {
                                      return training_has<Averaging>(f, [](auto& options) {
                                        return options.server_optimizer != learning::ServerOptimizer::average;
@@ -248,6 +252,8 @@ constexpr Feature kTorchModel{"a TorchModel", "/task/model", [](Of f) {
 
 // Privacy
 constexpr Feature kPrivacy{"privacy", "/privacy", [](Of f) { return f.config.privacy.has_value(); }};
+constexpr Feature kPrivateObject{"a task object with privacy", "/privacy",
+                                 [](Of f) { return f.task.hides_rows() && kPrivacy.is_on(f); }};
 constexpr Feature kSecureAggregation{"secure_aggregation", "/privacy/secure_aggregation",
                                      [](Of f) { return f.config.privacy && f.config.privacy->secure_aggregation; }};
 constexpr Feature kCentralNoise{"noise by the coordinator", "/privacy/noise_by", [](Of f) {
@@ -256,12 +262,7 @@ constexpr Feature kCentralNoise{"noise by the coordinator", "/privacy/noise_by",
                                 }};
 constexpr Feature kPrivateRecords{"the privacy of records", "/privacy/unit", protects_records};
 constexpr Feature kPrivateSteps{"the privacy of records in local steps", "/privacy/unit",
-                                [](Of f) { return protects_records(f) && averages(f); }};
-constexpr Feature kLostRecords{
-    "the privacy of records if updates can be lost", "/privacy/unit", [](Of f) {
-      return protects_records(f) &&
-             (f.config.protocol.may_end_early() || f.config.exchange.may_end_early() || f.config.faults.any());
-    }};
+                                [](Of f) { return protects_records(f) && averages(f) && !f.task.hides_rows(); }};
 
 // Validators, attackers and pay
 constexpr Feature kValidators{"validators", "/validators", [](Of f) { return !f.config.validators.empty(); }};
@@ -291,6 +292,15 @@ constexpr Feature kIntermittent{"an intermittent attack on the training", "/mine
                                          !behavior.make()->computes_honestly();
                                 },
                                 R"(expected one that only changes what is sent, such as "sign_flip")",
+                                [](const ExperimentConfig& config) { return config.miners.size(); }};
+constexpr Feature kAttackOnRows{"an attack on the rows", "/miners/{}/behavior",
+                                [](Of f) {
+                                  const MinerGroup& group = f.config.miners[f.item];
+                                  const auto behavior = group.behavior.make();
+                                  return group.nodes() > 0 && behavior->work_share() > 0 &&
+                                         !behavior->computes_honestly();
+                                },
+                                R"(choose an attack on updates, or give the task "learning" a stakemine.TorchModel)",
                                 [](const ExperimentConfig& config) { return config.miners.size(); }};
 constexpr Feature kPayForUpdates{"pay by quality or contribution", "/incentives/reward",
                                  [](Of f) { return f.config.incentives.reward.make()->needs_single_updates(); },

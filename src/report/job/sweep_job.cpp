@@ -59,7 +59,12 @@ Metrics complete_metrics(study::Sweep& sweep, const std::vector<std::string>& ow
   for (const char* field : {"time_to_target_s", "bytes_to_target"})
     if (sweep.sweep_config().target && std::ranges::count(metrics, field, &study::MetricConfig::field) == 0)
       metrics.emplace_back().field = field;
-  for (const std::string& column : own_columns) metrics.emplace_back().column = column;
+  for (const std::string& column : own_columns) {
+    const auto named = std::ranges::find(metrics, column, &study::MetricConfig::field);
+    study::MetricConfig& metric = named != metrics.end() ? *named : metrics.emplace_back();
+    metric.field.clear();
+    metric.column = column;
+  }
   if (has_stop_condition(sweep)) add_stop_metrics(metrics);
   sweep.set_metrics(std::move(metrics));
   return {sweep.sweep_config(), own_columns};
