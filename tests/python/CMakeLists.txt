@@ -34,3 +34,9 @@ foreach(script IN LISTS scripts)
       ENVIRONMENT "${environment};PYTHONNOUSERSITE=1;STAKEMINE_EXPECTED_NUMPY=2")
   endif()
 endforeach()
+
+# The laws of privacy for many more configs, and the attacks: ctest -C long -L long
+add_test(NAME Privacy.ManyConfigs COMMAND ${Python_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/privacy_laws_test.py CONFIGURATIONS long)
+add_test(NAME Privacy.Attacks COMMAND ${Python_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/privacy_attacks.py CONFIGURATIONS long)
+set_tests_properties(Privacy.ManyConfigs Privacy.Attacks PROPERTIES LABELS long TIMEOUT 3600
+  SKIP_REGULAR_EXPRESSION "No module named 'numpy'" ENVIRONMENT "${environment};PRIVACY_CASES=3000;PRIVACY_SEED=2")
