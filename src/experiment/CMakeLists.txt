@@ -45,6 +45,7 @@ stakemine_module(NAME experiment
     run/joining_rows.cpp
     run/joining_run.cpp
     run/lone_trainings.cpp
+    run/pooled_training.cpp
     run/tested_model.cpp
     config/check_tree.cpp
     run/tree_run.cpp

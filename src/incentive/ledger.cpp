@@ -114,11 +114,23 @@ std::uint64_t Ledger::unbond(std::uint32_t holder, std::uint64_t stake, std::uin
   if (taken == 0) return 0;
   stakes_[holder] -= taken;
   unbonding_.push_back({due, holder, taken});
+  link_withdrawal(unbonding_.size() - 1);
   return taken;
 }
 
+void Ledger::link_withdrawal(std::size_t place) {
+  latest_.resize(size());
+  Unbonding& out = unbonding_[place];
+  out.previous = std::exchange(latest_.at(out.holder), released_ + place + 1);
+}
+
+void Ledger::link_withdrawals() {
+  latest_.clear();
+  for (std::size_t place = 0; place < unbonding_.size(); ++place) link_withdrawal(place);
+}
+
 void Ledger::release(std::uint64_t round, const std::function<void(std::uint32_t, std::uint64_t)>& on_release) {
-  for (; !unbonding_.empty() && unbonding_.front().due <= round; unbonding_.pop_front()) {
+  for (; !unbonding_.empty() && unbonding_.front().due <= round; unbonding_.pop_front(), ++released_) {
     const Unbonding& out = unbonding_.front();
     const Money worth = static_cast<Money>(out.stake) * stake_unit_;
     if (worth > UINT64_MAX - balances_[out.holder]) throw RunError("ledger: a balance exceeds 2^64 - 1 units");
@@ -129,8 +141,11 @@ void Ledger::release(std::uint64_t round, const std::function<void(std::uint32_t
 
 std::uint64_t Ledger::slashable(std::uint32_t holder) const {
   std::uint64_t stake = stakes_[holder];
-  for (const Unbonding& out : unbonding_)
-    if (out.holder == holder) stake += out.stake;
+  for (std::uint64_t number = latest_withdrawal(holder); number > released_;) {
+    const Unbonding& out = unbonding_[number - released_ - 1];
+    stake += out.stake;
+    number = out.previous;
+  }
   return stake;
 }
 
@@ -138,16 +153,19 @@ std::uint64_t Ledger::slash(std::uint32_t holder, std::uint64_t stake, Sink sink
   // Cumulative floors: the parts add up, and each is within one unit of its exact share.
   const std::uint64_t all = slashable(holder), taken = std::min(stake, all);
   if (taken == 0) return 0;
-  Money before = 0;
+  Money after = all;
   const auto due = [&](Money amount) { return static_cast<std::uint64_t>(amount * taken / all); };
   const auto take_from = [&](std::uint64_t& held) {
-    const Money after = before + held;
+    const Money before = after - held;
     held -= due(after) - due(before);
-    before = after;
+    after = before;
   };
+  for (std::uint64_t number = latest_withdrawal(holder); number > released_;) {
+    Unbonding& out = unbonding_[number - released_ - 1];
+    take_from(out.stake);
+    number = out.previous;
+  }
   take_from(stakes_[holder]);
-  for (Unbonding& out : unbonding_)
-    if (out.holder == holder) take_from(out.stake);
   sink_money(static_cast<Money>(taken) * stake_unit_, sink);
   return taken;
 }

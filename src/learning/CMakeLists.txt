@@ -13,6 +13,7 @@ stakemine_module(NAME learning
     data/make_classification.cpp
     data/numpy_random.cpp
     data/row_block.cpp
+    data/stored_split.cpp
     model/classifier_scores.cpp
     model/dense_kernels.cpp
     model/evaluate_rows.cpp

@@ -40,6 +40,7 @@ void check_class_settings(const LearningTaskConfig& task, const config::ReportEr
         fmt::format("needs classes, but \"{}\" predicts numbers; remove it", task.model.name());
     if (task.threshold) report_error("threshold", no_classes);
     if (task.class_weights) report_error("class_weights", no_classes);
+    if (task.positive_class) report_error("positive_class", no_classes);
   } else if (task.threshold && model->predicts_probabilities() &&
              !config::between(0, 1).contains(task.threshold->score)) {
     report_error("threshold",
@@ -92,6 +93,10 @@ const config::ObjectDescription& LearningTaskConfig::description() {
                  "The floating-point type of features, parameters and updates, and of the miners' arithmetic.")
           .field("evaluation", &Self::evaluation,
                  "Saves real time, and does not change what is learned. Default: all rows after each round.")
+          .field("positive_class", &Self::positive_class,
+                 "The class that is to be found. With a list, or with more than two classes in the data, the task has "
+                 "two classes: these and all others. Default: that of start_from; else the larger of two numbers, or "
+                 "the rarer class in the training rows.")
           .field("threshold", &Self::threshold,
                  "For two classes: a row is positive if its score is at least this. Default: the class with the higher "
                  "score is predicted.",
@@ -101,7 +106,8 @@ const config::ObjectDescription& LearningTaskConfig::description() {
                  "(classes x rows of the class).",
                  {.range = config::between(1e-6, 1e6)})
           .field("start_from", &Self::start_from,
-                 "A trained model, which gives the first parameters and the preparation of the features.")
+                 "A trained model, which gives the first parameters, the preparation of the features and the positive "
+                 "class. Its training rows do not become test rows.")
           .field("compare", &Self::compare,
                  "Whether each miner is also trained alone, and all rows pooled, to show who gains from joining. "
                  "Default: false.")

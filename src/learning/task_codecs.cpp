@@ -2,6 +2,7 @@
 #include "learning/task_codecs.hpp"
 
 #include "stakemine/config/description.hpp"
+#include "stakemine/config/json.hpp"
 
 #include <filesystem>
 
@@ -22,6 +23,13 @@ const ObjectDescription& sensitivity_description() {
                   .range = {.minimum = 0, .maximum = 1, .open_minimum = true},
                   .required = true});
   return described;
+}
+
+// A class such as 1 or true needs no quotes.
+void read_class_name(std::vector<std::string>& names, const Value& value, Reader& reader) {
+  if (value.is_string()) return names.push_back(value.string());
+  if (value.is_number() || value.is_bool()) return names.push_back(to_json(value));
+  reader.error(value, R"(is not legal; expected a class such as "ill", or a list such as [1, 2, 3])");
 }
 
 }  // namespace
@@ -75,6 +83,27 @@ Value Codec<ClassWeightsConfig>::schema(const FieldOptions& options, SchemaBuild
   const Value name = Value::make_object({{"enum", Value::make_array({"balanced"})}});
   const Value weights = Value::make_object({{"type", "object"}, {"additionalProperties", number_schema(options)}});
   return Value::make_object({{"anyOf", Value::make_array({name, weights})}});
+}
+
+void Codec<learning::PositiveClassConfig>::read(learning::PositiveClassConfig& out, const Value& value,
+                                                const FieldOptions& /*options*/, Reader& reader) {
+  if (!value.is_array() || value.array().empty()) return read_class_name(out.names, value, reader);
+  for (std::size_t index = 0; index < value.array().size(); ++index) {
+    const auto step = reader.enter(index);
+    read_class_name(out.names, value.array()[index], reader);
+  }
+}
+
+void Codec<learning::PositiveClassConfig>::write(const learning::PositiveClassConfig& given,
+                                                 const FieldOptions& options, JsonWriter& writer) {
+  if (given.names.size() == 1) return writer.string(given.names.front());
+  Codec<std::vector<std::string>>::write(given.names, options, writer);
+}
+
+Value Codec<learning::PositiveClassConfig>::schema(const FieldOptions& /*options*/, SchemaBuilder& /*builder*/) {
+  Value::Array forms{typed_schema("string"), typed_schema("number"), typed_schema("boolean")};
+  forms.push_back(array_schema(Value::make_object({{"anyOf", forms}})));
+  return Value::make_object({{"anyOf", forms}});
 }
 
 void Codec<learning::ModelFile>::read(learning::ModelFile& out, const Value& value, const FieldOptions& /*options*/,

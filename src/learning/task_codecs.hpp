@@ -29,6 +29,14 @@ struct Codec<learning::ClassWeightsConfig> : PlainCodec {
 };
 
 template <>
+struct Codec<learning::PositiveClassConfig> : PlainCodec {
+  static void read(learning::PositiveClassConfig& out, const Value& value, const FieldOptions& options, Reader& reader);
+  static void write(const learning::PositiveClassConfig& given, const FieldOptions& options, JsonWriter& writer);
+  static Value schema(const FieldOptions& options, SchemaBuilder& builder);
+  static std::string type_text(const FieldOptions& /*options*/) { return "a class, or a list of classes"; }
+};
+
+template <>
 struct Codec<learning::ModelFile> : PlainCodec {
   static void read(learning::ModelFile& out, const Value& value, const FieldOptions& options, Reader& reader);
   static void write(const learning::ModelFile& model, const FieldOptions& /*options*/, JsonWriter& writer) {

@@ -6,6 +6,7 @@
 #include "stakemine/stake/weighting.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace stakemine::protocol {
 namespace {
@@ -23,8 +24,28 @@ double median_of_measured(std::vector<double> speeds) {
 
 }  // namespace
 
-MinerSpeeds::MinerSpeeds(const Population& population, stake::SpeedSource source, const network::TreeNetwork* tree)
-    : population_(population), tree_(tree), measured_(source == stake::SpeedSource::measured ? population.size() : 0) {}
+MinerSpeeds::MinerSpeeds(const Population& population, stake::SpeedSource source,
+                         const stake::Apportionment& apportionment, const network::TreeNetwork* tree)
+    : population_(population),
+      tree_(tree),
+      measured_(source == stake::SpeedSource::measured ? population.size() : 0),
+      skipped_(apportionment.is_random() ? 0 : measured_.size()) {}
+
+void MinerSpeeds::serialize(Archive& archive) {
+  archive(measured_);
+  if (!skipped_.empty()) archive(skipped_);
+}
+
+void MinerSpeeds::raise_skipped(std::span<double> speeds) const {
+  if (std::ranges::all_of(skipped_, [](std::uint32_t rounds) { return rounds == 0; })) return;
+  std::vector<double> of_workers;
+  for (std::size_t miner = 0; miner < skipped_.size(); ++miner)
+    if (skipped_[miner] == 0) of_workers.push_back(measured_[miner]);
+  const double usual = median_of_measured(std::move(of_workers));
+  for (std::size_t miner = 0; miner < skipped_.size(); ++miner)
+    if (measured_[miner] > 0 && measured_[miner] < usual)
+      speeds[miner] = std::min(usual, measured_[miner] * (1.0 + skipped_[miner]));
+}
 
 std::vector<double> MinerSpeeds::speeds() const {
   std::vector<double> speeds = measured_;
@@ -36,8 +57,14 @@ std::vector<double> MinerSpeeds::speeds() const {
   return speeds;
 }
 
+void MinerSpeeds::offer_work(std::span<const std::uint64_t> weights) {
+  for (std::size_t miner = 0; miner < skipped_.size(); ++miner)
+    if (weights[miner] > 0) ++skipped_[miner];
+}
+
 void MinerSpeeds::weigh(std::span<std::uint64_t> weights) const {
   std::vector<double> products = speeds();
+  raise_skipped(products);
   for (std::size_t miner = 0; miner < products.size(); ++miner) products[miner] *= static_cast<double>(weights[miner]);
   stake::round_weights(products, weights);
 }
@@ -54,6 +81,7 @@ void MinerSpeeds::request_ended(const EndedRequest& request) {
     if (tree_ != nullptr && arrival != kNever) arrival = request.sent + tree_->response_times()[index];
     const double time_s = arrival == kNever ? 2 * since_sent_s(request.ended) : since_sent_s(arrival);
     measured_[request.plan.miner[first]] = static_cast<double>(shards) / time_s;
+    if (!skipped_.empty()) skipped_[request.plan.miner[first]] = 0;
   }
 }
 

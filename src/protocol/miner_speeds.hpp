@@ -6,6 +6,7 @@
 #include "stakemine/protocol/population.hpp"
 #include "stakemine/protocol/round_record.hpp"
 #include "stakemine/stake/allocation_config.hpp"
+#include "stakemine/stake/apportionment.hpp"
 
 #include <cstdint>
 #include <span>
@@ -20,27 +21,36 @@ namespace stakemine::protocol {
 /// A measured speed is the number of shards of a miner's latest assignment, divided by the time from sending it until
 /// its update arrived. If the update is missing, twice the time waited counts. A miner that has not been measured has
 /// the median of the others, or 1. For the coordinator's thread.
+///
+/// A miner that gets no shards is not measured again. A random apportionment gives it some sooner or later. With any
+/// other, its speed counts k + 1 times after k such rounds, up to the median of the miners that have worked. It is then
+/// tried about as often as by chance.
 class MinerSpeeds final : public WorkObserver {
  public:
   /// \param population must outlive this. \param source is not `none`. \param tree if there is one, each miner's
   /// aggregator measures the time until its update arrives.
-  MinerSpeeds(const Population& population, stake::SpeedSource source, const network::TreeNetwork* tree = nullptr);
+  MinerSpeeds(const Population& population, stake::SpeedSource source, const stake::Apportionment& apportionment,
+              const network::TreeNetwork* tree = nullptr);
 
   /// Multiplies each of the weights [miners] by the miner's speed. Positive weights stay positive. O(n).
   void weigh(std::span<std::uint64_t> weights) const;
+  /// Tells by which weights [miners] a round's shards were divided, before they are sent.
+  void offer_work(std::span<const std::uint64_t> weights);
 
   void run_begins(const RunInfo& /*run*/) override {}
   [[nodiscard]] bool observes(Round /*round*/) override { return !measured_.empty(); }
   void request_ended(const EndedRequest& request) override;
   void work_ended(const EndedWork& /*work*/) override {}  // Asynchronous runs measure no speeds.
-  void serialize(Archive& archive) override { archive(measured_); }
+  void serialize(Archive& archive) override;
 
  private:
   [[nodiscard]] std::vector<double> speeds() const;
+  void raise_skipped(std::span<double> speeds) const;
 
   const Population& population_;
   const network::TreeNetwork* tree_;
   std::vector<double> measured_;  // [miners] shards/s, 0 if not measured yet; empty if speeds are nominal
+  std::vector<std::uint32_t> skipped_;  // [miners] offers since the latest shards; empty if not needed
 };
 
 /// Returns max(weight share / speed) − 1 / Σ speed, over the nominal speeds of the miners with a positive weight. This

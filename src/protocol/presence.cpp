@@ -61,6 +61,8 @@ void Presence::assign(const Occasion& occasion, WorkPlan& plan, Assignments& ass
   if (setup_.speeds != nullptr) setup_.speeds->weigh(weights_);
   assigner.use_weights(weights_);
   assigner.assign(occasion.draw, plan, assignments, occasion.runner);
+  if (const auto of_clients = assigner.weights_of_clients(); setup_.speeds != nullptr)
+    setup_.speeds->offer_work(of_clients.empty() ? std::span<const std::uint64_t>{weights_} : of_clients);
   assigner.use_weights(plain);
 }
 

@@ -37,7 +37,7 @@ class Presence {
     const incentive::Payroll* payroll = nullptr;
     network::Availability* availability = nullptr;  ///< null: no miner ever leaves
     bool own_data_count_by_stake = false;           ///< miners hold the data, and their updates count by stake
-    const MinerSpeeds* speeds = nullptr;            ///< that multiply the weights; may be null
+    MinerSpeeds* speeds = nullptr;                  ///< that multiply the weights; may be null
   };
   explicit Presence(const Setup& setup) : setup_(setup) {}
 

@@ -34,7 +34,7 @@ std::optional<MinerClocks> make_clocks(const ProtocolSetup& setup) {
 
 std::optional<MinerSpeeds> make_speeds(const ProtocolSetup& setup) {
   if (setup.allocation_speed == stake::SpeedSource::none) return std::nullopt;
-  return MinerSpeeds{*setup.population, setup.allocation_speed, setup.tree};
+  return MinerSpeeds{*setup.population, setup.allocation_speed, *setup.apportionment, setup.tree};
 }
 
 std::optional<Downtime> make_downtime(const ProtocolSetup& setup) {

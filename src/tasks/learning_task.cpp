@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/config/csv.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/tree_sum.hpp"
 #include "stakemine/learning/kept_rows.hpp"
@@ -11,6 +10,7 @@
 
 #include "tasks/check_fragments.hpp"
 #include "tasks/external_state.hpp"
+#include "tasks/task_classes.hpp"
 #include "tasks/task_settings.hpp"
 #include "tasks/test_outputs.hpp"
 
@@ -48,15 +48,6 @@ std::string mended(const learning::AppliedPreparation& preparation) {
     text += fmt::format(", {} rows with missing values left out", preparation.rows_left_out);
   if (filled > 0) text += fmt::format(", {} missing values filled with means", filled);
   return text;
-}
-
-// Which of two classes a test is meant to find: the larger one if both are numbers, as with scikit-learn's pos_label=1,
-// else the rarer one, and the second one if they are equally frequent.
-std::size_t positive_class(const learning::Dataset& data) {
-  double ignored = 0;
-  const auto is_number = [&](const std::string& name) { return config::parse_number(name, ignored); };
-  if (std::ranges::all_of(data.class_names, is_number)) return 1;
-  return 2 * static_cast<std::size_t>(std::ranges::count(data.labels, 1U)) <= data.labels.size() ? 1 : 0;
 }
 
 // Whether the AUC is measured after each round. Accuracy is enough unless one of two classes is rare.
@@ -132,6 +123,7 @@ void LearningTask::load(const TaskRequest& request) {
   const bool keeps_a_part = request.ranks->count() > 1 && placement->is_miner_held();
   std::optional<learning::TrainedModel> start;
   if (options_.start_from) start = learning::read_stored_model(options_.start_from->file.path);
+  TaskClasses classes{options_, start ? &*start : nullptr, request.file};
   learning::Dataset data;
   try {
     data = load_data(options_.data,
@@ -142,14 +134,19 @@ void LearningTask::load(const TaskRequest& request) {
                       .runner = request.runner,
                       .memory_limit_bytes = request.memory_limit_bytes,
                       .without_features = keeps_a_part && source->can_read_rows() && !start,
-                      .preparation = start ? &start->preparation : nullptr},
+                      .preparation = start ? &start->preparation : nullptr,
+                      .split = start && start->split ? &*start->split : nullptr,
+                      .relabel = [&](learning::Dataset& unsplit) { classes.merge(unsplit); }},
                      keeps_a_part ? nullptr : request.loaded);
+    positive_class_ = classes.choose_positive(data);
     if (start) learning::check_same_shape(*start, options_.model, data);
   } catch (const learning::UnfitModel& error) {
     throw UserError(fmt::format("{}: /task/start_from: {}", request.file, error.what()));
   }
   if (start) first_parameters_ = std::move(start->parameters);
-  if (data.class_names.size() == 2) positive_class_ = positive_class(data);
+  merged_classes_ = classes.merged();
+  // The checksum would tell whether a guess of a record is right.
+  if (request.protection) data.split->checksum.reset();
   check_threshold(options_, data, positive_class_, request.file);
   class_weights_ = class_weights_of(options_, data, request.file);
   try {
@@ -223,6 +220,8 @@ FinalModel LearningTask::final_model(std::span<const double> parameters, const B
                     .holders = learning::score_holders(*model, parameters, *data_, partition_, runner, rule)};
   if (classes.size() == 2) result.trained->positive = classes[rule.positive];
   result.trained->threshold = rule.threshold;
+  result.trained->positive_classes = merged_classes_;
+  result.trained->split = data_->split;
   const learning::LabelledRows test = data_->test();
   if (test.size() == 0 || classes.empty() || classes.size() > learning::ClassifierScores::kMostClasses) return result;
   if (!test_rows_of_ranks_.ranks().is_connected()) return result;

@@ -249,6 +249,7 @@ void LearningWorkload::serialize(Archive& archive) {
   archive(found);
   UpdateWorkload::serialize(archive);
   archive(*buffers_);
+  if (matches_speeds()) archive(steps_);  // A miner that takes over lost shards makes as many steps as last time.
   if (record_reader_) archive(*record_reader_);
   if (found != *data_hash_) throw UserError("the task's data has changed since the checkpoint was written");
 }

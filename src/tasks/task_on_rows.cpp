@@ -16,4 +16,10 @@ LearningTask LearningTask::on_rows(std::shared_ptr<const learning::Dataset> data
   return task;
 }
 
+LearningTask LearningTask::with_training(config::Choice<learning::Training> training) const {
+  LearningTask task = *this;
+  task.options_.training = std::move(training);
+  return task;
+}
+
 }  // namespace stakemine::tasks

@@ -2,10 +2,9 @@
 #include "tasks/task_settings.hpp"
 
 #include "stakemine/config/cell_text.hpp"
-#include "stakemine/config/csv.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/nearest_name.hpp"
 
+#include "tasks/task_classes.hpp"
 #include "tasks/test_outputs.hpp"
 
 #include <algorithm>
@@ -23,18 +22,6 @@ std::vector<double> balanced_weights(const learning::Dataset& data) {
   return weights;
 }
 
-// The class with this name, or else the one that is the same number, such as "1.0" for "1".
-std::optional<std::size_t> class_named(const std::vector<std::string>& classes, const std::string& name) {
-  auto found = std::ranges::find(classes, name);
-  if (double wanted = 0; found == classes.end() && config::parse_number(name, wanted))
-    found = std::ranges::find_if(classes, [wanted](const std::string& other) {
-      double number = 0;
-      return config::parse_number(other, number) && number == wanted;
-    });
-  if (found == classes.end()) return std::nullopt;
-  return static_cast<std::size_t>(found - classes.begin());
-}
-
 }  // namespace
 
 std::vector<double> class_weights_of(const learning::LearningTaskConfig& task, const learning::Dataset& data,
@@ -44,11 +31,7 @@ std::vector<double> class_weights_of(const learning::LearningTaskConfig& task, c
   std::vector<double> weights(data.class_names.size(), 1);
   for (const auto& [name, weight] : task.class_weights->weights) {
     const std::optional<std::size_t> index = class_named(data.class_names, name);
-    if (!index) {
-      const std::vector<std::string_view> legal(data.class_names.begin(), data.class_names.end());
-      throw UserError(fmt::format("{}: /task/class_weights: the data have no class \"{}\"; expected {}", file,
-                                  config::shown_text(name), quoted_list(legal)));
-    }
+    if (!index) refuse_class(file + ": /task/class_weights", name, data.class_names);
     weights[*index] = weight;
   }
   return weights;
@@ -59,8 +42,8 @@ void check_threshold(const learning::LearningTaskConfig& task, const learning::D
   if (!task.threshold) return;
   if (data.class_names.size() != 2)
     throw UserError(
-        fmt::format("{}: /task/threshold: needs two classes, but the data have {}; remove it, and use "
-                    "\"class_weights\" to find more rows of a class",
+        fmt::format("{}: /task/threshold: needs two classes, but the data have {}; name those that are to be found in "
+                    "\"positive_class\", or remove it",
                     file, data.class_names.size()));
   if (task.threshold->sensitivity && std::ranges::count(data.train().labels, positive) == 0)
     throw UserError(

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// /task/compare: alone equals a run on a miner's rows only, and pooled equals a run with one miner.
+// /task/compare: alone equals a run on a miner's rows only, and pooled a run with one miner and all their
+// batches.
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"
 #include "stakemine/experiment/simulate.hpp"
@@ -7,6 +8,7 @@
 #include "experiment/small_network.hpp"
 #include "support/scratch_path.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cmath>
 #include <stop_token>
@@ -110,6 +112,18 @@ std::vector<Changes> methods() {
   };
 }
 
+// The batch with which one miner has the rows of a step, or the steps of an epoch, that the three miners have.
+Changes batch_of_all(const Changes& method, const RunResult& run) {
+  const std::string text = testing::PrintToString(method);
+  if (text.find("batch_size") == std::string::npos) return {};
+  if (text.find("distributed_gradient") != std::string::npos) return {"/task/training/batch_size=48"};
+  if (text.find("scaffold") == std::string::npos) return {"/task/training/batch_size=24"};
+  double steps = 0;
+  for (const learning::HolderScores& holder : run.miners.holders)
+    steps += static_cast<double>(holder.rows) / 400 * std::ceil(static_cast<double>(holder.rows) / 32);
+  return {fmt::format("/task/training/batch_size={}", std::ceil(400 / steps))};
+}
+
 TEST_F(Joining, AloneEqualsARunOnTheMinersRowsOnly) {
   for (const Changes& method : methods()) {
     SCOPED_TRACE(testing::PrintToString(method));
@@ -124,7 +138,7 @@ TEST_F(Joining, PooledEqualsARunWithOneMiner) {
   for (const Changes& method : methods()) {
     SCOPED_TRACE(testing::PrintToString(method));
     const RunResult run = compared(method);
-    const RunResult one = one_miner(table("", "all"), method);
+    const RunResult one = one_miner(table("", "all"), method + batch_of_all(method, run));
     const learning::HolderScores& wanted = one.miners.holders.at(0);
     EXPECT_NEAR(pooled_loss(run), wanted.loss.value_or(-1), 1e-7);
     const JoiningReport report = report_of(run);
@@ -220,7 +234,10 @@ TEST(JoiningWithoutAColumn, PooledEqualsOneMinerWithTheSamePlacement) {
   for (const char* placement : {"iid", "dirichlet"}) {
     const Changes changes{std::string{"/task/placement="} + placement, "/task/training/batch_size=16", "/rounds=4"};
     const RunResult run = small_network::run_with(changes + Changes{"/task/compare=true"});
-    const RunResult one = small_network::run_with(changes + Changes{"/miners/0/count=1"});
+    std::uint64_t batch = 0;
+    for (const learning::HolderScores& holder : run.miners.holders) batch += std::min<std::uint64_t>(16, holder.rows);
+    const RunResult one = small_network::run_with(
+        changes + Changes{"/miners/0/count=1", fmt::format("/task/training/batch_size={}", batch)});
     EXPECT_EQ(report_of(run).all.test_rows, 400U);
     EXPECT_NEAR(pooled_loss(run), one.rounds.back()["test_loss"].value_or(-1), kRounding) << placement;
   }

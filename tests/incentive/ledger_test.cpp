@@ -60,6 +60,28 @@ TEST(Ledger, UnbondingStakeCanBeSlashedUntilItIsFree) {
   EXPECT_EQ(small(ledger.check_conserved().burned), 10U);
 }
 
+TEST(Ledger, SlashesEachWithdrawalOfItsHolderAlsoAfterACheckpoint) {
+  Ledger saved(Numbers{100, 100});
+  for (const std::uint64_t due : Numbers{1, 2, 3}) {
+    saved.unbond(0, 10 * due, due);
+    saved.unbond(1, 5, due);
+  }
+  saved.release(1);
+  Archive written;
+  saved.serialize(written);
+  Ledger restored(Numbers{100, 100});
+  Archive read{written.bytes()};
+  restored.serialize(read);
+  for (Ledger* const ledger : {&saved, &restored}) {
+    EXPECT_EQ(ledger->slashable(0), 90U);
+    EXPECT_EQ(ledger->slash(0, 45, Sink::burn), 45U);
+    ledger->release(2);
+    EXPECT_THAT(ledger->balances(), ElementsAre(10 + 10, 10));
+    EXPECT_EQ(ledger->slashable(0), 20U + 15);
+    EXPECT_EQ(ledger->slashable(1), 90U);
+  }
+}
+
 TEST(Ledger, PaysOutRecycledMoney) {
   Ledger ledger(Numbers{10, 10});
   EXPECT_EQ(ledger.slash(0, 6, Sink::recycle), 6U);

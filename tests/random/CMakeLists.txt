@@ -25,3 +25,12 @@ stakemine_test(NAME random_answers_test
   SOURCES random_answers_test.cpp config_schema.cpp drawing_rules.cpp input_files.cpp matching_sections.cpp
           random_config.cpp summary_laws.cpp
   LIBRARIES stakemine_test_program stakemine::config stakemine::statistics fmt::fmt nlohmann_json::nlohmann_json)
+
+# The law for leaks from test rows into the model.
+stakemine_test(NAME random_leaks_test
+  SOURCES random_leaks_test.cpp config_schema.cpp drawing_rules.cpp input_files.cpp matching_sections.cpp
+          random_config.cpp
+  LIBRARIES stakemine_test_program stakemine::core fmt::fmt nlohmann_json::nlohmann_json)
+add_test(NAME RandomLeaks.InAThousandModels
+  COMMAND random_leaks_test "--gtest_filter=*DISABLED_*" --gtest_also_run_disabled_tests CONFIGURATIONS long)
+set_tests_properties(RandomLeaks.InAThousandModels PROPERTIES LABELS long TIMEOUT 1800)

@@ -164,6 +164,7 @@ double presence(const std::string& name) {
       {"config.incentives", 0.6},
       {"config.stop_when", 0.1},
       {"task.start_from", 0},  // No stored model fits a random task.
+      {"task.positive_class", 0.15},
       {"task.model", 0.7},
       {"task.placement", 0.7},
       {"task.training", 0.7},
@@ -254,6 +255,7 @@ TextRule text_rule(const std::string& name) {
       {"data.labels", {fixed, "../inputs/labels.idx"}},
       {"data.test_images", {fixed, "../inputs/images.idx"}},
       {"data.test_labels", {fixed, "../inputs/labels.idx"}},
+      {"task.positive_class", {fixed, "1"}},
       {"placement.column", {fixed, "site"}},
   };
   const TextRule* found = find_rule(kRules, name);

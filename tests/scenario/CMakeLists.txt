@@ -80,3 +80,7 @@ set_tests_properties(FaultyDisk.AtEveryStep PROPERTIES LABELS long TIMEOUT 3600)
 stakemine_test(NAME joining_commands_test
   SOURCES joining_commands_test.cpp
   LIBRARIES stakemine_test_program fmt::fmt nlohmann_json::nlohmann_json)
+if(NOT STAKEMINE_SANITIZE)
+  add_test(NAME TrainingFigures COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/training_figures_test.py $<TARGET_FILE:stakemine>)
+  set_tests_properties(TrainingFigures PROPERTIES TIMEOUT 300)
+endif()

@@ -20,6 +20,19 @@ void expect_interval(const std::optional<Interval>& interval, double middle, dou
   EXPECT_NEAR(interval.value_or(Interval{-9, -9}).high, middle + margin, 1e-9);
 }
 
+TEST(PairedIntervals, GroupedAucsCompareOnlyRowsOfTheSameGroup) {
+  // The first scores order each group rightly, with differences of 1 and 0.25. The last group has one class.
+  const Labels labels{0, 1, 0, 0, 1, 1, 1, 1};
+  const Numbers first{8, 9, 1, 2, 3, 4, 0, 0};
+  const Numbers second{2, 1, 5, 7, 6, 8, 9, 9};
+  const std::vector<std::size_t> ends{2, 6, 8};
+  const auto found = grouped_auc_difference(first, second, labels, ends).value_or(GroupedAucDifference{});
+  EXPECT_NEAR(found.value, (0.5 * 1 + 1 * 0.25) / 1.5, 1e-12);
+  // The single rows are 0.5 from this mean. The rows of the second group have the differences 0 and 0.5.
+  const double error = std::sqrt(2 * 0.25 / 9 + 2 * 0.0625 * 4 / 9);
+  EXPECT_NEAR(found.interval.value_or(Interval{}).low, 0.5 - student_quantile(2) * error, 1e-12);
+}
+
 TEST(PairedIntervals, OfAucsEqualDeLongsSumOverAllPairs) {
   constexpr std::size_t kEvents = 20;
   constexpr std::size_t kOthers = 50;

@@ -19,7 +19,8 @@ struct ModelGain {
   [[nodiscard]] bool is_clear() const { return low && high && (*low > 0 || *high < 0); }
 };
 
-/// The three models on some test rows, by JoiningReport::measure. A figure is absent if the rows do not define it.
+/// The three models on some test rows, by JoiningReport::measure. A figure is absent if the rows do not define it,
+/// or if the model diverged.
 struct JoiningFigures {
   std::string name{};
   std::uint64_t rows = 0, test_rows = 0;
@@ -50,6 +51,8 @@ struct JoiningReport {
   JoiningFigures all{};                                 ///< the test rows of all miners
   /// The miners with rows, by falling gain, the clear gains first. Of more than kMostMiners, those at both ends.
   std::vector<JoiningFigures> miners{};
+  /// The number of miners whose own model diverged, and which are therefore not compared; absent if there are none.
+  std::optional<double> diverged{};
 };
 
 }  // namespace stakemine::experiment

@@ -84,7 +84,7 @@ class Ledger {
   /// the order in which they began; with 0 units if all of it was slashed.
   void release(std::uint64_t round,
                const std::function<void(std::uint32_t holder, std::uint64_t stake)>& on_release = nullptr);
-  /// The stake that an offence can take, including unbonding stake, in units of stake. O(unbonding withdrawals).
+  /// The stake that an offence can take, including unbonding stake, in units of stake. O(its withdrawals).
   [[nodiscard]] std::uint64_t slashable(std::uint32_t holder) const;
   /// Takes units of stake, at most all, proportionally from bonded stake and from each withdrawal. \returns the taken
   /// stake.
@@ -92,6 +92,7 @@ class Ledger {
 
   void serialize(Archive& archive) {
     archive(opening_, treasury_, recycled_, burned_, balances_, stakes_, unbonding_, emitted_, vesting_);
+    if (archive.reads()) link_withdrawals();
   }
 
   [[nodiscard]] std::size_t size() const { return balances_.size(); }
@@ -112,10 +113,17 @@ class Ledger {
     std::uint64_t due;
     std::uint32_t holder;
     std::uint64_t stake;
+    std::uint64_t previous = 0;  ///< the number of the holder's withdrawal before this one
 
     void serialize(Archive& archive) { archive(due, holder, stake); }
   };
   void sink_money(Money amount, Sink sink);
+  /// Makes the withdrawal at this place of the queue the latest one of its holder.
+  void link_withdrawal(std::size_t place);
+  void link_withdrawals();
+  [[nodiscard]] std::uint64_t latest_withdrawal(std::uint32_t holder) const {
+    return latest_.empty() ? 0 : latest_[holder];
+  }
 
   Money opening_ = 0, treasury_ = 0, recycled_ = 0, burned_ = 0;
   std::uint64_t stake_unit_;
@@ -123,6 +131,9 @@ class Ledger {
   std::deque<Unbonding> unbonding_;  // by due round, ascending
   std::uint64_t emitted_ = 0;
   Vesting vesting_;
+  // Withdrawals are numbered from 1. Those up to `released_` have left the queue.
+  std::uint64_t released_ = 0;
+  std::vector<std::uint64_t> latest_;  // [n] the number of each holder's latest withdrawal; empty before the first
 };
 
 }  // namespace stakemine::incentive

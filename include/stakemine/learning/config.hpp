@@ -44,6 +44,11 @@ struct ClassWeightsConfig {
   std::vector<std::pair<std::string, double>> weights{};  ///< by name, each > 0; other classes have the weight 1
 };
 
+/// The classes that are to be found. If the data have more than two classes, the task is to tell these from the others.
+struct PositiveClassConfig {
+  std::vector<std::string> names{};  ///< at least one
+};
+
 /// A model.json. The config may name the folder that has it.
 struct ModelFile {
   config::InputFile file;
@@ -60,6 +65,7 @@ struct LearningTaskConfig {
   std::optional<ThresholdConfig> threshold{};    ///< absent: the class with the largest output is predicted
   std::optional<ClassWeightsConfig> class_weights{};
   std::optional<ModelFile> start_from{};  ///< has the first parameters and the preparation of the features
+  std::optional<PositiveClassConfig> positive_class{};  ///< absent: that of `start_from`, or by the training rows
   static const config::ObjectDescription& description();
 };
 

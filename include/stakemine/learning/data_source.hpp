@@ -9,6 +9,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -42,6 +43,10 @@ struct DataRequest {
   bool without_features = false;                   ///< leaves features.data empty; only if the source can_read_rows()
   /// That of a trained model, which replaces the source's own; may be null. Only prepare() reads it.
   const AppliedPreparation* preparation = nullptr;
+  /// The split of the same model, whose training rows must not become test rows; null if it has none.
+  const StoredSplit* split = nullptr;
+  /// Changes the labels and classes before the rows are split; may be empty. Only prepare() calls it.
+  std::function<void(Dataset& data)> relabel{};
 };
 
 /// Estimates of a load: its peak memory in bytes, the option that determines it, and the size of the data. All are 0 if

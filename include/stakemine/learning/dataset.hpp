@@ -80,6 +80,7 @@ struct Dataset {
   /// [n, d] One of these replaces features.data and `narrow` if only some rows are in memory (kept_rows.hpp).
   std::shared_ptr<const double> kept{};
   std::shared_ptr<const float> kept_narrow{};
+  std::optional<StoredSplit> split{};  ///< set by DataSource::prepare()
 
   [[nodiscard]] bool is_narrow() const { return !narrow.empty() || kept_narrow != nullptr; }
   [[nodiscard]] std::size_t rows() const { return features.rows; }

@@ -57,6 +57,7 @@ struct Feature {
       if_missing;                  ///< replaces missing numbers and dates: the mean of the others in the training rows
   std::uint64_t filled = 0;        ///< how many values were replaced, in training and test rows
   double mean = 0, deviation = 1;  ///< the model reads (x − mean) / deviation
+  std::uint64_t filled_in_training = 0;  ///< model.json has this count, so that it does not depend on test rows
   static const config::ObjectDescription& description();
 
   /// A name for messages, such as "age" or "sex=male".

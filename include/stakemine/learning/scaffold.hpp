@@ -25,6 +25,7 @@ class Scaffold final : public Training {
  public:
   struct Options : LocalDescent {
     double server_learning_rate = 1;  ///< η > 0
+    std::optional<std::uint64_t> local_steps{};  ///< K ≥ 1; excludes local_epochs
     static const config::ObjectDescription& description();
   };
   explicit Scaffold(const Options& options) : options_(options), schedule_(options.schedule.make()) {}
@@ -33,6 +34,9 @@ class Scaffold final : public Training {
   [[nodiscard]] std::size_t broadcast_size(std::size_t parameter_count) const override { return parameter_count; }
   [[nodiscard]] std::size_t memory_size(std::size_t parameter_count) const override { return parameter_count; }
   [[nodiscard]] bool needs_own_rows() const override { return true; }
+  [[nodiscard]] std::uint64_t step_count(std::uint64_t rows, std::optional<std::uint64_t>) const override {
+    return options_.step_count(rows, options_.local_steps);
+  }
   [[nodiscard]] std::optional<ClientsPerRound> clients() const override { return options_.clients(); }
 
  private:

@@ -3,8 +3,12 @@
 /// rows, or with equal class proportions in both parts.
 #pragma once
 
+#include "stakemine/config/forward.hpp"
+
 #include <cstdint>
+#include <optional>
 #include <span>
+#include <string>
 #include <vector>
 
 namespace stakemine::learning {
@@ -12,6 +16,15 @@ namespace stakemine::learning {
 /// Every row is in exactly one of the two lists.
 struct Split {
   std::vector<std::uint32_t> train, test;
+};
+
+/// A split as model.json has it. It holds nothing of the test rows but their places.
+struct StoredSplit {
+  std::uint64_t rows = 0;
+  /// A hexadecimal digit for each four rows of the source, from the highest bit on; 1: a test row.
+  std::string test_rows{};
+  std::optional<std::string> checksum{};  ///< of the training rows; absent if the run was private
+  static const config::ObjectDescription& description();
 };
 
 /// ⌈share · rows⌉, computed in double as scikit-learn does. `share` is in [0, 1]. The result can be `rows`.

@@ -45,6 +45,9 @@ struct TrainedModel {
   std::vector<LayerShape> layers = {};
   std::optional<std::string> positive = std::nullopt;  ///< which of two classes is to be found; older files lack it
   std::optional<double> threshold = std::nullopt;      ///< as in DecisionRule
+  /// The classes of the data that `positive` stands for, if several were merged into two.
+  std::optional<std::vector<std::string>> positive_classes = std::nullopt;
+  std::optional<StoredSplit> split = std::nullopt;  ///< of the rows that it was trained on; older files lack it
   static const config::ObjectDescription& description();
 };
 

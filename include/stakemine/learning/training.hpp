@@ -50,6 +50,11 @@ struct LocalTask {
   [[nodiscard]] double counted_rows() const {
     return record_clip ? static_cast<double>(rows.size()) : rows.total_weight();
   }
+  /// The divisor of a mean over a random batch of so many rows: its expected weight. The batch's own weight would
+  /// cancel the class weights of a small batch. \param all what counted_rows() returns.
+  [[nodiscard]] double expected_weight(std::size_t batch, double all) const {
+    return batch == rows.size() ? all : static_cast<double>(batch) * (all / static_cast<double>(rows.size()));
+  }
 };
 
 /// Input of the coordinator once the updates are combined.

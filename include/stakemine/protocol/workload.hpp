@@ -91,6 +91,8 @@ class Workload {
   [[nodiscard]] virtual std::uint64_t uncompressed_update_bytes() const { return update_message_bytes(); }
   /// Tells which miners work on which shards in a round, before they begin. Slower ones may then do less.
   virtual void begin_round(Round, const WorkPlan&) {}
+  /// Whether slower miners make fewer steps, so that their time does not follow from their shards.
+  [[nodiscard]] virtual bool matches_speeds() const { return false; }
   /// Number of steps that a miner makes on these shards in a round.
   [[nodiscard]] virtual std::uint64_t steps(MinerIndex, ShardRange) const { return 1; }
   /// Work of a miner to compute an update on these shards, in flop.

@@ -49,6 +49,7 @@ void members_of(Io& io, typename Io::template Of<experiment::JoiningReport>& rep
   io("worse", report.worse);
   io("clearly_better", report.clearly_better);
   io("clearly_worse", report.clearly_worse);
+  io("diverged", report.diverged);
   io("all", report.all);
   io("miners", report.miners);
 }

@@ -18,6 +18,18 @@ namespace stakemine::statistics {
 [[nodiscard]] std::optional<Interval> paired_auc_interval(std::span<const double> first, std::span<const double> second,
                                                           std::span<const std::uint32_t> labels);
 
+/// The difference of two AUCs if rows are compared only within their group, such as a hospital.
+struct GroupedAucDifference {
+  double value = 0;
+  std::optional<Interval> interval{};  ///< as in paired_auc_interval(), for the rows of all groups that count
+};
+/// A group with m and n rows of the two classes has the weight m · n / (m + n) (van Elteren 1960). Absent if no group
+/// has both classes. \param ends ascending: the rows of a group end at each.
+[[nodiscard]] std::optional<GroupedAucDifference> grouped_auc_difference(std::span<const double> first,
+                                                                         std::span<const double> second,
+                                                                         std::span<const std::uint32_t> labels,
+                                                                         std::span<const std::size_t> ends);
+
 /// For two shares, from numbers that are 0 or 1 (Agresti and Min 2005). Absent without rows.
 [[nodiscard]] std::optional<Interval> paired_share_interval(std::span<const double> first,
                                                             std::span<const double> second);

@@ -63,6 +63,7 @@ class LearningWorkload final : public UpdateWorkload {
   [[nodiscard]] std::uint64_t shards() const override { return parts_.partition.shard_count(); }
   [[nodiscard]] std::uint64_t assignment_bytes(protocol::ShardRange shards) const override;
   void begin_round(Round round, const protocol::WorkPlan& plan) override;
+  [[nodiscard]] bool matches_speeds() const override { return !steps_.empty(); }
   [[nodiscard]] std::uint64_t steps(MinerIndex miner, protocol::ShardRange shards) const override {
     return parts_.training->step_count(std::max<std::size_t>(1, rows(shards).size()), steps_of(miner));
   }

@@ -152,6 +152,8 @@ class LearningTask final : public Task {
   /// derived from its data stays.
   [[nodiscard]] LearningTask on_rows(std::shared_ptr<const learning::Dataset> data,
                                      learning::Partition partition) const;
+  /// The same task with another training method.
+  [[nodiscard]] LearningTask with_training(config::Choice<learning::Training> training) const;
 
  private:
   void load(const TaskRequest& request);
@@ -163,6 +165,7 @@ class LearningTask final : public Task {
   std::size_t positive_class_ = 1;        // which of two classes is to be found
   std::vector<double> class_weights_;     // [classes]; empty: all rows count alike
   std::vector<double> first_parameters_;  // of "start_from"; empty without it
+  std::optional<std::vector<std::string>> merged_classes_;  // of the data, which count as the positive one
   std::optional<learning::DataSkew> skew_;
   std::string summary_;
 };

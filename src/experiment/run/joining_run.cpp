@@ -22,12 +22,15 @@ namespace {
 struct MeasuredRows {
   std::optional<double> figure{};
   std::vector<double> values{};  ///< as in TestedModel
+  bool has_diverged = false;
 };
 
 // The three models on the same rows.
 struct PairedRows {
   MeasuredRows alone{}, together{}, pooled{};
-  std::vector<std::uint32_t> labels{};  ///< empty if numbers are predicted
+  bool has_events = false;              ///< whether there are two classes
+  std::vector<std::uint32_t> labels{};  ///< 1 for the positive class; empty without events
+  std::vector<std::size_t> ends{};      ///< of the rows of each miner, if they are those of several
 };
 
 std::optional<double> if_finite(std::optional<double> value) {
@@ -40,7 +43,7 @@ MeasuredRows measured_rows(TestedModel& tested, Measure measure) {
   if (measure == Measure::auc) figure = scores.auc;
   if (measure == Measure::accuracy) figure = scores.accuracy;
   if (measure == Measure::rmse) figure = scores.rmse;
-  return {if_finite(figure), std::move(tested.values)};
+  return {tested.has_diverged ? std::nullopt : if_finite(figure), std::move(tested.values), tested.has_diverged};
 }
 
 std::optional<double> figure_of_values(std::span<const double> values, std::span<const std::uint32_t> labels,
@@ -77,22 +80,48 @@ ModelGain gain_over(const MeasuredRows& model, const MeasuredRows& other, std::s
   return gain;
 }
 
-// \param positive the class whose rows are events; absent unless there are two.
-JoiningFigures joining_figures(const PairedRows& rows, Measure measure, std::optional<std::uint32_t> positive) {
+JoiningFigures joining_figures(const PairedRows& rows, Measure measure) {
   JoiningFigures figures{.test_rows = rows.together.values.size(),
                          .alone = rows.alone.figure,
                          .together = rows.together.figure,
                          .pooled = rows.pooled.figure,
                          .joining = gain_over(rows.together, rows.alone, rows.labels, measure),
                          .pooling = gain_over(rows.pooled, rows.together, rows.labels, measure)};
-  if (positive) figures.events = static_cast<double>(std::ranges::count(rows.labels, *positive));
+  if (rows.has_events) figures.events = static_cast<double>(std::ranges::count(rows.labels, 1U));
   return figures;
 }
 
 void append_paired(const PairedRows& part, PairedRows& all) {
-  for (const auto model : {&PairedRows::alone, &PairedRows::together, &PairedRows::pooled})
+  for (const auto model : {&PairedRows::alone, &PairedRows::together, &PairedRows::pooled}) {
     (all.*model).values.insert((all.*model).values.end(), (part.*model).values.begin(), (part.*model).values.end());
+    (all.*model).has_diverged = (part.*model).has_diverged;
+  }
   all.labels.insert(all.labels.end(), part.labels.begin(), part.labels.end());
+  all.ends.push_back(all.together.values.size());
+}
+
+// One AUC over the scores of the miners' own models would reward them for telling the miners apart by their rates. So
+// the gain compares only rows of the same miner.
+void compare_within_miners(const PairedRows& all, JoiningFigures& figures) {
+  const bool is_known = figures.alone && figures.together;
+  figures.alone.reset();
+  figures.joining = {};
+  if (!is_known) return;
+  const auto gain = statistics::grouped_auc_difference(all.together.values, all.alone.values, all.labels, all.ends);
+  if (!gain) return;
+  figures.alone = std::clamp(*figures.together - gain->value, 0.0, 1.0);
+  figures.joining.value = gain->value;
+  if (!gain->interval) return;
+  figures.joining.low = gain->interval->low;
+  figures.joining.high = gain->interval->high;
+}
+
+JoiningFigures figures_of_all(PairedRows all, Measure measure) {
+  for (MeasuredRows* rows : {&all.alone, &all.together, &all.pooled})
+    if (!rows->has_diverged) rows->figure = figure_of_values(rows->values, all.labels, measure);
+  JoiningFigures figures = joining_figures(all, measure);
+  if (measure == Measure::auc) compare_within_miners(all, figures);
+  return figures;
 }
 
 // Clear gains come first, and clear losses last.
@@ -153,10 +182,12 @@ void report_joining(const Network& network, RunResult& run, const SimulateOption
   const learning::Dataset& data = *loaded.data();
   const tasks::LearningTask task =
       loaded.on_rows(loaded.data(), with_test_holders(data, loaded.partition(), config.seed));
-  const Measure measure = judge(run.summary).measure;
+  const Judgement judgement = judge(run.summary);
+  const Measure measure = judgement.measure;
   LoneModels lone = train_alone_and_pooled({config, task, run.summary.rounds, measure}, options);
   tasks::FinalModel model = task.final_model(run.parameters, engine::block_runner(config.runtime.threads));
   std::vector<TestedModel> together = test_by_miner(task, model, measure);
+  for (TestedModel& one : together) one.has_diverged = judgement.outcome == Outcome::diverged;
 
   JoiningReport report{.measure = name_of_measure(measure),
                        .column = config.task.options_as<learning::LearningTaskConfig>()->placement.make()->column()};
@@ -165,23 +196,27 @@ void report_joining(const Network& network, RunResult& run, const SimulateOption
   MinerTable& miners = run.miners;
   miners.holders = std::move(model.holders);
   miners.joining.resize(miners.holders.size());
-  PairedRows all;
+  PairedRows all{.has_events = positive.has_value()};
   for (std::size_t miner = 0; miner < miners.joining.size(); ++miner) {
     PairedRows own{.alone = measured_rows(lone.alone[miner], measure),
                    .together = measured_rows(together[miner], measure),
-                   .pooled = measured_rows(lone.pooled[miner], measure)};
-    if (!data.labels.empty())
-      for (const std::uint32_t row : test_rows[miner]) own.labels.push_back(data.labels[data.train_count + row]);
+                   .pooled = measured_rows(lone.pooled[miner], measure),
+                   .has_events = all.has_events};
+    if (positive)
+      for (const std::uint32_t row : test_rows[miner])
+        own.labels.push_back(data.labels[data.train_count + row] == *positive ? 1 : 0);
     MinerJoining& joining = miners.joining[miner];
-    joining = {lone.alone[miner].scores, lone.pooled[miner].scores, joining_figures(own, measure, positive)};
+    joining = {lone.alone[miner].scores, lone.pooled[miner].scores, joining_figures(own, measure)};
     const bool is_named = miner < miners.names.size() && !miners.names[miner].empty();
     joining.figures.name = is_named ? miners.names[miner] : fmt::format("miner {}", miner);
     joining.figures.rows = miners.holders[miner].rows;
-    if (!own.alone.values.empty()) append_paired(own, all);
+    if (own.alone.has_diverged) {
+      report.diverged = report.diverged.value_or(0) + 1;
+    } else if (!own.alone.values.empty()) {
+      append_paired(own, all);
+    }
   }
-  for (MeasuredRows* rows : {&all.alone, &all.together, &all.pooled})
-    rows->figure = figure_of_values(rows->values, all.labels, measure);
-  report.all = joining_figures(all, measure, positive);
+  report.all = figures_of_all(std::move(all), measure);
   report.all.rows = data.train_count;
   count_and_rank(miners.joining, report);
   run.summary.joining = std::move(report);

@@ -8,6 +8,7 @@
 #include "stakemine/protocol/work_plan.hpp"
 
 #include "experiment/run/joining_rows.hpp"
+#include "experiment/run/pooled_training.hpp"
 #include "experiment/run/run_stop.hpp"
 
 #include <algorithm>
@@ -34,13 +35,15 @@ class LoneTraining {
       : task_(std::move(task)),
         workload_(task_.build({.file = config.file, .seed = config.seed, .stakes = {}})),
         model_(dynamic_cast<protocol::ModelWorkload*>(workload_.get())),
-        update_(workload_->update_size()) {
+        update_(workload_->update_size()),
+        first_(workload_->parameters().begin(), workload_->parameters().end()) {
     plan_.add(0, workload_->shards_of_miners().front(), 1);
   }
 
   [[nodiscard]] Round rounds() const { return rounds_; }
   [[nodiscard]] const tasks::LearningTask& task() const { return task_; }
   [[nodiscard]] std::span<const double> parameters() const { return workload_->parameters(); }
+  [[nodiscard]] std::span<const double> first_parameters() const { return first_; }
 
   void run_round() {
     interruption_point();
@@ -63,6 +66,7 @@ class LoneTraining {
   protocol::ModelWorkload* model_;  // the same object
   protocol::WorkPlan plan_;
   std::vector<double> update_;
+  std::vector<double> first_;
   Round rounds_ = 0;
 };
 
@@ -155,7 +159,9 @@ class LoneJobs {
 
   [[nodiscard]] Active begin(std::size_t job) const {
     const auto rows = std::make_shared<const learning::Dataset>(rows_of(job));
-    return {job, std::make_unique<LoneTraining>(unplaced_.on_rows(rows, held_by_one(*rows)), request_.config)};
+    tasks::LearningTask task = unplaced_.on_rows(rows, held_by_one(*rows));
+    if (job == 0) task = task.with_training(pooled_training(request_.config, request_.task.partition()));
+    return {job, std::make_unique<LoneTraining>(std::move(task), request_.config)};
   }
 
   bool begin_next(Active& active) {
@@ -168,8 +174,14 @@ class LoneJobs {
   }
 
   void finish(Active& active) {
-    const tasks::LearningTask& task = active.job == 0 ? request_.task : active.training->task();
-    auto tested = test_by_miner(task, task.final_model(active.training->parameters(), {}), request_.measure);
+    const LoneTraining& training = *active.training;
+    const tasks::FinalModel model = training.task().final_model(training.parameters(), {});
+    std::vector<TestedModel> tested =
+        active.job == 0
+            ? test_by_miner(request_.task, request_.task.final_model(training.parameters(), {}), request_.measure)
+            : test_by_miner(training.task(), model, request_.measure);
+    if (has_diverged(training.task(), model, training.first_parameters()))
+      for (TestedModel& one : tested) one.has_diverged = true;
     if (active.job == 0) {
       models_.pooled = std::move(tested);
     } else {

@@ -4,8 +4,10 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/interruption.hpp"
 #include "stakemine/learning/row_block.hpp"
+#include "stakemine/statistics/statistics.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <cstddef>
 
 namespace stakemine::experiment {
@@ -33,12 +35,49 @@ std::vector<double> values_of_rows(const AppliedModel& applied, const learning::
   applied.model.predict(applied.shape, applied.parameters, rows, scratch, outputs.data);
   for (std::size_t row = 0; row < rows.size(); ++row) {
     const bool is_right = applied.rule.class_of(outputs.row(row)) == rows.labels[row];
-    values[row] = measure == Measure::auc ? outputs.row(row)[1] : static_cast<double>(is_right);
+    values[row] = measure == Measure::auc ? outputs.row(row)[applied.rule.positive] : static_cast<double>(is_right);
   }
   return values;
 }
 
+learning::DecisionRule rule_of_model(const learning::TrainedModel& trained) {
+  learning::DecisionRule rule = learning::decision_rule(trained);
+  if (trained.positive) rule.positive = trained.positive == trained.classes.front() ? 0 : 1;
+  return rule;
+}
+
+bool is_better_than_guess(const learning::HolderScores& scores, const learning::TestRows& test) {
+  if (scores.rmse && test.rmse_of_mean) return *scores.rmse < *test.rmse_of_mean;
+  const auto rows = static_cast<double>(test.count);
+  const double frequent = std::round(rows * test.most_frequent_class);
+  if (scores.auc && statistics::auc_interval(*scores.auc, rows - frequent, frequent).low > 0.5) return true;
+  return scores.accuracy && statistics::share_interval(*scores.accuracy, rows).low > test.most_frequent_class;
+}
+
+double training_loss(const tasks::LearningTask& task, const learning::TrainedModel& trained) {
+  const learning::Dataset& data = *task.data();
+  const learning::ModelShape shape{.features = data.features.columns,
+                                   .classes = std::max<std::size_t>(1, data.class_names.size())};
+  learning::ModelScratch scratch;
+  return trained.model.make()->evaluate(shape, trained.parameters, data.train(), scratch).mean_loss();
+}
+
 }  // namespace
+
+bool has_diverged(const tasks::LearningTask& task, const tasks::FinalModel& model, std::span<const double> first) {
+  // Steps that are too large make a squared error grow without end. The loss of a classifier only jumps around, and
+  // class weights raise it, so it must grow further.
+  constexpr double kFactorOfNumbers = 2;
+  constexpr double kFactorOfClasses = 10;
+  const learning::HolderScores& scores = model.holders.front();
+  if (!std::isfinite(scores.loss.value_or(0))) return true;
+  if (is_better_than_guess(scores, learning::describe_test_rows(*task.data()))) return false;
+  const double before = training_loss(task, task.final_model(first, {}).trained.value());
+  const double most =
+      task.data()->labels.empty() ? kFactorOfNumbers * before : kFactorOfClasses * std::max(1.0, before);
+  const double after = training_loss(task, model.trained.value());
+  return !std::isfinite(after) || after > most;
+}
 
 std::vector<TestedModel> test_by_miner(const tasks::LearningTask& task, const tasks::FinalModel& model,
                                        Measure measure) {
@@ -50,7 +89,7 @@ std::vector<TestedModel> test_by_miner(const tasks::LearningTask& task, const ta
       .model = *made,
       .shape = {.features = data.features.columns, .classes = std::max<std::size_t>(1, data.class_names.size())},
       .parameters = trained.parameters,
-      .rule = learning::decision_rule(trained)};
+      .rule = rule_of_model(trained)};
   const auto test_rows = test_rows_by_miner(task.partition());
   std::vector<TestedModel> tested(test_rows.size());
   learning::RowBlock block;

@@ -12,6 +12,7 @@
 
 #include "learning/data/encode_columns.hpp"
 #include "learning/data/repeat_preparation.hpp"
+#include "learning/data/stored_split.hpp"
 
 #include <algorithm>
 #include <array>
@@ -90,10 +91,13 @@ DataSource::Raw DataSource::read(const DataRequest& request) const {
 Dataset DataSource::prepare(Raw raw, const DataRequest& request) const {
   const Preparation& wanted = preparation();
   Dataset& data = raw.data;
-  const Split split = raw.is_test ? split_by_mark(*raw.is_test) : split_by_share(data, wanted, request.seed);
+  if (request.relabel) request.relabel(data);
+  Split split = raw.is_test ? split_by_mark(*raw.is_test) : split_by_share(data, wanted, request.seed);
+  if (request.preparation != nullptr) continue_split(*this, raw, request, split);
   if (split.train.empty())
     throw UserError(
         fmt::format("{}: all {} rows are test rows, none is left for training", data.name, split.test.size()));
+  data.split = store_split(raw, split);
   apply_split(data, split);
   if (request.preparation != nullptr) {
     repeat_preparation(data, std::move(raw.columns), *request.preparation, request.runner);

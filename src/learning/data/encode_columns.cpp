@@ -100,6 +100,13 @@ Matrix compute_features(const std::string& file, const Matrix& fields, std::span
   return result;
 }
 
+std::uint64_t missing_in_training(const Dataset& data, std::size_t column) {
+  std::uint64_t count = 0;
+  for (std::size_t row = 0; row < data.train_count; ++row)
+    count += std::isnan(data.features.row(row)[column]) ? 1U : 0U;
+  return count;
+}
+
 void encode_columns(Dataset& data, std::span<const RawColumn> columns, MissingValues missing,
                     const BlockRunner& runner) {
   std::vector<Feature>& features = data.preparation.features;
@@ -123,6 +130,7 @@ void encode_columns(Dataset& data, std::span<const RawColumn> columns, MissingVa
           fmt::format("{}: column \"{}\" has no value in the training rows; add it to \"ignore\"", data.name, name));
     feature.if_missing = means[column];
     feature.filled = missing_counts[column];
+    if (feature.filled > 0) feature.filled_in_training = missing_in_training(data, column);
   }
   data.features = compute_features(data.name, data.features, columns, features, runner);
   data.feature_names.clear();

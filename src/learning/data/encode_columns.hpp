@@ -22,4 +22,7 @@ namespace stakemine::learning {
 void encode_columns(Dataset& data, std::span<const RawColumn> columns, MissingValues missing,
                     const BlockRunner& runner);
 
+/// The number of training rows without a value in this column of the fields.
+[[nodiscard]] std::uint64_t missing_in_training(const Dataset& data, std::size_t column);
+
 }  // namespace stakemine::learning

@@ -51,7 +51,7 @@ const config::ObjectDescription& Feature::description() {
           .field("kind", &Self::kind, "What its fields are. A date is a number of days since 1970-01-01.")
           .field("text", &Self::text, "For a column of texts: the feature is 1 if the field is this text, else 0.")
           .field("if_missing", &Self::if_missing, "Replaces a missing value.")
-          .field("filled", &Self::filled, "How many missing values were replaced.")
+          .field("filled", &Self::filled_in_training, "How many missing values of training rows were replaced.")
           .field("mean", &Self::mean, "Is subtracted from the feature.")
           .field("deviation", &Self::deviation, "Divides the difference.");
   return described;

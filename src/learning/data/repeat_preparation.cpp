@@ -58,15 +58,17 @@ void warn_of_new_texts(const std::string& file, const std::vector<RawColumn>& co
   }
 }
 
-void count_filled(const Matrix& fields, const std::vector<RawColumn>& columns, std::vector<Feature>& features) {
+void count_filled(const Dataset& data, const std::vector<RawColumn>& columns, std::vector<Feature>& features) {
   std::vector<std::uint64_t> counts(columns.size());
-  for (std::size_t row = 0; row < fields.rows; ++row)
+  for (std::size_t row = 0; row < data.rows(); ++row)
     for (std::size_t column = 0; column < columns.size(); ++column)
-      counts[column] += std::isnan(fields.row(row)[column]) ? 1U : 0U;
-  std::map<std::string_view, std::uint64_t> missing;
-  for (std::size_t column = 0; column < columns.size(); ++column) missing[columns[column].name] = counts[column];
+      counts[column] += std::isnan(data.features.row(row)[column]) ? 1U : 0U;
+  std::map<std::string_view, std::size_t> places;
+  for (std::size_t column = 0; column < columns.size(); ++column) places[columns[column].name] = column;
   for (Feature& feature : features) {
-    feature.filled = missing[feature.column];
+    const std::size_t column = places[feature.column];
+    feature.filled = counts[column];
+    feature.filled_in_training = feature.filled > 0 ? missing_in_training(data, column) : 0;
     if (feature.filled > 0 && !feature.if_missing)
       throw UnfitModel(fmt::format(R"(the stored model has no substitute for the missing values of the column "{}"; )"
                                    R"(set /task/data/missing to "drop_row")",
@@ -102,7 +104,7 @@ void repeat_preparation(Dataset& data, std::vector<RawColumn> columns, const App
     check_same_columns(columns, stored.features);
     features = stored.features;
     warn_of_new_texts(data.name, columns, features);
-    count_filled(data.features, columns, features);
+    count_filled(data, columns, features);
     const bool are_features = std::ranges::equal(columns, features, {}, &RawColumn::name, &Feature::name);
     if (!are_features || std::ranges::any_of(features, [](const Feature& feature) { return feature.filled > 0; }))
       data.features = compute_features(data.name, data.features, columns, features, runner);

@@ -36,7 +36,7 @@ std::vector<HolderScores> score_holders(const Model& model, std::span<const doub
     if (classes == 2) {
       Matrix outputs{rows.size(), classes};
       model.predict(shape, parameters, rows, scratch, outputs.data);
-      own.auc = score_classifier(outputs.view(), rows.labels, data.class_names, {}).figures.auc;
+      own.auc = area_under_curve(outputs.view(), rows.labels, rule.positive);
       if (rule.threshold) own.accuracy = rule.accuracy(outputs.view(), rows.labels);
     }
     const Evaluation evaluation = model.evaluate(shape, parameters, rows, scratch);

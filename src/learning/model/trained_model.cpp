@@ -88,8 +88,10 @@ const config::ObjectDescription& TrainedModel::description() {
           .field("model", &Self::model, "The type of the model.", {.required = true})
           .field("classes", &Self::classes, "The classes, in the order of the outputs; none if a number is predicted.")
           .field("positive", &Self::positive, "Which of two classes is to be found.")
+          .field("positive_classes", &Self::positive_classes, "The classes of the data that count as positive.")
           .field("threshold", &Self::threshold, "A row is positive if its output for that class is at least this.")
           .field("preparation", &Self::preparation, "How the features are computed from a file.")
+          .field("split", &Self::split, "Which rows were test rows.")
           .field("layers", &Self::layers, "The layers. The parameters have the weights of each, then its biases.")
           .field("order", &Self::order, "The order of each layer's weights.")
           .field("parameters", &Self::parameters, "The parameters of the model.", {.required = true});

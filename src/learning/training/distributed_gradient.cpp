@@ -64,8 +64,9 @@ LabelledRows DistributedGradient::batch_of(const LocalTask& task) const {
 void DistributedGradient::do_compute_update(const LocalTask& task, ModelScratch& scratch,
                                             std::span<double> result) const {
   const LabelledRows rows = batch_of(task);
+  const double all_rows = task.counted_rows();
   const double expected_rows =
-      options_.batch_size ? rows.total_weight() : options_.batch_share.value_or(1) * task.counted_rows();
+      options_.batch_share ? *options_.batch_share * all_rows : task.expected_weight(rows.size(), all_rows);
   if (task.record_clip) {
     clipped_gradient_sum(task.model, task.shape, task.parameters, rows, *task.record_clip, scratch, result);
   } else {

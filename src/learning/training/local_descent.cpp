@@ -142,8 +142,8 @@ std::uint64_t descend(const LocalDescent& options, const DescentSteps& steps, co
     }
     const auto chosen = std::span{space.order}.subspan(next, std::min(batch, used - next));
     next += chosen.size();
-    const LabelledRows drawn = space.batch.gather(task.rows, chosen);
-    make_step(task, drawn, drawn.total_weight(), steps, scratch, space);
+    make_step(task, space.batch.gather(task.rows, chosen), task.expected_weight(chosen.size(), all_rows), steps,
+              scratch, space);
   }
   if (task.own != nullptr) std::ranges::copy(space.parameters, task.own->parameters.begin());
   for (std::size_t i = 0; i < move.size(); ++i) move[i] = space.parameters[i] - task.parameters[i];

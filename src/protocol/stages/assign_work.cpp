@@ -26,7 +26,7 @@ std::optional<Request> AssignWork::begin(RoundState& round, engine::Context& con
   round.record.metrics.set(kShards, std::reduce(shards.begin(), shards.end(), std::uint64_t{0}));
   round.record.metrics.set(kParticipants, round.plan.size());
   static const MetricId kMismatchS{"mismatch_s"};
-  if (parts_.workload.shards_of_miners().empty() && round.plan.size() > 0)
+  if (!parts_.workload.matches_speeds() && parts_.workload.shards_of_miners().empty() && round.plan.size() > 0)
     round.record.metrics.set(kMismatchS, mismatch_s());
   replicate(parts_.setup.protocol.replication.copies, parts_.population, parts_.workload, assigner, round.plan,
             round.assignments);

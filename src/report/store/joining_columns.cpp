@@ -59,13 +59,15 @@ void add_joining_figures(FigureTable& table) {
                 {"worse", "miners that lose", count, lower, "Those whose gain is below 0."},
                 {"clearly_better", "miners that clearly gain", count, higher, "Those whose whole interval is above 0."},
                 {"clearly_worse", "miners that clearly lose", count, lower, "Those whose whole interval is below 0."},
+                {"diverged", "miners that diverge alone", count, neither, "They have no gain, and are not compared."},
             });
   table.add("compare/all/",
             {
                 {"rows", "pooled rows", count, neither, "Training rows."},
                 {"test_rows", "compared rows", count, neither, "Test rows on which all three models are tested."},
                 {"events", "events", count, neither, "Those of the positive class."},
-                {"alone", "measure alone", number, neither, "`compare/measure` if each miner uses a model of its own."},
+                {"alone", "measure alone", number, neither,
+                 "`compare/measure` if each miner uses a model of its own. For AUC, together minus the gain."},
                 {"together", "measure together", number, neither, "The same for the model of the run."},
                 {"pooled", "measure pooled", number, neither, "The same for one model of all rows."},
                 {"joining/value", "gain from joining", signed_number, higher, "By how much together beats alone."},

@@ -98,6 +98,27 @@ std::string who_loses(const JoiningReport& report, const JoiningWriter& writer) 
                      last.name, writer.change(last));
 }
 
+std::string who_diverged(const JoiningReport& report) {
+  // Stored summaries may hold any number.
+  const bool is_count = report.diverged >= 1.0 && report.diverged <= static_cast<double>(UINT32_MAX);
+  if (!is_count) return {};
+  const auto count = static_cast<std::uint64_t>(report.diverged.value_or(0));
+  return fmt::format("Training alone diverged for {}, which {} not compared; try a lower learning rate.",
+                     plural(count, holder_noun(report)), count == 1 ? "is" : "are");
+}
+
+std::string gain_of_all(const JoiningReport& report, const JoiningWriter& writer) {
+  const ModelGain& pooling = report.all.pooling;
+  if (!report.all.joining.value) return {};
+  const std::string joining = fmt::format("On {} test rows, joining gains {}", report.diverged ? "the others'" : "all",
+                                          writer.gain(report.all.joining));
+  if (!pooling.value) return joining + ".";
+  if (pooling.is_clear() && *pooling.value < 0)
+    return fmt::format("{}. One model of the pooled data does worse with these settings, {}, and may need others.",
+                       joining, writer.gain(pooling));
+  return fmt::format("{}, and pooling the data would add {}.", joining, writer.gain(pooling));
+}
+
 // An interval of 95 % lies on the wrong side of the truth in one of 40 cases.
 std::string chance_of_many(const JoiningReport& report) {
   constexpr std::uint64_t kOneIn = 40;
@@ -124,9 +145,8 @@ std::vector<std::string> joining_sentences(const JoiningReport& report) {
   } else {
     sentences = {who_gains(report, writer), who_loses(report, writer)};
   }
-  if (report.all.joining.value && report.all.pooling.value)
-    sentences.push_back(fmt::format("On all test rows, joining gains {}, and pooling the data would add {}.",
-                                    writer.gain(report.all.joining), writer.gain(report.all.pooling)));
+  sentences.push_back(who_diverged(report));
+  sentences.push_back(gain_of_all(report, writer));
   sentences.push_back(chance_of_many(report));
   std::erase(sentences, "");
   return sentences;

@@ -1,0 +1,253 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Training figures mean what they say: class weights, the positive class, start_from, compare and speeds."""
+
+import csv
+import json
+import math
+import pathlib
+import random
+import statistics
+import subprocess
+import sys
+import tempfile
+import unittest
+
+PROGRAM = str(pathlib.Path(sys.argv.pop(1)).resolve())
+
+
+def patients(count, label, seed=1):
+    """Rows with one feature x, of which each fourth is marked as a test row."""
+    draw = random.Random(seed)
+    rows = [{"x": round(draw.gauss(0, 1), 3), "test": int(row % 4 == 0)} for row in range(count)]
+    return [{**row, "y": label(row["x"] + draw.gauss(0, 0.7))} for row in rows]
+
+
+def marked_test_rows(model):
+    bits = "".join(f"{int(digit, 16):04b}" for digit in model["split"]["test_rows"])
+    return {row for row, bit in enumerate(bits) if bit == "1"}
+
+
+class Runs(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = pathlib.Path(folder.name)
+        self.count = 0
+
+    def table(self, rows, **options):
+        self.count += 1
+        with open(self.folder / f"{self.count}.csv", "w", newline="") as file:
+            writer = csv.DictWriter(file, list(rows[0]))
+            writer.writeheader()
+            writer.writerows(rows)
+        marks = {"split_column": "test"} if "test" in rows[0] else {}
+        return {"type": "csv", "path": f"{self.count}.csv", "label": "y", **marks, **options}
+
+    def start(self, config):
+        self.count += 1
+        (self.folder / "config.json").write_text(json.dumps({"seed": 1, "rounds": 5, "miners": [{"count": 2}], **config}))
+        words = [PROGRAM, "run", "config.json", "--threads", "1", "--out", f"run{self.count}"]
+        return subprocess.run(words, cwd=self.folder, capture_output=True, text=True, check=False)
+
+    def simulate(self, config):
+        run = self.start(config)
+        self.assertEqual(run.returncode, 0, run.stderr)
+        run.path = self.folder / f"run{self.count}"
+        run.text = " ".join(run.stdout.split())
+        for name in ["summary", "model"]:
+            if (run.path / f"{name}.json").exists():
+                setattr(run, name, json.loads((run.path / f"{name}.json").read_text()))
+        for name in ["miners", "rounds"]:
+            setattr(run, name, list(csv.DictReader((run.path / f"{name}.csv").read_text().splitlines())))
+        return run
+
+    def learn(self, data, config=None, **task):
+        return self.simulate({"task": {"type": "learning", "data": data, "placement": "iid", **task}, **(config or {})})
+
+    def refusal(self, data, **task):
+        run = self.start({"task": {"type": "learning", "data": data, **task}})
+        self.assertEqual(run.returncode, 2)
+        return run.stderr
+
+
+class Training(Runs):
+    def test_class_weights_count_at_any_batch_size(self):
+        # Without a useful feature, the risk approaches the weighted share: 20 * 4 / (20 * 4 + 80).
+        data = self.table([{"x": 0, "test": row // 100, "y": int(row % 5 == 0)} for row in range(110)])
+        for rounds, training in [
+            (10, {"type": "federated_averaging", "batch_size": 1}),
+            (20, {"type": "federated_averaging", "batch_size": 2, "local_steps": 25}),
+            (10, {"type": "scaffold", "batch_size": 1}),
+            (500, {"type": "distributed_gradient", "batch_size": 1}),
+        ]:
+            training = {**training, "learning_rate": 0.01}
+            run = self.learn(data, {"rounds": rounds}, class_weights={"1": 4}, training=training)
+            self.assertAlmostEqual(run.summary["scores"]["predicted_rate"], 0.5, delta=0.06, msg=training)
+
+    def test_scaffold_makes_its_local_steps(self):
+        data = self.table(patients(80, lambda risk: int(risk > 0)))
+        steps, epochs, fewer = (
+            self.learn(data, training={"type": "scaffold", "batch_size": 10, **length})
+            for length in [{"local_steps": 6}, {"local_epochs": 2}, {"local_steps": 5}]
+        )
+        self.assertEqual(steps.summary["digest"], epochs.summary["digest"])
+        self.assertNotEqual(steps.model["parameters"], fewer.model["parameters"])
+        both = {"type": "scaffold", "local_steps": 2, "local_epochs": 2}
+        self.assertIn("replaces local_epochs", self.refusal(data, placement="iid", training=both))
+
+    def test_first_parameters_may_be_normal_around_zero(self):
+        normal = {"type": "normal", "mean": 0, "sigma": 0.5}
+        model = {"type": "multilayer_perceptron", "hidden": [400], "initial": normal}
+        frozen = {"type": "distributed_gradient", "learning_rate": 1e-300}
+        run = self.learn(self.table(patients(20, lambda risk: int(risk > 0))), model=model, training=frozen)
+        self.assertAlmostEqual(statistics.mean(run.model["parameters"]), 0, delta=0.05)
+        self.assertAlmostEqual(statistics.stdev(run.model["parameters"]), 0.5, delta=0.05)
+        self.assertEqual(self.start({"task": {"type": "synthetic"}, "miners": [{"speed": normal}]}).returncode, 2)
+
+
+class PositiveClass(Runs):
+    def test_is_the_rarer_one_in_the_training_rows_unless_it_is_named(self):
+        rows = patients(100, lambda risk: "ill" if risk > 0.3 else "well")
+        data = self.table([{**row, "y": "ill"} if row["test"] else row for row in rows])
+        self.assertEqual(self.learn(data).model["positive"], "ill")
+        named = self.learn(data, positive_class="well")
+        self.assertEqual(named.summary["scores"]["positive"], "well")
+        self.assertEqual(self.learn(data, start_from=named.path.name).model["positive"], "well")
+        self.assertEqual(self.learn(data, start_from=named.path.name, positive_class="ill").model["positive"], "ill")
+
+    def test_a_list_equals_a_file_with_two_classes(self):
+        def grade(risk):
+            return min(4, max(0, math.ceil(2 * risk)))
+
+        def drawn(label):
+            return self.table([{"x": row["x"], "y": row["y"]} for row in patients(200, label)], stratify=True)
+
+        merged = self.learn(drawn(grade), positive_class=[4, 1, "2", 3.0], threshold={"sensitivity": 0.9})
+        plain = self.learn(drawn(lambda risk: int(risk > 0)), threshold={"sensitivity": 0.9})
+        self.assertEqual(merged.model["classes"], ["0", "1 or 2 or 3 or 4"])
+        for key in ["parameters", "threshold"]:
+            self.assertEqual(merged.model[key], plain.model[key])
+        later = self.learn(self.table(patients(50, lambda risk: min(2, grade(risk)))), start_from=merged.path.name)
+        self.assertEqual(later.model["classes"], merged.model["classes"])
+        self.assertEqual(self.learn(drawn(grade), positive_class=4).model["classes"], ["other", "4"])
+
+    def test_a_wrong_one_is_refused(self):
+        data = self.table(patients(40, lambda risk: "ill" if risk > 0 else "well"))
+        for given, message in [("sick", 'expected "ill" or "well"'), (["ill", "well"], "all classes"), ([], "a list")]:
+            self.assertRegex(self.refusal(data, positive_class=given), f"/task/positive_class: .*{message}")
+
+    def test_a_miners_auc_does_not_depend_on_the_names(self):
+        def aucs(other):
+            rows = patients(720, lambda risk: "died" if risk < -1.2 else other)
+            rows = [{**row, "x": 200 + 20 * row["x"], "site": index % 3} for index, row in enumerate(rows)]
+            run = self.learn(
+                self.table(rows),
+                {"rounds": 1, "miners": [{"count": 3}]},
+                placement={"type": "column", "column": "site"},
+                training={"type": "federated_averaging", "learning_rate": 0.01},
+                compare=True,
+            )
+            self.assertEqual(run.summary["compare"]["all"]["together"], run.summary["scores"]["auc"])
+            return [float(miner["test_auc"]) for miner in run.miners]
+
+        self.assertEqual(aucs("lived"), aucs("alive"))
+        self.assertGreater(min(aucs("lived")), 0.7)
+
+
+class StartFrom(Runs):
+    ROWS = tuple({"x": row["x"], "y": row["y"]} for row in patients(120, lambda risk: int(risk > 0)))
+
+    def go_on(self, earlier, rows, seed=2, **options):
+        return self.learn(self.table(rows, **options), {"seed": seed}, start_from=earlier.path.name)
+
+    def test_never_tests_on_earlier_training_rows(self):
+        first = self.learn(self.table(self.ROWS[:80]))
+        unseen = marked_test_rows(first.model)
+        second = self.go_on(first, self.ROWS[:80], stratify=True)
+        self.assertEqual(marked_test_rows(second.model), unseen)
+        self.assertNotIn("warning", second.stderr)
+        fewer = marked_test_rows(self.go_on(second, self.ROWS[:80], seed=3, test_share=0.1).model)
+        self.assertTrue(len(fewer) == 8 and fewer < unseen)
+        self.assertIn("20 test rows instead of 40", self.go_on(first, self.ROWS[:80], test_share=0.5).stderr)
+        grown = marked_test_rows(self.go_on(first, self.ROWS).model)
+        self.assertTrue(len(grown) == 30 and unseen < grown < unseen | set(range(80, 120)))
+        marked = self.go_on(first, [{**row, "test": int(index < 40)} for index, row in enumerate(self.ROWS[:80])])
+        self.assertEqual(marked_test_rows(marked.model), unseen & set(range(40)))
+
+    def test_warns_if_it_cannot_know_the_rows(self):
+        first = self.learn(self.table(self.ROWS))
+        self.assertIn("has other rows", self.go_on(first, self.ROWS[::-1]).stderr)
+        self.assertIn("has other rows", self.go_on(first, self.ROWS[1:]).stderr)
+        del first.model["split"]
+        (first.path / "model.json").write_text(json.dumps(first.model))
+        self.assertIn("does not store its split", self.go_on(first, self.ROWS).stderr)
+
+    def test_a_private_model_has_no_checksum_of_its_rows(self):
+        first = self.learn(self.table(self.ROWS), {"privacy": {"clip": 1, "budget": 3}})
+        self.assertNotIn("checksum", first.model["split"])
+        self.assertEqual(marked_test_rows(self.go_on(first, self.ROWS).model), marked_test_rows(first.model))
+
+
+class Compare(Runs):
+    def by_site(self, rows, sites, rounds, **task):
+        config = {"rounds": rounds, "miners": [{"count": sites}]}
+        return self.learn(self.table(rows), config, placement={"type": "column", "column": "site"}, compare=True, **task)
+
+    def test_the_total_gain_lies_among_those_of_the_sites(self):
+        rows = []
+        for site, limit in enumerate([0.6, 1.4, 2.0]):
+            own = patients(400, lambda risk: risk, seed=site)
+            noise = random.Random(site)
+            for row in own:
+                columns = {f"n{column}": round(noise.gauss(0, 1), 2) for column in range(12)}
+                rows.append({**row, **columns, "y": int(row["y"] > limit), "test": noise.randrange(4) > 0, "site": site})
+        compare = self.by_site(rows, 3, 30, training={"type": "federated_averaging", "learning_rate": 1}).summary["compare"]
+        gains = [site["joining"]["value"] for site in compare["miners"]]
+        weights = [site["events"] * (1 - site["events"] / site["test_rows"]) for site in compare["miners"]]
+        self.assertEqual(compare["measure"], "auc")
+        mean = sum(gain * weight for gain, weight in zip(gains, weights, strict=True)) / sum(weights)
+        self.assertAlmostEqual(compare["all"]["joining"]["value"], mean)
+        self.assertAlmostEqual(compare["all"]["together"] - compare["all"]["alone"], mean)
+
+    def test_a_model_that_diverged_gives_no_gain(self):
+        rows = [{**row, "site": int(index >= 8) + int(index >= 200)} for index, row in enumerate(patients(400, float))]
+        for row in rows[:8]:
+            row["x"] *= 20
+        task = {"model": "linear_regression", "training": {"type": "distributed_gradient", "learning_rate": 0.05}}
+        run = self.by_site(rows, 3, 20, **task)
+        self.assertEqual([miner["gain"] == "" for miner in run.miners], [True, False, False])
+        self.assertEqual((run.summary["compare"]["diverged"], run.summary["compare"]["compared"]), (1, 2))
+        self.assertLess(abs(run.summary["compare"]["all"]["joining"]["value"]), 1)
+        self.assertIn("Training alone diverged for 1 site", run.text)
+        task["training"]["learning_rate"] = 5
+        self.assertEqual(self.by_site(rows, 3, 20, **task).summary["compare"]["compared"], 0)
+
+
+class Speeds(Runs):
+    def test_matched_speeds_have_no_mismatch(self):
+        run = self.learn(
+            {"type": "make_classification", "n_samples": 240, "n_features": 10},
+            {"miners": [{"speed": "1 kflop/s"}, {"speed": "4 kflop/s"}]},
+            placement={"type": "coordinator", "shards": 30},
+            training={"type": "federated_averaging", "local_steps": 8, "match_speed": True},
+        )
+        self.assertEqual({row.get("mismatch_s", "") for row in run.rounds}, {""})
+
+    def shards_of_last(self, rule, last, **config):
+        task = {"type": "synthetic", "shards": 40, "shard_work": "100 Mflop", "shard_size": 0, "result_size": 0}
+        miners = [{"count": 3, "speed": "1 Gflop/s"}, {"name": "last", "speed": last}]
+        allocation = {"type": rule, "speed": "measured"}
+        run = self.simulate({"rounds": 40, "task": task, "miners": miners, "allocation": allocation, **config})
+        return int(run.miners[-1]["shards"])
+
+    def test_a_miner_that_was_down_works_again(self):
+        faults = {"churn": [{"groups": ["last"], "from": "3 s", "until": "6 s"}]}
+        for rule in ["webster", "dhondt", "largest_remainder"]:
+            self.assertGreater(self.shards_of_last(rule, "1 Gflop/s", faults=faults, protocol={"deadline": "30 s"}), 300)
+
+    def test_a_slow_miner_is_tried_only_now_and_then(self):
+        self.assertIn(self.shards_of_last("webster", "5 Mflop/s") - 10, range(1, 7))
+
+
+if __name__ == "__main__":
+    unittest.main()
