@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """A task object has every feature that needs only updates, and refuses the others."""
 
+import pathlib
 import random
+import re
 import tempfile
 import unittest
 
@@ -272,6 +274,12 @@ class TaskObjects(unittest.TestCase):
                 resumed = sm.run(config, set=changes, out=f"{folder}/run", resume=True)
                 self.assertEqual(resumed.digest, straight.digest)
                 np.testing.assert_array_equal(resumed.rounds["test_norm"], straight.rounds["test_norm"])
+
+    def test_run_as_the_manual_shows(self):
+        page = (pathlib.Path(__file__).parents[2] / "docs" / "task-objects.md").read_text(encoding="utf-8")
+        names = {}
+        exec(re.search(r"```python\n(.*?)```", page, re.DOTALL)[1], names)
+        self.assertLess(list(names["run"].rounds["test_error"])[-1], 0.2)
 
     def test_accept_attacks_on_updates(self):
         run = sm.run(network(), set={"/miners/1/behavior": {"type": "sign_flip", "scale": 1}})
