@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Follows each tutorial in an empty folder, and compares what the commands print with the page.
+"""Follows the examples of each page in an empty folder, and compares what the commands print with the page.
 
-A block after "Save this as `NAME`:" becomes a file. A block of the language `sh` is run. The block `text` after it
-shows what it prints, where a line `…` stands for any number of lines. Real times and numbers of threads are ignored.
+A block after "Save this as `NAME`:" becomes a file. A block of the language `sh` is run if a block `text` follows it
+directly. That block shows what it prints, where a line `…` stands for any number of lines. Real times, numbers of
+threads and the numbers that a stress test measures are ignored.
 """
 
 import argparse
@@ -15,10 +16,19 @@ import sys
 import tempfile
 from pathlib import Path
 
-DOCS = Path(__file__).resolve().parents[2] / "docs"
-BLOCK = re.compile(r"(?:Save\sthis\sas\s`(?P<file>[^`]+)`:\n\n)?```(?P<language>\w+)\n(?P<text>.*?)```\n", re.DOTALL)
+ROOT = Path(__file__).resolve().parents[2]
+FILE = r"Save\sthis\sas\s`(?P<file>[^`]+)`:\n\n```\w+\n(?P<content>.*?)```\n"
+EXAMPLE = r"```sh\n(?P<commands>(?:(?!```).)*)```\n\n```text\n(?P<shown>.*?)```\n"
+STEP = re.compile(f"{FILE}|{EXAMPLE}", re.DOTALL)
 REAL_TIME = re.compile(r";\s+took\s.*?\sthreads?\b", re.DOTALL)
+MEASURED = re.compile(r"\d[\d,.]*(?:\s+(?:ns|µs|ms|s|cores?)\b)?")
 GAP = "…"
+# Every other page in docs must have an example.
+WITHOUT_EXAMPLE = {
+    *("commands", "install", "limits", "performance", "results", "upgrading", "validation"),  # These are for look-up.
+    *("cpp", "flower", "python", "pytorch", "task-objects", "workers"),  # The tests of the libraries run their code.
+    *("real-networks", "studies", "tables"),
+}
 
 
 def run(commands: str, folder: Path, program: Path) -> list[str]:
@@ -66,39 +76,50 @@ def label_of(line: str) -> str | None:
     return found[1] if found else None
 
 
-def followed(page: str, program: Path) -> str:
-    """Returns the page with the blocks that its commands really print."""
-    printed: list[str] = []
+def without_measurements(text: str) -> list[str]:
+    return MEASURED.sub("#", text).split()
 
-    def follow(block: re.Match[str]) -> str:
-        if block["file"]:
-            (folder / block["file"]).write_text(block["text"], encoding="utf-8")
-        elif block["language"] == "sh":
-            printed[:] = run(block["text"], folder, program)
-        elif block["language"] == "text":
-            return "\n".join(["```text", *excerpt(block["text"].splitlines(), printed), "```\n"])
-        return block[0]
+
+def followed(page: str, program: Path) -> tuple[str, bool]:
+    """Returns the page with the blocks that its commands really print, and whether it showed all of them rightly."""
+    agreements: list[bool] = []
+
+    def follow(step: re.Match[str]) -> str:
+        if step["file"]:
+            (folder / step["file"]).write_text(step["content"], encoding="utf-8")
+            return step[0]
+        commands, shown = step["commands"], step["shown"]
+        real = "".join(f"{line}\n" for line in excerpt(shown.splitlines(), run(commands, folder, program)))
+        if "stakemine stress" in commands:
+            agreements.append(without_measurements(real) == without_measurements(shown))
+        else:
+            agreements.append(real == shown)
+        return f"```sh\n{commands}```\n\n```text\n{real}```\n"
 
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name).resolve()
-        return BLOCK.sub(follow, page)
+        return STEP.sub(follow, page), all(agreements)
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", type=Path, help="the program stakemine")
+    parser.add_argument("pages", type=Path, nargs="*", help="default: the README and all pages in docs")
     parser.add_argument("--update", action="store_true", help="rewrite the printed blocks of the pages")
-    arguments = parser.parse_args()
+    arguments = parser.parse_intermixed_args()
     status = 0
-    for path in (DOCS / "tutorial-network.md", DOCS / "tutorial-data.md", DOCS / "privacy.md"):
+    for path in arguments.pages or [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]:
         page = path.read_text(encoding="utf-8")
-        if "```sh\n" not in page or "```text\n" not in page:
-            sys.exit(f"{path} has no commands, or does not show what they print")
-        real = followed(page, arguments.program.absolute())
+        if path.stem not in WITHOUT_EXAMPLE and not re.search(EXAMPLE, page, re.DOTALL):
+            print(f"{path} has no example: a block `sh`, and directly after it a block `text`.")
+            status = 1
+        real, agrees = followed(page, arguments.program.absolute())
+        if real == page or (agrees and not arguments.update):
+            continue
         sys.stdout.writelines(difflib.unified_diff(page.splitlines(True), real.splitlines(True), path.name, "printed"))
         if arguments.update:
             path.write_text(real, encoding="utf-8")
-        elif real != page:
+        else:
             print(f"If the program is right, run {__file__} PROGRAM --update, and check the text around the blocks.")
             status = 1
     return status
