@@ -4,6 +4,9 @@
 from __future__ import annotations
 
 import html
+import json
+import re
+from typing import Any
 
 # A stored page may come from anybody, so it gets no network. With the base, its links to itself stay in the frame.
 _RULES = (
@@ -11,6 +14,12 @@ _RULES = (
     '<meta http-equiv="Content-Security-Policy" content="default-src \'none\'; script-src \'unsafe-inline\'; '
     "style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'\">"
 )
+
+
+def data_of(page: str | None) -> dict[str, Any]:
+    """The data from which the page's scripts show it; empty without a page."""
+    data = re.search(r'<script type="application/json" id="data">(.*?)</script>', page or "", re.DOTALL)
+    return dict(json.loads(data[1])) if data else {}
 
 
 def frame(page: str | None) -> str | None:

@@ -29,6 +29,7 @@ class Study:
     tables     the CSV files as DataFrames, by their names without ".csv"
     answer     the sentence with which the page begins
     advice     the content of advice.json
+    findings   the content of findings.json
     page       the text of report.html
     directory  the folder, or None
     """
@@ -41,7 +42,8 @@ class Study:
 
     @classmethod
     def _read(cls: type[AnyStudy], folder: pathlib.Path) -> AnyStudy:
-        names = [*(f"{name}.csv" for name in cls._TABLES), *cls._DOCUMENTS, "advice.json", "report.html"]
+        common = ("advice.json", "findings.json", "report.html")
+        names = [*(f"{name}.csv" for name in cls._TABLES), *cls._DOCUMENTS, *common]
         return cls({name: read_text(folder / name) for name in names if (folder / name).exists()}, folder)
 
     @classmethod
@@ -61,13 +63,16 @@ class Study:
 
     @functools.cached_property
     def answer(self) -> str | None:
-        data = re.search(r'<script type="application/json" id="data">(.*?)</script>', self.page or "", re.DOTALL)
-        answer: str | None = json.loads(data[1]).get("answer") if data else None
+        answer: str | None = _page.data_of(self.page).get("answer")
         return answer
 
     @functools.cached_property
     def advice(self) -> list[dict[str, Any]]:
         return list(json.loads(self._files.get("advice.json", "[]")))
+
+    @functools.cached_property
+    def findings(self) -> list[dict[str, Any]]:
+        return list(json.loads(self._files.get("findings.json", "[]")))
 
     def _table(self, name: str) -> pandas.DataFrame:
         """Empty if an older release, or an interrupted study, has not written the file."""

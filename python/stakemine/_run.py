@@ -8,6 +8,7 @@ import pathlib
 import re
 import types
 import warnings
+from typing import Any
 
 from . import _config, _core, _learning
 from ._errors import ConfigError, Interrupted
@@ -24,6 +25,8 @@ class Run:
     """The result of a run.
 
     summary     the content of summary.json
+    answer      the sentences with which the page begins; None after pickling
+    findings    the content of findings.json; empty after pickling
     config      the config with all defaults
     rounds      a DataFrame with the columns of rounds.csv, and the metrics of a TorchModel
     miners      a DataFrame with the columns of miners.csv
@@ -87,13 +90,28 @@ class Run:
         frame = _read_csv(self._validators or "validator,group,behavior,stake,reward", "validator")
         return frame.astype({"group": "category", "behavior": "category", "stake": float, "reward": "int64"})
 
+    @functools.cached_property
+    def _page_data(self) -> "dict[str, Any]":
+        from ._page import data_of
+
+        data = data_of(self._page and self._page())
+        return {key: data[key] for key in ("answer", "findings") if key in data}
+
+    @property
+    def answer(self) -> "str | None":
+        return self._page_data.get("answer")
+
+    @property
+    def findings(self) -> "list[dict[str, Any]]":
+        return self._page_data.get("findings", [])
+
     def _repr_html_(self) -> "str | None":
         from ._page import frame
 
         return frame(self._page and self._page())
 
     def __getstate__(self):
-        left_out = ("config", "rounds", "miners", "validators", "_page")
+        left_out = ("config", "rounds", "miners", "validators", "_page", "_page_data")
         return {key: value for key, value in self.__dict__.items() if key not in left_out}
 
     def __repr__(self):

@@ -33,6 +33,8 @@ stakemine_module(NAME experiment
     run/variants.cpp
     summary/delegation_report.cpp
     summary/judgement.cpp
+    summary/lost_work.cpp
+    summary/tree_losses.cpp
     summary/money.cpp
     summary/profits.cpp
     summary/summary.cpp

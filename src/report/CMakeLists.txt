@@ -14,11 +14,22 @@ stakemine_module(NAME report
   SOURCES
     answer/choice.cpp
     answer/comparison.cpp
+    answer/finding.cpp
     answer/rules.cpp
     answer/run.cpp
+    answer/run_attack.cpp
+    answer/run_checks.cpp
+    answer/run_joining.cpp
+    answer/run_model.cpp
+    answer/run_outcome.cpp
+    answer/run_pay.cpp
+    answer/run_privacy.cpp
+    answer/run_time.cpp
+    answer/run_work.cpp
     answer/scale.cpp
     answer/stress.cpp
     answer/sweep.cpp
+    answer/sweep_figures.cpp
     answer/sweep_ranking.cpp
     job/incentives_report.cpp
     job/run_files.cpp
@@ -64,6 +75,7 @@ stakemine_module(NAME report
     store/summary_figures.cpp
     store/summary_json.cpp
     store/summary_patterns.cpp
+    store/summary_pointer.cpp
     store/tables.cpp
     store/trace.cpp
     store/trace_events.cpp
@@ -74,8 +86,8 @@ stakemine_module(NAME report
     text/limit_words.cpp
     text/privacy_words.cpp
     text/progress.cpp
-    text/run_sentences.cpp
     text/scale_words.cpp
+    text/sweep_table.cpp
     text/wording.cpp
     job/inspection.cpp
     job/prediction.cpp
@@ -85,7 +97,6 @@ stakemine_module(NAME report
     job/stored_page.cpp
     job/stress_job.cpp
     job/stress_limits.cpp
-    text/stop_words.cpp
     job/incentives_job.cpp
     job/scale_job.cpp
     job/study_session.cpp

@@ -36,6 +36,15 @@ bool has_not_failed(const Probe& before, const Probe& after) {
   return after.outcome == Outcome::learned || after.outcome == Outcome::completed;
 }
 
+// A network that loses too much already may go on doing so, since its runs are then compared like with like.
+bool loses_too_much(const Probe& before, const Probe& after) {
+  using experiment::Loss;
+  std::vector<config::Condition> accepted;
+  if (experiment::judge_loss(before.lost_share) == Loss::excessive)
+    accepted.push_back({"lost_share", config::Condition::Comparison::at_most, before.lost_share * (1 + kSameWork)});
+  return experiment::judge_loss(after.lost_share, accepted) == Loss::excessive;
+}
+
 bool keeps_everything(const Probe& before, const Probe& after) {
   return after.work >= before.work * (1 - kWorkRounding) && after.decisions >= before.decisions * (1 - kWorkRounding);
 }
@@ -48,7 +57,7 @@ std::optional<Probe> ChangeJudge::run(const Candidates& change, std::uint64_t se
 
 double ChangeJudge::gain(const Candidates& change) {
   const std::optional<Probe> after = run(change, 0);
-  if (!after || !has_not_failed(base_, *after) || after->work <= 0) return 0;
+  if (!after || !has_not_failed(base_, *after) || after->work <= 0 || loses_too_much(base_, *after)) return 0;
   const bool moves_time_limit = std::ranges::any_of(
       change, [](const Candidate& candidate) { return candidate.kind() == config::Relief::Kind::shortens; });
   const bool keeps_work =
@@ -127,6 +136,7 @@ Remedy ChangeJudge::remedy(const Candidates& change, const Candidates& complete)
     remedy.caution.append(remedy.caution.empty() ? "" : " ").append("One value replaces a whole distribution.");
   remedy.set = overrides_of(change);
   remedy.factor = factor(change);
+  remedy.lost_share = after.lost_share;
   if (is_told_by_speed_up(base_, after)) {
     remedy.metric = "speed_up";
     remedy.before = base_.speed_up.value_or(0);

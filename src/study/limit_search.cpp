@@ -301,6 +301,7 @@ LimitSearch search_all_sizes(const ScaleStudy& study, Probes& probes) {
     found.nodes = *nodes;
     if (const std::optional<Probe> base = probes.run(*nodes, 0, {})) {
       found.outcome = base->outcome;
+      found.lost_share = base->lost_share;
       const experiment::ExperimentConfig config = base_of_size(study, *nodes);
       ChangeJudge judge{probes, *nodes, *base, is_largest ? study.repetitions(*nodes) : 1};
       // No change of the timing mends a training that diverges.
@@ -321,6 +322,11 @@ LimitSearch search_all_sizes(const ScaleStudy& study, Probes& probes) {
 }
 
 }  // namespace
+
+double LimitSearch::lost_share_with(std::uint64_t nodes) const {
+  const auto size = std::ranges::find(sizes, nodes, &SizeLimits::nodes);
+  return size == sizes.end() ? 0 : size->lost_share;
+}
 
 bool LimitSearch::is_complete() const {
   return std::ranges::all_of(sizes, &SizeLimits::is_complete);

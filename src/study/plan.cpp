@@ -58,8 +58,7 @@ std::vector<std::optional<double>> plan_values(std::optional<double> figure, con
   std::vector<std::optional<double>> values(kPlanValues);
   values[kPlanFigure] = figure;
   values[kPlanOutcome] = static_cast<double>(experiment::judge(summary).outcome);
-  if (summary.faults && summary.work_total > 0)
-    values[kPlanLostShare] = static_cast<double>(summary.faults->lost_shards) / static_cast<double>(summary.work_total);
+  values[kPlanLostShare] = experiment::lost_share(summary);
   return values;
 }
 
@@ -101,10 +100,7 @@ class PlanSearch {
     result_.monotonic = !rises_and_falls(first);
     const auto success = std::ranges::find(first, true, &PlanAttempt::meets);
     if (success == first.end()) {
-      result_.outcome = PlanOutcome::out_of_reach;
-      result_.fails = *std::ranges::min_element(first, {}, [this](const PlanAttempt& one) {
-        return one.mean ? std::abs(*one.mean - condition_.limit) : std::numeric_limits<double>::infinity();
-      });
+      search_beside_losses();
     } else if (success == first.begin()) {
       result_.outcome = PlanOutcome::at_bound;
       result_.meets = *success;
@@ -138,9 +134,43 @@ class PlanSearch {
     const std::optional<double> first = made.runs.front().figure;
     const bool are_equal = std::ranges::count(made.runs, first, &PlanRun::figure) == std::ssize(made.runs);
     if (!std::isnan(sum)) made.mean = are_equal ? first : sum / static_cast<double>(plan_.seeds);
-    made.meets = made.mean && condition_.holds(*made.mean);
+    made.loses_too_much = experiment::gains_from_loss(condition_.figure) &&
+                          experiment::judge_loss(made.lost_share(), {&condition_, 1}) == experiment::Loss::excessive;
+    made.meets = made.mean && condition_.holds(*made.mean) && !made.loses_too_much;
     result_.attempts.push_back(std::move(made));
     return true;
+  }
+
+  [[nodiscard]] bool are_close(const PlanAttempt& one, const PlanAttempt& other) const {
+    const double gap = std::abs(one.number - other.number);
+    return gap <= (plan_.whole ? 1 : kPlanTolerance * std::min(std::abs(one.number), std::abs(other.number)));
+  }
+
+  // None of the first values meets the condition. Some may still do so between a value that is fast enough but loses
+  // too much, and its neighbour that loses little but is too slow.
+  void search_beside_losses() {
+    const auto only_loses = [this](const PlanAttempt& one) {
+      return one.loses_too_much && one.mean && condition_.holds(*one.mean);
+    };
+    const auto edge = std::ranges::adjacent_find(result_.attempts, [&](const PlanAttempt& a, const PlanAttempt& b) {
+      return a.mean && b.mean && a.loses_too_much != b.loses_too_much && (only_loses(a) || only_loses(b));
+    });
+    if (edge != result_.attempts.end()) {
+      PlanAttempt preferred = *edge, other = *std::next(edge);
+      for (int step = 0; step < kMostBisections; ++step) {
+        const std::optional<config::Value> middle = config::halfway(axis_of_plan(plan_), preferred.value, other.value);
+        if (!middle || are_close(preferred, other)) break;
+        if (!attempt(*middle)) return;
+        const PlanAttempt& tried = result_.attempts.back();
+        if (tried.meets) return bisect(tried, preferred);
+        (tried.loses_too_much == preferred.loses_too_much ? preferred : other) = tried;
+      }
+    }
+    result_.outcome = PlanOutcome::out_of_reach;
+    result_.fails = *std::ranges::min_element(result_.attempts, {}, [this](const PlanAttempt& one) {
+      if (!one.mean) return std::pair{2.0, 0.0};
+      return std::pair{one.loses_too_much ? one.lost_share() : 0, std::abs(*one.mean - condition_.limit)};
+    });
   }
 
   // The geometric mean of two values; absent if one is negative, or if both are next to 0.
@@ -158,8 +188,7 @@ class PlanSearch {
   void bisect(PlanAttempt meets, PlanAttempt fails) {
     const config::AxisConfig axis = axis_of_plan(plan_);
     for (int step = 0;; ++step) {
-      const double gap = std::abs(meets.number - fails.number);
-      if (gap <= (plan_.whole ? 1 : kPlanTolerance * std::min(std::abs(meets.number), std::abs(fails.number)))) break;
+      if (are_close(meets, fails)) break;
       const std::optional<config::Value> middle =
           step < kMostBisections ? config::halfway(axis, meets.value, fails.value) : far_middle(meets, fails);
       result_.gave_up = step >= 2 * kMostBisections || (!middle && step >= kMostBisections);
@@ -262,6 +291,10 @@ std::span<const std::pair<std::string_view, PlanGoal>> enum_names(PlanGoal /*typ
 std::string_view name_of(PlanOutcome outcome) {
   constexpr std::array<std::string_view, 4> kNames{"unfinished", "found", "at_bound", "out_of_reach"};
   return kNames.at(static_cast<std::size_t>(outcome));
+}
+
+double PlanAttempt::lost_share() const {
+  return runs.empty() ? 0 : std::ranges::max(runs, {}, &PlanRun::lost_share).lost_share;
 }
 
 std::string PlanAttempt::failure() const {

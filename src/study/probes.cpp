@@ -34,7 +34,8 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
                .time_s = value(kProbeTime),
                .speed_up = record.values[static_cast<std::size_t>(ScaleMeasure::speed_up)],
                .work = value(kProbeWork),
-               .decisions = value(kProbeDecisions)};
+               .decisions = value(kProbeDecisions),
+               .lost_share = record.values.size() > kProbeEnd ? value(kProbeEnd) : 0};
 }
 
 // One run, with the measures of a scaling study.
@@ -75,6 +76,7 @@ void append_probe_values(const experiment::RunResult& result, std::vector<std::o
   values[kProbeTime] = summary.virtual_time_s;
   values[kProbeWork] = values[static_cast<std::size_t>(ScaleMeasure::work_flop)].value_or(shards / rounds);
   values[kProbeDecisions] = decisions;
+  values.emplace_back(experiment::lost_share(summary));  // Older journals end before it.
 }
 
 bool has_probe_values(const TrialRecord& record) {

@@ -19,6 +19,7 @@ struct Probe {
   std::optional<double> speed_up;
   double work = 0;       ///< useful work of a round: flop, or shards if they take no work
   double decisions = 0;  ///< changes of the model, committed rounds and ratings that arrived in time
+  double lost_share = 0;
 };
 
 /// The values that a trial stores for the search, behind those of ScaleMeasure.

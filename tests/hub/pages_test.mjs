@@ -77,6 +77,22 @@ await runTests({
     await page.waitForFunction(`${digest} === "${before}" && !document.querySelector("#errors li")`);
   },
 
+  async 'a network without a model gets sliders that have an effect, and its losses are shown'() {
+    const latency = {type: 'uniform', minimum: '5 ms', maximum: '30 ms'};
+    writeFileSync(join(folder, 'timing.json'), JSON.stringify({
+      seed: 1, rounds: 1, task: {type: 'timing', parameters: 1000, step_time: '1 s'}, protocol: {deadline: '3 s'},
+      miners: [{count: 10, latency}, {count: 5, latency, speed: '0.5 Gflop/s'}]}));
+    stakemine('run', 'timing.json', '--out', join(folder, 'timing-runs', 'timing'), '--quiet');
+    const own = await startHub(join(folder, 'timing-runs')), page = await open(own);
+    await page.goto(`${new URL(own).origin}/network?from=timing`);
+    const headline = 'document.getElementById("time-to-target").textContent';
+    await page.waitForFunction(`${headline}.startsWith("A round takes 2")`);
+    assert.deepEqual(await page.evaluate('[...document.querySelectorAll("#controls input")].map((input) => input.dataset.pointer)'),
+        ['/network/hub/bandwidth', '/miners/0/latency/maximum', '/miners/0/count', '/protocol/deadline']);
+    await press(page, '#controls input[data-pointer="/protocol/deadline"]', 'ArrowLeft');
+    await page.waitForFunction(`${headline} === "A round takes 1.5 s, with 33.3 % of the shards lost"`);
+  },
+
   async 'a run can be kept, and stopped'() {
     const page = await open(link);
     await page.goto(`${new URL(link).origin}/network?from=usual`);

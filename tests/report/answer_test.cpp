@@ -2,6 +2,7 @@
 #include "stakemine/report/answer.hpp"
 
 #include "stakemine/experiment/simulate.hpp"
+#include "stakemine/report/result_figures.hpp"
 
 #include "report/answer/choice.hpp"
 #include "report/example_result.hpp"
@@ -59,16 +60,18 @@ TEST(RunAnswer, RecommendsAnotherRuleThanThatOfTheRun) {
 TEST(RunAnswer, SeesNoDifferenceWhereThereIsNone) {
   experiment::RunResult result = tested_result();
   result.summary.attack->baselines[2].test_accuracy = 0.95;
-  EXPECT_EQ(answer_of(result).text,
-            "There is no clear difference in accuracy between `trimmed_mean` and `mean` under this attack: 95 % ± 2 to "
-            "96 % ± 2.");
+  EXPECT_EQ(
+      answer_of(result).text,
+      "There is no clear difference in accuracy between `trimmed_mean` and `mean` under this attack: 96 % ± 2 for "
+      "`trimmed_mean` and 95 % ± 2 for `mean`.");
+  EXPECT_THAT(answer_of(result).basis, HasSubstr("Options tie if"));
 }
 
 TEST(RunAnswer, SaysThatNoRuleWithstandsTheAttack) {
   experiment::RunResult result = tested_result();
   result.summary.test_accuracy = result.summary.attack->baselines[0].test_accuracy = 0.5;
   EXPECT_THAT(answer_of(result).text,
-              HasSubstr("None of the 2 simulated rules withstands this attack: with `trimmed_mean`"));
+              HasSubstr("Neither rule that was tried withstands this attack: accuracy 50 % ± 4 for `trimmed_mean`"));
   result.summary.attack->baselines[1].test_accuracy = 0.5;
   EXPECT_THAT(answer_of(result).text,
               EndsWith("The attack is not the cause: without attackers, the model learned nothing too."));
@@ -76,7 +79,7 @@ TEST(RunAnswer, SaysThatNoRuleWithstandsTheAttack) {
 
 TEST(RunAnswer, StatesTheAccuracyWithoutAttack) {
   EXPECT_EQ(answer_of(honest_result(0.96)).text, "The model is right on 96 % ± 2 of new rows.");
-  EXPECT_EQ(answer_of(honest_result(1)).text, "The model is right on 100.0 % ± 0.8 of new rows.");
+  EXPECT_EQ(answer_of(honest_result(1)).text, "The model is right on 100 % (99.2 % to 100 %) of new rows.");
 }
 
 TEST(RunAnswer, SaysThatNothingWasLearned) {
@@ -129,9 +132,10 @@ TEST(RunAnswer, ExistsWithoutAModelAndWithoutRounds) {
   result.summary.rounds = 2;
   result.summary.miners = 5;
   result.summary.virtual_time_s = 3;
-  EXPECT_EQ(answer_of(result).text, "5 miners finished 2 rounds in 3 s of simulated time.");
-  result.summary.speed_up = 3.5;
-  EXPECT_EQ(answer_of(result).text, "5 miners together get as much work done as 3.5 of median speed that never wait.");
+  EXPECT_EQ(answer_of(result).text, "A round takes 1.5 s for 5 miners.");
+  result.summary.work_total = 10'000;
+  result.summary.faults.emplace().lost_shards = 1'004;
+  EXPECT_EQ(answer_of(result).text, "A round takes 1.5 s for 5 miners, with 10.04 % of the shards lost.");
 }
 
 ScaleReport scale_report(const std::string& miners) {
@@ -152,7 +156,7 @@ TEST(ScaleAnswer, NamesTheBottleneckAndWhatItsRemovalBrings) {
   EXPECT_EQ(
       answer_of(scale_report(R"([{"count": 9, "stake": 1}, {"count": 1, "stake": 1e6}])")).text,
       "Unequal stake holds this network back, for 90 % of each round. With `/allocation/weighting=equal`, 10 nodes "
-      "are 9.6 times as fast.");
+      "are 9.6 times as fast. Without a change, a round of 10 nodes takes 10.2 s.");
 }
 
 TEST(ScaleAnswer, NamesNoneIfThereIsNone) {
@@ -193,8 +197,8 @@ TEST_F(SweepAnswer, ChoosesAmongRulesButNotAmongNetworks) {
   };
   EXPECT_THAT(
       answer(fmt::format("{}, {}", kRules, kHubs), 3, accuracy),
-      StartsWith("Choose `coordinate_median`: accuracy 88 % ± 20 on average over the other axes, compared with"));
-  EXPECT_THAT(answer(kHubs, 3, accuracy), StartsWith("Accuracy rises from 78 % ± 20 with `hub = 1 Gbit/s` to 88 %"));
+      StartsWith("Choose `coordinate_median`: accuracy 88.0 % (68.1 % to 100 %) on average over the other axes,"));
+  EXPECT_THAT(answer(kHubs, 3, accuracy), StartsWith("Accuracy rises from 78 % ± 20 with `hub = 1 Gbit/s` to 88.0 %"));
   EXPECT_THAT(answer(kRules, 1, accuracy), StartsWith("With one seed, `coordinate_median` is best: accuracy 80.0 %"));
 }
 
@@ -232,6 +236,30 @@ TEST(FormatEstimate, NeverSuggestsANegativeTime) {
   EXPECT_EQ(format_estimate("virtual_time_s", 12, statistics::Interval{3, 40}), "12 s (3 s to 40 s)");
 }
 
+TEST(JudgeLoss, ToleratesATenthUnlessTheUserHasAnotherLimit) {
+  using enum experiment::Loss;
+  using experiment::judge_loss;
+  EXPECT_EQ(judge_loss(0.01), negligible);
+  EXPECT_EQ(judge_loss((0.1 + 0.1 + 0.1) / 3), tolerated);
+  EXPECT_EQ(judge_loss(0.1001), excessive);
+  const auto limit = [](const char* text) {
+    return std::vector{config::parse_condition(text, config::Dimension::share).value()};
+  };
+  EXPECT_EQ(judge_loss(0.3, limit("lost_share <= 30 %")), tolerated);
+  EXPECT_EQ(judge_loss(0.05, limit("lost_share < 2 %")), excessive);
+  EXPECT_EQ(judge_loss(0.3, limit("lost_share >= 0")), excessive);
+  EXPECT_EQ(judge_loss(0.3, limit("test_accuracy <= 1")), excessive);
+}
+
+TEST(JudgeLoss, ConcernsEveryTimeAndSizeThatShouldBeSmall) {
+  for (const ResultFigure& figure : result_figures()) {
+    if (figure.better != Better::lower || (figure.unit != FigureUnit::seconds && figure.unit != FigureUnit::bytes))
+      continue;
+    EXPECT_TRUE(experiment::gains_from_loss(figure.path)) << figure.path;
+  }
+  EXPECT_FALSE(experiment::gains_from_loss("test_accuracy"));
+}
+
 TEST(ComparisonAnswer, JudgesAccuracyTimeAndSeeds) {
   std::vector<StoredRun> runs(2);
   const std::vector<std::string> names{"a", "b"};
@@ -242,7 +270,7 @@ TEST(ComparisonAnswer, JudgesAccuracyTimeAndSeeds) {
   runs[0].result.summary.virtual_time_s = 10;
   runs[1].result.summary.virtual_time_s = 10.0001;
   runs[1].config = config::Value::make_object({{"seed", 1}, {"rounds", 5}});
-  EXPECT_EQ(answer_of(runs, names).text, "All of these runs take the same simulated time: 10 s.");
+  EXPECT_EQ(answer_of(runs, names).text, "All of these runs take the same simulated time, to 1 %: 10 s.");
   runs[1].result.summary.virtual_time_s = 20;
   EXPECT_THAT(answer_of(runs, names).text, StartsWith("The fastest run is `a`, with 10 s"));
   for (StoredRun& run : runs) {
@@ -256,7 +284,7 @@ TEST(ComparisonAnswer, JudgesAccuracyTimeAndSeeds) {
               StartsWith("Choose `a`: accuracy 90 % ± 2, compared with 80 % ± 3 for `b`."));
   runs[1].config = config::Value::make_object({{"seed", 2}});
   EXPECT_THAT(answer_of(runs, names).text,
-              StartsWith("These runs differ only in their seed. Their mean accuracy is 85 %"));
+              StartsWith("These runs differ only in their seed. Their mean accuracy is 85.0 %"));
 }
 
 TEST(StressAnswer, StatesWhetherTheInvariantsHeld) {

@@ -62,7 +62,7 @@ TEST(Metrics, ReadSummaryFieldsAndRoundColumns) {
 TEST(Metrics, AcceptEveryElementOfEveryList) {
   for (const char* path : {"/scores/classes/0/f1", "delegation/groups/11/earned", "data/label_skew", "test_rows/count"})
     EXPECT_EQ(refusal({field(path)}), "accepted");
-  EXPECT_THAT(refusal({field("scores/classes/*/f1")}), HasSubstr("write an index for *"));
+  EXPECT_THAT(refusal({field("scores/classes/*/f1")}), HasSubstr("write an index or a name for *"));
   EXPECT_THAT(refusal({field("test_auc")}), HasSubstr("did you mean \"scores/auc\"?"));
 }
 

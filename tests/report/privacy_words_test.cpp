@@ -42,7 +42,7 @@ TEST(PrivacyWords, AnswerThreeQuestionsFirst) {
             "The model is right on 96.0 % of new rows. Protection gives epsilon 1 for a record and costs 2.0 points of "
             "accuracy, "
             "2 times the bytes and 50 ms a round. The coordinator can read 0 of 244 records (7 without protection).");
-  EXPECT_THAT(answer.basis, HasSubstr("0 of 3 rounds were given up"));
+  EXPECT_THAT(answer.basis, HasSubstr("Secure aggregation finished every round."));
 }
 
 TEST(PrivacyWords, SayWhatIsNotGuaranteed) {

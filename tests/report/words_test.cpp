@@ -54,14 +54,10 @@ TEST(Wording, RoundsDurationsUpToTheNextUnit) {
   EXPECT_EQ(format_duration(3 * 86400 + 4 * 3600), "3 d 4 h");
 }
 
-TEST(Tell, StatesTheCostOfAnAttack) {
-  EXPECT_THAT(
-      describe(example_result()),
-      ElementsAre("4 miners trained one model together for 3 rounds (300 ms of simulated time) and reached an "
-                  "accuracy of 96.0 % on rows that they had not trained on.",
-                  "1 of them was dishonest and held 20.0 % of the stake; their attack cost the network 1.0 point "
-                  "of accuracy.",
-                  "Under the rule mean the same attack would have left an accuracy of 40.0 %."));
+TEST(Tell, StatesTheSizeAndTheAnswer) {
+  EXPECT_THAT(describe(example_result()),
+              ElementsAre("4 miners trained one model together for 3 rounds (300 ms of simulated time).",
+                          "The model is right on 96.0 % of new rows, in spite of the attack."));
 }
 
 TEST(Tell, StatesInterruptionsAndIgnoredUpdates) {
@@ -103,7 +99,7 @@ TEST(ClosingSummary, HasAboutADozenAlignedLines) {
   EXPECT_LE(lines, 17);
   EXPECT_THAT(text, HasSubstr("Four miners learn.\n"));
   EXPECT_THAT(text, HasSubstr("\n  accuracy     96.0 % on test rows; training loss 0.233\n"));
-  EXPECT_THAT(text, HasSubstr("the attack cost the network 1.0 point of accuracy"));
+  EXPECT_THAT(text, HasSubstr("cost the network 1.0 point of accuracy"));
   EXPECT_THAT(text, HasSubstr("\n  compare      nobody attacks 97.0 %; attacked under mean 40.0 %\n"));
   EXPECT_THAT(text, HasSubstr("\n  report       runs/x/report.html\n"));
 }
@@ -145,12 +141,11 @@ TEST(ClosingSummary, StatesWhenTheTargetWasReachedAndHowMuchMinersComputed) {
 
 TEST(ClosingSummary, StatesWhyTheRuleHadNoResult) {
   auto result = example_result();
-  EXPECT_THAT(closing_summary(result, ""), Not(HasSubstr("no update")));
+  EXPECT_THAT(closing_summary(result, ""), Not(HasSubstr("did not")));
   result.summary.rounds_without_update = 2;
   result.summary.last_refusal = "byzantine_weight is half of all";
-  EXPECT_THAT(
-      closing_summary(result, ""),
-      HasSubstr("no update    in 2 of 3 rounds the model did not change; in the last of them, byzantine_weight"));
+  EXPECT_THAT(closing_summary(result, "", Verbosity::brief),
+              HasSubstr("In 2 of 3 rounds the model did not\nchange; in the last of them, byzantine_weight"));
 }
 
 TEST(ClosingSummary, ReplacesControlCharactersOfTheConfig) {

@@ -23,6 +23,13 @@ stakemine_test(NAME whole_runs_test
 stakemine_test(NAME judgement_test
   SOURCES judgement_test.cpp
   LIBRARIES stakemine_test_program nlohmann_json::nlohmann_json)
+if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the program.
+  set(findings_test python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/findings_test.py $<TARGET_FILE:stakemine>)
+  add_test(NAME Findings COMMAND ${findings_test})
+  add_test(NAME Findings.OfHundreds COMMAND ${findings_test} --cases 300 CONFIGURATIONS long)
+  set_tests_properties(Findings PROPERTIES TIMEOUT 300)
+  set_tests_properties(Findings.OfHundreds PROPERTIES LABELS long TIMEOUT 1800)
+endif()
 stakemine_test(NAME plan_test
   SOURCES plan_test.cpp
   LIBRARIES stakemine::study stakemine_test_program nlohmann_json::nlohmann_json)

@@ -91,7 +91,7 @@ TEST_F(Plan, PrefersTheUpperEndOfARangeThatBeginsAtZero) {
       search({"--most", "/network/link/latency=0,8 s", "--require", "virtual_time_s <= 165 s", "--seeds", "1"});
   EXPECT_NEAR(found["meets"]["value"].get<double>(), 1.5, 0.016);
   EXPECT_GT(found["fails"]["value"], found["meets"]["value"]);
-  EXPECT_THAT(found["answer"].get<std::string>(), HasSubstr("misses the limit narrowly"));
+  EXPECT_THAT(found["answer"].get<std::string>(), HasSubstr("gives 165.02 s"));
 }
 
 TEST_F(Plan, SaysIfThePreferredEndIsEnough) {
@@ -102,16 +102,16 @@ TEST_F(Plan, SaysIfThePreferredEndIsEnough) {
   EXPECT_FALSE(exists(path("p/fails")));
 }
 
-TEST_F(Plan, SaysIfALimitIsMetByLosingTheWork) {
-  const auto answer = [&](const std::string& change, const std::string& out) {
+TEST_F(Plan, DoesNotMeetALimitByLosingTheWork) {
+  const auto answer = [&](const std::string& change, const std::string& out, int status) {
     const Outcome outcome = run_program(command(least_servers({"--set", change}), out));
-    EXPECT_EQ(outcome.status, 0) << outcome.err;
-    EXPECT_EQ(outcome.out.find("meets, but ") != std::string::npos, out != "whole") << outcome.out;
+    EXPECT_EQ(outcome.status, status) << outcome.err;
     return summary(out)["answer"].get<std::string>();
   };
-  EXPECT_THAT(answer("/protocol/deadline=15 s", "none"), HasSubstr("But with 1, 2 of 2 runs got no updates."));
-  EXPECT_THAT(answer("/protocol/quorum=0.5", "half"), HasSubstr(", 50.0 % of the shards had no accepted update."));
-  EXPECT_THAT(answer("/protocol/deadline=200 s", "whole"), testing::Not(HasSubstr("But")));
+  EXPECT_THAT(answer("/protocol/deadline=15 s", "none", 0),
+              HasSubstr("is 13. It gives 14.3 s; 12 gives 15 s (100 % of the shards lost)."));
+  EXPECT_THAT(answer("/protocol/quorum=0.5", "half", 1), HasSubstr("13 gives 14.3 s (50.0 % of the shards lost)."));
+  EXPECT_THAT(answer("/protocol/deadline=200 s", "whole", 0), testing::Not(HasSubstr("lost")));
 }
 
 TEST_F(Plan, NamesTheClosestAttemptIfNothingIsEnough) {

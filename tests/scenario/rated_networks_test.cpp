@@ -73,7 +73,8 @@ std::vector<double> plain_incentives(const std::vector<double>& stakes, Columns 
 
 TEST(RatedNetworks, BittensorPaysByItsWeightsAndSaysWhatItLeavesOut) {
   const ScratchFolder folder;
-  EXPECT_THAT(output_of({"run", "networks/bittensor", "--out", folder / "run"}), HasSubstr("deregistration"));
+  EXPECT_THAT(output_of({"run", "networks/bittensor", "--verbose", "--out", folder / "run"}),
+              HasSubstr("deregistration"));
   const std::filesystem::path data = STAKEMINE_SOURCE_DIR "/configs/data";
   const std::vector<double> stakes = columns_of(data / "subnet-validators.csv")["stake"];
   const std::vector<double> expected = plain_incentives(stakes, columns_of(data / "subnet-weights.csv"), 256);

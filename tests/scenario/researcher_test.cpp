@@ -69,7 +69,8 @@ TEST(Researcher, LearnsFromHerStakesWhichRuleToChooseAndWhoIsOverpaid) {
 
   const std::string mended =
       replaced(kConfig, R"("stakes.csv")", R"({"type": "csv", "path": "stakes.csv", "column": "stake"})");
-  const Outcome run = run_program({"run", folder.write("network.json", mended), "--out", (folder / "run").string()});
+  const Outcome run =
+      run_program({"run", folder.write("network.json", mended), "--verbose", "--out", (folder / "run").string()});
   ASSERT_EQ(run.status, 0) << run.err;
   // Every owner takes part once, with its own stake, whatever its group.
   EXPECT_EQ(read_stakes(folder / "run" / "miners.csv", 1, 4), read_stakes(file, 0, 1));

@@ -85,6 +85,7 @@ void add_run(CLI::App& app, RunArguments& arguments) {
   run.add_flag("--trace", arguments.trace,
                "Also write trace.json, a timeline of the miners for Perfetto (virtual clock only)");
   run.add_flag("--force", arguments.force, "Replace the folder if it exists");
+  run.add_flag("--verbose", arguments.verbose, "Print all lines of the summary, not only those that matter most");
   run.add_flag("--quiet", arguments.quiet, "Print no progress and no summary");
   run.add_flag("--json", arguments.json, "Print summary.json to standard output");
 }

@@ -115,7 +115,8 @@ int run_and_print(const RunArguments& arguments, const experiment::ExperimentCon
     if (arguments.json) {
       print_json([&](std::ostream& out) { report::write_summary_json(out, done.result.summary); });
     } else if (!arguments.quiet) {
-      std::cout << report::closing_summary(done.result, done.directory) << std::flush;
+      const auto verbosity = arguments.verbose ? report::Verbosity::verbose : report::Verbosity::brief;
+      std::cout << report::closing_summary(done.result, done.directory, verbosity) << std::flush;
     }
   }
   if (cost != nullptr && !arguments.quiet && !interrupted) std::fputs(cost->describe(done.result).c_str(), stderr);

@@ -3,10 +3,12 @@
 /// about a run starts from this judgement. It follows from the summary alone, so stored runs of all releases have one.
 #pragma once
 
+#include "stakemine/config/condition.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -55,6 +57,28 @@ struct Judgement {
 /// Judges a run for comparison by the measure of the main run.
 [[nodiscard]] Judgement judge(const Summary& summary, const Baseline& baseline);
 [[nodiscard]] Judgement judge(const Summary& summary, const UnprotectedRun& unprotected);
+
+/// The mean duration of a round; absent without a round.
+[[nodiscard]] std::optional<double> round_s(const Summary& summary);
+/// The share of the assigned shards without an accepted update.
+[[nodiscard]] double lost_share(const Summary& summary);
+
+/// A run may lose this share of its shards and still be compared with others by its time.
+inline constexpr double kToleratedLoss = 0.1;
+
+/// What the lost shards of a run mean for the figures that gain from them (gains_from_loss()).
+enum class Loss : std::uint8_t {
+  negligible,  ///< at most 1 %
+  tolerated,   ///< the loss stands beside each such figure
+  excessive,   ///< it does, and the run is never the best by such a figure
+};
+
+/// Decides for all studies and pages whether a run lost too much. \param share its lost_share(). \param conditions the
+/// user's own. If some are upper limits of "lost_share", these take the place of kToleratedLoss.
+[[nodiscard]] Loss judge_loss(double share, std::span<const config::Condition> conditions = {});
+/// Whether a run can improve this figure by losing shards: a time, a number of bytes or messages, or a cost.
+/// \param path in summary.json, or a column of rounds.csv.
+[[nodiscard]] bool gains_from_loss(std::string_view path);
 
 /// The name of the value, as in summary.json.
 [[nodiscard]] std::string_view name_of(Outcome outcome);

@@ -436,6 +436,7 @@ struct Summary {
   std::optional<JoiningReport> joining{};  ///< with /task/compare
   std::optional<StopReport> stop_when{};
   std::optional<TreeReport> tree{};        ///< with the exchange "tree"
+  std::optional<double> longest_round_s{};  ///< absent without a round
 };
 
 /// The simulator's real time in one phase of the run.

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The summary that a run prints at its end: about a dozen lines for a terminal.
+/// The summary that a run prints at its end, for a terminal.
 #pragma once
 
 #include "stakemine/experiment/result.hpp"
 #include "stakemine/report/answer.hpp"
 
+#include <cstdint>
 #include <filesystem>
 #include <string>
 
@@ -16,9 +17,19 @@ namespace stakemine::report {
 /// The answer as lines for a terminal. An empty line follows its text, and another its basis.
 [[nodiscard]] std::string terminal_text(const Answer& answer);
 
-/// Returns lines, each ending with a line feed: the answer, and then aligned the results, the cost of an attack and the
-/// baselines, the distribution of work, stake and rewards, the aspects that the simulation does not model, the digest,
-/// and the path of the report. \param run_directory empty if no files were written.
+/// A text as lines for a terminal, each ending with a line feed.
+[[nodiscard]] std::string wrapped_text(const std::string& text);
+
+enum class Verbosity : std::uint8_t {
+  brief,    ///< the lines that matter for this config
+  verbose,  ///< all lines
+};
+
+/// Returns lines, each ending with a line feed: the answer with its warnings, and then aligned the rounds, further
+/// findings, the digest, and the path of the report. \param run_directory empty if no files were written.
+[[nodiscard]] std::string closing_summary(const experiment::RunResult& result,
+                                          const std::filesystem::path& run_directory, Verbosity verbosity);
+/// The verbose summary.
 [[nodiscard]] std::string closing_summary(const experiment::RunResult& result,
                                           const std::filesystem::path& run_directory);
 

@@ -48,6 +48,9 @@ struct TrialJudgement {
   experiment::Measure measure = experiment::Measure::time;
   std::optional<double> value;           ///< of this measure
   std::optional<double> guess_accuracy;  ///< of always predicting the most frequent class
+  std::optional<double> lost_share{};    ///< absent if the release that stored the run did not record it
+  /// [metrics] or empty: for a metric that chooses an element of a list by its index, a hash of that element's name.
+  std::vector<std::optional<double>> subjects{};
 };
 /// Reads the judgement from the values of Metrics::record(). The first two releases stored none; their runs count as
 /// diverged if the first metric is not a number, and else as completed. \param metrics the number of metrics.

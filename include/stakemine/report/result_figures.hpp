@@ -48,7 +48,7 @@ struct ResultFigure {
 
 /// The paths of all numbers that a summary.json can have, with `*` for indices.
 [[nodiscard]] const std::vector<std::string>& summary_patterns();
-/// Replaces the indices in a path by `*`, and removes a slash at its beginning.
+/// Replaces the indices and the names of elements in a path by `*`, and removes a slash at its beginning.
 [[nodiscard]] std::string pattern_of(std::string_view path);
 
 [[nodiscard]] std::string_view name_of(FigureUnit unit);

@@ -439,6 +439,7 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
   io("attack", summary.attack);
   io.unless_empty("warnings", summary.warnings);
   io("not_modelled", summary.not_modelled);
+  io("longest_round_s", summary.longest_round_s);
 }
 
 template <class Io>

@@ -42,7 +42,7 @@ class SweepJob {
   /// needs too much memory.
   SweepJob(study::SweepConfig sweep, SweepOptions how, StudyJobOptions options);
 
-  /// One line with the number of runs and an estimate of their time and memory.
+  /// A short text with the number of runs and an estimate of their time and memory.
   [[nodiscard]] std::string plan() const { return describe_plan(sweep_, estimates_); }
   /// If `stop` is requested, the finished runs are kept. \throws UserError if the folder cannot be used, RunError if
   /// the disk fails.

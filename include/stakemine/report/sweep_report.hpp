@@ -24,9 +24,10 @@ struct SweepReport {
 [[nodiscard]] SweepReport make_sweep_report(const study::Sweep& sweep, std::vector<std::string> metrics,
                                             std::vector<study::TrialRecord> records);
 
-/// One line with the number of runs and an estimate of their time and memory.
+/// A short text with the number of runs and an estimate of their time and memory.
 [[nodiscard]] std::string describe_plan(const study::Sweep& sweep, const std::vector<study::CellEstimate>& estimates);
-/// A table for the terminal: the mean of each metric with its interval for the first `most` cells.
+/// A table for the terminal: the mean of each metric with its interval for the first `most` cells. Metrics that do
+/// not fit into 120 characters continue in a further table.
 [[nodiscard]] std::string sweep_table(const SweepReport& report, std::size_t most);
 
 /// The command that repeats one trial.
@@ -38,7 +39,7 @@ struct SweepReport {
 /// lists sweep.json.
 void write_definition(const StudyDirectory& directory, const study::Sweep& sweep, Manifest& manifest);
 /// Writes sweep.json, manifest.json, sweep.csv, summary.csv, times.csv, advice.json with the config that it names,
-/// report.html, and failures.csv if a trial failed.
+/// findings.json, report.html, and failures.csv if a trial failed.
 void write_sweep_files(const StudyDirectory& directory, const SweepReport& report, const Manifest& manifest);
 
 /// Writes report.html: lines with bands for one axis, a heat map for two, several charts for more, and a table that can

@@ -30,6 +30,7 @@ struct TargetAnswer {
   std::vector<double> time_s, accuracy;          ///< the curve of the judgement's measure, evenly spaced rounds
   experiment::Judgement judgement{};
   std::string problem{}, warning{};  ///< sentences: why the run is not usable, and its warnings; may be empty
+  double lost_share = 0;
 };
 
 /// \param result of a run with a target accuracy. \param points largest number of points of the curve, at least 2.
@@ -77,7 +78,7 @@ class WhatIf {
   /// and less than 1 MB for 1,000.
   void write_page(std::ostream& out, const Manifest& manifest) const;
   /// Writes a CSV table with a row for each finished run: the controls, repetition, seed, digest, time_to_target_s,
-  /// test_accuracy and virtual_time_s.
+  /// test_accuracy, virtual_time_s and lost_share.
   void write_table(std::ostream& out) const;
 
  private:

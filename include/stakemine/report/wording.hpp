@@ -20,7 +20,7 @@ namespace stakemine::report {
 [[nodiscard]] std::string format_significant(double number);  ///< three significant digits: 0.0812, 1.2e-05
 [[nodiscard]] std::string plural(std::uint64_t count, std::string_view noun);  ///< 1 miner, 2 miners
 
-/// Describes a run in sentences: its size and outcome, an attack and its cost, and anything that limits the results (an
+/// Describes a run in sentences: its answer, its size, and anything that limits the results (an
 /// interruption, ignored updates, rounds without a result).
 [[nodiscard]] std::vector<std::string> describe(const experiment::RunResult& result);
 

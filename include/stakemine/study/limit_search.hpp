@@ -8,7 +8,8 @@
 /// 3. If no limit alone doubles the speed, all are relieved together, and halving finds those that hide each other.
 /// 4. If nothing helps, or nothing doubles the speed of the largest size, the miners get faster computers.
 ///
-/// A change counts only if its run did not fail and did the same useful work. Of two changes that gain alike, the
+/// A change counts only if its run did not fail, did the same useful work, and did not begin to lose too many
+/// shards (experiment::judge_loss()). Of two changes that gain alike, the
 /// smaller one wins. Every run goes into the study's journal, so the search can be resumed, and repeated from there.
 #pragma once
 
@@ -45,6 +46,7 @@ struct Remedy {
   std::optional<SpeedFactor> factor;
   /// The share of the time that vanishes if these fields are relieved completely; absent for the metric "speed_up".
   std::optional<double> time_share;
+  double lost_share = 0;  ///< after the change, under the first seed
 };
 
 /// The gain of a network if all fields of one limit are relieved.
@@ -60,11 +62,14 @@ struct SizeLimits {
   std::vector<LimitGain> gains;                ///< only of the largest size: the limits beyond those of limits.hpp
   std::vector<Remedy> remedies;                ///< the best first
   bool only_faster_miners_help = false;
+  double lost_share = 0;  ///< of the unchanged network, under the first seed
 };
 
 struct LimitSearch {
   std::vector<SizeLimits> sizes;  ///< the largest first; empty for a stored study without this search
   [[nodiscard]] bool is_complete() const;
+  /// That of the unchanged network of this size; 0 if it is unknown.
+  [[nodiscard]] double lost_share_with(std::uint64_t nodes) const;
 };
 
 /// Is called before each run of the search. \param share an estimate of the finished part, in [0, 1).

@@ -59,7 +59,12 @@ struct PlanAttempt {
   std::vector<PlanRun> runs;   ///< [seeds]
   std::optional<double> mean;  ///< absent if a figure is absent
   bool meets = false;
+  /// Whether the condition is on a time, bytes or a cost, and a run lost too many shards (experiment::judge_loss()).
+  /// The attempt then does not meet it.
+  bool loses_too_much = false;
 
+  /// The largest of its runs.
+  [[nodiscard]] double lost_share() const;
   /// That of the first run that failed; empty if none did.
   [[nodiscard]] std::string failure() const;
 };
@@ -85,8 +90,8 @@ struct PlanResult {
   /// The best value that meets the condition, and its neighbour that does not. If no value meets it, `fails` is the
   /// closest attempt.
   std::optional<PlanAttempt> meets, fails;
-  bool monotonic = true;              ///< false if the means of the nine values both rise and fall by over 1 %
-  std::vector<config::Value> wanted;  ///< the values that the search needs next; empty if it has ended
+  bool monotonic = true;                   ///< false if the means of the nine values both rise and fall by over 1 %
+  std::vector<config::Value> wanted;       ///< the values that the search needs next; empty if it has ended
   std::vector<EarlyPlanRun> early_runs{};  ///< the runs that these values have already
   bool gave_up = false;  ///< whether the search ended although `meets` and `fails` differ by more than 1 %
 };

@@ -132,6 +132,30 @@ void warn_of_unused_capacities(const ExperimentConfig& config, ConfigWarnings& w
   warn(&MinerGroup::confirmed, R"(confirmed has no effect without the reward "weight")");
 }
 
+// A config with all defaults names every value of the link, so only other values count as the user's.
+void warn_of_overridden_link(const ExperimentConfig& config, ConfigWarnings& warnings) {
+  const auto model = config.network.make();
+  const network::LinkConfig &link = model->link(), usual;
+  const auto differs = [](const config::Quantity& value, const config::Quantity& from) {
+    return !value.is_constant() || value.constant() != from.constant();
+  };
+  const auto warn = [&](std::string_view key, const auto& of_miners, const auto& of_validators) {
+    if (std::ranges::all_of(config.miners, of_miners) && std::ranges::all_of(config.validators, of_validators))
+      warnings.push_back(fmt::format(
+          "/network/link/{} has no effect, because every group has its own value; change that of a group in /miners",
+          key));
+  };
+  const auto has_latency = [](const auto& group) { return group.latency.has_value(); };
+  const auto has_bandwidth = [](const auto& group) { return group.bandwidth.has_value(); };
+  const auto has_upload = [](const MinerGroup& group) { return group.bandwidth || group.upload; };
+  const auto has_download = [](const MinerGroup& group) { return group.bandwidth || group.download; };
+  const auto has_both = [&](const MinerGroup& group) { return has_upload(group) && has_download(group); };
+  if (differs(link.latency_s, usual.latency_s)) warn("latency", has_latency, has_latency);
+  if (differs(link.bandwidth_bps, usual.bandwidth_bps)) warn("bandwidth", has_both, has_bandwidth);
+  if (link.upload_bps) warn("upload", has_upload, has_bandwidth);
+  if (link.download_bps) warn("download", has_download, has_bandwidth);
+}
+
 }  // namespace
 
 std::vector<std::string> config_warnings(const ExperimentConfig& config) {
@@ -144,6 +168,7 @@ std::vector<std::string> config_warnings(const ExperimentConfig& config, std::ui
   warn_of_single_validators(config, warnings);
   warn_of_waiting_aggregators(config, warnings);
   warn_of_unused_capacities(config, warnings);
+  warn_of_overridden_link(config, warnings);
   warn_of_uncovered_parts(config, warnings);
   if (!config.consensus) {
     warn_of_unpaid_rounds(config, rounds, std::nullopt, warnings);

@@ -128,6 +128,10 @@ void add_attack_baselines(const Network& network, const RunResult& run, const Si
     if (other.share != config.aggregation.byzantine_share) added.byzantine_share = other.share;
     for (const config::Override& edit : other.variant.edits)
       added.changes.push_back(config::pointer_of(edit.path) + "=" + config::to_json(edit.value));
+    // This run has the rounds of the main run, whenever it meets the condition.
+    if (const auto& stop = run.summary.stop_when)
+      added.changes.push_back(stop->reached ? fmt::format("/stop_when=round >= {}", run.summary.rounds)
+                                            : "/stop_when=null");
   };
   run_variants(config, network.task, variants, {&config.seed, 1}, options, add);
   const Baseline &own = report.baselines[0], &unharmed = report.baselines[1];

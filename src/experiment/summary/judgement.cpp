@@ -137,7 +137,8 @@ std::optional<std::string> why_no_updates(const Summary& summary) {
                        summary.miners);
   }
   if (summary.train_loss) return std::nullopt;
-  if (round_metric(summary, "results") == 0.0) return "no update arrived";
+  if (round_metric(summary, "results") == 0.0)
+    return summary.last_refusal.empty() ? "no update arrived" : summary.last_refusal;
   if (summary.speed_up == 0.0) return "no update was both computed and accepted";
   return std::nullopt;
 }
@@ -146,6 +147,11 @@ std::optional<std::string> why_no_updates(const Summary& summary) {
 
 bool has_all_rounds(const Summary& summary) {
   return summary.rounds >= summary.rounds_configured || (summary.stop_when && summary.stop_when->reached);
+}
+
+std::optional<double> round_s(const Summary& summary) {
+  if (summary.rounds == 0) return std::nullopt;
+  return summary.virtual_time_s / static_cast<double>(summary.rounds);
 }
 
 Judgement judge(const Summary& summary) {

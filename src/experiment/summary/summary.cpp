@@ -8,6 +8,7 @@
 
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/run/network_run.hpp"
+#include "experiment/summary/tree_losses.hpp"
 
 #include <algorithm>
 #include <array>
@@ -192,6 +193,7 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   if (!run.parameters.empty()) summary.rounds_without_update = summary.rounds - run.totals["updated"].nonzero;
   if (!run.rounds.empty()) {
     summary.virtual_time_s = run.rounds.back()["virtual_time_s"].value_or(0);
+    summary.longest_round_s = run.totals["duration_s"].maximum;
     summary.train_loss = run.rounds.back()["train_loss"];
     summary.test_accuracy = run.rounds.back()["test_accuracy"];
     summary.test_rmse = run.rounds.back()["test_rmse"];
@@ -213,6 +215,8 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
                          .utilisation_to_hub = std::min(1.0, run.hub->busy_to_hub_s / summary.virtual_time_s)};
   summary.tree = run.tree;
   summary.last_refusal = run.last_refusal;
+  if (std::string held = updates_held_in_tree(network, run); !held.empty())
+    (run.totals["results"].count() == 0 ? summary.last_refusal : summary.warnings.emplace_back()) = std::move(held);
   summary.work_largest_deviation = run.largest_deviation;
   summary.task = network.task->summary();
   summary.skew = network.task->skew();

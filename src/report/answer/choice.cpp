@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 
 #include <fmt/core.h>
 
@@ -33,16 +34,43 @@ std::string with_unit(FigureUnit unit, double value) {
   if (value < 0 || value > kLargestCount) return format_significant(value);
   const auto whole = static_cast<std::uint64_t>(std::llround(value));
   if (unit == FigureUnit::bytes) return format_bytes(whole);
-  constexpr std::uint64_t kLargestWithoutExponent = 999'999;
+  constexpr std::uint64_t kLargestWithoutExponent = 999'999'999'999;
   const bool is_whole = unit == FigureUnit::count ? whole >= 100 : whole >= 1000 && whole <= kLargestWithoutExponent;
   return is_whole ? format_count(whole) : format_significant(value);
 }
 
-std::string quoted_names(const std::vector<std::string>& names, std::string_view last) {
-  std::string text;
-  for (std::size_t i = 0; i < names.size(); ++i)
-    text += (i == 0 ? "" : i + 1 == names.size() ? fmt::format(" {} ", last) : ", ") + fmt::format("`{}`", names[i]);
-  return text;
+Clause quoted_names(const std::vector<Option>& options, std::string_view last_word) {
+  std::vector<Clause> names;
+  for (const Option& option : options) names.push_back(say("`{}`", option.name));
+  return list_clauses(names, last_word);
+}
+
+Clause value_and_name(const Option& option) {
+  return say("{} for `{}`", option.value.of(option.name), option.name);
+}
+
+// Each of a few options shows its own value. Of many, the two ends do.
+Clause own_values(const std::vector<Option>& options) {
+  if (options.size() > kMostOptionsNamed)
+    return say("from {} to {}", value_and_name(options.front()), value_and_name(options.back()));
+  std::vector<Clause> values;
+  for (const Option& option : options) values.push_back(value_and_name(option));
+  return list_clauses(values, "and");
+}
+
+// Whether value ± margin, exact and as it is written, stays among the values that the figure can have.
+bool fits_range(FigureUnit unit, double value, double margin) {
+  const statistics::Interval range = range_of(unit);
+  const auto fits = [&](double middle, double half) {
+    constexpr double kRoundingError = 1e-12;
+    return middle - half >= range.low - kRoundingError && middle + half <= range.high + kRoundingError;
+  };
+  if (!std::isfinite(margin) || margin < 5e-5 * std::abs(value) || margin <= 0) return true;
+  const double digit = std::pow(10, std::floor(std::log10(margin)));
+  const auto rounded = [](double number, double step) { return std::round(number / step) * step; };
+  if (!is_percentage(unit)) return fits(value, margin) && fits(value, rounded(margin, digit));
+  const double step = std::clamp(digit, 1e-4, 1e-2);
+  return fits(value, margin) && fits(rounded(value, step), rounded(margin, step));
 }
 
 }  // namespace
@@ -59,9 +87,39 @@ std::string format_result(std::string_view path, double value, std::optional<dou
 
 std::string format_estimate(std::string_view path, double value, const std::optional<statistics::Interval>& interval) {
   const std::optional<double> margin = margin_of(value, interval);
-  if (!interval || interval->low < 0 || margin <= value) return format_result(path, value, margin);
-  return fmt::format("{} ({} to {})", format_result(path, value), format_result(path, interval->low),
-                     format_result(path, interval->high));
+  const FigureUnit unit = figure_of(path).unit;
+  if (!margin || fits_range(unit, value, *margin)) return format_result(path, value, margin);
+  const statistics::Interval range = range_of(unit);
+  return fmt::format("{} ({} to {})", format_result(path, value),
+                     format_result(path, std::max(interval->low, range.low)),
+                     format_result(path, std::min(interval->high, range.high)));
+}
+
+std::string format_beside_limit(std::string_view path, double value, double limit) {
+  std::string usual = format_result(path, value);
+  if (usual != format_result(path, limit) || std::abs(value - limit) <= 1e-12 * std::abs(limit)) return usual;
+  const FigureUnit unit = figure_of(path).unit;
+  const double factor = is_percentage(unit) ? 100 : 1;
+  const char* suffix = is_percentage(unit) ? " %" : "";
+  if (unit == FigureUnit::seconds) suffix = " s";
+  if (unit == FigureUnit::bytes) suffix = " bytes";
+  constexpr int kMostDecimals = 24;
+  int decimals = 0;
+  while (decimals < kMostDecimals && std::abs(value - limit) * factor < std::pow(10, -decimals)) ++decimals;
+  return fmt::format("{:.{}f}{}", factor * value, decimals, suffix);
+}
+
+config::Dimension dimension_of_figure(std::string_view path) {
+  const FigureUnit unit = figure_of(path).unit;
+  if (unit == FigureUnit::seconds) return config::Dimension::duration;
+  if (unit == FigureUnit::bytes) return config::Dimension::size;
+  return is_percentage(unit) && unit != FigureUnit::flag ? config::Dimension::share : config::Dimension::none;
+}
+
+ShownFigure figure_in_summary(std::string_view path, double value, std::string text) {
+  return {.text = std::move(text),
+          .value = value,
+          .place = config::Value::make_object({{"file", "summary.json"}, {"pointer", fmt::format("/{}", path)}})};
 }
 
 std::optional<double> margin_of(double value, const std::optional<statistics::Interval>& interval) {
@@ -69,23 +127,24 @@ std::optional<double> margin_of(double value, const std::optional<statistics::In
   return std::max(interval->high - value, value - interval->low);
 }
 
-std::string recommend(std::string_view measure, std::string_view where, const std::vector<Option>& ranked) {
-  std::vector<std::string> best;
-  for (const Option& option : ranked)
-    if (!option.is_clearly_worse) best.push_back(option.name);
-  const Option& last = ranked.back();
-  if (best.size() == ranked.size()) {
-    const std::string who =
-        best.size() <= kMostOptionsNamed ? quoted_names(best, "and") : fmt::format("{} options", best.size());
-    const std::string values =
-        ranked.front().value == last.value ? last.value : fmt::format("{} to {}", last.value, ranked.front().value);
-    return fmt::format("There is no clear difference in {} between {}{}: {}.", measure, who, where, values);
-  }
-  if (best.size() > kMostOptionsNamed)
-    return fmt::format("Avoid `{}`, with {} {}{}. The {} best options do not clearly differ: about {}.", last.name,
-                       measure, last.value, where, best.size(), ranked.front().value);
-  return fmt::format("Choose {}: {} {}{}, compared with {} for `{}`.", quoted_names(best, "or"), measure,
-                     ranked.front().value, where, last.value, last.name);
+Clause recommend(std::string_view measure, std::string_view where, const std::vector<Option>& ranked) {
+  std::vector<Option> best = ranked;
+  std::erase_if(best, [](const Option& option) { return option.is_clearly_worse; });
+  const bool are_few = best.size() <= kMostOptionsNamed;
+  if (best.size() == ranked.size())
+    return say("There is no clear difference in {} between {}{}: {}.", measure,
+               are_few ? quoted_names(best, "and") : fmt::format("{} options", best.size()), where, own_values(best));
+  const Option& last = *std::find_if(ranked.rbegin(), ranked.rend(), std::mem_fn(&Option::is_clearly_worse));
+  if (!are_few)
+    return say("Avoid `{}`, with {} {}{}. The {} best options do not clearly differ: {}.", last.name, measure,
+               last.value.of(last.name), where, format_count(best.size()), own_values(best));
+  return say("Choose {}: {} {}{}, compared with {}.", quoted_names(best, "or"), measure,
+             best.size() == 1 ? best.front().value.of(best.front().name) : own_values(best), where,
+             value_and_name(last));
+}
+
+bool has_tie(const std::vector<Option>& ranked) {
+  return std::ranges::count(ranked, false, &Option::is_clearly_worse) > 1;
 }
 
 Answer fit_headline(const std::vector<std::string>& sentences, const std::string& basis) {

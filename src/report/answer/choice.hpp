@@ -2,7 +2,10 @@
 /// Sentences that recommend one of several options, or say that there is no clear difference.
 #pragma once
 
+#include "stakemine/config/units.hpp"
 #include "stakemine/statistics/statistics.hpp"
+
+#include "report/answer/finding.hpp"
 
 #include <optional>
 #include <string>
@@ -15,9 +18,16 @@ namespace stakemine::report {
 /// and a share no more digits than its margin. \param path of the value of the value's description
 /// (result_figures.hpp).
 [[nodiscard]] std::string format_result(std::string_view path, double value, std::optional<double> margin = {});
-/// The same with the interval. If a margin would reach below 0 for a positive quantity, it is "12 s (3 s to 40 s)".
+/// The same with the interval. If a margin would reach beyond the values that the figure can have, it is
+/// "12 s (3 s to 40 s)".
 [[nodiscard]] std::string format_estimate(std::string_view path, double value,
                                           const std::optional<statistics::Interval>& interval);
+/// The same for a value that the reader compares with a limit. It has the digits that tell the two apart.
+[[nodiscard]] std::string format_beside_limit(std::string_view path, double value, double limit);
+/// The dimension in which users write a limit of this figure.
+[[nodiscard]] config::Dimension dimension_of_figure(std::string_view path);
+/// A number of summary.json.
+[[nodiscard]] ShownFigure figure_in_summary(std::string_view path, double value, std::string text);
 /// The larger distance from the value to an end of its interval.
 [[nodiscard]] std::optional<double> margin_of(double value, const std::optional<statistics::Interval>& interval);
 
@@ -25,14 +35,15 @@ struct Answer;
 
 struct Option {
   std::string name;
-  std::string value;              ///< from format_result()
+  Clause value;                   ///< from format_result()
   bool is_clearly_worse = false;  ///< than the best one
 };
 
 /// \param measure such as "accuracy". \param where such as " under this attack"; may be empty. \param ranked at least
 /// two options, the best first.
-[[nodiscard]] std::string recommend(std::string_view measure, std::string_view where,
-                                    const std::vector<Option>& ranked);
+[[nodiscard]] Clause recommend(std::string_view measure, std::string_view where, const std::vector<Option>& ranked);
+/// Whether several options share the first place. The answer must then say what counts as a tie.
+[[nodiscard]] bool has_tie(const std::vector<Option>& ranked);
 
 /// Makes an answer whose text has at most three lines in a terminal. \param sentences the most important first; empty
 /// ones are skipped. The first is always in the text. Those that do not fit there begin the basis.

@@ -66,22 +66,36 @@ std::string by_quality(const std::vector<Judgement>& judgements, const std::vect
     options.push_back({.name = names[run],
                        .value = measure_text(judgements[run]),
                        .is_clearly_worse = is_clearly_better(best, judgements[run])});
-  return recommend(measure_label(best), "", options);
+  return recommend(measure_label(best), "", options).text +
+         (has_tie(options) ? fmt::format(" {}", tie_rule(best)) : "");
 }
 
 // Simulated times are exact, so any difference that is worth mentioning counts.
-std::string by_time(const std::vector<Judgement>& judgements, const std::vector<std::string>& names) {
+std::string by_time(const std::vector<StoredRun>& runs, const std::vector<Judgement>& judgements,
+                    const std::vector<std::string>& names) {
   constexpr double kWorthMentioning = 1.01;
+  const auto loss = [&](std::size_t run) { return experiment::lost_share(runs[run].result.summary); };
+  const auto time = [&](std::size_t run) {
+    return format_duration(judgements[run].value.value_or(0)) + loss_beside(loss(run));
+  };
+  const auto loses_too_much = [&](std::size_t run) {
+    return experiment::judge_loss(loss(run)) == experiment::Loss::excessive;
+  };
   std::vector<std::size_t> order = ranked_runs(judgements);
   std::erase_if(order, [&](std::size_t run) { return !judgements[run].is_usable(); });
-  if (order.empty()) return "None of these runs can be recommended.";
+  const auto lossy = std::ranges::find_if(order, loses_too_much);
+  const std::string set_aside =
+      lossy == order.end() ? "" : fmt::format(" `{}` takes {}. {}", names[*lossy], time(*lossy), kLossRule);
+  std::erase_if(order, loses_too_much);
+  if (order.empty()) return "None of these runs can be recommended." + set_aside;
   const std::size_t fastest = order.front(), slowest = order.back();
-  const double least_s = judgements[fastest].value.value_or(0), most_s = judgements[slowest].value.value_or(0);
-  if (most_s < least_s * kWorthMentioning)
-    return fmt::format("All {} runs take the same simulated time: {}.",
-                       order.size() == judgements.size() ? "of these" : "other", format_duration(least_s));
-  return fmt::format("The fastest run is `{}`, with {} of simulated time; the slowest is `{}`, with {}.",
-                     names[fastest], format_duration(least_s), names[slowest], format_duration(most_s));
+  if (order.size() == 1)
+    return fmt::format("Only `{}` counts: it takes {}.{}", names[fastest], time(fastest), set_aside);
+  if (judgements[slowest].value.value_or(0) < judgements[fastest].value.value_or(0) * kWorthMentioning)
+    return fmt::format("All {} runs take the same simulated time, to 1 %: {}.{}",
+                       order.size() == judgements.size() ? "of these" : "other", time(fastest), set_aside);
+  return fmt::format("The fastest run is `{}`, with {} of simulated time; the slowest is `{}`, with {}.{}",
+                     names[fastest], time(fastest), names[slowest], time(slowest), set_aside);
 }
 
 // Runs of different tasks have only their time in common.
@@ -116,7 +130,7 @@ Answer answer_of(const std::vector<StoredRun>& runs, const std::vector<std::stri
                              : fmt::format("The configs differ in {} fields, so this does not tell which one matters.",
                                            differences.size());
   if (judgements.front().measure == experiment::Measure::time)
-    return fit_headline({failed, by_time(judgements, names), several}, "");
+    return fit_headline({failed, by_time(runs, judgements, names), several}, "");
   return fit_headline({failed, by_quality(judgements, names), several},
                       judgements.front().interval ? "One run of each. ± is the 95 % interval that follows from the "
                                                     "number of test rows; another seed may differ by more."

@@ -6,6 +6,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
+#include "report/answer/findings_of.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
@@ -21,80 +22,91 @@ std::string value_of_attempt(const config::Value& value) {
   return value.is_string() ? value.string() : config::to_json(value);
 }
 
-std::string mean_of_attempt(const PlanReport& report, const PlanAttempt& attempt) {
-  if (attempt.mean) return format_result(report.condition.figure, *attempt.mean);
-  return attempt.failure().empty() ? "no such number" : "a run failed";
+Clause mean_of_attempt(const PlanReport& report, const PlanAttempt& attempt) {
+  if (!attempt.mean) return attempt.failure().empty() ? "no such number" : "a run failed";
+  const config::Value rows = config::Value::make_object({{"value", attempt.number}});
+  return ShownFigure{.text = format_beside_limit(report.condition.figure, *attempt.mean, report.condition.limit),
+                     .value = *attempt.mean,
+                     .place = config::Value::make_object({{"file", "plan.csv"}, {"column", "figure"}, {"where", rows}}),
+                     .subject = value_of_attempt(attempt.value)};
+}
+
+std::string loss_of_attempt(const PlanReport& report, const PlanAttempt& attempt) {
+  return report.condition.figure == "lost_share" ? "" : loss_beside(attempt.lost_share());
 }
 
 // "10 gives 19.7 s"
-std::string result_of_attempt(const PlanReport& report, const PlanAttempt& attempt) {
+Clause result_of_attempt(const PlanReport& report, const PlanAttempt& attempt) {
   const std::string value = value_of_attempt(attempt.value);
-  if (attempt.mean) return fmt::format("{} gives {}", value, mean_of_attempt(report, attempt));
-  if (!attempt.failure().empty()) return fmt::format("with {}, a run failed ({})", value, attempt.failure());
-  return fmt::format("with {}, a run has no `{}`", value, report.condition.figure);
+  if (attempt.mean)
+    return say("{} gives {}{}", value, mean_of_attempt(report, attempt), loss_of_attempt(report, attempt));
+  if (!attempt.failure().empty()) return say("with {}, a run failed ({})", value, attempt.failure());
+  return say("with {}, a run has no `{}`", value, report.condition.figure);
 }
 
 // A network can meet a limit because it does not do its work. Returns words such as "the run got no updates", or none.
 std::string defect_of_attempt(const PlanAttempt& attempt) {
   const std::vector<study::PlanRun>& runs = attempt.runs;
   const experiment::Outcome worst = std::ranges::min(runs, {}, &study::PlanRun::outcome).outcome;
-  if (worst != experiment::Outcome::learned && worst != experiment::Outcome::completed) {
-    const auto count = std::ranges::count(runs, worst, &study::PlanRun::outcome);
-    return fmt::format("{} {}", runs.size() == 1 ? "the run" : fmt::format("{} of {} runs", count, runs.size()),
-                       outcome_words(worst));
-  }
-  double lost_share = 0;
-  for (const study::PlanRun& run : runs) lost_share += run.lost_share / static_cast<double>(runs.size());
-  if (lost_share <= kLostShareWorthMentioning) return {};
-  return fmt::format("{} of the shards had no accepted update", format_percent(lost_share));
+  if (worst == experiment::Outcome::learned || worst == experiment::Outcome::completed) return {};
+  const auto count = std::ranges::count(runs, worst, &study::PlanRun::outcome);
+  return fmt::format("{} {}", runs.size() == 1 ? "the run" : fmt::format("{} of {} runs", count, runs.size()),
+                     outcome_words(worst));
 }
 
-std::string outcome_of_plan(const PlanReport& report) {
+Clause outcome_of_plan(const PlanReport& report) {
   const study::PlanConfig& plan = report.plan;
   const study::PlanResult& result = report.result;
   const bool is_least = plan.goal == study::PlanGoal::least;
   if (result.outcome == study::PlanOutcome::unfinished)
-    return fmt::format(
-        "The search for the {} `{}` has not ended; it has tried {}{}.", is_least ? "least" : "largest", plan.pointer,
-        plural(result.attempts.size(), "value"),
-        result.early_runs.empty() ? "" : ", and has " + plural(result.early_runs.size(), "run") + " of others");
+    return say("The search for the {} `{}` has not ended; it has tried {}{}.", is_least ? "least" : "largest",
+               plan.pointer, plural(result.attempts.size(), "value"),
+               result.early_runs.empty() ? "" : ", and has " + plural(result.early_runs.size(), "run") + " of others");
   if (!result.meets)
-    return fmt::format("None of the {} of `{}` from {} to {} meets `{}`{} {}.", plural(result.attempts.size(), "value"),
-                       plan.pointer, value_of_attempt(plan.from), value_of_attempt(plan.to), plan.require,
-                       result.fails->mean ? ". The closest is:" : ":", result_of_attempt(report, *result.fails));
-  const std::string meets = value_of_attempt(result.meets->value), mean = mean_of_attempt(report, *result.meets);
+    return say("None of the {} of `{}` from {} to {} meets `{}`{}{} {}.", plural(result.attempts.size(), "value"),
+               plan.pointer, value_of_attempt(plan.from), value_of_attempt(plan.to), plan.require,
+               std::ranges::any_of(result.attempts, &PlanAttempt::loses_too_much) ? " without losing too much" : "",
+               result.fails->mean ? ". The closest is:" : ":", result_of_attempt(report, *result.fails));
+  const std::string meets = value_of_attempt(result.meets->value);
+  const Clause mean = say("{}{}", mean_of_attempt(report, *result.meets), loss_of_attempt(report, *result.meets));
   if (!result.fails)
-    return fmt::format("Even the {} end of the range meets `{}`: `{}` = {} gives {}.", is_least ? "lower" : "upper",
-                       plan.require, plan.pointer, meets, mean);
-  // Two close means can be equal when they are rounded.
-  const std::string neighbour = mean_of_attempt(report, *result.fails) == mean
-                                    ? value_of_attempt(result.fails->value) + " misses the limit narrowly"
-                                    : result_of_attempt(report, *result.fails);
-  return fmt::format("The {} `{}` that meets `{}` is {}. It gives {}; {}.", is_least ? "least" : "largest",
-                     plan.pointer, plan.require, meets, mean, neighbour);
+    return say("Even the {} end of the range meets `{}`: `{}` = {} gives {}.", is_least ? "lower" : "upper",
+               plan.require, plan.pointer, meets, mean);
+  return say("The {} `{}` that meets `{}` is {}. It gives {}; {}.", is_least ? "least" : "largest", plan.pointer,
+             plan.require, meets, mean, result_of_attempt(report, *result.fails));
 }
 
 }  // namespace
 
-Answer answer_of(const PlanReport& report) {
+Findings findings_of(const PlanReport& report) {
+  using enum FindingRank;
   const study::PlanResult& result = report.result;
-  Answer answer{.text = outcome_of_plan(report), .basis = {}};
-  if (result.gave_up) answer.text += " The search gave up there, so better values may lie between these two.";
+  Findings findings;
+  findings.add("plan", answer, outcome_of_plan(report));
+  if (result.gave_up)
+    findings.add("plan", warning, "The search gave up there, so better values may lie between these two.");
   if (const std::string defect = result.meets ? defect_of_attempt(*result.meets) : ""; !defect.empty())
-    answer.text += fmt::format(" But with {}, {}.", value_of_attempt(result.meets->value), defect);
+    findings.add("outcome", warning, say("But with {}, {}.", value_of_attempt(result.meets->value), defect));
   if (!result.monotonic)
-    answer.text +=
-        fmt::format(" The {} both rises and falls in this range, so better values may lie between those tried.",
-                    figure_of(report.condition.figure).label);
-  if (report.plan.seeds > 1) answer.basis = fmt::format("Means of the same {}.", plural(report.plan.seeds, "seed"));
-  if (!result.meets) return answer;
+    findings.add("plan", warning,
+                 say("The {} both rises and falls in this range, so better values may lie between those tried.",
+                     figure_of(report.condition.figure).label));
+  if (std::ranges::any_of(result.attempts, &PlanAttempt::loses_too_much)) findings.add("loss", basis, kLossRule);
+  if (report.plan.seeds > 1)
+    findings.add("basis", basis, say("Means of the same {}.", plural(report.plan.seeds, "seed")));
+  if (!result.meets) return findings;
   const auto misses = std::ranges::count_if(result.meets->runs, [&](const study::PlanRun& run) {
     return !run.figure || !report.condition.holds(*run.figure);
   });
   if (misses > 0)
-    answer.basis += fmt::format(" With {}, the condition does not hold under {} of them.",
-                                value_of_attempt(result.meets->value), misses);
-  return answer;
+    findings.add("basis", basis,
+                 fmt::format("With {}, the condition does not hold under {} of them.",
+                             value_of_attempt(result.meets->value), misses));
+  return findings;
+}
+
+Answer answer_of(const PlanReport& report) {
+  return findings_of(report).answer();
 }
 
 std::string plan_table(const PlanReport& report) {
@@ -110,7 +122,8 @@ std::string plan_table(const PlanReport& report) {
   for (const PlanAttempt* attempt : attempts) {
     const std::string defect = defect_of_attempt(*attempt);
     const std::string verdict = defect.empty() ? "  meets" : "  meets, but " + defect;
-    text += line(value_of_attempt(attempt->value), mean_of_attempt(report, *attempt), attempt->meets ? verdict : "");
+    text += line(value_of_attempt(attempt->value), mean_of_attempt(report, *attempt).text,
+                 (attempt->meets ? verdict : "") + loss_of_attempt(report, *attempt));
   }
   return text;
 }

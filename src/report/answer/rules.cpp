@@ -7,6 +7,7 @@
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <limits>
 
 #include <fmt/core.h>
@@ -20,15 +21,37 @@ struct AttackedRun {
   const experiment::Baseline* baseline = nullptr;
   experiment::Judgement judgement;
   std::string name;
+  std::size_t index = 0;    // among the baselines
+  bool withstands = false;  // whether it may be recommended
+
+  [[nodiscard]] Clause measure() const {
+    if (!judgement.value) return say("a run that {}", outcome_words(judgement.outcome));
+    return Clause{figure_in_summary(baseline_path(index, judgement.measure), *judgement.value, measure_text(judgement))}
+        .of(name);
+  }
+  [[nodiscard]] Clause success() const {
+    const double share = judgement.attack_success.value_or(0);
+    const std::string path = fmt::format("attack/baselines/{}/targeted_success_rate", index);
+    return Clause{figure_in_summary(path, share, format_percent(share))}.of(name);
+  }
 };
 
+// Whether the attack leaves more than half of the accuracy. An AUC or an error must keep half of its lead over a guess.
+bool keeps_half(const experiment::Judgement& attacked, const experiment::Judgement& honest) {
+  if (!attacked.value || !honest.value || !honest.is_usable() || !attacked.guess) return true;
+  const double nothing = attacked.measure == experiment::Measure::accuracy ? 0 : *attacked.guess;
+  return std::abs(*attacked.value - nothing) > std::abs(*honest.value - nothing) / 2;
+}
+
 // The first is the run itself. Baselines without a value of the measure are left out.
-std::vector<AttackedRun> attacked_runs(const experiment::Summary& summary,
-                                       const std::vector<experiment::Baseline>& baselines) {
+std::vector<AttackedRun> attacked_runs(const experiment::Summary& summary, const experiment::Judgement& honest) {
+  const std::vector<experiment::Baseline>& baselines = summary.attack->baselines;
   std::vector<AttackedRun> runs;
   for (const experiment::Baseline& baseline : baselines) {
     if (!baseline.attacked) continue;
     AttackedRun run{&baseline, experiment::judge(summary, baseline), baseline.aggregation};
+    run.index = static_cast<std::size_t>(&baseline - baselines.data());
+    run.withstands = run.judgement.is_usable() && keeps_half(run.judgement, honest);
     if (!run.judgement.value && run.judgement.outcome != experiment::Outcome::diverged) continue;
     // The plain mean resists no attack, so its steps belong to the advice. The summary names them before a semicolon.
     if (runs.empty() && summary.aggregation.starts_with("mean after "))
@@ -64,6 +87,7 @@ class RuleRanking {
   explicit RuleRanking(std::vector<AttackedRun> runs)
       : own_(runs.front()), by_success_(success_decides(runs)), ranked_(std::move(runs)) {
     std::ranges::stable_sort(ranked_, [&](const AttackedRun& a, const AttackedRun& b) {
+      if (a.withstands != b.withstands) return a.withstands;
       if (!by_success_ || !a.judgement.is_usable() || !b.judgement.is_usable())
         return ranks_before(a.judgement, b.judgement);
       return a.judgement.attack_success < b.judgement.attack_success;
@@ -71,36 +95,56 @@ class RuleRanking {
   }
 
   [[nodiscard]] const AttackedRun& best() const { return ranked_.front(); }
-  [[nodiscard]] std::size_t size() const { return ranked_.size(); }
   [[nodiscard]] bool is_by_success() const { return by_success_; }
+  [[nodiscard]] bool is_recommended(const AttackedRun& run) const { return run.withstands && !beats(best(), run); }
 
-  [[nodiscard]] std::string recommendation() const {
-    std::vector<Option> options;
-    options.reserve(ranked_.size());
-    for (const AttackedRun& run : ranked_)
-      options.push_back({.name = run.name, .value = text_of(run), .is_clearly_worse = beats(best(), run)});
-    if (by_success_) return recommend("the attack succeeds on", " of the targeted rows", options);
-    return recommend(measure_label(own_.judgement), " under this attack", options);
+  [[nodiscard]] Clause recommendation() const {
+    if (by_success_) return recommend("the attack succeeds on", " of the targeted rows", options());
+    return recommend(measure_label(own_.judgement), " under this attack", options());
+  }
+
+  [[nodiscard]] Clause none_withstands() const {
+    std::vector<Clause> results;
+    for (const AttackedRun& run : ranked_) results.push_back(say("{} for `{}`", run.measure(), run.name));
+    return say("{} withstands this attack: {} {}.",
+               ranked_.size() == 2 ? std::string{"Neither rule that was tried"}
+                                   : fmt::format("None of the {} rules that were tried", ranked_.size()),
+               measure_label(own_.judgement), list_clauses(results, "and"));
+  }
+
+  [[nodiscard]] std::string basis() const {
+    constexpr const char* kNotTried = "No other rule was tried.";
+    if (!has_tie(options())) return kNotTried;
+    return fmt::format(
+        "{} {}",
+        by_success_ ? "Rules tie if the attack's success differs by at most 10 points." : tie_rule(own_.judgement),
+        kNotTried);
   }
 
   [[nodiscard]] std::vector<Advice> advice() const {
     std::vector<Advice> all;
     for (const AttackedRun& run : ranked_)
-      if (!run.baseline->changes.empty() && beats(run, own_) && !beats(best(), run)) all.push_back(advise(run));
+      if (!run.baseline->changes.empty() && beats(run, own_) && is_recommended(run)) all.push_back(advise(run));
     return all;
   }
 
  private:
   [[nodiscard]] bool beats(const AttackedRun& a, const AttackedRun& b) const {
-    if (!a.judgement.is_usable()) return false;
-    if (!by_success_ || !b.judgement.is_usable()) return is_clearly_better(a.judgement, b.judgement);
+    if (!a.withstands || !b.withstands) return a.withstands;
+    if (!by_success_) return is_clearly_better(a.judgement, b.judgement);
     return resists_clearly_better(a.judgement, b.judgement);
   }
 
-  [[nodiscard]] std::string text_of(const AttackedRun& run) const {
-    if (by_success_ && run.judgement.is_usable()) return format_percent(run.judgement.attack_success.value_or(0));
-    if (!by_success_ && run.judgement.value) return measure_text(run.judgement);
-    return fmt::format("a run that {}", outcome_words(run.judgement.outcome));
+  [[nodiscard]] std::vector<Option> options() const {
+    std::vector<Option> all;
+    for (const AttackedRun& run : ranked_)
+      all.push_back({.name = run.name, .value = value_of(run), .is_clearly_worse = !is_recommended(run)});
+    return all;
+  }
+
+  [[nodiscard]] Clause value_of(const AttackedRun& run) const {
+    if (!by_success_) return run.measure();
+    return run.judgement.is_usable() ? run.success() : say("a run that {}", outcome_words(run.judgement.outcome));
   }
 
   [[nodiscard]] Advice advise(const AttackedRun& run) const {
@@ -128,21 +172,20 @@ class RuleRanking {
   std::vector<AttackedRun> ranked_;
 };
 
-std::string none_withstands(const RuleRanking& ranking) {
-  const experiment::Judgement& best = ranking.best().judgement;
-  return fmt::format("None of the {} simulated rules withstands this attack: with `{}`, the best one, the model {}.",
-                     ranking.size(), ranking.best().name, outcome_words(best.outcome));
-}
-
 // Empty if the attack made no difference that the reader would notice.
-std::string without_attackers(const experiment::Judgement& own, const experiment::Judgement& honest) {
+Clause without_attackers(const experiment::Judgement& own, const experiment::Judgement& honest, std::size_t index) {
   if (!honest.value) return {};
   const bool is_alike = own.interval ? own.interval->contains(*honest.value) : !is_clearly_better(honest, own);
   if ((is_alike || own.value == honest.value) && own.is_usable()) return {};
-  return fmt::format("Without attackers, the {} is {}.", measure_label(honest), measure_text(honest));
+  return say("Without attackers, the {} is {}.", measure_label(honest),
+             figure_in_summary(baseline_path(index, honest.measure), *honest.value, measure_text(honest)));
 }
 
 }  // namespace
+
+std::string baseline_path(std::size_t index, experiment::Measure measure) {
+  return fmt::format("attack/baselines/{}/{}", index, column_of(measure));
+}
 
 RuleComparison compare_rules(const experiment::Summary& summary) {
   if (!summary.attack) return {};
@@ -154,28 +197,28 @@ RuleComparison compare_rules(const experiment::Summary& summary) {
     return {.sentences = {fmt::format("The attack is not the cause: without attackers, the model {} too.",
                                       honest.outcome == own.outcome ? outcome_words(own.outcome) : "failed")},
             .advice = {}};
-  const std::vector<AttackedRun> runs = attacked_runs(summary, baselines);
+  const std::vector<AttackedRun> runs = attacked_runs(summary, honest);
+  const Clause unharmed = without_attackers(own, honest, static_cast<std::size_t>(unattacked - baselines.begin()));
   if (runs.size() < 2 || !summary.test_rows) {
     if (own.is_usable()) return {};
-    return {.sentences = {without_attackers(own, honest)}, .advice = {}};
+    return {.sentences = {unharmed}, .advice = {}};
   }
 
   const RuleRanking ranking{runs};
   const AttackedRun& best = ranking.best();
-  RuleComparison comparison{.sentences = {}, .advice = ranking.advice()};
-  std::vector<std::string>& sentences = comparison.sentences;
-  sentences.push_back(best.judgement.is_usable() ? ranking.recommendation() : none_withstands(ranking));
-  if (ranking.is_by_success()) {
-    sentences.push_back(fmt::format("Its {} is {}.", measure_label(own), measure_text(best.judgement)));
-  } else if (best.judgement.is_usable() && best.judgement.attack_success) {
-    sentences.push_back(fmt::format("With `{}`, the attack succeeds on {} of the targeted rows.", best.name,
-                                    format_percent(*best.judgement.attack_success)));
+  RuleComparison comparison{.sentences = {}, .advice = ranking.advice(), .basis = ranking.basis()};
+  std::vector<Clause>& sentences = comparison.sentences;
+  sentences.push_back(best.withstands ? ranking.recommendation() : ranking.none_withstands());
+  if (best.withstands && ranking.is_by_success()) {
+    sentences.push_back(say("With `{}`, the {} is {}.", best.name, measure_label(own), best.measure()));
+  } else if (best.withstands && best.judgement.attack_success) {
+    sentences.push_back(say("With `{}`, the attack succeeds on {} of the targeted rows.", best.name, best.success()));
   }
   for (const AttackedRun& run : runs)
-    if (run.baseline->byzantine_share && best.judgement.is_usable() && run.name == run.baseline->aggregation)
-      sentences.push_back(fmt::format("For this result, `{}` needs \"byzantine_share\": {:.3g}.", run.name,
-                                      *run.baseline->byzantine_share));
-  sentences.push_back(without_attackers(own, honest));
+    if (run.baseline->byzantine_share && ranking.is_recommended(run) && run.name == run.baseline->aggregation)
+      sentences.emplace_back(fmt::format("For this result, `{}` needs \"byzantine_share\": {:.3g}.", run.name,
+                                         *run.baseline->byzantine_share));
+  sentences.push_back(unharmed);
   if (summary.attack->weight_share >= 0.5)
     sentences.emplace_back("Attackers have half of the weight or more, so no rule is safe.");
   return comparison;

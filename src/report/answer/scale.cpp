@@ -5,6 +5,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
+#include "report/answer/findings_of.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/limit_words.hpp"
 
@@ -57,10 +58,10 @@ std::string failure_sentence(const SizeLimits& size) {
 
 std::string effect_sentence(const Remedy& remedy, std::uint64_t nodes) {
   if (!remedy.factor)
-    return fmt::format("With {}, updates arrive, and the speed-up is {}.", change_text(remedy),
-                       factor_text(remedy.after));
-  return fmt::format("With {}, {} {} {} times as fast.", change_text(remedy), plural(nodes, "node"),
-                     nodes == 1 ? "is" : "are", factor_text(remedy.factor->value));
+    return fmt::format("With {}, updates arrive, and the speed-up is {}{}.", change_text(remedy),
+                       factor_text(remedy.after), loss_beside(remedy.lost_share));
+  return fmt::format("With {}, {} {} {} times as fast{}.", change_text(remedy), plural(nodes, "node"),
+                     nodes == 1 ? "is" : "are", factor_text(remedy.factor->value), loss_beside(remedy.lost_share));
 }
 
 std::string seeds_sentence(const Remedy& remedy) {
@@ -73,22 +74,23 @@ std::string seeds_sentence(const Remedy& remedy) {
       remedy.factor->interval->low <= 1 ? " The gain is uncertain; more seeds (--repetitions) would tell." : "");
 }
 
-// " With 10 to 1,000 nodes, the limit is unequal stake." for each range of sizes with another limit than the largest.
-std::string smaller_sizes_sentences(const std::vector<SizeLimits>& sizes) {
+// "With 10 to 1,000 nodes, the limit is unequal stake." for each range of sizes with another limit than the largest.
+std::vector<std::string> smaller_sizes_sentences(const std::vector<SizeLimits>& sizes) {
   const auto limit_of = [](const SizeLimits& size) {
     return size.remedies.empty() || size.only_faster_miners_help ? "" : limits_text(size.remedies.front().limits);
   };
-  std::string text;
+  std::vector<std::string> sentences;
   for (auto first = sizes.rbegin(); first != sizes.rend();) {
     const std::string limit = limit_of(*first);
     auto last = first;
     while (last + 1 != sizes.rend() && limit_of(*(last + 1)) == limit) ++last;
     if (!limit.empty() && limit != limit_of(sizes.front()))
-      text += fmt::format(" With {}{}, the limit is {}.", first == last ? "" : format_count(first->nodes) + " to ",
-                          plural(last->nodes, "node"), limit);
+      sentences.push_back(fmt::format("With {}{}, the limit is {}.",
+                                      first == last ? "" : format_count(first->nodes) + " to ",
+                                      plural(last->nodes, "node"), limit));
     first = last + 1;
   }
-  return text;
+  return sentences;
 }
 
 Answer name_bottleneck(const SizeLimits& size) {
@@ -138,20 +140,43 @@ Answer without_search(const ScaleReport& report) {
       basis};
 }
 
+Clause round_of_largest(const ScaleReport& report) {
+  const std::string& nodes = report.network.cells.back()[0];
+  const double round_s = largest(report, ScaleMeasure::round_time_s);
+  const config::Value rows = config::Value::make_object({{"nodes", nodes}});
+  const ShownFigure time{
+      .text = format_duration(round_s),
+      .value = round_s,
+      .place = config::Value::make_object({{"file", "scale.csv"}, {"column", "round_time_s"}, {"where", rows}})};
+  return say("Without a change, a round of {} takes {}{}.", nodes_text(report), time,
+             loss_beside(report.search.lost_share_with(std::stoull(nodes))));
+}
+
 }  // namespace
 
-Answer answer_of(const ScaleReport& report) {
+Findings findings_of(const ScaleReport& report) {
+  using enum FindingRank;
+  Findings findings;
   const auto measure = static_cast<std::size_t>(ScaleMeasure::round_time_s);
-  if (report.network.summary(report.network.cells.size() - 1, measure).count == 0)
-    return {"The largest network was not simulated, so its bottleneck is unknown.", ""};
+  if (report.network.summary(report.network.cells.size() - 1, measure).count == 0) {
+    findings.add("outcome", answer, "The largest network was not simulated, so its bottleneck is unknown.");
+    return findings;
+  }
   const std::vector<SizeLimits>& sizes = report.search.sizes;
-  if (sizes.empty()) return without_search(report);
-  Answer answer = of_largest_size(report, sizes.front());
+  if (!sizes.empty()) findings.add("outcome", answer, failure_sentence(sizes.front()));
+  const Answer limit = sizes.empty() ? without_search(report) : of_largest_size(report, sizes.front());
+  findings.add("limit", answer, limit.text);
+  findings.add("time", answer, round_of_largest(report));
+  findings.add("limit", basis, limit.basis);
+  if (sizes.empty()) return findings;
   if (!sizes.front().is_complete && !sizes.front().remedies.empty())
-    answer.basis += " The search was interrupted, so there may be a better change.";
-  answer.basis += smaller_sizes_sentences(sizes);
-  if (answer.basis.starts_with(' ')) answer.basis.erase(0, 1);
-  return fit_headline({failure_sentence(sizes.front()), answer.text}, answer.basis);
+    findings.add("outcome", basis, "The search was interrupted, so there may be a better change.");
+  for (std::string& sentence : smaller_sizes_sentences(sizes)) findings.add("sizes", basis, std::move(sentence));
+  return findings;
+}
+
+Answer answer_of(const ScaleReport& report) {
+  return findings_of(report).answer();
 }
 
 }  // namespace stakemine::report

@@ -3,11 +3,13 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
-#include "report/answer/sweep_ranking.hpp"
+#include "report/answer/findings_of.hpp"
+#include "report/answer/sweep_figures.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include <fmt/core.h>
@@ -15,141 +17,208 @@
 namespace stakemine::report {
 namespace {
 
-// The label of the figure, or the name that the sweep file gives it.
-std::string figure_name(const JudgedSweep& judged) {
-  const study::MetricConfig& metric = judged.sweep().sweep_config().metrics.front();
-  if (!judged.replacement().empty()) return judged.figure().label;
-  if (judged.figure().path.find('*') != std::string::npos)
-    return fmt::format("`{}`", metric.name.empty() ? figure_path_of(metric) : metric.name);
-  return judged.figure().label + (metric.round ? fmt::format(" in round {}", *metric.round) : "");
-}
+// Collects the findings of a sweep that has at least one finished run.
+class SweepFindings {
+ public:
+  explicit SweepFindings(const SweepReport& report)
+      : report_(report), judged_(report), sweep_(judged_.sweep()), seeds_(judged_.repetitions()) {}
 
-std::string averaged_over(const JudgedSweep& judged) {
-  return judged.sweep().axes().size() > 1 ? " on average over the other axes" : "";
-}
-
-std::string plateau_sentence(const JudgedSweep& judged, const AxisRanking& ranking) {
-  const Candidate& worst = ranking.ranked.back();
-  return fmt::format(
-      "From `{}` on, {} no longer {} clearly: {}{}{}.", ranking.chosen().name, figure_name(judged),
-      judged.figure().better == Better::higher ? "rises" : "falls", value_text(judged, ranking.chosen()),
-      averaged_over(judged),
-      worst.is_clearly_worse ? fmt::format(", compared with {} for `{}`", value_text(judged, worst), worst.name) : "");
-}
-
-std::string choice_sentence(const JudgedSweep& judged, const AxisRanking& ranking) {
-  if (ranking.plateau) return plateau_sentence(judged, ranking);
-  std::vector<Option> options;
-  for (const Candidate& one : ranking.ranked)
-    options.push_back({.name = one.name, .value = value_text(judged, one), .is_clearly_worse = one.is_clearly_worse});
-  const Option &best = options.front(), &worst = options.back();
-  if (options.size() == 1)
-    return fmt::format("Choose `{}`: {} {}{}.", best.name, figure_name(judged), best.value, averaged_over(judged));
-  if (ranking.ranked.front().means.size() < 2 && worst.is_clearly_worse)
-    return fmt::format(
-        "With one seed, `{}` is best: {} {}, compared with {} for `{}`. More seeds would show whether this is chance.",
-        best.name, figure_name(judged), best.value, worst.value, worst.name);
-  return recommend(figure_name(judged), averaged_over(judged), options);
-}
-
-std::vector<std::string> failure_sentences(const JudgedSweep& judged, const AxisRanking& ranking) {
-  constexpr std::size_t kMostNamed = 3;
-  std::vector<std::string> sentences;
-  const Candidate& chosen = ranking.chosen();
-  if (chosen.failures.failed > 0) {
-    sentences.push_back(fmt::format("Even `{}` {}.", chosen.name, chosen.failures.text()));
-  } else if (judged.needs_target() && !ranking.set_aside.empty()) {
-    sentences.push_back(fmt::format("`{}` reached the target in {} of {}.", chosen.name,
-                                    format_count(chosen.failures.runs), plural(chosen.failures.runs, "run")));
+  Findings find() && {
+    if (const auto ranking = rank_choices(judged_)) {
+      find_choice(*ranking);
+    } else {
+      find_range();
+    }
+    answer("measure", judged_.replacement());
+    find_changing_subjects();
+    find_basis();
+    find_sweep_cards(report_, judged_, findings_);
+    return std::move(findings_);
   }
-  for (std::size_t i = 0; i < std::min(kMostNamed, ranking.set_aside.size()); ++i)
-    sentences.push_back(fmt::format("`{}` {}.", ranking.set_aside[i].name, ranking.set_aside[i].failures.text()));
-  if (ranking.set_aside.size() > kMostNamed)
-    sentences.push_back(fmt::format("{} failed more often than the best.",
-                                    plural(ranking.set_aside.size() - kMostNamed, "other option")));
-  return sentences;
-}
 
-Candidate cell_candidate(const JudgedSweep& judged, std::uint64_t cell) {
-  Candidate one;
-  one.point = cell;
-  for (std::uint64_t repetition = 0; repetition < judged.repetitions(); ++repetition) {
-    const JudgedSweep::Trial& trial = judged.trial(cell, repetition);
-    one.failures.add(trial);
-    if (!trial.value) continue;
-    one.means[repetition] = *trial.value;
-    one.mean += *trial.value;
-  }
-  if (!one.means.empty()) one.mean /= static_cast<double>(one.means.size());
-  return one;
-}
+ private:
+  void answer(std::string_view topic, Clause clause) { findings_.add(topic, FindingRank::answer, std::move(clause)); }
 
-// Names the cells with the least and the largest mean.
-std::string range_sentence(const JudgedSweep& judged) {
-  std::optional<Candidate> least, most;
-  for (std::uint64_t cell = 0; cell < judged.sweep().cell_count(); ++cell) {
-    const Candidate one = cell_candidate(judged, cell);
-    if (one.means.empty()) continue;
-    if (!least || one.mean < least->mean) least = one;
-    if (!most || one.mean > most->mean) most = one;
+  [[nodiscard]] Clause mean(const AxisRanking& ranking, const Candidate& one) const {
+    return mean_of_candidate(report_, judged_, one, ranking.axes);
   }
-  const std::string name = figure_name(judged);
-  if (!least || !most) return fmt::format("No run has a value for {}.", name);
-  const std::string low = value_text(judged, *least), high = value_text(judged, *most);
-  if (least->point == most->point) return fmt::format("The mean of {} is {}.", name, high);
-  if (!is_clearly_more(*most, *least))
-    return fmt::format("The axes make no clear difference to {}: {} to {}.", name, low, high);
-  return fmt::format("{} rises from {} with `{}` to {} with `{}`.", capitalised(name), low,
-                     judged.sweep().name(least->point), high, judged.sweep().name(most->point));
-}
 
-// Says what happened in the cell that failed most often, and how many others had failures.
-std::string failed_cells_sentence(const JudgedSweep& judged) {
-  FailedRuns all, worst;
-  std::uint64_t worst_cell = 0, cells = 0;
-  for (std::uint64_t cell = 0; cell < judged.sweep().cell_count(); ++cell) {
-    for (std::uint64_t repetition = 0; repetition < judged.repetitions(); ++repetition)
-      all.add(judged.trial(cell, repetition));
-    const FailedRuns failures = failed_runs_of(judged, cell);
-    if (failures.failed > 0) ++cells;
-    if (failures.failed <= worst.failed) continue;
-    worst = failures;
-    worst_cell = cell;
+  [[nodiscard]] const char* averaged_over(const AxisRanking& ranking) const {
+    return sweep_.axes().size() > ranking.axes.size() ? " on average over the other axes" : "";
   }
-  if (cells == 0) return {};
-  if (all.failed == all.runs) return fmt::format("Nothing can be recommended: the network {}.", all.text());
-  return fmt::format("With `{}`, the network {}{}.", judged.sweep().name(worst_cell), worst.text(),
-                     cells > 1 ? fmt::format("; runs of {} failed too", plural(cells - 1, "other cell")) : "");
-}
 
-std::vector<std::string> sentences_of(const JudgedSweep& judged) {
-  if (const auto ranking = rank_choices(judged)) {
-    std::vector<std::string> sentences = failure_sentences(judged, *ranking);
-    sentences.insert(sentences.begin(), choice_sentence(judged, *ranking));
-    if (choice_axes(judged.sweep()).size() > 1)
-      sentences.push_back(
-          fmt::format("The other choices matter less than `{}`.", judged.sweep().axes()[ranking->axis].name));
-    return sentences;
+  [[nodiscard]] Clause plateau_sentence(const AxisRanking& ranking) const {
+    const Candidate& worst = ranking.ranked.back();
+    const Candidate& last = *std::ranges::max_element(ranking.ranked, {}, &Candidate::cell);
+    Clause values = mean(ranking, ranking.chosen());
+    if (const Clause at_end = mean(ranking, last); at_end.text != values.text)
+      values += say(" there and {} for `{}`", at_end, last.name);
+    return say("From `{}` on, {} no longer {} clearly: {}{}{}.", ranking.chosen().name, figure_name(judged_),
+               judged_.figure().better == Better::higher ? "rises" : "falls", values, averaged_over(ranking),
+               worst.is_clearly_worse ? say(", compared with {} for `{}`", mean(ranking, worst), worst.name) : "");
   }
-  const auto only_axis = judged.sweep().axes().size() == 1 ? rank_axis(judged, 0) : std::nullopt;
-  return {failed_cells_sentence(judged),
-          only_axis && only_axis->plateau ? plateau_sentence(judged, *only_axis) : range_sentence(judged)};
-}
+
+  [[nodiscard]] Clause choice_sentence(const AxisRanking& ranking) const {
+    if (ranking.plateau) return plateau_sentence(ranking);
+    std::vector<Option> options;
+    for (const Candidate& one : ranking.ranked)
+      options.push_back({.name = one.name, .value = mean(ranking, one), .is_clearly_worse = one.is_clearly_worse});
+    const Option &best = options.front(), &worst = options.back();
+    if (options.size() == 1)
+      return say("Choose `{}`: {} {}{}.", best.name, figure_name(judged_), best.value, averaged_over(ranking));
+    if (seeds_ < 2 && worst.is_clearly_worse)
+      return say(
+          "With one seed, `{}` is best: {} {}{}, compared with {} for `{}`. More seeds would show whether this is "
+          "chance.",
+          best.name, figure_name(judged_), best.value, averaged_over(ranking), worst.value, worst.name);
+    return recommend(figure_name(judged_), averaged_over(ranking), options);
+  }
+
+  void find_choice(const AxisRanking& ranking) {
+    const Candidate& chosen = ranking.chosen();
+    seeds_ = chosen.means.size();
+    has_tie_ = std::ranges::count(ranking.ranked, false, &Candidate::is_clearly_worse) > 1;
+    answer("choice", choice_sentence(ranking));
+    find_failed_options(ranking);
+    if (chosen.rows.size() < chosen.failures.runs && chosen.failures.failed > 0)
+      findings_.add("basis", FindingRank::basis, "The means have only the runs that can be compared for all options.");
+    const std::vector<std::size_t> choices = choice_axes(sweep_);
+    if (choices.size() == ranking.axes.size()) return;
+    answer("choice", say("The other choices matter less than `{}`.", sweep_.axes()[ranking.axes.front()].name));
+    const std::optional<AxisRanking> combined = rank_axes(judged_, choices);
+    if (!combined) return;
+    std::vector<Candidate> with_chosen = combined->ranked;
+    std::erase_if(with_chosen,
+                  [&](const Candidate& one) { return cell_on_axes(sweep_, one.cell, ranking.axes) != chosen.cell; });
+    if (std::ranges::any_of(with_chosen, &Candidate::is_clearly_worse))
+      answer("choice", say("The best combination with `{}` is `{}`: {}.", chosen.name, with_chosen.front().name,
+                           mean(*combined, with_chosen.front())));
+  }
+
+  void find_failed_options(const AxisRanking& ranking) {
+    const std::size_t most_named = ranking.axes.size() == 1 ? 3 : 1;  // Combinations have long names.
+    const Candidate& chosen = ranking.chosen();
+    const std::vector<Candidate>& set_aside = ranking.set_aside;
+    if (chosen.failures.failed > 0) {
+      answer("failures", say("Even `{}` {}.", chosen.name, chosen.failures.text()));
+    } else if (judged_.needs_target() && !set_aside.empty()) {
+      answer("failures", say("`{}` reached the target in {} of {}.", chosen.name, format_count(chosen.failures.runs),
+                             plural(chosen.failures.runs, "run")));
+    }
+    for (std::size_t i = 0; i < std::min(most_named, set_aside.size()); ++i)
+      answer("failures", say("`{}` {}.", set_aside[i].name, set_aside[i].failures.text()));
+    if (set_aside.size() > most_named)
+      answer("failures",
+             say("{} failed more often than the best.", plural(set_aside.size() - most_named, "other option")));
+  }
+
+  // The answer of a sweep that recommends nothing.
+  void find_range() {
+    answer("failures", failed_cells_sentence());
+    const auto only_axis = sweep_.axes().size() == 1 ? rank_axes(judged_, {0}) : std::nullopt;
+    has_tie_ = only_axis && only_axis->plateau;
+    answer("range", has_tie_ ? plateau_sentence(*only_axis) : range_sentence());
+  }
+
+  // Names the cells with the least and the largest mean.
+  Clause range_sentence() {
+    std::optional<Candidate> least, most;
+    for (std::uint64_t cell = 0; cell < sweep_.cell_count(); ++cell) {
+      const Candidate one = cell_candidate(judged_, cell);
+      if (one.means.empty()) continue;
+      if (!least || one.mean < least->mean) least = one;
+      if (!most || one.mean > most->mean) most = one;
+    }
+    const std::string name = figure_name(judged_);
+    if (!least || !most) return say("No run has a value for {}.", name);
+    const Clause low = mean_of_candidate(report_, judged_, *least, all_axes(sweep_));
+    const Clause high = mean_of_candidate(report_, judged_, *most, all_axes(sweep_));
+    if (least->cell == most->cell) return say("The mean of {} is {}.", name, high);
+    has_tie_ = !is_clearly_more(*most, *least);
+    if (has_tie_) return say("The axes make no clear difference to {}: {} to {}.", name, low, high);
+    return say("{} rises from {} with `{}` to {} with `{}`.", capitalised(name), low, least->name, high, most->name);
+  }
+
+  // Says what happened in the cell that failed most often, and how many others had failures.
+  [[nodiscard]] Clause failed_cells_sentence() const {
+    FailedRuns all, worst;
+    std::uint64_t worst_cell = 0, cells = 0;
+    for (std::uint64_t cell = 0; cell < sweep_.cell_count(); ++cell) {
+      for (std::uint64_t repetition = 0; repetition < judged_.repetitions(); ++repetition)
+        all.add(judged_.trial(cell, repetition));
+      const FailedRuns failures = failed_runs_of(judged_, cell);
+      if (failures.failed > 0) ++cells;
+      if (failures.failed <= worst.failed) continue;
+      worst = failures;
+      worst_cell = cell;
+    }
+    if (cells == 0) return {};
+    if (all.failed == all.runs) return say("Nothing can be recommended: the network {}.", all.text());
+    return say("With `{}`, the network {}{}.", sweep_.name(worst_cell), worst.text(),
+               cells > 1 ? say("; runs of {} failed too", plural(cells - 1, "other cell")) : "");
+  }
+
+  template <class See>
+  void for_each_trial(const See& see) const {
+    for (std::uint64_t cell = 0; cell < sweep_.cell_count(); ++cell)
+      for (std::uint64_t repetition = 0; repetition < judged_.repetitions(); ++repetition)
+        see(judged_.trial(cell, repetition));
+  }
+
+  // Some lists are sorted by a result, so an index may mean another element in each run.
+  void find_changing_subjects() {
+    const std::vector<study::MetricConfig>& metrics = sweep_.sweep_config().metrics;
+    for (std::size_t metric = 0; metric < metrics.size(); ++metric) {
+      std::set<double> subjects;
+      for_each_trial([&](const JudgedSweep::Trial& trial) {
+        const std::vector<std::optional<double>>& hashes = trial.judgement.subjects;
+        if (metric < hashes.size() && hashes[metric]) subjects.insert(*hashes[metric]);
+      });
+      if (subjects.size() > 1)
+        findings_.add("warning", FindingRank::warning,
+                      say("Warning: the index in `{}` means {} different elements in these runs, and the means mix "
+                          "them; write an element's name in its place.",
+                          metrics[metric].field, format_count(subjects.size())));
+    }
+  }
+
+  void find_basis() {
+    constexpr FindingRank kBasis = FindingRank::basis;
+    bool has_lossy_runs = false;
+    for_each_trial([&](const JudgedSweep::Trial& trial) { has_lossy_runs = has_lossy_runs || trial.loses_too_much; });
+    if (has_lossy_runs) findings_.add("loss", kBasis, kLossRule);
+    if (seeds_ > 1)
+      findings_.add("basis", kBasis,
+                    say("Means over {}, with their 95 % interval. Differences are judged by runs with the same seed.",
+                        plural(seeds_, "seed")));
+    if (has_tie_)
+      findings_.add(
+          "tie", kBasis,
+          fmt::format("Options tie if they differ by at most {:g} % of their value{}.", 100 * kLeastDifference,
+                      seeds_ > 1 ? ", or if the 95 % interval of their difference includes 0" : ""));
+  }
+
+  const SweepReport& report_;
+  JudgedSweep judged_;
+  const study::Sweep& sweep_;
+  std::uint64_t seeds_;  // of the means that the answer shows
+  bool has_tie_ = false;
+  Findings findings_;
+};
 
 }  // namespace
 
-Answer answer_of(const SweepReport& report) {
+Findings findings_of(const SweepReport& report) {
   const auto& records = report.result.records;
-  if (std::ranges::none_of(records, [](const study::TrialRecord& record) { return record.failure.empty(); }))
-    return {"No run was finished, so there is no result.", ""};
-  const JudgedSweep judged{report};
-  std::vector<std::string> sentences = sentences_of(judged);
-  sentences.push_back(judged.replacement());
-  if (judged.repetitions() < 2) return fit_headline(sentences, "");
-  return fit_headline(
-      sentences,
-      fmt::format("Means over {}; ± is their 95 % interval. Differences are judged by runs with the same seed.",
-                  plural(judged.repetitions(), "seed")));
+  if (std::ranges::any_of(records, [](const study::TrialRecord& record) { return record.failure.empty(); }))
+    return SweepFindings{report}.find();
+  Findings findings;
+  findings.add("outcome", FindingRank::answer, "No run was finished, so there is no result.");
+  return findings;
+}
+
+Answer answer_of(const SweepReport& report) {
+  return findings_of(report).answer();
 }
 
 }  // namespace stakemine::report

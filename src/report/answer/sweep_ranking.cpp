@@ -10,6 +10,7 @@
 #include <array>
 #include <cmath>
 #include <functional>
+#include <set>
 #include <tuple>
 
 #include <fmt/core.h>
@@ -23,32 +24,36 @@ bool is_usable_outcome(experiment::Outcome outcome) {
   return judgement.is_usable();
 }
 
-std::vector<double> values_of(const Candidate& candidate) {
-  std::vector<double> values;
-  values.reserve(candidate.means.size());
-  for (const auto& [repetition, value] : candidate.means) values.push_back(value);
-  return values;
-}
-
 double failed_share(const Candidate& candidate) {
   return static_cast<double>(candidate.failures.failed) / static_cast<double>(candidate.failures.runs);
 }
 
-// One candidate for each value of the axis that has failed or has a value of the figure.
-std::vector<Candidate> candidates_of(const JudgedSweep& judged, std::size_t axis) {
-  const config::Axis& values = judged.sweep().axes()[axis];
-  const std::vector<std::uint64_t> cells = first_cells_of(judged.sweep(), axis);
-  const std::uint64_t stride = stride_of(judged.sweep(), axis);
+std::string name_on_axes(const study::Sweep& sweep, std::uint64_t cell, const std::vector<std::size_t>& axes) {
+  const std::vector<std::size_t> points = sweep.points(cell);
+  std::vector<Clause> parts;
+  for (const std::size_t index : axes) {
+    const config::Axis& axis = sweep.axes()[index];
+    const config::AxisPoint& point = axis.points[points[index]];
+    parts.emplace_back(axes.size() > 1 ? fmt::format("{} = {}", axis.name, point.label)
+                       : point.number  ? fmt::format("{} {}", axis.name, point.label)
+                                       : point.label);
+  }
+  return join_clauses(parts, ", ").text;
+}
+
+// One candidate for each combination that has failed or has a value of the figure.
+std::vector<Candidate> candidates_of(const JudgedSweep& judged, const std::vector<std::size_t>& axes) {
+  const std::vector<std::uint64_t> cells = first_cells_of(judged.sweep(), axes);
   std::vector<Candidate> candidates;
-  for (std::size_t point = 0; point < values.points.size(); ++point) {
+  for (std::uint64_t cell = 0; cell < judged.sweep().cell_count(); ++cell) {
+    if (cell_on_axes(judged.sweep(), cell, axes) != cell) continue;
     Candidate one;
-    one.point = point;
-    const std::string& label = values.points[point].label;
-    one.name = values.points[point].number ? fmt::format("{} {}", values.name, label) : label;
+    one.cell = cell;
+    one.name = name_on_axes(judged.sweep(), cell, axes);
     bool has_value = false;
     for (const std::uint64_t first : cells) {
       for (std::uint64_t repetition = 0; repetition < judged.repetitions(); ++repetition) {
-        const JudgedSweep::Trial& trial = judged.trial(first + point * stride, repetition);
+        const JudgedSweep::Trial& trial = judged.trial(first + cell, repetition);
         one.failures.add(trial);
         has_value = has_value || trial.value;
       }
@@ -58,29 +63,56 @@ std::vector<Candidate> candidates_of(const JudgedSweep& judged, std::size_t axis
   return candidates;
 }
 
-// Averages over the other axes, where all candidates have a value, so that they are compared under equal circumstances.
-void average(const JudgedSweep& judged, std::size_t axis, std::vector<Candidate>& candidates) {
-  const std::vector<std::uint64_t> cells = first_cells_of(judged.sweep(), axis);
-  const std::uint64_t stride = stride_of(judged.sweep(), axis);
-  for (std::uint64_t repetition = 0; repetition < judged.repetitions(); ++repetition) {
-    double common = 0;
-    for (const std::uint64_t first : cells) {
-      const auto value = [&](const Candidate& one) {
-        return judged.trial(first + one.point * stride, repetition).value;
-      };
-      if (!std::ranges::all_of(candidates, [&](const Candidate& one) { return value(one).has_value(); })) continue;
-      ++common;
-      for (Candidate& one : candidates) one.means[repetition] += value(one).value_or(0);
-    }
-    if (common > 0)
-      for (Candidate& one : candidates) one.means[repetition] /= common;
+// The runs of a candidate that are averaged: the first cell of their circumstances, and their repetition.
+using Circumstances = std::vector<std::pair<std::uint64_t, std::uint64_t>>;
+
+void take_means(const JudgedSweep& judged, const Circumstances& circumstances, Candidate& one) {
+  std::map<std::uint64_t, double> runs_of_seed;
+  for (const auto& [first, repetition] : circumstances) {
+    const JudgedSweep::Trial& trial = judged.trial(first + one.cell, repetition);
+    const std::uint64_t seed = judged.sweep().trial((first + one.cell) * judged.repetitions() + repetition).seed;
+    one.means[seed] += trial.value.value_or(0);
+    ++runs_of_seed[seed];
+    one.mean += trial.value.value_or(0);
+    one.lost_share += trial.judgement.lost_share.value_or(0);
+    one.rows.push_back(trial.row);
   }
-  for (Candidate& one : candidates)
-    if (!one.means.empty()) one.mean = statistics::mean(values_of(one));
+  for (auto& [seed, sum] : one.means) sum /= runs_of_seed[seed];
+  one.mean /= std::max(1.0, static_cast<double>(circumstances.size()));
+  one.lost_share /= std::max(1.0, static_cast<double>(circumstances.size()));
+}
+
+// Averages over the other axes, where all candidates have a value, so that they are compared under equal circumstances.
+// The repetitions of an axis of seeds overlap, and each run counts once.
+void average(const JudgedSweep& judged, const std::vector<std::size_t>& axes, std::vector<Candidate>& candidates) {
+  const study::Sweep& sweep = judged.sweep();
+  std::vector<std::size_t> besides_seeds;
+  for (std::size_t axis = 0; axis < sweep.axes().size(); ++axis)
+    if (const auto& changes = sweep.axes()[axis].points.front().changes;
+        changes.size() > 1 || changes.front().path.front() != "seed")
+      besides_seeds.push_back(axis);
+  Circumstances common;
+  std::set<std::pair<std::uint64_t, std::uint64_t>> counted;
+  for (const std::uint64_t first : first_cells_of(sweep, axes)) {
+    for (std::uint64_t repetition = 0; repetition < judged.repetitions(); ++repetition) {
+      const auto is_comparable = [&](const Candidate& one) {
+        const JudgedSweep::Trial& trial = judged.trial(first + one.cell, repetition);
+        return trial.value && !trial.loses_too_much;
+      };
+      const std::uint64_t seed = sweep.trial(first * judged.repetitions() + repetition).seed;
+      if (std::ranges::all_of(candidates, is_comparable) &&
+          counted.emplace(cell_on_axes(sweep, first, besides_seeds), seed).second)
+        common.emplace_back(first, repetition);
+    }
+  }
+  for (Candidate& one : candidates) take_means(judged, common, one);
 }
 
 // The best values must be the last ones of an ascending axis: at least two, but not all.
-std::optional<std::size_t> find_plateau(const config::Axis& axis, const std::vector<Candidate>& ranked) {
+std::optional<std::size_t> find_plateau(const study::Sweep& sweep, std::size_t index,
+                                        const std::vector<Candidate>& ranked) {
+  const config::Axis& axis = sweep.axes()[index];
+  const auto point_of = [&](const Candidate& one) { return sweep.points(one.cell)[index]; };
   const auto has_number = [](const config::AxisPoint& point) { return point.number.has_value(); };
   if (!std::ranges::all_of(axis.points, has_number) ||
       !std::ranges::is_sorted(axis.points, {}, &config::AxisPoint::number))
@@ -88,9 +120,9 @@ std::optional<std::size_t> find_plateau(const config::Axis& axis, const std::vec
   const auto best = static_cast<std::size_t>(std::ranges::count(ranked, false, &Candidate::is_clearly_worse));
   if (best < 2 || best == axis.points.size()) return std::nullopt;
   const std::size_t first = axis.points.size() - best;
-  if (std::ranges::any_of(ranked, [&](const Candidate& one) { return !one.is_clearly_worse && one.point < first; }))
+  if (std::ranges::any_of(ranked, [&](const Candidate& one) { return !one.is_clearly_worse && point_of(one) < first; }))
     return std::nullopt;
-  return static_cast<std::size_t>(std::ranges::find(ranked, first, &Candidate::point) - ranked.begin());
+  return static_cast<std::size_t>(std::ranges::find(ranked, first, point_of) - ranked.begin());
 }
 
 }  // namespace
@@ -109,6 +141,7 @@ JudgedSweep::JudgedSweep(const SweepReport& report)
   for (const study::TrialRecord& record : report.result.records) {
     Trial& trial = trials_[record.trial];
     trial.has_record = true;
+    trial.row = static_cast<std::uint64_t>(&record - report.result.records.data());
     trial.judgement.outcome = experiment::Outcome::cut_short;
     if (!record.failure.empty() || record.values.empty()) continue;
     trial.judgement = judgement_in(record.values, report.result.measures.size());
@@ -131,13 +164,23 @@ JudgedSweep::JudgedSweep(const SweepReport& report)
         trial.judgement.outcome != experiment::Outcome::diverged || std::isfinite(range_of(figure_.unit).high);
     if (value && std::isfinite(*value) && is_meaningful) trial.value = value;
     trial.is_failed |= trial.has_record && (!is_usable_outcome(trial.judgement.outcome) || (needs_target_ && !value));
+    trial.loses_too_much =
+        !trial.is_failed && gains_from_loss() &&
+        experiment::judge_loss(trial.judgement.lost_share.value_or(0)) == experiment::Loss::excessive;
+    trial.is_failed |= trial.loses_too_much;
   }
 }
 
 void FailedRuns::add(const JudgedSweep::Trial& trial) {
   if (trial.has_record) ++runs;
+  lost_sum += trial.judgement.lost_share.value_or(0);
   if (!trial.is_failed) return;
   ++failed;
+  if (trial.loses_too_much) {
+    ++lossy;
+    lost_sum_of_lossy += trial.judgement.lost_share.value_or(0);
+    return;
+  }
   has_model = has_model || trial.judgement.measure != experiment::Measure::time;
   ++by_outcome[trial.judgement.outcome];
 }
@@ -145,8 +188,12 @@ void FailedRuns::add(const JudgedSweep::Trial& trial) {
 std::string FailedRuns::text() const {
   const auto usual = std::ranges::max_element(by_outcome, {}, [](const auto& entry) { return entry.second; });
   const std::string all = plural(runs, "run");
+  if (usual == by_outcome.end() || lossy > usual->second)
+    return fmt::format("lost {} of the shards{} in {} of {}",
+                       format_loss(lost_sum_of_lossy / static_cast<double>(lossy)),
+                       lossy == failed ? "" : " or failed otherwise", format_count(failed), all);
   if (is_usable_outcome(usual->first))
-    return fmt::format("reached the target in {} of {}", format_count(runs - failed), all);
+    return fmt::format("reached the target in {} of {}", format_count(runs - failed + lossy), all);
   std::string words{outcome_words(usual->first)};
   if (usual->first == experiment::Outcome::no_updates && has_model) words += " and learned nothing";
   return fmt::format("{}{} in {} of {}", words, usual->second == failed ? "" : " or failed otherwise",
@@ -160,19 +207,24 @@ FailedRuns failed_runs_of(const JudgedSweep& judged, std::uint64_t cell) {
   return failures;
 }
 
-std::string value_text(const JudgedSweep& judged, const Candidate& candidate) {
-  const ResultFigure& figure = judged.figure();
-  return format_estimate(figure.path, candidate.mean,
-                         statistics::student_interval(values_of(candidate), range_of(figure.unit)));
+Candidate cell_candidate(const JudgedSweep& judged, std::uint64_t cell) {
+  Candidate one;
+  one.cell = cell;
+  one.name = judged.sweep().name(cell);
+  one.failures = failed_runs_of(judged, cell);
+  Circumstances measured;
+  for (std::uint64_t repetition = 0; repetition < judged.repetitions(); ++repetition)
+    if (judged.trial(cell, repetition).value) measured.emplace_back(0, repetition);
+  take_means(judged, measured, one);
+  return one;
 }
 
 // Runs that depend little on their seed would prove differences of a single test row without the least difference.
 // Ratios show a difference of positive values also if some are huge, which makes the interval of differences useless.
 bool is_clearly_more(const Candidate& more, const Candidate& less) {
-  constexpr double kWorthMentioning = 0.01;
   std::vector<double> differences, logarithms;
-  for (const auto& [repetition, value] : more.means) {
-    const auto other = less.means.find(repetition);
+  for (const auto& [seed, value] : more.means) {
+    const auto other = less.means.find(seed);
     if (other == less.means.end()) continue;
     differences.push_back(value - other->second);
     if (value > 0 && other->second > 0) logarithms.push_back(std::log(value) - std::log(other->second));
@@ -181,30 +233,30 @@ bool is_clearly_more(const Candidate& more, const Candidate& less) {
     const auto interval = statistics::student_interval(sample);
     return interval && interval->low > 0;
   };
-  if (differences.empty() || statistics::mean(differences) <= kWorthMentioning * std::abs(more.mean)) return false;
+  if (differences.empty() || statistics::mean(differences) <= kLeastDifference * std::abs(more.mean)) return false;
   return differences.size() == 1 || is_positive(differences) ||
          (logarithms.size() == differences.size() && is_positive(logarithms));
 }
 
-std::optional<AxisRanking> rank_axis(const JudgedSweep& judged, std::size_t axis) {
+std::optional<AxisRanking> rank_axes(const JudgedSweep& judged, const std::vector<std::size_t>& axes) {
   const Better better = judged.figure().better;
-  std::vector<Candidate> candidates = candidates_of(judged, axis);
+  std::vector<Candidate> candidates = candidates_of(judged, axes);
   if (better == Better::neither || candidates.size() < 2) return std::nullopt;
   const double least = failed_share(*std::ranges::min_element(candidates, {}, failed_share));
   if (least == 1) return std::nullopt;
   AxisRanking ranking;
-  ranking.axis = axis;
+  ranking.axes = axes;
   for (Candidate& one : candidates)
     (failed_share(one) > least ? ranking.set_aside : ranking.ranked).push_back(std::move(one));
   std::ranges::stable_sort(ranking.set_aside, std::greater<>{}, failed_share);
-  average(judged, axis, ranking.ranked);
+  average(judged, axes, ranking.ranked);
   if (ranking.ranked.front().means.empty()) return std::nullopt;
   std::ranges::stable_sort(ranking.ranked, {},
                            [&](const Candidate& one) { return better == Better::higher ? -one.mean : one.mean; });
   const Candidate& best = ranking.ranked.front();
   for (Candidate& one : ranking.ranked)
     one.is_clearly_worse = better == Better::higher ? is_clearly_more(best, one) : is_clearly_more(one, best);
-  ranking.plateau = find_plateau(judged.sweep().axes()[axis], ranking.ranked);
+  if (axes.size() == 1) ranking.plateau = find_plateau(judged.sweep(), axes.front(), ranking.ranked);
   return ranking;
 }
 
@@ -229,24 +281,38 @@ std::optional<AxisRanking> rank_choices(const JudgedSweep& judged) {
                       std::abs(best.mean - ranking.ranked.back().mean)};
   };
   std::optional<AxisRanking> most;
-  for (const std::size_t axis : choice_axes(judged.sweep())) {
-    std::optional<AxisRanking> ranking = rank_axis(judged, axis);
+  const std::vector<std::size_t> choices = choice_axes(judged.sweep());
+  for (const std::size_t axis : choices) {
+    std::optional<AxisRanking> ranking = rank_axes(judged, {axis});
     if (ranking && (!most || importance(*ranking) > importance(*most))) most = std::move(ranking);
   }
-  return most;
+  std::optional<AxisRanking> combined = choices.size() > 1 ? rank_axes(judged, choices) : std::nullopt;
+  if (!combined || !most) return combined ? combined : most;
+  const auto agrees = [&](const Candidate& one) {
+    return !one.is_clearly_worse && cell_on_axes(judged.sweep(), one.cell, most->axes) == most->chosen().cell;
+  };
+  const bool fails_more = failed_share(most->chosen()) > failed_share(combined->chosen());
+  // A value that fails only together with some other choices must not be set aside for all.
+  constexpr std::ptrdiff_t kFewBest = 3;
+  const bool is_decisive = !most->set_aside.empty() && combined->ranked.back().is_clearly_worse &&
+                           std::ranges::count(combined->ranked, false, &Candidate::is_clearly_worse) <= kFewBest;
+  return fails_more || is_decisive || std::ranges::none_of(combined->ranked, agrees) ? combined : most;
 }
 
-std::uint64_t stride_of(const study::Sweep& sweep, std::size_t axis) {
-  std::uint64_t stride = 1;
-  for (std::size_t later = axis + 1; later < sweep.axes().size(); ++later) stride *= sweep.axes()[later].points.size();
-  return stride;
+std::uint64_t cell_on_axes(const study::Sweep& sweep, std::uint64_t cell, const std::vector<std::size_t>& axes) {
+  std::uint64_t first = 0, stride = 1;
+  for (std::size_t axis = sweep.axes().size(); axis-- > 0;) {
+    const std::uint64_t count = sweep.axes()[axis].points.size();
+    if (std::ranges::count(axes, axis) > 0) first += cell / stride % count * stride;
+    stride *= count;
+  }
+  return first;
 }
 
-std::vector<std::uint64_t> first_cells_of(const study::Sweep& sweep, std::size_t axis) {
-  const std::uint64_t stride = stride_of(sweep, axis), count = sweep.axes()[axis].points.size();
+std::vector<std::uint64_t> first_cells_of(const study::Sweep& sweep, const std::vector<std::size_t>& axes) {
   std::vector<std::uint64_t> cells;
   for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell)
-    if (cell / stride % count == 0) cells.push_back(cell);
+    if (cell_on_axes(sweep, cell, axes) == 0) cells.push_back(cell);
   return cells;
 }
 

@@ -20,7 +20,9 @@ class JudgedSweep {
  public:
   struct Trial {
     bool has_record = false;
-    bool is_failed = false;  ///< it is not usable, or it did not reach the target
+    bool is_failed = false;       ///< it is not usable, it did not reach the target, or it loses too much
+    bool loses_too_much = false;  ///< for the figure by which the sweep is judged (experiment::judge_loss())
+    std::uint64_t row = 0;        ///< in sweep.csv, from 0
     TrialJudgement judgement;
     std::optional<double> value;  ///< of the figure; absent if it is not finite or the run diverged
     std::optional<double> first_metric;
@@ -35,6 +37,8 @@ class JudgedSweep {
   /// Says why the figure is not the first metric, as a sentence; empty if it is.
   [[nodiscard]] const std::string& replacement() const { return replacement_; }
   [[nodiscard]] bool needs_target() const { return needs_target_; }
+  /// Whether a run can improve the figure by losing shards.
+  [[nodiscard]] bool gains_from_loss() const { return experiment::gains_from_loss(figure_.path); }
   [[nodiscard]] std::uint64_t repetitions() const { return sweep_->sweep_config().repetitions; }
   [[nodiscard]] const Trial& trial(std::uint64_t cell, std::uint64_t repetition) const {
     return trials_[cell * repetitions() + repetition];
@@ -53,30 +57,37 @@ struct FailedRuns {
   std::uint64_t runs = 0, failed = 0;
   bool has_model = false;
   std::map<experiment::Outcome, std::uint64_t> by_outcome;  ///< of those that failed; a usable one missed the target
+  std::uint64_t lossy = 0;                                  ///< those that failed only because they lose too much
+  double lost_sum = 0, lost_sum_of_lossy = 0;               ///< of the runs' lost shares
 
   void add(const JudgedSweep::Trial& trial);
+  /// The mean of all runs.
+  [[nodiscard]] double lost_share() const { return runs > 0 ? lost_sum / static_cast<double>(runs) : 0; }
   /// Such as "diverged in 5 of 5 runs". Requires a failed run.
   [[nodiscard]] std::string text() const;
 };
 [[nodiscard]] FailedRuns failed_runs_of(const JudgedSweep& judged, std::uint64_t cell);
 
-/// A value of an axis, or a cell.
+/// A value of an axis, or a combination of values of several axes.
 struct Candidate {
-  std::size_t point = 0;
+  std::uint64_t cell = 0;  ///< the first one with these values
   std::string name;
   FailedRuns failures;
-  std::map<std::uint64_t, double> means;  ///< of the figure, by repetition
-  double mean = 0;
-  bool is_clearly_worse = false;  ///< than the first of the ranking
+  std::map<std::uint64_t, double> means;  ///< of the figure, by seed
+  double mean = 0, lost_share = 0;        ///< over the averaged runs
+  std::vector<std::uint64_t> rows;        ///< of these runs in sweep.csv
+  bool is_clearly_worse = false;          ///< than the first of the ranking
 };
 
-/// The mean of the figure with its interval.
-[[nodiscard]] std::string value_text(const JudgedSweep& judged, const Candidate& candidate);
+/// The candidate with all runs of one cell that have a value.
+[[nodiscard]] Candidate cell_candidate(const JudgedSweep& judged, std::uint64_t cell);
+/// Two means that differ by at most this share are equal.
+inline constexpr double kLeastDifference = 0.01;
 /// Whether the first mean is larger with 95 % confidence, judged by runs with the same seeds, and by enough to matter.
 [[nodiscard]] bool is_clearly_more(const Candidate& more, const Candidate& less);
 
 struct AxisRanking {
-  std::size_t axis = 0;
+  std::vector<std::size_t> axes;
   std::vector<Candidate> ranked;     ///< those that failed least often, the best first; at least one
   std::vector<Candidate> set_aside;  ///< those that failed more often, the worst first
   /// If the figure improves along a numeric axis and then stays: the place in `ranked` of the value from which it
@@ -86,14 +97,19 @@ struct AxisRanking {
   [[nodiscard]] const Candidate& chosen() const { return ranked[plateau.value_or(0)]; }
 };
 
-/// Returns nothing if the figure has no better direction, or if fewer than two values can be compared.
-[[nodiscard]] std::optional<AxisRanking> rank_axis(const JudgedSweep& judged, std::size_t axis);
+/// Ranks the combinations of the values of these axes. Returns nothing if the figure has no better direction, or if
+/// fewer than two can be compared.
+[[nodiscard]] std::optional<AxisRanking> rank_axes(const JudgedSweep& judged, const std::vector<std::size_t>& axes);
 /// The axes that the designer of a network chooses: those of its protocol, but not miners, network and faults.
 [[nodiscard]] std::vector<std::size_t> choice_axes(const study::Sweep& sweep);
-/// The ranking of the choice that matters most.
+/// The ranking of the choice that matters most. If no best combination of all choices has its chosen value, or if
+/// failures decide, it is the ranking of the combinations.
 [[nodiscard]] std::optional<AxisRanking> rank_choices(const JudgedSweep& judged);
-/// The cells in which the axis has its first value. The cell with the k-th value is `k * stride_of(axis)` further.
-[[nodiscard]] std::vector<std::uint64_t> first_cells_of(const study::Sweep& sweep, std::size_t axis);
-[[nodiscard]] std::uint64_t stride_of(const study::Sweep& sweep, std::size_t axis);
+/// The cells in which these axes have their first values. Adding the `cell` of a candidate gives the candidate's cells.
+[[nodiscard]] std::vector<std::uint64_t> first_cells_of(const study::Sweep& sweep,
+                                                        const std::vector<std::size_t>& axes);
+/// The first cell that agrees with this one on these axes.
+[[nodiscard]] std::uint64_t cell_on_axes(const study::Sweep& sweep, std::uint64_t cell,
+                                         const std::vector<std::size_t>& axes);
 
 }  // namespace stakemine::report

@@ -8,7 +8,9 @@
 #include "stakemine/report/csv_writer.hpp"
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/metrics.hpp"
-#include "stakemine/report/result_figures.hpp"
+
+#include "report/answer/choice.hpp"
+#include "report/answer/findings_of.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -18,16 +20,9 @@
 namespace stakemine::report {
 namespace {
 
-config::Dimension dimension_of_figure(FigureUnit unit) {
-  if (unit == FigureUnit::seconds) return config::Dimension::duration;
-  if (unit == FigureUnit::bytes) return config::Dimension::size;
-  const bool is_share = unit == FigureUnit::share || unit == FigureUnit::percent || unit == FigureUnit::signed_percent;
-  return is_share ? config::Dimension::share : config::Dimension::none;
-}
-
 void write_plan_csv(std::ostream& out, const PlanReport& report) {
   CsvWriter csv{out};
-  csv.header({"value", "seed", "figure", "mean", "meets", "failure"});
+  csv.header({"value", "seed", "figure", "mean", "meets", "failure", "lost_share"});
   for (const study::PlanAttempt& attempt : report.result.attempts)
     for (std::size_t repetition = 0; repetition < attempt.runs.size(); ++repetition) {
       csv.cell(attempt.number);
@@ -36,6 +31,7 @@ void write_plan_csv(std::ostream& out, const PlanReport& report) {
       csv.cell(attempt.mean);
       csv.cell(attempt.meets ? 1 : 0);
       csv.cell(attempt.runs[repetition].failure);
+      csv.cell(attempt.runs[repetition].lost_share);
       csv.end_row();
     }
   for (const study::EarlyPlanRun& early : report.result.early_runs) {
@@ -83,8 +79,7 @@ config::Condition read_requirement(const std::string& text, const std::string& p
   if (figure == "wall_time_s")
     throw UserError(fmt::format("{}: wall_time_s is no result of the simulation; did you mean virtual_time_s?", place));
   if (!figure.empty()) check_summary_number(figure, place);
-  std::optional<config::Condition> condition =
-      config::parse_condition(text, dimension_of_figure(figure_of(figure).unit));
+  std::optional<config::Condition> condition = config::parse_condition(text, dimension_of_figure(figure));
   if (figure.empty() || !condition)
     throw UserError(fmt::format(R"({}: "{}" is not legal; expected a number of summary.json, <= or >=, and a limit in )"
                                 R"(a unit of that number, such as "virtual_time_s <= 20 s")",
@@ -106,6 +101,7 @@ void write_plan_files(const StudyDirectory& directory, const PlanReport& report,
   write("config.json", [&](std::ostream& out) { out << resolved_config; });
   write("plan.csv", [&](std::ostream& out) { write_plan_csv(out, report); });
   write("summary.json", [&](std::ostream& out) { write_plan_summary(out, report); });
+  write(kFindingsName, [&](std::ostream& out) { findings_of(report).write_file(out); });
   directory.write("manifest.json", [&](std::ostream& out) { write_manifest(out, manifest); });
   directory.write("report.html", [&](std::ostream& out) { render_plan_page(out, report, resolved_config, manifest); });
 }

@@ -8,6 +8,8 @@
 #include "stakemine/report/csv_writer.hpp"
 #include "stakemine/report/scale_page.hpp"
 
+#include "report/answer/findings_of.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <functional>
@@ -308,6 +310,7 @@ void write_scale_files(const StudyDirectory& directory, const ScaleStudy& study,
   write("summary.csv", [&](std::ostream& out) { write_summary_csv(out, report.network); });
   write("limits.csv", [&](std::ostream& out) { write_limits_csv(out, report); });
   for (NamedHash& file : write_scale_advice(directory, study, report.search)) whole.files.push_back(std::move(file));
+  write(kFindingsName, [&](std::ostream& out) { findings_of(report).write_file(out); });
   write("fits.csv", [&](std::ostream& out) { write_scale_fits_csv(out, report.fits); });
   write("times.csv", [&](std::ostream& out) { write_times_csv(out, report.simulator); });
   write("times_summary.csv", [&](std::ostream& out) { write_summary_csv(out, report.simulator); });

@@ -41,25 +41,24 @@ std::optional<RunPair> pair_of(const JudgedSweep& judged, std::uint64_t from, st
 // that starts from the value of the baseline.
 std::optional<RunPair> telling_pair(const JudgedSweep& judged, const AxisRanking& ranking) {
   const study::Sweep& sweep = judged.sweep();
-  const std::uint64_t stride = stride_of(sweep, ranking.axis);
-  const std::vector<std::uint64_t> cells = first_cells_of(sweep, ranking.axis);
-  std::vector<std::size_t> rejected;
-  for (const Candidate& one : ranking.set_aside) rejected.push_back(one.point);
+  const std::vector<std::uint64_t> cells = first_cells_of(sweep, ranking.axes);
+  std::vector<std::uint64_t> rejected;
+  for (const Candidate& one : ranking.set_aside) rejected.push_back(one.cell);
   for (const Candidate& one : ranking.ranked)
-    if (one.is_clearly_worse) rejected.push_back(one.point);
-  const std::size_t own = sweep.points(sweep.baseline_cell())[ranking.axis];
+    if (one.is_clearly_worse) rejected.push_back(one.cell);
+  const std::uint64_t own = cell_on_axes(sweep, sweep.baseline_cell(), ranking.axes);
   std::optional<RunPair> best;
   std::tuple<bool, bool, bool> best_merit;
-  for (const std::size_t point : rejected) {
+  for (const std::uint64_t cell : rejected) {
     for (std::uint64_t trial = 0; trial < cells.size() * judged.repetitions(); ++trial) {
       const std::uint64_t first = cells[trial / judged.repetitions()], repetition = trial % judged.repetitions();
-      auto pair = pair_of(judged, first + point * stride, first + ranking.chosen().point * stride, repetition);
+      auto pair = pair_of(judged, first + cell, first + ranking.chosen().cell, repetition);
       if (!pair) continue;
       const JudgedSweep::Trial &worse = judged.trial(pair->from, repetition),
                                &better = judged.trial(pair->to, repetition);
       const bool gains =
           judged.figure().better == Better::higher ? better.value > worse.value : better.value < worse.value;
-      const std::tuple merit{worse.is_failed || gains, std::isfinite(pair->before), point == own};
+      const std::tuple merit{worse.is_failed || gains, std::isfinite(pair->before), cell == own};
       if (best && merit <= best_merit) continue;
       best = std::move(pair);
       best_merit = merit;
@@ -122,8 +121,11 @@ std::optional<SweepAdvice> advise(const SweepReport& report) {
   SweepAdvice result{.advice = {}, .base_text = text_of_cell(pair->from)};
   const Candidate& chosen = ranking->chosen();
   result.advice.base = advice_base_name(1);
-  result.advice.set = changes_between(result.base_text, text_of_cell(pair->to),
-                                      sweep.axes()[ranking->axis].points[chosen.point].changes);
+  std::vector<config::Override> of_axes;
+  for (const std::size_t axis : ranking->axes)
+    for (const config::Override& change : sweep.axes()[axis].points[sweep.points(chosen.cell)[axis]].changes)
+      of_axes.push_back(change);
+  result.advice.set = changes_between(result.base_text, text_of_cell(pair->to), of_axes);
   result.advice.metric = pair->metric;
   result.advice.before = pair->before;
   result.advice.after = pair->after;

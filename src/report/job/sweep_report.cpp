@@ -3,10 +3,12 @@
 
 #include "stakemine/config/json.hpp"
 #include "stakemine/config/json_writer.hpp"
+#include "stakemine/report/closing_summary.hpp"
+#include "stakemine/report/metrics.hpp"
+#include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
-#include "core/printable.hpp"
-#include "report/answer/sweep_ranking.hpp"
+#include "report/answer/findings_of.hpp"
 #include "report/job/sweep_advice.hpp"
 
 #include <algorithm>
@@ -19,34 +21,12 @@
 namespace stakemine::report {
 namespace {
 
-using study::MeasureSummary;
 using study::Sweep;
 using study::Trial;
 
 std::string change_argument(const config::Override& change) {
   std::string value = config::to_json(change.value);
   return config::pointer_of(change.path) + "=" + value;
-}
-
-// The number of characters of a UTF-8 text, which is its width in a terminal.
-std::size_t characters(const std::string& text) {
-  return static_cast<std::size_t>(
-      std::ranges::count_if(text, [](char byte) { return (static_cast<unsigned char>(byte) & 0xC0U) != 0x80U; }));
-}
-
-std::string with_interval(const MeasureSummary& summary) {
-  if (summary.count == 0) return "–";
-  const std::string mean = format_significant(summary.mean);
-  if (!summary.student) return mean;
-  return fmt::format("{} [{}, {}]", mean, format_significant(summary.student->low),
-                     format_significant(summary.student->high));
-}
-
-std::string describe_difference(const MeasureSummary& summary) {
-  if (!summary.difference) return "";
-  const std::string mean = fmt::format("{:+.3g}", *summary.difference);
-  if (!summary.difference_student) return mean;
-  return fmt::format("{} [{:+.3g}, {:+.3g}]", mean, summary.difference_student->low, summary.difference_student->high);
 }
 
 }  // namespace
@@ -84,50 +64,12 @@ std::string describe_plan(const Sweep& sweep, const std::vector<study::CellEstim
   }
   std::string grid;
   for (const config::Axis& axis : sweep.axes())
-    grid +=
-        fmt::format("{}{} of {}", grid.empty() ? "" : " × ", plural(axis.points.size(), "value"), printable(axis.name));
-  return fmt::format(
-      "{} ({}) × {} = {}; about {} of computing time on one core in total, at most {} of memory per run\n",
-      plural(sweep.cell_count(), "cell"), grid.empty() ? "no axis" : grid,
-      plural(sweep.sweep_config().repetitions, "seed"), plural(sweep.trial_count(), "run"), format_duration(seconds),
-      format_bytes(static_cast<std::uint64_t>(most_memory)));
-}
-
-std::string sweep_table(const SweepReport& report, std::size_t most) {
-  const StudyResult& result = report.result;
-  std::vector<std::string> head = result.axes;
-  // Only the first metric has a column of differences, since a terminal is narrow.
-  const bool differences = result.cells.size() > 1;
-  for (std::size_t measure = 0; measure < result.measures.size(); ++measure) {
-    head.push_back(result.measures[measure]);
-    if (measure == 0 && differences) head.emplace_back("to baseline");
-  }
-  std::vector<std::size_t> widths(head.size());
-  std::vector<std::vector<std::string>> rows{std::move(head)};
-  for (std::uint64_t cell = 0; cell < std::min<std::uint64_t>(result.cells.size(), most); ++cell) {
-    auto& row = rows.emplace_back(result.cells[cell]);
-    for (std::size_t measure = 0; measure < result.measures.size(); ++measure) {
-      row.push_back(with_interval(result.summary(cell, measure)));
-      if (measure == 0 && differences)
-        row.push_back(cell == result.baseline ? "baseline" : describe_difference(result.summary(cell, measure)));
-    }
-  }
-  for (auto& row : rows)
-    for (std::string& cell : row) cell = printable(cell);
-  for (const auto& row : rows)
-    for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], characters(row[i]));
-  std::string text;
-  const JudgedSweep judged{report};
-  for (std::size_t line = 0; line < rows.size(); ++line) {
-    const auto& row = rows[line];
-    for (std::size_t i = 0; i < row.size(); ++i) text += fmt::format("{}{:>{}}", i == 0 ? "" : "  ", row[i], widths[i]);
-    if (const FailedRuns failures = line > 0 ? failed_runs_of(judged, line - 1) : FailedRuns{}; failures.failed > 0)
-      text += "  " + failures.text();
-    text += '\n';
-  }
-  if (result.cells.size() > most)
-    text += fmt::format("… and {}: see summary.csv\n", plural(result.cells.size() - most, "more cell"));
-  return text;
+    grid += fmt::format("{}{} of {}", grid.empty() ? "" : " × ", plural(axis.points.size(), "value"), axis.name);
+  return wrapped_text(
+      fmt::format("{} ({}) × {} = {}; about {} of computing time on one core in total, at most {} of memory per run",
+                  plural(sweep.cell_count(), "cell"), grid.empty() ? "no axis" : grid,
+                  plural(sweep.sweep_config().repetitions, "seed"), plural(sweep.trial_count(), "run"),
+                  format_duration(seconds), format_bytes(static_cast<std::uint64_t>(most_memory))));
 }
 
 std::string trial_command(const Sweep& sweep, std::uint64_t cell, std::uint64_t seed) {
@@ -177,6 +119,7 @@ void write_sweep_files(const StudyDirectory& directory, const SweepReport& repor
     directory.remove(advice_base_name(1));
   }
   write(kAdviceName, [&](std::ostream& out) { write_advice_json(out, advice); });
+  write(kFindingsName, [&](std::ostream& out) { findings_of(report).write_file(out); });
   directory.write("manifest.json", [&](std::ostream& out) { write_manifest(out, whole); });
   directory.write("report.html", [&](std::ostream& out) { render_sweep_page(out, report, manifest); });
 }

@@ -130,6 +130,9 @@ TargetAnswer answer_target(const experiment::RunResult& result, std::size_t poin
   // The hub interrupts long runs by itself, and its page says so.
   if (!summary.interrupted || answer.judgement.outcome != experiment::Outcome::cut_short)
     answer.problem = problem_sentence(summary, answer.judgement);
+  if (summary.interrupted && summary.rounds == 0)
+    answer.problem = "No round ended in the time that this preview has. Choose fewer miners, or run and keep it.";
+  answer.lost_share = experiment::lost_share(summary);
   for (const std::string& warning : summary.warnings)
     answer.warning += (answer.warning.empty() ? "" : " ") + capitalised(warning) + ".";
   const protocol::MetricId column{column_of(answer.judgement.measure)};
@@ -231,7 +234,7 @@ bool WhatIf::run(const std::vector<study::CellEstimate>& estimates, study::Study
 void WhatIf::write_table(std::ostream& out) const {
   CsvWriter csv{out};
   for (const config::Axis& axis : sweep_->axes()) csv.cell(axis.name);
-  csv.header({"repetition", "seed", "digest", "time_to_target_s", "test_accuracy", "virtual_time_s"});
+  csv.header({"repetition", "seed", "digest", "time_to_target_s", "test_accuracy", "virtual_time_s", "lost_share"});
   for (std::uint64_t index = 0; index < answers_.size(); ++index) {
     const TargetAnswer& answer = answers_[index];
     if (answer.digest.empty()) continue;
@@ -246,6 +249,7 @@ void WhatIf::write_table(std::ostream& out) const {
     const bool has_classes = measure == experiment::Measure::accuracy || measure == experiment::Measure::auc;
     csv.cell(has_classes ? std::optional{answer.test_accuracy} : std::nullopt);
     csv.cell(answer.virtual_time_s);
+    csv.cell(answer.lost_share);
     csv.end_row();
   }
 }

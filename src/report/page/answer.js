@@ -38,6 +38,9 @@ function addSliders(box, controls, positions, changed) {
   });
 }
 
+// Runs that lose too much, or have no result, are not compared by their time.
+const areComparable = (run, unchanged) => run !== unchanged && unchanged.rounds > 0 && !run.loss_rule && !unchanged.loss_rule;
+
 function comparedWith(before, time) {
   if (before === time) return '';
   if (before === null) return ', which the unchanged config does not reach';
@@ -67,8 +70,8 @@ const roundsText = (run) => `${run.interrupted ? 'the first ' : ''}${plural(run.
 function targetTexts(run, unchanged, target) {
   const goal = `${finePercent(target)} accuracy`, time = run.time_to_target_s, before = unchanged.time_to_target_s;
   return [time === null ? `${goal} is not reached in ${roundsText(run)}${before === null ? '' : `; before, it took ${duration(before)}`}` :
-      `${goal} after ${duration(time)}${run === unchanged ? '' : comparedWith(before, time)}`,
-  rangeText(run.times, run === unchanged ? null : unchanged.times)];
+      `${goal} after ${duration(time)}${areComparable(run, unchanged) ? comparedWith(before, time) : ''}`,
+  rangeText(run.times, areComparable(run, unchanged) ? unchanged.times : null)];
 }
 
 // The same for all other tasks.
@@ -78,7 +81,7 @@ function measureTexts(run, unchanged) {
   const range = values.length > 1 ? `${ends} over ${values.length} seeds.` : 'This is one seed. Others may give another result.';
   const isComparable = run !== unchanged && !unchanged.problem;
   if (measure.path === 'virtual_time_s') {
-    const pace = isComparable ? comparedWith(unchanged.virtual_time_s / unchanged.rounds, time / run.rounds) : '';
+    const pace = isComparable && areComparable(run, unchanged) ? comparedWith(unchanged.virtual_time_s / unchanged.rounds, time / run.rounds) : '';
     return [`A round takes ${duration(time / run.rounds)}${pace}`, values.length > 1 ? `The whole run: ${range}` : range];
   }
   const before = isComparable ? `; before, ${write(unchanged.measure.value)} after ${duration(unchanged.virtual_time_s)}` : '';
@@ -86,19 +89,19 @@ function measureTexts(run, unchanged) {
 }
 
 // Shows a run and the times of all seeds so far. run, unchanged: {digest, rounds, miners, virtual_time_s, test_accuracy, interrupted,
-// time_to_target_s, times, measure, values, problem, warning, curve: {x, y}}; `unchanged` is the same object as `run` if no value was changed.
+// time_to_target_s, times, measure, values, problem, warning, loss, loss_rule, curve: {x, y}}; `unchanged` is the same object as `run` if no value was changed.
 function showAnswer(run, unchanged, target) {
-  const hasTarget = run.measure.path === 'test_accuracy' || !run.rounds;
+  const hasTarget = run.measure.path === 'test_accuracy' && run.rounds > 0;
   const [headline, range] = hasTarget ? targetTexts(run, unchanged, target) : measureTexts(run, unchanged);
   const answer = byId('time-to-target'), reached = run.times.filter((one) => one !== null);
-  answer.textContent = run.problem ?? headline;
+  answer.textContent = run.problem ?? (run.loss ? `${headline}, with ${run.loss}` : headline);
   answer.dataset.seconds = run.time_to_target_s ?? '';
   answer.dataset.low = reached.length ? Math.min(...reached) : '';
   answer.dataset.high = reached.length === run.times.length ? Math.max(...reached) : '';
   answer.dataset.seeds = run.times.length;
-  byId('range').textContent = [range, run.warning ?? (run.measure.path === 'scores/auc' && `${targetTexts(run, run, target)[0]}.`)].filter(Boolean).join(' ');
+  byId('range').textContent = [run.rounds && range, run.loss_rule ?? unchanged.loss_rule, run.warning ?? (run.measure.path === 'scores/auc' && `${targetTexts(run, run, target)[0]}.`)].filter(Boolean).join(' ');
   const result = byId('result');
-  result.textContent = `${plural(run.miners, 'miner')}, ${roundsText(run)}, ${duration(run.virtual_time_s)} of simulated time${run.rounds && hasTarget ? `; ${percent(run.test_accuracy)} accuracy in the end` : ''}.`;
+  result.textContent = !run.rounds ? '' : `${plural(run.miners, 'miner')}, ${roundsText(run)}, ${duration(run.virtual_time_s)} of simulated time${run.rounds && hasTarget ? `; ${percent(run.test_accuracy)} accuracy in the end` : ''}.`;
   result.dataset.digest = run.digest;
   const others = run === unchanged || unchanged.measure.path !== run.measure.path ? [] : [{name: 'unchanged config', colour: 'soft', dash: 'solid', ...unchanged.curve}];
   drawCurves(byId('chart'), byId('key'), [{name: run === unchanged ? 'unchanged config' : 'with these values', colour: 'bad', dash: 'solid', ...run.curve}, ...others],

@@ -6,7 +6,13 @@ const data = JSON.parse(byId('data').textContent);
 const last = (list) => list[list.length - 1];
 
 // Text in which names stand between backticks, as nodes. Numbers stay on one line with their units and margins.
-const withNames = (text) => text.replace(/(?<=[\d%±]) (?=[%±\d])/g, '\u00a0').split('`').map((part, i) => (i % 2 ? element('code', {}, part) : part));
+const kJoiningSpace = /(?<=[\d%±]) (?=[%±\d])|(?<=\d) (?=([nµm]?s|min|[hd]|[kMGTP]?(B|bit\/s)|points?)\b)/g;
+const withNames = (text) => text.replace(kJoiningSpace, '\u00a0').split('`')
+    .map((part, i) => (i % 2 ? element('code', {}, part) : part));
+
+// The clauses of the findings with this topic and one of these ranks.
+const clausesOf = (topic, ...ranks) => data.findings.filter((one) => one.topic === topic && ranks.includes(one.rank))
+    .map((one) => one.clause);
 
 const kShortAnswer = 125;  // characters; a longer answer has smaller type, so that it takes three lines
 
@@ -26,6 +32,13 @@ function fillHead({title, kicker, story, notice = false}) {
 function addCard(name, value, note = '') {
   byId('cards').append(element('div', {}, element('dt', {}, name), element('dd', {class: 'value'}, value),
       note ? element('dd', {class: 'note'}, note) : null));
+}
+
+function addCardsOfFindings() {
+  for (const {topic, clause} of data.findings.filter(({rank}) => rank === 'card')) {
+    const [value, ...note] = clause.split(': ');
+    addCard(capitalised(topic), value, note.join(': '));
+  }
 }
 
 function fillConfig(rest = '') {

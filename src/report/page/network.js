@@ -12,28 +12,6 @@ function withValue(config, pointer, value) {
   return changed;
 }
 
-// The fields that have a slider, with their values. Each list contains the values of the config and of the unchanged config.
-function controlsOf(config, unchanged) {
-  const scaled = (factors) => (own) => factors.map((factor) => Number(((own || 1) * factor).toPrecision(2)));
-  const dishonest = [config.miners].flat().findIndex((group) => (group?.behavior?.type ?? group?.behavior ?? 'honest') !== 'honest');
-  const latency = typeof config.network?.link?.latency === 'object' ? '/network/link/latency/median' : '/network/link/latency';
-  const wanted = [
-    ['/network/hub/bandwidth', () => ['1 Mbit/s', '2 Mbit/s', '5 Mbit/s', '10 Mbit/s', '20 Mbit/s', '50 Mbit/s', '100 Mbit/s', '1 Gbit/s', '10 Gbit/s']],
-    [latency, () => ['1 ms', '5 ms', '25 ms', '100 ms', '250 ms', '1 s']],
-    ['/task/training/local_epochs', () => [1, 2, 5, 10, 20, 50]],
-    ['/task/training/learning_rate', scaled([0.1, 0.2, 0.5, 1, 2, 5, 10])],
-    [`/miners/${dishonest}/count`, (own) => [1, 2, 4, 8, 16, ...[0.5, 1.5, 2, 3].map((factor) => Math.max(1, Math.round(own * factor)))]],
-  ];
-  return wanted.map(([pointer, valuesFor]) => {
-    const [now, own] = [config, unchanged].map((one) => valueAt(one, pointer))
-        .map((found) => (pointer === latency && typeof found === 'number' ? `${Number((found * 1e3).toPrecision(12))} ms` : found));
-    if (Number.isNaN(amount(now))) return null;
-    const placeOf = (value, list) => list.findIndex((other) => amount(other) === amount(value));
-    const values = [now, own, ...valuesFor(amount(own) || amount(now))].filter((value, i, all) => placeOf(value, all) === i).sort(compareValues);
-    return {pointer, name: fieldName(pointer.replace(/\/median$/, ''), config), values, own: placeOf(own, values), position: placeOf(now, values)};
-  }).filter(Boolean);
-}
-
 // Shows the errors of a response. Without an argument, it clears the list.
 function showErrors({error, errors = error ? [{pointer: '/', message: error}] : []} = {}) {
   byId('errors').replaceChildren(...errors.map(({pointer, message}) => element('li', {'data-pointer': pointer}, pointer === '/' ? message : `${pointer}: ${message}`)));

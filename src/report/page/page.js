@@ -6,6 +6,7 @@ const {attack} = summary;
 const {judgement} = summary, measure = data.figures[judgement.measure];
 const isByAuc = judgement.measure === 'scores/auc';
 const isWall = summary.clock === 'wall';
+const hasModel = judgement.measure !== 'virtual_time_s';
 
 function extreme(values, better) {
   let place = -1;
@@ -17,6 +18,10 @@ function extreme(values, better) {
 
 function fillCards() {
   if (!judgement.usable) addCard('This run', data.outcome, judgement.cause);
+  if (data.is_about_pay && summary.rewards.nakamoto)
+    addCard('Miners with half of the pay', count(summary.rewards.nakamoto), `of ${count(summary.miners)}`);
+  if (!hasModel && summary.rounds)
+    addCard('Time of a round', duration(summary.round_s), data.loss || `longest: ${duration(summary.longest_round_s)}`);
   if (isByAuc) {
     addCard('AUC', significant(judgement.value ?? NaN), judgement.low === undefined ? '' : `95 % interval ${judgement.low.toFixed(2)} to ${judgement.high.toFixed(2)}; a guess has 0.5`);
   } else if (summary.test_accuracy !== undefined) {
@@ -26,13 +31,13 @@ function fillCards() {
   if (summary.test_rmse !== undefined) addCard('Root mean squared error', significant(finite(summary.test_rmse) ?? NaN), `on test rows${judgement.guess === undefined ? '' : `; a guess has ${significant(judgement.guess)}`}`);
   if (finite(attack?.targeted_success_rate) !== null) addCard('Success of the attack', percent(attack.targeted_success_rate), 'of the targeted rows');
   if (summary.privacy) addCard('Epsilon', epsilonText(summary.privacy.epsilon), `for a ${summary.privacy.unit}; smaller is better`);
-  if (summary.train_loss === undefined && summary.speed_up !== undefined) addCard('Speed-up', significant(summary.speed_up), 'over one miner of median speed');
+  if (!hasModel && !data.is_about_pay && summary.speed_up >= 1) addCard('Speed-up', significant(summary.speed_up), 'over one miner of median speed');
   if (summary.train_loss !== undefined) addCard('Training loss', significant(finite(summary.train_loss) ?? NaN), `after ${plural(summary.rounds, 'round')}`);
   if (attack && !isByAuc && finite(attack.accuracy_damage) !== null)
     addCard('Cost of the attack', points(attack.accuracy_damage), attack.accuracy_damage < 0 ? 'more accuracy than without attackers' : 'of accuracy, compared with a run without attackers');
   addCard(isWall ? 'Time' : 'Simulated time', duration(summary.virtual_time_s),
-      summary.rounds ? `${duration(summary.virtual_time_s / summary.rounds)} per round on average` : '');
-  addCard('Miners', count(summary.miners), `${count(summary.stake.nakamoto)} of them hold${summary.stake.nakamoto === 1 ? 's' : ''} more than half of the stake`);
+      [summary.rounds && `${duration(summary.round_s)} per round on average`, data.loss].filter(Boolean).join('; '));
+  addCard('Miners', count(summary.miners), summary.stake.gini < 1e-9 ? 'with equal stakes' : `${count(summary.stake.nakamoto)} of them hold${summary.stake.nakamoto === 1 ? 's' : ''} more than half of the stake`);
   addCard('Messages', count(summary.messages), `${bytes(summary.bytes)}; ${summary.lost_messages ? count(summary.lost_messages) : 'none'} lost`);
   if ([3, 5, 6].includes(byId('cards').children.length)) byId('cards').classList.add('by-three');
 }
@@ -88,19 +93,9 @@ function honestBaseline(baseline) {
   return honest.find((other) => other.aggregation === baseline.aggregation) || honest[0];
 }
 
-function attackEffect() {
-  const targeted = finite(attack.targeted_success_rate) === null ? '' :
-      ` The final model predicts what the attackers want on ${percent(attack.targeted_success_rate)} of the targeted rows.`;
-  if (finite(attack.let_through) === null) return targeted;
-  const rejected = finite(attack.rejected_share) === null ? '' :
-      ` The aggregation rule rejected ${percent(attack.rejected_share)} of the attackers’ updates and ${percent(attack.honest_rejected_share)} of the honest ones.`;
-  return `${targeted}${rejected} The attack moved the aggregate ${percent(attack.let_through)} as far as it would have moved a plain mean.`;
-}
-
 function addAttack() {
-  const cost = data.attack_cost ? ` The attack ${data.attack_cost}.` : '';
-  byId('attack-story').textContent = `${count(attack.attackers)} of ${plural(summary.miners, 'miner')} ${attack.attackers === 1 ? 'was' : 'were'} ` +
-      `dishonest (${attack.behaviors.join(', ')}).${cost}${attackEffect()}`;
+  const clauses = [...clausesOf('attackers', 'line'), ...clausesOf('attack', 'detail')];
+  byId('attack-story').textContent = clauses.map((clause) => `${capitalised(clause)}.`).join(' ');
   const shares = [['stake', attack.stake_share], ['assigned work', attack.work_share], ['aggregation weight', attack.weight_share]];
   if (summary.rewards.nakamoto) shares.push(['rewards', attack.reward_share]);
   byId('attack-tables').append(table({caption: 'The attackers’ shares', rows: shares,
@@ -176,7 +171,7 @@ const kContents = [
   ['attack', () => attack, addAttack],
   ['work', () => data.groups.length > 1, addGroups],
   ['work', () => differ('stake', 'work'), addWorkAndStake],
-  ['work', () => [summary.stake, summary.work_share, summary.rewards].some(({gini}) => gini > 0.05), addLorenz],
+  ['work', () => [summary.stake, summary.work_share, ...(data.is_about_pay || attack ? [summary.rewards] : [])].some(({gini}) => gini > 0.05), addLorenz],
   ['money', () => isPaid && agreements().some(([, {distance}]) => distance > 0.04), addAgreement],
   ['money', () => isPaid && differ('done', 'rewards'), addRewardsAndWork],
   ['money', () => isPaid && differ('contribution', 'rewards'), addRewardsAndContribution],
@@ -201,6 +196,9 @@ fillHead({title: summary.description, story: data.story, notice: summary.interru
           kicker: [`seed ${summary.seed}`, isWall ? 'on real threads' : 'in simulated time']});
 for (const word of document.querySelectorAll('.time-word')) word.textContent = isWall ? 'real' : 'simulated';
 fillCards();
+// The sections that answer the config's question come first.
+const leading = data.is_about_pay ? ['money', 'work'] : hasModel ? [] : ['time', 'faults'];
+byId('joining').before(...leading.map(byId));
 for (const [section, isUseful, add] of kContents) {
   if (!isUseful()) continue;
   show(section);

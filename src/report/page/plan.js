@@ -7,7 +7,7 @@ const searched = data.figures[data.figure];
 const writeFigure = writerOf(searched);
 const attemptAt = (value) => attempts.find((one) => one.value === value);
 const meanOf = (attempt) => finite(attempt.mean ?? null);
-const meanText = (attempt) => (meanOf(attempt) !== null ? writeFigure(attempt.mean) :
+const meanText = (attempt) => (meanOf(attempt) !== null ? withLoss(writeFigure(attempt.mean), attempt.loss) :
   attempt.mean ?? (attempt.failure ? 'a run failed' : 'no such number'));
 
 function addCards() {
@@ -21,12 +21,12 @@ function addCards() {
 function addCurve(id) {
   const measured = attempts.filter((one) => meanOf(one) !== null);
   if (!measured.length) return;
-  const pointOf = (one) => ({x: one.value, y: meanOf(one)});
+  const pointOf = (one) => ({x: one.value, y: meanOf(one), loss: one.loss});
   const withRange = (one) => (varies(one.figures) ?
     {...pointOf(one), low: Math.min(...one.figures), high: Math.max(...one.figures)} : pointOf(one));
   const series = [
     {name: 'meets the condition', colour: 'good', symbol: 'rect', line: false,
-     points: measured.filter((one) => one.meets).map(pointOf)},
+     points: measured.filter((one) => one.meets).map((one) => ({...pointOf(one), loss: ''}))},
     {name: 'mean', colour: 'run', points: attempts.map(withRange)},
     {name: 'limit', colour: 'bad', dash: 'dashed', symbol: 'none',
      points: [attempts[0], last(attempts)].map((one) => ({x: one.value, y: data.limit}))},
@@ -36,7 +36,7 @@ function addCurve(id) {
   addChart(id, {
     title: capitalised(searched.label), quantity: searched.label,
     gist: `Each point is the mean of ${plural(data.seeds, 'seed')}. ` +
-      'Where they differ, a bar spans the lowest and the highest.',
+      `Where they differ, a bar spans the lowest and the highest.${lossNote(measured)}`,
     key: [{name: series[0].name, colour: 'good', symbol: 'rect'}, ...lineKeys(series.slice(1))],
     option: (colours) => pointsOption(colours, {
       series, xName: data.pointer, writeX: writeValue, writeY: writeFigure,

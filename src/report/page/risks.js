@@ -15,15 +15,15 @@ function diagonalOption(colours, {x, y, most, series}) {
 }
 
 function addRocCurve() {
-  const {roc, positive, threshold, sensitivity, specificity} = summary.scores;
+  const {roc, threshold, sensitivity, specificity} = summary.scores;
   const rule = finite(threshold) === null ? 'the more likely class' : `threshold ${significant(threshold)}`;
   const chosen = [1 - specificity, sensitivity];
   // The stored curve has only some of its points, so the chosen one is added.
   const curve = [...roc.sensitivity.map((up, i) => [roc.false_positive_rate[i], up]), chosen].sort((a, b) => a[0] + a[1] - b[0] - b[1]);
   addChart('classes-charts', {
     title: 'ROC curve', quantity: 'sensitivity at each threshold', square: true,
-    gist: `With ${finite(threshold) === null ? 'no threshold set' : `the ${rule}`}, the model finds ${percent(sensitivity)} of the test rows with “${positive}” ` +
-        `and flags ${percent(1 - specificity)} of the others. The dashed line is a guess.`,
+    gist: `The dot has a sensitivity of ${percent(sensitivity)} and a specificity of ${percent(specificity)} ` +
+        `for “${summary.scores.positive}”. The dashed line is a guess.`,
     key: [{name: 'all thresholds', colour: 'run', dash: 'solid'}, {name: rule, colour: 'bad', symbol: 'circle'}],
     option: (colours) => diagonalOption(colours, {x: 'other rows flagged (1 − specificity)', y: 'rows found (sensitivity)', most: 1, series: [
       {type: 'line', name: 'all thresholds', data: curve, symbol: 'none', color: colours.run, lineStyle: {width: 2.5}, z: 2},

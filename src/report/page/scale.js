@@ -6,9 +6,10 @@ const {nodes, network, simulator, fits, gains, advice} = data;
 const nodeCount = (n) => `${count(n)} ${n === 1 ? 'node' : 'nodes'}`;
 const axisCount = (n) => n >= 1e6 ? `${significant(n / 1e6)}M` : n >= 1e3 ? `${significant(n / 1e3)}k` : significant(n);
 const ofNetwork = (measure) => nodes.map((x, i) => ({x, y: finite(network[measure].mean[i]), low: finite(network[measure].low[i]), high: finite(network[measure].high[i])}));
+const withLosses = (measure) => ofNetwork(measure).map((point, i) => ({...point, loss: data.losses[i]}));
 const known = (points) => points.filter((p) => p.y !== null);
 const largest = nodes[nodes.length - 1];
-const speedUps = known(ofNetwork('speed_up')).filter(({y}) => y > 0);  // a logarithmic axis has no 0
+const speedUps = known(withLosses('speed_up')).filter(({y}) => y > 0);  // a logarithmic axis has no 0
 
 // The numbers of nodes at which fitted curves are drawn: enough of them to look smooth.
 function grid() {
@@ -70,9 +71,9 @@ function addNetwork() {
         `${significant(ends[1].y)} with ${nodeCount(ends[1].x)}. The bars are 95 % intervals over the seeds (Student’s t).`,
       option: (colours) => pointsOption(colours, {series, xName: 'nodes', logX: true, logY: true, writeX: axisCount, writeY: (y) => significant(y), xTitle: (x) => nodeCount(Math.round(x))})});
   }
-  const times = known(ofNetwork('round_time_s'));
-  addChart(id, {title: 'Duration of a round', gist: `${duration(times[0].y)} with ${nodeCount(times[0].x)}, ${duration(times.at(-1).y)} with ${nodeCount(times.at(-1).x)}, in simulated time.`,
-    option: (colours) => pointsOption(colours, {series: [{name: 'duration', colour: 'run', points: ofNetwork('round_time_s')}], xName: 'nodes', logX: true, logY: true,
+  const times = known(withLosses('round_time_s'));
+  addChart(id, {title: 'Duration of a round', gist: `${withLoss(duration(times[0].y), times[0].loss)} with ${nodeCount(times[0].x)}, ${withLoss(duration(times.at(-1).y), times.at(-1).loss)} with ${nodeCount(times.at(-1).x)}, in simulated time.${lossNote(times)}`,
+    option: (colours) => pointsOption(colours, {series: [{name: 'duration', colour: 'run', points: withLosses('round_time_s')}], xName: 'nodes', logX: true, logY: true,
       writeX: axisCount, writeY: duration, xTitle: (x) => nodeCount(x)})});
   addParts(id);
   addHub(id);

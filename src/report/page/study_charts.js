@@ -34,6 +34,19 @@ function categoryLabels(labels) {
   return crowded ? {interval: 0, hideOverlap: false, rotate: 35} : {interval: 0, hideOverlap: false};
 }
 
+// A point whose runs lost shards has `loss`, such as "9.7 % of the shards lost". A ring marks it.
+const lossNote = (points) => (points.some((p) => p.loss) ? ' A ring marks runs that lost shards.' : '');
+const withLoss = (text, loss) => (loss ? `${text} (${loss})` : text);
+const shortLoss = (loss) => loss.replace(' of the shards', '');
+
+function lossMarks(colours, points) {
+  const label = {show: points.length <= 12, position: 'top', align: 'left', offset: [-6, 0], color: colours.ink, fontSize: 11,
+                 formatter: ({dataIndex}) => shortLoss(points[dataIndex].loss)};
+  return {type: 'scatter', silent: true, z: 30, clip: false, symbolSize: 15, label, labelLayout: {hideOverlap: true},
+          itemStyle: {color: 'transparent', borderColor: colours.ink, borderWidth: 1.5, opacity: 1},
+          data: points.map((p) => [p.x, p.y])};
+}
+
 // bands: draws intervals as a band along the line instead of error bars, if the line has more than one point.
 // series: [{name, colour, dash, points: [{x, y, low, high}], line: false | true, symbol}], drawn with the first on top. A line has a gap where y is null.
 function pointsOption(colours, {series, xName, writeX, writeY, writeAxis = writeY, logX = false, logY = false, isShare = false, least, bands = false, xTitle = writeX}) {
@@ -46,6 +59,7 @@ function pointsOption(colours, {series, xName, writeX, writeY, writeAxis = write
       showSymbol: one.symbol !== 'none', symbol: one.symbol || 'circle', symbolSize: 7,
       lineStyle: {width: line ? 2.2 : 0, type: kDashes[one.dash || 'solid'].length ? kDashes[one.dash] : 'solid'},
     });
+    if (known.some((p) => p.loss)) drawn.push(lossMarks(colours, known.filter((p) => p.loss)));
     const spread = known.filter((p) => finite(p.low) !== null && finite(p.high) !== null);
     if (!spread.length) return;
     const encode = {x: 0, y: logY ? [2] : [1, 2]};  // a lower end near 0 would stretch a logarithmic axis
@@ -62,7 +76,7 @@ function pointsOption(colours, {series, xName, writeX, writeY, writeAxis = write
         shown.filter((p) => p.componentSubType === 'line' && finite(p.value[1]) !== null).map((p) => {
           const point = find(p.seriesName, p.value[0]);
           const interval = point && finite(point.low) !== null ? ` [${writeY(point.low)}, ${writeY(point.high)}]` : '';
-          return {name: p.seriesName, text: writeY(p.value[1]) + interval, colour: series.find((one) => one.name === p.seriesName).colour};
+          return {name: p.seriesName, text: withLoss(writeY(p.value[1]) + interval, point?.loss), colour: series.find((one) => one.name === p.seriesName).colour};
         }))},
     xAxis: axis(colours, {axis: {type: logX ? 'log' : 'value', min: 'dataMin', max: 'dataMax', name: xName, ...horizontalOnly}, label: label(writeX)}),
     yAxis: axis(colours, {axis: {...valueAxis(heights, {log: logY, isShare, least}), axisLine: {show: false}, axisTick: {show: false}}, label: label(writeAxis)}),
@@ -83,14 +97,19 @@ function dotOption(colours, {options, series, write, log, isShare, least}) {
     const style = {fill: colours[one.colour], stroke: colours[one.colour], lineWidth: 1.5};
     const line = (x1, y1, x2, y2) => ({type: 'line', shape: {x1, y1, x2, y2}, style});
     const ends = [api.value(2), api.value(3)].map((value) => (log && value <= 0 ? params.coordSys.x : Math.max(params.coordSys.x, place(value)[0])));
-    return {type: 'group', children: [line(ends[0], y, ends[1], y), ...ends.map((end) => line(end, y - 3, end, y + 3)), {...shapes[one.symbol](x, y), style}]};
+    const ring = {type: 'circle', shape: {cx: x, cy: y, r: 8}, style: {fill: 'none', stroke: colours.ink, lineWidth: 1.5}};
+    const {loss} = one.points[api.value(0)], side = x > params.coordSys.x + 0.8 * params.coordSys.width ? -1 : 1;
+    const words = {type: 'text', style: {text: shortLoss(loss ?? ''), x: x + side * 11, y, fill: colours.ink, fontSize: 11,
+                                         align: side > 0 ? 'left' : 'right', verticalAlign: 'middle'}};
+    const marks = loss ? [ring, words] : [];
+    return {type: 'group', children: [...marks, line(ends[0], y, ends[1], y), ...ends.map((end) => line(end, y - 3, end, y + 3)), {...shapes[one.symbol](x, y), style}]};
   };
   const clip = (value) => (isShare ? Math.min(1, Math.max(0, value)) : value);
   return {
     ...baseOption(colours),
     tooltip: {...baseOption(colours).tooltip, trigger: 'item', formatter: (p) => {
-      const {y, low, high} = series[p.seriesIndex].points[p.value[0]];
-      return hint(colours, options[p.value[0]], [{name: p.seriesName, text: write(y) + (finite(low) === null ? '' : ` [${write(low)}, ${write(high)}]`), colour: series[p.seriesIndex].colour}]);
+      const {y, low, high, loss} = series[p.seriesIndex].points[p.value[0]];
+      return hint(colours, options[p.value[0]], [{name: p.seriesName, text: withLoss(write(y) + (finite(low) === null ? '' : ` [${write(low)}, ${write(high)}]`), loss), colour: series[p.seriesIndex].colour}]);
     }},
     xAxis: axis(colours, {axis: {...valueAxis(values, {log, isShare, least}), axisLine: {show: false}}, label: {formatter: write}}),
     yAxis: axis(colours, {axis: {type: 'category', inverse: true, data: options.map((name, i) => (series.every((one) => one.points[i].y === null) ? `${name}: not measured` : name)),
@@ -116,7 +135,7 @@ function stackOption(colours, {categories, parts, xName, write}) {
 }
 
 // rows, columns: labels; cells: [column, row, value]. The colour follows the value, or its logarithm if values differ by more than a factor of 30.
-function heatOption(colours, {columns, rows, cells, xName, yName, write}) {
+function heatOption(colours, {columns, rows, cells, xName, yName, write, lossAt = () => ''}) {
   const values = cells.map((cell) => cell[2]).filter((value) => value !== null);
   const low = Math.min(...values), high = Math.max(...values);
   const scale = isWide(values, 30) ? Math.log : (x) => x;
@@ -126,12 +145,12 @@ function heatOption(colours, {columns, rows, cells, xName, yName, write}) {
     ...baseOption(colours),
     grid: {...baseOption(colours).grid, bottom: 34},
     tooltip: {...baseOption(colours).tooltip, trigger: 'item', formatter: (p) => hint(colours,
-        `${xName} ${columns[p.value[0]]}, ${yName} ${rows[p.value[1]]}`, [{name: 'mean', text: write(p.value[2])}])},
+        `${xName} ${columns[p.value[0]]}, ${yName} ${rows[p.value[1]]}`, [{name: 'mean', text: withLoss(write(p.value[2]), lossAt(...p.value))}])},
     visualMap: {min: 0, max: 1, dimension: 3, calculable: false, orient: 'horizontal', left: 'center', bottom: 0, itemHeight: 100, itemWidth: 12,
                 text: [write(high), write(low)], textStyle: {color: colours.label, fontSize: 12}, inRange: {color: [colours.line, colours.run]}},
     xAxis: axis(colours, {axis: {type: 'category', data: columns, name: xName, axisTick: {show: false}}, label: categoryLabels(columns)}),
     yAxis: axis(colours, {axis: {type: 'category', data: rows, name: yName, ...nameOnTop(colours), axisTick: {show: false}}}),
-    series: [{type: 'heatmap', labelLayout: {hideOverlap: true}, itemStyle: {borderColor: colours.paper, borderWidth: few ? 1 : 0}, label: {show: few, fontSize: 11, formatter: (p) => write(p.value[2])},
-              data: cells.filter((cell) => cell[2] !== null).map((cell) => ({value: [...cell, place(cell[2])], label: {color: place(cell[2]) > 0.5 ? colours.paper : colours.ink}}))}],
+    series: [{type: 'heatmap', labelLayout: {hideOverlap: true}, itemStyle: {borderColor: colours.paper, borderWidth: few ? 1 : 0}, label: {show: few, fontSize: 11, formatter: (p) => `${write(p.value[2])}\n${shortLoss(lossAt(...p.value))}`.trim()},
+              data: cells.filter((cell) => cell[2] !== null).map((cell) => ({value: [...cell, place(cell[2])], itemStyle: lossAt(...cell) ? {borderColor: colours.ink, borderWidth: 1.5} : {}, label: {color: place(cell[2]) > 0.5 ? colours.paper : colours.ink}}))}],
   };
 }

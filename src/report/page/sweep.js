@@ -11,6 +11,7 @@ const shownCells = axes.reduce((product, one) => product * one.labels.length, 1)
 const strides = axes.map((_, i) => axes.slice(i + 1).reduce((product, one) => product * one.labels.length, 1));
 const pointOf = (cell, i) => Math.floor(cell / strides[i]) % axes[i].labels.length;
 const at = (measure, column, cell) => measure[column] ? finite(measure[column][cell]) : null;
+const lossOf = (measure, cell) => (measure.gains_from_loss ? data.losses[cell] : '');
 const figureOf = (measure) => data.figures[measure.figure];
 const labelOf = (measure) => (measure.has_own_name ? word(measure.name) : figureOf(measure).label);
 const titleOf = (measure) => capitalised(labelOf(measure));
@@ -37,18 +38,18 @@ function curveChart(id, measure, {x, lines}, fixed, title) {
     ...(numeric ? {dash: kStyles[k % kStyles.length][1], symbol: along.labels.length > 60 ? 'none' : 'circle'} : {symbol: kSymbols[k % kSymbols.length]}),
     points: along.labels.map((label, j) => {
       const cell = fixed + j * strides[x] + (lines === undefined ? 0 : k * strides[lines]);
-      return {x: numeric ? along.numbers[j] : j, y: at(measure, 'mean', cell), low: at(measure, 'student_low', cell), high: at(measure, 'student_high', cell)};
+      return {x: numeric ? along.numbers[j] : j, y: at(measure, 'mean', cell), low: at(measure, 'student_low', cell), high: at(measure, 'student_high', cell), loss: lossOf(measure, cell)};
     }).sort((a, b) => a.x - b.x),
   }));
   const all = series.flatMap((one) => one.points.filter((p) => p.y !== null).map((p) => ({...p, name: one.name})));
   const means = series.flatMap((one) => one.points.map((p) => p.y)), ends = axisEnds(figureOf(measure), means);
-  if (!varies(means)) return addFlat(id, title, means, write);
-  const label = (p) => `${write(p.y)} at ${word(along.name)} ${along.labels[numeric ? along.numbers.indexOf(p.x) : p.x]}${lines === undefined ? '' : `, ${p.name}`}`;
+  if (!varies(means) && !all.some((p) => p.loss)) return addFlat(id, title, means, write);
+  const label = (p) => `${withLoss(write(p.y), p.loss)} at ${word(along.name)} ${along.labels[numeric ? along.numbers.indexOf(p.x) : p.x]}${lines === undefined ? '' : `, ${p.name}`}`;
   const least = all.reduce((a, b) => (b.y < a.y ? b : a)), most = all.reduce((a, b) => (b.y > a.y ? b : a));
   const logY = isWide(all.map((p) => p.y), 100);
   addChart(id, {title, name: title === titleOf(measure) ? heading(measure.name) : `${heading(measure.name)}, ${title}`, quantity: labelOf(measure),
     key: numeric ? lineKeys(series) : series, rows: numeric ? 0 : along.labels.length * Math.max(1.6, series.length * 0.7),
-    gist: `From ${label(least)} to ${label(most)}.${logY ? ' Logarithmic scale.' : ''}${missingNote(means)}`,
+    gist: `From ${label(least)} to ${label(most)}.${logY ? ' Logarithmic scale.' : ''}${missingNote(means)}${lossNote(all)}`,
     option: (colours) => numeric ?
       pointsOption(colours, {series, bands: true, xName: word(along.name), logX: log, logY, ...ends, writeX: writeValue(along), writeY: write, xTitle: (v) => `${word(along.name)} ${writeValue(along)(v)}`}) :
       dotOption(colours, {series, options: along.labels, log: logY, ...ends, write})});
@@ -59,10 +60,11 @@ function heatMap(id, measure, [down, across], fixed, title) {
   axes[down].labels.forEach((_, r) => axes[across].labels.forEach((_, c) => cells.push([c, r, at(measure, 'mean', fixed + r * strides[down] + c * strides[across])])));
   const known = cells.filter((cell) => cell[2] !== null);
   const means = cells.map((cell) => cell[2]);
-  if (!varies(means)) return addFlat(id, title, means, write);
-  const name = (cell) => `${write(cell[2])} at ${axes[across].name} ${axes[across].labels[cell[0]]}, ${axes[down].name} ${axes[down].labels[cell[1]]}`;
+  const lossAt = (c, r) => lossOf(measure, fixed + r * strides[down] + c * strides[across]);
+  if (!varies(means) && !known.some((cell) => lossAt(...cell))) return addFlat(id, title, means, write);
+  const name = (cell) => `${withLoss(write(cell[2]), lossAt(...cell))} at ${axes[across].name} ${axes[across].labels[cell[0]]}, ${axes[down].name} ${axes[down].labels[cell[1]]}`;
   addChart(id, {title, name: heading(measure.name), square: true, gist: `Mean values, from ${name(known.reduce((a, b) => (b[2] < a[2] ? b : a)))} to ${name(known.reduce((a, b) => (b[2] > a[2] ? b : a)))}.${missingNote(means)}`,
-    option: (colours) => heatOption(colours, {columns: axes[across].labels, rows: axes[down].labels, cells, xName: word(axes[across].name), yName: word(axes[down].name), write})});
+    option: (colours) => heatOption(colours, {columns: axes[across].labels, rows: axes[down].labels, cells, xName: word(axes[across].name), yName: word(axes[down].name), write, lossAt})});
 }
 
 // All combinations of values of the axes `over`: [first cell, names of the values].
@@ -109,6 +111,7 @@ function cellTable(measure, limit) {
   const interval = (head, name) => measure[`${name}_low`] && columns.push({head, number: true, wide: true, by: (cell) => at(measure, `${name}_low`, cell), cell: (cell) => bracketed(measure, name, cell, write)});
   if (!columns.length) columns.push({head: 'Cell', cell: () => 'the only cell'});
   number('Mean', 'mean', write);
+  if (measure.gains_from_loss && data.losses.some(Boolean)) columns.push({head: 'Loss', cell: (cell) => data.losses[cell] || '–'});
   number('Median', 'median', write, true);
   interval('Student’s t, 95 %', 'student');
   interval('Bootstrap 95 %', 'bootstrap');
@@ -140,20 +143,8 @@ function addTables() {
   draw();
 }
 
-// The ends of the first metric over the cells in which no run failed, and the number of the other cells.
-function addCards() {
-  const [measure] = measures, figure = figureOf(measure), cells = Array.from({length: shownCells}, (_, cell) => cell);
-  const mean = (cell) => at(measure, 'mean', cell), nameOf = (cell) => axes.map((one, i) => `${word(one.name)} ${one.labels[pointOf(cell, i)]}`).join(', ');
-  const ranked = cells.filter((cell) => !data.failures[cell] && mean(cell) !== null).sort((a, b) => (figure.sign || 1) * (mean(b) - mean(a)));
-  const ends = data.first_metric_fits ? [...new Set([ranked[0], last(ranked)])].filter((cell) => cell !== undefined) : [];
-  const names = figure.sign ? ['Best', 'Worst'] : ['Highest', 'Lowest'];
-  ends.forEach((cell, i) => addCard(`${names[i]} ${labelOf(measure)}`, writerOf(figure)(mean(cell)), nameOf(cell)));
-  const failed = cells.filter((cell) => data.failures[cell]);
-  addCard('Cells with failed runs', `${count(failed.length)} of ${count(shownCells)}`, failed.length ? `${nameOf(failed[0])}: ${data.failures[failed[0]]}` : '');
-}
-
 fillHead({title: data.title, kicker: ['sweep', `${plural(data.runs, 'run')}`, `seeds from ${data.first_seed}`], story: data.story, notice: data.notice});
-addCards();
+addCardsOfFindings();
 addMeasures();
 addTables();
 fillStudyConfig('The sweep file, default values included');

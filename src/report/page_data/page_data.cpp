@@ -2,11 +2,12 @@
 #include "report/page_data/page_data.hpp"
 
 #include "stakemine/config/json_writer.hpp"
-#include "stakemine/report/answer.hpp"
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/tables.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/answer/findings_of.hpp"
+#include "report/answer/run_topics.hpp"
 #include "report/page_data/joining_data.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/shares.hpp"
@@ -277,9 +278,11 @@ std::string page_data(const RunResult& result, std::string_view resolved_config,
   json.begin_object();
   json.key("summary");
   write_summary(json, result.summary);
-  write_page_answer(json, answer_of(result));
-  members.texts("story", describe(result));
-  if (result.summary.attack) members.text("attack_cost", fitting_attack_cost(result.summary));
+  const Findings findings = findings_of(result);
+  write_page_findings(json, findings);
+  members.texts("story", findings.texts({FindingRank::story}));
+  members.flag("is_about_pay", JudgedRun{result}.is_about_pay());
+  members.text("loss", loss_words(experiment::lost_share(result.summary)));
   const experiment::Judgement judgement = experiment::judge(result.summary);
   members.text("outcome", outcome_words(judgement.outcome));
   write_page_figures(json, shown_figures(result.summary, judgement));

@@ -6,6 +6,8 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/result_members.hpp"
 
+#include "report/answer/finding.hpp"
+
 #include <cstddef>
 
 namespace stakemine::report {
@@ -26,6 +28,12 @@ void write_page_answer(config::JsonWriter& json, const Answer& answer) {
   JsonMembers members{json};
   members.text("answer", answer.text);
   members.text("answer_basis", answer.basis);
+}
+
+void write_page_findings(config::JsonWriter& json, const Findings& findings) {
+  write_page_answer(json, findings.answer());
+  json.key("findings");
+  findings.write(json);
 }
 
 void write_page_figures(config::JsonWriter& json, const std::set<std::string>& paths) {

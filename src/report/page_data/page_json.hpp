@@ -13,12 +13,15 @@
 namespace stakemine::report {
 
 struct Answer;
+class Findings;
 
 /// Writes the timeline of one round, for the page and for timeline.json. A time at which nothing happened has no key.
 void write_timeline(config::JsonWriter& json, const experiment::Timeline& timeline);
 
 /// Writes the answer with which the page begins, as members of the object that is open.
 void write_page_answer(config::JsonWriter& json, const Answer& answer);
+/// The same for a result with findings, which become the member "findings".
+void write_page_findings(config::JsonWriter& json, const Findings& findings);
 /// Writes the member "figures": an object with the description of each of these paths (result_figures.hpp).
 void write_page_figures(config::JsonWriter& json, const std::set<std::string>& paths);
 /// Writes the text of the config, or its first 256 kB, as members of the object that is open.

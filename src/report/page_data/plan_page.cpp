@@ -4,8 +4,10 @@
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/plan_report.hpp"
 
+#include "report/answer/findings_of.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
+#include "report/text/judgement_words.hpp"
 
 #include <sstream>
 
@@ -20,6 +22,7 @@ void write_plan_attempt(config::JsonWriter& json, const study::PlanAttempt& atte
   members.number("mean", attempt.mean);
   members.flag("meets", attempt.meets);
   members.text("failure", attempt.failure());
+  members.text("loss", loss_words(attempt.lost_share()));
   std::vector<double> figures;
   for (const study::PlanRun& run : attempt.runs)
     if (run.figure) figures.push_back(*run.figure);
@@ -36,7 +39,7 @@ void render_plan_page(std::ostream& out, const PlanReport& report, std::string_v
   config::JsonTextWriter json{text, config::Layout::compact};
   JsonMembers members{json};
   json.begin_object();
-  write_page_answer(json, answer_of(report));
+  write_page_findings(json, findings_of(report));
   members.text("outcome", study::name_of(result.outcome));
   members.text("pointer", report.plan.pointer);
   members.text("require", report.plan.require);

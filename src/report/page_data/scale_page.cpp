@@ -6,8 +6,10 @@
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/answer/findings_of.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
+#include "report/text/judgement_words.hpp"
 #include "report/text/limit_words.hpp"
 
 #include <sstream>
@@ -150,10 +152,14 @@ void render_scale_page(std::ostream& out, const ScaleReport& report, std::string
   JsonMembers members{json};
   json.begin_object();
   members.text("title", report.title);
-  write_page_answer(json, answer_of(report));
+  write_page_findings(json, findings_of(report));
   members.count("rounds", report.rounds);
   members.count("seed", report.seed);
   write_sentences(json, report);
+  std::vector<std::string> losses;
+  for (const auto& cell : report.network.cells)
+    losses.push_back(loss_words(report.search.lost_share_with(std::stoull(cell[0]))));
+  members.texts("losses", losses);
   json.key("nodes");
   json.begin_array();
   for (const auto& cell : report.network.cells) json.unsigned_integer(std::stoull(cell[0]));

@@ -5,10 +5,12 @@
 #include "stakemine/report/sweep_report.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/answer/findings_of.hpp"
 #include "report/answer/sweep_ranking.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/page_data/shares.hpp"
+#include "report/text/judgement_words.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -117,6 +119,7 @@ void write_measure(JsonTextWriter& json, const SweepReport& report, const Shown&
   const study::MetricConfig& metric = report.sweep->sweep_config().metrics.at(measure);
   members.text("figure", figure_path_of(metric));
   // A label does not tell the elements of a list apart, nor the rounds of a column.
+  members.flag("gains_from_loss", experiment::gains_from_loss(figure_path_of(metric)));
   members.flag("has_own_name",
                !metric.name.empty() || metric.round || pattern_of(metric.field).find('*') != std::string::npos);
   column("count", [](const MeasureSummary& s) { return std::optional{static_cast<double>(s.count)}; });
@@ -150,17 +153,18 @@ std::vector<std::string> story(const SweepReport& report, const Shown& shown) {
   return sentences;
 }
 
-// Says for each cell how its runs failed; the text is empty if none did.
+// Says for each cell how its runs failed, and how much they lost; a text is empty if there is nothing to say.
 void write_failures(JsonTextWriter& json, const SweepReport& report, const Shown& shown) {
   const JudgedSweep judged{report};
-  std::vector<std::string> texts;
+  std::vector<std::string> texts, losses;
   for (const std::uint64_t cell : shown.cells) {
     const FailedRuns failures = failed_runs_of(judged, cell);
     texts.push_back(failures.failed > 0 ? failures.text() : "");
+    losses.push_back(loss_words(failures.lost_share()));
   }
   JsonMembers members{json};
   members.texts("failures", texts);
-  members.flag("first_metric_fits", judged.replacement().empty());
+  members.texts("losses", losses);
 }
 
 // Writes the command that repeats a cell's run with the first seed.
@@ -194,7 +198,7 @@ void render_sweep_page(std::ostream& out, const SweepReport& report, const Manif
   JsonMembers members{json};
   json.begin_object();
   members.text("title", sweep.sweep_config().description_text);
-  write_page_answer(json, answer_of(report));
+  write_page_findings(json, findings_of(report));
   members.texts("story", story(report, shown));
   members.flag("notice", !report.is_complete || failure_count(result) > 0);
   members.count("cells_total", result.cells.size());

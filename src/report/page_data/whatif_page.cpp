@@ -6,6 +6,7 @@
 
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
+#include "report/text/judgement_words.hpp"
 
 #include <cstdlib>
 #include <filesystem>
@@ -47,6 +48,9 @@ void write_answer(config::JsonWriter& json, const TargetAnswer& answer) {
   json.end_object();
   if (!answer.problem.empty()) members.text("problem", answer.problem);
   if (!answer.warning.empty()) members.text("warning", answer.warning);
+  members.number("lost_share", answer.lost_share);
+  if (is_loss_shown(answer.lost_share)) members.text("loss", loss_words(answer.lost_share));
+  if (experiment::judge_loss(answer.lost_share) == experiment::Loss::excessive) members.text("loss_rule", kLossRule);
   json.key("curve");
   json.begin_object();
   members.numbers("x", with_digits(answer.time_s, 5));

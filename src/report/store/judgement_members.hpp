@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Lists the members of the section "judgement" of summary.json. They follow from the other sections, so readers skip
-/// them.
+/// Lists the members of summary.json that follow from the others. Readers skip them.
 #pragma once
 
 #include "stakemine/experiment/judgement.hpp"
@@ -11,7 +10,10 @@
 namespace stakemine::report {
 
 template <class Io>
-void judgement_members_of(Io& summary, const experiment::Judgement& judgement) {
+void judgement_members_of(Io& summary, const experiment::Summary& run) {
+  const experiment::Judgement judgement = experiment::judge(run);
+  summary("round_s", experiment::round_s(run));
+  summary("lost_share", experiment::lost_share(run));
   summary.group("judgement", [&](Io& io) {
     io("outcome", std::string{name_of(judgement.outcome)});
     io.unless_empty("cause", judgement.cause);

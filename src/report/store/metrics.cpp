@@ -2,16 +2,17 @@
 #include "stakemine/report/metrics.hpp"
 
 #include "stakemine/config/json_writer.hpp"
+#include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/nearest_name.hpp"
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/tables.hpp"
 
 #include "report/store/old_formats.hpp"
+#include "report/store/summary_pointer.hpp"
 
 #include <algorithm>
 #include <cmath>
-#include <limits>
 #include <string_view>
 #include <utility>
 
@@ -23,17 +24,6 @@ namespace {
 using experiment::RunResult;
 using study::MetricConfig;
 
-std::optional<double> number_of(const config::Value& value) {
-  if (value.is_number()) return value.number();
-  if (value.is_bool()) return value.boolean() ? 1.0 : 0.0;
-  if (!value.is_string()) return std::nullopt;
-  // JSON has no numbers for these.
-  if (value.string() == "inf") return std::numeric_limits<double>::infinity();
-  if (value.string() == "-inf") return -std::numeric_limits<double>::infinity();
-  if (value.string() == "nan") return std::numeric_limits<double>::quiet_NaN();
-  return std::nullopt;
-}
-
 void gather(const config::Value& value, const std::string& path, std::vector<SummaryNumber>& numbers) {
   const auto below = [&](std::string_view key) {
     return path.empty() ? std::string{key} : fmt::format("{}/{}", path, key);
@@ -43,7 +33,7 @@ void gather(const config::Value& value, const std::string& path, std::vector<Sum
   } else if (value.is_array()) {
     for (std::size_t i = 0; i < value.array().size(); ++i)
       gather(value.array()[i], below(fmt::format("{}", i)), numbers);
-  } else if (const auto number = number_of(value)) {
+  } else if (const auto number = number_in_summary(value)) {
     numbers.push_back({path, *number});
   }
 }
@@ -66,9 +56,10 @@ std::optional<std::string_view> similar_path(const std::string& name, std::span<
 [[noreturn]] void refuse_name(const std::string& name, std::span<const std::string_view> legal,
                               const std::string& place, std::string_view kind) {
   const auto near = similar_path(name, legal);
-  throw UserError(fmt::format("{}: no {} \"{}\"; {}`stakemine list results` describes all{}", place, kind, name,
-                              near ? fmt::format("did you mean \"{}\"? ", *near) : "",
-                              near && near->find('*') != std::string_view::npos ? "; write an index for *" : ""));
+  throw UserError(
+      fmt::format("{}: no {} \"{}\"; {}`stakemine list results` describes all{}", place, kind, name,
+                  near ? fmt::format("did you mean \"{}\"? ", *near) : "",
+                  near && near->find('*') != std::string_view::npos ? "; write an index or a name for *" : ""));
 }
 
 void check(const MetricConfig& metric, const std::string& place) {
@@ -133,9 +124,7 @@ Metrics::Metrics(const study::SweepConfig& sweep, std::vector<std::string> own_c
 }
 
 std::vector<std::optional<double>> Metrics::measure(const RunResult& result) const {
-  config::ValueBuilder builder;
-  write_summary(builder, result.summary);
-  const std::vector<SummaryNumber> numbers = summary_numbers(builder.take());
+  const config::Value summary = summary_document(result.summary);
   std::vector<std::optional<double>> values;
   for (const MetricConfig& metric : metrics_) {
     if (!metric.column.empty()) {
@@ -143,8 +132,7 @@ std::vector<std::optional<double>> Metrics::measure(const RunResult& result) con
                                                       : column_value(metric, result));
       continue;
     }
-    const auto found = std::ranges::find(numbers, without_slash(metric.field), &SummaryNumber::path);
-    values.push_back(found == numbers.end() ? std::nullopt : std::optional{found->value});
+    values.push_back(find_number(summary, metric.field).value);
   }
   return values;
 }
@@ -155,6 +143,15 @@ std::vector<std::optional<double>> Metrics::record(const RunResult& result) cons
   const auto& rows = result.summary.test_rows;
   values.insert(values.end(), {static_cast<double>(judgement.outcome), static_cast<double>(judgement.measure),
                                judgement.value, rows ? std::optional{rows->most_frequent_class} : std::nullopt});
+  values.emplace_back(experiment::lost_share(result.summary));
+  const auto is_of_list = [](const MetricConfig& one) { return pattern_of(one.field).find('*') != std::string::npos; };
+  if (std::ranges::none_of(metrics_, is_of_list)) return values;
+  const config::Value summary = summary_document(result.summary);
+  for (const MetricConfig& metric : metrics_) {
+    const std::string subject = find_number(summary, metric.field).subject;
+    // A double holds 48 bits of the hash exactly.
+    values.push_back(subject.empty() ? std::nullopt : std::optional{static_cast<double>(hash_text(subject) >> 16U)});
+  }
   return values;
 }
 
@@ -166,10 +163,16 @@ TrialJudgement judgement_in(const std::vector<std::optional<double>>& values, st
   };
   if (values.size() < metrics + kValuesOfJudgement)
     return {.outcome = outcome_from_metrics(values), .value = {}, .guess_accuracy = {}};
-  return {.outcome = code(0, experiment::Outcome::completed),
-          .measure = code(1, experiment::Measure::rmse),
-          .value = values[metrics + 2],
-          .guess_accuracy = values[metrics + 3]};
+  TrialJudgement judgement{.outcome = code(0, experiment::Outcome::completed),
+                           .measure = code(1, experiment::Measure::rmse),
+                           .value = values[metrics + 2],
+                           .guess_accuracy = values[metrics + 3]};
+  const auto further = values.begin() + static_cast<std::ptrdiff_t>(metrics + kValuesOfJudgement);
+  if (further != values.end()) {
+    judgement.lost_share = *further;
+    judgement.subjects.assign(further + 1, values.end());
+  }
+  return judgement;
 }
 
 void check_summary_number(const std::string& path, const std::string& place) {

@@ -7,6 +7,8 @@
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/study_directory.hpp"
 
+#include "report/store/findings_name.hpp"
+
 #include <algorithm>
 #include <fstream>
 #include <string>
@@ -21,15 +23,15 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::string_view kFilesOfAllKinds[] = {"config.json", "manifest.json", "report.html"};
-constexpr std::string_view kRunFiles[] = {"summary.json", "timeline.json", "rounds.csv",    "miners.csv",
-                                          "results.csv",  "baselines.csv", "stress.csv",    "trace.json",
-                                          "model.json",   kAdviceName,     "validators.csv"};
-constexpr std::string_view kSweepFiles[] = {"sweep.json", "sweep.csv",    "summary.csv",
-                                            "times.csv",  "failures.csv", kAdviceName};
+constexpr std::string_view kRunFiles[] = {"summary.json", "timeline.json", "rounds.csv",     "miners.csv",
+                                          "results.csv",  "baselines.csv", "stress.csv",     "trace.json",
+                                          "model.json",   kAdviceName,     "validators.csv", kFindingsName};
+constexpr std::string_view kSweepFiles[] = {"sweep.json",   "sweep.csv", "summary.csv", "times.csv",
+                                            "failures.csv", kAdviceName, kFindingsName};
 constexpr std::string_view kScaleFiles[] = {"scale.json",   "scale.csv", "summary.csv",       "limits.csv",
                                             "fits.csv",     "times.csv", "times_summary.csv", "times_fits.csv",
-                                            "failures.csv", kAdviceName};
-constexpr std::string_view kPlanFiles[] = {"plan.json", "plan.csv", "summary.json"};
+                                            "failures.csv", kAdviceName, kFindingsName};
+constexpr std::string_view kPlanFiles[] = {"plan.json", "plan.csv", "summary.json", kFindingsName};
 constexpr std::string_view kIncentivesFiles[] = {"summary.json", "deviations.csv", "pairs.csv", "coalitions.csv",
                                                  "path.csv",     "repairs.csv",    kAdviceName};
 constexpr std::string_view kPlanRuns[] = {"meets", "fails"};

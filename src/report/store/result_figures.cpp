@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <set>
 
 #include <fmt/core.h>
 
@@ -54,6 +55,17 @@ std::string_view file_of(const ResultFigure& figure) {
 std::string_view direction_of(Better better) {
   if (better == Better::neither) return "";
   return better == Better::higher ? "higher" : "lower";
+}
+
+// Whether the pattern is that of a list of objects. Their names may stand for their indices.
+bool is_list_of_objects(const std::string& pattern) {
+  static const std::set<std::string> kLists = [] {
+    std::set<std::string> lists;
+    for (const std::string& path : summary_patterns())
+      if (const std::size_t star = path.find("/*/"); star != std::string::npos) lists.insert(path.substr(0, star));
+    return lists;
+  }();
+  return kLists.contains(pattern);
 }
 
 }  // namespace
@@ -110,7 +122,7 @@ std::string pattern_of(std::string_view path) {
     const std::string_view token = path.substr(begin, path.find('/', begin) - begin);
     const bool is_index = !token.empty() && token.find_first_not_of("0123456789") == std::string_view::npos &&
                           (token == "0" || token.front() != '0');
-    pattern += fmt::format("{}{}", begin == 0 ? "" : "/", is_index ? "*" : token);
+    pattern += fmt::format("{}{}", begin == 0 ? "" : "/", is_index || is_list_of_objects(pattern) ? "*" : token);
     begin += token.size() + 1;
   }
   return pattern;
@@ -172,7 +184,7 @@ std::string results_reference() {
       "# Results\n\n"
       "`stakemine list results` prints this page. It describes every number that a run writes.\n\n"
       "- A sweep takes each path of `summary.json` as a metric, except `wall_time_s`, and each column of `rounds.csv`. "
-      "Write an index for `*`, from 0.\n"
+      "For `*`, write an index from 0, or the element's name.\n"
       "- A sweep recommends an option only if its first metric has a better direction.\n"
       "- A run has only the figures that apply to it. `metrics/NAME` combines the column NAME over all rounds.\n"
       "- Shares and scores lie between 0 and 1; pages show shares and ratios in percent. Money is counted in units of "

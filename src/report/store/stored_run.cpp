@@ -60,6 +60,7 @@ void read_rounds(const fs::path& file, experiment::RunResult& result) {
   }
   result.rounds = rounds.kept();
   result.totals = rounds.totals();
+  if (rounds.size() > 0) result.summary.longest_round_s = result.totals["duration_s"].maximum;
 }
 
 // Reads the groups in the order of the config, including groups without miners.

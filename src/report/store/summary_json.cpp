@@ -10,7 +10,7 @@ void write_summary(config::JsonWriter& json, const experiment::Summary& summary)
   MembersWriter io{json};
   json.begin_object();
   members_of(io, summary);
-  judgement_members_of(io, experiment::judge(summary));
+  judgement_members_of(io, summary);
   json.end_object();
 }
 

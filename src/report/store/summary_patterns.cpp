@@ -64,7 +64,7 @@ const std::vector<std::string>& summary_patterns() {
     std::vector<std::string> patterns;
     PatternLister lister{"", patterns};
     members_of(lister, experiment::Summary{});
-    judgement_members_of(lister, {});
+    judgement_members_of(lister, experiment::Summary{});
     return patterns;
   }();
   return kPatterns;

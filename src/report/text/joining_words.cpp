@@ -31,11 +31,7 @@ class JoiningWriter {
     return measure_ == "rmse" ? "error" : measure_;
   }
 
-  [[nodiscard]] std::string figure(std::optional<double> value) const {
-    if (!value) return "unknown";
-    if (measure_ == "auc") return fmt::format("{:.3f}", *value);
-    return measure_ == "accuracy" ? format_percent(*value) : format_significant(*value);
-  }
+  [[nodiscard]] std::string figure(std::optional<double> value) const { return joining_figure(measure_, value); }
 
   /// Such as "+0.130 (-0.020 to +0.280: unclear)".
   [[nodiscard]] std::string gain(const ModelGain& gain) const {
@@ -128,6 +124,12 @@ std::string chance_of_many(const JoiningReport& report) {
 }
 
 }  // namespace
+
+std::string joining_figure(const std::string& measure, std::optional<double> value) {
+  if (!value) return "unknown";
+  if (measure == "auc") return fmt::format("{:.3f}", *value);
+  return measure == "accuracy" ? format_percent(*value) : format_significant(*value);
+}
 
 std::string holder_noun(const JoiningReport& report) {
   constexpr std::array<std::string_view, 10> kNouns{"hospital", "clinic", "site",     "center",      "centre",

@@ -9,6 +9,9 @@
 
 namespace stakemine::report {
 
+/// Writes the result of a model by JoiningReport::measure.
+[[nodiscard]] std::string joining_figure(const std::string& measure, std::optional<double> value);
+
 /// What a miner is called: "hospital" if the column that names the miners says so, else "miner".
 [[nodiscard]] std::string holder_noun(const experiment::JoiningReport& report);
 

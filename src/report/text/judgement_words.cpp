@@ -53,6 +53,22 @@ std::string divergence(const experiment::Summary& summary, const Judgement& judg
 
 }  // namespace
 
+bool is_loss_shown(double lost_share) {
+  return experiment::judge_loss(lost_share) != experiment::Loss::negligible;
+}
+
+std::string format_loss(double lost_share) {
+  return format_beside_limit("lost_share", lost_share, experiment::kToleratedLoss);
+}
+
+std::string loss_words(double lost_share) {
+  return is_loss_shown(lost_share) ? format_loss(lost_share) + " of the shards lost" : "";
+}
+
+std::string loss_beside(double lost_share) {
+  return is_loss_shown(lost_share) ? fmt::format(" ({})", loss_words(lost_share)) : "";
+}
+
 std::string measure_label(const Judgement& judgement) {
   return figure_of(path_of(judgement.measure)).label;
 }
@@ -91,8 +107,7 @@ std::string problem_sentence(const experiment::Summary& summary, const Judgement
       if (judgement.measure != Measure::time)
         return fmt::format("The model learned nothing, because it never changed in {}{}.",
                            plural(summary.rounds, "round"), cause);
-      return fmt::format("The miners delivered no work in {}{}{}.", plural(summary.rounds, "round"),
-                         summary.speed_up == 0.0 ? ", so the speed-up is 0" : "", cause);
+      return fmt::format("The miners delivered no work in {}{}.", plural(summary.rounds, "round"), cause);
     case Outcome::diverged:
       return fmt::format("The training diverged: {}.", divergence(summary, judgement));
     case Outcome::cut_short:
@@ -107,13 +122,6 @@ std::string problem_sentence(const experiment::Summary& summary, const Judgement
       break;
   }
   return {};
-}
-
-std::string unchanged_rounds(const experiment::Summary& summary) {
-  if (summary.rounds_without_update == 0) return {};
-  return fmt::format("in {} of {} the model did not change{}{}", format_count(summary.rounds_without_update),
-                     plural(summary.rounds, "round"), summary.last_refusal.empty() ? "" : "; in the last of them, ",
-                     summary.last_refusal);
 }
 
 std::string fitting_attack_cost(const experiment::Summary& summary) {
@@ -139,6 +147,11 @@ bool is_clearly_better(const Judgement& first, const Judgement& second) {
   // The interval of the difference follows from the two intervals (Newcombe 1998, Statistics in Medicine 17).
   return advantage(first, second) >
          std::hypot(*first.value - first.interval->low, second.interval->high - *second.value);
+}
+
+const char* tie_rule(const Judgement& judgement) {
+  return judgement.interval ? "Options tie if the number of test rows can explain their difference."
+                            : "Options tie if they differ by at most a tenth.";
 }
 
 bool ranks_before(const Judgement& first, const Judgement& second) {

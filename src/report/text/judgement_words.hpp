@@ -9,8 +9,17 @@
 
 namespace stakemine::report {
 
-/// An answer names the shards without an accepted update if their share is larger.
-inline constexpr double kLostShareWorthMentioning = 0.05;
+/// Whether a loss of this share of the shards must stand beside a time (experiment::judge_loss()).
+[[nodiscard]] bool is_loss_shown(double lost_share);
+/// Such as "9.7 %". A share near the tolerated one has the digits that tell them apart.
+[[nodiscard]] std::string format_loss(double lost_share);
+/// Such as "9.7 % of the shards lost"; empty if the loss is negligible.
+[[nodiscard]] std::string loss_words(double lost_share);
+/// The same in brackets after a space, to follow a figure.
+[[nodiscard]] std::string loss_beside(double lost_share);
+/// Says which runs are not compared by their time.
+inline constexpr const char* kLossRule =
+    "A run that loses more than a tenth of its shards is never the best by time, bytes or cost.";
 
 /// The label of the measure, such as "accuracy".
 [[nodiscard]] std::string measure_label(const experiment::Judgement& judgement);
@@ -22,12 +31,12 @@ inline constexpr double kLostShareWorthMentioning = 0.05;
 [[nodiscard]] std::string_view outcome_words(experiment::Outcome outcome);
 /// A sentence that says why a run is not usable; empty if it is.
 [[nodiscard]] std::string problem_sentence(const experiment::Summary& summary, const experiment::Judgement& judgement);
-/// Says in how many rounds the model did not change and why, as a clause; empty if it changed in all.
-[[nodiscard]] std::string unchanged_rounds(const experiment::Summary& summary);
 /// The cost of the attack by the measure that fits the task, as attack_cost() of wording.hpp.
 [[nodiscard]] std::string fitting_attack_cost(const experiment::Summary& summary);
 /// Whether the first is better than the second, by more than the test rows can explain. Both have the same measure.
 [[nodiscard]] bool is_clearly_better(const experiment::Judgement& first, const experiment::Judgement& second);
+/// A sentence that says when is_clearly_better() sees no difference between runs with this measure.
+[[nodiscard]] const char* tie_rule(const experiment::Judgement& judgement);
 /// Orders the judgements of one task: usable ones first, then those with the better value.
 [[nodiscard]] bool ranks_before(const experiment::Judgement& first, const experiment::Judgement& second);
 [[nodiscard]] std::string capitalised(std::string text);

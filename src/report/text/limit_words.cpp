@@ -5,6 +5,8 @@
 #include "stakemine/report/scale_report.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/text/judgement_words.hpp"
+
 #include <algorithm>
 #include <cmath>
 
@@ -17,6 +19,16 @@ std::string printed_change(const study::Remedy& remedy) {
   constexpr std::size_t kMostFields = 12;
   if (remedy.set.size() <= kMostFields) return set_arguments(remedy.set);
   return fmt::format("{}: see {}", plural(remedy.set.size(), "field"), kAdviceName);
+}
+
+// A change that is too long for the table stands below its row, with each --set on a line of its own.
+std::string change_below_row(std::string change) {
+  constexpr std::string_view kIndent = "            ";
+  for (std::size_t next = change.find(" --set "); next != std::string::npos; next = change.find(" --set ", next + 1)) {
+    change.replace(next, 1, fmt::format(" \\\n{}", kIndent));
+    next += kIndent.size() + 3;
+  }
+  return fmt::format("{}{}\n", kIndent, change);
 }
 
 }  // namespace
@@ -44,8 +56,8 @@ std::vector<AdviceRow> advice_rows(const study::LimitSearch& search) {
   for (const study::SizeLimits& size : search.sizes) {
     if (size.remedies.empty()) rows.push_back({size.nodes, "–", size.is_complete ? "none found" : "unknown", ""});
     for (const study::Remedy& remedy : size.remedies)
-      rows.push_back({size.nodes, remedy.factor ? factor_text(remedy.factor->value) : "–", limits_text(remedy.limits),
-                      printed_change(remedy)});
+      rows.push_back({size.nodes, remedy.factor ? factor_text(remedy.factor->value) : "–",
+                      limits_text(remedy.limits) + loss_beside(remedy.lost_share), printed_change(remedy)});
   }
   return rows;
 }
@@ -56,9 +68,12 @@ std::string limits_table(const ScaleReport& report) {
   for (const AdviceRow& row : rows) width = std::max(width, row.limit.size());
   std::string text;
   const auto add = [&](const std::string& nodes, const AdviceRow& row) {
-    text += fmt::format("{:>10} {:>14}  {:<{}}  {}", nodes, row.factor, row.limit, width, row.change);
+    constexpr std::size_t kWidthOfOthers = 29, kLongestLine = 120;
+    const bool fits = kWidthOfOthers + width + row.change.size() <= kLongestLine;
+    text += fmt::format("{:>10} {:>14}  {:<{}}  {}", nodes, row.factor, row.limit, width, fits ? row.change : "");
     text.erase(text.find_last_not_of(' ') + 1);
     text += '\n';
+    if (!fits) text += change_below_row(row.change);
   };
   if (!rows.empty()) add("nodes", {0, "times as fast", "limit", "simulated change"});
   for (const AdviceRow& row : rows) add(format_count(row.nodes), row);

@@ -114,6 +114,7 @@ std::string reading_sentence(const experiment::PrivacyReport& privacy) {
 
 std::string drop_outs_sentence(const experiment::Summary& summary) {
   if (summary.privacy->phases.empty()) return "If miners drop out, the round goes on with the updates that arrive.";
+  if (summary.privacy->rounds_given_up == 0) return "Secure aggregation finished every round.";
   return fmt::format("{} of {} were given up by secure aggregation.", format_count(summary.privacy->rounds_given_up),
                      plural(summary.rounds, "round"));
 }

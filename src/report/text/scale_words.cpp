@@ -2,6 +2,8 @@
 #include "stakemine/report/scale_report.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/text/judgement_words.hpp"
+
 #include <cmath>
 
 #include <fmt/format.h>
@@ -56,7 +58,7 @@ std::string with_interval(const Estimate& estimate, std::string (*write)(double)
   return fmt::format("{} [{}, {}]", write(estimate.value), end(estimate.interval.low), end(estimate.interval.high));
 }
 
-constexpr const char* kLine = "{:>9} {:>7} {:>11} {:>10} {:>9} {:>9} {:>11} {:>9} {:>11} {:>10} {:>9} {:>9}\n";
+constexpr const char* kLine = "{:>10} {:>7} {:>11} {:>9} {:>8} {:>8} {:>10} {:>9} {:>10} {:>10} {:>9} {:>8}\n";
 
 std::string describe_growth(const std::string& threads, const statistics::Fitted<statistics::PowerLaw>& fit) {
   const std::string subject = fmt::format("The real time of a simulation on {}",
@@ -86,13 +88,15 @@ std::string scale_table_line(const ScaleReport& report, std::uint64_t cell) {
   auto hub = network(ScaleMeasure::hub_utilisation_to_nodes);
   if (const auto back = network(ScaleMeasure::hub_utilisation_to_hub); hub && back) hub = std::max(*hub, *back);
   const auto& names = report.simulator.cells[cell];
+  const std::string loss = loss_words(report.search.lost_share_with(std::stoull(names[0])));
   return fmt::format(fmt::runtime(kLine), as_count(std::stod(names[0])), names[1],
                      words(network(ScaleMeasure::round_time_s), format_duration),
                      words(network(ScaleMeasure::speed_up), as_figure),
                      words(network(ScaleMeasure::efficiency), as_share), words(hub, as_share),
                      words(network(ScaleMeasure::messages), as_count), words(network(ScaleMeasure::bytes), as_bytes),
                      words(cost_mean(report, cell, 0), format_duration), words(cost_mean(report, cell, 3), as_rate),
-                     words(cost_mean(report, cell, 4), as_nanoseconds), words(cost_mean(report, cell, 2), as_bytes));
+                     words(cost_mean(report, cell, 4), as_nanoseconds), words(cost_mean(report, cell, 2), as_bytes)) +
+         (loss.empty() ? "" : fmt::format("{:19}with {}\n", "", loss));
 }
 
 std::vector<std::string> describe(const ScaleReport& report) {

@@ -55,6 +55,8 @@ void add_judgement(const config::Value& summary, config::Value& row) {
   if (read.scores && read.scores->figures.auc) row.set("test_auc", *read.scores->figures.auc);
   if (read.test_rmse) row.set("test_rmse", *read.test_rmse);
   if (read.privacy) row.set("epsilon", read.privacy->epsilon);
+  if (const double lost = lost_share(read); experiment::judge_loss(lost) != experiment::Loss::negligible)
+    row.set("lost_share", lost);
   if (judgement.measure == experiment::Measure::time) return;
   const bool has_curve =
       judgement.measure != experiment::Measure::auc || read.metrics[protocol::MetricId{"test_auc"}.index()];
@@ -62,12 +64,13 @@ void add_judgement(const config::Value& summary, config::Value& row) {
 }
 
 config::Value column_figures() {
-  constexpr std::array<std::pair<const char*, const char*>, 6> kColumns{{{"test_accuracy", "test_accuracy"},
+  constexpr std::array<std::pair<const char*, const char*>, 7> kColumns{{{"test_accuracy", "test_accuracy"},
                                                                          {"test_auc", "scores/auc"},
                                                                          {"test_rmse", "test_rmse"},
                                                                          {"train_loss", "train_loss"},
                                                                          {"epsilon", "privacy/epsilon"},
-                                                                         {"virtual_time_s", "virtual_time_s"}}};
+                                                                         {"virtual_time_s", "virtual_time_s"},
+                                                                         {"lost_share", "lost_share"}}};
   config::Value figures = config::Value::make_object();
   for (const auto& [key, path] : kColumns) {
     const report::ResultFigure figure = report::figure_of(path);

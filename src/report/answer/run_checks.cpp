@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+/// What the verification of updates and the votes of validators achieve.
+#include "report/answer/run_topics.hpp"
+
+namespace stakemine::report {
+namespace {
+
+Clause verification_sentence(const JudgedRun& run, const experiment::VerificationReport& checks) {
+  if (!checks.caught_share) return {};
+  return say("Verification detects {} of {}{}.", run.at("verification/caught_share"),
+             run.count("verification/wrong", "wrong update"),
+             checks.overhead > 0 ? say(", for {} more work", run.at("verification/overhead")) : "");
+}
+
+Clause verification_line(const JudgedRun& run, const experiment::VerificationReport& checks) {
+  Clause line = say("{}: {} more work", checks.type, run.at("verification/overhead"));
+  if (checks.caught_share)
+    line += say("; {} of {} detected", run.at("verification/caught_share"),
+                run.count("verification/wrong", "wrong update"));
+  if (checks.error_rate && checks.wrong > 0)
+    line += say("; {} of the accepted work was wrong", run.at("verification/error_rate"));
+  if (checks.right_rejected > 0)
+    line += say("; {} rejected", run.count("verification/right_rejected", "correct update"));
+  return line;
+}
+
+Clause commits_sentence(const JudgedRun& run, const experiment::QuorumReport& quorum) {
+  return say("Validators commit {} of {}{}.", run.at("quorum/committed"), run.count("rounds", "round"),
+             quorum.latency_median_s ? say(", in {} (median)", run.at("quorum/latency_median_s")) : "");
+}
+
+}  // namespace
+
+void find_checks(const JudgedRun& run, Findings& findings) {
+  using enum FindingRank;
+  if (const auto& checks = run.summary.verification) {
+    findings.add("verification", answer, verification_sentence(run, *checks));
+    findings.add("verification", line, verification_line(run, *checks));
+  }
+  const auto& quorum = run.summary.quorum;
+  if (!quorum) return;
+  if (quorum->safety_violations > 0)
+    findings.add("commits", warning,
+                 say("The votes are unsafe: honest validators committed different digests in {}.",
+                     run.count("quorum/safety_violations", "round")));
+  findings.add("commits", answer, commits_sentence(run, *quorum));
+  findings.add("commits", line,
+               say("{}, {}; {} of the stake is Byzantine", run.count("quorum/attempts", "proposal"),
+                   run.count("quorum/timeouts", "timeout"), run.at("quorum/byzantine_stake_share")));
+}
+
+}  // namespace stakemine::report

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+/// How long a round takes, and what its messages and faults cost.
+#include "stakemine/report/wording.hpp"
+
+#include "report/answer/run_topics.hpp"
+
+#include <algorithm>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+Clause time_of_a_round(const JudgedRun& run) {
+  constexpr double kNotablyLonger = 1.2;
+  const experiment::Summary& summary = run.summary;
+  Clause sentence = say("A round takes {}{} for {}", run.at("round_s"), summary.clock == "wall" ? " of real time" : "",
+                        run.count("miners", "miner"));
+  if (summary.longest_round_s > kNotablyLonger * experiment::round_s(summary).value_or(0))
+    sentence += say(" (the longest: {})", run.at("longest_round_s"));
+  return say("{}{}.", sentence, run.loss());
+}
+
+// Names the part of a round that takes longest.
+Clause use_of_a_round(const JudgedRun& run) {
+  const experiment::Summary& summary = run.summary;
+  if (!summary.compute_utilisation) return {};
+  const Clause computing = say("Miners compute {} of the time", run.at("compute_utilisation"));
+  constexpr double kBusy = 0.5;
+  if (*summary.compute_utilisation >= kBusy) return say("{}.", computing);
+  if (const auto& hub = summary.hub; hub && hub->utilisation_to_nodes + hub->utilisation_to_hub >= kBusy)
+    return say("{}; the coordinator's link sends for {} of it and receives for {}.", computing,
+               run.at("hub/utilisation_to_nodes"), run.at("hub/utilisation_to_hub"));
+  const auto& time = summary.round_time;
+  if (!time || time->rounds == 0) return say("{}.", computing);
+  const bool waits = time->waiting_s > time->assignment_s + time->result_s;
+  return say("{}; more of it goes to {}.", computing, waits ? "waiting for other miners" : "messages");
+}
+
+Clause traffic_line(const JudgedRun& run) {
+  const experiment::Summary& summary = run.summary;
+  Clause line = say("{}, {}; {} lost", run.count("messages", "message"), run.at("bytes"),
+                    summary.lost_messages == 0 ? "none" : run.at("lost_messages"));
+  if (summary.compute_utilisation && (run.has_model() || run.is_about_pay()))  // Otherwise the answer has it.
+    line += say("; miners computed {} of the time", run.at("compute_utilisation"));
+  return line;
+}
+
+Clause tree_line(const JudgedRun& run, const experiment::TreeReport& tree) {
+  double most = 0;
+  Clause busiest = format_percent(0);
+  for (std::size_t level = 0; level < tree.by_level.size(); ++level) {
+    const double down = tree.by_level[level].utilisation_to_children,
+                 up = tree.by_level[level].utilisation_from_children;
+    if (std::max(down, up) <= most) continue;
+    most = std::max(down, up);
+    busiest = run.at(fmt::format("tree/by_level/{}/utilisation_{}_children", level, down > up ? "to" : "from"));
+  }
+  return say("{} on {}; the busiest one's link was used {} of the time", run.count("tree/aggregators", "aggregator"),
+             run.count("tree/levels", "level"), busiest);
+}
+
+Clause faults_line(const JudgedRun& run, const experiment::FaultReport& faults) {
+  std::vector<Clause> parts;
+  if (faults.lost_shards > 0)
+    parts.push_back(
+        say("{} lost in {}", run.count("faults/lost_shards", "shard"), run.count("faults/incomplete_rounds", "round")));
+  if (faults.reassigned_shards > 0)
+    parts.push_back(say("{} reassigned", run.count("faults/reassigned_shards", "shard")));
+  if (faults.late_messages > 0) parts.push_back(run.count("faults/late_messages", "late message"));
+  if (faults.retransmissions > 0) parts.push_back(run.count("faults/retransmissions", "retransmission"));
+  if (faults.duplicates > 0) parts.push_back(run.count("faults/duplicates", "duplicate"));
+  return join_clauses(parts, "; ");
+}
+
+// A model's headline has the time only if faults have touched the run.
+Clause cost_of_faults(const JudgedRun& run) {
+  const experiment::Summary& summary = run.summary;
+  if (!run.judgement.is_usable() || !summary.faults) return {};
+  return summary.faults->reassigned_shards > 0 || !run.loss().empty() ? time_of_a_round(run) : "";
+}
+
+}  // namespace
+
+void find_round_time(const JudgedRun& run, Findings& findings) {
+  if (run.has_model() || run.judgement.outcome == experiment::Outcome::no_updates) return;
+  findings.add("time", FindingRank::answer, time_of_a_round(run));
+  if (!run.is_about_pay()) findings.add("time", FindingRank::answer, use_of_a_round(run));
+}
+
+void find_traffic(const JudgedRun& run, Findings& findings) {
+  using enum FindingRank;
+  const experiment::Summary& summary = run.summary;
+  const bool is_about_time = !run.has_model() && !run.is_about_pay();
+  if (run.has_model()) findings.add("time", answer, cost_of_faults(run));
+  findings.add("traffic", is_about_time || summary.lost_messages > 0 ? line : detail, traffic_line(run));
+  if (!run.has_model() && summary.speed_up > 0.0)
+    findings.add("speed-up", detail, say("{}, over one miner of median speed that never waits", run.at("speed_up")));
+  if (summary.tree) findings.add("tree", line, tree_line(run, *summary.tree));
+  if (summary.faults) findings.add("faults", line, faults_line(run, *summary.faults));
+}
+
+}  // namespace stakemine::report

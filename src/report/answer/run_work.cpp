@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+/// How the work of a run is divided.
+#include "stakemine/report/wording.hpp"
+
+#include "report/answer/run_topics.hpp"
+
+#include <algorithm>
+#include <numeric>
+
+namespace stakemine::report {
+namespace {
+
+Clause work_of_largest_holder(const JudgedRun& run) {
+  constexpr double kUnequal = 0.05;
+  const experiment::MinerTable& miners = run.result.miners;
+  if (run.summary.stake.gini <= kUnequal || miners.stake.empty() || miners.shards.size() != miners.stake.size())
+    return {};
+  const auto largest = static_cast<std::size_t>(std::ranges::max_element(miners.stake) - miners.stake.begin());
+  const config::Value row = config::Value::make_object({{"miner", std::to_string(largest)}});
+  const ShownFigure shards{
+      .text = format_count(miners.shards[largest]),
+      .value = static_cast<double>(miners.shards[largest]),
+      .place = config::Value::make_object({{"file", "miners.csv"}, {"column", "shards"}, {"where", row}})};
+  return say("The miner with the most stake holds {} of it and gets {} of {}.",
+             format_percent(miners.stake[largest] / std::accumulate(miners.stake.begin(), miners.stake.end(), 0.0)),
+             shards, run.count("work/total", "shard"));
+}
+
+Clause work_line(const JudgedRun& run) {
+  constexpr double kRoundingError = 1e-9;
+  const auto idle = static_cast<std::uint64_t>(std::ranges::count(run.result.miners.shards, 0U));
+  Clause line = say("{} assigned", run.count("work/total", "shard"));
+  if (run.summary.work_largest_deviation > kRoundingError)
+    line += say("; a miner's work in a round differed from its exact quota by at most {}",
+                run.at("work/largest_deviation"));
+  if (idle > 0) line += say("; {} never got work", plural(idle, "miner"));
+  return line;
+}
+
+}  // namespace
+
+void find_work(const JudgedRun& run, Findings& findings) {
+  using enum FindingRank;
+  constexpr double kWorthShowing = 0.01, kMatters = 0.1;  // as shares of the run's time
+  const experiment::Summary& summary = run.summary;
+  if (!run.has_model() && !run.is_about_pay() && run.judgement.is_usable())
+    findings.add("work", answer, work_of_largest_holder(run));
+  findings.add("work", detail, work_line(run));
+  const double mismatch_s = summary.metrics.at(protocol::MetricId{"mismatch_s"}.index()).value_or(0);
+  if (mismatch_s > kWorthShowing * summary.virtual_time_s)
+    findings.add("mismatch", mismatch_s > kMatters * summary.virtual_time_s ? line : detail,
+                 say("an estimated {} more of computing, because shares of work and nominal speeds differ",
+                     run.at("metrics/mismatch_s")));
+}
+
+}  // namespace stakemine::report

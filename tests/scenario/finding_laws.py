@@ -1,0 +1,165 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The laws that findings obey. Each function reads only the files of a folder, and returns its violations."""
+
+from __future__ import annotations
+
+import csv
+import json
+import math
+import re
+import statistics
+from pathlib import Path
+from typing import Any
+
+Finding = dict[str, Any]
+Row = dict[str, str]
+
+TOLERATED_LOSS = 0.1 + 1e-9
+UNITS = {"ns": 1e-9, "µs": 1e-6, "ms": 1e-3, "s": 1, "min": 60, "h": 3600, "d": 86400}
+UNITS |= {"%": 0.01, "point": 0.01, "points": 0.01, "kB": 1e3, "MB": 1e6, "GB": 1e9, "TB": 1e12}
+NUMBER = re.compile(r"([-+]?\d[\d,]*(?:\.(\d+))?(?:e([-+]\d+))?)(?: (\S+))? ?")
+
+
+def read_json(path: Path) -> Any:  # noqa: ANN401
+    return json.loads(path.read_text(encoding="utf-8"))
+
+
+def read_rows(path: Path) -> list[Row]:
+    with path.open(encoding="utf-8", newline="") as file:
+        return list(csv.DictReader(file))
+
+
+def answer_of(findings: list[Finding]) -> str:
+    return " ".join(one["clause"] for one in findings if one["rank"] in ("answer", "warning"))
+
+
+def written_number(text: str) -> tuple[float, float]:
+    """The number that a text such as "3 min 12 s ± 2 s" begins with, and the step of its last digit."""
+    value, step = 0.0, 0.0
+    for number, decimals, exponent, unit in NUMBER.findall(re.split(r" [±(]", text)[0]):
+        factor = UNITS.get(unit, 1)
+        value += float(number.replace(",", "")) * factor
+        step = 10.0 ** (int(exponent or 0) - len(decimals)) * factor
+    return value, step
+
+
+def rows_of(folder: Path, figure: Finding) -> list[Row]:
+    rows = read_rows(folder / figure["file"])
+    if "rows" in figure:
+        rows = [rows[index] for index in figure["rows"]]
+
+    def matches(cell: str, wanted: str | float) -> bool:
+        return cell == wanted if isinstance(wanted, str) else float(cell) == wanted
+
+    return [row for row in rows if all(matches(row[key], wanted) for key, wanted in figure["where"].items())]
+
+
+def stored_number(folder: Path, figure: Finding) -> float:
+    if "column" in figure:
+        return statistics.fmean(float(row[figure["column"]]) for row in rows_of(folder, figure) if row[figure["column"]])
+    found = read_json(folder / figure["file"])
+    for token in figure["pointer"].split("/")[1:]:
+        found = found[int(token) if isinstance(found, list) else token]
+    return float(found)
+
+
+def own_figures(folder: Path, findings: list[Finding]) -> list[str]:
+    """Law 1: each figure is its subject's stored number, and a tie says what counts as one."""
+    broken = []
+    for finding in findings:
+        clause = finding["clause"]
+        if re.search(r"\bunknown\b", clause) and "cause is unknown" not in clause and finding["topic"] != "limit":
+            broken.append(f"a figure is missing: {clause}")
+        for figure in finding["figures"]:
+            text, stored = figure["text"], stored_number(folder, figure)
+            value, step = written_number(text)
+            is_money = figure.get("pointer", "").startswith("/delegation/") and stored > 1e6 * value
+            is_near = abs(abs(value) - abs(stored) / (1e9 if is_money else 1)) <= step * (1 + 1e-9)
+            if text not in clause or not is_near or not math.isclose(figure["value"], stored, abs_tol=1e-12):
+                broken.append(f"{text} is stored as {stored}: {clause}")
+            if figure["file"] == "sweep.csv" and any(label not in figure["subject"] for label in figure["where"].values()):
+                broken.append(f"{text} is not that of {figure['subject']}: {clause}")
+        if tied := re.match(r"(?:Choose|There is no clear difference in .*? between) (`.*? (?:or|and) `.*?`)", clause.split(": ")[0]):
+            subjects = {figure.get("subject") for figure in finding["figures"]}
+            if not set(re.findall(r"`(.*?)`", tied[1])) <= subjects:
+                broken.append(f"a tied option has no figure: {clause}")
+            if not any(" tie if " in one["clause"] for one in findings):
+                broken.append(f"nothing says what a tie is: {clause}")
+    return broken
+
+
+def like_with_like(folder: Path, findings: list[Finding]) -> list[str]:
+    """Law 2, for a sweep that is judged by its time and has the metric lost_share."""
+    broken = []
+    for finding in findings:
+        is_best = finding["topic"].startswith("best ") or re.match("Choose|From|With one seed|The best", finding["clause"])
+        for figure in finding["figures"]:
+            losses = [float(row["lost_share"]) for row in rows_of(folder, figure)]
+            if is_best and max(losses) > TOLERATED_LOSS:
+                broken.append(f"{figure['subject']} loses {max(losses)}: {finding['clause']}")
+            beside = re.search(re.escape(figure["text"]) + r"(: [^(]*)? \([^()]* of the shards lost\)", finding["clause"])
+            if statistics.fmean(losses) > 0.0101 and not beside:
+                broken.append(f"the loss of {figure['subject']} is not shown: {finding['clause']}")
+    return broken
+
+
+def agrees_with_table(folder: Path, findings: list[Finding]) -> list[str]:
+    """Law 3, for a sweep that is judged by its time: no option that loses little is faster than the chosen one."""
+    chosen = next((one for one in findings if re.match("Choose|With one seed", one["clause"])), None)
+    if chosen is None or "rows" in (figure := chosen["figures"][0]):
+        return []
+    options: dict[tuple[str, ...], list[Row]] = {}
+    for row in read_rows(folder / "sweep.csv"):
+        options.setdefault(tuple(row[axis] for axis in figure["where"]), []).append(row)
+    broken = [
+        f"{name} is faster: {chosen['clause']}"
+        for name, rows in options.items()
+        if all(float(row["lost_share"]) <= TOLERATED_LOSS for row in rows)
+        and statistics.fmean(float(row[figure["column"]]) for row in rows) < figure["value"] * (1 - 1e-9)
+    ]
+    advised = [advice["choice"] for advice in read_json(folder / "advice.json")]
+    return broken + [f"the advice is {name}: {chosen['clause']}" for name in advised if name != figure["subject"]]
+
+
+def agrees_with_baselines(summary: Finding, findings: list[Finding]) -> list[str]:
+    """Law 3, for an attacked run: a chosen rule keeps half of the accuracy, and the answer names its limits."""
+    baselines = summary.get("attack", {}).get("baselines", [])
+    chosen = re.search(r"Choose (`.*?`)(?: or `.*?`)*: accuracy", answer_of(findings))
+    if not chosen:
+        return []
+    accuracy = next(one["test_accuracy"] for one in baselines if one["attacked"] and f"`{one['aggregation']}`" == chosen[1])
+    best = max(one["test_accuracy"] for one in baselines if one["attacked"])
+    honest = next(one["test_accuracy"] for one in baselines if not one["attacked"])
+    broken = [f"{chosen[1]} has {accuracy}"] if accuracy < best or accuracy <= honest / 2 else []
+    says_limits = any("No other rule was tried" in one["clause"] for one in findings)
+    return broken + ([] if says_limits else ["nothing says which rules were tried"])
+
+
+def is_time_of_run(figure: Finding) -> bool:
+    return figure.get("pointer") in ("/round_s", "/virtual_time_s")
+
+
+def answers_the_question(summary: Finding, findings: list[Finding]) -> list[str]:
+    """Law 5: a run that has not failed begins with its pay, the time of a round or its model."""
+    first = next(one for one in findings if one["rank"] == "answer")
+    has_model = summary["judgement"]["measure"] != "virtual_time_s"
+    wanted = {"model", "rules"} if has_model else {"time"}
+    if "consensus" in summary or (not has_model and "attack" in summary):
+        wanted = {"pay"}
+    if not summary["judgement"]["usable"]:
+        wanted = {"outcome"}
+    broken = [] if first["topic"] in wanted else [f"expected {wanted}: {first['clause']}"]
+    times = [one["clause"] for one in findings if any(map(is_time_of_run, one["figures"])) and one["topic"] != "stop"]
+    if summary["lost_share"] > 0.0101:
+        broken += [f"the loss is not shown: {clause}" for clause in times if "of the shards lost" not in clause]
+    return broken
+
+
+def readable(text: str) -> list[str]:
+    """Law 5, for what a terminal shows: short lines, shares within their limits, and nothing that says nothing."""
+    broken = [f"too long: {line}" for line in text.splitlines() if len(line) > 120 and not line.startswith("  report")]
+    for share, margin in re.findall(r"(?<![-+\d.])([\d.]+) % ± ([\d.]+)", text):
+        if not float(margin) <= float(share) <= 100 + 1e-9 - float(margin):
+            broken.append(f"{share} % ± {margin} leaves the range")
+    empty = re.findall(r"at most\s+0\s|\b0 (?:shards|duplicates|retransmissions)|\de\+0\d|\d\n\s*(?:ms|s|min|%)[ .,;]", text)
+    return broken + [f"says nothing, or is hard to read: {found!r}" for found in empty]
