@@ -4,13 +4,13 @@ stakemine_module(NAME config
     csv.cpp csv_parts.cpp distribution/constant.cpp distribution/empirical.cpp distribution/explicit.cpp
     distribution/exponential.cpp distribution/lognormal.cpp distribution/normal.cpp distribution/pareto.cpp
     distribution/uniform.cpp distribution/zipf.cpp json.cpp json_writer.cpp number_text.cpp quantity.cpp
-    table/cell_text.cpp table/number_styles.cpp table/quantity_column.cpp table/table_reader.cpp table/text_file.cpp
-    table/written_number.cpp value.cpp
+    table/cell_text.cpp table/number_styles.cpp table/quantity_column.cpp table/sheet.cpp table/table_reader.cpp
+    table/text_file.cpp table/written_number.cpp value.cpp
   SETUP_SOURCES
     axis.cpp changes.cpp codec.cpp condition.cpp description.cpp distribution.cpp distribution/csv_column.cpp
     document.cpp explain.cpp family.cpp input_files.cpp old_names.cpp reader.cpp reference.cpp required_text.cpp
-    schedule.cpp schema.cpp shipped_configs.cpp table/file_kinds.cpp table/table_format.cpp table/table_layout.cpp
-    table/table_units.cpp units.cpp
+    schedule.cpp schema.cpp shipped_configs.cpp table/file_kinds.cpp table/table_format.cpp table/table_header.cpp
+    table/table_layout.cpp table/table_units.cpp units.cpp
   DEPENDS core
   PRIVATE_LIBRARIES nlohmann_json::nlohmann_json fmt::fmt ZLIB::ZLIB)
 
@@ -25,7 +25,8 @@ find_package(EXPAT QUIET)
 find_path(STAKEMINE_MINIZIP_INCLUDE_DIR minizip/unzip.h DOC "Folder with minizip/unzip.h")
 find_library(STAKEMINE_MINIZIP_LIBRARY minizip DOC "The library minizip")
 if(EXPAT_FOUND AND STAKEMINE_MINIZIP_INCLUDE_DIR AND STAKEMINE_MINIZIP_LIBRARY)
-  target_sources(stakemine_config PRIVATE table/workbook.cpp table/zip_archive.cpp)
+  target_sources(stakemine_config PRIVATE
+    table/stored_values.cpp table/workbook.cpp table/workbook_parts.cpp table/zip_archive.cpp)
   target_include_directories(stakemine_config SYSTEM PRIVATE ${STAKEMINE_MINIZIP_INCLUDE_DIR})
   target_link_libraries(stakemine_config PRIVATE EXPAT::EXPAT ${STAKEMINE_MINIZIP_LIBRARY})
 else()

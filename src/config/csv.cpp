@@ -5,6 +5,7 @@
 #include "stakemine/core/nearest_name.hpp"
 
 #include "config/quoted.hpp"
+#include "config/table/sheet.hpp"
 
 #include <algorithm>
 #include <array>
@@ -45,7 +46,13 @@ CsvReader::CsvReader(const CsvReader& whole, const CsvPart& part)
       end_(part.end),
       line_(part.line),
       tolerance_(std::min(whole.tolerance_, Tolerance::spaces)),
-      header_(whole.header_) {}
+      header_(whole.header_),
+      sheet_(whole.sheet_) {}
+
+CsvReader::CsvReader(std::shared_ptr<const Sheet> sheet)
+    : source_(sheet->path()),
+      bytes_(std::make_shared<const ByteSource>(sheet->path(), std::string{})),
+      sheet_(std::move(sheet)) {}
 
 CsvReader::CsvReader(std::shared_ptr<const ByteSource> bytes, char separator)
     : source_(bytes->path()),
@@ -62,7 +69,15 @@ void CsvReader::set_header(std::vector<std::string> names) {
   header_ = std::make_shared<const std::vector<std::string>>(std::move(names));
 }
 
+bool CsvReader::read_row_of_sheet() {
+  if (line_ > sheet_->last_row()) return false;
+  record_line_ = line_++;
+  sheet_->read_row(record_line_, row_);
+  return true;
+}
+
 bool CsvReader::next_of_any_length() {
+  if (sheet_ != nullptr) return read_row_of_sheet();
   record_begin_ = cursor_;
   return buffer_begin_ + record_begin_ < end_ && read_record();
 }
@@ -109,7 +124,7 @@ bool CsvReader::next() {
 
 // A quoted empty field is not an empty line.
 bool CsvReader::is_empty_line() const {
-  return row_.size() == 1 && bounds_[0].begin == 0 && bounds_[0].end == 0;
+  return row_.size() == 1 && row_[0].empty() && (sheet_ != nullptr || bounds_[0].begin == 0);
 }
 
 double CsvReader::number(std::size_t column) const {

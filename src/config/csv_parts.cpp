@@ -3,6 +3,8 @@
 
 #include "stakemine/core/assert.hpp"
 
+#include "config/table/sheet.hpp"
+
 #include <algorithm>
 #include <array>
 #include <cstring>
@@ -78,6 +80,13 @@ class Scan {
 
 CsvParts::CsvParts(const CsvReader& whole, std::size_t part_bytes, const BlockRunner& runner) : whole_(whole) {
   STAKEMINE_ASSERT(part_bytes > 0 && whole.bytes_->size(), "parts need a file whose size is known");
+  if (whole.sheet_ != nullptr) {
+    const std::uint64_t above = whole.line_ - 1;
+    parts_.push_back({.line = whole.line_});
+    first_rows_.push_back(whole.header().size() > 1 ? whole.sheet_->filled_rows_below(above)
+                                                    : whole.sheet_->last_row() - above);
+    return;
+  }
   const std::uint64_t begin = whole.buffer_begin_ + whole.cursor_, end = std::max(begin, *whole.bytes_->size());
   const auto blocks = static_cast<std::size_t>((end - begin + part_bytes - 1) / part_bytes);
   const std::size_t columns = whole.header().size();

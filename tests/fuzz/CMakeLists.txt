@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 # Each target has a file, and its seeds are in corpus/<target>.
-set(targets aggregate apportion calc checkpoint config csv flows idx journal json libsvm request table trace yuma)
+set(targets aggregate apportion calc checkpoint config csv flows idx journal json libsvm request table trace workbook yuma)
 list(TRANSFORM targets APPEND .cpp OUTPUT_VARIABLE sources)
 stakemine_test(NAME fuzz_corpus_test
   SOURCES corpus_test.cpp ${sources}
-  LIBRARIES stakemine_calc stakemine_hub stakemine::study Boost::headers fmt::fmt)
+  LIBRARIES stakemine_calc stakemine_hub stakemine::study Boost::headers fmt::fmt ZLIB::ZLIB)
 
 # With the preset `fuzz`, each target is also a libFuzzer program, fuzz_<target>.
 if(STAKEMINE_SANITIZE MATCHES "fuzzer")
@@ -13,6 +13,7 @@ if(STAKEMINE_SANITIZE MATCHES "fuzzer")
   set(libraries_of_config stakemine::study)
   set(libraries_of_journal stakemine::study fmt::fmt)
   set(libraries_of_request stakemine_hub)
+  set(libraries_of_workbook stakemine::config ZLIB::ZLIB)
   set(libraries_of_yuma stakemine::consensus)
   add_custom_target(fuzz_targets)
   foreach(target IN LISTS targets)

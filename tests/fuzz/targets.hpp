@@ -50,6 +50,8 @@ void request(Bytes bytes);
 void table(Bytes bytes);
 /// The outages of a miner in a churn trace do not overlap.
 void trace(Bytes bytes);
+/// No setting changes a number that a workbook stores, and its texts are clean.
+void workbook(Bytes bytes);
 /// Yuma consensus agrees with a simple model in both arithmetics (tests/reference), and sparse weights give the same
 /// result as dense ones.
 void yuma(Bytes bytes);
@@ -70,7 +72,7 @@ inline constexpr std::array kTargets{
     Target{"journal", journal},     Target{"json", json},
     Target{"libsvm", libsvm},       Target{"request", request},
     Target{"table", table},         Target{"trace", trace},
-    Target{"yuma", yuma},
+    Target{"workbook", workbook},   Target{"yuma", yuma},
 };
 
 }  // namespace stakemine::fuzz

@@ -2,6 +2,7 @@
 /// The texts in the cells of tables, as people type them.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -25,9 +26,15 @@ namespace stakemine::config {
 /// The words of a name, in their case: "SubjectId" and "Subject (Id)" both give "Subject" and "Id".
 [[nodiscard]] std::vector<std::string> words_of_name(std::string_view name);
 
-/// Texts that commonly stand for a missing value, such as "NA" and "?".
+/// Texts that commonly stand for a missing value, such as "NA" and "?". The errors of spreadsheets do, too.
 [[nodiscard]] std::span<const std::string_view> usual_missing_texts();
 [[nodiscard]] bool is_usual_missing_text(std::string_view text);
+
+/// Whether the text is what a spreadsheet shows for a formula that failed, such as "#DIV/0!". It is never a value.
+[[nodiscard]] bool is_spreadsheet_error(std::string_view text);
+
+/// The meaning of "true" and "false", also with a capital letter as pandas writes them, or in capitals as workbooks do.
+[[nodiscard]] std::optional<bool> truth_of(std::string_view text);
 
 /// The beginning of a text, on one line, for a message.
 [[nodiscard]] std::string shown_text(std::string_view text);

@@ -25,6 +25,8 @@
 
 namespace stakemine::config {
 
+class Sheet;
+
 /// Limits of a file. A file beyond one of them is refused before more memory is allocated.
 struct CsvLimits {
   static constexpr std::size_t kFieldBytes = std::size_t{1} << 20;
@@ -33,6 +35,7 @@ struct CsvLimits {
 };
 
 /// Part of a file: the records that begin at byte offsets in [begin, end). A record begins at `begin`, on line `line`.
+/// A sheet has only one part, which begins in the row `line`.
 struct CsvPart {
   std::uint64_t begin = 0, end = 0, line = 1;
 };
@@ -63,6 +66,8 @@ class CsvReader {
   /// accepts spaces around quoted fields, quotes inside unquoted fields, and CR as a line end. A reader of a part
   /// refuses the last two, because they hide from CsvParts where records begin.
   CsvReader(std::shared_ptr<const ByteSource> bytes, char separator);
+  /// Gives the rows of a workbook's sheet as records, in the same way. Nothing is parsed, and line n is row n.
+  explicit CsvReader(std::shared_ptr<const Sheet> sheet);
 
   /// Reads the next record, also an empty line. \return false at the end of the file.
   [[nodiscard]] bool next_of_any_length();
@@ -114,6 +119,7 @@ class CsvReader {
   int peek() { return cursor_ < filled_ ? static_cast<unsigned char>(buffer_[cursor_]) : refill(); }
   int refill();
   bool read_record();
+  bool read_row_of_sheet();
   void read_bare_field();
   void read_quoted_field();
   /// Continues an unquoted field that begins at `begin` and has a quote at the cursor.
@@ -139,6 +145,7 @@ class CsvReader {
   std::vector<FieldBounds> bounds_;  // relative to record_begin_
   std::vector<std::string_view> row_;
   std::shared_ptr<const std::vector<std::string>> header_;
+  std::shared_ptr<const Sheet> sheet_;  // if set, bytes_ is empty
 };
 
 }  // namespace stakemine::config

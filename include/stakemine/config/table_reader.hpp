@@ -3,15 +3,19 @@
 /// ordinary form of a table gives the rows of the clean file. What the reader assumes or doubts goes to
 /// core/input_notes.hpp, and a TableFormat overrides it.
 ///
-/// - The file may be compressed, a workbook, or in another encoding (text_file.hpp).
+/// - The file may be compressed, or in another encoding (text_file.hpp).
+/// - The cells of a workbook keep their types (cell_type.hpp). No separator or encoding applies to them, and only their
+///   texts may have a decimal comma. A value that is merged downwards holds for all its rows.
 /// - The first 64 records decide the separator and the header. Titles above the header and a row of units below it are
-///   skipped. Columns without a header are named column_1, column_2 and so on.
+///   skipped. Columns without a header are named column_1, column_2 and so on, and equal names get the ends _2, _3 and
+///   so on.
 /// - Empty rows, comments and repeated headers are skipped. Spaces around texts do not count.
 /// - Numbers may have a decimal comma, thousands separators, a plus sign, and one currency or unit in a column. The
 ///   first 1,000 rows of its column decide what "1,234" means.
 #pragma once
 
 #include "stakemine/config/cell_text.hpp"
+#include "stakemine/config/cell_type.hpp"
 #include "stakemine/config/csv.hpp"
 #include "stakemine/config/text_file.hpp"
 
@@ -66,6 +70,8 @@ class TableReader {
   [[nodiscard]] std::uint64_t whole_bytes() const noexcept { return whole_bytes_; }
   /// Whether the column has neither a name nor a text in the first rows, as when each line ends with a separator.
   [[nodiscard]] bool is_empty_column(std::size_t column) const;
+  /// The currency or unit that number() drops in this column; empty: none.
+  [[nodiscard]] const std::string& unit(std::size_t column) const;
   /// The texts of the first rows, [rows, columns].
   [[nodiscard]] const std::vector<std::vector<std::string>>& sample() const;
 
@@ -84,17 +90,18 @@ class TableReader {
 
   /// The text of a field as clean_text() gives it. Valid until the next call of next().
   [[nodiscard]] std::string_view text(std::size_t column) const;
+  [[nodiscard]] CellType type(std::size_t column) const;
   /// The field as a finite number, without the unit of its column. \throws UserError if it is missing or no number.
   [[nodiscard]] double number(std::size_t column) const;
   /// The field as a finite number with any unit; absent if it is none.
   [[nodiscard]] std::optional<NumberWithUnit> number_with_unit(std::size_t column) const;
-  /// Reads a clean text like number(), but returns nothing instead of an error, and writes no notes.
+  /// Reads a clean text like number(), but returns nothing instead of an error, and writes no notes. The text of the
+  /// current field is read with that field's type.
   [[nodiscard]] std::optional<double> parse(std::size_t column, std::string_view text) const;
 
-  /// Creates the error `file:line: column "x": what` for the current row.
-  [[nodiscard]] UserError error(std::size_t column, std::string_view what) const {
-    return records_.error(column, what);
-  }
+  /// Creates the error `file:line: column "x": what` for the current row. If the field is a formula that failed or has
+  /// no value, the error says this instead.
+  [[nodiscard]] UserError error(std::size_t column, std::string_view what) const;
 
  private:
   enum class Remark : std::uint8_t { none = 0, assumed_mark = 1, other_mark = 2, dropped_unit = 4 };

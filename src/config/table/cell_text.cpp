@@ -20,6 +20,11 @@ constexpr std::array kBlanks{" "sv,      "\t"sv,     "\0"sv,     "\x1A"sv,   "\u
 constexpr std::array<std::string_view, 16> kUsualMissingTexts{
     "NA", "N/A", "n/a", "na", "NaN", "nan", "NULL", "null", "None", "#N/A", "?", "-", ".", "--", "k.A.", "n.a."};
 
+// The last four are those of a German Excel.
+constexpr std::array<std::string_view, 14> kSpreadsheetErrors{"#N/A",  "#DIV/0!", "#VALUE!", "#REF!",  "#NAME?",
+                                                              "#NUM!", "#NULL!",  "#SPILL!", "#CALC!", "#ERROR!",
+                                                              "#NV",   "#WERT!",  "#BEZUG!", "#ZAHL!"};
+
 bool is_visible_ascii(char byte) {
   return byte > ' ' && byte < 0x7F;
 }
@@ -139,7 +144,17 @@ std::span<const std::string_view> usual_missing_texts() {
 }
 
 bool is_usual_missing_text(std::string_view text) {
-  return std::ranges::find(kUsualMissingTexts, text) != kUsualMissingTexts.end();
+  return std::ranges::find(kUsualMissingTexts, text) != kUsualMissingTexts.end() || is_spreadsheet_error(text);
+}
+
+bool is_spreadsheet_error(std::string_view text) {
+  return text.starts_with('#') && std::ranges::find(kSpreadsheetErrors, text) != kSpreadsheetErrors.end();
+}
+
+std::optional<bool> truth_of(std::string_view text) {
+  if (text == "true" || text == "True" || text == "TRUE") return true;
+  if (text == "false" || text == "False" || text == "FALSE") return false;
+  return std::nullopt;
 }
 
 std::string shown_text(std::string_view text) {

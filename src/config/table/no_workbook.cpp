@@ -4,7 +4,7 @@
 
 namespace stakemine::config {
 
-void unpack_zip(const TextRequest&, TextInMemory& text) {
+std::shared_ptr<const Sheet> unpack_zip(const TextRequest&, TextInMemory& text) {
   refuse_file_kind(text.path(), "an xlsx workbook or another zip archive",
                    "save the table as CSV, or build stakemine with the libraries minizip and Expat");
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/input_notes.hpp"
 
+#include "config/table/sheet.hpp"
 #include "config/table/table_layout.hpp"
 #include "config/table/written_number.hpp"
 
@@ -37,9 +38,20 @@ struct NumberEvidence {
     points += number.with_comma ? 0 : 1;
     commas += number.with_point ? 0 : 1;
     if (number.is_ambiguous()) (text.find('.') != std::string::npos ? has_doubtful_point : has_doubtful_comma) = true;
-    if (!number.is_unit_apart) return;
-    has_two_units = has_two_units || (with_unit++ > 0 && unit != number.unit);
-    unit = number.unit;
+    if (number.is_unit_apart) add_unit(number.unit);
+  }
+
+  // A number that a workbook stores says nothing about the decimal mark of texts.
+  void add_stored(const std::string& text) {
+    const std::optional<NumberWithUnit> number = stored_number(text);
+    if (!number) return add(text);
+    ++numbers;
+    if (!number->unit.empty()) add_unit(number->unit);
+  }
+
+  void add_unit(const std::string& seen) {
+    has_two_units = has_two_units || (with_unit++ > 0 && unit != seen);
+    unit = seen;
   }
 
   // Only a currency may be absent from some numbers: "1.2 M" and "45 %" have another scale than the bare ones.
@@ -53,8 +65,15 @@ struct NumberEvidence {
 
 void find_number_styles(const std::string& path, const TableRequest& request, TableLayout& layout) {
   std::vector<NumberEvidence> columns(layout.names.size());
-  for (const std::vector<std::string>& row : layout.sample)
-    for (std::size_t column = 0; column < columns.size(); ++column) columns[column].add(row[column]);
+  for (std::size_t row = 0; row < layout.sample.size(); ++row)
+    for (std::size_t column = 0; column < columns.size(); ++column) {
+      const std::string& text = layout.sample[row][column];
+      if (layout.sheet != nullptr && layout.sheet->type_at(layout.sample_lines[row], column) != CellType::text) {
+        columns[column].add_stored(text);
+      } else {
+        columns[column].add(text);
+      }
+    }
   bool has_points = false, has_commas = false;
   for (const NumberEvidence& column : columns) {
     if (column.texts > column.numbers) continue;

@@ -49,6 +49,8 @@ class QuantityReader {
  private:
   void read_row() {
     const bool is_empty = table_.text(column_).empty(), is_total = table_.is_named_total();
+    if (!is_total && table_.type(column_) == CellType::formula_without_value)
+      throw table_.error(column_, "the value is missing");
     if (is_empty && table_.header().size() == 1) {
       empty_line_ = table_.line();
       return;

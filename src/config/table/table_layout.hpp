@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -26,12 +27,14 @@ struct NumberStyle {
 };
 
 struct TableLayout {
+  std::shared_ptr<const Sheet> sheet;  ///< null: the table is a text
   TableSeparator separator = TableSeparator::comma;
   std::uint64_t header_line = 1;
   std::size_t records_above = 0;  ///< all records before the first row, also empty lines
   std::vector<std::string> names;
   bool has_separators_at_ends = false;           ///< most rows have more fields than the header
   std::vector<std::vector<std::string>> sample;  ///< [rows, columns] the clean texts of the first rows
+  std::vector<std::uint64_t> sample_lines;       ///< [rows]
   std::vector<NumberStyle> styles;
   bool has_decimal_comma = false;  ///< a column has one, and none has a decimal point
   std::vector<bool> is_empty;      ///< the column has no name, and no text in the sample
@@ -39,8 +42,12 @@ struct TableLayout {
   std::unordered_multimap<std::string, std::size_t> by_key;  ///< by name_key()
 };
 
-/// \throws UserError if the text has no table, or two columns have the same name.
+/// \throws UserError if the text or the sheet has no table.
 [[nodiscard]] TableLayout find_layout(const ByteSource& text, const TableRequest& request);
+[[nodiscard]] TableLayout find_layout(const std::shared_ptr<const Sheet>& sheet, const TableRequest& request);
+
+/// The remedy for formulas that have no saved values.
+inline constexpr std::string_view kSaveFormulas = "open the workbook in a spreadsheet program, and save it";
 
 /// Sets `styles` and `has_decimal_comma` from the other members.
 void find_number_styles(const std::string& path, const TableRequest& request, TableLayout& layout);
@@ -51,9 +58,10 @@ void find_number_styles(const std::string& path, const TableRequest& request, Ta
 /// Says that texts which are not UTF-8 are taken for Windows-1252.
 void note_windows_1252(const std::string& path);
 
-/// Whether a line that begins with this text is no row, if it has another number of fields than the header.
+/// Whether a line that begins with this text may be a comment. Among the rows, it is one if it has another number of
+/// fields than the header.
 [[nodiscard]] inline bool begins_comment(std::string_view text) {
-  return text.starts_with('#') || text.starts_with("```");
+  return (text.starts_with('#') && !is_spreadsheet_error(text)) || text.starts_with("```");
 }
 
 }  // namespace stakemine::config

@@ -5,6 +5,8 @@
 #include "stakemine/core/nearest_name.hpp"
 
 #include "config/quoted.hpp"
+#include "config/table/sheet.hpp"
+#include "config/table/table_file.hpp"
 #include "config/table/table_layout.hpp"
 #include "config/table/written_number.hpp"
 
@@ -35,6 +37,11 @@ bool parse_with_decimal_comma(std::string_view text, double& number) {
   return parse_number({with_point.data(), text.size()}, number);
 }
 
+CsvReader records_of(const TextFile& file, const TableLayout& layout) {
+  if (layout.sheet != nullptr) return CsvReader{layout.sheet};
+  return {file.bytes, layout.separator == TableSeparator::spaces ? '\t' : static_cast<char>(layout.separator)};
+}
+
 }  // namespace
 
 struct TableReader::Opened {
@@ -43,7 +50,8 @@ struct TableReader::Opened {
 };
 
 TableReader::Opened TableReader::open(const std::string& path, const TableRequest& request) {
-  TextFile file = open_text_file(path, request.text);
+  auto [file, sheet] = open_table_file(path, request.text);
+  if (sheet != nullptr) return {std::move(file), find_layout(sheet, request)};
   TableLayout layout = find_layout(*file.bytes, request);
   if (layout.separator == TableSeparator::spaces)
     file.bytes = std::make_shared<const ByteSource>(path, with_tabs_for_spaces(*file.bytes, request.text));
@@ -54,8 +62,7 @@ TableReader::TableReader(const std::string& path, const TableRequest& request) :
 
 TableReader::TableReader(Opened opened)
     : layout_(std::make_shared<const TableLayout>(std::move(opened.layout))),
-      records_(opened.file.bytes,
-               layout_->separator == TableSeparator::spaces ? '\t' : static_cast<char>(layout_->separator)),
+      records_(records_of(opened.file, *layout_)),
       whole_bytes_(opened.file.whole_bytes),
       is_plain_(std::ranges::all_of(layout_->styles, &NumberStyle::is_plain)) {
   for (std::size_t record = 0; record < layout_->records_above; ++record) (void)records_.next_of_any_length();
@@ -75,6 +82,10 @@ bool TableReader::has_decimal_comma() const {
 
 bool TableReader::is_empty_column(std::size_t column) const {
   return layout_->is_empty[column];
+}
+
+const std::string& TableReader::unit(std::size_t column) const {
+  return layout_->styles[column].unit;
 }
 
 const std::vector<std::vector<std::string>>& TableReader::sample() const {
@@ -116,7 +127,8 @@ bool TableReader::is_skipped() const {
   const std::span<const std::string_view> row = records_.row();
   if (begins_like_number(row.front()) && row.front().front() != header().front().c_str()[0]) return false;
   const std::string_view first = trimmed(row.front());
-  if (first.empty() && header().size() > 1 && std::ranges::all_of(row, is_blank)) return true;
+  if (first.empty() && header().size() > 1 && std::ranges::all_of(row, is_blank))
+    return layout_->sheet == nullptr || !layout_->sheet->row_has(line(), CellType::formula_without_value);
   if (row.size() != header().size()) {
     if (!begins_comment(first)) return false;
     note_input(path(), fmt::format(R"(lines that begin with "{}" are skipped)", first.front()));
@@ -141,6 +153,18 @@ void TableReader::check_width() const {
 
 std::string_view TableReader::field(std::size_t column) const {
   return column < records_.row().size() ? records_.row()[column] : std::string_view{};
+}
+
+CellType TableReader::type(std::size_t column) const {
+  return layout_->sheet == nullptr ? CellType::text : layout_->sheet->type_at(line(), column);
+}
+
+UserError TableReader::error(std::size_t column, std::string_view what) const {
+  if (type(column) == CellType::formula_without_value)
+    return records_.error(column, fmt::format("its formula has no saved value; {}", kSaveFormulas));
+  if (const std::string_view cell = trimmed(field(column)); is_spreadsheet_error(cell))
+    return records_.error(column, fmt::format(R"(the value is missing, because a formula failed with "{}")", cell));
+  return records_.error(column, what);
 }
 
 bool TableReader::is_named_total() const {
@@ -169,9 +193,11 @@ std::optional<NumberWithUnit> TableReader::read_number(std::size_t column, std::
   const NumberStyle& style = layout_->styles[column];
   double value = 0;
   const bool is_sure = style.basis != NumberStyle::Basis::assumed;
-  if (style.is_plain ? parse_number(text, value)
-                     : style.has_decimal_comma && is_sure && parse_with_decimal_comma(text, value))
-    return std::isfinite(value) ? std::optional{NumberWithUnit{value}} : std::nullopt;
+  const auto if_finite = [&] { return std::isfinite(value) ? std::optional{NumberWithUnit{value}} : std::nullopt; };
+  if (style.is_plain && parse_number(text, value)) return if_finite();
+  if (layout_->sheet != nullptr && type(column) != CellType::text && text == field(column)) return stored_number(text);
+  if (!style.is_plain && style.has_decimal_comma && is_sure && parse_with_decimal_comma(text, value))
+    return if_finite();
   WrittenNumber number = read_written_number(text);
   const std::optional<double>& own = style.has_decimal_comma ? number.with_comma : number.with_point;
   const std::optional<double>& other = style.has_decimal_comma ? number.with_point : number.with_comma;

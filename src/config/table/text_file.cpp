@@ -4,6 +4,8 @@
 #include "stakemine/core/input_notes.hpp"
 
 #include "config/table/file_kinds.hpp"
+#include "config/table/sheet.hpp"
+#include "config/table/table_file.hpp"
 #include "config/table/text_in_memory.hpp"
 #include "config/table/workbook.hpp"
 
@@ -135,7 +137,7 @@ TextFile convert_to_utf8(const TextFile& file, const std::string& encoding, cons
 
 }  // namespace
 
-TextFile open_text_file(const std::string& path, const TextRequest& request) {
+TableFile open_table_file(const std::string& path, const TextRequest& request) {
   const bool is_buffered = request.pipes == ByteSource::Pipes::buffer;
   const double memory_bytes = is_buffered && !request.memory_bytes
                                   ? usable_memory_bytes()
@@ -143,23 +145,36 @@ TextFile open_text_file(const std::string& path, const TextRequest& request) {
   TextFile file{std::make_shared<const ByteSource>(path, request.pipes, memory_bytes)};
   file.whole_bytes = file.bytes->size().value_or(0);
   std::string head = first_bytes(*file.bytes);
-  const bool is_zip = head.starts_with("PK\x03\x04");
+  constexpr std::string_view kZipMark = "PK\x03\x04";
+  const bool is_zip = head.starts_with(kZipMark);
   if (is_zip || head.starts_with("\x1F\x8B")) {
     if (is_zip) {
       TextInMemory text{path, request.memory_bytes};
-      unpack_zip(request, text);
+      if (const std::shared_ptr<const Sheet> sheet = unpack_zip(request, text))
+        return {.text = {.bytes = nullptr, .whole_bytes = sheet->text_bytes()}, .sheet = sheet};
       file = text_of(text);
     } else {
       file = unpack_gzip(*file.bytes, request);
     }
     head = first_bytes(*file.bytes);
+    if (head.starts_with(kZipMark))
+      refuse_file_kind(path, "an archive with a workbook or another zip archive in it",
+                       "unpack it, and name that file");
   }
   const std::string wide{wide_encoding_of(head)};
   if (wide.empty()) refuse_binary_file(path, head);
-  if (request.format.encoding) return convert_to_utf8(file, *request.format.encoding, request);
-  if (wide.empty()) return file;
+  if (request.format.encoding) return {.text = convert_to_utf8(file, *request.format.encoding, request)};
+  if (wide.empty()) return {.text = file};
   note_input(path, fmt::format("its text is read as {}", wide));
-  return convert_to_utf8(file, wide, request);
+  return {.text = convert_to_utf8(file, wide, request)};
+}
+
+TextFile open_text_file(const std::string& path, const TextRequest& request) {
+  const TableFile file = open_table_file(path, request);
+  if (file.sheet == nullptr) return file.text;
+  TextInMemory csv{path, request.memory_bytes};
+  file.sheet->write_csv(csv);
+  return text_of(csv);
 }
 
 }  // namespace stakemine::config

@@ -4,10 +4,14 @@
 
 #include "config/table/text_in_memory.hpp"
 
+#include <memory>
+
 namespace stakemine::config {
 
-/// Appends to `text` a sheet of the xlsx workbook text.path() as CSV, or the only table of another zip archive. Line n
-/// is row n of the sheet, and dates are written as 2024-03-31 14:05:00. \throws UserError for any other archive.
-void unpack_zip(const TextRequest& request, TextInMemory& text);
+class Sheet;
+
+/// If text.path() is an xlsx workbook, returns the sheet that the request asks for. If it is another zip archive,
+/// appends its only file to `text`, and returns null. \throws UserError for any other archive.
+[[nodiscard]] std::shared_ptr<const Sheet> unpack_zip(const TextRequest& request, TextInMemory& text);
 
 }  // namespace stakemine::config

@@ -131,4 +131,11 @@ WrittenNumber read_written_number(std::string_view text) {
           .is_unit_apart = !currency.empty() || is_sign || rest.starts_with(' ')};
 }
 
+std::optional<NumberWithUnit> stored_number(std::string_view text) {
+  const std::size_t end = std::min(text.find_first_of("% "), text.size());
+  double number = 0;
+  if (!parse_number(text.substr(0, end), number) || !std::isfinite(number)) return std::nullopt;
+  return NumberWithUnit{number, std::string{trimmed(text.substr(end))}};
+}
+
 }  // namespace stakemine::config

@@ -2,6 +2,8 @@
 /// Numbers as people and spreadsheets write them: "+1.5", "1,712.7", "1.712,7", "1 712", "$12", "45 %", "100 Mbps".
 #pragma once
 
+#include "stakemine/config/table_reader.hpp"
+
 #include <optional>
 #include <string>
 #include <string_view>
@@ -23,5 +25,8 @@ struct WrittenNumber {
 
 /// \param text trimmed UTF-8.
 [[nodiscard]] WrittenNumber read_written_number(std::string_view text);
+
+/// The number in the text of a workbook's cell whose type is not `text`; nothing for a date and the like.
+[[nodiscard]] std::optional<NumberWithUnit> stored_number(std::string_view text);
 
 }  // namespace stakemine::config

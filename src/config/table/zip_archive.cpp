@@ -23,15 +23,19 @@ std::string_view without_namespace(std::string_view name) {
 
 // Expat is written in C, so an exception of a handler waits here until it has returned.
 struct XmlState {
+  const ZipArchive& zip;
   const XmlHandlers& handlers;
   XML_Parser parser;
   std::string text{};
+  std::size_t depth = 0;
+  std::size_t unfinished_bytes = 0;  // of the whole pieces in which no tag or text has ended
   std::exception_ptr error{};
 
   template <class Work>
   static void guard(void* data, const Work& work) noexcept {
     auto& state = *static_cast<XmlState*>(data);
     try {
+      state.unfinished_bytes = 0;
       if (!state.error) work(state);
     } catch (...) {
       state.error = std::current_exception();
@@ -40,20 +44,29 @@ struct XmlState {
   }
   static void on_open(void* data, const char* name, const char** attributes) {
     guard(data, [&](XmlState& state) {
+      if (++state.depth > kDeepestXmlNesting)
+        state.zip.refuse_limit(fmt::format("more than {} nested tags", kDeepestXmlNesting));
       state.text.clear();
       state.handlers.open({without_namespace(name), attributes});
     });
   }
   static void on_close(void* data, const char* name) {
     guard(data, [&](XmlState& state) {
+      --state.depth;
       if (state.handlers.close) state.handlers.close(without_namespace(name), state.text);
+      state.text.clear();
     });
   }
-  // A text beyond the limit of a field is cut behind that limit, so that the reader of the table refuses it.
   static void on_text(void* data, const char* text, int length) {
     guard(data, [&](XmlState& state) {
-      if (state.text.size() <= CsvLimits::kFieldBytes) state.text.append(text, static_cast<std::size_t>(length));
+      state.text.append(text, static_cast<std::size_t>(length));
+      if (state.text.size() > CsvLimits::kFieldBytes)
+        state.zip.refuse_limit(fmt::format("a text of more than {} bytes", CsvLimits::kFieldBytes));
     });
+  }
+  // The format forbids these declarations, whose entities could expand without limit.
+  static void on_document_type(void* data, const char*, const char*, const char*, int) {
+    guard(data, [](XmlState& state) { state.zip.refuse_damage(); });
   }
 };
 
@@ -76,8 +89,34 @@ ZipArchive::ZipArchive(const std::string& path) : path_(path) {
     std::array<char, 1024> name{};
     if (unzGetCurrentFileInfo64(opened, &info, name.data(), name.size() - 1, nullptr, 0, nullptr, 0) != UNZ_OK)
       refuse_damage();
-    files_.emplace(name.data(), info.uncompressed_size);
+    unz64_file_pos place{};
+    if (unzGetFilePos64(opened, &place) != UNZ_OK) refuse_damage();
+    std::string plain = plain_name(name.data());
+    plain.erase(0, plain.find_first_not_of('/'));
+    files_.emplace(std::move(plain),
+                   Entry{info.uncompressed_size, static_cast<std::uint64_t>(place.pos_in_zip_directory),
+                         static_cast<std::uint64_t>(place.num_of_file)});
   }
+}
+
+std::string ZipArchive::plain_name(std::string_view name) {
+  std::string plain{name};
+  for (char& byte : plain) {
+    if (byte == '\\') byte = '/';
+    if (byte >= 'A' && byte <= 'Z') byte = static_cast<char>(byte - 'A' + 'a');
+  }
+  return plain;
+}
+
+std::vector<std::string> ZipArchive::names() const {
+  std::vector<std::string> all;
+  for (const auto& [name, entry] : files_) all.push_back(name);
+  return all;
+}
+
+void ZipArchive::refuse_limit(std::string_view what) const {
+  throw UserError(
+      fmt::format("{}: has {}, which is beyond the limit for workbooks; save the table as CSV", path_, what));
 }
 
 void ZipArchive::refuse_damage() const {
@@ -88,42 +127,43 @@ void ZipArchive::refuse_damage() const {
 void ZipArchive::read(const std::string& name, const std::function<void(std::string_view)>& take) const {
   const auto file = files_.find(name);
   if (file == files_.end()) refuse_damage();
-  TextInMemory{path_, std::numeric_limits<double>::infinity()}.check_size(file->second);
+  const Entry& entry = file->second;
+  TextInMemory{path_, std::numeric_limits<double>::infinity()}.check_size(entry.bytes);
   unzFile archive = archive_.get();
-  // The arguments of unzLocateFile differ between the two kinds of minizip, so this searches the name itself.
-  std::array<char, 1024> current{};
-  for (int status = unzGoToFirstFile(archive);; status = unzGoToNextFile(archive)) {
-    current.fill('\0');
-    unz_file_info64 info{};
-    if (status != UNZ_OK ||
-        unzGetCurrentFileInfo64(archive, &info, current.data(), current.size() - 1, nullptr, 0, nullptr, 0) != UNZ_OK)
-      refuse_damage();
-    if (name == current.data()) break;
-  }
-  if (unzOpenCurrentFile(archive) != UNZ_OK) refuse_damage();
+  unz64_file_pos place{};  // The types of its members differ between the two kinds of minizip.
+  place.pos_in_zip_directory = static_cast<decltype(place.pos_in_zip_directory)>(entry.offset);
+  place.num_of_file = static_cast<decltype(place.num_of_file)>(entry.index);
+  if (unzGoToFilePos64(archive, &place) != UNZ_OK || unzOpenCurrentFile(archive) != UNZ_OK) refuse_damage();
   std::vector<char> piece(std::size_t{1} << 16);
-  for (std::uint64_t total = 0;;) {
+  std::uint64_t total = 0;
+  for (;;) {
     interruption_point();
     const int count = unzReadCurrentFile(archive, piece.data(), static_cast<unsigned>(piece.size()));
     if (count == 0) break;
     total += static_cast<std::uint64_t>(std::max(count, 0));
-    if (count < 0 || total > file->second) refuse_damage();
+    if (count < 0 || total > entry.bytes) refuse_damage();
     take({piece.data(), static_cast<std::size_t>(count)});
   }
-  if (unzCloseCurrentFile(archive) != UNZ_OK) refuse_damage();  // tests the checksum
+  // Closing tests the checksum, but only if the stated size was read.
+  if (total != entry.bytes || unzCloseCurrentFile(archive) != UNZ_OK) refuse_damage();
 }
 
 void ZipArchive::read_xml(const std::string& name, const XmlHandlers& handlers) const {
   const std::unique_ptr<XML_ParserStruct, void (*)(XML_Parser)> parser{XML_ParserCreate(nullptr), &XML_ParserFree};
   if (!parser) throw std::bad_alloc{};
-  XmlState state{handlers, parser.get()};
+  XmlState state{*this, handlers, parser.get()};
   XML_SetUserData(parser.get(), &state);
   XML_SetElementHandler(parser.get(), &XmlState::on_open, &XmlState::on_close);
   XML_SetCharacterDataHandler(parser.get(), &XmlState::on_text);
+  XML_SetStartDoctypeDeclHandler(parser.get(), &XmlState::on_document_type);
   const auto parse = [&](std::string_view piece) {
+    state.unfinished_bytes += piece.size();
     const auto status = XML_Parse(parser.get(), piece.data(), static_cast<int>(piece.size()), piece.empty() ? 1 : 0);
     if (state.error) std::rethrow_exception(state.error);
     if (status != XML_STATUS_OK) refuse_damage();
+    // Expat keeps an unfinished tag in memory, and reads it again with each piece.
+    if (state.unfinished_bytes > CsvLimits::kFieldBytes)
+      refuse_limit(fmt::format("a tag of more than {} bytes", CsvLimits::kFieldBytes));
   };
   read(name, parse);
   parse({});

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The content of a file with a table: a text, or the typed cells of a workbook's sheet.
+#pragma once
+
+#include "stakemine/config/csv.hpp"
+#include "stakemine/config/text_file.hpp"
+
+#include <memory>
+#include <string>
+
+namespace stakemine::config {
+
+struct TableFile {
+  TextFile text{};                       ///< has no bytes if there is a sheet
+  std::shared_ptr<const Sheet> sheet{};  ///< null: the file is a text
+};
+
+/// As open_text_file(), but a workbook keeps its cells.
+[[nodiscard]] TableFile open_table_file(const std::string& path, const TextRequest& request);
+
+}  // namespace stakemine::config

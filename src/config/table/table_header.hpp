@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Finds the header among the first records of a table, and names the columns.
+#pragma once
+
+#include "config/table/table_layout.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace stakemine::config {
+
+/// A record that is not empty.
+struct HeadRecord {
+  std::size_t index = 0;  ///< among all records
+  std::uint64_t line = 0;
+  std::vector<std::string> cells;  ///< clean
+  std::size_t filled = 0;          ///< cells with a text
+  std::size_t reach = 0;           ///< cells up to the last with a text
+  bool is_converted = false;       ///< from Windows-1252
+};
+
+/// The first records of a sheet, or of a text that is read with one separator.
+struct Probe {
+  TableSeparator separator = TableSeparator::comma;
+  std::vector<HeadRecord> records{};
+  std::size_t width = 0, agreeing = 0;  ///< the most frequent number of fields, and how many records have it
+  std::size_t header = 0;               ///< in `records`; or the first row, if the table has no header
+  bool has_wanted = false;              ///< the header has the wanted column
+  std::string error{};                  ///< that ended the reading
+};
+
+/// Sets `header` and `has_wanted`.
+void find_header(const TextRequest& request, Probe& probe);
+
+/// Sets the layout's `names`, `header_line` and `records_above`. \return the place of the first row among the records.
+[[nodiscard]] std::size_t take_header(const std::string& path, const TableRequest& request, const Probe& probe,
+                                      TableLayout& layout);
+
+/// Gives names to the columns that have none, except the first, makes equal names different, and indexes all of them.
+/// The layout must have its sample. \param wanted the column that the caller needs.
+void index_names(const std::string& path, const std::string& wanted, TableLayout& layout);
+
+}  // namespace stakemine::config
