@@ -9,10 +9,33 @@
 
 #include <algorithm>
 #include <cmath>
+#include <limits>
 
 #include <fmt/core.h>
 
 namespace stakemine::network {
+namespace {
+
+// Whether most of the first rows have a text in this column that is no number.
+bool has_names_in(const config::TableReader& table, std::size_t column) {
+  const auto is_name = [&](const std::vector<std::string>& row) {
+    const std::string& text = row[column];
+    return !text.empty() && !config::is_usual_missing_text(text) && (text.front() < '+' || text.front() > '9');
+  };
+  return 2 * static_cast<std::size_t>(std::ranges::count_if(table.sample(), is_name)) > table.sample().size();
+}
+
+// The sources may follow empty columns, or the numbers that pandas gives the rows.
+std::size_t column_of_sources(const config::TableReader& table) {
+  std::size_t first = 0;
+  while (first + 1 < table.header().size() && table.is_empty_column(first)) ++first;
+  if (first + 1 == table.header().size() || has_names_in(table, first) || !has_names_in(table, first + 1)) return first;
+  note_input(table.path(), fmt::format(R"(the first column has no names, so the sources are read from the column "{}")",
+                                       config::shown_text(table.header()[first + 1])));
+  return first + 1;
+}
+
+}  // namespace
 
 PairTable::PairTable(const MatrixFile& file, const config::FieldOptions& values)
     : path_(file.path.path), values_(values), is_round_trip_(file.round_trip) {
@@ -25,14 +48,20 @@ PairTable::PairTable(const MatrixFile& file, const config::FieldOptions& values)
   } else {
     read_matrix(table, file.unit.value_or(""));
   }
+  const auto is_before = [](const Entry& a, const Entry& b) { return a.ends < b.ends; };
+  if (!std::is_sorted(entries_.begin(), entries_.end(), is_before))
+    std::stable_sort(entries_.begin(), entries_.end(), is_before);
 }
 
 void PairTable::read_matrix(config::TableReader& table, const std::string& unit) {
+  const std::size_t sources = column_of_sources(table);
   std::vector<Name> destinations;
-  for (const std::string& name : std::span{table.header()}.subspan(1)) destinations.push_back(add_name(name));
+  for (const std::string& name : std::span{table.header()}.subspan(sources + 1))
+    destinations.push_back(add_name(name, &NameUse::is_destination));
   while (table.next()) {
-    const Name source = add_name(table.text(0));
-    for (std::size_t i = 0; i < destinations.size(); ++i) add_cell(table, i + 1, {source, destinations[i]}, unit);
+    const Name source = add_name(table.text(sources), &NameUse::is_source);
+    for (std::size_t i = 0; i < destinations.size(); ++i)
+      add_cell(table, sources + 1 + i, {source, destinations[i]}, unit);
   }
 }
 
@@ -45,72 +74,143 @@ void PairTable::read_pairs(config::TableReader& table, std::span<const std::stri
       note_input(path_, fmt::format(R"(column "{}": its numbers are read in {}, as its name says; "unit" sets another)",
                                     config::shown_text(table.header()[column]), unit));
   }
-  while (table.next()) add_cell(table, column, {add_name(table.text(from)), add_name(table.text(to))}, unit);
+  while (table.next())
+    add_cell(table, column,
+             {add_name(table.text(from), &NameUse::is_source), add_name(table.text(to), &NameUse::is_destination)},
+             unit);
 }
 
-PairTable::Name PairTable::add_name(std::string_view name) {
-  const auto known = names_.find(name);
-  return known != names_.end() ? known->second : names_.emplace(name, names_.size()).first->second;
+PairTable::Name PairTable::add_name(std::string_view text, bool NameUse::*role) {
+  auto known = names_.find(text);
+  if (known == names_.end()) known = names_.emplace(text, NameUse{.name = static_cast<Name>(names_.size())}).first;
+  if (names_.size() > kMostNames)
+    throw UserError(
+        fmt::format("{}: has more than {} names, the limit; keep the regions that you need", path_, kMostNames));
+  known->second.*role = true;
+  return known->second.name;
 }
 
-void PairTable::add_cell(const config::TableReader& table, std::size_t column, std::pair<Name, Name> ends,
-                         const std::string& unit) {
+void PairTable::add_cell(const config::TableReader& table, std::size_t column, Ends ends, const std::string& unit) {
+  constexpr std::size_t kMostErrors = 10'000;
   const std::string_view text = table.text(column);
-  if (text.empty() || text == "-" || config::is_usual_missing_text(text)) return;
+  if (text.empty() || config::is_usual_missing_text(text)) return;
+  if (entries_.size() == kMostValues)
+    throw table.error(column,
+                      fmt::format("more than {} values, the limit; keep the regions that you need", kMostValues));
   const std::optional<config::NumberWithUnit> cell = table.number_with_unit(column);
-  if (cell && cell->number == 0 && ends.first == ends.second) return;  // Such a bandwidth was not measured.
-  const bool lacks_unit = cell && cell->unit.empty() && unit.empty();
-  std::optional<double> number;
-  if (cell && !lacks_unit)
-    number = config::in_base_unit(cell->number, cell->unit.empty() ? unit : cell->unit, values_.dimension);
-  Pair& pair = pairs_[ends];
-  if (const double value = number.value_or(NAN); std::isfinite(value) && values_.range.contains(value)) {
-    pair.sum += value;
-    ++pair.count;
-  } else if (pair.error.empty()) {
-    const bool is_time = values_.dimension == config::Dimension::duration;
-    const std::string remedy =
-        lacks_unit
-            ? fmt::format(R"(has no unit; add one beside "path", such as "unit": "{}")", is_time ? "ms" : "Mbit/s")
-            : fmt::format("is not legal; expected a {} {}, or an empty cell", is_time ? "latency" : "bandwidth",
-                          values_.range.text(values_.dimension));
-    pair.error = table.error(column, fmt::format(R"("{}" {})", config::shown_text(text), remedy)).lines().front();
+  const bool is_zero = cell && cell->number == 0, lacks_unit = cell && !is_zero && cell->unit.empty() && unit.empty();
+  double number = is_zero ? 0 : std::numeric_limits<double>::quiet_NaN();
+  if (cell && !is_zero && !lacks_unit)
+    number =
+        config::in_base_unit(cell->number, cell->unit.empty() ? unit : cell->unit, values_.dimension).value_or(number);
+  const bool is_legal = std::isfinite(number) && values_.range.contains(number);
+  entries_.push_back({ends, is_legal || is_zero ? number : std::numeric_limits<double>::quiet_NaN()});
+  if (is_legal || errors_.size() == kMostErrors) return;
+  const bool is_time = values_.dimension == config::Dimension::duration;
+  const std::string remedy =
+      lacks_unit ? fmt::format(R"(has no unit; add one beside "path", such as "unit": "{}")", is_time ? "ms" : "Mbit/s")
+                 : fmt::format("is not legal; expected a {} {}, or an empty cell", is_time ? "latency" : "bandwidth",
+                               values_.range.text(values_.dimension));
+  errors_.emplace(ends,
+                  table.error(column, fmt::format(R"("{}" {})", config::shown_text(text), remedy)).lines().front());
+}
+
+std::vector<PairTable::Region> PairTable::find_regions(std::span<const std::string> regions) const {
+  std::map<std::string, std::size_t> regions_of_key;
+  for (const std::string& region : regions) ++regions_of_key[config::name_key(region)];
+  std::map<std::string, std::vector<const NameUses::value_type*>> names_of_key;
+  for (const NameUses::value_type& entry : names_)
+    if (std::string key = config::name_key(entry.first); regions_of_key.contains(key))
+      names_of_key[std::move(key)].push_back(&entry);
+  std::vector<Region> found;
+  for (const std::string& text : regions) {
+    Region& region = found.emplace_back(Region{.text = text, .names = {}});
+    if (const auto equal = names_.find(text); equal != names_.end()) region.names.push_back(equal->second.name);
+    if (const std::string key = config::name_key(text); !key.empty() && regions_of_key[key] == 1)
+      add_other_spellings(names_of_key[key], region);
+  }
+  return found;
+}
+
+// OSLO is Oslo. But us-east-1 and us-east1 are regions of two clouds, so a name with other punctuation counts only
+// if the region is no source or no destination without it.
+void PairTable::add_other_spellings(std::span<const NameUses::value_type* const> alike, Region& region) const {
+  const std::string spelling = config::spelling_key(region.text);
+  std::vector<const NameUses::value_type*> ordered(alike.begin(), alike.end());
+  const auto is_spelled_alike = [&](const auto* entry) { return config::spelling_key(entry->first) == spelling; };
+  std::stable_partition(ordered.begin(), ordered.end(), is_spelled_alike);
+  NameUse all;
+  for (const auto* const entry : ordered) {
+    const auto& [text, use] = *entry;
+    if (!is_spelled_alike(entry) && ((use.is_source && all.is_source) || (use.is_destination && all.is_destination))) {
+      warn_of_input(path_, fmt::format(R"("{}" is not taken for the region "{}"; if it is the same, spell it alike)",
+                                       config::shown_text(text), config::shown_text(region.text)));
+      continue;
+    }
+    all.is_source = all.is_source || use.is_source;
+    all.is_destination = all.is_destination || use.is_destination;
+    if (text == region.text) continue;
+    region.names.push_back(use.name);
+    note_input(path_, fmt::format(R"("{}" is taken for the region "{}")", config::shown_text(text),
+                                  config::shown_text(region.text)));
   }
 }
 
-std::optional<PairTable::Name> PairTable::find_name(const std::string& region,
-                                                    std::span<const std::string> regions) const {
-  if (const auto equal = names_.find(region); equal != names_.end()) return equal->second;
-  const std::string key = config::name_key(region);
-  const auto is_alike = [&](const std::string& name) { return config::name_key(name) == key; };
-  const auto has_alike_name = [&](const auto& entry) { return is_alike(entry.first); };
-  if (key.empty() || std::ranges::count_if(regions, is_alike) != 1 ||
-      std::ranges::count_if(names_, has_alike_name) != 1)
-    return std::nullopt;
-  const auto alike = std::ranges::find_if(names_, has_alike_name);
-  note_input(path_, fmt::format(R"("{}" is taken for the region "{}")", config::shown_text(alike->first),
-                                config::shown_text(region)));
-  return alike->second;
+void PairTable::refuse_value(Ends ends, const Region& from, const Region& to) const {
+  if (const auto error = errors_.find(ends); error != errors_.end()) throw UserError(error->second);
+  throw UserError(
+      fmt::format(R"({}: the value between "{}" and "{}" is not legal or has no unit; expected a number {})", path_,
+                  config::shown_text(from.text), config::shown_text(to.text), values_.range.text(values_.dimension)));
 }
 
-std::optional<double> PairTable::mean(std::optional<Name> from, std::optional<Name> to) const {
-  const auto found = from && to ? pairs_.find({*from, *to}) : pairs_.end();
-  if (found == pairs_.end()) return std::nullopt;
-  if (!found->second.error.empty()) throw UserError(found->second.error);
-  return found->second.sum / found->second.count;
+PairTable::Direction PairTable::direction(const Region& from, const Region& to) const {
+  Direction found;
+  double sum = 0;
+  double count = 0;
+  for (const Name source : from.names)
+    for (const Name destination : to.names) {
+      const Ends ends{source, destination};
+      auto entry =
+          std::partition_point(entries_.begin(), entries_.end(), [&](const Entry& e) { return e.ends < ends; });
+      for (; entry != entries_.end() && entry->ends == ends; ++entry) {
+        if (std::isnan(entry->value)) refuse_value(ends, from, to);
+        if (entry->value == 0) found.zero = ends;
+        sum += entry->value;
+        count += entry->value == 0 ? 0 : 1;
+      }
+    }
+  if (count > 0) found.mean = sum / count;
+  return found;
 }
 
-std::optional<double> PairTable::value(std::optional<Name> from, std::optional<Name> to) const {
-  const std::optional<double> there = mean(from, to), back = mean(to, from);
-  if (!there && !back) return std::nullopt;
-  const double known = there ? *there : back.value_or(0);
-  return is_round_trip_ ? (known + back.value_or(known)) / 4 : known;
+// Tables have zeros for what was not measured: inside a region, or in one half of the matrix.
+std::optional<double> PairTable::value(const Region& from, const Region& to) const {
+  const Direction there = direction(from, to), back = direction(to, from);
+  const std::optional<Ends> zero = &from == &to ? std::nullopt : there.zero ? there.zero : back.zero;
+  if (there.mean || back.mean) {
+    if (zero) note_input(path_, "a 0 counts as not measured where its pair of regions has another value");
+    const double known = there.mean ? *there.mean : back.mean.value_or(0);
+    return is_round_trip_ ? (known + back.mean.value_or(known)) / 4 : known;
+  }
+  if (!zero) return std::nullopt;
+  if (!values_.range.contains(0)) refuse_value(*zero, from, to);
+  return 0;
 }
 
-std::string PairTable::advice_for_unknown(const std::string& region) const {
+std::string PairTable::advice_for_gap(const Region& from, const Region& to) const {
+  if (!from.names.empty() && !to.names.empty()) {
+    const auto is_source = [&](const NameUses::value_type& entry) {
+      const auto is_of = [&](const Region& region) { return std::ranges::count(region.names, entry.second.name) > 0; };
+      return entry.second.is_source && (is_of(from) || is_of(to));
+    };
+    return std::ranges::any_of(names_, is_source)
+               ? "add one"
+               : "neither of them is a source: add one, and check that the first column names the sources";
+  }
+  const std::string_view region = from.names.empty() ? from.text : to.text;
   std::vector<std::string_view> names;
   names.reserve(names_.size());
-  for (const auto& [name, number] : names_) names.emplace_back(name);
+  for (const auto& [name, use] : names_) names.emplace_back(name);
   const auto near = nearest_name(region, names);
   return fmt::format(R"(it does not name "{}"; {})", config::shown_text(region),
                      near ? fmt::format(R"(did you mean "{}"?)", config::shown_text(*near))
@@ -118,29 +218,44 @@ std::string PairTable::advice_for_unknown(const std::string& region) const {
 }
 
 RegionMatrix::Rows PairTable::rows_for(std::span<const std::string> regions, double neutral) const {
-  std::vector<std::optional<Name>> names;
-  for (const std::string& region : regions) names.push_back(find_name(region, regions));
-  RegionMatrix::Rows rows(regions.size());
-  for (std::size_t from = 0; from < regions.size(); ++from)
-    for (std::size_t to = 0; to < regions.size(); ++to) {
-      const std::optional<double> found = value(names[from], names[to]);
-      if (!found && from != to)
-        throw UserError(
-            fmt::format(R"({}: has no value between "{}" and "{}", in either direction; {})", path_,
-                        config::shown_text(regions[from]), config::shown_text(regions[to]),
-                        names[from] && names[to] ? "add one" : advice_for_unknown(regions[names[from] ? to : from])));
-      rows[from].push_back(found.value_or(neutral));
+  const std::vector<Region> all = find_regions(regions);
+  RegionMatrix::Rows rows;
+  bool has_told_zero = false;
+  for (const Region& from : all) {
+    std::vector<double>& row = rows.emplace_back();
+    for (const Region& to : all) {
+      const std::optional<double> found = value(from, to);
+      if (!found && &from != &to)
+        throw UserError(fmt::format(R"({}: has no value between "{}" and "{}", in either direction; {})", path_,
+                                    config::shown_text(from.text), config::shown_text(to.text),
+                                    advice_for_gap(from, to)));
+      if (found == 0.0 && !std::exchange(has_told_zero, true))
+        warn_of_input(path_, fmt::format(R"(the only latency between "{}" and "{}" is 0, and is used; if such zeros )"
+                                         "stand for pairs that were not measured, replace them by estimates",
+                                         config::shown_text(from.text), config::shown_text(to.text)));
+      row.push_back(found.value_or(neutral));
     }
+  }
   return rows;
 }
 
 double PairTable::median() const {
   std::vector<double> means;
-  for (const auto& [ends, pair] : pairs_)
-    if (ends.first != ends.second && pair.count > 0) means.push_back(pair.sum / pair.count);
+  for (auto entry = entries_.begin(); entry != entries_.end();) {
+    const Ends ends = entry->ends;
+    double sum = 0;
+    double count = 0;
+    for (; entry != entries_.end() && entry->ends == ends; ++entry) {
+      if (std::isnan(entry->value) || entry->value == 0) continue;
+      sum += entry->value;
+      count += 1;
+    }
+    if (ends.first != ends.second && count > 0) means.push_back(sum / count);
+  }
   if (means.empty()) return 0;
-  std::ranges::sort(means);
-  return means[means.size() / 2] / (is_round_trip_ ? 2 : 1);
+  const auto middle = means.begin() + static_cast<std::ptrdiff_t>(means.size() / 2);
+  std::ranges::nth_element(means, middle);
+  return *middle / (is_round_trip_ ? 2 : 1);
 }
 
 }  // namespace stakemine::network

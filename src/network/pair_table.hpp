@@ -5,6 +5,8 @@
 #include "stakemine/network/region_matrix.hpp"
 
 #include <cstddef>
+#include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <span>
@@ -23,6 +25,9 @@ namespace stakemine::network {
 /// needed, because published tables have many more regions than a config. Immutable; thread-safe.
 class PairTable {
  public:
+  /// The limits of a file. A value takes 16 bytes.
+  static constexpr std::size_t kMostValues = std::size_t{1} << 24, kMostNames = std::size_t{1} << 20;
+
   /// Reads the file. \param values their dimension and range. \throws UserError
   PairTable(const MatrixFile& file, const config::FieldOptions& values);
 
@@ -31,30 +36,49 @@ class PairTable {
   [[nodiscard]] double median() const;
 
  private:
-  using Name = std::size_t;
-  struct Pair {
-    double sum = 0, count = 0;
-    std::string error;  ///< about its first illegal value
+  using Name = std::uint32_t;
+  using Ends = std::pair<Name, Name>;
+  struct Entry {
+    Ends ends;
+    double value = 0;  ///< NaN if it is not legal
+  };
+  struct NameUse {
+    Name name = 0;
+    bool is_source = false, is_destination = false;
+  };
+  using NameUses = std::map<std::string, NameUse, std::less<>>;
+  /// A region of the config, and the names that the table has for it.
+  struct Region {
+    std::string_view text;
+    std::vector<Name> names;
+  };
+  /// What the table has for one direction of a pair.
+  struct Direction {
+    std::optional<double> mean;  ///< of the values that are not 0
+    std::optional<Ends> zero;    ///< an entry that is 0
   };
 
   void read_matrix(config::TableReader& table, const std::string& unit);
   void read_pairs(config::TableReader& table, std::span<const std::string> columns, std::string unit);
-  [[nodiscard]] Name add_name(std::string_view name);
+  /// \param role is set for the name.
+  [[nodiscard]] Name add_name(std::string_view text, bool NameUse::*role);
   /// \param unit of a number that has none; may be empty.
-  void add_cell(const config::TableReader& table, std::size_t column, std::pair<Name, Name> ends,
-                const std::string& unit);
-  /// The name that equals a region's, or else the only one that differs just in case, spaces and punctuation.
-  [[nodiscard]] std::optional<Name> find_name(const std::string& region, std::span<const std::string> regions) const;
-  [[nodiscard]] std::optional<double> mean(std::optional<Name> from, std::optional<Name> to) const;
+  void add_cell(const config::TableReader& table, std::size_t column, Ends ends, const std::string& unit);
+  [[nodiscard]] std::vector<Region> find_regions(std::span<const std::string> regions) const;
+  /// \param alike the names that differ from the region's only in case, accents, spaces and punctuation.
+  void add_other_spellings(std::span<const NameUses::value_type* const> alike, Region& region) const;
+  [[nodiscard]] Direction direction(const Region& from, const Region& to) const;
   /// Also uses the opposite direction.
-  [[nodiscard]] std::optional<double> value(std::optional<Name> from, std::optional<Name> to) const;
-  [[nodiscard]] std::string advice_for_unknown(const std::string& region) const;
+  [[nodiscard]] std::optional<double> value(const Region& from, const Region& to) const;
+  [[noreturn]] void refuse_value(Ends ends, const Region& from, const Region& to) const;
+  [[nodiscard]] std::string advice_for_gap(const Region& from, const Region& to) const;
 
   std::string path_;
   config::FieldOptions values_;
   bool is_round_trip_;
-  std::map<std::string, Name, std::less<>> names_;
-  std::map<std::pair<Name, Name>, Pair> pairs_;
+  NameUses names_;
+  std::deque<Entry> entries_;           // sorted by their ends, and then in the order of the file
+  std::map<Ends, std::string> errors_;  // about the first illegal value of the first pairs that have one
 };
 
 }  // namespace stakemine::network

@@ -21,7 +21,7 @@ const config::CsvColumn::Options* stake_column(const config::Quantity& stake) {
   return stake.is_constant() ? nullptr : stake.distribution().options_as<config::CsvColumn::Options>();
 }
 
-// Reads the column "id", or else the first column if none of its cells is a number. Returns null if there is neither,
+// Reads the column "id", or else the first column if most of its cells are no numbers. Returns null if there is neither,
 // and for pipes, which can be read only once.
 Identifiers read_identifiers(const config::CsvColumn::Options& stakes) {
   if (!config::FileStamp::of(stakes.path.path).is_regular) return nullptr;
@@ -33,11 +33,16 @@ Identifiers read_identifiers(const config::CsvColumn::Options& stakes) {
   std::size_t column = found == header.end() ? 0 : static_cast<std::size_t>(found - header.begin());
   while (column < stake && table.is_empty_column(column)) ++column;
   auto identifiers = std::make_shared<std::vector<std::string>>();
+  constexpr std::size_t kDecidingRows = 1000;  // so that a long table without names is not read again
+  std::size_t numbers = 0;
+  const auto has_names = [&] { return found != header.end() || 2 * numbers < identifiers->size(); };
   while (table.next()) {
-    if (found == header.end() && table.parse(column, table.text(column))) return nullptr;
-    if (!table.text(stake).empty()) identifiers->emplace_back(table.text(column));  // as the rows that have a stake
+    if (table.text(stake).empty()) continue;  // as the rows that have a stake
+    identifiers->emplace_back(table.text(column));
+    if (table.parse(column, table.text(column))) ++numbers;
+    if (identifiers->size() == kDecidingRows && !has_names()) return nullptr;
   }
-  return identifiers;
+  return has_names() ? identifiers : nullptr;
 }
 
 // The sheets of a workbook are different tables.
