@@ -43,12 +43,16 @@ stakemine_module(NAME learning
     data/csv_source.cpp
     data/data_source.cpp
     data/features.cpp
+    data/file_differences.cpp
     data/idx_source.cpp
     data/libsvm_source.cpp
     data/make_blobs_source.cpp
     data/make_classification_source.cpp
     data/make_regression_source.cpp
+    data/proposal_sample.cpp
+    data/proposal_trial.cpp
     data/repeat_preparation.cpp
+    data/row_ledger.cpp
     data/test_rows.cpp
     data/text_classes.cpp
     data/train_test_split.cpp

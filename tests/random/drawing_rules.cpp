@@ -178,6 +178,7 @@ double presence(const std::string& name) {
       {"behavior.against", 0},    // of a calculation, not of a run
       {"aggregation.center", 0},  // as many numbers as the model has parameters
       {"format", 0},              // describes a file, and the files are fixed
+      {"missing_in_columns", 0},
       {"distribution.unit", 0},
       {"distribution.divide_by", 0},
       {"churn.unit", 0},

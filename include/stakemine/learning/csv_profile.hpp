@@ -28,6 +28,8 @@ struct ColumnProfile {
   bool has_repeated_values = false;                ///< among `values`
   std::vector<std::string> doubts{};               ///< sentences about how its dates are read
   std::vector<std::string> lacking{};              ///< of several files, those that do not have the column
+  std::vector<std::string> stray_texts{};          ///< other texts among numbers or dates, which count as missing
+  std::uint64_t formulas_without_value = 0;        ///< among the missing values
 
   /// Whether it has texts and a marker that may well be one of them: "None", or "-" beside "+".
   [[nodiscard]] bool has_class_like_marker() const {
@@ -40,6 +42,7 @@ struct CsvProfile {
   std::uint64_t rows = 0;
   FieldFormat format;  ///< as config/table_reader.hpp found it
   std::vector<ColumnProfile> columns;
+  std::vector<std::uint64_t> rows_of_files{};
 };
 
 /// Reads the whole file once. A column holds numbers or dates if nearly all of its fields are some, or at least half if

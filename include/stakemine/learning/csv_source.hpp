@@ -13,6 +13,13 @@
 
 namespace stakemine::learning {
 
+/// Texts that stand for a missing value in one column only.
+struct MissingInColumn {
+  std::string column;
+  std::vector<std::string> texts;
+  static const config::ObjectDescription& description();
+};
+
 /// A table (config/table_reader.hpp) of labelled rows. Every column is a feature, in the file's order, except
 /// those named by `label`, `split_column`, `ignore` and the placement. Its fields must be finite numbers, unless it is
 /// a column of texts or dates. Labels may be any text; if all are numbers, they are compared as numbers. If the model
@@ -25,10 +32,11 @@ class CsvSource final : public DataSource {
   struct Options : Preparation, FieldFormat {
     config::InputFile path;
     std::string label;
-    std::optional<std::string> split_column;  ///< 1 or true marks a test row, 0 or false a training row
+    std::optional<std::string> split_column;  ///< 1, true or test marks a test row; 0, false or train a training row
     std::vector<std::string> ignore, text_columns, date_columns;
     MissingValues missing = MissingValues::refuse;
     std::optional<config::TableFormat> format{};
+    std::optional<std::vector<MissingInColumn>> missing_in_columns{};
     static const config::ObjectDescription& description();
   };
   explicit CsvSource(const Options& options) : options_(options) {}

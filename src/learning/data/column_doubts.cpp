@@ -45,6 +45,16 @@ LabelShares shares_of_labels(const std::vector<std::uint32_t>& labels, std::span
   return shares;
 }
 
+// A measurement such as the weight repeats in all rows of a patient, and so does the label. A model reads it as a
+// quantity, so only its order can give the label away. A code has few values, or many rows for each whole number.
+bool is_measurement(std::span<const ValueAndLabel> sorted, FieldKind kind, double values) {
+  constexpr double kMostCodes = 12, kMostRowsOfPatient = 8;
+  if (kind == FieldKind::text || values <= kMostCodes) return false;
+  const auto has_fraction = [](const ValueAndLabel& entry) { return entry.first != std::floor(entry.first); };
+  return kind == FieldKind::date || static_cast<double>(sorted.size()) <= kMostRowsOfPatient * values ||
+         std::ranges::any_of(sorted, has_fraction);
+}
+
 // \param sorted the column's values with their labels. \param columns how many are tested; the more, the more likely is
 // a coincidence.
 std::optional<Leak::Kind> leak_of_classes(std::span<const ValueAndLabel> sorted, FieldKind kind,
@@ -65,9 +75,11 @@ std::optional<Leak::Kind> leak_of_classes(std::span<const ValueAndLabel> sorted,
   if (shares.classes < 2 || errors > kMostErrors * shares.minority) return std::nullopt;
   const auto rows = static_cast<double>(sorted.size());
   const double surprise = -std::log(shares.alike) * (rows - values);
-  if (2 * values <= rows && surprise > kLeastSurprise + std::log(columns)) return Leak::Kind::by_value;
   const double by_chance = rows * (1 - shares.alike);
   const bool is_sorted = changes < std::max(shares.classes, kMostChanges * by_chance);
+  if (2 * values <= rows && surprise > kLeastSurprise + std::log(columns) &&
+      (is_sorted || !is_measurement(sorted, kind, values)))
+    return Leak::Kind::by_value;
   if (kind != FieldKind::text && is_sorted && by_chance >= std::max(kLeastChanges, 3 * shares.classes))
     return Leak::Kind::by_order;
   return std::nullopt;

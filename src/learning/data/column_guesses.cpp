@@ -4,6 +4,8 @@
 #include "stakemine/config/cell_text.hpp"
 #include "stakemine/learning/csv_proposal.hpp"
 
+#include "learning/data/csv_rows.hpp"
+
 #include <algorithm>
 #include <array>
 #include <span>
@@ -19,17 +21,29 @@ constexpr std::array<std::string_view, 24> kLabelNames{
     "label",     "labels",    "target",   "outcome",  "death",      "died",        "verstorben", "gestorben",
     "deceased",  "mortality", "survived", "survival", "readmitted", "readmission", "class",      "classes",
     "diagnosis", "diagnose",  "result",   "event",    "response",   "status",      "ergebnis",   "y"};
-constexpr std::array<std::string_view, 6> kFates{"death", "died", "storben", "mortality", "survi", "readmit"};
-constexpr std::array<std::string_view, 9> kLabelParts{"label",  "target", "outcome",  "class", "diagnos",
-                                                      "result", "event",  "response", "status"};
+constexpr std::array<std::string_view, 14> kFates{"death",       "died",   "storben", "mortality", "survi",
+                                                  "readmit",     "expire", "deceas",  "dead",      "alive",
+                                                  "vitalstatus", "fatal",  "relapse", "recurr"};
+constexpr std::array<std::string_view, 11> kLabelParts{"label", "target",   "outcome", "class",   "diagnos", "result",
+                                                       "event", "response", "status",  "disease", "malignan"};
+// With one of these words, a name such as "smoking_status" describes what is known before.
+constexpr std::array<std::string_view, 11> kFeatureParts{
+    "marital", "smok", "employ", "insur", "menopaus", "history", "prior", "previous", "family", "baseline", "deadline"};
 // A last column with one of these names is no label.
-constexpr std::array<std::string_view, 10> kNoLabelNames{"sex",     "gender", "geschlecht", "split", "istest",
-                                                         "istrain", "fold",   "set",        "year",  "source"};
+constexpr std::array<std::string_view, 8> kNoLabelNames{"sex",    "gender", "geschlecht", "year",
+                                                        "source", "race",   "ethnicity",  "ancestry"};
+// The names of columns whose 1 marks a test row, and of other columns that divide the rows for training.
+constexpr std::array<std::string_view, 11> kTestNames{"istest",  "istestset",    "istestrow", "istesting",
+                                                      "testset", "testrow",      "intest",    "isholdout",
+                                                      "holdout", "isvalidation", "isval"};
+constexpr std::array<std::string_view, 9> kDivisionNames{"istrain", "istraining", "istrainset", "trainset", "split",
+                                                         "fold",    "kfold",      "cvfold",     "traintest"};
 constexpr std::array<std::string_view, 13> kHolderWords{"hospital", "clinic",  "klinik",     "klinikum", "krankenhaus",
                                                         "site",     "center",  "centre",     "ward",     "bank",
                                                         "practice", "zentrum", "institution"};
-constexpr std::array<std::string_view, 9> kIdentifierWords{"id",   "nr",   "no",   "nummer", "mrn",
-                                                           "uuid", "code", "name", "number"};
+// The first eight mark an identifier by themselves.
+constexpr std::array<std::string_view, 11> kIdentifierWords{"id",   "nr",         "no",   "nummer", "mrn",   "uuid",
+                                                            "guid", "identifier", "code", "name",   "number"};
 
 bool is_listed_in(WordList list, std::string_view word) {
   return std::ranges::find(list, word) != list.end();
@@ -59,46 +73,114 @@ int likeness_to_holder(const ColumnProfile& column) {
   return words.size() == 1 && column.has_whole_numbers ? 2 : 0;
 }
 
-bool has_name_of_identifier(const ColumnProfile& column) {
-  constexpr std::array<std::string_view, 7> kNames{"", "rownames", "rowname", "row", "index", "unnamed0", "rownumber"};
-  constexpr std::array<std::string_view, 6> kOwners{"patient", "subject", "sample", "record", "case", "user"};
-  const std::string key = config::name_key(column.name);
-  const std::vector<std::string> words = plain_words(column);
-  if (is_listed_in(kNames, key) && (key.empty() || !column.has_repeated_values)) return true;
-  if (words.empty()) return false;
-  const bool is_joined = key.ends_with("id") && is_listed_in(kOwners, std::string_view{key}.substr(0, key.size() - 2));
-  return is_joined || key.ends_with("nummer") || key.ends_with("mrn") || column.name.ends_with("ID") ||
-         words.front() == "id" || is_listed_in(std::span{kIdentifierWords}.first(6), words.back());
+// Such as "patientunitstayid" and "subjectnumber". Words such as "uricacid" and "lipid" end with "id", too.
+bool is_joined_identifier(std::string_view key) {
+  constexpr std::array<std::string_view, 19> kOwners{
+      "patient",   "pat",  "subject", "sample", "record",      "case",   "user",     "person", "visit", "encounter",
+      "admission", "stay", "hadm",    "study",  "participant", "member", "customer", "row",    "unique"};
+  constexpr std::array<std::string_view, 7> kEnds{"id", "pid", "no", "nr", "nbr", "num", "number"};
+  constexpr std::array<std::string_view, 6> kWholeNames{"pid", "uid", "eid", "patient", "subject", "participant"};
+  return is_listed_in(kWholeNames, key) || std::ranges::any_of(kEnds, [&](std::string_view end) {
+           if (!key.ends_with(end)) return false;
+           const std::string_view owner = key.substr(0, key.size() - end.size());
+           return std::ranges::any_of(kOwners, [&](std::string_view word) { return owner.ends_with(word); });
+         });
+}
+
+// Such as 59 equal rows of 60, from which nothing can be learned.
+bool is_nearly_constant(const ColumnProfile& column) {
+  constexpr std::uint64_t kFewRows = 5, kRowsForEach = 20;
+  std::uint64_t all = 0;
+  std::uint64_t most = 0;
+  for (const auto& [text, count] : column.values) {
+    all += count;
+    most = std::max(most, count);
+  }
+  return !column.has_class_like_marker() && all - most < kFewRows && kRowsForEach * (all - most) < all;
+}
+
+// A column that may be the label.
+struct LabelCandidate {
+  std::size_t column = 0;
+  std::string key;
+  bool has_two_classes = false;
+  bool is_unlikely = false;  // It is nearly constant, or named like a holder or a feature.
+
+  [[nodiscard]] bool mentions(std::string_view word) const { return key.find(word) != std::string::npos; }
+  [[nodiscard]] bool mentions_any(WordList words) const {
+    return std::ranges::any_of(words, [this](std::string_view word) { return mentions(word); });
+  }
+};
+
+std::vector<LabelCandidate> candidates_for_label(const CsvProfile& profile) {
+  std::vector<LabelCandidate> candidates;
+  for (std::size_t i = 0; i < profile.columns.size(); ++i) {
+    const ColumnProfile& column = profile.columns[i];
+    if (!may_be_label(column) || divides_rows(column)) continue;
+    LabelCandidate& candidate = candidates.emplace_back(LabelCandidate{
+        .column = i, .key = config::name_key(column.name), .has_two_classes = column.values.size() <= 2});
+    candidate.is_unlikely = is_nearly_constant(column) || is_listed_in(kNoLabelNames, candidate.key) ||
+                            likeness_to_holder(column) > 0 || candidate.mentions_any(kFeatureParts);
+  }
+  return candidates;
 }
 
 }  // namespace
 
-std::optional<std::size_t> guess_label(const CsvProfile& profile) {
-  std::vector<std::size_t> candidates;
-  std::vector<std::string> keys;
-  std::size_t last = 0;
-  for (std::size_t column = 0; column < profile.columns.size(); ++column) {
-    if (!profile.columns[column].values.empty()) last = column;
-    if (!may_be_label(profile.columns[column])) continue;
-    candidates.push_back(column);
-    keys.push_back(config::name_key(profile.columns[column].name));
+bool marks_test_rows(const ColumnProfile& column) {
+  bool has_test = false;
+  bool has_training = false;
+  bool says_train = false;
+  for (const auto& [text, count] : column.values) {
+    const std::optional<bool> mark = marks_test_row(text);
+    if (!mark) return false;
+    (*mark ? has_test : has_training) = true;
+    says_train = says_train || config::spelling_key(text).starts_with("train");
   }
+  return has_test && has_training && (says_train || is_listed_in(kTestNames, config::name_key(column.name)));
+}
+
+bool divides_rows(const ColumnProfile& column) {
+  const std::string key = config::name_key(column.name);
+  return marks_test_rows(column) || (column.values.size() <= CsvProposal::kMostClasses &&
+                                     (is_listed_in(kDivisionNames, key) || is_listed_in(kTestNames, key)));
+}
+
+std::optional<std::size_t> guess_label(const CsvProfile& profile) {
+  const std::vector<LabelCandidate> candidates = candidates_for_label(profile);
   if (candidates.empty()) return std::nullopt;
-  const auto first_match = [&](WordList words, auto matches) -> std::optional<std::size_t> {
+  for (const std::string_view name : kLabelNames)
+    if (const auto found = std::ranges::find(candidates, name, &LabelCandidate::key); found != candidates.end())
+      return found->column;
+  const auto first_with = [&](WordList words, auto fits) -> std::optional<std::size_t> {
     for (const std::string_view word : words)
-      for (std::size_t i = 0; i < keys.size(); ++i)
-        if (matches(keys[i], word)) return candidates[i];
+      for (const LabelCandidate& candidate : candidates)
+        if (candidate.mentions(word) && fits(candidate)) return candidate.column;
     return std::nullopt;
   };
-  const auto contains = [](const std::string& key, std::string_view word) {
-    return key.find(word) != std::string::npos;
+  const auto is_likely = [](const LabelCandidate& candidate) { return !candidate.is_unlikely; };
+  const auto is_likely_pair = [](const LabelCandidate& candidate) {
+    return candidate.has_two_classes && !candidate.is_unlikely;
   };
-  if (const auto column = first_match(kLabelNames, std::equal_to<>{})) return column;
-  if (const auto column = first_match(kFates, contains)) return column;
-  if (candidates.back() == last && !is_listed_in(kNoLabelNames, keys.back()) &&
-      likeness_to_holder(profile.columns[last]) == 0)
-    return last;
-  return first_match(kLabelParts, contains).value_or(candidates.back());
+  const LabelCandidate& last = candidates.back();
+  const bool is_last = is_likely(last) && std::ranges::all_of(std::span{profile.columns}.subspan(last.column + 1),
+                                                              [](const ColumnProfile& column) {
+                                                                return column.values.empty() || divides_rows(column);
+                                                              });
+  // A death stays the outcome even if it is rare.
+  const auto is_fate_of_pair = [](const LabelCandidate& candidate) {
+    return candidate.has_two_classes && !candidate.mentions_any(kFeatureParts);
+  };
+  if (const auto column = first_with(kFates, is_fate_of_pair)) return column;
+  if (is_last && last.has_two_classes) return last.column;
+  if (is_last && last.mentions_any(kLabelParts) && profile.columns[last.column].kind == FieldKind::text)
+    return last.column;
+  if (const auto column = first_with(kLabelParts, is_likely_pair)) return column;
+  if (const auto column = first_with(kFates, is_likely)) return column;
+  if (is_last) return last.column;
+  if (const auto column = first_with(kLabelParts, is_likely)) return column;
+  const auto likely = std::find_if(candidates.rbegin(), candidates.rend(), is_likely);
+  return likely != candidates.rend() ? likely->column : last.column;
 }
 
 std::optional<std::size_t> guess_holder(const CsvProfile& profile, std::size_t label) {
@@ -112,12 +194,24 @@ std::optional<std::size_t> guess_holder(const CsvProfile& profile, std::size_t l
   return best;
 }
 
+bool has_name_of_identifier(const ColumnProfile& column) {
+  constexpr std::array<std::string_view, 7> kNames{"", "rownames", "rowname", "row", "index", "unnamed0", "rownumber"};
+  const std::string key = config::name_key(column.name);
+  const std::vector<std::string> words = plain_words(column);
+  if (is_listed_in(kNames, key) && (key.empty() || !column.has_repeated_values)) return true;
+  if (words.empty()) return false;
+  return is_joined_identifier(key) || key.ends_with("nummer") || key.ends_with("mrn") || key.ends_with("identifier") ||
+         column.name.ends_with("ID") || words.front() == "id" ||
+         is_listed_in(std::span{kIdentifierWords}.first(8), words.back());
+}
+
 bool names_rows(const ColumnProfile& column, std::uint64_t rows) {
   constexpr std::size_t kFew = CsvProposal::kMostClasses, kLeastTexts = 8;
   const std::size_t values = column.values.size();
   // A column of few different values, such as "smoker_no", is a feature whatever its name.
   if (2 * values > std::min<std::uint64_t>(rows, 2 * kFew) && has_name_of_identifier(column)) return true;
-  if (column.kind == FieldKind::text) return values >= kLeastTexts && 10 * values >= 9 * rows;
+  if (column.kind == FieldKind::text)
+    return (values >= kLeastTexts && 10 * values >= 9 * rows) || (values > kFew && 3 * values > 2 * rows);
   const bool is_consecutive = column.missing == 0 && column.greatest - column.least == static_cast<double>(rows - 1) &&
                               (column.has_many_values() || values == rows);
   return column.kind == FieldKind::number && rows > kFew && (column.ascends || is_consecutive);

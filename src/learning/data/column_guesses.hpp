@@ -10,12 +10,21 @@
 
 namespace stakemine::learning {
 
-/// The column to predict, among those with few different values. A whole name such as "outcome" comes first, then a
-/// name that speaks of death or survival, then the last column, then a name with a word such as "class".
+/// Whether the column can be the split column: it has the texts "train" and "test", or a name such as "is_test".
+[[nodiscard]] bool marks_test_rows(const ColumnProfile& column);
+/// The same, or another column that only says how the rows were divided for training, such as "is_train" or "fold".
+[[nodiscard]] bool divides_rows(const ColumnProfile& column);
+
+/// The column to predict, among those with few different values. A whole name such as "outcome" comes first. Columns of
+/// two classes follow, and then the others: first a name that speaks of death or survival, then the last column, then a
+/// name with a word such as "class".
 [[nodiscard]] std::optional<std::size_t> guess_label(const CsvProfile& profile);
 
 /// The column that says who holds a row, such as "hospital" or "site_id"; not "hospital_days".
 [[nodiscard]] std::optional<std::size_t> guess_holder(const CsvProfile& profile, std::size_t label);
+
+/// Such as "patient_id" and "uniquepid"; not "uricacid".
+[[nodiscard]] bool has_name_of_identifier(const ColumnProfile& column);
 
 /// Whether the column identifies the rows, by its name or because it numbers them or has a text of its own in each.
 [[nodiscard]] bool names_rows(const ColumnProfile& column, std::uint64_t rows);

@@ -4,7 +4,9 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/free_memory.hpp"
 
+#include "learning/data/column_doubts.hpp"
 #include "learning/data/csv_tables.hpp"
+#include "learning/data/file_differences.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -94,7 +96,8 @@ void append_table(CsvTable part, CsvTable& all) {
     if (all.load.columns.features[column].kind != FieldKind::text) continue;
     LabelIndex& texts = all.rows.texts[column];
     std::vector<double> codes;
-    for (const std::string& text : part.rows.texts[column].names()) codes.push_back(texts(text));
+    for (const std::string& text : part.rows.texts[column].names())
+      codes.push_back(texts(in_known_spelling(text, texts.names())));
     if (texts.names().size() > CsvSource::kMostTexts)
       throw UserError(fmt::format(R"({}: column "{}": more than {} different texts in all files; add it to "ignore")",
                                   part.place, all.header[all.load.columns.features[column].index],
@@ -107,12 +110,23 @@ void append_table(CsvTable part, CsvTable& all) {
   append_list(all.fields.data, part.fields.data);
   all.fields.rows += part.fields.rows;
   all.rows.count += part.rows.count;
-  append_labels(part.rows.classes, all.rows.classes.index, all.rows.classes.labels);
-  if (all.rows.classes.index.names().size() > CsvSource::kMostClasses)
+  all.rows.ledger.add(part.rows.ledger);
+  LabelIndex& classes = all.rows.classes.index;
+  std::vector<std::uint32_t> labels;
+  for (const std::string& name : part.rows.classes.index.names())
+    labels.push_back(classes(in_known_spelling(name, classes.names())));
+  for (const std::uint32_t label : part.rows.classes.labels) all.rows.classes.labels.push_back(labels[label]);
+  if (classes.names().size() > CsvSource::kMostClasses)
     throw UserError(fmt::format("{}: more than {} different labels in all files", part.place, CsvSource::kMostClasses));
   append_list(all.rows.targets, part.rows.targets);
   append_list(all.rows.is_test, part.rows.is_test);
   append_list(all.rows.placement_values, part.rows.placement_values);
+}
+
+// Such as " and 2 more files".
+std::string more_files_text(const FilesOptions& options) {
+  const std::size_t others = options.paths.size() - 1;
+  return others == 0 ? "" : fmt::format(" and {} more file{}", others, others == 1 ? "" : "s");
 }
 
 }  // namespace
@@ -148,33 +162,43 @@ const config::ObjectDescription& CsvFilesSource::Options::description() {
   return described;
 }
 
-DataSource::Raw CsvFilesSource::do_load(const DataRequest& request) const {
-  const std::vector<std::string> paths = paths_of_files(options_);
+CsvTable read_tables(const FilesOptions& options, const DataRequest& request,
+                     const std::function<RowChoice(std::size_t file)>& choice_of_file) {
+  const std::vector<std::string> paths = paths_of_files(options);
   const std::vector<std::string> names = names_of_files(paths);
-  const bool is_by_file = request.placement_column == kFileColumn;
+  const bool is_by_file = request.placement_column == CsvFilesSource::kFileColumn;
   CsvTable all;
+  std::vector<FileTraits> traits;
   for (std::size_t file = 0; file < paths.size(); ++file) {
-    CsvSource::Options own = options_of_file(options_, options_.paths[file]);
+    CsvSource::Options own = options_of_file(options, options.paths[file]);
     config::TableReader reader =
         open_table(own, {.memory_bytes = request.memory_limit_bytes.value_or(usable_memory_bytes())});
-    for (const std::string& name : options_.ignore)
+    for (const std::string& name : options.ignore)
       if (reader.find_column(name)) own.ignore.push_back(name);
     CsvColumns columns = find_columns(reader, own, is_by_file ? "" : request.placement_column);
     if (file > 0) order_like(all, reader, columns.features);
-    CsvTable table = read_table(reader, std::move(columns), own, request);
+    CsvTable table =
+        read_table(reader, std::move(columns), own, request, choice_of_file ? choice_of_file(file) : RowChoice{});
     if (is_by_file && table.fields.rows == 0)
       throw UserError(fmt::format(R"({}: has no usable rows; remove it from "paths", and one miner)", paths[file]));
     if (is_by_file) table.rows.placement_values.assign(table.fields.rows, names[file]);
+    traits.push_back(traits_of_file(reader, table.load.columns, table.fields, table.rows));
     if (file == 0) {
       all = std::move(table);
     } else {
       append_table(std::move(table), all);
     }
   }
-  const std::size_t others = paths.size() - 1;
-  const std::string more = others == 0 ? "" : fmt::format(" and {} more file{}", others, others == 1 ? "" : "s");
-  all.place += more;
-  return raw_of_table(std::move(all), std::filesystem::path{paths.front()}.filename().string() + more, options_);
+  warn_of_differences(traits);
+  all.place += more_files_text(options);
+  return all;
+}
+
+DataSource::Raw CsvFilesSource::do_load(const DataRequest& request) const {
+  CsvTable all = read_tables(options_, request);
+  warn_of_doubts(all.place, all.header, all.load.columns, all.fields, all.rows);
+  const std::string name = std::filesystem::path{options_.paths.front().path}.filename().string();
+  return raw_of_table(std::move(all), name + more_files_text(options_), options_);
 }
 
 MemoryEstimate CsvFilesSource::do_memory_estimate(Storage most) const {

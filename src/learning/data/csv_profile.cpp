@@ -100,6 +100,7 @@ void choose_kind(const Readings& readings, const FieldFormat& format, ColumnProf
   column.ascends = readings.ascends && readings.others.empty() && column.missing == 0;
   for (const auto& [text, count] : readings.others) {
     missing_texts.insert(text);
+    column.stray_texts.push_back(text);
     column.missing += count;
     column.values.erase(text);
   }
@@ -169,6 +170,7 @@ struct Profiler {
         const std::string_view text = reader.text(i);
         if (text.empty() || config::is_usual_missing_text(text)) {
           ++column.missing;
+          if (reader.type(i) == config::CellType::formula_without_value) ++column.formulas_without_value;
           if (!text.empty() && ++column.markers[std::string{text}] == 1) missing_texts.emplace(text);
           continue;
         }
@@ -178,6 +180,7 @@ struct Profiler {
       }
     });
     profile.rows += rows;
+    profile.rows_of_files.push_back(rows);
     return rows;
   }
 

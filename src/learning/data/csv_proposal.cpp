@@ -8,8 +8,12 @@
 #include "learning/data/column_doubts.hpp"
 #include "learning/data/column_guesses.hpp"
 #include "learning/data/csv_rows.hpp"
+#include "learning/data/proposal_sample.hpp"
+#include "learning/data/proposal_trial.hpp"
 
 #include <algorithm>
+#include <cmath>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -22,19 +26,34 @@ config::TableReader open_again(const ProposalRequest& request, const std::string
   return config::TableReader{file, {.text = {.format = request.format, .column = request.label}}};
 }
 
-// Makes a text such as "None" a value in all columns, unless a column of numbers or dates needs it for missing values.
-void keep_as_value(const std::string& marker, CsvProfile& profile) {
-  const auto needs_it = [&](const ColumnProfile& column) {
-    return column.kind != FieldKind::text && column.markers.contains(marker);
-  };
-  if (std::ranges::any_of(profile.columns, needs_it)) return;
-  std::erase(profile.format.missing_texts, marker);
-  for (ColumnProfile& column : profile.columns) {
-    auto entry = column.markers.extract(marker);
-    if (entry.empty()) continue;
-    column.missing -= entry.mapped();
-    column.values.insert(std::move(entry));
+// Makes a text a value in the columns of texts. It stays a missing value in the other columns that have it.
+void keep_as_value(const std::string& text, CsvProposal& proposal) {
+  std::erase(proposal.profile.format.missing_texts, text);
+  for (ColumnProfile& column : proposal.profile.columns) {
+    const bool is_marker = column.markers.contains(text);
+    if (column.kind == FieldKind::text && is_marker) {
+      auto entry = column.markers.extract(text);
+      column.missing -= entry.mapped();
+      column.values.insert(std::move(entry));
+    } else if (column.lacking.empty() &&
+               (is_marker || std::ranges::find(column.stray_texts, text) != column.stray_texts.end())) {
+      std::vector<MissingInColumn>& all = proposal.missing_in_columns;
+      const auto own = std::ranges::find(all, column.name, &MissingInColumn::column);
+      (own != all.end() ? *own : all.emplace_back(MissingInColumn{column.name, {}})).texts.push_back(text);
+    }
   }
+}
+
+// A word among numbers, such as "negative", may be a class or a holder in another column.
+void settle_stray_texts(CsvProposal& proposal) {
+  const std::vector<ColumnProfile>& columns = proposal.profile.columns;
+  std::set<std::string> strays;
+  for (const ColumnProfile& column : columns) strays.insert(column.stray_texts.begin(), column.stray_texts.end());
+  std::set<std::string> shared;
+  for (const ColumnProfile& column : columns)
+    for (const auto& [text, count] : column.values)
+      if (strays.contains(text)) shared.insert(text);
+  for (const std::string& text : shared) keep_as_value(text, proposal);
 }
 
 // "None" is a grade of a label, and "-" is the opposite of "+". Any other such text makes its rows useless.
@@ -47,8 +66,8 @@ void settle_markers(CsvProposal& proposal) {
     keeps_minus = keeps_minus || column.values.contains("+");
     keeps_none = keeps_none || (column.markers.contains("None") && (i == proposal.label || column.values.size() == 1));
   }
-  if (keeps_minus) keep_as_value("-", profile);
-  if (keeps_none) keep_as_value("None", profile);
+  if (keeps_minus) keep_as_value("-", proposal);
+  if (keeps_none) keep_as_value("None", proposal);
   for (const std::size_t i : {proposal.label, proposal.holder.value_or(proposal.label)}) {
     const ColumnProfile& column = profile.columns[i];
     if (column.kind != FieldKind::text) continue;
@@ -57,54 +76,97 @@ void settle_markers(CsvProposal& proposal) {
                                             R"(one, add it to "missing_texts" and set "missing" to "fill")",
                                             column.name));
     for (const auto& [marker, count] : column.markers)
-      proposal.doubts.push_back(fmt::format(R"(column "{}": "{}" counts as missing, so {} of {} rows are left out; if )"
-                                            R"(it is a value, remove it from "missing_texts")",
-                                            column.name, marker, count, profile.rows));
+      if (!config::is_spreadsheet_error(marker))
+        proposal.doubts.push_back(
+            fmt::format(R"(column "{}": "{}" counts as missing, so {} of {} rows are left out; if )"
+                        R"(it is a value, remove it from "missing_texts")",
+                        column.name, marker, count, profile.rows));
     if (!proposal.holder) break;
   }
 }
 
 std::string reason_to_ignore(const ColumnProfile& column, std::uint64_t rows) {
   constexpr std::size_t kMostFeaturesOfColumn = 100;
+  if (column.values.empty() && column.formulas_without_value > 0) return "formulas have no saved values";
   if (column.values.size() < 2) return column.values.empty() ? "no values" : "only one value";
+  if (divides_rows(column)) return "divides the rows";
   if (names_rows(column, rows)) return "names the rows";
   if (column.kind == FieldKind::text && column.values.size() > kMostFeaturesOfColumn) return "too many texts";
   return "";
 }
 
-// Reads some rows of the first file as a run would, leaves out the columns that repeat the label, and doubts others.
-void try_sample(const ProposalRequest& request, CsvProposal& proposal) {
-  constexpr std::uint64_t kSampledRows = 4096;
-  const std::uint64_t rows_of_file = proposal.profile.rows / (1 + request.more_files.size());
-  const CsvProfile& profile = proposal.profile;
-  const ColumnProfile& label = profile.columns[proposal.label];
-  config::TableReader table = open_again(request, request.file);
-  CsvLoad load{.columns = {.label = proposal.label, .features = {}},
-               .target = proposal.predicts_number ? Target::numbers : Target::classes,
-               .missing = MissingValues::fill,
-               .format = profile.format,
-               .block_bytes = std::size_t{4} << 20,
-               .row_step = rows_of_file / kSampledRows | 1U};  // An even step could meet only one of two classes.
-  for (std::size_t i = 0; i < profile.columns.size(); ++i)
-    if (proposal.is_feature(i)) load.columns.features.push_back({i, profile.columns[i].kind});
-  if (load.columns.features.empty()) return;
-  Matrix fields;
-  const CsvRows rows = load_rows(table, load, fields);
-  const std::vector<Leak> leaks = find_leaks(load.columns, fields, rows);
+// A column without a value in the training rows cannot be filled. With a few values, that depends on the seed.
+void ignore_empty_columns(const CsvTable& sample, CsvProposal& proposal) {
+  const auto rows = static_cast<std::uint32_t>(sample.fields.rows);
+  std::vector<bool> is_test = sample.rows.is_test;
+  if (!proposal.split && rows > 0) {
+    is_test.resize(rows);
+    const std::uint32_t test_rows = test_row_count(rows, Preparation::kDefaultTestShare);
+    const Split split = keyed_split(rows, test_rows, CsvProposal::kSeed);
+    for (const std::uint32_t row : split.test) is_test[row] = true;
+  }
+  for (std::size_t i = 0; i < sample.fields.columns; ++i) {
+    std::size_t values = 0;
+    std::size_t training_values = 0;
+    for (std::size_t row = 0; row < rows; ++row) {
+      if (std::isnan(sample.fields.row(row)[i])) continue;
+      ++values;
+      training_values += is_test[row] ? 0 : 1;
+    }
+    std::string& reason = proposal.reasons_to_ignore[sample.load.columns.features[i].index];
+    if (values < kSampledValuesOfColumn && 2 * values < rows) reason = "too few values";
+    if (training_values == 0) reason = "no values in training";
+  }
+}
+
+// Leaves out the columns that repeat the label, and doubts others.
+void ignore_leaks(const CsvTable& sample, CsvProposal& proposal) {
+  const std::vector<ColumnProfile>& columns = proposal.profile.columns;
+  const std::string& label = columns[proposal.label].name;
+  const std::vector<Leak> leaks = find_leaks(sample.load.columns, sample.fields, sample.rows);
   for (const Leak& leak : leaks) {
-    const std::string& name = profile.columns[leak.column].name;
-    if (leak.kind == Leak::Kind::by_value && leaks.size() < load.columns.features.size()) {
+    const std::string& name = columns[leak.column].name;
+    if (leak.kind == Leak::Kind::by_value && leaks.size() < sample.fields.columns) {
       proposal.reasons_to_ignore[leak.column] = "gives the label away";
       proposal.doubts.push_back(
           fmt::format(R"(column "{}" is ignored, because it alone tells "{}" in nearly all rows; )"
                       R"(if it is known before the label is, remove it from "ignore")",
-                      name, label.name));
+                      name, label));
     } else {
-      proposal.doubts.push_back(doubt_of_leak(name, label.name));
+      proposal.doubts.push_back(doubt_of_leak(name, label));
     }
   }
-  for (std::string& doubt : doubts_of_placeholders(table.header(), load.columns, fields))
+}
+
+// Test rows that a column marks need no holder.
+std::uint64_t holders_in(const CsvRows& rows) {
+  LabelIndex holders;
+  for (std::size_t row = 0; row < rows.placement_values.size(); ++row)
+    if (rows.is_test.empty() || !rows.is_test[row]) (void)holders(rows.placement_values[row]);
+  return sorted_classes(holders.names()).names.size();
+}
+
+// Reads a sample as a run would, corrects the proposal by what it shows, and trains on it.
+void try_sample(const ProposalRequest& request, CsvProposal& proposal) {
+  const CsvFilesSource::Options options = data_of_proposal(request, proposal);
+  CsvTable sample = read_sample(options, proposal);
+  const bool has_holders = proposal.holder || !proposal.file_miners.empty();
+  if (proposal.holder) proposal.miners = holders_in(sample.rows);
+  proposal.compares = has_holders && proposal.miners > 1;
+  ignore_empty_columns(sample, proposal);
+  keep_features(proposal, sample);
+  if (sample.fields.columns == 0) throw UserError(fmt::format("{}: no column is left for features", sample.place));
+  ignore_leaks(sample, proposal);
+  for (std::string& doubt : doubts_of_placeholders(sample.header, sample.load.columns, sample.fields))
     proposal.doubts.push_back(std::move(doubt));
+  keep_features(proposal, sample);
+  const Dataset data =
+      CsvSource{options}.prepare(raw_of_table(std::move(sample), request.file, options), {.seed = CsvProposal::kSeed});
+  if (!has_holders) proposal.miners = std::min<std::uint64_t>(proposal.miners, data.train_count);
+  // A threshold is chosen on the training rows, and needs both classes there.
+  const std::span<const std::uint32_t> labels = data.train().labels;
+  if (std::ranges::adjacent_find(labels, std::not_equal_to<>{}) == labels.end()) proposal.has_rare_outcome = false;
+  try_proposal(data, proposal);
 }
 
 bool looks_like_number(const std::string& text) {
@@ -116,18 +178,26 @@ bool looks_like_number(const std::string& text) {
 
 void doubt_texts(CsvProposal& proposal) {
   const CsvProfile& profile = proposal.profile;
-  for (const std::string& text : profile.format.missing_texts)
+  std::set<std::string> strays;
+  for (const ColumnProfile& column : profile.columns)
+    strays.insert(column.stray_texts.begin(), column.stray_texts.end());
+  for (const std::string& text : strays)
     if (text.starts_with('<') || text.starts_with('>'))
       proposal.doubts.push_back(fmt::format(
           R"("{}" looks like a limit of measurement, but would become the column's mean; replace it by a number)",
           text));
   for (std::size_t i = 0; i < profile.columns.size(); ++i) {
     const ColumnProfile& column = profile.columns[i];
+    if (!proposal.split && column.values.size() == 2 && proposal.reasons_to_ignore[i] == "divides the rows")
+      proposal.doubts.push_back(
+          fmt::format(R"(column "{}" is ignored, and the test rows are drawn at random; to use it )"
+                      R"(as "split_column", write "train" and "test" in it)",
+                      column.name));
     if (column.kind != FieldKind::text) continue;
     std::vector<std::string> texts;
     for (const auto& [text, count] : column.values) texts.push_back(text);
     const auto numbers = static_cast<std::size_t>(std::ranges::count_if(texts, looks_like_number));
-    if (numbers > CsvProposal::kMostClasses && 4 * numbers > 3 * texts.size())
+    if (numbers > CsvProposal::kMostClasses && 4 * numbers > 3 * texts.size() && !has_name_of_identifier(column))
       proposal.doubts.push_back(fmt::format(R"(column "{}" looks like numbers or dates, but is taken for texts; write )"
                                             "them in one form, such as 1234.5 or 2024-03-31",
                                             column.name));
@@ -172,14 +242,13 @@ bool is_rare_outcome(const ColumnProfile& label) {
       .has_rare_outcome();
 }
 
-std::uint64_t count_miners(const ProposalRequest& request, std::span<const std::string> files,
-                           const CsvProposal& proposal, const std::string& holder) {
-  LabelIndex holders;
-  for (const std::string& file : files) {
-    config::TableReader table = open_again(request, file);
-    add_holders(table, proposal.profile.format, holder, proposal.profile.columns[proposal.label].name, holders);
-  }
-  return sorted_classes(holders.names()).names.size();
+// The first column that marks test rows, if every file has it.
+std::optional<std::size_t> find_split(const CsvProposal& proposal) {
+  const std::vector<ColumnProfile>& columns = proposal.profile.columns;
+  for (std::size_t i = 0; i < columns.size(); ++i)
+    if (i != proposal.label && i != proposal.holder && columns[i].lacking.empty() && marks_test_rows(columns[i]))
+      return i;
+  return std::nullopt;
 }
 
 }  // namespace
@@ -207,13 +276,17 @@ CsvProposal propose_learning(const ProposalRequest& request) {
   proposal.holder = request.holder.empty() ? guess_holder(profile, *label) : named(request.holder, "--miners");
   const ColumnProfile& predicted = profile.columns[*label];
   proposal.predicts_number = predicted.kind == FieldKind::number && predicted.values.size() > CsvProposal::kMostClasses;
+  proposal.split = find_split(proposal);
+  settle_stray_texts(proposal);
   settle_markers(proposal);
   for (std::size_t i = 0; i < profile.columns.size(); ++i)
-    proposal.reasons_to_ignore.push_back(
-        i == *label || i == proposal.holder ? "" : reason_to_ignore(profile.columns[i], profile.rows));
+    proposal.reasons_to_ignore.push_back(i == *label || i == proposal.holder || i == proposal.split
+                                             ? ""
+                                             : reason_to_ignore(profile.columns[i], profile.rows));
   if (files.size() > 1 && request.holder.empty()) place_by_files(files, proposal);
   ignore_lacking_columns(proposal);
   proposal.has_rare_outcome = is_rare_outcome(predicted);
+  if (proposal.holder) proposal.miners = profile.columns[*proposal.holder].values.size();
   try {
     try_sample(request, proposal);
   } catch (const UserError& problem) {
@@ -227,7 +300,6 @@ CsvProposal propose_learning(const ProposalRequest& request) {
     proposal.doubts.insert(proposal.doubts.end(), column.doubts.begin(), column.doubts.end());
   }
   std::erase(proposal.doubts, "");
-  if (proposal.holder) proposal.miners = count_miners(request, files, proposal, profile.columns[*proposal.holder].name);
   return proposal;
 }
 

@@ -10,6 +10,7 @@
 #include "learning/data/dates.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <limits>
@@ -33,27 +34,34 @@ constexpr std::uint64_t kTooManyRows = std::numeric_limits<std::uint32_t>::max()
 constexpr double kBytesBesideFields = 32, kGrowth = 3;
 
 bool is_test_row(const TableReader& reader, std::size_t column) {
-  const std::string_view text = reader.text(column);
-  double number = 0.0;
-  const bool numeric = config::parse_number(text, number);
-  if ((numeric && number == 1.0) || text == "true" || text == "True" || text == "TRUE") return true;
-  if ((numeric && number == 0.0) || text == "false" || text == "False" || text == "FALSE") return false;
-  throw reader.error(column, "must be 1 or true for a test row, 0 or false for a training row");
+  if (const std::optional<bool> mark = marks_test_row(reader.text(column))) return *mark;
+  throw reader.error(column, "must be 1 or true for a test row, 0 or false for a training row; or test and train");
 }
 
 // The texts that stand for a missing value, as the reader gives them.
 class MissingTexts {
  public:
-  explicit MissingTexts(const FieldFormat& format) {
-    for (const std::string& text : format.missing_texts) texts_.push_back(config::clean_text(text));
-    std::ranges::sort(texts_);
+  explicit MissingTexts(const FieldFormat& format,
+                        const std::map<std::size_t, std::vector<std::string>>& in_columns = {})
+      : texts_(clean_and_sorted(format.missing_texts)) {
+    for (const auto& [column, texts] : in_columns) in_columns_.emplace(column, clean_and_sorted(texts));
   }
-  [[nodiscard]] bool contain(std::string_view text) const {
-    return text.empty() || std::binary_search(texts_.begin(), texts_.end(), text);
+  [[nodiscard]] bool contain(std::size_t column, std::string_view text) const {
+    if (text.empty() || std::binary_search(texts_.begin(), texts_.end(), text)) return true;
+    if (text.front() == '#' && config::is_spreadsheet_error(text)) return true;
+    const auto own = in_columns_.find(column);
+    return own != in_columns_.end() && std::binary_search(own->second.begin(), own->second.end(), text);
   }
 
  private:
+  static std::vector<std::string> clean_and_sorted(std::vector<std::string> texts) {
+    for (std::string& text : texts) text = config::clean_text(text);
+    std::ranges::sort(texts);
+    return texts;
+  }
+
   std::vector<std::string> texts_;
+  std::map<std::size_t, std::vector<std::string>> in_columns_;
 };
 
 // Reads the records of a reader, one after another.
@@ -61,7 +69,7 @@ class RecordReader {
  public:
   /// \param problems collects the problems of all fields; null: the first one is thrown.
   RecordReader(TableReader& reader, const CsvLoad& load, CsvProblems* problems)
-      : reader_(reader), load_(load), problems_(problems), missing_texts_(load.format) {
+      : reader_(reader), load_(load), problems_(problems), missing_texts_(load.format, load.missing_in_columns) {
     rows_.texts.resize(load.columns.features.size());
     const auto is_number = [](const FieldColumn& column) { return column.kind == FieldKind::number; };
     is_fast_ = problems == nullptr && load.missing == MissingValues::refuse &&
@@ -70,22 +78,20 @@ class RecordReader {
 
   /// \param row_of returns the place for the fields of the next record.
   CsvRows read(const std::function<std::span<double>()>& row_of) {
-    for (std::uint64_t until_next = 0; next();) {
-      rows_.total_line = reader_.is_named_total() ? reader_.line() : 0;
-      if (until_next-- > 0) continue;
-      until_next = load_.row_step - 1;
+    while (next()) {
+      rows_.ledger.count_row();
+      rows_.total_line = 0;
+      if (load_.missing != MissingValues::refuse && leaves_out()) continue;
+      if (reader_.is_named_total()) rows_.total_line = reader_.line();
+      if (load_.takes_row && !load_.takes_row(reader_, load_)) continue;
       const std::span<double> fields = row_of();
       if (++rows_.count == kTooManyRows) throw reader_.error(0, "too many rows");
-      if (load_.missing != MissingValues::refuse) {
-        rows_.left_out.push_back(must_leave_out());
-        if (rows_.left_out.back()) continue;
-      }
       read_fields(fields);
       const CsvColumns& columns = load_.columns;
       if (columns.label != kNoColumn) guard(columns.label, [&] { read_label(columns.label); });
       if (columns.split != kNoColumn)
         guard(columns.split, [&] { rows_.is_test.push_back(is_test_row(reader_, columns.split)); });
-      if (columns.placement != kNoColumn) rows_.placement_values.emplace_back(reader_.text(columns.placement));
+      if (columns.placement != kNoColumn) guard(columns.placement, [&] { read_holder(columns.placement); });
       if (rows_.classes.index.names().size() > CsvSource::kMostClasses) break;
     }
     return std::move(rows_);
@@ -116,17 +122,34 @@ class RecordReader {
     }
   }
 
-  [[nodiscard]] bool is_missing(std::size_t column) const { return missing_texts_.contain(reader_.text(column)); }
+  [[nodiscard]] bool is_missing(std::size_t column) const {
+    return column != kNoColumn && missing_texts_.contain(column, reader_.text(column));
+  }
 
   // A row without its label or its holder is of no use, whatever is done about missing features. If a column marks the
-  // test rows, these need no holder.
-  [[nodiscard]] bool must_leave_out() const {
+  // test rows, these need no holder. \return kNoColumn if the row has all values that it needs.
+  [[nodiscard]] std::size_t lacking_column() const {
     const CsvColumns& columns = load_.columns;
-    for (const std::size_t column :
-         {columns.label, columns.split, columns.split == kNoColumn ? columns.placement : kNoColumn})
-      if (column != kNoColumn && is_missing(column)) return true;
-    return load_.missing == MissingValues::drop_row &&
-           std::ranges::any_of(columns.features, [&](const FieldColumn& column) { return is_missing(column.index); });
+    if (is_missing(columns.label)) return columns.label;
+    if (is_missing(columns.split)) return columns.split;
+    if (is_missing(columns.placement) &&
+        (columns.split == kNoColumn || marks_test_row(reader_.text(columns.split)) == false))
+      return columns.placement;
+    if (load_.missing != MissingValues::drop_row) return kNoColumn;
+    for (const FieldColumn& column : columns.features)
+      if (is_missing(column.index)) return column.index;
+    return kNoColumn;
+  }
+
+  // Enters the row in the ledger if it must be left out.
+  bool leaves_out() {
+    const std::size_t lacking = lacking_column();
+    if (lacking == kNoColumn) return false;
+    rows_.ledger.leave_out(lacking, reader_.text(lacking));
+    const CsvColumns& columns = load_.columns;
+    for (const std::size_t column : {load_.target == Target::classes ? columns.label : kNoColumn, columns.placement})
+      if (column != kNoColumn && !is_missing(column)) rows_.ledger.lose_value(column, reader_.text(column));
+    return true;
   }
 
   void read_fields(std::span<double> fields) {
@@ -144,9 +167,7 @@ class RecordReader {
     const bool may_miss = load_.missing != MissingValues::refuse;
     if (column.kind == FieldKind::number && !may_miss) return reader_.number(column.index);
     const std::string_view text = reader_.text(column.index);
-    const bool misses =
-        missing_texts_.contain(text) ||
-        (load_.has_usual_missing_numbers && column.kind != FieldKind::text && config::is_usual_missing_text(text));
+    const bool misses = missing_texts_.contain(column.index, text);
     if (misses && !may_miss) throw reader_.error(column.index, "the value is missing");
     if (column.kind == FieldKind::text) return code_of(column.index, misses, texts);
     if (misses) return std::numeric_limits<double>::quiet_NaN();
@@ -170,10 +191,17 @@ class RecordReader {
   void read_label(std::size_t column) {
     if (load_.target == Target::numbers) return rows_.targets.push_back(reader_.number(column));
     const std::string_view label = reader_.text(column);
-    if (label.empty()) throw reader_.error(column, "the label is missing");
+    if (label.empty() || config::is_spreadsheet_error(label)) throw reader_.error(column, "the label is missing");
     rows_.classes.labels.push_back(rows_.classes.index(label));
     if (rows_.classes.index.names().size() > CsvSource::kMostClasses)
       throw reader_.error(column, fmt::format("more than {} different labels", CsvSource::kMostClasses));
+  }
+
+  void read_holder(std::size_t column) {
+    const std::string_view holder = reader_.text(column);
+    if (load_.missing == MissingValues::refuse && config::is_spreadsheet_error(holder))
+      throw reader_.error(column, "the value is missing");
+    rows_.placement_values.emplace_back(holder);
   }
 
   TableReader& reader_;
@@ -197,7 +225,6 @@ void append_texts(const CsvRows& part, std::size_t first_row, std::vector<LabelI
     for (const std::string& text : part.texts[column].names()) place.push_back(all[column](text));
     if (place.empty()) continue;
     for (std::size_t row = 0; row < part.count; ++row) {
-      if (!part.left_out.empty() && part.left_out[row]) continue;
       double& code = fields.row(first_row + row)[column];
       code = place[static_cast<std::size_t>(code)];
     }
@@ -228,17 +255,17 @@ std::optional<CsvRows> load_parts(const TableReader& whole, const CsvParts& part
   all.texts.resize(load.columns.features.size());
   for (std::size_t part = 0; part < parts.count(); ++part) {
     CsvRows& rows = read[part];
-    // Records that are no rows, such as a repeated header, leave a gap at the end of their part.
+    // Rows that are left out and records such as a repeated header leave a gap at the end of their part.
     if (const auto first = static_cast<std::size_t>(parts.first_row(part)); first != all.count)
       std::copy_n(fields.row(first).data(), rows.count * fields.columns, fields.row(all.count).data());
     append_texts(rows, all.count, all.texts, fields);
-    if (rows.count > 0) all.total_line = rows.total_line;
+    if (rows.ledger.rows() > 0) all.total_line = rows.total_line;
     all.count += rows.count;
     append_labels(rows.classes, all.classes.index, all.classes.labels);
     append(all.targets, rows.targets);
     append(all.is_test, rows.is_test);
     append(all.placement_values, rows.placement_values);
-    append(all.left_out, rows.left_out);
+    all.ledger.add(rows.ledger);
   }
   fields.rows = all.count;
   fields.data.resize(fields.rows * fields.columns);
@@ -278,15 +305,27 @@ CsvRows load_in_order(TableReader& reader, const CsvLoad& load, Matrix& fields) 
   return rows;
 }
 
-void remove_rows(const std::vector<bool>& left_out, Matrix& fields) {
-  std::size_t kept = 0;
-  for (std::size_t row = 0; row < left_out.size(); ++row)
-    if (!left_out[row] && kept++ != row) std::ranges::copy(fields.row(row), fields.row(kept - 1).begin());
-  fields.rows = kept;
-  fields.data.resize(fields.rows * fields.columns);
+void tell_ledger(const TableReader& reader, const CsvColumns& columns, const CsvRows& rows) {
+  if (rows.ledger.rows_left_out() == 0) return;
+  rows.ledger.tell(reader.path(), reader.header());
+  if (rows.targets.empty())
+    rows.ledger.warn_of_vanished(reader.path(), reader.header(), columns.label, "class", rows.classes.index.names());
+  rows.ledger.warn_of_vanished(reader.path(), reader.header(), columns.placement, "holder", rows.placement_values);
 }
 
 }  // namespace
+
+std::optional<bool> marks_test_row(std::string_view text) {
+  constexpr std::array<std::string_view, 9> kTest{"true", "yes",        "test", "testing", "val",
+                                                  "valid", "validation", "dev",  "holdout"};
+  constexpr std::array<std::string_view, 4> kTraining{"false", "no", "train", "training"};
+  if (double number = 0; config::parse_number(text, number))
+    return number == 0 || number == 1 ? std::optional{number == 1} : std::nullopt;
+  const std::string word = config::spelling_key(text);
+  if (std::ranges::find(kTest, word) != kTest.end()) return true;
+  if (std::ranges::find(kTraining, word) != kTraining.end()) return false;
+  return std::nullopt;
+}
 
 config::TableFormat table_format(const FieldFormat& older, config::TableFormat given) {
   if (!given.separator && older.separator != Separator::comma)
@@ -328,7 +367,8 @@ void add_holders(TableReader& table, const FieldFormat& format, std::string_view
   const MissingTexts missing{format};
   const std::size_t named = table.column_index(holder), predicted = table.column_index(label);
   while (table.next())
-    if (!missing.contain(table.text(named)) && !missing.contain(table.text(predicted))) (void)values(table.text(named));
+    if (!missing.contain(named, table.text(named)) && !missing.contain(predicted, table.text(predicted)))
+      (void)values(table.text(named));
 }
 
 Matrix allocate_rows(const std::string& file, std::size_t rows, std::size_t columns, double memory_bytes) {
@@ -343,17 +383,17 @@ Matrix allocate_rows(const std::string& file, std::size_t rows, std::size_t colu
 
 CsvRows load_rows(TableReader& reader, const CsvLoad& load, Matrix& fields) {
   std::optional<CsvRows> rows;
-  if (reader.records().is_splittable() && load.row_step == 1) {
+  if (reader.records().is_splittable() && !load.takes_row) {
     const CsvParts parts{reader.records(), load.block_bytes, load.runner};
     // Memory is only allocated for rows that the file can contain.
     if (parts.rows() < kTooManyRows && parts.are_plausible()) rows = load_parts(reader, parts, load, fields);
   }
   if (!rows) rows = load_in_order(reader, load, fields);
-  if (rows->total_line != 0 && (rows->left_out.empty() || !rows->left_out.back()))
+  if (rows->total_line != 0)
     warn_of_input(reader.path(), fmt::format("line {} looks like a total of the other rows, but counts like them; if "
                                              "it is a total, remove it",
                                              rows->total_line));
-  if (!rows->left_out.empty()) remove_rows(rows->left_out, fields);
+  tell_ledger(reader, load.columns, *rows);
   return *std::move(rows);
 }
 

@@ -8,10 +8,14 @@
 #include "stakemine/learning/csv_source.hpp"
 #include "stakemine/learning/dataset.hpp"
 
+#include "learning/data/row_ledger.hpp"
 #include "learning/data/text_classes.hpp"
 
 #include <cstddef>
+#include <functional>
 #include <limits>
+#include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -33,15 +37,19 @@ struct CsvColumns {
 /// Everything that is read from some rows, except the numbers of their fields. The rows that are left out have no
 /// entries here.
 struct CsvRows {
-  std::size_t count = 0;                      ///< including those that are left out
+  std::size_t count = 0;
   LabelPart classes;                          ///< if classes are predicted
   std::vector<double> targets;                ///< if numbers are predicted
   std::vector<bool> is_test;                  ///< if there is a split column
   std::vector<std::string> placement_values;  ///< if there is a placement column
   std::vector<LabelIndex> texts;              ///< [columns] the texts of each column of texts
   std::uint64_t total_line = 0;               ///< of the last row, if it is named like a total
-  std::vector<bool> left_out;                 ///< [count] if rows with missing values may be left out
+  RowLedger ledger;                           ///< of all rows, also of those that are left out
 };
+
+struct CsvLoad;
+/// Says whether the current row, which is not left out, belongs to a sample.
+using RowChoice = std::function<bool(const config::TableReader&, const CsvLoad&)>;
 
 struct CsvLoad {
   CsvColumns columns;
@@ -51,9 +59,13 @@ struct CsvLoad {
   double memory_bytes = std::numeric_limits<double>::infinity();  ///< for the fields
   BlockRunner runner{};
   std::size_t block_bytes = 1;
-  std::uint64_t row_step = 1;              ///< one in so many rows is read
-  bool has_usual_missing_numbers = false;  ///< "NA" and the like are missing numbers and dates, also if not listed
+  std::map<std::size_t, std::vector<std::string>> missing_in_columns{};  ///< beside format.missing_texts
+  RowChoice takes_row{};                                                 ///< null: all rows are read
 };
+
+/// Whether a text of the split column marks a test row: 1, true, yes, test or validation. Nothing if it marks neither
+/// that nor a training row.
+[[nodiscard]] std::optional<bool> marks_test_row(std::string_view text);
 
 /// The format that overrides the reader's findings: `given`, completed by what differs from the defaults in `older`.
 [[nodiscard]] config::TableFormat table_format(const FieldFormat& older, config::TableFormat given = {});
@@ -75,8 +87,8 @@ void add_holders(config::TableReader& table, const FieldFormat& format, std::str
 
 /// Reads all records after the header. For a regular file the rows are counted before memory is allocated; for a pipe,
 /// memory grows while it is read. \param[out] fields [rows, columns.features] without the rows that are left out:
-/// numbers and dates, NaN for missing ones, and for texts their indices in CsvRows::texts. \throws UserError with all
-/// problems of the file.
+/// numbers and dates, NaN for missing ones, and for texts their indices in CsvRows::texts. Tells the ledger.
+/// \throws UserError with all problems of the file.
 [[nodiscard]] CsvRows load_rows(config::TableReader& reader, const CsvLoad& load, Matrix& fields);
 
 }  // namespace stakemine::learning

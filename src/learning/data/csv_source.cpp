@@ -72,6 +72,8 @@ void check_csv_columns(const CsvSource::Options& options, std::string_view path_
   for (const std::string& name : options.ignore) check("ignore", name);
   for (const std::string& name : options.text_columns) check("text_columns", name);
   for (const std::string& name : options.date_columns) check("date_columns", name);
+  if (options.missing_in_columns)
+    for (const MissingInColumn& entry : *options.missing_in_columns) check("missing_in_columns", entry.column);
 }
 
 void check_csv_options(const CsvSource::Options& options, const config::ReportError& report_error) {
@@ -79,8 +81,12 @@ void check_csv_options(const CsvSource::Options& options, const config::ReportEr
   for (const std::string& name : options.date_columns)
     if (text_columns.contains(name))
       report_error("date_columns", fmt::format("\"{}\" is also in text_columns; remove it from one of the two", name));
-  if (!options.missing_texts.empty() && options.missing == MissingValues::refuse)
-    report_error("missing_texts", "has no effect without \"missing\"; set it to \"drop_row\" or \"fill\"");
+  if (options.missing == MissingValues::refuse) {
+    constexpr std::string_view kNoEffect = R"(has no effect without "missing"; set it to "drop_row" or "fill")";
+    if (!options.missing_texts.empty()) report_error("missing_texts", kNoEffect);
+    if (options.missing_in_columns && !options.missing_in_columns->empty())
+      report_error("missing_in_columns", kNoEffect);
+  }
   if (!options.split_column) return;
   constexpr std::string_view kWhy = "has no effect with split_column, which marks the test rows; remove one of the two";
   if (options.test_share) report_error("test_share", kWhy);
@@ -137,6 +143,14 @@ std::vector<RawColumn> raw_columns(const CsvColumns& columns, const std::vector<
 
 }  // namespace
 
+const config::ObjectDescription& MissingInColumn::description() {
+  static const auto described =
+      config::Description<MissingInColumn>("missing_in_column", "Texts that stand for a missing value in one column.")
+          .field("column", &MissingInColumn::column, "Name of the column.", {.required = true})
+          .field("texts", &MissingInColumn::texts, "The texts.", {.required = true});
+  return described;
+}
+
 const config::ObjectDescription& CsvSource::Options::description() {
   using Self = Options;
   static const auto described =
@@ -152,7 +166,7 @@ const config::ObjectDescription& CsvSource::Options::description() {
 }
 
 CsvTable read_table(TableReader& reader, CsvColumns columns, const CsvSource::Options& options,
-                    const DataRequest& request) {
+                    const DataRequest& request, RowChoice takes_row) {
   CsvTable table{.place = reader.path(),
                  .header = reader.header(),
                  .load = {.columns = std::move(columns),
@@ -161,8 +175,14 @@ CsvTable read_table(TableReader& reader, CsvColumns columns, const CsvSource::Op
                           .format = options,
                           .memory_bytes = request.memory_limit_bytes.value_or(usable_memory_bytes()),
                           .runner = request.runner,
-                          .block_bytes = request.block_bytes}};
+                          .block_bytes = request.block_bytes,
+                          .takes_row = std::move(takes_row)}};
   CsvLoad& load = table.load;
+  if (options.missing_in_columns)
+    for (const MissingInColumn& entry : *options.missing_in_columns) {
+      std::vector<std::string>& texts = load.missing_in_columns[reader.column_index(entry.column)];
+      texts.insert(texts.end(), entry.texts.begin(), entry.texts.end());
+    }
   record_format(reader, load.format);
   if (options.date_order == DateOrder::year_first)
     load.format.date_order = find_date_order(reader, load.columns, DateOrder::year_first, "\"date_order\"");
@@ -170,17 +190,28 @@ CsvTable read_table(TableReader& reader, CsvColumns columns, const CsvSource::Op
   return table;
 }
 
+CsvTable read_one_table(const CsvSource::Options& options, const DataRequest& request, RowChoice takes_row) {
+  TableReader reader =
+      open_table(options, {.memory_bytes = request.memory_limit_bytes.value_or(usable_memory_bytes())});
+  return read_table(reader, find_columns(reader, options, request.placement_column), options, request,
+                    std::move(takes_row));
+}
+
 DataSource::Raw raw_of_table(CsvTable table, std::string name, const CsvSource::Options& options) {
   const CsvLoad& load = table.load;
   CsvRows& rows = table.rows;
-  warn_of_doubts(table.place, table.header, load.columns, table.fields, rows);
   DataSource::Raw raw;
   Dataset& data = raw.data;
   data.name = std::move(name);
   data.features = std::move(table.fields);
   for (const FieldColumn& column : load.columns.features) data.feature_names.push_back(table.header[column.index]);
   data.preparation.format = load.format;
-  data.preparation.rows_left_out = rows.count - data.rows();
+  // The model lists all these texts. In new rows, a text is not missing in a column in which the model knows it.
+  std::vector<std::string>& missing_texts = data.preparation.format->missing_texts;
+  for (const auto& [column, texts] : load.missing_in_columns)
+    for (const std::string& text : texts)
+      if (std::ranges::find(missing_texts, text) == missing_texts.end()) missing_texts.push_back(text);
+  data.preparation.rows_left_out = rows.ledger.rows_left_out();
   const auto is_number = [](const FieldColumn& column) { return column.kind == FieldKind::number; };
   if (options.missing == MissingValues::fill || !std::ranges::all_of(load.columns.features, is_number))
     raw.columns = raw_columns(load.columns, data.feature_names, rows.texts);
@@ -201,10 +232,9 @@ DataSource::Raw raw_of_table(CsvTable table, std::string name, const CsvSource::
 }
 
 DataSource::Raw CsvSource::do_load(const DataRequest& request) const {
-  TableReader reader =
-      open_table(options_, {.memory_bytes = request.memory_limit_bytes.value_or(usable_memory_bytes())});
-  return raw_of_table(read_table(reader, find_columns(reader, options_, request.placement_column), options_, request),
-                      std::filesystem::path{options_.path.path}.filename().string(), options_);
+  CsvTable table = read_one_table(options_, request);
+  warn_of_doubts(table.place, table.header, table.load.columns, table.fields, table.rows);
+  return raw_of_table(std::move(table), std::filesystem::path{options_.path.path}.filename().string(), options_);
 }
 
 MemoryEstimate CsvSource::do_memory_estimate(Storage) const {

@@ -2,12 +2,14 @@
 /// The steps that the sources "csv" and "csv_files" share.
 #pragma once
 
+#include "stakemine/learning/csv_files_source.hpp"
 #include "stakemine/learning/csv_source.hpp"
 #include "stakemine/learning/describe_preparation.hpp"
 
 #include "learning/data/csv_rows.hpp"
 #include "learning/data/describe_field_format.hpp"
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -29,8 +31,14 @@ struct CsvTable {
 [[nodiscard]] CsvColumns find_columns(const config::TableReader& reader, const CsvSource::Options& options,
                                       const std::string& placement_column);
 [[nodiscard]] CsvTable read_table(config::TableReader& reader, CsvColumns columns, const CsvSource::Options& options,
-                                  const DataRequest& request);
-/// Warns of doubtful columns, and names the classes. \throws UserError if there is nothing to learn.
+                                  const DataRequest& request, RowChoice takes_row);
+/// The three steps above for the file of a CsvSource.
+[[nodiscard]] CsvTable read_one_table(const CsvSource::Options& options, const DataRequest& request,
+                                      RowChoice takes_row = {});
+/// Reads several files as one table, and warns of their differences. \param choice_of_file may be null.
+[[nodiscard]] CsvTable read_tables(const CsvFilesSource::Options& options, const DataRequest& request,
+                                   const std::function<RowChoice(std::size_t file)>& choice_of_file = {});
+/// Names the classes. \throws UserError if there is nothing to learn.
 [[nodiscard]] DataSource::Raw raw_of_table(CsvTable table, std::string name, const CsvSource::Options& options);
 
 /// Checks the columns that the options name against the file's header, so that an error is found before the run.
@@ -52,7 +60,7 @@ config::Description<T>&& describe_csv_fields(config::Description<T>&& descriptio
                                            "if the model predicts numbers.",
                                            {.required = true})
               .template field<std::optional<std::string>>("split_column", &T::split_column,
-                                                          "The column that marks test rows with 1 or true.")
+                                                          "The column that marks test rows with 1, true or test.")
               .template field<Names>("ignore", &T::ignore, "Columns that are not used."))
           .template field<Names>("text_columns", &T::text_columns,
                                  "Columns of texts, such as \"sex\". Each distinct text of the training rows becomes a "
@@ -63,6 +71,10 @@ config::Description<T>&& describe_csv_fields(config::Description<T>&& descriptio
               "What happens if a value is missing: an error, the row is left out, or the value is filled. A "
               "missing number becomes the mean over the training rows that have it; a missing text counts as a "
               "text of its own. Rows without a label are left out in both cases.")
+          .template field<std::optional<std::vector<MissingInColumn>>>(
+              "missing_in_columns", &T::missing_in_columns,
+              "Texts that stand for a missing value in one column only, such as \"negative\" among numbers if it is a "
+              "class, too.")
           .template field<std::optional<config::TableFormat>>(
               "format", &T::format,
               "How the table is written. Default: as the file shows. It overrides \"separator\" and "

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "learning/data/text_classes.hpp"
 
+#include "stakemine/config/cell_text.hpp"
 #include "stakemine/config/csv.hpp"
 
 #include <algorithm>
@@ -8,6 +9,13 @@
 #include <numeric>
 
 namespace stakemine::learning {
+
+std::string in_known_spelling(const std::string& text, const std::vector<std::string>& known) {
+  const std::optional<bool> truth = config::truth_of(text);
+  if (!truth || std::ranges::find(known, text) != known.end()) return text;
+  const auto same = std::ranges::find_if(known, [&](const std::string& one) { return config::truth_of(one) == truth; });
+  return same == known.end() ? text : *same;
+}
 
 void append_labels(LabelPart& part, LabelIndex& index, std::vector<std::uint32_t>& labels) {
   std::vector<std::uint32_t> place;

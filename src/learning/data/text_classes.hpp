@@ -29,6 +29,10 @@ class LabelIndex {
   std::vector<std::string> names_;
 };
 
+/// The one of the `known` texts that is the same truth value as this text, which is TRUE in a workbook and True in
+/// pandas. Any other text stays as it is, and so does one that is known.
+[[nodiscard]] std::string in_known_spelling(const std::string& text, const std::vector<std::string>& known);
+
 /// Labels of one part of a file, as indices into a LabelIndex of that part.
 struct LabelPart {
   LabelIndex index;

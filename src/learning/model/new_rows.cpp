@@ -52,6 +52,66 @@ CsvColumns columns_of_features(const config::TableReader& table, const std::vect
   return columns;
 }
 
+// A text such as "NA" is missing, except in the columns in which the model knows it.
+void set_missing_texts(const KnownTexts& known, const std::vector<RawColumn>& columns, CsvLoad& load) {
+  std::vector<std::string> texts = std::exchange(load.format.missing_texts, {});
+  texts.insert(texts.end(), config::usual_missing_texts().begin(), config::usual_missing_texts().end());
+  for (const std::string& text : texts) {
+    if (std::ranges::none_of(known, [&](const auto& entry) { return entry.second == text; })) {
+      load.format.missing_texts.push_back(text);
+      continue;
+    }
+    for (std::size_t i = 0; i < columns.size(); ++i)
+      if (!known.contains({columns[i].name, text}))
+        load.missing_in_columns[load.columns.features[i].index].push_back(text);
+  }
+}
+
+// Sets the texts of the columns. Truth values get the model's spelling.
+void take_texts(const CsvRows& rows, const KnownTexts& known, std::vector<RawColumn>& columns, Matrix& fields) {
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    if (columns[i].kind != FieldKind::text) continue;
+    std::vector<std::string> of_model;
+    for (auto one = known.lower_bound({columns[i].name, ""}); one != known.end() && one->first == columns[i].name;
+         ++one)
+      of_model.push_back(one->second);
+    LabelIndex texts;
+    std::vector<double> codes;
+    for (const std::string& text : rows.texts[i].names()) codes.push_back(texts(in_known_spelling(text, of_model)));
+    for (std::size_t row = 0; row < fields.rows; ++row) {
+      double& code = fields.row(row)[i];
+      code = codes[static_cast<std::size_t>(code)];
+    }
+    columns[i].texts = texts.names();
+  }
+}
+
+// Tells which rows get no prediction. \param prepared as compute_features() gives them.
+void tell_rows_without_values(const std::string& file, const std::vector<Feature>& features, const Matrix& prepared) {
+  RowLedger ledger;
+  for (std::size_t row = 0; row < prepared.rows; ++row) {
+    ledger.count_row();
+    const std::span<const double> numbers = prepared.row(row);
+    const auto missing = std::ranges::find_if(numbers, [](double number) { return std::isnan(number); });
+    if (missing != numbers.end()) ledger.leave_out(static_cast<std::size_t>(missing - numbers.begin()), "");
+  }
+  std::vector<std::string> columns;
+  for (const Feature& feature : features) columns.push_back(feature.column);
+  ledger.tell(file, columns);
+}
+
+// A rare flag or count is many deviations from its mean, and yet the training rows had it. Their mean and deviation
+// show that: a flag with the share p has the variance p (1 - p), and some count is at least variance / mean.
+bool is_rare_count(const Feature& feature, double standardized) {
+  constexpr double kRounding = 1e-6, kLargestCount = 10, kMargin = 5;
+  const double number = feature.mean + standardized * feature.deviation, whole = std::round(number);
+  if (std::abs(number - whole) > kRounding) return false;
+  const double distance = std::abs(whole - feature.mean), variance = feature.deviation * feature.deviation;
+  if (distance < 1 && kMargin * variance >= distance * (1 - distance)) return true;
+  const bool is_mostly_zero = feature.mean > 0 && feature.deviation > feature.mean;
+  return is_mostly_zero && whole > 0 && whole <= std::min(kLargestCount, kMargin * variance / feature.mean);
+}
+
 // Repeats what was done to the training rows. \return false if a value is missing.
 bool scale_like_training(const AppliedPreparation& preparation, std::span<double> row) {
   bool is_complete = true;
@@ -72,7 +132,7 @@ std::vector<std::string> unusual_values(const std::vector<Feature>& features, co
   std::vector<std::string> warnings;
   for (const RawColumn& column : columns) {
     const auto unknown = std::ranges::find_if(column.texts, [&](const std::string& text) {
-      return !known.contains({column.name, text});
+      return !text.empty() && !known.contains({column.name, text});
     });
     if (unknown != column.texts.end())
       warnings.push_back(fmt::format(R"(column "{}": no training row has the text "{}"; check its spelling)",
@@ -81,7 +141,8 @@ std::vector<std::string> unusual_values(const std::vector<Feature>& features, co
   for (std::size_t i = 0; i < features.size(); ++i) {
     if (features[i].kind == FieldKind::text || features[i].deviation == 1) continue;  // not standardized
     std::size_t row = 0;
-    while (row < prepared.rows && std::abs(prepared.row(row)[i]) <= kMostDeviations) ++row;
+    const auto is_usual = [&](double x) { return std::abs(x) <= kMostDeviations || is_rare_count(features[i], x); };
+    while (row < prepared.rows && is_usual(prepared.row(row)[i])) ++row;
     if (row < prepared.rows)
       warnings.push_back(fmt::format(
           R"(column "{}": row {} is {:.0f} standard deviations from the mean of the training rows; check its unit)",
@@ -104,17 +165,15 @@ Predictions predict_rows(const TrainedModel& trained, const NewRows& rows, const
                .format = training_format(trained),
                .memory_bytes = usable_memory_bytes(),
                .runner = runner,
-               .block_bytes = std::size_t{4} << 20,
-               .has_usual_missing_numbers = true};
-  for (const std::string_view text : config::usual_missing_texts())
-    if (std::ranges::none_of(known, [&](const auto& entry) { return entry.second == text; }))
-      load.format.missing_texts.emplace_back(text);
+               .block_bytes = std::size_t{4} << 20};
+  set_missing_texts(known, columns, load);
   load.format.date_order =
       rows.date_order ? *rows.date_order : find_date_order(table, load.columns, load.format.date_order, "--date-order");
   Matrix fields;
   const CsvRows read = load_rows(table, load, fields);
-  for (std::size_t i = 0; i < columns.size(); ++i) columns[i].texts = read.texts[i].names();
+  take_texts(read, known, columns, fields);
   Matrix prepared = compute_features(rows.file, fields, columns, features, runner);
+  tell_rows_without_values(rows.file, features, prepared);
   const ModelShape shape{.features = features.size(), .classes = std::max<std::size_t>(1, trained.classes.size())};
   Predictions predictions{.outputs = Matrix{prepared.rows, shape.classes}, .has_values = {}};
   for (std::size_t row = 0; row < prepared.rows; ++row)

@@ -4,6 +4,7 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/learning/csv_files_source.hpp"
+#include "stakemine/learning/local_descent.hpp"
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/wording.hpp"
 
@@ -51,6 +52,7 @@ std::string column_values_text(const ColumnProfile& column) {
 std::string use_of_column(std::size_t column, const CsvProposal& proposal) {
   if (column == proposal.label) return "predicted";
   if (column == proposal.holder) return "names the miner";
+  if (column == proposal.split) return "marks the test rows";
   return proposal.is_feature(column) ? "feature" : "ignored: " + proposal.reasons_to_ignore[column];
 }
 
@@ -72,10 +74,40 @@ std::string describe_miners(const CsvProposal& proposal) {
   constexpr std::size_t kShown = 8;
   if (proposal.holder) return {};
   const std::vector<std::string>& names = proposal.file_miners;
-  if (names.empty()) return "No column says who holds the rows (--miners names one): 10 equal miners.\n";
+  if (names.empty())
+    return fmt::format("No column says who holds the rows (--miners names one): {}.\n",
+                       plural(proposal.miners, "equal miner"));
   std::string text = "Each file is a miner: ";
   for (std::size_t i = 0; i < std::min(kShown, names.size()); ++i) text += (i == 0 ? "" : ", ") + printable(names[i]);
   return text + (names.size() > kShown ? ", …\n" : ".\n");
+}
+
+std::string quoted_texts(const std::vector<std::string>& texts) {
+  std::string list;
+  for (const std::string& text : texts) list += fmt::format("{}\"{}\"", list.empty() ? "" : ", ", printable(text));
+  return list;
+}
+
+std::string describe_missing_texts(const CsvProposal& proposal) {
+  const std::vector<std::string>& everywhere = proposal.profile.format.missing_texts;
+  std::string text;
+  if (!everywhere.empty()) text += fmt::format("These texts count as missing values: {}.\n", quoted_texts(everywhere));
+  for (const learning::MissingInColumn& entry : proposal.missing_in_columns)
+    text += fmt::format("These texts count as missing values only in the column \"{}\": {}.\n", printable(entry.column),
+                        quoted_texts(entry.texts));
+  return text.empty() ? text : "\n" + text;
+}
+
+std::string describe_trial(const CsvProposal& proposal) {
+  if (!proposal.trial) return "The config was not tried on the rows.\n";
+  const learning::ProposalTrial& trial = *proposal.trial;
+  return fmt::format("A trial on {} chose the learning rate {}. On {}, the {} was {} (a guess: {}).\n{}",
+                     plural(trial.training_rows, "row"), proposal.learning_rate, plural(trial.test_rows, "other row"),
+                     proposal.predicts_number ? "error" : "log loss", format_significant(trial.error),
+                     format_significant(trial.error_of_guess),
+                     trial.beats_guess() && !trial.is_gain_clear
+                         ? "This gain may be chance: the model may be no better than a guess.\n"
+                         : "");
 }
 
 std::string describe_columns(const CsvProposal& proposal, const InspectOptions& options) {
@@ -95,15 +127,12 @@ std::string describe_columns(const CsvProposal& proposal, const InspectOptions& 
         fmt::format("  {:<{}}  {:<6}  {:>8}  {:<29}  {}\n", printable(column.name), width, kind,
                     format_count(column.missing), printable(use_of_column(i, proposal)), column_values_text(column));
   }
-  std::string missing;
-  for (const std::string& word : profile.format.missing_texts)
-    missing += fmt::format("{}\"{}\"", missing.empty() ? "" : ", ", printable(word));
-  if (!missing.empty()) text += fmt::format("\nThese texts count as missing values: {}.\n", missing);
+  text += describe_missing_texts(proposal);
   text += describe_doubts(proposal, options) + "\n";
   text += describe_miners(proposal);
   if (proposal.has_rare_outcome)
     text += "The outcome is rare, so the config sets a threshold that finds 80 % of it in the training rows.\n";
-  return text;
+  return text + describe_trial(proposal);
 }
 
 bool states_something(const config::TableFormat& format) {
@@ -144,6 +173,7 @@ std::string data_section(const CsvProposal& proposal, const InspectOptions& opti
     config::TableFormat::description().write(&options.format, json);
   }
   members.text("label", profile.columns[proposal.label].name);
+  if (proposal.split) members.text("split_column", profile.columns[*proposal.split].name);
   list("ignore", ignore);
   list("text_columns", text_columns);
   list("date_columns", date_columns);
@@ -153,6 +183,10 @@ std::string data_section(const CsvProposal& proposal, const InspectOptions& opti
   if (proposal.has_missing) {
     members.text("missing", "fill");
     list("missing_texts", format.missing_texts);
+  }
+  if (proposal.has_missing && !proposal.missing_in_columns.empty()) {
+    json.key("missing_in_columns");
+    config::Codec<std::vector<learning::MissingInColumn>>::write(proposal.missing_in_columns, {}, json);
   }
   members.flag("standardize", true);
   json.end_object();
@@ -172,14 +206,15 @@ std::string proposed_config(const CsvProposal& proposal, const InspectOptions& o
                                              : std::string{learning::CsvFilesSource::kFileColumn};
   const std::string placement =
       has_holders ? fmt::format(R"({{"type": "column", "column": {}}})", quoted_json(column)) : R"("iid")";
-  // The gradients of a rare outcome are small. With the default rate, the risks would stay far too high.
-  std::string training = proposal.has_rare_outcome ? R"({"type": "federated_averaging", "learning_rate": 0.5})"
-                                                   : R"("federated_averaging")";
-  if (has_holders && proposal.miners > 1) training += ",\n    \"compare\": true";
+  std::string training =
+      proposal.learning_rate == learning::LocalDescent{}.learning_rate
+          ? R"("federated_averaging")"
+          : fmt::format(R"({{"type": "federated_averaging", "learning_rate": {}}})", proposal.learning_rate);
+  if (proposal.compares) training += ",\n    \"compare\": true";
   if (proposal.has_rare_outcome) training += ",\n    \"threshold\": {\"sensitivity\": \"80 %\"}";
   return fmt::format(R"({{
-  "seed": 1,
-  "rounds": 100,
+  "seed": {},
+  "rounds": {},
   "task": {{
     "type": "learning",
     "data": {},
@@ -191,7 +226,7 @@ std::string proposed_config(const CsvProposal& proposal, const InspectOptions& o
   "miners": [{{"name": "miners", "count": {}}}]
 }}
 )",
-                     data_section(proposal, options), placement,
+                     CsvProposal::kSeed, proposal.rounds, data_section(proposal, options), placement,
                      proposal.predicts_number ? "linear_regression" : "softmax_regression", training, proposal.miners);
 }
 
@@ -203,6 +238,10 @@ Inspection inspect(const InspectOptions& options) {
                                                      .holder = options.miners,
                                                      .format = options.format,
                                                      .more_files = options.more_files});
+  if (proposal.trial && !proposal.trial->beats_guess())
+    proposal.doubts.push_back(fmt::format(
+        R"(in a trial, nothing beats a guess of "{}"; the features may say little about it, or the rows may be too few)",
+        proposal.profile.columns[proposal.label].name));
   std::string description = describe_columns(proposal, options);
   std::string config = proposed_config(proposal, options);
   return {std::move(proposal), std::move(description), std::move(config)};
