@@ -11,7 +11,7 @@ if(CMAKE_UNITY_BUILD)
   target_precompile_headers(stakemine_test_headers PRIVATE <gmock/gmock.h> <gtest/gtest.h>)
 endif()
 foreach(folder core config engine network learning stake aggregation adversary consensus incentive privacy protocol statistics tasks experiment study game stress report
-        hub contract guards manual scenario random random/laws reference model_check fuzz tsan validation python lint ranks releases install)
+        hub contract guards manual scenario tables random random/laws reference model_check fuzz tsan validation python lint ranks releases install)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
     add_subdirectory(${folder})
   endif()

@@ -1,0 +1,176 @@
+# SPDX-License-Identifier: Apache-2.0
+"""No row leaves in silence, files are compared, and what `inspect` proposes runs and learns."""
+
+import csv
+import random
+import unittest
+from pathlib import Path
+
+from table_files import HEADER, InFolder, patients, write_csv
+
+ROWS = patients()
+
+
+def with_column(name, cell, rows=ROWS):
+    return [[*HEADER, name], *([*row, cell(i, row)] for i, row in enumerate(rows))]
+
+
+class Ledger(InFolder):
+    def test_both_commands_count_the_rows_by_column_and_reason(self):
+        rows = [list(row) for row in patients(100)]
+        rows[3][3], rows[4][3], rows[5][3], rows[6][0] = "", "", "NA", ""
+        config, said = self.inspect(write_csv("a.csv", [HEADER, *rows]))
+        ledger = '100 rows read, 96 used, 4 left out (4 %): 2 with no value in "outcome", 1 with no value in "hospital"'
+        self.assertIn(f'note: a.csv: {ledger}, 1 with "NA" in "outcome"\n', said)
+        self.assertIn(ledger, self.run_config(config, "--rounds=1").stderr)
+        self.assertNotIn("left out", self.learn(write_csv("b.csv", [HEADER, *ROWS]))[1])
+
+    def test_many_rows_and_a_vanished_class_or_holder_get_warnings(self):
+        config, _ = self.inspect(write_csv("a.csv", [HEADER, *ROWS]))
+        write_csv("a.csv", [HEADER, *ROWS, *[["east", 50, "", "dead"]] * 4])
+        said = self.run_config(config, "--rounds=1", "--set=/task/data/missing=drop_row").stderr
+        self.assertRegex(said, r'warning: .*64 rows read, 60 used, 4 left out \(6.25 %\): 4 with no value in "pressure"')
+        self.assertRegex(said, 'warning: .*the class "dead" vanishes')
+        self.assertRegex(said, 'warning: .*the holder "east" vanishes')
+
+    def test_a_large_table_is_counted_whole_and_keeps_its_small_holders(self):
+        rows = patients(13_000)
+        rows[7001][0], rows[9002][3] = "east", ""
+        config, said = self.inspect(write_csv("a.csv", with_column("rare", lambda i, _: i % 7 if i % 2000 == 1 else "", rows)))
+        self.assertIn("13000 rows read, 12999 used, 1 left out", said)
+        self.assertNotIn("vanishes", said)
+        self.assertEqual(config["miners"][0]["count"], 4)
+        self.assertNotIn("ignore", config["task"]["data"])
+
+    def test_a_word_among_numbers_stays_a_value_in_other_columns(self):
+        for word in ("well", "west", "None"):
+            rows = [[*row[:2], word if i in (7, 40) else row[2], row[3]] for i, row in enumerate(ROWS)]
+            rows = [[*row[:3], "None" if word == "None" and row[3] == "well" else row[3]] for row in rows]
+            model, said = self.learn(write_csv("a.csv", [HEADER, *rows]))
+            self.assertNotIn("left out", said)
+            self.assertEqual((len(model["classes"]), self.summary()["miners"]), (2, 3))
+            self.assertEqual(model["preparation"]["features"][1]["filled"], 2)
+            self.assertEqual(self.command("predict", "run", "a.csv").stderr, "")
+
+    def test_predict_counts_rows_without_a_prediction(self):
+        self.learn(write_csv("a.csv", [HEADER, *ROWS]))
+        said = self.command("predict", "run", write_csv("b.csv", [HEADER[1:3], [50, ""], [60, 120]])).stderr
+        self.assertIn('warning: b.csv: 2 rows read, 1 used, 1 left out (50 %): 1 with no value in "pressure"', said)
+
+
+class SeveralFiles(InFolder):
+    def warnings(self, north, south):
+        for name, change, rows in (("north.csv", north, ROWS[:30]), ("south.csv", south, ROWS[30:])):
+            write_csv(name, [HEADER[1:], *(change(*row[1:]) for row in rows)])
+        config, said = self.inspect("north.csv", "south.csv")
+        found = [
+            [line[line.index("column") :].replace(f"{Path.cwd()}/", "") for line in text.splitlines() if "warning:" in line]
+            for text in (said, self.run_config(config, "--rounds=1").stderr)
+        ]
+        self.assertEqual(*found)
+        return "\n".join(found[0])
+
+    def test_files_that_agree_get_no_warning(self):
+        self.assertEqual(self.warnings(lambda *row: row, lambda age, *rest: (age + 15, *rest)), "")
+
+    def test_truth_values_may_be_spelled_differently(self):
+        said = self.warnings(lambda a, p, y: (a, p, y == "ill"), lambda a, p, y: (a, p, str(y == "ill").upper()))
+        self.assertEqual(said, "")
+        self.assertNotIn("TRUE", Path("run/model.json").read_text())
+
+    def test_other_classes_units_and_scales_are_named(self):
+        def coded(first):
+            return lambda age, pressure, outcome: (age, pressure, first + (outcome == "ill"))
+
+        def measured(form):
+            return lambda age, pressure, outcome: (age, form(pressure), outcome)
+
+        self.assertIn('"outcome" has the classes "0" or "1", but "ill" or', self.warnings(lambda *row: row, coded(0)))
+        self.assertIn('"outcome" has the classes "1" or "2", but "0" or', self.warnings(coded(0), coded(1)))
+        self.assertIn(
+            '"pressure" has the unit "lb", but "kg"', self.warnings(measured("{} kg".format), measured("{} lb".format))
+        )
+        self.assertIn('"pressure" has the median', self.warnings(measured(float), measured(lambda value: value / 100)))
+
+
+class Proposals(InFolder):
+    def data(self, rows, *words):
+        return self.inspect(write_csv("a.csv", rows), *words)[0]["task"]["data"]
+
+    def test_a_number_is_learned_from_correlated_columns_also_by_small_hospitals(self):
+        draw = random.Random(2)
+        rows = [["hospital", *(f"lab{k}" for k in range(30)), "days"]]
+        for i in range(80):
+            level = draw.gauss(0, 1)
+            labs = [round(level + draw.gauss(0, 0.3), 2) for _ in range(30)]
+            rows.append(["ab"[i % 10 == 0], *labs, round(200 + 2 * level + draw.gauss(0, 1), 1)])
+        _, said = self.learn(write_csv("a.csv", rows), "--label=days", rounds=None)
+        self.assertNotIn("guess of", said)
+        self.assertLess(self.summary()["metrics"]["test_rmse"], 1.6)
+        for miner in csv.DictReader(Path("run/miners.csv").read_text().splitlines()):
+            self.assertLess(float(miner["test_rmse_alone"]), 200)
+
+    def test_it_is_said_if_nothing_beats_a_guess(self):
+        draw = random.Random(3)
+        noise = [[*(round(draw.random(), 3) for _ in range(20)), draw.choice("ab")] for _ in range(200)]
+        path = write_csv("a.csv", [[*(f"x{k}" for k in range(20)), "outcome"], *noise])
+        self.assertIn("nothing beats a guess", self.inspect(path)[1])
+        self.assertNotRegex(self.inspect(write_csv("b.csv", [HEADER, *patients(400)]))[1], "beats a guess|be chance")
+
+    def test_small_and_gappy_tables_run(self):
+        self.learn(write_csv("a.csv", [HEADER[1:], *(row[1:] for row in ROWS[::5])]))
+        self.assertEqual(self.summary()["miners"], 9)
+        rows = [[i % 7, row[1], ""] if i % 3 == 0 else ["", row[1], row[3]] for i, row in enumerate(ROWS)]
+        self.assertIn("no values in training", self.learn(write_csv("b.csv", [["county", "age", "outcome"], *rows]))[1])
+
+    def test_a_column_that_marks_test_rows_is_the_split(self):
+        for name, marks in (("is_test", (0, 1)), ("IsTest", (False, True)), ("part", ("Train", "Test"))):
+            rows = with_column(name, lambda i, _, marks=marks: marks[i % 6 == 0])
+            rows[0][3] = "illness"
+            rows[2][0] = ""  # A training row needs its holder.
+            model, _ = self.learn(write_csv("a.csv", rows))
+            self.assertEqual([feature["column"] for feature in model["preparation"]["features"]], ["age", "pressure"])
+            self.assertEqual((model["classes"], self.summary()["test_rows"]["count"]), (["ill", "well"], 10))
+        self.assertEqual(self.data(with_column("is_train", lambda i, _: i % 2))["ignore"], ["is_train"])
+        self.assertNotIn("split_column", self.data(with_column("test", lambda i, _: i % 2)))
+
+    def test_a_measurement_that_repeats_for_a_patient_is_no_leak(self):
+        rows = [["patient_id", "weight", "discharge", "pulse", "outcome"]]
+        for i, row in enumerate(ROWS[:40]):
+            weight, discharge = round(55 + 0.7 * (i * 7 % 40), 1), 2 * (i % 3) + (row[3] == "ill")
+            rows += [[f"P{i}", weight, discharge, 55 + (i * 31 + visit * 17) % 44, row[3]] for visit in range(4)]
+        self.assertEqual(self.data(rows)["ignore"], ["patient_id", "discharge"])
+
+    def test_identifiers_are_ignored(self):
+        for name in ("uniquepid", "PATIENT_IDENTIFIER", "patientunitstayid", "patient_nbr", "uricacid"):
+            data = self.data(with_column(name, lambda i, _: 500 + i * 17 % 45))
+            self.assertEqual(data.get("ignore", []), [] if name == "uricacid" else [name])
+
+    def test_the_outcome_with_two_classes_is_the_label(self):
+        for label, last, cell in (
+            ("hospital_expire_flag", "has_chart", lambda i, _: int(i != 9)),
+            ("illness", "has_chart", lambda i, _: int(i != 9)),
+            ("Disease (Y/N)", "readmissions", lambda i, _: i % 5),
+            ("OS_STATUS", "origin", lambda i, _: "abcdefg"[i % 7]),
+        ):
+            rows = with_column(last, cell)
+            rows[0][3] = label
+            self.assertEqual(self.data(rows)["label"], label)
+
+
+class Predictions(InFolder):
+    def test_only_doubtful_values_get_warnings(self):
+        rows = [[row[1], int(i in (5, 200)), i % 2 == 0, row[3]] for i, row in enumerate(patients(400))]
+        header = ["age", "transplant", "smoker"]
+        self.learn(write_csv("a.csv", [[*header, "outcome"], *rows]))
+
+        def predict(*new_rows):
+            return self.command("predict", "run", write_csv("new.csv", [header, *new_rows]))
+
+        self.assertEqual(predict([60, 1, "True"], [60, 0, ""]).stderr, "")
+        self.assertEqual(predict([60, 0, "TRUE"], [60, 0, "true"]).stdout, predict(*[[60, 0, "True"]] * 2).stdout)
+        self.assertRegex(predict([21_900, 0, "Tru"]).stderr, '(?s)"smoker".*check its spelling.*"age".*check its unit')
+
+
+if __name__ == "__main__":
+    unittest.main()
