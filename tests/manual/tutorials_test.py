@@ -27,7 +27,7 @@ GAP = "…"
 WITHOUT_EXAMPLE = {
     *("commands", "install", "limits", "performance", "results", "upgrading", "validation"),  # These are for look-up.
     *("cpp", "flower", "python", "pytorch", "task-objects", "workers"),  # The tests of the libraries run their code.
-    *("real-networks", "studies", "tables"),
+    "studies",
 }
 
 
