@@ -40,7 +40,7 @@ std::string signs_of_code(std::string_view code) {
 }
 
 // Moves the decimal point in the digits. A product would have rounding errors: 0.07 * 100 is not 7.
-std::string percent_text(double share) {
+std::string shown_percentage(double share) {
   const std::string digits = fmt::format("{}", share);
   const std::size_t mark = std::min(digits.find('e'), digits.size());
   const int exponent = mark < digits.size() ? std::stoi(digits.substr(mark + 1)) : 0;
@@ -106,7 +106,7 @@ TypedText shown_number(std::string_view stored, NumberFormat format, double day_
   double number = 0;
   if (!parse_number(stored, number) || !std::isfinite(number)) return {CellType::text, std::string{stored}};
   if (format == NumberFormat::percent) {
-    std::string text = percent_text(number);
+    std::string text = shown_percentage(number);
     return {is_spreadsheet_error(text) ? CellType::error : CellType::number, std::move(text)};
   }
   if (format == NumberFormat::plain || number < 0 || number > kLastDay) {
