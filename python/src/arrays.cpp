@@ -25,7 +25,8 @@ py::array_t<double> copy(std::span<const double> numbers) {
 }
 
 py::array array_in(const py::handle& answer, std::size_t expected) {
-  const py::array array = py::module_::import("numpy").attr("asarray")(answer);
+  const py::array array = py::isinstance<py::array>(answer) ? py::reinterpret_borrow<py::object>(answer)
+                                                            : py::module_::import("numpy").attr("asarray")(answer);
   const bool has_numbers = std::string_view{"fiub"}.find(array.dtype().kind()) != std::string_view::npos;
   if (!has_numbers || (array.ndim() == 0 && !py::isinstance<py::array>(answer)))
     throw py::type_error(fmt::format("expected an array of {} numbers, got {}", expected,

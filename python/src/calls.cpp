@@ -6,9 +6,12 @@
 
 #include "arrays.hpp"
 
+#include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <exception>
 #include <thread>
+#include <vector>
 
 #include <fmt/core.h>
 
@@ -19,6 +22,8 @@ namespace py = pybind11;
 namespace {
 
 constexpr std::chrono::milliseconds kLongestWait{50};  // until signals are checked
+
+thread_local const Calls* running_here = nullptr;  // whose work this thread is doing, if that is not their server
 
 // Turns the binding's own errors, such as those for a wrong type, into Python exceptions.
 void raise_errors_of(const std::function<void()>& work) {
@@ -80,28 +85,9 @@ void Calls::serve(const std::function<void()>& simulation, const std::function<v
 }
 
 void Calls::call(const std::string& place, Round round, const std::function<void()>& work) {
-  thread_local const Calls* running_here = nullptr;
-  if (std::this_thread::get_id() == server_ || running_here == this) return work();
-  const std::function<void()> noted = [&] {
-    if (error_) return;
-    perform([&] {
-      try {
-        raise_errors_of(work);
-      } catch (const py::error_already_set& error) {
-        if (py::hasattr(error.value(), "add_note"))
-          error.value().attr("add_note")(fmt::format("in the function at {}, round {}", place, round));
-        throw;
-      }
-    });
-  };
-  if (is_concurrent_) {
-    const py::gil_scoped_acquire locked;
-    const auto leave = [](const Calls*) { running_here = nullptr; };
-    const std::unique_ptr<const Calls, decltype(leave)> within{running_here = this, leave};
-    noted();
-    if (error_) throw Interrupted{};
-    return;
-  }
+  if (is_concurrent_ || std::this_thread::get_id() == server_ || running_here == this)
+    return call_on_this_thread(place, round, work);
+  const std::function<void()> noted = [&] { perform_with_note(place, round, work); };
   const std::scoped_lock alone{one_call_};
   std::unique_lock lock{mutex_};
   if (!has_failed_) {
@@ -110,6 +96,49 @@ void Calls::call(const std::string& place, Round round, const std::function<void
     is_done_.wait(lock, [this] { return work_ == nullptr; });
   }
   if (has_failed_) throw Interrupted{};
+}
+
+void Calls::call_on_this_thread(const std::string& place, Round round, const std::function<void()>& work) {
+  if (std::this_thread::get_id() == server_ || running_here == this) return work();
+  const py::gil_scoped_acquire locked;
+  const auto leave = [](const Calls*) { running_here = nullptr; };
+  const std::unique_ptr<const Calls, decltype(leave)> within{running_here = this, leave};
+  perform_with_note(place, round, work);
+  if (error_) throw Interrupted{};
+}
+
+void Calls::call_as_one(const std::string& place, Round round, const std::function<void()>& work) {
+  const std::atomic<bool>* const is_abandoned = Interruptible::flag();
+  std::exception_ptr failure;
+  call(place, round, [&] {
+    const Interruptible scope{is_abandoned};
+    try {
+      raise_errors_of(work);
+    } catch (const py::error_already_set&) {
+      throw;
+    } catch (...) {
+      failure = std::current_exception();
+    }
+  });
+  if (failure) std::rethrow_exception(failure);
+}
+
+std::size_t Calls::join_workers(py::handle workers) {
+  workers.attr("has_run_failed") = py::cpp_function{[this] { return error_ != nullptr; }};
+  return workers.attr("calls_at_once").cast<std::size_t>();
+}
+
+void Calls::perform_with_note(const std::string& place, Round round, const std::function<void()>& work) {
+  if (error_) return;
+  perform([&] {
+    try {
+      raise_errors_of(work);
+    } catch (const py::error_already_set& error) {
+      if (py::hasattr(error.value(), "add_note"))
+        error.value().attr("add_note")(fmt::format("in the function at {}, round {}", place, round));
+      throw;
+    }
+  });
 }
 
 void Calls::perform(const std::function<void()>& work) {
@@ -127,6 +156,31 @@ void Calls::fail(const py::error_already_set& error) {
     has_failed_ = true;
   }
   request_stop();
+}
+
+BlockRunner waiting_threads(std::size_t most) {
+  return [most](std::size_t count, const BlockWork& work) {
+    const std::atomic<bool>* const is_abandoned = Interruptible::flag();
+    std::vector<std::exception_ptr> failures(count);
+    std::atomic<std::size_t> next = 0;
+    const auto take_blocks = [&] {
+      const Interruptible scope{is_abandoned};
+      for (std::size_t block = next++; block < count; block = next++) {
+        try {
+          interruption_point();
+          work(block);
+        } catch (...) {
+          failures[block] = std::current_exception();
+          next = count;
+        }
+      }
+    };
+    std::vector<std::jthread> threads;
+    while (threads.size() < std::min(most, count)) threads.emplace_back(take_blocks);
+    threads.clear();
+    for (const std::exception_ptr& failure : failures)
+      if (failure) std::rethrow_exception(failure);
+  };
 }
 
 std::string name_of(py::handle callable) {

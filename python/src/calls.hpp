@@ -2,6 +2,7 @@
 /// Lets a simulation call Python functions.
 #pragma once
 
+#include "stakemine/core/blocks.hpp"
 #include "stakemine/core/ids.hpp"
 
 #include <condition_variable>
@@ -30,6 +31,15 @@ class Calls {
   /// \throws stakemine::Interrupted if this call or an earlier one has raised an exception
   void call(const std::string& place, Round round, const std::function<void()>& work);
 
+  /// The same for library code that makes many calls, which then cost no switch between threads. \throws also what
+  /// `work` throws, unless that is a Python exception
+  void call_as_one(const std::string& place, Round round, const std::function<void()>& work);
+  /// Like call(), but runs `work` on the thread that asks. For work that waits for a worker.
+  void call_on_this_thread(const std::string& place, Round round, const std::function<void()>& work);
+  /// Lets a stakemine._workers.Workers stop waiting when the run fails. Needs the interpreter's lock. \return the
+  /// number of calls that should be under way at once
+  std::size_t join_workers(pybind11::handle workers);
+
   /// From here on, call() runs its work on the thread that asks, so that the functions of several runs can overlap.
   /// Call it before serve(), with the interpreter's lock.
   void allow_concurrent_calls();
@@ -43,6 +53,7 @@ class Calls {
  private:
   void fail(const pybind11::error_already_set& error);
   void perform(const std::function<void()>& work);
+  void perform_with_note(const std::string& place, Round round, const std::function<void()>& work);
 
   std::stop_source stop_;
   std::unique_ptr<pybind11::error_already_set> error_;  // set and read with the interpreter's lock
@@ -64,6 +75,9 @@ struct Function {
   explicit operator bool() const { return static_cast<bool>(callable); }
   void call(Round round, const std::function<void()>& work) const { calls->call(place, round, work); }
 };
+
+/// Runs blocks on up to this many threads of their own, for blocks that mostly wait.
+[[nodiscard]] BlockRunner waiting_threads(std::size_t most);
 
 /// The name under which stored configs and tables mention a function or an object.
 [[nodiscard]] std::string name_of(pybind11::handle callable);

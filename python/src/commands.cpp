@@ -4,6 +4,7 @@
 #include "stakemine/calc/calc.hpp"
 #include "stakemine/config/json.hpp"
 #include "stakemine/config/table_reader.hpp"
+#include "stakemine/figures.hpp"
 #include "stakemine/report/catalog.hpp"
 #include "stakemine/report/config_files.hpp"
 #include "stakemine/report/folder_diff.hpp"
@@ -84,12 +85,15 @@ py::dict diff_folders(const std::string& left, const std::string& right, bool fi
                                   "first_event"_a = found.first_event, "tables"_a = found.tables));
 }
 
-py::dict write_page_of(const Texts& folders, const std::string& out) {
+py::dict write_page_of(const Texts& folders, const std::string& out, const std::string& figures) {
+  std::optional<tools::FigureFolder> folder;
+  if (!figures.empty()) folder.emplace(figures);
   LibraryCall call;
   std::filesystem::path page;
   call.run([&] {
     page = report::write_stored_page(
         {.folders = folders, .out = out, .command_line = {"python"}, .notify = call.notify()});
+    if (folder) (void)folder->save(page, call.stop());
   });
   return call.with_notes(py::dict("page"_a = page.string()));
 }

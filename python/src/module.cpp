@@ -21,6 +21,7 @@
 #include "core/printable.hpp"
 #include "strategies.hpp"
 #include "study_call.hpp"
+#include "torch_jobs.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -276,6 +277,7 @@ PYBIND11_MODULE(_core, module) {
   module.def("statistics_of", &statistics_of);
   bind_commands(module);
   bind_studies(module);
+  bind_torch_jobs(module);
 }
 
 }  // namespace stakemine::python

@@ -95,8 +95,7 @@ config::Choice<tasks::Task> make_own_task(const py::dict& parts, const experimen
   const learning::LearningTaskConfig& given = *config.task.options_as<learning::LearningTaskConfig>();
   const std::uint64_t miners = config.miner_count();
   const auto parameters = py::reinterpret_borrow<py::array_t<double>>(parts["parameters"]);
-  OwnTask::Options task{.train = {parts["train"].ptr(), &calls, "/task, train"},
-                        .evaluate = {parts["evaluate"].ptr(), &calls, "/task, evaluate"},
+  OwnTask::Options task{.code = {parts["code"].ptr(), &calls, "/task"},
                         .name = parts["name"].cast<std::string>(),
                         .parameters = {parameters.data(), static_cast<std::size_t>(parameters.size())},
                         .samples = parts["samples"].cast<std::vector<std::uint64_t>>(),

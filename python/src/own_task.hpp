@@ -25,7 +25,7 @@ struct ObjectTraining {
 class OwnTask final : public tasks::Task {
  public:
   struct Options {
-    Function train, evaluate;
+    Function code;  ///< a TaskCode of `_miners.py`
     std::string name;
     std::span<const double> parameters;  ///< at the beginning; an array that the caller of the run keeps alive
     std::vector<std::uint64_t> samples;  ///< [miners]; empty: 1 each
@@ -57,7 +57,7 @@ class OwnTask final : public tasks::Task {
   Options options_;
 };
 
-/// \param parts the attributes of the user's object, and its functions `train` and `evaluate`. \param config has the
+/// \param parts the attributes of the user's object, and its `code`. \param config has the
 /// task "learning", with the options that stand beside the object. \throws UserError if an attribute does not fit to it
 [[nodiscard]] config::Choice<tasks::Task> make_own_task(const pybind11::dict& parts,
                                                         const experiment::ExperimentConfig& config, Calls& calls);

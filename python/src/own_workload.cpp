@@ -49,8 +49,10 @@ tasks::UpdateWorkload::Setup setup_of_object(const OwnTask::Options& task, const
 
 // A tuple of two numbers is the update of two parameters.
 bool has_sample_count(const py::object& answer) {
-  return py::isinstance<py::tuple>(answer) && py::len(answer) == 2 &&
-         py::module_::import("numpy").attr("ndim")(answer[py::int_(0)]).cast<int>() > 0;
+  if (!py::isinstance<py::tuple>(answer) || py::len(answer) != 2) return false;
+  const py::object first = answer[py::int_(0)];
+  if (py::isinstance<py::array>(first)) return py::reinterpret_borrow<py::array>(first).ndim() > 0;
+  return py::module_::import("numpy").attr("ndim")(first).cast<int>() > 0;
 }
 
 double number_in(const py::handle& value, std::string_view name) {
@@ -75,6 +77,7 @@ std::optional<double>* built_in_measure(std::string_view column, protocol::Evalu
 OwnWorkload::OwnWorkload(const OwnTask::Options& task, const tasks::TaskRequest& request)
     : UpdateWorkload(setup_of_object(task, request)),
       task_(task),
+      session_(task.code, request.seed, request.miners),
       seed_(request.seed),
       population_(request.population),
       is_audited_(request.is_audited) {}
@@ -83,10 +86,12 @@ std::optional<double> OwnWorkload::call_train(MinerIndex miner, Caller caller, s
                                               std::span<double> change) const {
   std::optional<double> count;
   const Round round = current_round();
-  task_.train.call(round, [&] {
-    const py::object answer = task_.train.callable(
-        make_call(round, KeyedRandom{seed_, Purpose::shard_shuffle, miner + 1U, round},
-                  py::dict("parameters"_a = copy(start), "miner"_a = miner, "is_audit"_a = caller == Caller::auditor)));
+  const auto argument = [&] {
+    return make_call(
+        round, KeyedRandom{seed_, Purpose::shard_shuffle, miner + 1U, round},
+        py::dict("parameters"_a = copy(start), "miner"_a = miner, "is_audit"_a = caller == Caller::auditor));
+  };
+  session_.train(round, argument, [&](const py::object& answer) {
     if (!has_sample_count(answer)) return read_answer(answer, change);
     read_answer(py::object{answer[py::int_(0)]}, change);
     count = number_in(py::object{answer[py::int_(1)]}, "the number of samples");
@@ -104,8 +109,10 @@ bool OwnWorkload::learn(const LocalWork& work, std::span<double> update) {
   if (work.own != nullptr) work.own->take_over(work.own->parameters);
   const std::optional<double> count =
       call_train(work.miner, Caller::miner, work.own != nullptr ? work.own->parameters : shared, update);
+  std::unique_lock lock{reporting_};
   if (count) reported_.resize(miner_count());
   if (!reported_.empty()) reported_[work.miner] = count;
+  lock.unlock();
   for (std::size_t i = 0; work.own != nullptr && i < update.size(); ++i)
     update[i] = (work.own->parameters[i] += update[i]) - shared[i];
   round_to_precision(update);
@@ -137,8 +144,8 @@ std::optional<double> OwnWorkload::reported_samples(MinerIndex miner) const {
 
 protocol::Evaluation OwnWorkload::evaluate(const BlockRunner&) const {
   protocol::Evaluation result;
-  task_.evaluate.call(current_round(),
-                      [&] { read_measures(task_.evaluate.callable(copy(shared_parameters())), result); });
+  session_.evaluate(next_step() - 1, shared_parameters(),
+                    [&](const py::object& answer) { read_measures(answer, result); });
   result.parameter_norm = parameter_norm();
   return result;
 }
@@ -191,7 +198,7 @@ protocol::ResultTable OwnWorkload::results() const {
 
 void OwnWorkload::serialize(Archive& archive) {
   UpdateWorkload::serialize(archive);
-  archive(reported_, columns_, measured_);
+  archive(reported_, columns_, measured_, session_);
 }
 
 }  // namespace stakemine::python

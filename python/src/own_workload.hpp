@@ -5,9 +5,11 @@
 #include "stakemine/tasks/update_workload.hpp"
 
 #include "own_task.hpp"
+#include "task_session.hpp"
 
 #include <cstdint>
 #include <map>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
@@ -24,9 +26,17 @@ class OwnWorkload final : public tasks::UpdateWorkload {
   }
   [[nodiscard]] double samples(protocol::ShardRange shards) const override { return static_cast<double>(shards.count); }
   [[nodiscard]] std::optional<double> reported_samples(MinerIndex miner) const override;
-  [[nodiscard]] double flops(MinerIndex, protocol::ShardRange shards) const override {
-    return task_.flops * samples(shards);
+  void begin_round(Round round, const protocol::WorkPlan& plan) override {
+    UpdateWorkload::begin_round(round, plan);
+    session_.begin_round(round, plan, shared_parameters());
   }
+  [[nodiscard]] double flops(MinerIndex miner, protocol::ShardRange shards) const override {
+    return task_.flops * session_.counted_samples(miner).value_or(samples(shards));
+  }
+  void compute_together(const std::function<void()>& computations) override {
+    session_.compute_together(current_round(), computations);
+  }
+  [[nodiscard]] BlockRunner worker_runner() const override { return session_.worker_runner(); }
   [[nodiscard]] bool computes_in_order() const override { return true; }
   /// Only in runs with audits, so that validators do not call `train` by default.
   [[nodiscard]] bool can_recompute() const override { return is_audited_ && !compute_has_effects(); }
@@ -46,6 +56,8 @@ class OwnWorkload final : public tasks::UpdateWorkload {
   void read_measures(const pybind11::object& answer, protocol::Evaluation& result) const;
 
   const OwnTask::Options& task_;
+  TaskSession session_;
+  std::mutex reporting_;  // With workers, several miners report their counts at once.
   std::uint64_t seed_;
   const protocol::Population* population_;
   bool is_audited_;

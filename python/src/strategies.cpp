@@ -68,11 +68,15 @@ class PythonAggregator final : public aggregation::Aggregator {
         weights.push_back(updates.weights[row]);
         miners.push_back(updates.senders.empty() ? static_cast<MinerIndex>(row) : updates.senders[row]);
       }
+      // A Flower strategy keeps numbers of its own behind the two rows of the state.
+      const std::span<const double> kept = memory.numbers;
+      const std::size_t in_state = std::min(kept.size(), 2 * columns);
       const py::object call = make_call(
           updates.round, updates.random,
           py::dict("updates"_a = rows, "weights"_a = copy(weights), "parameters"_a = copy(updates.parameters),
                    "miners"_a = copy_integers(std::span<const MinerIndex>{miners}),
-                   "byzantine_weight"_a = updates.hostile_weight, "state"_a = state_array(memory.numbers, columns)));
+                   "byzantine_weight"_a = updates.hostile_weight,
+                   "state"_a = state_array(kept.first(in_state), columns), "_memory"_a = copy(kept.subspan(in_state))));
       const py::object answer = function_.callable(call);
       if (answer.is_none()) {
         out.refusal = "the function returned None";
@@ -81,6 +85,8 @@ class PythonAggregator final : public aggregation::Aggregator {
       read_answer(answer, out.result);
       memory.numbers.resize(2 * columns);
       read_state(call, memory.numbers);
+      const Numbers more{py::object{call.attr("_memory")}};
+      memory.numbers.insert(memory.numbers.end(), more.data(), more.data() + more.size());
     });
   }
 
@@ -331,6 +337,7 @@ void put_model_and_data(config::Choice<tasks::Task>& task, const Function& model
   const auto* const given = task.options_as<learning::LearningTaskConfig>();
   if (given == nullptr) throw UserError(fmt::format("{}: needs the task \"learning\"", (model ? model : data).place));
   learning::LearningTaskConfig changed = *given;
+  if (model && given->start_from) model.callable.attr("start_from")(given->start_from->file.path);
   if (model) changed.model = make_torch_model(model.callable, *model.calls);
   if (data) changed.data = make_array_source(data.callable);
   replace_options(task, std::move(changed));
@@ -391,6 +398,7 @@ void put_functions(experiment::ExperimentConfig& config, const py::dict& functio
     if (const Function behavior = at(fmt::format("/miners/{}/behavior", group)))
       put_behavior(config.miners[group], behavior);
   const Function model = at("/task/model"), data = at("/task/data");
+  if (model) model.callable.attr("is_private") = config.privacy.has_value();
   if (model || data) put_model_and_data(config.task, model, data);
   const Function step = at("/task/training"), server = at("/task/training/server_optimizer");
   if (step || server) put_training(config.task, step, server);

@@ -4,12 +4,15 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/python_name.hpp"
 #include "stakemine/core/interruption.hpp"
-#include "stakemine/learning/external_model.hpp"
+#include "stakemine/learning/sequential_training.hpp"
 
 #include "arrays.hpp"
 #include "strategies.hpp"
+#include "torch_jobs.hpp"
 
 #include <algorithm>
+#include <array>
+#include <optional>
 #include <utility>
 
 #include <fmt/core.h>
@@ -44,16 +47,38 @@ py::object targets_of(const LabelledRows& rows) {
   return rows.labels.empty() ? py::object{copy(rows.targets)} : py::object{copy_integers(rows.labels)};
 }
 
+py::object class_weights_of(const ModelShape& shape, const LabelledRows& rows) {
+  return rows.class_weights == nullptr ? py::object{py::none()} : py::object{copy({rows.class_weights, shape.classes})};
+}
+
 /// All models of a run share this state. Only inspect() changes it.
 struct TorchSession {
   py::handle working;
-  Calls* calls = nullptr;
+  Calls* calls = nullptr;  ///< null in a worker
   std::string name;
   learning::Target target = learning::Target::classes;
   std::span<const double> initial;
   learning::ModelFacts facts;
   double flops_per_row = 0;
   std::size_t evaluated_rows = 1;  ///< in one call
+};
+
+std::shared_ptr<TorchSession> session_of(py::handle working, Calls* calls) {
+  auto session = std::make_shared<TorchSession>();
+  const auto initial = py::reinterpret_borrow<py::array_t<double>>(working.attr("initial"));
+  session->working = working;
+  session->calls = calls;
+  session->name = working.attr("name").cast<std::string>() + std::string{config::kPythonMark};
+  session->target = working.attr("has_classes").cast<bool>() ? learning::Target::classes : learning::Target::numbers;
+  session->initial = {initial.data(), static_cast<std::size_t>(initial.size())};
+  return session;
+}
+
+/// What a run or a baseline trains the model on, and how.
+struct TorchUse {
+  const learning::Dataset* data = nullptr;
+  config::Choice<learning::Training> training;
+  std::optional<TorchJobs> jobs{};  ///< if the run has workers
 };
 
 struct TrainedBuffer {
@@ -83,18 +108,25 @@ class TorchModel final : public learning::ExternalModel {
       return described;
     }
   };
-  explicit TorchModel(Options options, learning::ModelContext* context = nullptr)
-      : options_(std::move(options)), context_(context) {}
+  explicit TorchModel(Options options, learning::ModelContext* context = nullptr, std::shared_ptr<TorchUse> use = {})
+      : options_(std::move(options)), context_(context), use_(std::move(use)) {}
 
   [[nodiscard]] learning::Target target() const override { return session().target; }
+  [[nodiscard]] bool weighs_classes() const override { return true; }
+
+  void prepare(const learning::Dataset& data, const config::Choice<learning::Training>& training) override {
+    use_ = std::make_shared<TorchUse>(TorchUse{.data = &data, .training = training});
+  }
 
   [[nodiscard]] learning::ModelFacts inspect(const ModelShape& shape, const LabelledRows& rows) const override {
-    constexpr std::size_t kRows = 2;  // Batch normalisation needs more than one.
+    constexpr std::size_t kRows = 32;
     const LabelledRows some = rows.range(0, std::min(kRows, rows.size()));
+    std::vector<double> class_counts(shape.classes);
+    for (const std::uint32_t label : rows.labels) ++class_counts[label];
     TorchSession& shared = *options_.session;
     call(shared.initial, [&] {
       const py::object found =
-          shared.working.attr("inspect")(features_of(some), targets_of(some), some.size(), shape.classes);
+          shared.working.attr("inspect")(features_of(some), targets_of(some), some.size(), copy(class_counts));
       shared.facts = {.buffers = {},
                       .metrics = found.attr("metrics").cast<std::vector<std::string>>(),
                       .measures_error = found.attr("measures_error").cast<bool>()};
@@ -105,12 +137,45 @@ class TorchModel final : public learning::ExternalModel {
                                         .values = buffer.attr("values").cast<std::vector<double>>()});
       shared.flops_per_row = found.attr("flops_per_row").cast<double>();
       shared.evaluated_rows = found.attr("evaluated_rows").cast<std::size_t>();
+      if (use_ != nullptr) share_data();
     });
     return shared.facts;
   }
 
   [[nodiscard]] std::unique_ptr<ExternalModel> in_context(learning::ModelContext& context) const override {
-    return std::make_unique<TorchModel>(options_, &context);
+    return std::make_unique<TorchModel>(options_, &context, use_);
+  }
+
+  void compute_update(const learning::Training& training, const learning::LocalTask& task, ModelScratch& scratch,
+                      std::span<double> update) const override {
+    if (const TorchJobs* const workers = jobs()) return workers->compute_update(task, *context_, place(), update);
+    const auto steps = [&] { training.compute_update(task, scratch, update); };
+    const auto* const sequential = dynamic_cast<const learning::SequentialTraining*>(&training);
+    if (sequential != nullptr && sequential->computes_in_order()) return steps();  // A Python function makes the steps.
+    session().calls->call_as_one(place(), context_->round, steps);
+  }
+
+  [[nodiscard]] BlockRunner worker_runner() const override {
+    return jobs() != nullptr ? jobs()->runner() : BlockRunner{};
+  }
+
+  bool gradient_sum_in_parts(const ModelShape& shape, std::span<const double> parameters, const LabelledRows& rows,
+                             const learning::GradientUse& use) const override {
+    STAKEMINE_ASSERT(context_ != nullptr, "a gradient needs a miner's buffers and random numbers");
+    if (rows.size() == 0) return false;
+    call(parameters, [&] {
+      const py::tuple answer = compute("gradient", rows, class_weights_of(shape, rows), context_->random.bits());
+      const py::list gradients = answer[0];
+      std::size_t first = 0, index = 0;
+      for (const py::handle array : session().working.attr("parameter_arrays")) {
+        if (const py::object gradient = gradients[index++]; !gradient.is_none())
+          pass_on(gradient, static_cast<double>(rows.size()), first, use);  // The module's loss is a mean.
+        first += static_cast<std::size_t>(py::reinterpret_borrow<py::array>(array).size());
+      }
+      const Numbers changed{py::object{answer[1]}};
+      std::copy_n(changed.data(), context_->buffers.size(), context_->buffers.begin());
+    });
+    return true;
   }
 
   [[nodiscard]] config::Choice<Model> with_buffers(std::span<const double> buffers) const override {
@@ -137,13 +202,38 @@ class TorchModel final : public learning::ExternalModel {
  private:
   [[nodiscard]] const TorchSession& session() const { return *options_.session; }
 
+  [[nodiscard]] const TorchJobs* jobs() const { return use_ != nullptr && use_->jobs ? &*use_->jobs : nullptr; }
+
+  [[nodiscard]] std::string place() const {
+    const bool has_miner = context_ != nullptr && context_->miner;
+    return has_miner ? fmt::format("/task/model, miner {}", context_->miner.value_or(0)) : "/task/model";
+  }
+
+  // Python checks the final model on the test rows of the main run, which comes first. Workers need all rows.
+  void share_data() const {
+    const py::handle working = session().working;
+    if (const LabelledRows test = use_->data->test(); test.size() > 0 && working.attr("test_rows").is_none())
+      working.attr("test_rows") = py::make_tuple(features_of(test), targets_of(test), test.size());
+    if (const py::object sender = working.attr("workers"); !sender.is_none())
+      use_->jobs.emplace(sender, *session().calls, use_->data->all(), use_->training);
+  }
+
+  // Multiplies the numbers of an array by `factor`, in parts that stay in the processor's first cache.
+  static void pass_on(const py::handle& array, double factor, std::size_t first, const learning::GradientUse& use) {
+    std::array<double, 1024> part{};
+    visit_numbers(array, [&](auto numbers) {
+      for (std::size_t begin = 0; begin < numbers.size(); begin += part.size()) {
+        const std::size_t count = std::min(part.size(), numbers.size() - begin);
+        for (std::size_t i = 0; i < count; ++i) part[i] = factor * static_cast<double>(numbers[begin + i]);
+        use(first + begin, std::span{part}.first(count));
+      }
+    });
+  }
+
   // Runs `work` on Python's thread, after the module has got the parameters.
   void call(std::span<const double> parameters, const std::function<void()>& work) const {
     interruption_point();
-    const bool has_miner = context_ != nullptr && context_->miner;
-    const std::string place =
-        has_miner ? fmt::format("/task/model, miner {}", context_->miner.value_or(0)) : "/task/model";
-    session().calls->call(place, context_ != nullptr ? context_->round : 0, [&] {
+    const auto with_parameters = [&] {
       const double* next = parameters.data();
       for (const py::handle array : session().working.attr("parameter_arrays"))
         visit_numbers(array, [&]<class T>(std::span<T> numbers) {
@@ -151,7 +241,9 @@ class TorchModel final : public learning::ExternalModel {
           next += numbers.size();
         });
       work();
-    });
+    };
+    if (session().calls == nullptr) return with_parameters();
+    session().calls->call(place(), context_ != nullptr ? context_->round : 0, std::cref(with_parameters));
   }
 
   // Calls `work` with the index of the first row and the rows of each batch.
@@ -186,23 +278,11 @@ class TorchModel final : public learning::ExternalModel {
     std::ranges::copy(session().initial, parameters.begin());
   }
 
-  void do_gradient_sum(const ModelShape& /*shape*/, std::span<const double> parameters, const LabelledRows& rows,
+  void do_gradient_sum(const ModelShape& shape, std::span<const double> parameters, const LabelledRows& rows,
                        ModelScratch& /*scratch*/, std::span<double> out) const override {
-    STAKEMINE_ASSERT(context_ != nullptr, "a gradient needs a miner's buffers and random numbers");
-    if (rows.size() == 0) {
-      std::ranges::fill(out, 0.0);
-      return;
-    }
-    call(parameters, [&] {
-      const py::tuple answer = compute("gradient", rows, context_->random.bits());
-      const auto count = static_cast<double>(rows.size());  // The module's loss is a mean.
-      auto next = out.begin();
-      for (const py::handle array : answer[0])
-        visit_numbers(array, [&](auto numbers) {
-          next = std::ranges::transform(numbers, next, [count](double x) { return count * x; }).out;
-        });
-      const Numbers changed{py::object{answer[1]}};
-      std::copy_n(changed.data(), context_->buffers.size(), context_->buffers.begin());
+    std::ranges::fill(out, 0.0);
+    gradient_sum_in_parts(shape, parameters, rows, [out](std::size_t first, std::span<double> part) {
+      std::ranges::copy(part, out.subspan(first).begin());
     });
   }
 
@@ -212,12 +292,13 @@ class TorchModel final : public learning::ExternalModel {
     return 0;
   }
 
-  [[nodiscard]] learning::Evaluation do_evaluate(const ModelShape& /*shape*/, std::span<const double> parameters,
+  [[nodiscard]] learning::Evaluation do_evaluate(const ModelShape& shape, std::span<const double> parameters,
                                                  const LabelledRows& rows, ModelScratch& /*scratch*/) const override {
+    if (jobs() != nullptr && jobs()->knows(rows)) return jobs()->evaluate(shape, parameters, rows, *context_);
     learning::Evaluation sums{.rows = rows.size()};
     in_batches(parameters, rows, [&](std::size_t, const LabelledRows& batch) {
       const auto [loss, correct, squares] =
-          compute("evaluate", batch).cast<std::tuple<double, std::uint64_t, double>>();
+          compute("evaluate", batch, class_weights_of(shape, batch)).cast<std::tuple<double, std::uint64_t, double>>();
       sums.loss_sum += loss;
       sums.correct += correct;
       sums.squared_error_sum += squares;
@@ -240,20 +321,21 @@ class TorchModel final : public learning::ExternalModel {
 
   Options options_;
   learning::ModelContext* context_;  // null: the buffers are those of the options
+  std::shared_ptr<TorchUse> use_;    // null in a worker, and for a trained model
 };
 
 }  // namespace
 
 config::Choice<learning::Model> make_torch_model(py::handle working, Calls& calls) {
-  const auto session = std::make_shared<TorchSession>();
-  const auto initial = py::reinterpret_borrow<py::array_t<double>>(working.attr("initial"));
-  session->working = working;
-  session->calls = &calls;
-  session->name = working.attr("name").cast<std::string>() + std::string{config::kPythonMark};
-  session->target = working.attr("has_classes").cast<bool>() ? learning::Target::classes : learning::Target::numbers;
-  session->initial = {initial.data(), static_cast<std::size_t>(initial.size())};
+  const auto session = session_of(working, &calls);
   return choose_outsider<TorchModel, learning::Model>(
       session->name, {.session = session, .checksum = working.attr("checksum").cast<std::string>(), .buffers = {}});
+}
+
+std::unique_ptr<learning::ExternalModel> model_in_worker(py::handle working, learning::ModelContext& context) {
+  const auto session = session_of(working, nullptr);
+  session->evaluated_rows = working.attr("facts").attr("evaluated_rows").cast<std::size_t>();
+  return std::make_unique<TorchModel>(TorchModel::Options{.session = session, .checksum = {}, .buffers = {}}, &context);
 }
 
 }  // namespace stakemine::python

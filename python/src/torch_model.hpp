@@ -3,7 +3,7 @@
 /// and from the arrays of a WorkingModule of `_working_module.py`, and calls its functions.
 #pragma once
 
-#include "stakemine/learning/model.hpp"
+#include "stakemine/learning/external_model.hpp"
 
 #include "calls.hpp"
 
@@ -11,5 +11,9 @@ namespace stakemine::python {
 
 /// \param working a WorkingModule, which must outlive the result, as must `calls`.
 [[nodiscard]] config::Choice<learning::Model> make_torch_model(pybind11::handle working, Calls& calls);
+
+/// The model of a worker, which computes on the calling thread. That must have the interpreter's lock.
+[[nodiscard]] std::unique_ptr<learning::ExternalModel> model_in_worker(pybind11::handle working,
+                                                                       learning::ModelContext& context);
 
 }  // namespace stakemine::python

@@ -6,7 +6,7 @@
     run.rounds.plot("virtual_time_s", "test_accuracy")
 
 Where a config names a strategy, such as an aggregation rule, it may contain a Python function instead. The task
-"learning" also takes a TorchModel as its "model", and Arrays as its "data".
+"learning" also takes a TorchModel as its "model", and Arrays as its "data". A FlowerTask runs a Flower app.
 """
 import importlib as _importlib
 import typing as _typing
@@ -14,12 +14,13 @@ import typing as _typing
 from . import _core
 from ._arrays import Arrays
 from ._errors import ConfigError, Interrupted, RunError
+from ._flower_task import FlowerTask
 from ._numbers import aggregate, tree_sum
 from ._run import Run, load, open, run
 from ._torch_model import TorchModel
 
 __version__: str = _core.version
-__all__ = ["run", "sweep", "load", "open", "aggregate", "tree_sum", "Run", "Sweep", "TorchModel", "Arrays", "ConfigError", "RunError", "Interrupted",
+__all__ = ["run", "sweep", "load", "open", "aggregate", "tree_sum", "Run", "Sweep", "TorchModel", "Arrays", "FlowerTask", "ConfigError", "RunError", "Interrupted",
            "inspect", "predict", "diff", "report", "validate", "explain", "schema", "members", "configs", "calc", "stress", "Diff", "Stress",
            "scale", "plan", "incentives", "whatif", "Study", "Scale", "Plan", "Incentives", "WhatIf"]
 

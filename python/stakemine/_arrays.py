@@ -19,7 +19,8 @@ _EXACT_INTEGERS = {"float32": 2**24, "float64": 2**53}
 class Arrays:
     """Rows for "data" in the task "learning". The first axis of each array or tensor is the row.
 
-    x      the inputs. A TorchModel gets them in their shape, and integers stay integers
+    x      the inputs. A TorchModel gets them in their shape, and integers stay integers. The columns of DataFrames are
+           matched by name
     y      integers [n] are the indices of classes; other targets go to the loss of a TorchModel as they are
     test   the pair (x, y) of the test rows; default: there are none
     miner  [n] names the holder of each row: the k-th miner gets the rows with the k-th smallest name
@@ -30,6 +31,14 @@ class Arrays:
 
     def __repr__(self) -> str:
         return "Arrays"
+
+    def _has_binary_targets(self) -> bool:
+        """Whether each row has one target, which is 0 or 1, but not in the form of an index."""
+        import numpy
+
+        ys = [y for _, y in _given_pairs(self).values()]
+        targets = [_numbers("y", y, "float64") for y in ys]
+        return not _are_indices(targets[0]) and all(y.size == len(y) and numpy.isin(y, (0, 1)).all() for y in targets)
 
 
 class CheckedArrays:
@@ -71,11 +80,31 @@ def _refuse(problem: str) -> NoReturn:
 def _to_numpy(values: Any) -> NDArray[Any]:
     import numpy
 
+    if hasattr(values, "isna") and hasattr(values, "dtypes"):  # a DataFrame or a Series
+        return _from_pandas(values)
     if hasattr(values, "detach"):  # a tensor
         values = values.detach().cpu()
         values = values.float() if str(values.dtype) == "torch.bfloat16" else values
         values = values.numpy()
     return numpy.asarray(values)
+
+
+def _from_pandas(values: Any) -> NDArray[Any]:
+    """NumPy alone would make objects of nullable columns, and of numbers beside truth values."""
+    import numpy
+
+    array = numpy.asarray(values)
+    if array.dtype.kind != "O":
+        return array
+    columns = [values] if values.ndim == 1 else [column for _, column in values.items()]
+    types = [getattr(column.dtype, "categories", column).dtype for column in columns]
+    if not all(one.kind in "fiub" for one in types):
+        return array
+    if values.isna().to_numpy().any():
+        return numpy.asarray(values.to_numpy(dtype=float, na_value=numpy.nan))
+    return array.astype(
+        numpy.result_type(*(getattr(one, "numpy_dtype", getattr(one, "subtype", one)) for one in types))
+    )
 
 
 def _numbers(name: str, values: Any, precision: str) -> NDArray[Any]:
@@ -85,6 +114,9 @@ def _numbers(name: str, values: Any, precision: str) -> NDArray[Any]:
         array = _to_numpy(values)
     except (TypeError, ValueError) as error:
         _refuse(f"{name} is no array ({error}); expected a dense array whose rows have the same shape")
+    if array.dtype.kind == "O" and hasattr(values, "columns"):
+        texts = [column for column, kind in values.dtypes.items() if kind.kind not in "fiub"]
+        _refuse(f'the column "{texts[0]}" of {name} has no numbers; remove it, or encode it with pandas.get_dummies')
     if array.dtype.kind not in "fiub" or array.ndim == 0 or array.size == 0:
         _refuse(f"{name} has the type {array.dtype} and the shape {array.shape}; expected at least one row of numbers")
     low, high = float(array.min()), float(array.max())
@@ -95,15 +127,37 @@ def _numbers(name: str, values: Any, precision: str) -> NDArray[Any]:
     return array
 
 
-def _pairs(arrays: Arrays, precision: str) -> list[tuple[NDArray[Any], NDArray[Any]]]:
-    """The pair (x, y) of the training rows, and that of the test rows if there are any."""
+def _in_order_of(name: str, train: Any, test: Any) -> Any:
+    """The test rows with their columns in the order of the training rows, if both have names."""
+    if not hasattr(train, "columns") or not hasattr(test, "columns") or list(train.columns) == list(test.columns):
+        return test
+    for whose, frame, other in (("training", train, test), ("test", test, train)):
+        for column in frame.columns:
+            if column not in other.columns:
+                _refuse(
+                    f'only the {whose} rows of {name} have the column "{column}"; expected the same columns in both'
+                )
+    if len({*train.columns}) < len(train.columns):
+        _refuse(f"{name} has several columns of one name, and the test rows have another order; rename them")
+    return test[list(train.columns)]
+
+
+def _given_pairs(arrays: Arrays) -> dict[str, tuple[Any, Any]]:
     given = {"": (arrays.x, arrays.y)}
     if arrays.test is not None:
         if not isinstance(arrays.test, (tuple, list)) or len(arrays.test) != len(given[""]):
             _refuse("test is not legal; expected the pair (x, y)")
-        given["the test rows' "] = arrays.test
+        given["the test rows' "] = (
+            _in_order_of("x", arrays.x, arrays.test[0]),
+            _in_order_of("y", arrays.y, arrays.test[1]),
+        )
+    return given
+
+
+def _pairs(arrays: Arrays, precision: str) -> list[tuple[NDArray[Any], NDArray[Any]]]:
+    """The pair (x, y) of the training rows, and that of the test rows if there are any."""
     pairs = []
-    for whose, (inputs, targets) in given.items():
+    for whose, (inputs, targets) in _given_pairs(arrays).items():
         x, y = _numbers(f"{whose}x", inputs, precision), _numbers(f"{whose}y", targets, "float64")
         if len(x) != len(y):
             _refuse(f"{whose}x has {len(x)} rows and y has {len(y)}; expected equal lengths")
@@ -122,10 +176,10 @@ def _are_indices(y: NDArray[Any]) -> bool:
 
 
 def _class_count(labels: list[NDArray[Any]]) -> int:
-    if not _are_indices(labels[0]):
+    if not all(y.size == len(y) and (y.dtype.kind != "f" or (y == y.round()).all()) for y in labels):
         _refuse(
             f"y is {labels[0].dtype} of the shape {labels[0].shape}, but the model predicts classes; "
-            "expected one integer for each row, or a model that predicts numbers"
+            "expected one whole number for each row, or a model that predicts numbers"
         )
     low, high = min(int(y.min()) for y in labels), max(int(y.max()) for y in labels)
     if low < 0 or high >= _MOST_CLASSES:
@@ -137,4 +191,8 @@ def _holders(miner: Any, rows: int) -> list[str]:
     names = _to_numpy(miner)
     if names.shape != (rows,):
         _refuse(f"miner has the shape {names.shape}; expected ({rows},), a name for each training row")
-    return [str(name) for name in names.tolist()]
+    listed = names.tolist()
+    for row, name in enumerate(listed):
+        if name is None or not isinstance(name, str) and str(name) in ("nan", "<NA>", "NaT"):
+            _refuse(f"miner has no name for row {row}; name the holder of each row, or leave such rows out")
+    return [str(name) for name in listed]

@@ -43,8 +43,13 @@ class Request:
                 if f"{place}/".startswith(f"{pointer}/") or pointer == f"{place}/type":
                     del self.functions[place]
             self.changes.append(f"{pointer}={to_json(value, pointer, self.functions)}")
+        if "/task" in self.functions:
+            seed = self.functions["/task"]["code"].default_seed
+            if seed is not None and self.text and "seed" not in config and "/seed" not in changes:
+                self.changes.append(f"/seed={seed}")
+            _task_object.add_strategy(self.functions, _learning.section_of(self.file or config, changes, "aggregation"))
         if self.functions.keys() & _learning.PLACES.keys():
-            following = _learning.prepare(self.functions, _learning.task_of(self.file or config, changes))
+            following = _learning.prepare(self.functions, _learning.section_of(self.file or config, changes, "task"))
             self.changes += [f"{pointer}={to_json(value)}" for pointer, value in following.items()]
 
 

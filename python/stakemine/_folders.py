@@ -54,12 +54,17 @@ def diff(left: Path, right: Path, *, events: bool = True) -> Diff:
     return Diff(found)
 
 
-def report(folders: Path | Iterable[Path], *, out: Path | None = None) -> pathlib.Path:
+def report(folders: Path | Iterable[Path], *, out: Path | None = None, figures: Path | None = None) -> pathlib.Path:
     """Writes the page of one folder again, or a page that compares several runs, and returns its path.
 
-    out  the file of a comparison; default: comparison.html
+    out      the file of a comparison; default: comparison.html
+    figures  a folder for each chart of the page as SVG, PDF, PNG and CSV, and each table as Markdown, LaTeX and CSV.
+             This needs Chromium or Chrome
     """
-    made = _core.report(path_texts("folders", folders), "" if out is None else path_text("out", out))
+    page, charts = (
+        "" if path is None else path_text(name, path) for name, path in (("out", out), ("figures", figures))
+    )
+    made = _core.report(path_texts("folders", folders), page, charts)
     warn_of(made["notes"])
     return pathlib.Path(made["page"])
 

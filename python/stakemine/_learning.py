@@ -19,23 +19,23 @@ _MODELS = {"classes": "multilayer_perceptron", "numbers": "linear_regression"}
 _SOURCES = {"classes": "make_blobs", "numbers": "make_regression"}
 
 
-def task_of(config: Any, changes: Mapping[str, Any]) -> dict[str, Any]:
-    """The keys of the task after the changes. `config` is a dict or a file, whose mistakes are reported later."""
+def section_of(config: Any, changes: Mapping[str, Any], name: str) -> dict[str, Any]:
+    """The keys of a section after the changes. `config` is a dict or a file, whose mistakes are reported later."""
     if not isinstance(config, Mapping):
         try:
             config = json.loads(pathlib.Path(config).read_bytes())
         except (OSError, ValueError):
             config = {}
-    task = _section(_section(config).get("task"))
+    keys = _section(_section(config).get(name))
     for pointer, value in changes.items():
         section, key, inner, *_ = [*pointer.split("/")[1:], None, None, None]
-        if section != "task":
+        if section != name:
             continue
         if key is None:
-            task = _section(value)
+            keys = _section(value)
         else:
-            task[key] = value if inner is None else {**_section(task.get(key)), inner: value}
-    return {key: value for key, value in task.items() if value is not None}
+            keys[key] = value if inner is None else {**_section(keys.get(key)), inner: value}
+    return {key: value for key, value in keys.items() if value is not None}
 
 
 def prepare(objects: dict[str, Any], task: Mapping[str, Any]) -> dict[str, Any]:
@@ -50,7 +50,7 @@ def prepare(objects: dict[str, Any], task: Mapping[str, Any]) -> dict[str, Any]:
         from . import _working_module
 
         _working_module.check_options(model)
-        predicts = _working_module.suggested_target(model)
+        predicts = _working_module.suggested_target(model, arrays)
         if "precision" not in task:
             precision = changes["/task/precision"] = _working_module.precision_of(model)
     precision = "float32" if precision == "float32" else "float64"
@@ -66,7 +66,8 @@ def prepare(objects: dict[str, Any], task: Mapping[str, Any]) -> dict[str, Any]:
         if source.get("storage") == "sparse":
             raise ConfigError([f'{DATA}/storage: a TorchModel reads dense rows only; expected "dense"'])
         predicts = predicts or ("numbers" if source.get("type") == _SOURCES["numbers"] else "classes")
-        objects[MODEL] = _working_module.WorkingModule(model, checked, predicts, precision)
+        given = None if checked is None else _working_module.Given(checked.x[:0].copy(), checked.y[:0].copy())
+        objects[MODEL] = _working_module.WorkingModule(model, given, predicts, precision)
         changes[MODEL] = _MODELS[predicts]
     return changes
 

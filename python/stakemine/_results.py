@@ -14,6 +14,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, ClassVar, TypeVar
 
 from . import _core, _page
+from ._cross_table import cross_table
 from ._errors import ConfigError
 from ._run import text_of_cell
 
@@ -122,6 +123,17 @@ class Sweep(Study):
             {**dict(cell), "measure": name, "runs": len(sample), **dict(zip(columns, _core.statistics_of(sample)))}
             for (cell, name), sample in samples.items()
         )
+
+    def to_markdown(self, measure: str = "test_accuracy", *, rows: str | None = None) -> str:
+        """The table of one axis against the other: each cell's mean ± half its 95 % interval.
+
+        rows  the name of the axis that runs downwards; default: the first
+        """
+        return cross_table(self.runs, self.summary, measure, rows).markdown()
+
+    def to_latex(self, measure: str = "test_accuracy", *, rows: str | None = None) -> str:
+        """The same table as a `tabular` that needs no package."""
+        return cross_table(self.runs, self.summary, measure, rows).latex()
 
     def _rows(self) -> list[tuple[dict[str, Any], dict[str, Any], dict[str, float]]]:
         """For each run its cell, what tells it from the others in that cell, and its metrics."""

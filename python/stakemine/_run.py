@@ -10,7 +10,7 @@ import types
 import warnings
 from typing import Any
 
-from . import _config, _core, _learning
+from . import _config, _core, _learning, _own_code
 from ._errors import ConfigError, Interrupted
 from ._progress import Line
 
@@ -33,7 +33,8 @@ class Run:
     validators  a DataFrame with the columns of validators.csv; without rows if the network has no validators
     parameters  of the final model; empty if nothing is learned
     buffers     by name, the buffers of a TorchModel that training has changed
-    model       a trained copy of the module of a TorchModel; None for other models, and if the run was opened
+    model       a trained copy of the module of a TorchModel, or the arrays of a FlowerTask; None for other models, and
+                if the run was opened
     """
 
     # Runs that earlier releases pickled have none of these.
@@ -147,7 +148,7 @@ def _read_csv(text, index):
     return pandas.read_csv(io.StringIO(text), index_col=index, float_precision="round_trip", converters=texts)
 
 
-def run(config, *, seed=None, rounds=None, threads=None, set=None, out=None, force=False, resume=False, progress=None, on_round=None):
+def run(config, *, seed=None, rounds=None, threads=None, set=None, out=None, force=False, resume=False, progress=None, on_round=None, workers=None):
     """Simulates a network and returns a Run.
 
     config    a dict, a file, or the name of a shipped config such as "quickstart"
@@ -158,6 +159,8 @@ def run(config, *, seed=None, rounds=None, threads=None, set=None, out=None, for
     progress  whether to show a line of progress; default: on a terminal and in notebooks
     on_round  a function that is called after each round with its columns of `rounds` as attributes. If it raises
               StopIteration, the run ends
+    workers   the number of processes that compute the miners of a TorchModel, a task object or a FlowerTask, or a
+              concurrent.futures.Executor that does. The digest stays. Default: this process computes them
 
     Ctrl-C raises Interrupted, whose `result` has the completed rounds.
     """
@@ -168,8 +171,9 @@ def run(config, *, seed=None, rounds=None, threads=None, set=None, out=None, for
     if resume and out is None or "\0" in str(out):
         raise ConfigError([f"out: {out!r} is not legal; expected the folder of the run"])
     start = "force" if force else "resume" if resume else "fresh"
-    with Line(progress) as line:
-        return execute(_config.Request(config, changes), out=out, start=start, show=line and line.show_round, on_round=on_round)
+    request = _config.Request(config, changes)
+    with _own_code.in_workers(request.functions, workers), Line(progress) as line:
+        return execute(request, out=out, start=start, show=line and line.show_round, on_round=on_round)
 
 
 def execute(request, *, out=None, start="fresh", show=None, on_round=None):
@@ -184,8 +188,6 @@ def execute(request, *, out=None, start="fresh", show=None, on_round=None):
         out=None if out is None else os.fspath(out),
         start=start,
     )
-    for note in made["notes"]:
-        warnings.warn(note, RuntimeWarning, stacklevel=3)
     working = request.functions.get(_learning.MODEL)
     if made["was_complete"]:
         result = open(made["directory"])
@@ -197,8 +199,8 @@ def execute(request, *, out=None, start="fresh", show=None, on_round=None):
         result._page = made["page"]
         if working:
             result.parameters, result.buffers = working.split(result.parameters)
-    if working and len(result.parameters):
-        result.model = working.model.trained(result)
+    for note in [*made["notes"], *_own_code.finish(request.functions, result, is_interrupted=made["is_interrupt"])]:
+        warnings.warn(note, RuntimeWarning, stacklevel=3)
     if made["is_interrupt"]:
         raise Interrupted(result)
     return result

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 from collections.abc import Callable, Mapping
+from concurrent.futures import Executor
 from functools import cached_property
 from typing import Any
 
@@ -13,7 +14,7 @@ class Run:
     summary: dict[str, Any]
     parameters: NDArray[numpy.float64]
     buffers: Mapping[str, NDArray[numpy.float64]]
-    model: Any  # a torch.nn.Module, or None
+    model: Any  # a torch.nn.Module, the arrays of a FlowerTask, or None
     def __init__(
         self,
         *,
@@ -53,6 +54,7 @@ def run(
     resume: bool = False,
     progress: bool | None = None,
     on_round: Callable[[Any], object] | None = None,
+    workers: int | Executor | None = None,
 ) -> Run: ...
 def load(path: Path) -> dict[str, Any]: ...
 

@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 import itertools
-import json
 import math
-import numbers
 from collections.abc import Iterable, Mapping
 from typing import Any
 
 from . import _config, _core, _learning, _task_object
 from ._arguments import Config, Path, real_number, whole_number
 from ._errors import ConfigError
+from ._labels import labels_of
 from ._results import Sweep
 from ._study import Job, run_job, thread_count, values_by_pointer
 
@@ -27,31 +26,11 @@ def _names(pointers):
     return list(map(name, pointers, parts))
 
 
-def _labels(values, is_stored):
-    """A short name for each value of an axis. No two are equal. Stored plain values get none, as in a sweep file."""
-
-    def label(value):
-        kind = value.get("type", value) if isinstance(value, Mapping) else value
-        if callable(kind) or hasattr(kind, "train"):
-            return getattr(kind, "__name__", type(kind).__name__)
-        return kind.tolist() if hasattr(kind, "tolist") else kind
-
-    def text(value):
-        return str(label(value)) if callable(value) else json.dumps(value, default=lambda other: str(label(other)))
-
-    labels = [label(value) for value in values]
-    labels = [one if isinstance(one, (str, int, float, bool)) else text(value) for one, value in zip(labels, values)]
-    labels = [text(value) if labels.count(one) > 1 else one for one, value in zip(labels, values)]
-    labels = [f"{one} ({labels[:index].count(one) + 1})" if labels.count(one) > 1 else one for index, one in enumerate(labels)]
-    labels = [one if isinstance(one, str) else json.dumps(one) for one in labels]
-    are_plain = all(isinstance(value, (str, numbers.Real)) or value is None for value in values)
-    return [] if is_stored and are_plain and len({*values}) == len(values) else labels
-
-
 def sweep(
     config: Config,
     axes: Mapping[str, Iterable[Any]] | None = None,
     *,
+    labels: Mapping[str, Iterable[str]] | None = None,
     seeds: int | None = None,
     set: Mapping[str, Any] | None = None,
     threads: int | None = None,
@@ -67,6 +46,7 @@ def sweep(
 
     config   as for run(); without `axes`, a sweep file
     axes     lists of values by JSON pointer, such as {"/miners/1/count": [0, 4, 8]}
+    labels   names for the values of some axes, by the same pointers; default: short names that follow from the values
     seeds    number of runs in each cell, with the config's seed and those after it; default: 5, or the file's
     set      changes that hold for all runs, as for run(); without `axes`, changes of the sweep file
     threads  number of runs at the same time; default: one for each core, or 1 if the config has functions, which may
@@ -82,11 +62,15 @@ def sweep(
     if seeds == 0 or target is not None and not 0 <= real_number("target", target) <= 1:
         raise ConfigError([f"expected seeds >= 1 and a target from 0 to 1, got seeds={seeds} and target={target}"])
     how = {"threads": None if threads is None else thread_count(threads), "part": None if part is None else str(part)}
+    if axes is None and labels is not None:
+        raise ConfigError(['labels: need `axes`; in a sweep file, give each axis its "labels"'])
     if axes is None:
         job = _job_of_file(config, set or {}, {"/repetitions": seeds, "/metrics": metrics, "/target": target}, how)
     else:
-        how.update(seeds=seeds or 5, metrics=metrics or [], target=target, is_stored=out is not None)
-        job = _job_of_axes(config, set or {}, values_by_pointer("axes", axes), how)
+        how.update(seeds=seeds or 5, metrics=metrics or [], target=target)
+        values = values_by_pointer("axes", axes)
+        how["labels"] = labels_of(values, labels, is_stored=out is not None)
+        job = _job_of_axes(config, set or {}, values, how)
     return run_job(Sweep, job, out=out, force=force, resume=resume, progress=progress)
 
 
@@ -103,12 +87,11 @@ def _job_of_axes(config: Config, changes: Mapping[str, Any], axes: dict[str, lis
         raise ConfigError([f"axes: the grid has more than {_core.most_runs} runs; expected fewer values or seeds"])
     cells = list(itertools.product(*axes.values()))
     describe = _config.Describer()
-    labels = {key: _labels(values, how["is_stored"]) for key, values in axes.items()}
     how.update(
         text=describe(config) if isinstance(config, Mapping) else "",
         file="" if isinstance(config, Mapping) else _config.find(config),
         changes=[f"{pointer}={describe(value)}" for pointer, value in changes.items()],
-        axes=[(name, key, [*map(describe, axes[key])], labels[key]) for name, key in zip(_names(axes), axes)],
+        axes=[(name, key, [*map(describe, axes[key])], how["labels"][key]) for name, key in zip(_names(axes), axes)],
     )
 
     def request_of(cell: int) -> _config.Request:

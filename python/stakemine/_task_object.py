@@ -8,6 +8,8 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ._errors import ConfigError
+from ._flower_task import FlowerTask
+from ._miners import TaskCode
 
 PLACE = "/task"
 _AVERAGING = "federated_averaging"
@@ -31,7 +33,7 @@ _KEYS = {
 
 
 def is_task_object(value: object) -> bool:
-    return hasattr(value, "train")
+    return hasattr(value, "train") or isinstance(value, FlowerTask)
 
 
 def find(section: Any) -> Any:
@@ -77,6 +79,16 @@ def _refusal(pointer: str, section: str) -> ConfigError:
     )
 
 
+def add_strategy(functions: dict[str, Any], aggregation: Mapping[str, Any]) -> None:
+    """Makes the strategy of a FlowerTask the rule. `aggregation` is that section of the config."""
+    rule = functions[PLACE]["code"].rule()
+    if rule is None:
+        return
+    if "/aggregation" in functions or aggregation.get("type", "mean") != "mean":
+        raise ConfigError(["/aggregation: names a rule, but the FlowerTask has a strategy; remove one of the two"])
+    functions["/aggregation"] = rule
+
+
 def is_further_column(name: object) -> bool:
     """Whether `evaluate` may add a column of this name to the simulator's."""
     own = ("test_loss", "test_accuracy", "test_rmse", "test_auc")
@@ -86,20 +98,27 @@ def is_further_column(name: object) -> bool:
 def parts(task: Any) -> dict[str, Any]:
     """What the compiled half needs of the object."""
     errors = []
+    name = f"{getattr(task, '__name__', type(task).__name__)} (Python)"
+    is_flower = isinstance(task, FlowerTask)
+    if is_flower:
+        from ._flower import FlowerCode
 
-    def part(name: str, convert: Callable[[Any], Any], expected: str, default: object = None) -> Any:
-        value = getattr(task, name, default)
+        task = FlowerCode(task)
+
+    def part(key: str, convert: Callable[[Any], Any], expected: str, default: object = None) -> Any:
+        value = getattr(task, key, default)
         try:
             return convert(value)
         except (TypeError, ValueError):
             problem = "missing" if value is None else "not legal"
-            errors.append(f"{PLACE}: the attribute `{name}` is {problem}; expected {expected}")
+            errors.append(f"{PLACE}: the attribute `{key}` is {problem}; expected {expected}")
             return None
 
     found = {
-        "name": f"{getattr(task, '__name__', type(task).__name__)} (Python)",
-        "train": task.train,
-        "evaluate": part("evaluate", _function, "a function of the parameters"),
+        "name": name,
+        "code": task
+        if is_flower
+        else TaskCode(task.train, part("evaluate", _function, "a function of the parameters")),
         "parameters": part("parameters", _numbers, "a list of finite numbers"),
         "samples": part("samples", lambda each: [*map(_count, each)], "a whole number for each miner", ()),
         "flops": part("flops", _amount, "the work for a sample, in floating-point operations"),

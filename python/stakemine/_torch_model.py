@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import copy
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
@@ -13,7 +12,8 @@ Measure = Callable[[Any, Any], Any]
 class TorchModel:
     """A PyTorch module for "model" in the task "learning". A run trains a copy of it: `run.model`.
 
-    module       its values are the initial parameters, and its number type is the default "precision"
+    module       its values are the initial parameters. A classifier returns logits or probabilities, alone or in a
+                 dict or tuple. The default "precision" is float64 if the module has such parameters, else float32
     loss         loss(outputs, targets) is the mean over a batch; default: cross entropy
     metrics      such functions by name; the mean of each over the test rows is the column `test_<name>` of `run.rounds`
     input_shape  the shape in which the module gets a row, such as (1, 28, 28)
@@ -41,14 +41,16 @@ class TorchModel:
         """A copy of the module with the values that `run` has learned, in evaluation mode. The run may be opened."""
         import torch
 
-        module = copy.deepcopy(self.module)
-        parameters = [parameter for parameter in module.parameters() if parameter.requires_grad]
+        from ._torch_copy import copy_of, trainable, untrained
+
+        module = copy_of(self.module)
+        parameters, buffers = trainable(module), untrained(module)
         sizes = [parameter.numel() for parameter in parameters]
         if sum(sizes) != len(run.parameters):
             raise ValueError(f"the run has {len(run.parameters)} parameters, and the module trains {sum(sizes)}")
         pairs = list(zip(parameters, torch.split(torch.tensor(run.parameters), sizes)))
         for name, values in run.buffers.items():
-            pairs.append((module.get_buffer(name), torch.tensor(values)))
+            pairs.append((buffers[name], torch.tensor(values)))
         with torch.no_grad():
             for tensor, values in pairs:
                 tensor.copy_(values.reshape(tensor.shape))

@@ -5,29 +5,37 @@ from __future__ import annotations
 
 import contextlib
 import copy
+import json
 import math
 import numbers
-import threading
+import pathlib
 from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 import numpy
 import torch
-from torch.nn import functional
 
-from ._arrays import CheckedArrays, checksum
+from . import _generators
 from ._errors import ConfigError
+from ._torch_copy import checksum_of, copy_of, flat, in_precision, layers_kept_in_evaluation, trainable, untrained
+from ._torch_flops import count_flops, multiplied_parameters
+from ._torch_loss import Loss, is_binary
+from ._torch_outputs import Scores, tensors_in
+from ._torch_probe import Buffer, Facts, changed_tensors, find_scores, gives_probabilities, one_number, refuse
 
 if TYPE_CHECKING:
     from numpy.typing import NDArray
 
-    from ._torch_model import Measure, TorchModel
+    from ._arrays import Arrays
+    from ._torch_model import TorchModel
+    from ._torch_workers import ModuleInWorkers
 
     Array = NDArray[Any]
 
 _MOST_EVALUATED_ROWS = 512
 _MOST_EVALUATED_NUMBERS = 2**24  # in the inputs or outputs of a batch
 _FLOPS_PER_PARAMETER = 6
+_FIRST_BATCH = 2  # Batch normalisation needs more than one row.
 # The names of PyTorch's functions and classes.
 _LOSSES_OF_NUMBERS = {
     "mse_loss",
@@ -41,293 +49,381 @@ _LOSSES_OF_NUMBERS = {
 }
 _LOSSES_OF_SCORES = {"cross_entropy", "CrossEntropyLoss", "binary_cross_entropy_with_logits", "BCEWithLogitsLoss"}
 
-_generator_lock = threading.RLock()  # The runs of a sweep may use PyTorch's one generator from several threads.
+
+class Given(NamedTuple):
+    """The types and shapes of a user's arrays, as arrays without rows."""
+
+    x: Array
+    y: Array
 
 
-class Buffer(NamedTuple):
-    name: str
-    layer: str
-    is_integer: bool
-    values: list[float]
+class Sample(NamedTuple):
+    """Some training rows, flat, and the number of training rows of each class."""
 
-
-class Facts(NamedTuple):
-    """What a first batch has shown."""
-
-    buffers: list[Buffer]
-    metrics: list[str]
-    measures_error: bool
-    flops_per_row: float
-    evaluated_rows: int
-
-
-def _refuse(problem: str) -> NoReturn:
-    raise ConfigError([f"/task/model: {problem}"])
+    x: Array
+    y: Array
+    rows: int
+    class_counts: Array
 
 
 def _name_of(function: Any) -> str:
-    return str(getattr(function, "__name__", type(function).__name__))
-
-
-def _flat(tensors: list[Any]) -> Array:
-    parts = [tensor.detach().reshape(-1).to("cpu", torch.float64).numpy() for tensor in tensors]
-    return numpy.concatenate(parts) if parts else numpy.empty(0)
+    return "cross_entropy" if function is None else str(getattr(function, "__name__", type(function).__name__))
 
 
 def check_options(model: TorchModel) -> None:
     """Refuses what is wrong whatever the data are."""
     if not isinstance(model.module, torch.nn.Module):
-        _refuse(f"module is a {type(model.module).__name__}; expected a torch.nn.Module")
+        refuse(f"module is a {type(model.module).__name__}; expected a torch.nn.Module")
     if not any(parameter.requires_grad and parameter.numel() for parameter in model.module.parameters()):
-        _refuse("the module has no trainable parameter; expected one with requires_grad")
+        refuse("the module has no trainable parameter; expected one with requires_grad")
     if any(parameter.is_complex() for parameter in model.module.parameters()):
-        _refuse("the module has complex parameters; expected real ones")
+        refuse("the module has complex parameters; expected real ones")
     if model.loss is not None and not callable(model.loss):
-        _refuse("loss is no function; expected loss(outputs, targets)")
+        refuse("loss is no function; expected loss(outputs, targets)")
     if not isinstance(model.metrics, Mapping) or not all(
         isinstance(name, str) and name.isidentifier() and callable(metric) for name, metric in model.metrics.items()
     ):
-        _refuse("metrics is not legal; expected a dict of functions whose names are letters, digits and underscores")
+        refuse("metrics is not legal; expected a dict of functions whose names are letters, digits and underscores")
     if model.flops is not None and not (isinstance(model.flops, numbers.Real) and 0 <= model.flops < math.inf):
-        _refuse(f"flops is {model.flops!r}; expected a finite number >= 0")
+        refuse(f"flops is {model.flops!r}; expected a finite number >= 0")
     if model.predicts not in (None, "classes", "numbers"):
-        _refuse(f'predicts is {model.predicts!r}; expected "classes" or "numbers"')
+        refuse(f'predicts is {model.predicts!r}; expected "classes" or "numbers"')
 
 
 def precision_of(model: TorchModel) -> str:
-    trained = (parameter for parameter in model.module.parameters() if parameter.requires_grad)
-    return "float64" if any(parameter.dtype == torch.float64 for parameter in trained) else "float32"
+    return "float64" if any(parameter.dtype == torch.float64 for parameter in trainable(model.module)) else "float32"
 
 
-def suggested_target(model: TorchModel) -> str | None:
+def suggested_target(model: TorchModel, arrays: Arrays | None) -> str | None:
     """What the model predicts, if its options say so."""
-    return model.predicts or ("numbers" if _name_of(model.loss) in _LOSSES_OF_NUMBERS else None)
+    if model.predicts or _name_of(model.loss) in _LOSSES_OF_NUMBERS:
+        return model.predicts or "numbers"
+    return "classes" if arrays is not None and arrays._has_binary_targets() and is_binary(model.loss) else None
 
 
 class WorkingModule:
     """Before each call, the compiled half writes the parameters into `parameter_arrays`. Arguments are flat copies."""
 
-    def __init__(self, model: TorchModel, arrays: CheckedArrays | None, predicts: str, precision: str) -> None:
-        self.model, self.arrays, self.has_classes = model, arrays, predicts == "classes"
+    def __init__(self, model: TorchModel, given: Given | None, predicts: str, precision: str) -> None:
+        self.model, self.given, self.has_classes = model, given, predicts == "classes"
         self.name = type(model.module).__name__
-        self._dtype = getattr(torch, precision)
-        self._module = copy.deepcopy(model.module).to(self._dtype).train()
-        self._is_training = True
-        self._parameters = [parameter for parameter in self._module.parameters() if parameter.requires_grad]
+        self.dtype = getattr(torch, precision)
+        self._predicts, self._precision = predicts, precision
+        self._module = in_precision(copy_of(model.module), self.dtype)
+        self._kept_in_evaluation = layers_kept_in_evaluation(self._module)
+        self._is_training: bool | None = None
+        self._parameters = trainable(self._module)
         self._device = self._parameters[0].device
-        self._loss = functional.cross_entropy if model.loss is None else model.loss
-        if isinstance(self._loss, torch.nn.Module):  # It may have weights of classes.
-            self._loss = copy.deepcopy(self._loss).to(self._device, self._dtype)
+        self.loss = Loss(model.loss, self._device, self.dtype)
         # A contiguous parameter on the CPU is its own array.
         views = [parameter.detach().cpu().contiguous() for parameter in self._parameters]
         self.parameter_arrays = [view.numpy() for view in views]
         self._copied = [pair for pair in zip(self._parameters, views) if pair[0].data_ptr() != pair[1].data_ptr()]
-        self.initial = _flat(self._parameters)
+        self.initial = flat(self._parameters)
         if not numpy.isfinite(self.initial).all():
-            _refuse(f"the module has parameters that are not finite in {precision}; initialise them")
-        state = self._module.state_dict()
-        tensors = {name: value for name, value in state.items() if isinstance(value, torch.Tensor)}
-        options = (_name_of(self._loss), list(model.metrics), model.input_shape, model.flops, predicts)
-        layers = [type(layer).__name__ for layer in self._module.modules()]
-        self.checksum = checksum(repr((options, layers, list(tensors))), *(_flat([one]) for one in tensors.values()))
-        self._facts: Facts | None = None
+            refuse(f"the module has parameters that are not finite in {precision}; initialise them")
+        options = (list(model.metrics), model.input_shape, model.flops, predicts)
+        self.checksum = checksum_of(options, self._module, model.loss)
+        self.notes = _notes_on_precision(model, precision)  # They become warnings.
+        self.is_private = False  # whether the run has "privacy"
+        self.workers: ModuleInWorkers | None = None
+        self.test_rows: tuple[Array, Array, int] | None = None  # x and y, flat, and their number
+        self.facts: Facts | None = None
+        self.scores: Scores | None = None  # in evaluation mode; None if numbers are predicted
+        self._training_scores: Scores | None = None
+        self._sample: Sample | None = None
         self._x_shape: tuple[int, ...] = ()
         self._changing: list[tuple[Any, str]] = []  # the layer and the name of each buffer that training changes
         self._constant: list[tuple[str, Any, str, Any, int]] = []  # of the others also the tensor and its version
 
-    def inspect(self, x: Array, y: Array, rows: int, classes: int) -> Facts:
-        """Tries the module on some rows."""
-        if self._facts is None:
-            self._x_shape = self._shape_of_row(x.size // rows)
-            self._facts = self._find_facts(x, y, rows, classes)
-        return self._facts
+    def __reduce__(self) -> tuple[Any, ...]:
+        """A worker makes its own copy, and tries it on the same rows."""
+        assert self.facts is not None
+        model = copy.copy(self.model)
+        model.flops, model.metrics = self.facts.flops_per_row, {}
+        arguments = (model, self.given, self._predicts, self._precision)
+        return _tried_module, (arguments, self.is_private, self._sample)
 
-    def gradient(self, x: Array, y: Array, buffers: Array, seed: int) -> tuple[list[Array], Array]:
-        """The gradient of the mean loss for each parameter, and the buffers afterwards."""
+    def start_from(self, file: str) -> None:
+        """Takes the buffers of a stored model. The compiled half reads its parameters, and reports a damaged file."""
+        try:
+            stored = json.loads(pathlib.Path(file).read_bytes())["model"]
+            is_module = isinstance(stored, dict) and "checksum" in stored
+            listed = stored.get("buffers", ()) if is_module else ()
+            buffers = {buffer["name"]: torch.tensor(buffer["values"], dtype=torch.float64) for buffer in listed}
+        except (OSError, ValueError, LookupError, TypeError):
+            return
+        if not is_module:
+            raise ConfigError(
+                ["/task/start_from: the stored model is no PyTorch module; expected a run of a TorchModel"]
+            )
+        own = untrained(self._module)
+        for name, values in buffers.items():
+            if name not in own or own[name].numel() != values.numel():
+                raise ConfigError(
+                    [
+                        f'/task/start_from: the stored model has the buffer "{name}" with {values.numel()} numbers, '
+                        "and this module has not; give the module that was trained, or remove start_from"
+                    ]
+                )
+            own[name].detach().copy_(values.reshape(own[name].shape))
+
+    def inspect(self, x: Array, y: Array, rows: int, class_counts: Array) -> Facts:
+        """Tries the module on some rows."""
+        if self.facts is None:
+            self._sample = Sample(x, y, rows, class_counts)
+            self._x_shape = self._shape_of_row(x.size // rows)
+            self.facts = self._find_facts(self._sample)
+        return self.facts
+
+    def gradient(
+        self, x: Array, y: Array, buffers: Array, class_weights: Array | None, seed: int
+    ) -> tuple[list[Array | None], Array]:
+        """The gradient of the mean loss for each parameter, or None if it is unused, and the buffers afterwards."""
         with self._computing(buffers, seed, is_training=True):
-            outputs = self._module(self._inputs(x))
-            self._loss(outputs, self._targets(y, outputs)).backward()
+            outputs, targets = self._forward_in_training(x, y, buffers)
+            self.loss.for_training(outputs, targets, self._training_scores, class_weights).backward()
         for name, layer, key, tensor, version in self._constant:
             if getattr(layer, key) is not tensor or tensor._version != version:
-                _refuse(f'training has changed the buffer "{name}"; expected that the first batch changes it too')
-        return self._take_gradients(), _flat([getattr(layer, key) for layer, key in self._changing])
+                refuse(f'training has changed the buffer "{name}"; expected that the first batch changes it too')
+        return self._take_gradients(), flat([getattr(layer, key) for layer, key in self._changing])
 
-    def evaluate(self, x: Array, y: Array, buffers: Array) -> tuple[float, int, float]:
+    def evaluate(self, x: Array, y: Array, buffers: Array, class_weights: Array | None) -> tuple[float, int, float]:
         """The sums over the rows of the loss, of the correct classes, and of the mean squared error."""
         with self._computing(buffers):
-            inputs = self._inputs(x)
+            inputs = self.inputs(x)
             outputs = self._module(inputs)
-            targets = self._targets(y, outputs)
+            targets = self.targets(y, outputs)
             correct, error = 0, 0.0
-            if self.has_classes:
-                correct = int((self._scores(outputs).argmax(1) == targets).sum())
-            elif self._facts and self._facts.measures_error:
+            if self.scores is not None:
+                correct = int((self.scores.of_classes(outputs).argmax(1) == targets).sum())
+            elif self.facts and self.facts.measures_error:
                 error = float((outputs.reshape(targets.shape) - targets).double().square().mean())
-            return float(self._loss(outputs, targets)) * len(inputs), correct, error * len(inputs)
+            loss = float(self.loss.weighted(outputs, targets, self.scores, class_weights))
+            return loss * len(inputs), correct, error * len(inputs)
 
     def measure(self, x: Array, y: Array, buffers: Array) -> list[float]:
         """The sum over the rows of each metric."""
         with self._computing(buffers):
-            inputs = self._inputs(x)
+            inputs = self.inputs(x)
             outputs = self._module(inputs)
-            targets = self._targets(y, outputs)
+            targets = self.loss.targets(outputs, self.targets(y, outputs), self.scores)
             return [float(metric(outputs, targets)) * len(inputs) for metric in self.model.metrics.values()]
 
     def predict(self, x: Array, buffers: Array, classes: int) -> Array:
         """The probabilities [rows, classes]."""
+        assert self.scores is not None
         with self._computing(buffers):
-            return _flat([self._scores(self._module(self._inputs(x))).double().softmax(1)[:, :classes]])
+            return flat([self.scores.probabilities(self._module(self.inputs(x)))[:, :classes]])
 
     def split(self, values: Array) -> tuple[Array, dict[str, Array]]:
         """Divides the final values of a run into its parameters and its buffers."""
         end = len(self.initial)
         buffers = {}
-        for buffer in self._facts.buffers if self._facts else ():
+        for buffer in self.facts.buffers if self.facts else ():
             buffers[buffer.name] = values[end : end + len(buffer.values)]
             end += len(buffer.values)
         return values[: len(self.initial)], buffers
+
+    def inputs(self, x: Array) -> Any:
+        return self._tensor(x, self.given.x if self.given else None).reshape(-1, *self._x_shape)
+
+    def targets(self, y: Array, outputs: Any) -> Any:
+        if self.has_classes:
+            return torch.from_numpy(y).to(self._device)
+        if self.given:
+            return self._tensor(y, self.given.y).reshape(-1, *self.given.y.shape[1:])
+        fits = isinstance(outputs, torch.Tensor) and outputs.numel() == y.size
+        return self._tensor(y, None).reshape(outputs.shape if fits else -1)
+
+    @contextlib.contextmanager
+    def seeded(self, seed: int) -> Iterator[None]:
+        with _generators.lock:
+            if self._device.type != "cpu":
+                with torch.random.fork_rng([self._device], device_type=self._device.type):
+                    torch.manual_seed(seed)
+                    yield
+                return
+            state = torch.get_rng_state()
+            torch.default_generator.manual_seed(seed)
+            try:
+                yield
+            finally:
+                torch.set_rng_state(state)
 
     @contextlib.contextmanager
     def _computing(self, buffers: Array, seed: int = 0, *, is_training: bool = False) -> Iterator[None]:
         if is_training != self._is_training:
             self._module.train(is_training)
+            for layer in self._kept_in_evaluation:
+                layer.training = False
             self._is_training = is_training
         for parameter, view in self._copied:
             parameter.detach().copy_(view)
-        begin = 0
-        for layer, key in self._changing:
-            buffer = getattr(layer, key).detach()
-            buffer.copy_(torch.from_numpy(buffers[begin : begin + buffer.numel()]).reshape(buffer.shape))
-            setattr(layer, key, buffer)
-            begin += buffer.numel()
-        with _generator_lock, self._seeded(seed), torch.set_grad_enabled(is_training):
+        self._set_buffers(buffers)
+        with self.seeded(seed), torch.set_grad_enabled(is_training):
             yield
 
-    @contextlib.contextmanager
-    def _seeded(self, seed: int) -> Iterator[None]:
-        if self._device.type != "cpu":
-            with torch.random.fork_rng([self._device], device_type=self._device.type):
-                torch.manual_seed(seed)
-                yield
-            return
-        state = torch.get_rng_state()
-        torch.default_generator.manual_seed(seed)
+    def _set_buffers(self, buffers: Array) -> None:
+        begin = 0
+        for layer, key in self._changing:
+            tensor = getattr(layer, key)
+            buffer = tensor.detach()
+            buffer.copy_(torch.from_numpy(buffers[begin : begin + buffer.numel()]).reshape(buffer.shape))
+            if tensor.requires_grad:  # The module has computed it from its parameters.
+                setattr(layer, key, buffer)
+            begin += buffer.numel()
+
+    def _forward_in_training(self, x: Array, y: Array, buffers: Array) -> tuple[Any, Any]:
+        """The outputs and the targets."""
+        inputs = self.inputs(x)
         try:
-            yield
-        finally:
-            torch.set_rng_state(state)
+            outputs = self._module(inputs)
+        except (ValueError, torch.jit.Error) as error:
+            if len(inputs) > 1 or "more than 1 value per channel" not in str(error):
+                raise
+            self._set_buffers(buffers)
+            return self._forward_of_one_row(x, y)
+        return outputs, self.targets(y, outputs)
+
+    def _forward_of_one_row(self, x: Array, y: Array) -> tuple[Any, Any]:
+        """A single row has no variance. Batch normalisation then uses its running statistics, and keeps them."""
+        layers = [layer for layer in self._module.modules() if layer.training and hasattr(layer, "running_var")]
+        if any(layer.running_var is None for layer in layers):  # Without them, two equal rows are the nearest case.
+            x, y = numpy.tile(x, 2), numpy.tile(y, 2)
+        for layer in layers:
+            layer.training = False
+        self._is_training = None  # The next call sets all modes again.
+        outputs = self._module(self.inputs(x))
+        return outputs, self.targets(y, outputs)
 
     def _tensor(self, values: Array, like: Array | None) -> Any:
         """A copy in PyTorch's own memory, since the last bits of a result can depend on its alignment."""
         if like is None or like.dtype.kind == "f":
-            return torch.from_numpy(values).to(self._device, self._dtype, copy=True)
+            return torch.from_numpy(values).to(self._device, self.dtype, copy=True)
         return torch.from_numpy(values.astype(like.dtype.type)).to(self._device, copy=True)
 
-    def _inputs(self, x: Array) -> Any:
-        return self._tensor(x, self.arrays.x if self.arrays else None).reshape(-1, *self._x_shape)
-
-    def _targets(self, y: Array, outputs: Any) -> Any:
-        if self.has_classes:
-            return torch.from_numpy(y).to(self._device)
-        if self.arrays:
-            return self._tensor(y, self.arrays.y).reshape(-1, *self.arrays.y.shape[1:])
-        fits = isinstance(outputs, torch.Tensor) and outputs.numel() == y.size
-        return self._tensor(y, None).reshape(outputs.shape if fits else -1)
-
-    @staticmethod
-    def _scores(outputs: Any) -> Any:
-        """A single output is the logit of the second of two classes."""
-        scores = outputs.reshape(len(outputs), -1)
-        return scores if scores.shape[1] > 1 else torch.cat([torch.zeros_like(scores), scores], 1)
-
-    def _take_gradients(self) -> list[Array]:
+    def _take_gradients(self) -> list[Array | None]:
         gradients = []
         for parameter in self._parameters:
-            gradient = torch.zeros_like(parameter) if parameter.grad is None else parameter.grad
-            parameter.grad = None
-            gradients.append(gradient.to_dense().cpu().contiguous().numpy())
+            gradient, parameter.grad = parameter.grad, None
+            gradients.append(None if gradient is None else gradient.to_dense().cpu().contiguous().numpy())
         return gradients
 
     def _shape_of_row(self, features: int) -> tuple[int, ...]:
         shape = self.model.input_shape
         if shape is None:
-            return tuple(self.arrays.x.shape[1:]) if self.arrays else (features,)
+            return tuple(self.given.x.shape[1:]) if self.given else (features,)
         is_shape = isinstance(shape, (tuple, list)) and all(isinstance(size, int) and size > 0 for size in shape)
         if not is_shape or math.prod(shape) != features:
-            _refuse(f"input_shape is {shape!r}; expected sizes whose product is {features}, the numbers in a row")
+            refuse(f"input_shape is {shape!r}; expected sizes whose product is {features}, the numbers in a row")
         return tuple(shape)
 
-    def _find_facts(self, x: Array, y: Array, rows: int, classes: int) -> Facts:
-        before = {name: (buffer.clone(), buffer._version) for name, buffer in self._module.named_buffers()}
-        with self._computing(numpy.empty(0), is_training=True), _flop_counter(self.model.flops) as counter:
-            outputs = self._module(self._inputs(x))
-            self._check_scores(outputs, rows, classes)
-            targets = self._targets(y, outputs)
-            loss = _one_number("loss", self._loss, outputs, targets)
-            if not getattr(loss, "requires_grad", False):
-                _refuse("the loss does not depend on a trainable parameter; expected a tensor that has a gradient")
-            loss.backward()
-        self._take_gradients()
-        flops = self.model.flops
-        if flops is None:
-            flops = (counter.get_total_flops() / rows if counter else 0) or _FLOPS_PER_PARAMETER * len(self.initial)
-        size = outputs.numel() if isinstance(outputs, torch.Tensor) else 0
-        measures_error = (
-            targets.is_floating_point() and size == targets.numel() and _name_of(self._loss) not in _LOSSES_OF_SCORES
-        )
-        with self._computing(numpy.empty(0)):
-            self._check_metrics(self._module(self._inputs(x)), targets, measures_error=measures_error)
-        evaluated_rows = min(_MOST_EVALUATED_ROWS, max(1, _MOST_EVALUATED_NUMBERS * rows // max(size, x.size)))
-        return Facts(self._sort_buffers(before), list(self.model.metrics), measures_error, float(flops), evaluated_rows)
+    def _find_facts(self, sample: Sample) -> Facts:
+        picked = numpy.arange(_FIRST_BATCH) % sample.rows
+        x, y = (values.reshape(sample.rows, -1)[picked].reshape(-1) for values in (sample.x, sample.y))
+        before = {name: (one.detach().clone(), one._version) for name, one in untrained(self._module).items()}
+        no_buffers = numpy.empty(0)
+        with self._computing(no_buffers, is_training=True):
+            self._training_scores = self._fit_loss(x, y, sample)
+            flops = self._count_flops(x, y)
+            changed = changed_tensors(self._module, before, lambda module: module(self.inputs(x)))
+        with self._computing(no_buffers):
+            outputs = self._module(self.inputs(x))
+            targets = self.targets(y, outputs)
+            self.scores = self._find_scores(outputs, targets, sample)
+            size = outputs.numel() if isinstance(outputs, torch.Tensor) else 0
+            measures_error = targets.is_floating_point() and size == targets.numel()
+            measures_error = measures_error and _name_of(self.model.loss) not in _LOSSES_OF_SCORES
+            self._check_metrics(outputs, targets, measures_error=measures_error)
+        numbers = max(x.size, sum(tensor.numel() for _, tensor in tensors_in(outputs)))
+        evaluated_rows = min(_MOST_EVALUATED_ROWS, max(1, _MOST_EVALUATED_NUMBERS * _FIRST_BATCH // numbers))
+        buffers = self._sort_buffers(before, changed)
+        return Facts(buffers, list(self.model.metrics), measures_error, flops, evaluated_rows)
 
-    def _check_scores(self, outputs: Any, rows: int, classes: int) -> None:
+    def _find_scores(self, outputs: Any, labels: Any, sample: Sample) -> Scores | None:
         if not self.has_classes:
-            return
-        shape = tuple(outputs.shape) if isinstance(outputs, torch.Tensor) else None
-        if shape is None or shape[:1] != (rows,) or shape[2:] or self._scores(outputs).shape[1] < classes:
-            _refuse(
-                f"for {rows} rows the module returns {type(outputs).__name__ if shape is None else shape}; expected "
-                f'({rows}, {classes}), a score for each class, or else predicts="numbers"'
-            )
+            return None
+        scores = find_scores(outputs, labels, len(sample.class_counts), self.loss)
+        with torch.no_grad():
+            found = gives_probabilities(self._module, lambda module: scores.pick(module(self.inputs(sample.x))))
+        return scores._replace(are_probabilities=found)
+
+    def _fit_loss(self, x: Array, y: Array, sample: Sample) -> Scores | None:
+        """Returns the scores of training mode."""
+        outputs = self._module(self.inputs(x))
+        targets = self.targets(y, outputs)
+        scores = None
+        if self.has_classes and self.model.loss is None:
+            scores = self._find_scores(outputs, targets, sample if sample.rows > 1 else sample._replace(x=x))
+        elif self.has_classes:
+            try:
+                scores = find_scores(outputs, targets, len(sample.class_counts), self.loss)
+            except ConfigError:
+                if self.loss.takes_scores or isinstance(outputs, torch.Tensor):
+                    raise
+        self.loss.fit(outputs, targets, scores, self.given.y if self.given else None)
+        # With privacy, no step may depend on how many rows of a class there are.
+        if self.loss.divides_by_weights and not self.is_private:
+            counts = sample.class_counts if self.has_classes else numpy.bincount(sample.y[sample.y >= 0].astype(int))
+            self.loss.class_shares = counts / max(1, counts.sum())
+        return scores
+
+    def _count_flops(self, x: Array, y: Array) -> float:
+        def differentiate() -> None:
+            outputs = self._module(self.inputs(x))
+            loss = one_number("loss", self.loss.plain(outputs, self.targets(y, outputs), self._training_scores))
+            if not getattr(loss, "requires_grad", False):
+                refuse("the loss does not depend on a trainable parameter; expected a tensor that has a gradient")
+            loss.backward()
+
+        flops = self.model.flops
+        if flops is not None:
+            differentiate()
+        else:
+            flops = count_flops(differentiate) / _FIRST_BATCH or _FLOPS_PER_PARAMETER * len(self.initial)
+            if flops < (weights := multiplied_parameters(self._module)):
+                self.notes.append(
+                    f"/task/model: PyTorch counts {flops:,.0f} operations for a row, fewer than the module's "
+                    f"{weights:,} weights, so simulated times are probably too short; give the work as `flops`"
+                )
+        self._take_gradients()
+        return float(flops)
 
     def _check_metrics(self, outputs: Any, targets: Any, *, measures_error: bool) -> None:
         taken = {"loss", *(("accuracy", "auc") if self.has_classes else ()), *(("rmse",) if measures_error else ())}
         for name, metric in self.model.metrics.items():
             if name in taken:
-                _refuse(f"the column test_{name} is one of the simulator's own; give the metric another name")
-            _one_number(f'the metric "{name}"', metric, outputs, targets)
+                refuse(f"the column test_{name} is one of the simulator's own; give the metric another name")
+            one_number(f'the metric "{name}"', metric(outputs, self.loss.targets(outputs, targets, self.scores)))
 
-    def _sort_buffers(self, before: dict[str, tuple[Any, int]]) -> list[Buffer]:
-        """Finds the buffers that the first batch has changed."""
-        changed = []
-        for name, buffer in self._module.named_buffers():
+    def _sort_buffers(self, before: dict[str, tuple[Any, int]], changed: list[str]) -> list[Buffer]:
+        layers, buffers = dict(self._module.named_modules()), []
+        for name, tensor in untrained(self._module).items():
             path, _, key = name.rpartition(".")
-            layer = self._module.get_submodule(path)
-            old, version = before.get(name, (None, 0))
-            if old is None or old.shape != buffer.shape:
-                _refuse(f'training changes the shape of the buffer "{name}"; give it its final shape from the start')
-            if buffer._version == version and torch.equal(old, buffer):
-                self._constant.append((name, layer, key, buffer, version))
+            layer = layers[path]
+            if name not in changed:
+                self._constant.append((name, layer, key, tensor, tensor._version))
                 continue
             self._changing.append((layer, key))
             described = f'"{path}" ({type(layer).__name__})' if path else type(layer).__name__
-            changed.append(Buffer(name, described, not buffer.is_floating_point(), _flat([old]).tolist()))
-        return changed
+            buffers.append(Buffer(name, described, not tensor.is_floating_point(), flat([before[name][0]]).tolist()))
+        return buffers
 
 
-def _flop_counter(flops: float | None) -> Any:
-    if flops is None:
-        with contextlib.suppress(ImportError):  # PyTorch has it since 2.1.
-            from torch.utils.flop_counter import FlopCounterMode
-
-            return FlopCounterMode(display=False)
-    return contextlib.nullcontext()
+def _tried_module(arguments: tuple[Any, ...], is_private: bool, sample: Sample) -> WorkingModule:
+    working = WorkingModule(*arguments)
+    working.is_private = is_private
+    working.inspect(*sample)
+    return working
 
 
-def _one_number(what: str, function: Measure, outputs: Any, targets: Any) -> Any:
-    value = function(outputs, targets)
-    is_tensor = isinstance(value, torch.Tensor)
-    if value.numel() != 1 if is_tensor else not isinstance(value, numbers.Real):
-        found = f"the shape {tuple(value.shape)}" if is_tensor else f"a {type(value).__name__}"
-        _refuse(f"{what} returns {found}; expected one number, the mean over the batch")
-    return value
+def _notes_on_precision(model: TorchModel, precision: str) -> list[str]:
+    short = [one.dtype for one in trainable(model.module) if one.dtype in (torch.float16, torch.bfloat16)]
+    if not short:
+        return []
+    name = str(short[0]).removeprefix("torch.")
+    return [
+        f"/task/model: the module has parameters in {name}, but the run computes and sends them in {precision}, which "
+        f'takes more bytes; to send updates in {name}, set /exchange/compression to [{{"type": "cast", "to": "{name}"}}]'
+    ]

@@ -3,6 +3,7 @@
 
 #include "stakemine/protocol/asynchronous_coordinator.hpp"
 #include "stakemine/protocol/coordinator.hpp"
+#include "stakemine/protocol/model_workload.hpp"
 #include "stakemine/protocol/nodes.hpp"
 
 #include "protocol/build_pipeline.hpp"
@@ -14,11 +15,11 @@ namespace stakemine::protocol {
 namespace {
 
 // Streaming computes updates in the order of the plan. That is the order of the miners if all of them work on their own
-// data, and if all updates reach the same sum.
+// data, and if all updates reach the same sum. Workers compute many updates at once, which need a place.
 UpdateStorage storage_of(const ProtocolSetup& setup, const Workload& workload) {
   const bool streams_in_order = !workload.shards_of_miners().empty() && !workload.clients() &&
                                 !setup.protocol.may_end_early() && !setup.exchange.may_end_early() &&
-                                setup.privacy == nullptr;
+                                setup.privacy == nullptr && !worker_runner_of(workload);
   return workload.computes_in_order() && !streams_in_order ? UpdateStorage::stored : setup.storage;
 }
 

@@ -3,6 +3,7 @@
 
 #include "stakemine/aggregation/streamed_mean.hpp"
 #include "stakemine/core/assert.hpp"
+#include "stakemine/protocol/model_workload.hpp"
 
 #include "protocol/grouped_updates.hpp"
 
@@ -10,6 +11,14 @@
 #include <utility>
 
 namespace stakemine::protocol {
+namespace {
+
+void compute_together(Workload& workload, const std::function<void()>& computations) {
+  auto* const model = dynamic_cast<ModelWorkload*>(&workload);
+  model != nullptr ? model->compute_together(computations) : computations();
+}
+
+}  // namespace
 
 void UpdateStore::resize(std::size_t count) {
   const bool notes_pending = is_stored() ? workload_->computes_in_order() : workload_->compute_has_effects();
@@ -38,13 +47,21 @@ void UpdateStore::set(std::size_t update, std::span<const double> values) {
 
 void UpdateStore::complete(const WorkPlan& plan) {
   if (!is_stored()) return;
+  std::vector<std::vector<std::size_t>> of_miners;  // the pending updates of each miner that has some
   for_each_group(
       pending_.size(), [&](std::size_t update) { return plan.miner[update]; },
       [&](std::span<const std::size_t> own) {
+        std::vector<std::size_t> pending;
         for (const std::size_t update : own)
-          if (std::exchange(pending_[update], std::uint8_t{0}) != 0)
-            workload_->compute(plan.miner[update], plan.shards[update], updates_.row(update));
+          if (std::exchange(pending_[update], std::uint8_t{0}) != 0) pending.push_back(update);
+        if (!pending.empty()) of_miners.push_back(std::move(pending));
       });
+  const auto compute_miner = [&](std::size_t index) {
+    for (const std::size_t update : of_miners[index])
+      workload_->compute(plan.miner[update], plan.shards[update], updates_.row(update));
+  };
+  if (!of_miners.empty())
+    compute_together(*workload_, [&] { run_blocks(worker_runner_of(*workload_), of_miners.size(), compute_miner); });
   miners_.ranks().share([&](std::size_t rank, Archive& archive) {
     for (std::size_t update = 0; update < unshared_.size(); ++update)
       if (unshared_[update] != 0 && miners_.of(rank).contains(plan.miner[update]))
@@ -114,12 +131,16 @@ aggregation::Aggregate UpdateStore::aggregate(const aggregation::Aggregator& rul
     if (on_streamed) on_streamed(update);
     workload_->observe({&plan.shards[update], 1}, out);
   };
-  return aggregation::streamed_mean(
-      {.count = plan.size(),
-       .columns = workload_->update_size(),
-       .make = make,
-       .division = miners_.by_owner(plan.size(), [&](std::size_t update) { return plan.miner[update]; })},
-      updates.weights, workload_->computes_in_order() ? BlockRunner{} : updates.runner);
+  aggregation::Aggregate mean;
+  compute_together(*workload_, [&] {
+    mean = aggregation::streamed_mean(
+        {.count = plan.size(),
+         .columns = workload_->update_size(),
+         .make = make,
+         .division = miners_.by_owner(plan.size(), [&](std::size_t update) { return plan.miner[update]; })},
+        updates.weights, workload_->computes_in_order() ? BlockRunner{} : updates.runner);
+  });
+  return mean;
 }
 
 void keep_updates(WorkPlan& plan, UpdateStore& updates, std::span<const std::size_t> kept) {

@@ -58,6 +58,7 @@ stakemine_module(NAME report
     store/csv_writer.cpp
     store/difference.cpp
     store/incentives_json.cpp
+    store/learning_curves.cpp
     store/manifest.cpp
     store/members_io.cpp
     store/metrics.cpp

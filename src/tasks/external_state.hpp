@@ -40,6 +40,12 @@ class ExternalState final : public ModelBuffers {
   /// Calls the function with the model of a miner, and returns the miner's buffers. Thread-safe.
   [[nodiscard]] std::vector<double> train(std::uint64_t seed, MinerIndex miner, Round round,
                                           const Train& train_model) const override;
+  /// \param task has the model that train() has passed on.
+  void compute_update(const learning::Training& training, const learning::LocalTask& task,
+                      learning::ModelScratch& scratch, std::span<double> update) const override {
+    dynamic_cast<const learning::ExternalModel&>(task.model).compute_update(training, task, scratch, update);
+  }
+  [[nodiscard]] BlockRunner worker_runner() const override { return model_->worker_runner(); }
   /// Remembers the buffers that a miner sends with its update on these shards, in place of those of its last
   /// update on them. Thread-safe.
   void receive(MinerIndex miner, protocol::ShardRange shards, std::vector<double>&& buffers) override;
@@ -61,8 +67,8 @@ class ExternalState final : public ModelBuffers {
   learning::LabelledRows test_;
   std::vector<double> buffers_, joined_;
   const GroupModels* groups_ = nullptr;  // null without gossip, or without buffers
-  Matrix own_buffers_;           // [miners, buffers] no rows without gossip
-  std::vector<double> metrics_;  // [evaluated rounds, 1 + metrics]
+  Matrix own_buffers_;                   // [miners, buffers] no rows without gossip
+  std::vector<double> metrics_;          // [evaluated rounds, 1 + metrics]
   learning::ModelContext context_;
   std::shared_ptr<const learning::ExternalModel> model_;
   std::mutex mutex_;                                                              // guards received_

@@ -13,8 +13,9 @@ namespace stakemine::tasks {
 protocol::Evaluation LearningWorkload::evaluate(const BlockRunner& runner) const {
   const learning::Model& model = *parts_.model;
   const std::span<const double> shared = shared_parameters();
+  const BlockRunner workers = worker_runner();
   const auto evaluate_on = [&](const learning::LabelledRows& rows, const Division& division) {
-    return learning::evaluate_rows(model, shape_, shared, rows, runner, division);
+    return learning::evaluate_rows(model, shape_, shared, rows, workers ? workers : runner, division);
   };
   protocol::Evaluation result;
   if (const learning::LabelledRows train = weighed(parts_.data->train()); parts_.evaluation.train_loss)

@@ -55,6 +55,13 @@ bool measures_auc(const TaskRequest& request, const learning::Dataset& data) {
   return data.class_names.size() == 2 && (request.needs_auc || learning::describe_test_rows(data).has_rare_outcome());
 }
 
+std::unique_ptr<learning::Model> model_for(const learning::LearningTaskConfig& task, const learning::Dataset& data) {
+  std::unique_ptr<learning::Model> model = task.model.make();
+  if (auto* const external = dynamic_cast<learning::ExternalModel*>(model.get()))
+    external->prepare(data, task.training);
+  return model;
+}
+
 void compare_rates(const Matrix& probabilities, std::size_t positive, learning::ClassifierScores& scores) {
   std::vector<double> risks(probabilities.rows);
   for (std::size_t row = 0; row < risks.size(); ++row) risks[row] = probabilities.view().at(row, positive);
@@ -122,7 +129,7 @@ void LearningTask::load(const TaskRequest& request) {
   const auto source = options_.data.make();
   const bool keeps_a_part = request.ranks->count() > 1 && placement->is_miner_held();
   std::optional<learning::TrainedModel> start;
-  if (options_.start_from) start = learning::read_stored_model(options_.start_from->file.path);
+  if (options_.start_from) start = learning::read_stored_model(options_.start_from->file.path, options_.model);
   TaskClasses classes{options_, start ? &*start : nullptr, request.file};
   learning::Dataset data;
   try {
@@ -180,7 +187,7 @@ std::unique_ptr<protocol::Workload> LearningTask::build(const TaskRequest& reque
     workload = std::make_unique<LearningWorkload>(LearningWorkload::Parts{
         .data = data_,
         .partition = partition_,
-        .model = options_.model.make(),
+        .model = model_for(options_, *data_),
         .training = options_.training.make(),
         .seed = request.seed,
         .population = request.population,

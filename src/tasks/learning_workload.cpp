@@ -176,7 +176,11 @@ learning::LabelledRows LearningWorkload::rows_of(MinerIndex miner, protocol::Sha
 
 bool LearningWorkload::computes_in_order() const {
   const auto* const sequential = dynamic_cast<const learning::SequentialTraining*>(parts_.training.get());
-  return sequential != nullptr && sequential->computes_in_order();
+  return (sequential != nullptr && sequential->computes_in_order()) || worker_runner();
+}
+
+BlockRunner LearningWorkload::worker_runner() const {
+  return buffers_->worker_runner();
 }
 
 bool LearningWorkload::learn(const LocalWork& work, std::span<double> update) {
@@ -221,7 +225,7 @@ std::vector<double> LearningWorkload::train_on(const learning::LabelledRows& own
       task.record_clip = is_honest(work.miner) ? parts_.protection->clip : std::numeric_limits<double>::infinity();
       task.noise_multiplier = is_honest(work.miner) ? parts_.protection->noise_multiplier : 0;
     }
-    parts_.training->compute_update(task, scratch, update);
+    buffers_->compute_update(*parts_.training, task, scratch, update);
     round_to_precision(update);
   };
   return buffers_->train(parts_.seed, work.miner, current_round(), std::cref(train));

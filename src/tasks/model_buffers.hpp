@@ -3,6 +3,7 @@
 #pragma once
 
 #include "stakemine/learning/model.hpp"
+#include "stakemine/learning/training.hpp"
 #include "stakemine/protocol/model_workload.hpp"
 
 #include "tasks/miner_models.hpp"
@@ -35,6 +36,11 @@ class ModelBuffers {
     train_model(*plain_model_);
     return {};
   }
+  virtual void compute_update(const learning::Training& training, const learning::LocalTask& task,
+                              learning::ModelScratch& scratch, std::span<double> update) const {
+    training.compute_update(task, scratch, update);
+  }
+  [[nodiscard]] virtual BlockRunner worker_runner() const { return {}; }
   virtual void receive(MinerIndex, protocol::ShardRange, std::vector<double>&& /*buffers*/) {}
   virtual void combine(const protocol::AggregatedUpdates&) {}
   virtual void record_metrics(Round, std::span<const double> /*parameters*/) {}

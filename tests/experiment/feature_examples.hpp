@@ -15,10 +15,10 @@ inline Changes tiny() {
   return {"/rounds=2", "/task/data/n_samples=60", "/task/training/local_steps=2", "/miners/0/count=7"};
 }
 
-/// tests/python/torch_model_test.py tries the conflicts of PyTorch modules, and task_object_test.py those of objects.
+/// No config file can have these features. tests/python/task_object_test.py tries the conflicts of objects.
 inline bool needs_python(std::string_view feature) {
-  return feature == "a TorchModel" || feature == "a model with a loss of its own" || feature == "start_from" ||
-         feature.starts_with("a task object") || feature == "an attack on the rows";
+  return feature == "a C++ model that does not weigh classes" || feature.starts_with("a task object") ||
+         feature == "an attack on the rows";
 }
 
 /// Only a tree can have this feature, and it conflicts with a tree.

@@ -65,7 +65,7 @@ await runTests({
     stakemine('sweep', 'sweep.json', '--out', 'sweep');
     const page = await open(`file://${folder}/sweep/report.html`);
     assert.deepEqual((await texts(page, '.plot text')).filter((label) => /^[-−]/.test(label)), []);
-    assert.ok(await page.evaluate('charts.every(({instance}) => instance.getOption().series.every(({type}) => type !== "line"))'));
+    assert.ok(await page.evaluate('charts.filter(({plot}) => plot.closest("#metrics")).every(({instance}) => instance.getOption().series.every(({type}) => type !== "line"))'));
     const [text] = await texts(page, '#metrics');
     assert.match(text, /Miners: 48 everywhere/);
     assert.match(text, /wherever it was measured|Not measured/);

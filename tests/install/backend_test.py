@@ -4,6 +4,7 @@
 import email
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -90,7 +91,7 @@ class BackendTest(unittest.TestCase):
         self.assertEqual(digests, digests[:1] * 3)
         package = next(self.folder.glob("env/lib/python*/site-packages/stakemine"))
         for file in (package / "bin/stakemine", next(package.glob("_core*.so"))):
-            used = [line for line in self.output("ldd", file).splitlines() if "libtbb" in line or "libfmt" in line]
+            used = [line for line in self.output("ldd", file).splitlines() if re.search("lib(tbb|fmt|expat)", line)]
             self.assertTrue(used and all(str(package) in line for line in used), used)
 
 

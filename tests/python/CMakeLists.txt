@@ -25,12 +25,12 @@ foreach(script IN LISTS scripts)
   get_filename_component(name ${script} NAME_WE)
   add_test(NAME python.${name} COMMAND ${Python_EXECUTABLE} ${script})
   # Not every machine has each package that the examples use.
-  set_tests_properties(python.${name} PROPERTIES TIMEOUT 300 SKIP_REGULAR_EXPRESSION "No module named '(numpy|pandas|matplotlib|torch)'"
+  set_tests_properties(python.${name} PROPERTIES TIMEOUT 300 SKIP_REGULAR_EXPRESSION "No module named '(numpy|pandas|matplotlib|torch|cloudpickle)';skipped: "
     ENVIRONMENT "${environment}")
   if(STAKEMINE_NUMPY2_PYTHON)
     add_test(NAME python.numpy2.${name} COMMAND ${STAKEMINE_NUMPY2_PYTHON} ${script}
       WORKING_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/numpy2)
-    set_tests_properties(python.numpy2.${name} PROPERTIES TIMEOUT 300 SKIP_REGULAR_EXPRESSION "No module named 'torch'"
+    set_tests_properties(python.numpy2.${name} PROPERTIES TIMEOUT 300 SKIP_REGULAR_EXPRESSION "No module named '(torch|cloudpickle)';skipped: "
       ENVIRONMENT "${environment};PYTHONNOUSERSITE=1;STAKEMINE_EXPECTED_NUMPY=2")
   endif()
 endforeach()

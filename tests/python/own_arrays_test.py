@@ -37,6 +37,22 @@ class BuiltInModels(unittest.TestCase):
         self.assertEqual((list(run.miners.name), list(run.miners.rows)), (["a", "b", "c"], [20, 30, 10]))
         self.assertEqual(run.summary["test_rows"]["count"], 7)
 
+    def test_read_data_frames_by_their_columns(self):
+        import pandas
+
+        frame = pandas.DataFrame({"a": X[:, 0, 0], "b": X[:, 0, 1] > 0, "c": pandas.array(range(60), dtype="Int64")})
+        plain = frame.to_numpy(dtype=float)
+        run = sm.run(network(sm.Arrays(frame, pandas.Series(Y, dtype="Int64"), test=(frame[["c", "a", "b"]], Y))))
+        self.assertEqual(run.digest, sm.run(network(sm.Arrays(plain, Y, test=(plain, Y)))).digest)
+        for arrays, message in (
+            (sm.Arrays(frame, Y, test=(frame[["a", "b"]], Y)), 'only the training rows of x have the column "c"'),
+            (sm.Arrays(frame.assign(d="text"), Y), 'the column "d" of x has no numbers'),
+            (sm.Arrays(frame.assign(c=frame.c.shift()), Y), "not finite"),
+            (sm.Arrays(frame, Y, miner=pandas.Series(["a", None, "b"] * 20)), "no name for row 1"),
+        ):
+            with self.subTest(message), self.assertRaisesRegex(sm.ConfigError, message):
+                sm.run(network(arrays))
+
     def test_read_any_memory_layout(self):
         turned = np.asfortranarray(X)
         self.assertEqual(sm.run(network(sm.Arrays(turned, Y.tolist()))).digest, sm.run(network(sm.Arrays(X, Y))).digest)

@@ -20,6 +20,8 @@ from torch.nn.functional import cross_entropy, l1_loss, mse_loss  # noqa: E402
 torch.manual_seed(0)
 torch.set_num_threads(1)
 torch.set_default_dtype(torch.float64)
+from torch_cases import Classifiers, Modules, StoredRuns, Weights, Workers  # noqa: E402, F401  They share PyTorch's slow import.
+
 X = torch.randn(120, 1, 6, 6)
 Y = X[:, 0, :3].sum(2).argmax(1)
 OWNER = torch.tensor([0] * 20 + [1] * 40 + [2] * 60)
@@ -322,8 +324,6 @@ class Errors(unittest.TestCase):
                 {"/task/data": sm.Arrays(X, Y, miner=OWNER)},
                 "test rows",
             ),
-            (network(linear()), {"/task/class_weights": "balanced"}, "give the weights to its loss"),
-            (network(linear()), {"/task/start_from": __file__}, "give it the trained module"),
             (network(linear()), {"/task/training": lambda t: 0, "/privacy/clip": 1}, "^/privacy/unit: "),
             (network(linear()), {"/task/model/l2": 0.1}, "^/task/model/l2: TorchModel"),
             (network(linear()), {"/task/model": linear()}, r"expected stakemine.TorchModel\(module\)"),

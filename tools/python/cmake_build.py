@@ -13,8 +13,8 @@ from typing import Optional, Union
 from wheel_format import ROOT
 
 PROGRAM = "tools/stakemine/stakemine"
-# Every Linux with glibc has these libraries, and Python itself needs expat.
-SYSTEM_LIBRARIES = re.compile(r"lib(c|m|dl|rt|pthread|gcc_s|stdc\+\+|z|expat)\.so\..*")
+# Every Linux with glibc has these libraries. Expat is not among them, because Python may bring its own.
+SYSTEM_LIBRARIES = re.compile(r"lib(c|m|dl|rt|pthread|gcc_s|stdc\+\+|z)\.so\..*")
 
 
 def build(settings: Optional[dict[str, str]]) -> Path:

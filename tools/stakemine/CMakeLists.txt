@@ -11,6 +11,12 @@ target_link_libraries(stakemine_calc
          stakemine::consensus stakemine::incentive stakemine::privacy stakemine::protocol stakemine::statistics
   PRIVATE fmt::fmt)
 set_target_properties(stakemine_calc PROPERTIES POSITION_INDEPENDENT_CODE ON)
+
+# The Python module saves figures too.
+add_library(stakemine_figures STATIC browser.cpp figures.cpp)
+target_include_directories(stakemine_figures PUBLIC ${PROJECT_SOURCE_DIR}/tools)
+target_link_libraries(stakemine_figures PUBLIC stakemine::report PRIVATE fmt::fmt)
+set_target_properties(stakemine_figures PROPERTIES POSITION_INDEPENDENT_CODE ON)
 if(NOT CLI11_FOUND)
   return()
 endif()
@@ -24,7 +30,7 @@ add_executable(stakemine
   main.cpp calc_command.cpp command_parts.cpp diff_command.cpp explain_command.cpp list_command.cpp new_command.cpp report_command.cpp
   run_command.cpp scale_command.cpp schema_command.cpp stress_command.cpp stress_explore.cpp
   sweep_command.cpp terminal.cpp validate_command.cpp calc/examples.cpp incentives_command.cpp inspect_command.cpp predict_command.cpp
-  whatif_command.cpp help_command.cpp hub_command.cpp browser.cpp figures.cpp
+  whatif_command.cpp help_command.cpp hub_command.cpp
   ranks/cost_estimate.cpp ranks/launched_ranks.cpp ranks/watchdog.cpp huge_pages.cpp plan_command.cpp)
 target_include_directories(stakemine PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_options(stakemine PRIVATE LINKER:--wrap=_Znwm,--wrap=_Znam,--wrap=_ZnwmSt11align_val_t)  # see huge_pages.cpp
@@ -34,7 +40,7 @@ if(STAKEMINE_ARCH STREQUAL "x86-64-v3" AND CMAKE_SYSTEM_PROCESSOR MATCHES "x86_6
   set_target_properties(stakemine_check_processor PROPERTIES POSITION_INDEPENDENT_CODE ON COMPILE_OPTIONS -march=x86-64)
   target_link_libraries(stakemine PRIVATE stakemine_check_processor)
 endif()
-target_link_libraries(stakemine PRIVATE stakemine_calc stakemine_hub stakemine::report CLI11::CLI11 fmt::fmt)
+target_link_libraries(stakemine PRIVATE stakemine_calc stakemine_figures stakemine_hub stakemine::report CLI11::CLI11 fmt::fmt)
 target_compile_definitions(stakemine PRIVATE STAKEMINE_VERSION="${PROJECT_VERSION}")
 # The archive of tools/package has its libraries there. If the built program had another path than the installed one, CMake
 # would add an empty path, which loads libraries from the current folder.

@@ -2,11 +2,8 @@
 #include "stakemine/figures.hpp"
 
 #include "stakemine/browser.hpp"
-#include "stakemine/command_parts.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/engine/signals.hpp"
-
-#include "core/printable.hpp"
+#include "stakemine/report/study_directory.hpp"
 
 #include <fstream>
 #include <iterator>
@@ -85,25 +82,24 @@ FigureFolder::FigureFolder(std::filesystem::path folder) : folder_(std::move(fol
   browser_ = find_browser();
 }
 
-int FigureFolder::save(const std::filesystem::path& page) const {
-  std::stop_source interrupt;
-  const engine::InterruptHandler handler{interrupt};
+std::optional<std::vector<std::filesystem::path>> FigureFolder::save(const std::filesystem::path& page,
+                                                                     const std::stop_token& stop) const {
   FigureFiles files;
   try {
-    Browser browser{browser_, interrupt.get_token()};
+    Browser browser{browser_, stop};
     files = draw_figures(browser, page);
   } catch (const RunError&) {
-    if (!interrupt.stop_requested()) throw;
-    fmt::print(stderr, "Interrupted: no figure was written.\n");
-    return kInterrupted;
+    if (!stop.stop_requested()) throw;
+    return std::nullopt;
   }
+  std::vector<std::filesystem::path> paths;
   for (const auto& file : files) {
     const std::filesystem::path path = folder_ / file.first;
     std::filesystem::create_directories(path.parent_path());
     report::write_file_atomically(path, [&](std::ostream& out) { out << file.second; });
-    fmt::print("{}\n", printable(path.string()));
+    paths.push_back(path);
   }
-  return kDone;
+  return paths;
 }
 
 }  // namespace stakemine::tools

@@ -4,7 +4,10 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
+#include <stop_token>
 #include <string>
+#include <vector>
 
 namespace stakemine::tools {
 
@@ -14,8 +17,9 @@ class FigureFolder {
   explicit FigureFolder(std::filesystem::path folder);
 
   /// Writes each chart as SVG, PDF, PNG and CSV, and below `tables` each table as Markdown, LaTeX and CSV. Replaces
-  /// files of the same names, and prints the paths. \return the exit status.
-  [[nodiscard]] int save(const std::filesystem::path& page) const;
+  /// files of the same names. \return their paths; nothing if a stop was requested before a file was written.
+  [[nodiscard]] std::optional<std::vector<std::filesystem::path>> save(const std::filesystem::path& page,
+                                                                       const std::stop_token& stop) const;
 
  private:
   std::filesystem::path folder_;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/commands.hpp"
+#include "stakemine/engine/signals.hpp"
 #include "stakemine/figures.hpp"
 #include "stakemine/report/stored_page.hpp"
 #include "stakemine/terminal.hpp"
@@ -19,7 +20,16 @@ int report_command(const ReportArguments& arguments) {
                                                                 .command_line = arguments.command_line,
                                                                 .notify = print_note});
   std::cout << printable(page.string()) << '\n';
-  return figures ? figures->save(page) : kDone;
+  if (!figures) return kDone;
+  std::stop_source interrupt;
+  const engine::InterruptHandler handler{interrupt};
+  const auto paths = figures->save(page, interrupt.get_token());
+  if (!paths) {
+    print_note("Interrupted: no figure was written.");
+    return kInterrupted;
+  }
+  for (const std::filesystem::path& path : *paths) std::cout << printable(path.string()) << '\n';
+  return kDone;
 }
 
 }  // namespace stakemine::tools

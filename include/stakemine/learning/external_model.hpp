@@ -5,10 +5,13 @@
 #pragma once
 
 #include "stakemine/config/family.hpp"
+#include "stakemine/core/blocks.hpp"
 #include "stakemine/core/ids.hpp"
 #include "stakemine/core/random.hpp"
 #include "stakemine/learning/model.hpp"
+#include "stakemine/learning/training.hpp"
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -38,6 +41,9 @@ struct ModelContext {
   KeyedRandom random{0, Purpose::model_initial};   ///< each gradient draws one seed from it
 };
 
+/// Receives the part of a gradient that begins at a parameter, and may change it.
+using GradientUse = std::function<void(std::size_t first, std::span<double> part)>;
+
 /// Its number of parameters does not depend on the shape.
 class ExternalModel : public Model {
  public:
@@ -50,6 +56,23 @@ class ExternalModel : public Model {
   /// The mean of each metric over the rows, of which there is at least one.
   [[nodiscard]] virtual std::vector<double> measure(std::span<const double> parameters,
                                                     const LabelledRows& rows) const = 0;
+
+  /// Tells on what and how the model will be trained, before inspect(). \param data must outlive the model.
+  virtual void prepare(const Dataset& /*data*/, const config::Choice<Training>& /*training*/) {}
+  /// Computes a miner's update with this model, which is that of `task`. A model may let a worker do it.
+  virtual void compute_update(const Training& training, const LocalTask& task, ModelScratch& scratch,
+                              std::span<double> update) const {
+    training.compute_update(task, scratch, update);
+  }
+  /// Keeps the model's workers busy with blocks that compute updates or evaluations. Empty if it has no workers.
+  [[nodiscard]] virtual BlockRunner worker_runner() const { return {}; }
+  /// Like gradient_sum(), but hands over the sum in small parts, so that a step passes through the memory only once. It
+  /// leaves out the parameters that the rows have not used. `use` may change those of its part. \return false if the
+  /// model does not offer this, and has done nothing. A model with a penalty must not offer it.
+  virtual bool gradient_sum_in_parts(const ModelShape& /*shape*/, std::span<const double> /*parameters*/,
+                                     const LabelledRows& /*rows*/, const GradientUse& /*use*/) const {
+    return false;
+  }
 };
 
 }  // namespace stakemine::learning

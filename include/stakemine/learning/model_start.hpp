@@ -18,6 +18,8 @@ class UnfitModel : public UserError {
 
 /// Like read_trained_model(), but the model may have been trained on data of any source. \throws UserError
 [[nodiscard]] TrainedModel read_stored_model(const std::string& file);
+/// The same for a model that is to go on from it. If that is a Python model, only Python reads the stored one's type.
+[[nodiscard]] TrainedModel read_stored_model(const std::string& file, const config::Choice<Model>& next);
 
 /// Checks that the stored parameters mean the same in this model on these data. \throws UnfitModel with both shapes.
 void check_same_shape(const TrainedModel& stored, const config::Choice<Model>& model, const Dataset& data);

@@ -5,6 +5,7 @@
 #include "stakemine/protocol/workload.hpp"
 
 #include <cstddef>
+#include <functional>
 #include <span>
 
 namespace stakemine::protocol {
@@ -29,6 +30,17 @@ class ModelWorkload : public Workload {
   [[nodiscard]] virtual std::unique_ptr<HeldOutRows> own_rows(ShardRange, std::uint64_t, KeyedRandom) const {
     return nullptr;
   }
+  /// Runs code that calls compute() for many miners. A workload in another language can save a switch for each call.
+  virtual void compute_together(const std::function<void()>& computations) { computations(); }
+  /// If other processes compute the updates, this keeps them busy with blocks that each call compute() for one miner.
+  /// It then replaces the order of computes_in_order(). Empty if this process computes them.
+  [[nodiscard]] virtual BlockRunner worker_runner() const { return {}; }
 };
+
+/// ModelWorkload::worker_runner() for any workload.
+[[nodiscard]] inline BlockRunner worker_runner_of(const Workload& workload) {
+  const auto* const model = dynamic_cast<const ModelWorkload*>(&workload);
+  return model != nullptr ? model->worker_runner() : BlockRunner{};
+}
 
 }  // namespace stakemine::protocol

@@ -9,15 +9,24 @@
 
 #include <ostream>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 namespace stakemine::report {
 
+/// Some rounds of a run, with the values of one measure of learning.
+struct TrialCurve {
+  std::string_view column{};                        ///< of rounds.csv; empty if the run has no curve
+  std::vector<std::pair<double, double>> points{};  ///< round and value
+};
+
 struct SweepReport {
   const study::Sweep* sweep = nullptr;  ///< must outlive the report
   StudyResult result;
-  bool is_complete = false;  ///< whether all trials are finished
-  bool whole = false;        ///< deprecated: a copy of `is_complete`
+  bool is_complete = false;          ///< whether all trials are finished
+  bool whole = false;                ///< deprecated: a copy of `is_complete`
+  std::vector<TrialCurve> curves{};  ///< one for each of `result.records`
 };
 
 /// \param metrics names of the metrics, in the order of the values in the records.

@@ -49,9 +49,9 @@ class LearningWorkload final : public UpdateWorkload {
     std::optional<std::size_t> auc_class{};         ///< the class whose AUC each evaluation measures; absent: none
     learning::EvaluationConfig evaluation{};
     std::optional<learning::ThresholdConfig> threshold{};
-    std::size_t positive_class = 1;          ///< to which the threshold applies
-    std::vector<double> class_weights{};     ///< [classes] each > 0; empty: all rows count alike
-    std::vector<double> first_parameters{};  ///< empty: the model initializes them
+    std::size_t positive_class = 1;                  ///< to which the threshold applies
+    std::vector<double> class_weights{};             ///< [classes] each > 0; empty: all rows count alike
+    std::vector<double> first_parameters{};          ///< empty: the model initializes them
     std::optional<network::GossipOptions> gossip{};  ///< as in average_in_groups(); absent: all miners share a model
   };
   explicit LearningWorkload(Parts parts);
@@ -70,6 +70,7 @@ class LearningWorkload final : public UpdateWorkload {
   [[nodiscard]] double flops(MinerIndex miner, protocol::ShardRange shards) const override;
   [[nodiscard]] double samples(protocol::ShardRange shards) const override;
   [[nodiscard]] bool computes_in_order() const override;
+  [[nodiscard]] BlockRunner worker_runner() const override;
   [[nodiscard]] bool can_recompute() const override {
     return shards_of_miners().empty() && !compute_has_effects() && !parts_.training->steps_of_fastest();
   }

@@ -122,7 +122,6 @@ std::vector<Conflict> conflict_rows() {
      "locked pay becomes the pool's stake later"},
 
     {Step::model, {&kClassWeights}, &kOwnLoss},
-    {Step::otherwise, {&kStartFrom}, &kTorchModel, not_simulated, "it begins with the parameters of its module"},
 
     {Step::links, {&kDeadline, &kQuorum, &kOverProvisioning, &kPeers, &kOverlapSteps, &kOverlapBackward, &kVotes,
                    &kRatingDeadline}, &kSharedLink, not_simulated, "a transfer on such a link cannot end early",

@@ -6,7 +6,6 @@
 #include "stakemine/adversary/behaviors.hpp"
 #include "stakemine/consensus/recorded_rater.hpp"
 #include "stakemine/learning/distributed_gradient.hpp"
-#include "stakemine/learning/external_model.hpp"
 #include "stakemine/learning/federated_averaging.hpp"
 #include "stakemine/network/regions.hpp"
 
@@ -235,20 +234,10 @@ constexpr Feature kBalanced{
     R"(expected weights from public figures, such as {"died": 10})"};
 constexpr Feature kClassWeights{
     "class_weights", "/task/class_weights",
-    [](Of f) { return task_has(f, [](auto& task) { return task.class_weights.has_value(); }); },
-    "give the weights to its loss, such as nn.CrossEntropyLoss(weight=…)"};
-constexpr Feature kOwnLoss{"a model with a loss of its own", "/task/model", [](Of f) {
+    [](Of f) { return task_has(f, [](auto& task) { return task.class_weights.has_value(); }); }};
+constexpr Feature kOwnLoss{"a C++ model that does not weigh classes", "/task/model", [](Of f) {
                              return task_has(f, [](auto& task) { return !task.model.make()->weighs_classes(); });
                            }};
-constexpr Feature kStartFrom{"start_from", "/task/start_from",
-                             [](Of f) { return task_has(f, [](auto& task) { return task.start_from.has_value(); }); },
-                             "give it the trained module, result.model"};
-constexpr Feature kTorchModel{"a TorchModel", "/task/model", [](Of f) {
-                                return task_has(f, [](auto& task) {
-                                  return dynamic_cast<const learning::ExternalModel*>(task.model.make().get()) !=
-                                         nullptr;
-                                });
-                              }};
 
 // Privacy
 constexpr Feature kPrivacy{"privacy", "/privacy", [](Of f) { return f.config.privacy.has_value(); }};

@@ -120,6 +120,13 @@ void check_same_shape(const TrainedModel& stored, const config::Choice<Model>& m
   const TrainedModel wanted{.model = model, .classes = data.class_names, .preparation = {}, .parameters = {}};
   const std::size_t parameters =
       model.make()->parameter_count({.features = data.features.columns, .classes = shape_of(wanted).classes});
+  if (model.name().ends_with(config::kPythonMark)) {
+    if (stored.parameters.size() == parameters && stored.classes == wanted.classes) return;
+    throw UnfitModel(fmt::format(
+        "the stored model has {} parameters and {} classes, but this task needs {} and {}; give the module that was "
+        "trained and data with its classes, or remove start_from",
+        stored.parameters.size(), stored.classes.size(), parameters, wanted.classes.size()));
+  }
   const std::string found = shape_text(stored, stored.parameters.size()), needed = shape_text(wanted, parameters);
   if (found != needed || stored.classes != wanted.classes)
     throw UnfitModel(fmt::format(
@@ -127,10 +134,12 @@ void check_same_shape(const TrainedModel& stored, const config::Choice<Model>& m
         found, needed));
 }
 
-TrainedModel read_stored_model(const std::string& file) {
+namespace {
+
+TrainedModel read_model_file(const std::string& file, const std::vector<config::Override>& changes) {
   TrainedModel trained;
   config::Reader reader{file, "."};
-  config::read_document_file(file, {}, TrainedModel::description(), &trained, reader);
+  config::read_document_file(file, changes, TrainedModel::description(), &trained, reader);
   refuse_newer(StoredFormat::model, trained.format, file);
   reader.throw_if_errors();
   upgrade(trained);
@@ -138,6 +147,22 @@ TrainedModel read_stored_model(const std::string& file) {
   if (trained.preparation.divide_by <= 0 ||
       std::ranges::any_of(features, [](const Feature& one) { return one.deviation <= 0; }))
     throw UserError(fmt::format("{}: /preparation: divides by a number that is not positive", file));
+  return trained;
+}
+
+}  // namespace
+
+TrainedModel read_stored_model(const std::string& file, const config::Choice<Model>& next) {
+  if (!next.name().ends_with(config::kPythonMark)) return read_stored_model(file);
+  // A built-in model stands in for the stored one while the file is read.
+  TrainedModel trained = read_model_file(file, {config::Override::parse("/model=softmax_regression")});
+  trained.model = next;
+  return trained;
+}
+
+TrainedModel read_stored_model(const std::string& file) {
+  TrainedModel trained = read_model_file(file, {});
+  const std::vector<Feature>& features = trained.preparation.features;
   const std::vector<LayerShape> layers = layer_shapes_of(trained);
   ModelShape shape = shape_of(trained);
   if (features.empty()) shape.features = layers.empty() ? 1 : layers.front().inputs;  // Sparse rows have no list.

@@ -4,6 +4,7 @@
 #include "stakemine/core/interruption.hpp"
 #include "stakemine/learning/clipping.hpp"
 #include "stakemine/learning/describe_local_descent.hpp"
+#include "stakemine/learning/external_model.hpp"
 #include "stakemine/learning/row_block.hpp"
 
 #include "learning/training/draw_rows.hpp"
@@ -53,9 +54,10 @@ namespace {
 
 // Working memory of a descent. Each thread keeps one, since there can be many small miners.
 struct Workspace {
-  std::vector<double> parameters, gradient, optimizer_state;
+  std::vector<double> parameters, gradient, optimizer_state, state_of_part;
   std::vector<std::uint32_t> order;
   RowBlock batch;
+  const ExternalModel* external = nullptr;  // the model, if it is one
   KeyedRandom noise{0, Purpose::privacy_noise};
 };
 
@@ -67,21 +69,55 @@ void sum_gradients(const LocalTask& task, const LabelledRows& batch, ModelScratc
   for (double& number : space.gradient) number += task.noise_multiplier * *task.record_clip * space.noise.normal();
 }
 
+void divide_sum(double divisor, std::span<double> gradient) {
+  if (divisor == 1) return;
+  const double part = 1 / divisor;
+  for (double& number : gradient) number *= part;
+}
+
+// Adds the pull and the shift to the part of a gradient that begins at `first`.
+void correct_gradient(const LocalTask& task, const DescentSteps& steps, const Workspace& space, std::size_t first,
+                      std::span<double> gradient) {
+  if (steps.pull > 0)
+    for (std::size_t i = 0; i < gradient.size(); ++i)
+      gradient[i] += steps.pull * (space.parameters[first + i] - task.parameters[first + i]);
+  if (!steps.shift.empty())
+    for (std::size_t i = 0; i < gradient.size(); ++i) gradient[i] += steps.shift[first + i];
+}
+
+// The optimiser's step for some parameters. Its state has whole vectors, and then the number of the steps before.
+void step_part(const DescentSteps& steps, std::span<double> state, std::size_t first, std::span<const double> gradient,
+               Workspace& space) {
+  const std::size_t all = space.parameters.size(), size = gradient.size();
+  const std::size_t vectors = state.empty() ? 0 : (state.size() - 1) / all;
+  space.state_of_part.resize(steps.optimizer.state_size(size));
+  const std::span own{space.state_of_part};
+  for (std::size_t k = 0; k < vectors; ++k) std::ranges::copy(state.subspan(k * all + first, size), &own[k * size]);
+  if (!own.empty()) own.back() = state.back();
+  steps.optimizer.step(steps.learning_rate, gradient, std::span{space.parameters}.subspan(first, size), own);
+  for (std::size_t k = 0; k < vectors; ++k) std::ranges::copy(own.subspan(k * size, size), &state[k * all + first]);
+}
+
 void make_step(const LocalTask& task, const LabelledRows& batch, double divisor, const DescentSteps& steps,
                ModelScratch& scratch, Workspace& space) {
   interruption_point();
-  sum_gradients(task, batch, scratch, space);
-  if (divisor != 1) {
-    const double part = 1 / divisor;
-    for (double& number : space.gradient) number *= part;
+  const auto state = steps.optimizer_state.empty() ? std::span{space.optimizer_state} : steps.optimizer_state;
+  const auto use_part = [&](std::size_t first, std::span<double> gradient) {
+    divide_sum(divisor, gradient);
+    correct_gradient(task, steps, space, first, gradient);
+    step_part(steps, state, first, gradient, space);
+  };
+  // Like PyTorch's optimisers, this skips unused parameters. With clipping, all need their noise.
+  if (space.external != nullptr && !task.record_clip &&
+      space.external->gradient_sum_in_parts(task.shape, space.parameters, batch, std::cref(use_part))) {
+    if (!state.empty()) ++state.back();
+    return;
   }
+  sum_gradients(task, batch, scratch, space);
+  divide_sum(divisor, space.gradient);
   task.model.add_penalty_gradient(task.shape, space.parameters, space.gradient);
-  if (steps.pull > 0)
-    for (std::size_t i = 0; i < space.gradient.size(); ++i)
-      space.gradient[i] += steps.pull * (space.parameters[i] - task.parameters[i]);
-  for (std::size_t i = 0; i < steps.shift.size(); ++i) space.gradient[i] += steps.shift[i];
-  steps.optimizer.step(steps.learning_rate, space.gradient, space.parameters,
-                       steps.optimizer_state.empty() ? std::span{space.optimizer_state} : steps.optimizer_state);
+  correct_gradient(task, steps, space, 0, space.gradient);
+  steps.optimizer.step(steps.learning_rate, space.gradient, space.parameters, state);
 }
 
 }  // namespace
@@ -123,6 +159,7 @@ std::uint64_t descend(const LocalDescent& options, const DescentSteps& steps, co
   std::iota(space.order.begin(), space.order.end(), 0U);
   KeyedRandom random = task.random;
   space.noise = task.noise;
+  space.external = dynamic_cast<const ExternalModel*>(&task.model);
   const double all_rows = task.counted_rows();
   std::size_t next = used;
   for (std::uint64_t step = 0; step < count; ++step) {

@@ -9,6 +9,7 @@
 #include "stakemine/report/run_directory.hpp"
 
 #include "report/job/study_session.hpp"
+#include "report/store/learning_curves.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -109,6 +110,15 @@ study::Meter meter_of(const Metrics& metrics, study::KeepRuns keep, const std::f
                           manifest);
     }
     return metrics.record(result);
+  };
+}
+
+study::Meter with_curves(study::Meter meter) {
+  return [meter = std::move(meter)](const study::Trial& trial, const experiment::ExperimentConfig& config,
+                                    const experiment::RunResult& result) {
+    std::vector<std::optional<double>> values = meter(trial, config, result);
+    append_curve(result, values);
+    return values;
   };
 }
 
@@ -228,8 +238,9 @@ SweepJobResult SweepJob::run(std::stop_token stop) {
     // With its definition, a killed sweep can be opened.
     if (how_.part || !directory.has("sweep.json")) write_definition(directory, sweep_, session.manifest());
   }
-  sweep_.measure_by(
-      meter_of(metrics_, definition.keep_runs, how_.part ? kept_runs_ : directory.path(), session.manifest()));
+  const study::Meter meter =
+      meter_of(metrics_, definition.keep_runs, how_.part ? kept_runs_ : directory.path(), session.manifest());
+  sweep_.measure_by(keeps_curves(sweep_) ? with_curves(meter) : meter);
 
   study::StudyOptions trials;
   trials.threads = how_.threads;

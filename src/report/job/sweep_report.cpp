@@ -10,6 +10,7 @@
 
 #include "report/answer/findings_of.hpp"
 #include "report/job/sweep_advice.hpp"
+#include "report/store/learning_curves.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -46,6 +47,7 @@ SweepReport make_sweep_report(const Sweep& sweep, std::vector<std::string> metri
   result.trials.reserve(sweep.trial_count());
   for (std::uint64_t index = 0; index < sweep.trial_count(); ++index) result.trials.push_back(sweep.trial(index));
   result.records = std::move(records);
+  for (study::TrialRecord& record : result.records) report.curves.push_back(take_curve(record.values));
   result.baseline = sweep.baseline_cell();
   std::vector<statistics::Interval> ranges(result.measures.size(), range_of(FigureUnit::signed_number));
   for (std::size_t i = 0; i < std::min(ranges.size(), sweep.sweep_config().metrics.size()); ++i)

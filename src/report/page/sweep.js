@@ -146,6 +146,8 @@ function addTables() {
 fillHead({title: data.title, kicker: ['sweep', `${plural(data.runs, 'run')}`, `seeds from ${data.first_seed}`], story: data.story, notice: data.notice});
 addCardsOfFindings();
 addMeasures();
+addCrossTables();
+addLearningCurves();
 addTables();
 fillStudyConfig('The sweep file, default values included');
 footLine('sweep.csv and summary.csv depend only on the sweep file and its base configuration: another run with the same build gives the same files, with any number of threads and after any interruption.');

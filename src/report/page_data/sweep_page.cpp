@@ -10,6 +10,7 @@
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/page_data/shares.hpp"
+#include "report/store/learning_curves.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
@@ -167,6 +168,29 @@ void write_failures(JsonTextWriter& json, const SweepReport& report, const Shown
   members.texts("losses", losses);
 }
 
+// For each cell a list of [round, mean, low, high].
+void write_cell_curves(JsonTextWriter& json, const CellCurves& curves, const std::string& figure, const Shown& shown) {
+  json.key("curves");
+  json.begin_object();
+  JsonMembers{json}.text("figure", figure);
+  json.key("cells");
+  json.begin_array();
+  for (const std::uint64_t cell : shown.cells) {
+    json.begin_array();
+    for (const CurvePoint& point : curves.cells[cell]) {
+      json.begin_array();
+      json.number(point.round);
+      write_short(json, point.mean);
+      write_short(json, point.interval ? std::optional{point.interval->low} : std::nullopt);
+      write_short(json, point.interval ? std::optional{point.interval->high} : std::nullopt);
+      json.end_array();
+    }
+    json.end_array();
+  }
+  json.end_array();
+  json.end_object();
+}
+
 // Writes the command that repeats a cell's run with the first seed.
 void write_commands(JsonTextWriter& json, const SweepReport& report, const Shown& shown) {
   const Sweep& sweep = *report.sweep;
@@ -214,6 +238,11 @@ void render_sweep_page(std::ostream& out, const SweepReport& report, const Manif
   json.end_array();
   std::set<std::string> paths;
   for (const study::MetricConfig& metric : sweep.sweep_config().metrics) paths.insert(figure_path_of(metric));
+  if (const CellCurves curves = curves_of_cells(report); !curves.column.empty()) {
+    study::MetricConfig metric;
+    metric.column = curves.column;
+    write_cell_curves(json, curves, *paths.insert(figure_path_of(metric)).first, shown);
+  }
   write_page_figures(json, paths);
   write_failures(json, report, shown);
   write_commands(json, report, shown);

@@ -1,0 +1,60 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Turns the metrics of Flower's clients into the measures of a round."""
+
+from __future__ import annotations
+
+import math
+import numbers
+import re
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+_USUAL_NAMES = {"acc": "accuracy", "logloss": "loss", "log_loss": "loss"}
+_TESTED = re.compile(r"^(eval|evaluate|evaluation|test|val|valid|validation)_")
+
+
+def averaged(replies: Iterable[tuple[float, Mapping[str, Any]]]) -> dict[str, Any]:
+    """The mean of each metric over the replies that have it, weighted by their counts. What is no number stays."""
+    terms: dict[str, tuple[list[float], list[float]]] = {}
+    others = {}
+    for samples, metrics in replies:
+        for name, value in metrics.items() if samples > 0 else ():
+            if not isinstance(value, float) and not _is_number(value):
+                others[name] = value
+                continue
+            if name not in terms:
+                terms[name] = ([], [])
+            terms[name][0].append(float(value) * samples)
+            terms[name][1].append(samples)
+    return {**others, **{name: sum(products) / sum(counts) for name, (products, counts) in terms.items()}}
+
+
+def measures_of(metrics: Mapping[str, Any]) -> tuple[dict[str, float], list[str]]:
+    """The numbers by the names of their columns, and the names of the metrics that are no numbers."""
+    measures: dict[str, float] = {}
+    # A name that needs no change has the first choice.
+    for name in sorted(filter(lambda name: _is_number(metrics[name]), metrics), key=lambda one: _short(one) != one):
+        column = f"test_{_short(name)}"
+        measures[f"test_{_plain(name)}" if column in measures else column] = float(metrics[name])
+    finite = {column: value for column, value in measures.items() if math.isfinite(value)}
+    return finite, [name for name, value in metrics.items() if not _is_number(value)]
+
+
+def train_loss_of(metrics: Mapping[str, Any]) -> dict[str, float]:
+    """The measure `train_loss`, if the replies to the training have one."""
+    losses = (value for name, value in metrics.items() if _short(_plain(name).removeprefix("train_")) == "loss")
+    loss = next(filter(_is_number, losses), math.nan)
+    return {"train_loss": float(loss)} if math.isfinite(loss) else {}
+
+
+def _is_number(value: Any) -> bool:
+    return isinstance(value, numbers.Real) or getattr(value, "ndim", None) == 0 and not isinstance(value, (str, bytes))
+
+
+def _plain(name: str) -> str:
+    return re.sub(r"[^0-9a-z]+", "_", str(name).lower()).strip("_") or "metric"
+
+
+def _short(name: str) -> str:
+    short = _TESTED.sub("", _plain(name))
+    return _USUAL_NAMES.get(short, short)

@@ -1,0 +1,227 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Lets a Flower strategy configure and aggregate the rounds. The simulator chooses the miners."""
+
+from __future__ import annotations
+
+import abc
+import contextlib
+import io
+import logging
+import pickle
+import types
+from collections.abc import Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from . import _generators
+from ._flower_arrays import Layout, flower, record_of, refuse
+from ._flower_clients import RecordKeys, node_of
+
+if TYPE_CHECKING:
+    from numpy.typing import NDArray
+
+    Array = NDArray[Any]
+
+_MOST_QUESTIONS = 3  # A strategy asks for the nodes again only while it waits for more.
+
+
+class Result(NamedTuple):
+    """A miner's reply as the coordinator has received it, after attacks, noise and compression."""
+
+    miner: int
+    arrays: list[Array]
+    samples: float
+    metrics: Mapping[str, Any]
+
+
+def option_of(strategy: Any, name: str, default: Any = None) -> Any:
+    """Also looks into the strategy that another one wraps, as those for privacy do."""
+    while strategy is not None and not hasattr(strategy, name):
+        strategy = getattr(strategy, "strategy", None)
+    return getattr(strategy, name, default)
+
+
+def keys_of(strategy: Any) -> RecordKeys:
+    names = ("arrayrecord_key", "configrecord_key", "weighted_by_key")
+    return RecordKeys(*(option_of(strategy, name, usual) for name, usual in zip(names, RecordKeys())))
+
+
+@contextlib.contextmanager
+def _quietly(key: int) -> Iterator[None]:
+    """Strategies draw random numbers, and log a few lines in each round."""
+    logger = logging.getLogger("flwr")
+    with _generators.restored():
+        level = logger.level
+        logger.setLevel(max(level, logging.WARNING))
+        _generators.seed(key)
+        try:
+            yield
+        finally:
+            logger.setLevel(level)
+
+
+class _Copies:
+    """Pickles a strategy without its functions and local classes, which all copies share."""
+
+    def __init__(self, strategy: Any) -> None:
+        self._shared: list[Any] = []
+        self._is_complete = False
+        try:
+            self.dumps(strategy)
+        except (pickle.PicklingError, TypeError, AttributeError) as error:
+            refuse(f"strategy cannot be copied ({error}); expected one whose attributes can be pickled")
+        self._is_complete = True
+
+    def dumps(self, value: Any) -> bytes:
+        copies, out = self, io.BytesIO()
+
+        class Pickler(pickle.Pickler):
+            def persistent_id(self, part: Any) -> int | None:
+                return copies._number_of(part)
+
+        Pickler(out).dump(value)
+        return out.getvalue()
+
+    def loads(self, content: bytes) -> Any:
+        shared = self._shared
+
+        class Unpickler(pickle.Unpickler):
+            def persistent_load(self, number: int) -> Any:
+                return shared[number]
+
+        return Unpickler(io.BytesIO(content)).load()
+
+    def _number_of(self, part: Any) -> int | None:
+        if not isinstance(part, (types.FunctionType, type)):
+            return None
+        if part not in self._shared and not self._is_complete:
+            self._shared.append(part)
+        return self._shared.index(part) if part in self._shared else None
+
+
+class Strategy(abc.ABC):
+    """Its state is an argument, because a rule is also tried on other updates, and each baseline has its own."""
+
+    def __init__(self, strategy: Any, layout: Layout) -> None:
+        self._layout, self._keys = layout, keys_of(strategy)
+        self._copies = _Copies(strategy)
+        self._first = self._copies.dumps((strategy, None))
+
+    def configs(self, round_number: int, parameters: Array, config: Mapping[str, Any], nodes: Nodes) -> dict[int, Any]:
+        """The config for each miner that the strategy in its first state would choose."""
+        strategy, _ = self._copies.loads(self._first)
+        with _quietly(nodes.key):
+            return self._configure(strategy, round_number, self._layout.arrays(parameters), config, nodes)
+
+    def aggregate(
+        self,
+        state: bytes,
+        round_number: int,
+        parameters: Array,
+        config: Mapping[str, Any],
+        nodes: Nodes,
+        results: Sequence[Result],
+    ) -> tuple[Array | None, dict[int, Any], bytes]:
+        """The new parameters, the configs that the strategy would have sent, and its next state."""
+        # A strategy may go on in wider numbers than those of the clients.
+        strategy, dtypes = self._copies.loads(state or self._first)
+        with _quietly(nodes.key):
+            configs = self._configure(strategy, round_number, self._layout.arrays(parameters, dtypes), config, nodes)
+            arrays = self._aggregate(strategy, round_number, results)
+        if arrays is None:
+            return None, configs, state
+        return self._layout.flat(arrays), configs, self._copies.dumps((strategy, [array.dtype for array in arrays]))
+
+    @abc.abstractmethod
+    def _configure(
+        self, strategy: Any, round_number: int, arrays: list[Array], config: Mapping[str, Any], nodes: Nodes
+    ) -> dict[int, Any]: ...
+
+    @abc.abstractmethod
+    def _aggregate(self, strategy: Any, round_number: int, results: Sequence[Result]) -> list[Array] | None: ...
+
+
+class _Proxy(NamedTuple):
+    """Stands for a ClientProxy."""
+
+    cid: str
+    node_id: int
+
+
+class Nodes:
+    """Stands for a Grid and for a ClientManager, while a strategy configures one round."""
+
+    def __init__(self, miners: int, key: int) -> None:
+        self.key, self._miners, self._questions = key, miners, 0
+
+    def get_node_ids(self) -> list[int]:
+        self._questions += 1
+        if self._questions > _MOST_QUESTIONS:
+            refuse(f"the strategy waits for more than the {self._miners} miners; lower its min_available_nodes")
+        return list(map(node_of, range(self._miners)))
+
+    def num_available(self) -> int:
+        return self._miners
+
+    def all(self) -> dict[str, _Proxy]:
+        return {proxy.cid: proxy for proxy in self.sample(self._miners)}
+
+    def wait_for(self, *_arguments: Any, **_options: Any) -> bool:
+        return True
+
+    def sample(self, num_clients: int, *_arguments: Any, **_options: Any) -> list[_Proxy]:
+        return [_Proxy(str(node_of(miner)), node_of(miner)) for miner in range(min(num_clients, self._miners))]
+
+
+class MessageStrategy(Strategy):
+    """One of flwr.serverapp.strategy."""
+
+    def _configure(
+        self, strategy: Any, round_number: int, arrays: list[Array], config: Mapping[str, Any], nodes: Nodes
+    ) -> dict[int, Any]:
+        record, settings = record_of(self._layout.names, arrays), flower().ConfigRecord(dict(config))
+        configs = {}
+        for message in strategy.configure_train(round_number, record, settings, nodes):
+            if set(message.content) != {self._keys.arrays, self._keys.config}:
+                refuse(f"the strategy sends the records {list(message.content)}; expected only a model and a config")
+            configs[message.metadata.dst_node_id - node_of(0)] = dict(message.content[self._keys.config])
+        return configs
+
+    def _aggregate(self, strategy: Any, round_number: int, results: Sequence[Result]) -> list[Array] | None:
+        flwr, replies = flower(), []
+        for result in results:
+            numbers = {name: value for name, value in result.metrics.items() if type(value) in (int, float, list)}
+            metrics = flwr.MetricRecord({**numbers, self._keys.samples: result.samples})
+            content = {self._keys.arrays: record_of(self._layout.names, result.arrays), "metrics": metrics}
+            asked = flwr.Message(content=flwr.RecordDict(), dst_node_id=node_of(result.miner), message_type="train")
+            replies.append(flwr.Message(content=flwr.RecordDict(content), reply_to=asked))
+        record, _ = strategy.aggregate_train(round_number, replies)
+        return None if record is None else self._layout.arrays_in(record)
+
+
+class FitStrategy(Strategy):
+    """One of flwr.server.strategy."""
+
+    def _configure(
+        self, strategy: Any, round_number: int, arrays: list[Array], config: Mapping[str, Any], nodes: Nodes
+    ) -> dict[int, Any]:
+        chosen = strategy.configure_fit(round_number, flower("common").ndarrays_to_parameters(arrays), nodes)
+        return {proxy.node_id - node_of(0): {**config, **instruction.config} for proxy, instruction in chosen}
+
+    def _aggregate(self, strategy: Any, round_number: int, results: Sequence[Result]) -> list[Array] | None:
+        common, replies = flower("common"), []
+        for result in results:
+            parameters, node = common.ndarrays_to_parameters(result.arrays), node_of(result.miner)
+            reply = common.FitRes(common.Status(common.Code.OK, ""), parameters, result.samples, dict(result.metrics))
+            replies.append((_Proxy(str(node), node), reply))
+        parameters, _ = strategy.aggregate_fit(round_number, replies, [])
+        return None if parameters is None else list(common.parameters_to_ndarrays(parameters))
+
+
+def strategy_of(strategy: Any, layout: Layout) -> Strategy:
+    if (
+        isinstance(strategy, type)
+        or not hasattr(strategy, "aggregate_train")
+        and not hasattr(strategy, "aggregate_fit")
+    ):
+        refuse(f"strategy is {strategy!r}; expected a strategy of Flower, such as FedAvg()")
+    return (MessageStrategy if hasattr(strategy, "aggregate_train") else FitStrategy)(strategy, layout)

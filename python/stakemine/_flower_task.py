@@ -1,0 +1,56 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A Flower app as the task of a network. Importing this file does not import Flower."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any, Union
+
+Settings = Union[Mapping[str, Any], Callable[[int], Mapping[str, Any]], None]
+
+
+class FlowerTask:
+    """Flower's clients as the miners: the value of "task". Miner i has the "partition-id" i.
+
+    clients          a ClientApp, or a list of NumPyClients with one for each miner
+    arrays           the first model: an ArrayRecord, a state dict or a list of arrays. `run.model` has the same form.
+                     Default: the strategy's initial parameters, or those of the first NumPyClient
+    run_config       the `run_config` of each Context
+    train_config     the config of each instruction to train, or a function that returns it for a round
+    evaluate_config  the same for evaluations
+    evaluate         evaluate(round, arrays) returns the metrics of a central evaluation. Default: the clients
+                     evaluate, and their metrics are averaged by their counts
+    strategy         a Flower strategy that aggregates. A run uses a copy of it. Default: the config's rule
+    flops            the work for a sample in a round; default: 6 for each parameter
+    samples          the number of samples of each miner, for what needs them before the first reply: pay for work and
+                     sampling by size. Default: 1 for these; time and weights follow the counts in the replies
+    """
+
+    def __init__(
+        self,
+        clients: Any,
+        arrays: Any = None,
+        *,
+        run_config: Mapping[str, Any] | None = None,
+        train_config: Settings = None,
+        evaluate_config: Settings = None,
+        evaluate: Callable[..., Any] | None = None,
+        strategy: Any = None,
+        flops: float | None = None,
+        samples: Sequence[int] | None = None,
+    ) -> None:
+        self.clients, self.arrays, self.strategy, self.evaluate = clients, arrays, strategy, evaluate
+        self.run_config, self.train_config, self.evaluate_config = run_config, train_config, evaluate_config
+        self.flops, self.samples = flops, samples
+
+    def __repr__(self) -> str:
+        return "FlowerTask"
+
+    def trained(self, run: Any) -> Any:
+        """The arrays that `run` has learned, in the form of `arrays`. The run may be opened."""
+        from ._flower import layout_of
+
+        layout = layout_of(self)
+        if len(run.parameters) != len(layout.first):
+            raise ValueError(f"the run has {len(run.parameters)} parameters, and the arrays have {len(layout.first)}")
+        return layout.as_given(run.parameters)

@@ -1,0 +1,61 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What a run does before and after the simulation if a user's code computes its miners."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterator, Mapping
+from typing import TYPE_CHECKING, Any
+
+from ._errors import ConfigError
+from ._learning import MODEL
+
+if TYPE_CHECKING:
+    from ._run import Run
+
+
+@contextlib.contextmanager
+def in_workers(functions: Mapping[str, Any], workers: object) -> Iterator[None]:
+    """Lets `workers` compute the miners, unless it is None. `functions` are those of a Request."""
+    if workers is None:
+        yield
+        return
+    if "/task" not in functions and MODEL not in functions:
+        raise ConfigError(
+            ["workers: only compute a TorchModel, a task object or a FlowerTask; built-in models use `threads`"]
+        )
+    if "/task/training" in functions:
+        raise ConfigError(["workers: cannot compute a function at /task/training; write a task object instead"])
+    from ._workers import started
+
+    with started(workers) as running:
+        if MODEL in functions:
+            from ._torch_workers import ModuleInWorkers
+
+            functions[MODEL].workers = ModuleInWorkers(functions[MODEL], running)
+        else:
+            functions["/task"]["code"].use_workers(running)
+        yield
+
+
+def finish(functions: Mapping[str, Any], run: Run, *, is_interrupted: bool) -> list[str]:
+    """Gives the run its model, and checks that unless the user wants to stop. Returns the warnings."""
+    if "/task" in functions:
+        code = functions["/task"]["code"]
+        run.model = code.model_of(run.parameters) if len(run.parameters) else None
+        return list(code.notes)
+    working = functions.get(MODEL)
+    if working is None or not len(run.parameters):
+        return []
+    from ._torch_check import disagreements
+
+    run.model = working.model.trained(run)
+    return [*working.notes, *([] if is_interrupted else disagreements(working, run.model, _final_figures(run)))]
+
+
+def _final_figures(run: Run) -> dict[str, float]:
+    """The figures that a plain evaluation of the final model must give. A round that was not evaluated has none."""
+    figures = {str(name): float(value) for name, value in run.rounds.filter(regex="^test_").tail(1).max().items()}
+    if "threshold" in run.config["task"]:
+        figures.pop("test_accuracy", None)
+    return figures

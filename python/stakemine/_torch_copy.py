@@ -1,0 +1,130 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Copies a user's module, and tells it from other modules."""
+
+from __future__ import annotations
+
+import copy
+import functools
+import re
+import types
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Any
+
+import numpy
+import torch
+
+from ._arrays import checksum
+
+if TYPE_CHECKING:
+    from numpy.typing import NDArray
+
+
+def copy_of(module: Any) -> Any:
+    """A deep copy that can be trained. In that of a scripted or traced module, parameters would get no gradients."""
+    copied = copy.deepcopy(module)
+    for original, parameter in zip(module.parameters(), copied.parameters()):
+        if not parameter.is_leaf:
+            parameter.detach_()
+        parameter.requires_grad_(original.requires_grad)
+    return copied
+
+
+def in_precision(module: Any, dtype: Any) -> Any:
+    """Casts the real tensors of a module. `Module.to` would also cast the complex ones."""
+    return module.double() if dtype == torch.float64 else module.float()
+
+
+def trainable(module: Any) -> list[Any]:
+    return [parameter for parameter in module.parameters() if parameter.requires_grad]
+
+
+def untrained(module: Any) -> dict[str, Any]:
+    """The tensors that get no gradient, by name: the buffers and the frozen parameters."""
+    frozen = {name: parameter for name, parameter in module.named_parameters() if not parameter.requires_grad}
+    return {**dict(module.named_buffers()), **frozen}
+
+
+def flat(tensors: list[Any]) -> NDArray[numpy.float64]:
+    parts = [tensor.detach().reshape(-1).to("cpu", torch.float64).numpy() for tensor in tensors]
+    return numpy.concatenate(parts) if parts else numpy.empty(0)
+
+
+def layers_kept_in_evaluation(module: Any) -> list[Any]:
+    """The layers that stay in evaluation mode while the module is trained."""
+    if module.training:
+        return [layer for layer in module.modules() if not layer.training]
+    # The whole module was switched, as `run.model` is. Its modes say nothing, but frozen parts should stay frozen.
+    frozen = (part for part in module.modules() if any(True for _ in part.parameters()) and not trainable(part))
+    return [layer for part in frozen for layer in part.modules() if not layer.training]
+
+
+def shaken(module: Any, scale: float, seed: int) -> Any:
+    """A copy whose trainable parameters have moved at random."""
+    copied, generator = copy_of(module), torch.Generator().manual_seed(seed)
+    for parameter in trainable(copied):
+        noise = torch.randn(parameter.shape, generator=generator, dtype=parameter.dtype)
+        parameter.detach().add_(scale * noise.to(parameter.device))
+    return copied
+
+
+def checksum_of(options: object, module: Any, loss: Any) -> str:
+    """A hash of the tensors, the settings and the code of a module and its loss."""
+    texts, arrays = [repr(options)], []
+    for part in (*_parts_of_module(module), *_parts_of_loss(loss)):
+        if isinstance(part, torch.Tensor):
+            dense = part.detach().to_dense()
+            arrays.append(flat([torch.view_as_real(dense.resolve_conj()) if dense.is_complex() else dense]))
+        elif isinstance(part, numpy.ndarray):
+            texts.append(repr(part.tolist()))
+        else:
+            texts.append(re.sub(r"0x[0-9a-f]+", "", repr(part)))  # An address differs between processes.
+    return checksum("\n".join(texts), *arrays)
+
+
+def _is_setting(value: object) -> bool:
+    if isinstance(value, tuple):
+        return all(map(_is_setting, value))
+    return isinstance(value, (int, float, str, torch.Tensor, numpy.ndarray))
+
+
+def _parts_of_module(module: Any) -> Iterator[object]:
+    for path, layer in module.named_modules():
+        yield path, type(layer).__name__
+        for name, value in (*layer.named_parameters(recurse=False), *layer.named_buffers(recurse=False)):
+            yield from ((name, value.requires_grad), value)
+        for name, value in vars(layer).items():
+            if not name.startswith("_") and _is_setting(value):
+                yield from (name, value)
+        if not type(layer).__module__.startswith("torch."):
+            yield from _parts_of_code(getattr(type(layer).forward, "__code__", None))
+
+
+def _parts_of_loss(loss: Any) -> Iterator[object]:
+    yield getattr(loss, "__name__", type(loss).__name__)
+    if isinstance(loss, torch.nn.Module):
+        yield from _parts_of_module(loss)
+    elif isinstance(loss, functools.partial):
+        yield from _parts_of_loss(loss.func)
+        yield from filter(_is_setting, (*loss.args, *loss.keywords, *loss.keywords.values()))
+    elif isinstance(loss, types.FunctionType) and not str(loss.__module__).startswith("torch."):
+        yield from _parts_of_code(loss.__code__)
+        for value in _values_read_by(loss):
+            if isinstance(value, torch.nn.Module):
+                yield from _parts_of_module(value)
+            elif isinstance(value, (float, torch.Tensor, numpy.ndarray)):  # Whole numbers and flags may be counters.
+                yield value
+
+
+def _values_read_by(function: types.FunctionType) -> Iterator[object]:
+    yield from function.__defaults__ or ()
+    yield from (function.__globals__.get(name) for name in function.__code__.co_names)
+    for cell in function.__closure__ or ():
+        try:
+            yield cell.cell_contents
+        except ValueError:  # The variable has no value yet.
+            continue
+
+
+def _parts_of_code(code: types.CodeType | None) -> Iterator[object]:
+    if code is not None:
+        yield code.co_names, [value for value in code.co_consts if isinstance(value, (int, float))]

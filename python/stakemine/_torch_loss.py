@@ -1,0 +1,171 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Applies a user's loss so that it is a mean over the rows, however the simulator cuts them into batches."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import warnings
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any
+
+import numpy
+import torch
+from torch.nn import functional
+from torch.overrides import TorchFunctionMode
+
+from ._torch_copy import copy_of, in_precision
+from ._torch_outputs import Path, Scores, map_tensors, tensors_in
+
+if TYPE_CHECKING:
+    from numpy.typing import NDArray
+
+    from ._torch_model import Measure
+
+_BINARY_LOSSES = (functional.binary_cross_entropy, functional.binary_cross_entropy_with_logits)
+_LOSSES_WITH_WEIGHTS = (functional.cross_entropy, functional.nll_loss)
+_IGNORED_CLASS = -100  # PyTorch's default
+
+
+class _Intercepted(TorchFunctionMode):  # type: ignore[misc, unused-ignore]
+    """Passes each call of a PyTorch function to `handle`, also from within a user's function."""
+
+    def __init__(self, handle: Callable[..., Any]) -> None:
+        super().__init__()  # type: ignore[no-untyped-call, unused-ignore]
+        self._handle = handle
+
+    def __torch_function__(self, func: Any, types: Any, args: Any = (), kwargs: Any = None) -> Any:
+        return self._handle(func, args, kwargs or {})
+
+
+def is_binary(loss: Measure | None) -> bool:
+    """Whether the loss uses PyTorch's binary cross entropy."""
+    used = []
+
+    def note(function: Any, args: Any, options: Any) -> Any:
+        used.append(function)
+        return function(*args, **options)
+
+    # The real outputs are not known yet, so the loss may well fail on these.
+    for shape in ((2, 1), (2,)) if loss is not None else ():
+        with contextlib.suppress(Exception), warnings.catch_warnings(), _Intercepted(note):
+            warnings.simplefilter("ignore")
+            loss(torch.full(shape, 0.5), torch.ones(shape))  # type: ignore[misc]
+    return any(function in _BINARY_LOSSES for function in used)
+
+
+class Loss:
+    """A user's loss, or cross entropy. `fit` must see a first batch before the loss is used."""
+
+    def __init__(self, function: Measure | None, device: Any, dtype: Any) -> None:
+        if isinstance(function, torch.nn.Module):  # It may have weights of classes.
+            function = in_precision(copy_of(function), dtype).to(device)
+        self.function = function
+        inner = function.func if isinstance(function, functools.partial) else function
+        # PyTorch's own losses take one tensor. A user's function gets all that the module returns.
+        self.takes_scores = function is None or str(getattr(inner, "__module__", "")).startswith("torch.nn.")
+        self.divides_by_weights = False
+        self.class_shares: NDArray[numpy.float64] | None = None  # among all training rows; None: not to be used
+        self._form: Callable[[Any, Any], Any] = _unchanged
+
+    def fit(self, outputs: Any, targets: Any, scores: Scores | None, given: NDArray[Any] | None) -> None:
+        """Finds the form in which the loss takes classes, and whether it weighs them. `given` is the user's y."""
+
+        def note(function: Any, args: Any, options: Any) -> Any:
+            self.divides_by_weights |= _divides_by_weights(function, args, options)
+            return function(*args, **options)
+
+        forms: list[Callable[[Any, Any], Any]] = [_unchanged]
+        if scores is not None and self.function is not None:
+            forms.append(_like_scores)
+            if given is not None and (given.dtype.kind == "f" or given.ndim > 1):
+                forms.insert(0, functools.partial(_like_given, given))
+        errors = []
+        for self._form in forms:  # noqa: B020
+            try:
+                with _Intercepted(note):
+                    self.plain(outputs, targets, scores)
+                return
+            except (ValueError, RuntimeError) as error:
+                errors.append(error)
+        raise errors[0]
+
+    def targets(self, outputs: Any, targets: Any, scores: Scores | None) -> Any:
+        """The targets as the loss and the metrics get them."""
+        return targets if scores is None or self._form is _unchanged else self._form(targets, scores.pick(outputs))
+
+    def plain(self, outputs: Any, targets: Any, scores: Scores | None) -> Any:
+        """The loss as the user would compute it. `scores` is None if numbers are predicted."""
+        targets = self.targets(outputs, targets, scores)
+        if scores is not None and self.takes_scores:
+            outputs = scores.pick(outputs)
+        if self.function is not None:
+            return self.function(outputs, targets)
+        if scores is None or not scores.are_probabilities and outputs.shape[1:] > (1,):
+            return functional.cross_entropy(outputs, targets)
+        table = scores._replace(path=()).of_classes(outputs)
+        if scores.are_probabilities:
+            table = table.clamp_min(torch.finfo(table.dtype).tiny).log()
+        return functional.cross_entropy(table, targets)
+
+    def for_training(self, outputs: Any, targets: Any, scores: Scores | None, class_weights: Any) -> Any:
+        """PyTorch divides by the weights of the batch, which cancels them in a batch of one class. This does not."""
+        if not self.divides_by_weights:
+            return self.weighted(outputs, targets, scores, class_weights)
+        with _Intercepted(self._divide_by_usual_weight):
+            return self.weighted(outputs, targets, scores, class_weights)
+
+    def weighted(self, outputs: Any, targets: Any, scores: Scores | None, class_weights: Any) -> Any:
+        """The sum over the rows of weight times loss, divided by the number of rows. `class_weights` may be None."""
+        if class_weights is None:
+            return self.plain(outputs, targets, scores)
+        rows, total = len(targets), 0.0
+        weights = class_weights[targets.cpu().numpy()]
+        for weight in numpy.unique(weights):
+            chosen = torch.from_numpy(weights == weight).to(targets.device)
+            part = map_tensors(functools.partial(_rows_of, chosen), outputs)
+            total = total + self.plain(part, targets[chosen], scores) * float(weight * int(chosen.sum()) / rows)
+        return total
+
+    def places_read(self, outputs: Any, targets: Any) -> list[Path]:
+        """The places of the outputs on which a user's function depends; none if that cannot be found."""
+        if self.takes_scores:
+            return []
+        leaves = map_tensors(lambda tensor: tensor.detach().requires_grad_(tensor.is_floating_point()), outputs)
+        with contextlib.suppress(Exception), torch.enable_grad():
+            self.function(leaves, targets).backward()  # type: ignore[misc]
+        return [path for path, leaf in tensors_in(leaves) if leaf.grad is not None]
+
+    def _divide_by_usual_weight(self, function: Any, args: Any, options: Any) -> Any:
+        if not _divides_by_weights(function, args, options):
+            return function(*args, **options)
+        weights, usual = options["weight"].tolist(), 1.0
+        if self.class_shares is not None:
+            usual = sum(weight * share for weight, share in zip(weights, self.class_shares.tolist())) or 1.0
+        counted = int((args[1] != options.get("ignore_index", _IGNORED_CLASS)).sum())
+        return function(*args, **{**options, "reduction": "sum"}) / (max(1, counted) * usual)
+
+
+def _divides_by_weights(function: Any, args: Any, options: Any) -> bool:
+    if function not in _LOSSES_WITH_WEIGHTS or options.get("weight") is None:
+        return False
+    return options.get("reduction", "mean") == "mean" and not args[1].is_floating_point()
+
+
+def _rows_of(chosen: Any, tensor: Any) -> Any:
+    return tensor[chosen] if tensor.shape[:1] == chosen.shape else tensor
+
+
+def _unchanged(labels: Any, _scores: Any) -> Any:
+    return labels
+
+
+def _like_given(given: NDArray[Any], labels: Any, scores: Any) -> Any:
+    return labels.to(scores.dtype if given.dtype.kind == "f" else labels.dtype).reshape(-1, *given.shape[1:])
+
+
+def _like_scores(labels: Any, scores: Any) -> Any:
+    """Real numbers in the shape of the scores, as binary cross entropy takes them."""
+    if scores.shape[1:] > (1,):
+        return functional.one_hot(labels, scores.shape[1]).to(scores.dtype)
+    return labels.to(scores.dtype).reshape(scores.shape)

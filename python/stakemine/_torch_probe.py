@@ -1,0 +1,103 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Tries a module on a first batch, to find what the simulator must know about it."""
+
+from __future__ import annotations
+
+import contextlib
+import numbers
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn
+
+import torch
+
+from ._errors import ConfigError
+from ._torch_copy import shaken, untrained
+from ._torch_outputs import Scores, look_like_probabilities, possible_scores, tensors_in
+
+if TYPE_CHECKING:
+    from ._torch_loss import Loss
+
+_SHAKES = (0.3, 1.0, 3.0, 10.0)  # deviations of the noise that is added to the parameters
+_SMALL_SHAKE = 0.01
+
+
+class Buffer(NamedTuple):
+    """A tensor that training changes without a gradient."""
+
+    name: str
+    layer: str
+    is_integer: bool
+    values: list[float]
+
+
+class Facts(NamedTuple):
+    """What a first batch has shown."""
+
+    buffers: list[Buffer]
+    metrics: list[str]
+    measures_error: bool
+    flops_per_row: float
+    evaluated_rows: int
+
+
+def refuse(problem: str) -> NoReturn:
+    raise ConfigError([f"/task/model: {problem}"])
+
+
+def one_number(what: str, value: Any) -> Any:
+    is_tensor = isinstance(value, torch.Tensor)
+    if value.numel() != 1 if is_tensor else not isinstance(value, numbers.Real):
+        found = f"the shape {tuple(value.shape)}" if is_tensor else f"a {type(value).__name__}"
+        refuse(f"{what} returns {found}; expected one number, the mean over the batch")
+    return value
+
+
+def find_scores(outputs: Any, labels: Any, classes: int, loss: Loss) -> Scores:
+    """Among several tensors that fit, the one that the loss reads comes first."""
+    places = possible_scores(outputs, len(labels), classes)
+    if not places:
+        shapes = ", ".join(str(tuple(tensor.shape)) for _, tensor in tensors_in(outputs)) or type(outputs).__name__
+        refuse(
+            f"for {len(labels)} rows the module returns {shapes}; expected ({len(labels)}, {classes}), a score for "
+            'each class, or else predicts="numbers"'
+        )
+    read = loss.places_read(outputs, labels) if len(places) > 1 else []
+    return Scores(next((place for place in places if place in read), places[0]))
+
+
+def gives_probabilities(module: Any, compute_scores: Callable[[Any], Any]) -> bool:
+    """Logits may happen to lie between 0 and 1, but they do not stay there if the parameters move far."""
+    if not look_like_probabilities(compute_scores(module)):
+        return False
+    found = []
+    for seed, scale in enumerate(_SHAKES):
+        with contextlib.suppress(RuntimeError, ValueError):  # Not every module can compute with any parameters.
+            found.append(compute_scores(shaken(module, scale, seed)).reshape(-1))
+    return bool(found) and look_like_probabilities(torch.cat(found))
+
+
+def changed_tensors(module: Any, before: dict[str, tuple[Any, int]], train: Callable[[Any], object]) -> list[str]:
+    """The names of the untrained tensors that training changes. `before` has their values and versions at first."""
+    now, changed = untrained(module), set()
+    for name, tensor in now.items():
+        old, version = before.get(name, (None, 0))
+        if old is None or old.shape != tensor.shape:
+            refuse(f'training changes the shape of the buffer "{name}"; give it its final shape from the start')
+        if tensor._version != version or not _are_equal(old, tensor):
+            changed.add(name)
+    if len(changed) < len(now):  # A moving average of the parameters changes only after these have moved.
+        moved = shaken(module, _SMALL_SHAKE, 0)
+        with contextlib.suppress(RuntimeError, ValueError):
+            train(moved)
+        changed.update(name for name, one in untrained(moved).items() if not _are_equal(now.get(name, one), one))
+    for name in changed:
+        if now[name].is_complex():
+            refuse(f'training changes the complex buffer "{name}"; expected a real one, as from torch.view_as_real')
+    return [name for name in now if name in changed]
+
+
+def _are_equal(left: Any, right: Any) -> bool:
+    if left.shape != right.shape:
+        return False
+    left, right = left.detach().to_dense(), right.detach().to_dense()
+    return bool(((left == right) | (left.isnan() & right.isnan())).all())

@@ -1,0 +1,163 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Sends the calls of miners to other processes. `_worker.py` is the other half."""
+
+from __future__ import annotations
+
+import concurrent.futures
+import contextlib
+import itertools
+import os
+import pickle
+import threading
+import uuid
+import warnings
+from collections.abc import Callable, Iterator, Sequence
+from typing import Any
+
+from ._errors import ConfigError, RunError
+from ._worker import Job, Reply, Settings, serve
+
+_MOST_PROCESSES = 1024
+_MOST_CALLS = 256  # that are under way at once if the size of an executor is not known
+_LONGEST_WAIT_S = 0.05  # until it is checked whether the run was stopped
+
+_Wish = tuple[str, tuple[int, ...]]  # a worker, and the keys of the values that it lacks
+
+
+class WorkerTraceback(Exception):
+    """The cause of an exception that a worker has raised: its traceback there."""
+
+
+class _Abandoned(Exception):
+    """The run has ended for another reason, which is the one that the user sees."""
+
+
+class Workers:
+    """An executor, and the values that a run shares with its workers. Any thread may make calls."""
+
+    def __init__(self, executor: concurrent.futures.Executor) -> None:
+        # A second call waits for each worker, so that it has work while its answer travels.
+        self.calls_at_once: int = 2 * getattr(executor, "_max_workers", _MOST_CALLS // 2)
+        self.has_run_failed: Callable[[], bool] = bool  # The compiled half replaces it.
+        self._executor, self._run, self._settings = executor, uuid.uuid4().hex, Settings.of_this_process()
+        self._numbers = itertools.count()
+        self._shared: dict[int, bytes] = {}
+        self._lock = threading.Lock()
+        self._deliveries: dict[_Wish, concurrent.futures.Future[Reply]] = {}  # that are under way
+        self._delivered: dict[_Wish, int] = {}  # Jobs with a lower number were sent before the delivery had ended.
+        self._is_stopped = False
+
+    def share(self, value: object, place: str) -> int:
+        """Returns a key for `call`. A worker gets the value only when it first needs it."""
+        import cloudpickle
+
+        key = next(self._numbers)
+        try:
+            self._shared[key] = cloudpickle.dumps(value)
+        except Exception as error:
+            problem = f"{place}: cannot be sent to workers ({error}); make such parts when they are first used"
+            raise ConfigError([problem]) from error
+        return key
+
+    def call(self, function: Callable[..., Any], shared: tuple[int, ...], *arguments: Any) -> Any:
+        """The result of function(*shared values, *arguments) in a worker."""
+        job = Job(self._run, 0, self._settings, function, shared, arguments, {})
+        reply = self._wait(self._submit(job))
+        while reply.missing:
+            reply = self._repeat(job, reply)
+        result = pickle.loads(reply.content)
+        if reply.traceback:
+            raise result from WorkerTraceback(f"\n{reply.traceback}")
+        return result
+
+    def map(self, function: Callable[..., Any], shared: tuple[int, ...], calls: Sequence[tuple[Any, ...]]) -> list[Any]:
+        """The results of several calls with these arguments, which are under way at the same time."""
+        with concurrent.futures.ThreadPoolExecutor(self.calls_at_once) as threads:
+            try:
+                return list(threads.map(lambda arguments: self.call(function, shared, *arguments), calls))
+            except BaseException:
+                self._is_stopped = True
+                raise
+
+    def _repeat(self, job: Job, asked: Reply) -> Reply:
+        """An executor chooses the worker of each call. So one call brings the values, and others wait for it."""
+        wish = (asked.worker, asked.missing)
+        with self._lock:
+            delivery = self._deliveries.get(wish)
+            delivers = delivery is None and asked.number > self._delivered.get(wish, -1)
+            if delivers:
+                enclosed = {key: self._shared[key] for key in asked.missing}
+                delivery = self._deliveries[wish] = self._submit(job._replace(enclosed=enclosed))
+        reply = self._wait(delivery) if delivery else asked
+        if not delivers:
+            return self._wait(self._submit(job))
+        with self._lock:
+            del self._deliveries[wish]
+            self._delivered[wish] = next(self._numbers)
+        return reply
+
+    def _submit(self, job: Job) -> concurrent.futures.Future[Reply]:
+        with _reporting_lost_workers():
+            return self._executor.submit(serve, job._replace(number=next(self._numbers)))
+
+    def _wait(self, future: concurrent.futures.Future[Reply]) -> Reply:
+        try:
+            while not concurrent.futures.wait([future], _LONGEST_WAIT_S).done and not future.cancelled():
+                if self._is_stopped or self.has_run_failed():
+                    raise _Abandoned
+        except BaseException:
+            with contextlib.suppress(Exception):
+                future.cancel()
+            raise
+        with _reporting_lost_workers():
+            return future.result()
+
+
+@contextlib.contextmanager
+def _reporting_lost_workers() -> Iterator[None]:
+    """`serve` returns the exceptions of the user's code, so any other one is the executor's."""
+    try:
+        yield
+    except ImportError as error:
+        raise RunError(f"workers: {error}; install stakemine and cloudpickle on all machines") from error
+    except Exception as error:
+        raise RunError(
+            f"workers: a worker has ended or cannot be reached ({type(error).__name__}), as when it is killed for lack "
+            "of memory; if the run has `out`, continue it with resume=True"
+        ) from error
+
+
+@contextlib.contextmanager
+def started(workers: object) -> Iterator[Workers]:
+    """`workers` is an executor, which stays open, or the number of processes, which end afterwards."""
+    is_count = hasattr(workers, "__index__") and not isinstance(workers, bool)
+    count = int(workers) if is_count else 0  # type: ignore[call-overload]
+    if not isinstance(workers, concurrent.futures.Executor) and not 1 <= count <= _MOST_PROCESSES:
+        raise ConfigError(
+            [
+                f"workers: {workers!r} is not legal; expected a number of processes from 1 to {_MOST_PROCESSES}, or a "
+                "concurrent.futures.Executor, such as client.get_executor() of Dask"
+            ]
+        )
+    try:
+        import cloudpickle  # noqa: F401
+    except ImportError:
+        raise ConfigError(["workers: needs the package cloudpickle; install it: pip install cloudpickle"]) from None
+    if isinstance(workers, concurrent.futures.Executor):
+        yield Workers(workers)
+        return
+    from ._processes import Processes
+
+    threads, cores = Settings.of_this_process().torch_threads or 1, len(os.sched_getaffinity(0))
+    if threads > 1 and count * threads > cores:
+        warnings.warn(
+            f"workers: each uses {threads} threads of PyTorch, as this process does, but there are only {cores} cores; "
+            f"call torch.set_num_threads({max(1, cores // count)}) before the run",
+            RuntimeWarning,
+            stacklevel=6,
+        )
+    processes = Processes(count)
+    try:
+        yield Workers(processes)
+    finally:
+        processes.end()

@@ -1,0 +1,11 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The types of the older strategies."""
+
+import collections
+import types
+
+Code = types.SimpleNamespace(OK=0)
+Status = collections.namedtuple("Status", "code message")
+FitIns = collections.namedtuple("FitIns", "parameters config")
+FitRes = collections.namedtuple("FitRes", "status parameters num_examples metrics")
+ndarrays_to_parameters, parameters_to_ndarrays = tuple, list
