@@ -90,6 +90,9 @@ void TaskClasses::merge(learning::Dataset& data) {
     if (names_.size() == merged_label.size())
       throw UserError(place_ + ": lists all classes of the data; leave out those that are not to be found");
     if (merged_label.size() == 2) return;
+    if (start_ != nullptr && (start_->positive_classes || start_->classes.size() > 2))
+      throw UserError(place_ +
+                      ": makes other classes than the model of /task/start_from has; remove one of the two keys");
   }
   source_classes_ = std::exchange(data.class_names, {"0", "1"});
   source_labels_ = data.labels;

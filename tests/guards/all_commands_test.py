@@ -177,6 +177,41 @@ class AllCommands(ProgramTest):
                 self.assertEqual(self.files(), before)
                 (self.folder / "out" / name).unlink()
 
+    def test_a_users_file_with_the_name_of_an_optional_result_stays(self):
+        for command, name in (("run", "results.csv"), ("stress", "model.json"), ("plan", "meets/baselines.csv")):
+            with self.subTest(command):
+                self.begin()
+                self.make(command)
+                self.write(f"out/{name}", "mine")
+                before = self.files()
+                self.assertIn(f"{name}: is yours", self.make(command, "--force", status=2).stderr)
+                self.assertEqual(self.files(), before)
+
+    def test_a_refusal_advises_only_what_works(self):
+        self.begin()
+        for command in ("run", "stress", "plan"):
+            self.make(command, out=command)
+        for command, out, *more in (("run", "plan"), ("run", "plan", "--resume"), ("sweep", "run")):
+            self.assertNotRegex(self.make(command, *more, out=out, status=2).stderr, "--force|--resume")
+        self.assertIn("replace it with --force", self.make("run", "--resume", out="stress", status=2).stderr)
+        self.assertIn("plan: is a study", self.call("report", "run", "plan", status=2).stderr)
+
+    def test_predict_refuses_a_file_that_it_cannot_create(self):
+        self.begin()
+        self.make("run")
+        before = self.files(".")
+        for name, cause in (("rows.csv", "exists already"), ("no/new.csv", "its folder does not exist")):
+            refusal = self.call("predict", "out", "rows.csv", "--out", name, status=2).stderr
+            self.assertRegex(refusal, f"{name}: {cause}; .* --out")
+        self.assertEqual(self.files("."), before)
+
+    def test_a_killed_run_is_called_unfinished(self):
+        self.begin()
+        self.make("run", out="whole")
+        self.stop_midway("run", signal.SIGKILL)
+        for words in (("report", "out"), ("diff", "whole", "out/"), ("predict", "out", "rows.csv")):
+            self.assertRegex(self.call(*words, status=2).stderr, "this run is unfinished.*--resume")
+
     def test_an_input_inside_the_output_is_not_replaced(self):
         for command in self.each(WRITERS):
             with self.subTest(command):

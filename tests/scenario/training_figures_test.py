@@ -223,6 +223,65 @@ class Compare(Runs):
         self.assertEqual(self.by_site(rows, 3, 20, **task).summary["compare"]["compared"], 0)
 
 
+class Warnings(Runs):
+    def warns(self, words, config=None, **task):
+        data = self.table(patients(80, lambda x: int(x > 0)))
+        run = self.learn(data, {"miners": [{"count": 5, "stake": 1}], **(config or {})}, **task)
+        return any(words in warning for warning in run.summary.get("warnings", []))
+
+    def test_test_rows_that_steer_the_model_are_named(self):
+        def rated(evaluation="loss_improvement", epoch=1, **incentives):
+            return {
+                "validators": [{"name": "raters", "count": 2, "evaluation": evaluation}],
+                "consensus": {"type": "yuma", "rounds_per_epoch": epoch},
+                "incentives": {"reward": "consensus", **incentives},
+            }
+
+        def paid(method, **more):
+            return {"incentives": {"reward": {"type": "contribution", "method": method}, **more}}
+
+        best = {"aggregation": {"type": "mean", "pre": [{"type": "best_rated", "count": 2}]}}
+        by_rows = {"aggregation": {"type": "mean", "weighting": "samples"}}
+        for steers, config in [
+            (True, {**rated(), **best}),
+            (True, rated(compound=True)),
+            (True, paid("leave_one_out", compound=True)),
+            (False, rated()),
+            (False, {**rated("similarity", compound=True), **best}),
+            (False, {**rated(epoch=5), **best}),
+            (False, {**rated(compound=True), **by_rows}),
+            (False, paid("leave_one_out")),
+            (False, paid("gradient_similarity", compound=True)),
+        ]:
+            with self.subTest(config):
+                self.assertEqual(self.warns("test scores are not of unseen rows", config), steers)
+
+    def test_a_comparison_says_that_all_begin_with_the_stored_model(self):
+        words = "own models also begin with"
+        self.assertFalse(self.warns(words, compare=True))
+        first = f"run{self.count}"
+        self.assertFalse(self.warns(words, start_from=first))
+        self.assertTrue(self.warns(words, start_from=first, compare=True))
+
+    def test_options_that_need_more_clients_are_named(self):
+        for words, protocol in [
+            ("quorum is 4, but", {"quorum": 4}),
+            ("copies is 4, but", {"verification": {"type": "majority", "copies": 4}}),
+            ("the same miners do all the work", {"mode": "asynchronous"}),
+        ]:
+            for clients in (3, 5):
+                with self.subTest(words, clients=clients):
+                    training = {"type": "federated_averaging", "clients_per_round": clients}
+                    found = self.warns(words, {"protocol": protocol}, training=training, placement="coordinator")
+                    self.assertEqual(found, clients == 3)
+
+    def test_other_classes_than_the_stored_ones_are_the_only_complaint(self):
+        data = self.table([{"x": row, "y": row % 3} for row in range(60)])
+        for stored in ({}, {"positive_class": [2]}):
+            refusal = self.refusal(data, start_from=self.learn(data, **stored).path.name, positive_class=[1, 2])
+            self.assertRegex(refusal, r"\Aconfig.json: /task/positive_class: makes other classes than .*\n\Z")
+
+
 class Speeds(Runs):
     def test_matched_speeds_have_no_mismatch(self):
         run = self.learn(

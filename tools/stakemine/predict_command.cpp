@@ -1,13 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/commands.hpp"
 #include "stakemine/config/table_reader.hpp"
+#include "stakemine/core/error.hpp"
 #include "stakemine/report/output_file.hpp"
 #include "stakemine/report/prediction.hpp"
 #include "stakemine/terminal.hpp"
 
+#include <filesystem>
+#include <system_error>
+
 namespace stakemine::tools {
+namespace {
+
+// Earlier predictions are not replaced either, because the user may have added to them.
+void check_predictions_file(const std::filesystem::path& file) {
+  std::error_code ignored;
+  if (std::filesystem::exists(std::filesystem::symlink_status(file, ignored)))
+    throw UserError(file.string() + ": exists already; predict replaces nothing, so name another --out");
+  if (file.has_parent_path() && !std::filesystem::is_directory(file.parent_path(), ignored))
+    throw UserError(file.string() + ": its folder does not exist; create it, or name another --out");
+}
+
+}  // namespace
 
 int predict_command(const PredictArguments& arguments) {
+  if (!arguments.out.empty()) check_predictions_file(arguments.out);
   const learning::NewRows rows{.file = arguments.file,
                                .format = config::parse_table_format(arguments.format),
                                .date_order = report::parse_date_order(arguments.date_order)};

@@ -100,6 +100,39 @@ void warn_of_uncovered_parts(const ExperimentConfig& config, ConfigWarnings& war
     warnings.emplace_back("epsilon counts only this run, and not what the model of /task/start_from reveals");
 }
 
+void warn_of_shared_start(const ExperimentConfig& config, ConfigWarnings& warnings) {
+  const auto* const task = config.task.options_as<learning::LearningTaskConfig>();
+  if (task != nullptr && task->start_from && task->compare.value_or(false))
+    warnings.emplace_back(
+        "the miners' own models also begin with that of /task/start_from, so the gains leave out what it has learned "
+        "from other miners; for the whole gain, compare without start_from");
+}
+
+// These are warnings and no errors, so that a study can vary the number of clients.
+void warn_of_few_clients(const ExperimentConfig& config, ConfigWarnings& warnings) {
+  const auto clients = config.task.make()->clients();
+  if (!clients) return;
+  const std::uint64_t drawn = clients->among(config.miner_count());
+  if (drawn >= config.miner_count()) return;
+  const protocol::ProtocolConfig& rules = config.protocol;
+  if (rules.is_asynchronous())
+    warnings.emplace_back(
+        "/task/training/clients_per_round is not drawn anew in each round of the mode \"asynchronous\", so the same "
+        "miners do all the work; remove it to let all take part");
+  if (rules.quorum && *rules.quorum > 1 && *rules.quorum > static_cast<double>(drawn))
+    warnings.push_back(fmt::format(
+        "/protocol/quorum is {}, but clients_per_round is {}, and a round with fewer miners than the quorum waits for "
+        "all of them; lower the quorum, or give it as a share",
+        *rules.quorum, drawn));
+  if (!rules.verification) return;
+  if (const auto rule = rules.verification.make();
+      rule->checkers() != protocol::Checkers::stake && rule->maximum_copies() > drawn)
+    warnings.push_back(
+        fmt::format("/protocol/verification/copies is {}, but clients_per_round is {}, and only a round's miners "
+                    "compute copies, so shards can be lost undecided; lower the copies, or draw more miners",
+                    rule->maximum_copies(), drawn));
+}
+
 void warn_of_single_validators(const ExperimentConfig& config, ConfigWarnings& warnings) {
   for (std::size_t index = 0; index < config.validators.size(); ++index)
     if (const ValidatorGroupConfig& group = config.validators[index];
@@ -170,6 +203,8 @@ std::vector<std::string> config_warnings(const ExperimentConfig& config, std::ui
   warn_of_unused_capacities(config, warnings);
   warn_of_overridden_link(config, warnings);
   warn_of_uncovered_parts(config, warnings);
+  warn_of_shared_start(config, warnings);
+  warn_of_few_clients(config, warnings);
   if (!config.consensus) {
     warn_of_unpaid_rounds(config, rounds, std::nullopt, warnings);
     return warnings;

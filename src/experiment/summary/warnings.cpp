@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Finds settings that are legal, but do not do in this run what their users expect.
 #include "stakemine/experiment/config_warnings.hpp"
+#include "stakemine/learning/client_sampling.hpp"
 
 #include "experiment/run/network_run.hpp"
 #include "experiment/summary/tcp_effect.hpp"
 
 #include <algorithm>
 #include <limits>
+#include <optional>
+#include <string_view>
 
 #include <fmt/core.h>
 
@@ -63,12 +66,53 @@ void add_late_traces(const network::FaultsConfig& faults, const NetworkRun& run,
   check("hub_outage", faults.hub_outage);
 }
 
+bool rates_on_test_rows(const Network& network, const NetworkRun& run) {
+  const auto& groups = network.population.validators.groups;
+  for (std::size_t index = 0; index < groups.size(); ++index)
+    if (groups[index].count > 0 && groups[index].rater->evaluates() &&
+        run.rating_methods[index] == protocol::EvaluationMethod::loss_improvement)
+      return true;
+  return false;
+}
+
+bool draws_by_stake(const protocol::Workload& workload) {
+  const auto clients = workload.clients();
+  return clients && dynamic_cast<const learning::UniformSampling*>(clients->by.get()) == nullptr;
+}
+
+// Ratings and contributions are measured on test rows. If they decide whose updates count, these rows are not unseen.
+std::string steering_by_test_rows(const Network& network, const NetworkRun& run, const protocol::Workload& workload) {
+  const ExperimentConfig& config = network.config;
+  std::optional<consensus::RatingOptions> ratings;
+  if (config.consensus) ratings = config.consensus.make()->ratings();
+  // They take effect after the first epoch.
+  if (run.totals.rounds() <= (ratings ? ratings->rounds_per_epoch : config.incentives.rounds_per_epoch.value_or(1)))
+    return {};
+  constexpr std::string_view kWarning =
+      "the test scores are not of unseen rows and may be too good, because {} measured on the test rows and {}; test "
+      "the model on other rows";
+  const bool is_rated = ratings && rates_on_test_rows(network, run);
+  if (is_rated && std::ranges::any_of(config.aggregation.pre, [](auto& step) { return step.make()->uses_ratings(); }))
+    return fmt::format(kWarning, "ratings are", "select the updates (/aggregation/pre)");
+  const bool stakes_steer = run.weighting == aggregation::WeightSource::stake || workload.shards_of_miners().empty() ||
+                            draws_by_stake(workload);
+  if (!config.incentives.compound || !stakes_steer) return {};
+  constexpr std::string_view kCompounds = "change the stakes (/incentives/compound)";
+  if (is_rated && network.reward->reads() == incentive::Evidence::consensus)
+    return fmt::format(kWarning, "ratings are", kCompounds);
+  const incentive::ContributionOptions* const measure = network.reward->measure();
+  if (measure != nullptr && measure->method != incentive::ContributionMethod::gradient_similarity)
+    return fmt::format(kWarning, "contributions are", kCompounds);
+  return {};
+}
+
 }  // namespace
 
 std::vector<std::string> find_warnings(const Network& network, const NetworkRun& run,
                                        const protocol::Workload& workload) {
   std::vector<std::string> warnings = config_warnings(network.config, run.totals.rounds());
   warnings.push_back(hostile_weight_below_one_update(network, run, workload));
+  warnings.push_back(steering_by_test_rows(network, run, workload));
   add_late_traces(network.config.faults, run, warnings);
   warnings.push_back(missing_tcp_warning(network, run, workload));
   std::erase(warnings, std::string{});

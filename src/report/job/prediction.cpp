@@ -6,6 +6,8 @@
 #include "stakemine/report/csv_writer.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/store/unfinished_run.hpp"
+
 #include <algorithm>
 #include <filesystem>
 #include <utility>
@@ -19,6 +21,7 @@ PredictionTable predict(const PredictOptions& options) {
   if (std::error_code ignored; !options.id.empty() && std::filesystem::is_fifo(file, ignored))
     throw UserError(fmt::format("{}: is a pipe, but --id reads the rows twice; save them in a file", file));
   const std::filesystem::path run = options.run;
+  refuse_unfinished_run(run);
   learning::TrainedModel trained =
       learning::read_trained_model(std::filesystem::is_directory(run) ? run / "model.json" : run);
   try {

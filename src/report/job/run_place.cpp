@@ -9,9 +9,11 @@
 #include "stakemine/experiment/checkpoints.hpp"
 #include "stakemine/report/difference.hpp"
 #include "stakemine/report/stored_run.hpp"
+#include "stakemine/report/stress_report.hpp"
 
 #include "report/store/old_formats.hpp"
 #include "report/store/replacing.hpp"
+#include "report/store/unfinished_run.hpp"
 
 #include <fmt/core.h>
 
@@ -19,11 +21,6 @@ namespace stakemine::report {
 namespace {
 
 namespace fs = std::filesystem;
-
-fs::path checkpoints_of(const fs::path& target) {
-  const fs::path name = target.has_filename() ? target : target.parent_path();
-  return name.string() + ".checkpoints";
-}
 
 fs::path numbered(const std::string& name, std::uint64_t number) {
   return fs::path{"runs"} / fmt::format("{}-{}", name, number);
@@ -62,7 +59,7 @@ enum class Stored { no_run, interrupted_run, complete_run };
 // Tells whether the directory contains a run of this config.
 Stored stored_in(const fs::path& target, const experiment::ExperimentConfig& config,
                  const std::vector<NamedHash>& inputs) {
-  if (!is_run_directory(target)) return Stored::no_run;
+  if (!is_run_directory(target) || is_stress_directory(target)) return Stored::no_run;
   const StoredRun stored = read_run_directory(target);
   const bool is_complete = !stored.result.summary.interrupted;
   if (const std::string changed = changed_part(stored.manifest.inputs, inputs);

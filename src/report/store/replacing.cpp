@@ -135,6 +135,22 @@ bool is_removed_with(const fs::path& folder, FolderKind kind, const fs::path& fi
          std::ranges::any_of(part_folders(folder), is_in_part);
 }
 
+[[noreturn]] void refuse_file_of_user(const fs::path& file) {
+  throw UserError(
+      fmt::format("{}: is yours, and the new result needs this name; rename it, or name another --out", file.string()));
+}
+
+// Not every run writes every file. If the manifest does not list one, such as results.csv, the user put it there.
+void refuse_unlisted_files(const fs::path& run) {
+  constexpr std::string_view kNeverListed[] = {"manifest.json", "report.html", "trace.json"};
+  const std::vector<NamedHash> listed = files_in_manifest(run);
+  if (listed.empty()) return;
+  for (const std::string& name : names_in_folder(run))
+    if (is_file_of(FolderKind::run, name) && !has_name(kNeverListed, name) &&
+        std::ranges::count(listed, name, &NamedHash::name) == 0)
+      refuse_file_of_user(run / name);
+}
+
 }  // namespace
 
 FolderKind kind_of_folder(const fs::path& folder) {
@@ -187,10 +203,10 @@ void check_replacement(const fs::path& folder, FolderKind wanted, std::span<cons
   for (const std::string& name : names_in_folder(folder)) {
     const bool is_needed = is_file_of(wanted, name) || (wanted == FolderKind::plan && has_name(kPlanRuns, name));
     const bool is_ours = is_file_of(found, name) || (found == FolderKind::plan && has_name(kPlanRuns, name));
-    if (is_needed && !is_ours && kind_of_folder(folder / name) != FolderKind::free)
-      throw UserError(fmt::format("{}: is yours, and the new result needs this name; rename it, or name another --out",
-                                  (folder / name).string()));
+    if (is_needed && !is_ours && kind_of_folder(folder / name) != FolderKind::free) refuse_file_of_user(folder / name);
   }
+  if (found == FolderKind::run) refuse_unlisted_files(folder);
+  for (const fs::path& run : kept_run_folders(folder, found)) refuse_unlisted_files(run);
 }
 
 }  // namespace stakemine::report

@@ -135,8 +135,9 @@ void RunDirectory::check_target(Overwrite overwrite) {
   overwrite_ = overwrite;
   if (!is_name_taken(target_)) return;
   if (overwrite == Overwrite::refuse)
-    throw UserError(
-        fmt::format("{}: exists already; name another --out, or replace it with --force", target_.string()));
+    throw UserError(fmt::format("{}: exists already{}", target_.string(),
+                                may_be_replaced(target_) ? "; name another --out, or replace it with --force"
+                                                         : ", and is not the folder of a run; name another --out"));
   check_replacement(target_, FolderKind::run);
   refuse_other_owner(target_);
 }

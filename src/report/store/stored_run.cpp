@@ -12,6 +12,7 @@
 #include "report/store/joining_columns.hpp"
 #include "report/store/old_formats.hpp"
 #include "report/store/stored_summary.hpp"
+#include "report/store/unfinished_run.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -175,6 +176,9 @@ Manifest read_manifest(const fs::path& file) {
 }
 
 StoredRun read_run_directory(const fs::path& directory) {
+  refuse_unfinished_run(directory);
+  if (has_journal(directory))
+    throw UserError(fmt::format("{}: is a study; expected the folder of a single run", directory.string()));
   if (!is_run_directory(directory))
     throw UserError(fmt::format("{}: not a run directory (it has no summary.json)", directory.string()));
   refuse_special_files(directory);

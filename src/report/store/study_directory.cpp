@@ -211,7 +211,9 @@ StudyDirectory::StudyDirectory(const fs::path& path, StudyStart start) : start_(
   target = resolve_own_link(target);
   if (const FolderKind kind = kind_of_folder(target); kind != FolderKind::free && !is_study(kind)) {
     if (std::error_code ignored; fs::is_symlink(target, ignored)) refuse_other_owner(target);
-    if (start == StudyStart::fresh) throw exists_already(target);
+    if (start == StudyStart::fresh)
+      throw InUseError(
+          fmt::format("{}: exists already, and is not the folder of a study; name another --out", target.string()));
     throw not_a_study(target);
   }
   OwnedFolder::Claim claim{};
