@@ -30,20 +30,26 @@ class BasicMailbox {
 
   /// Reserves room for `count` messages if there is enough. Any thread.
   [[nodiscard]] Room reserve(std::uint64_t count) noexcept {
-    // This load is sequentially consistent with release(); see FlowControl. A failed exchange reads no older value.
-    std::uint64_t waiting = waiting_.load(std::memory_order_seq_cst);
+    std::uint64_t waiting = waiting_.load(std::memory_order_relaxed);
     do {
       if (waiting + count > options_.capacity) return Room::full;
     } while (!waiting_.compare_exchange_weak(waiting, waiting + count, std::memory_order_relaxed));
     raise_high_water(waiting + count);
     return Room::reserved;
   }
-  /// Reserves room for `count` messages even beyond the capacity.
-  void reserve_always(std::uint64_t count) noexcept {
-    const std::uint64_t waiting = waiting_.fetch_add(count, std::memory_order_relaxed) + count;
-    if (waiting > options_.capacity) overflowed_.fetch_add(count, std::memory_order_relaxed);
-    raise_high_water(waiting);
+  /// Reserves room for `count` messages even beyond the capacity. \return load(), including them.
+  std::uint64_t reserve_always(std::uint64_t count) noexcept {
+    const std::uint64_t both = waiting_.fetch_add(count, std::memory_order_relaxed) + count;
+    const std::uint64_t taken = load_of(both);
+    if (taken > options_.capacity)
+      overflowed_.fetch_add(std::min(count, taken - options_.capacity), std::memory_order_relaxed);
+    raise_high_water(both & kWaitingMask);
+    return taken;
   }
+  /// The waiting messages that take room. Any thread.
+  [[nodiscard]] std::uint64_t load() const noexcept { return load_of(waiting_.load(std::memory_order_relaxed)); }
+  /// For the policy block: `count` more of the taken messages take no room (Backlog::exempt). One thread at a time.
+  void exempt(std::uint64_t count) noexcept { waiting_.fetch_add(count << kExemptShift, std::memory_order_relaxed); }
 
   /// \param node must not be empty, and room for its weight must be reserved. Any thread.
   void push(Node* node) noexcept { stack_.push(node); }
@@ -59,10 +65,11 @@ class BasicMailbox {
     newest_of_older_ = nullptr;
     return all;
   }
-  /// Releases the room of `count` messages that were taken and have been handled. One thread at a time.
-  void release(std::uint64_t count) noexcept {
+  /// Releases the room of `count` messages that were taken and have been handled. One thread at a time. \param exempt
+  /// by how many the messages that take no room become fewer.
+  void release(std::uint64_t count, std::uint64_t exempt = 0) noexcept {
     popped_.store(popped_.load(std::memory_order_relaxed) + count, std::memory_order_relaxed);
-    waiting_.fetch_sub(count, std::memory_order_seq_cst);
+    waiting_.fetch_sub(count + (exempt << kExemptShift), std::memory_order_relaxed);
   }
 
   /// Counts messages that were delivered directly to the consumer, without this queue. One thread at a time.
@@ -118,7 +125,7 @@ class BasicMailbox {
     MailboxCounters counters;
     counters.popped = popped_.load(std::memory_order_relaxed);
     counters.dropped = dropped_.load(std::memory_order_relaxed);
-    counters.pushed = counters.popped + counters.dropped + waiting_.load(std::memory_order_relaxed);
+    counters.pushed = counters.popped + counters.dropped + (waiting_.load(std::memory_order_relaxed) & kWaitingMask);
     counters.high_water = high_water_.load(std::memory_order_relaxed);
     counters.refused = refused_.load(std::memory_order_relaxed);
     counters.blocked = blocked_.load(std::memory_order_relaxed);
@@ -129,7 +136,14 @@ class BasicMailbox {
  private:
   using Counter = typename Atomics::template Atomic<std::uint64_t>;
 
-  // The counters do not order other data: they are relaxed, except waiting_ where a blocked producer depends on it.
+  // The upper bits of waiting_ count the exempt messages, so that a producer reads both numbers at the same moment.
+  static constexpr int kExemptShift = 36;
+  static constexpr std::uint64_t kWaitingMask = (std::uint64_t{1} << kExemptShift) - 1;
+  [[nodiscard]] static std::uint64_t load_of(std::uint64_t both) noexcept {
+    return (both & kWaitingMask) - (both >> kExemptShift);
+  }
+
+  // The counters do not order other data, so they are relaxed.
   void raise_high_water(std::uint64_t waiting) noexcept {
     std::uint64_t high_water = high_water_.load(std::memory_order_relaxed);
     while (high_water < waiting && !high_water_.compare_exchange_weak(high_water, waiting, std::memory_order_relaxed)) {

@@ -4,6 +4,7 @@
 
 #include "stakemine/engine/runtime.hpp"
 
+#include "engine/atomics.hpp"
 #include "engine/doorbell.hpp"
 
 #include <atomic>
@@ -16,6 +17,7 @@ namespace stakemine::engine {
 
 /// Thread-safe. Counts whatever keeps the run going: claimed LPs (they have mail, run, or wait for room) and pending
 /// timers. Messages in mailboxes need no count, because their LP is claimed.
+template <class Atomics = StdAtomics>
 class RunActivity {
  public:
   /// Adds activities. Must be called before they can finish.
@@ -47,7 +49,7 @@ class RunActivity {
   [[nodiscard]] std::exception_ptr failure() const noexcept { return failure_; }
 
   /// Rung when the run ends, and by every thread that pushes mail for the coordinator.
-  [[nodiscard]] Doorbell<>& bell() noexcept { return bell_; }
+  [[nodiscard]] Doorbell<Atomics>& bell() noexcept { return bell_; }
 
  private:
   void end_locked(Ending ending) {
@@ -57,12 +59,12 @@ class RunActivity {
     bell_.ring();
   }
 
-  alignas(64) std::atomic<std::uint64_t> busy_{0};
-  alignas(64) std::atomic<bool> ended_{false};
-  std::mutex mutex_;
-  Ending ending_ = Ending::quiescent;
+  alignas(64) typename Atomics::template Atomic<std::uint64_t> busy_{0};
+  alignas(64) typename Atomics::template Atomic<bool> ended_{false};
+  typename Atomics::Mutex mutex_;
+  typename Atomics::template Plain<Ending> ending_ = Ending::quiescent;
   std::exception_ptr failure_;
-  Doorbell<> bell_;
+  Doorbell<Atomics> bell_;
 };
 
 }  // namespace stakemine::engine

@@ -16,22 +16,23 @@ constexpr std::uint64_t kMessagesPerTurn = 4096;
 }  // namespace
 
 WallLp::~WallLp() {
-  STAKEMINE_ASSERT(!unfinished() && stalled_.empty());
+  STAKEMINE_ASSERT(!unfinished());
 }
 
 void WallLp::discard_mail(ChunkCache& cache) {
   discard(std::exchange(inbox_, nullptr), cache);
   discard(std::exchange(direct_inbox_, nullptr), cache);
   discard(mailbox().take(), cache);
-  for (const Stalled& stalled : std::exchange(stalled_, {})) cache.put(stalled.chunk);
+  backlog_.reset();
 }
 
-void WallLp::work(WallThread& thread) {
+void WallLp::work(WallThread& thread, Turn turn) {
   thread_ = &thread;
+  has_filled_ = false;
   work_began_ = thread.now;
   try {
     const Running running(*this);
-    receive_all();
+    receive_all(turn);
   } catch (const Interrupted&) {
     run_.activity.end(Ending::interrupted);
   } catch (...) {
@@ -46,13 +47,14 @@ void WallLp::flush(Urgency urgency) {
   thread_->outbox.drain([&](std::size_t lp, Chunk* chunk) { hand_over(lp, chunk, urgency); });
 }
 
-void WallLp::receive_all() {
+void WallLp::receive_all(Turn turn) {
   if (start_due_ && !run_.activity.ended()) {
     start_due_ = false;
     deliver(start_event(slice()));
   }
   const std::uint64_t until = tally_.delivered + tally_.timers + kMessagesPerTurn;
-  while (!run_.activity.ended() && stalled_.empty() && tally_.delivered + tally_.timers < until) {
+  if (backlog_ != nullptr && !receive_backlog(turn, until)) return;
+  while (!run_.activity.ended() && !is_paused() && tally_.delivered + tally_.timers < until) {
     if (inbox_ == nullptr && (inbox_ = next_inbox()) == nullptr) return;
     if (!receive_chunk()) return;
   }
@@ -85,14 +87,15 @@ bool WallLp::receive_chunk() {
   const std::uint64_t weight = chunk.weight();
   if (chunk.next != nullptr) chunk.next->prefetch_to_read();
   while (chunk.size() > 0) {
-    if (run_.activity.ended() || !stalled_.empty()) {
+    if (run_.activity.ended() || is_paused()) {
       release_capacity(chunk, weight - chunk.weight());
       return false;
     }
     chunk.read(event_);
     if (event_.origin == Origin::slice) {
       chunk.extra = 0;  // a slice entry is alone in its chunk
-      receive_slice(event_);
+      const auto slice = event_.body.as<Slice>();
+      event_.kind == kResponseSlice ? receive_responses(slice) : receive_requests(slice, chunk);
     } else {
       deliver(event_);
     }
@@ -109,18 +112,17 @@ void WallLp::release_capacity(const Chunk& chunk, std::uint64_t count) {
     mailbox().count_direct(count);
   } else {
     mailbox().release(count);
-    delivery_.on_capacity_freed(index_);
   }
 }
 
-void WallLp::receive_slice(const Message& entry) {
-  const auto slice = entry.body.as<Slice>();
-  if (entry.target == slice.open->requester) {
-    tally_.delivered += slice.last;
-    tally_.bytes += slice.bytes;
-    count_responses(*slice.open, slice.last);
-    return;
-  }
+void WallLp::receive_responses(const Slice& slice) {
+  tally_.delivered += slice.last;
+  tally_.bytes += slice.bytes;
+  count_responses(*slice.open, slice.last);
+}
+
+/// If the turn must end, the requests that are left go back into their chunk.
+void WallLp::receive_requests(const Slice& slice, Chunk& chunk) {
   response_bytes_ = 0;
   std::uint64_t response_count = 0;
   if (RequestSlice requests({.tag = slice.open->request.tag,
@@ -140,6 +142,13 @@ void WallLp::receive_slice(const Message& entry) {
   } else {
     open_ = slice.open;
     for (item_ = slice.first; item_ < slice.last && !run_.activity.ended(); ++item_) {
+      if (is_paused()) {
+        const bool is_direct = chunk.is_direct;
+        chunk.clear();
+        chunk.is_direct = is_direct;
+        write_slice(chunk, kRequestSlice, event_.target, {open_, static_cast<std::uint32_t>(item_), slice.last, 0});
+        break;
+      }
       item_has_response_ = false;
       deliver(open_->message(item_));
       response_count += item_has_response_ ? 1 : 0;
@@ -147,7 +156,7 @@ void WallLp::receive_slice(const Message& entry) {
     open_ = nullptr;
   }
   if (response_count == 0) return;
-  put(run_.table->lp_of(slice.open->requester), slice.open->requester,
+  put(run_.table->lp_of(slice.open->requester), kResponseSlice, slice.open->requester,
       {slice.open, 0, static_cast<std::uint32_t>(response_count), response_bytes_});
 }
 
@@ -220,47 +229,34 @@ void WallLp::send_delayed(ActorId target, std::uint32_t kind, const Body& body, 
   run_.timers->add({message, due});
 }
 
-void WallLp::put(std::size_t lp, ActorId target, const Slice& slice) {
+void WallLp::write_slice(Chunk& chunk, std::uint32_t kind, ActorId target, const Slice& slice) {
+  chunk.append({{}, 0, kind, Origin::slice}, 0, target, Body::of(slice));
+  chunk.extra = slice.last - slice.first - 1;
+}
+
+void WallLp::put(std::size_t lp, std::uint32_t kind, ActorId target, const Slice& slice) {
   // A slice entry gets its own chunk and is sent after all earlier messages.
   if (Chunk* const before = thread_->outbox.take(lp)) hand_over(lp, before, Urgency::now);
   Chunk* const chunk = thread_->outbox.cache().take();
-  chunk->append({{}, 0, 0, Origin::slice}, 0, target, Body::of(slice));
-  chunk->extra = slice.last - slice.first - 1;
+  write_slice(*chunk, kind, target, slice);
   published_.publish(tally_);
   if (run_.mailbox.policy == MailboxPolicy::refuse) run_.lps[lp]->mailbox().reserve_always(chunk->weight());
-  hand_over(lp, chunk, Urgency::after);
+  hand_over(lp, chunk, Urgency::after, kind == kRequestSlice ? chunk->extra : 0);
 }
 
-void WallLp::hand_over(std::size_t lp, Chunk* chunk, Urgency urgency) {
+void WallLp::hand_over(std::size_t lp, Chunk* chunk, Urgency urgency, std::uint64_t spread) {
   Mailbox& mailbox = run_.lps[lp]->mailbox();
   if (run_.mailbox.policy == MailboxPolicy::block) {
-    if (stalled_.empty() && delivery_.deliver_directly(lp, chunk, *thread_, urgency)) return;
-    const bool own = lp == index_ || chunk->weight() > run_.mailbox.capacity;
-    // If other chunks are waiting, this one must wait behind them, so that messages to an LP keep their order.
-    if (!stalled_.empty() || (!own && mailbox.reserve(chunk->weight()) == Mailbox::Room::full)) {
-      stalled_.push_back({lp, chunk});
-      return;
+    if (delivery_.deliver_directly(lp, chunk, *thread_, urgency)) return;
+    if (mailbox.reserve_always(chunk->weight()) - spread >= run_.room.full_from) [[unlikely]] {
+      has_filled_ = true;
+      mailbox.count_blocked();
+      return delivery_.push_and_mark(index_, lp, chunk, *thread_);
     }
-    if (own) mailbox.reserve_always(chunk->weight());
   } else if (run_.mailbox.policy == MailboxPolicy::drop_oldest) {
     mailbox.reserve_always(chunk->weight());
   }
   delivery_.push(lp, chunk, *thread_, urgency);
-}
-
-bool WallLp::reserve_first_stalled() {
-  return run_.lps[stalled_.front().lp]->mailbox().reserve(stalled_.front().chunk->weight()) == Mailbox::Room::reserved;
-}
-
-void WallLp::reserve_first_stalled_always() {
-  run_.lps[stalled_.front().lp]->mailbox().reserve_always(stalled_.front().chunk->weight());
-}
-
-void WallLp::resume(WallThread& thread) {
-  thread_ = &thread;
-  std::vector<Stalled> stalled = std::exchange(stalled_, {});
-  delivery_.push(stalled.front().lp, stalled.front().chunk, thread, Urgency::now);
-  for (std::size_t i = 1; i < stalled.size(); ++i) hand_over(stalled[i].lp, stalled[i].chunk, Urgency::now);
 }
 
 void WallLp::dispatch(OpenRequest& open) {
@@ -279,7 +275,8 @@ void WallLp::dispatch(OpenRequest& open) {
     const std::size_t lp = run_.table->lp_of(open.request.targets[at]);
     const ActorRange& actors = run_.lps[lp]->slice().actors;
     const std::uint64_t last = open.range(actors.first, actors.first + actors.count).last;
-    put(lp, open.request.targets[at], {&open, static_cast<std::uint32_t>(at), static_cast<std::uint32_t>(last), 0});
+    put(lp, kRequestSlice, open.request.targets[at],
+        {&open, static_cast<std::uint32_t>(at), static_cast<std::uint32_t>(last), 0});
     at = last;
   }
 }

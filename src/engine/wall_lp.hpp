@@ -4,7 +4,9 @@
 
 #include "stakemine/engine/runtime.hpp"
 
+#include "engine/backlog.hpp"
 #include "engine/claim.hpp"
+#include "engine/flow_control.hpp"
 #include "engine/logical_process.hpp"
 #include "engine/outbox.hpp"
 #include "engine/published_totals.hpp"
@@ -34,15 +36,26 @@ struct alignas(64) WallThread {
   std::uint32_t runs = 0;  ///< number of LPs that it has run
 };
 
+/// How the policy `block` uses the capacity. Messages in the threads' open chunks, and those that are delivered
+/// directly, are in no mailbox's count. A large mailbox keeps room for them, and a small one does without them.
+struct MailRoom {
+  std::uint64_t full_from = UINT64_MAX;  ///< the load from which a mailbox is full
+  std::uint64_t direct = 0;              ///< the most messages that may wait for an LP outside its mailbox
+  bool is_small = false;                 ///< messages are handed over after each handler
+
+  [[nodiscard]] static MailRoom of(const MailboxOptions& options, unsigned threads);
+};
+
 /// Data shared by all LPs, which it outlives.
 struct WallRun {
   std::uint64_t seed = 0;
   std::chrono::steady_clock::time_point start;
   const LpTable* table = nullptr;
   std::vector<std::unique_ptr<WallLp>> lps;
-  RunActivity activity;
+  RunActivity<> activity;
   WallTimers* timers = nullptr;
   MailboxOptions mailbox;
+  MailRoom room;
   const Delay* delay = nullptr;
   double delay_scale = 1;
 };
@@ -53,7 +66,7 @@ enum class Urgency {
   after,  ///< after the current LP is done; the same thread may then run it, if that is faster
 };
 
-/// Schedules LPs, and wakes those that wait for room. Any thread.
+/// Schedules LPs. Any thread.
 class WallDelivery {
  public:
   virtual ~WallDelivery() = default;
@@ -63,7 +76,8 @@ class WallDelivery {
   /// thread runs, or that belongs to the calling thread. Policy `block` only. False: not possible, and nothing was
   /// done.
   [[nodiscard]] virtual bool deliver_directly(std::size_t lp, Chunk* chunk, WallThread& thread, Urgency urgency) = 0;
-  virtual void on_capacity_freed(std::size_t lp) = 0;
+  /// Like push(), for a chunk of the LP `sender` that fills the mailbox.
+  virtual void push_and_mark(std::size_t sender, std::size_t lp, Chunk* chunk, WallThread& thread) = 0;
 };
 
 class WallLp final : public LogicalProcess {
@@ -72,29 +86,26 @@ class WallLp final : public LogicalProcess {
       : LogicalProcess(slice, run.seed, run.mailbox),
         index_(index),
         start_due_(slice.starts_group),
+        is_small_(run.room.is_small),
         run_(run),
         delivery_(delivery) {}
   ~WallLp() override;
 
   /// Handles waiting messages, up to a limit, and then hands over the messages that were sent meanwhile. One thread at
   /// a time.
-  void work(WallThread& thread);
-  /// After work(): whether some chunks could not be handed over. The LP must not work until they have been.
-  [[nodiscard]] bool stalled() const noexcept { return !stalled_.empty(); }
-  /// The target of the first of these chunks.
-  [[nodiscard]] std::size_t stalled_on() const noexcept { return stalled_.front().lp; }
-  [[nodiscard]] bool reserve_first_stalled();
-  /// Hands over the first chunk, for which room is reserved, and then the others as far as there is room.
-  void resume(WallThread& thread);
-  void reserve_first_stalled_always();
+  void work(WallThread& thread, Turn turn);
+  /// For FlowControl::admit(). If the LP is marked, its mail is sorted by actor.
+  [[nodiscard]] Relief examine(bool is_marked, WallThread& thread);
 
   [[nodiscard]] Claim<>& claim() noexcept { return claim_; }
   // To be called by the thread that holds the claim, or by the coordinator's thread for LPs placed there:
   /// After work(): whether messages were taken or delivered directly that have not been handled.
-  [[nodiscard]] bool unfinished() const noexcept { return inbox_ != nullptr || direct_inbox_ != nullptr; }
-  /// Limits mail that does not go through the mailbox to the mailbox's capacity.
+  [[nodiscard]] bool unfinished() const noexcept {
+    return inbox_ != nullptr || direct_inbox_ != nullptr || backlog_ != nullptr;
+  }
+  /// Limits mail that does not go through the mailbox.
   [[nodiscard]] bool has_direct_capacity(std::uint64_t weight) const noexcept {
-    return direct_weight_ + weight <= run_.mailbox.capacity;
+    return direct_weight_ + weight <= run_.room.direct;
   }
   /// Adds a chunk that is handled before the mailbox.
   void deliver_directly(Chunk* chunk) noexcept;
@@ -122,11 +133,8 @@ class WallLp final : public LogicalProcess {
   [[nodiscard]] Totals totals() const override;
 
  private:
-  /// A chunk that waits for room in the mailbox of `lp`.
-  struct Stalled {
-    std::size_t lp;
-    Chunk* chunk;
-  };
+  /// The kind of a slice entry.
+  static constexpr std::uint32_t kRequestSlice = 0, kResponseSlice = 1;
   /// The body of an entry that stands for the messages of a scatter request to one LP, or for that LP's responses.
   struct Slice {
     OpenRequest* open;
@@ -134,14 +142,24 @@ class WallLp final : public LogicalProcess {
     std::uint64_t bytes;        ///< total size of the responses
   };
 
-  void receive_all();
+  void receive_all(Turn turn);
   [[nodiscard]] Chunk* next_inbox();
   [[nodiscard]] bool receive_chunk();
   void release_capacity(const Chunk& chunk, std::uint64_t count);
-  void receive_slice(const Message& entry);
+  void receive_responses(const Slice& slice);
+  void receive_requests(const Slice& slice, Chunk& chunk);
+  /// Between two handlers: whether the turn must end, because the LP has filled a mailbox.
+  [[nodiscard]] bool is_paused() { return (has_filled_ || is_small_) && must_end_turn(); }
+  [[nodiscard]] bool must_end_turn();
+  void sort_mail();
+  void sort_chunk(Chunk& chunk);
+  /// Returns whether the turn may go on with the mail that is not in the backlog.
+  [[nodiscard]] bool receive_backlog(Turn turn, std::uint64_t until);
   void flush(Urgency urgency);
-  void hand_over(std::size_t lp, Chunk* chunk, Urgency urgency);
-  void put(std::size_t lp, ActorId target, const Slice& slice);
+  /// \param spread messages of the chunk that are known to be the only ones for their actors.
+  void hand_over(std::size_t lp, Chunk* chunk, Urgency urgency, std::uint64_t spread = 0);
+  static void write_slice(Chunk& chunk, std::uint32_t kind, ActorId target, const Slice& slice);
+  void put(std::size_t lp, std::uint32_t kind, ActorId target, const Slice& slice);
   [[gnu::noinline]] Chunk* open_chunk_for(ActorId target);
   [[gnu::noinline]] void hand_over_open(ActorId target);
   // Separate functions, so that the compiler keeps send() short.
@@ -153,17 +171,20 @@ class WallLp final : public LogicalProcess {
 
   std::size_t index_;
   bool start_due_;
+  bool is_small_;              ///< a copy of MailRoom::is_small
+  bool has_filled_ = false;    ///< a mailbox, in this turn
+  bool is_relieving_ = false;  ///< the backlog must shrink to one message for each actor
   WallRun& run_;
   WallDelivery& delivery_;
   Claim<> claim_;
-  PublishedTotals published_;
+  PublishedTotals<> published_;
   WallThread* thread_ = nullptr;
   VirtualTime work_began_{};
   Chunk* inbox_ = nullptr;  ///< chunks taken from the mailbox and not yet handled
   Chunk *direct_inbox_ = nullptr, *last_direct_ = nullptr;
   std::uint64_t direct_weight_ = 0;
-  Message event_;  ///< the last message read from inbox_
-  std::vector<Stalled> stalled_;
+  std::unique_ptr<Backlog> backlog_;  ///< handled before all other mail; null if it is empty
+  Message event_;                     ///< the last message read from inbox_
   // While a slice is handled:
   OpenRequest* open_ = nullptr;
   std::uint64_t item_ = 0;  ///< index of the current message

@@ -23,6 +23,9 @@ namespace {
 
 using SteadyClock = std::chrono::steady_clock;
 
+/// A longer chain of full mailboxes counts as a cycle. Each thread may add a level to a chain.
+constexpr std::uint32_t kLongestChain = 64;
+
 /// One run, on the coordinator's thread. `Chaos` is called at every point where threads may overtake each other
 /// (chaos.hpp). NoChaos does nothing and has no cost.
 template <class Chaos>
@@ -40,7 +43,9 @@ class WallScheduler final : private WallDelivery, private Pool::Job {
   bool deliver_directly(std::size_t lp, Chunk* chunk, WallThread& thread, Urgency urgency) override;
   void schedule(std::size_t lp, WallThread& thread, Urgency urgency);
   void flush_pending_counts(WallThread& thread);
-  void on_capacity_freed(std::size_t lp) override;
+  void push_and_mark(std::size_t sender, std::size_t lp, Chunk* chunk, WallThread& thread) override;
+  [[nodiscard, gnu::noinline]] Turn admit(std::size_t lp, WallThread& thread);
+  void wake(std::size_t lp);
   void deliver_due(std::span<const Message> due);
 
   // LPs in the arena.
@@ -69,7 +74,7 @@ class WallScheduler final : private WallDelivery, private Pool::Job {
   WallTimers timers_;
   std::vector<std::size_t> coordinator_lps_;
   ReadyList<> ready_;
-  FlowControl<> flow_;
+  alignas(64) FlowControl<> flow_;
   std::atomic<std::size_t> tasks_{0};  ///< runners enqueued that have not returned
   std::atomic<double> ns_per_run_{0};  ///< recent cost of running an LP; 0: unknown
   unsigned threads_;
@@ -86,7 +91,7 @@ WallScheduler<Chaos>::WallScheduler(const RuntimeOptions& options, const Program
       table_(program, options.lp_size),
       timers_(run_.start = SteadyClock::now(), [this](std::span<const Message> due) { deliver_due(due); }),
       ready_(table_.slices().size(), thread_count(options.threads)),
-      flow_(table_.slices().size()),
+      flow_(table_.slices().size(), kLongestChain + thread_count(options.threads)),
       threads_(thread_count(options.threads)),
       pool_(threads_, Pool::Callers::stay_outside),
       coordinator_(table_.slices().size(), depot_),
@@ -99,6 +104,9 @@ WallScheduler<Chaos>::WallScheduler(const RuntimeOptions& options, const Program
   run_.table = &table_;
   run_.timers = &timers_;
   run_.mailbox = options.mailbox;
+  run_.room = MailRoom::of(options.mailbox, threads_);
+  // Each thread that runs the arena's LPs adds to the excess of a full mailbox, so the coordinator's does not help.
+  if (run_.room.is_small) sequential_below_ = Duration{0};
   run_.delay = options.delay;
   run_.delay_scale = options.delay_scale;
   for (std::size_t slot = 0; slot < pool_.slot_count(); ++slot)
@@ -160,7 +168,7 @@ bool WallScheduler<Chaos>::deliver_directly(std::size_t index, Chunk* chunk, Wal
     if (lp.claim().take_if_free()) schedule(index, thread, urgency);
     return true;
   }
-  if (chunk->weight() > run_.mailbox.capacity || !lp.claim().take_if_free()) return false;
+  if (chunk->weight() > run_.room.direct || !lp.claim().take_if_free()) return false;
   chaos_.point();
   lp.deliver_directly(chunk);
   schedule(index, thread, urgency);
@@ -195,17 +203,32 @@ void WallScheduler<Chaos>::flush_pending_counts(WallThread& thread) {
 }
 
 template <class Chaos>
-void WallScheduler<Chaos>::on_capacity_freed(std::size_t lp) {
+void WallScheduler<Chaos>::push_and_mark(std::size_t sender, std::size_t index, Chunk* chunk, WallThread& thread) {
+  WallLp& lp = *run_.lps[index];
   chaos_.point();
-  flow_.on_capacity_freed(static_cast<std::uint32_t>(lp), [this](std::uint32_t sender) {
-    WallLp& waiting = *run_.lps[sender];
-    if (waiting.slice().placement == Placement::coordinator_thread) {
-      waiting.ready.store(true, std::memory_order_release);
-      run_.activity.bell().ring();
-    } else {
-      make_ready(sender);
-    }
-  });
+  lp.mailbox().push(chunk);
+  chaos_.point();
+  flow_.mark(static_cast<std::uint32_t>(sender), static_cast<std::uint32_t>(index),
+             [this](std::uint32_t waiting) { wake(waiting); });
+  chaos_.point();
+  if (lp.claim().take()) schedule(index, thread, Urgency::now);
+}
+
+template <class Chaos>
+Turn WallScheduler<Chaos>::admit(std::size_t lp, WallThread& thread) {
+  flush_pending_counts(thread);  // if the LP waits, another thread may finish it before this one updates the count
+  return flow_.admit(
+      static_cast<std::uint32_t>(lp), [&](bool is_marked) { return run_.lps[lp]->examine(is_marked, thread); },
+      [this](std::uint32_t waiting) { wake(waiting); });
+}
+
+/// Schedules an LP that has waited for its turn. It is still claimed.
+template <class Chaos>
+void WallScheduler<Chaos>::wake(std::size_t lp) {
+  chaos_.point();
+  if (run_.lps[lp]->slice().placement == Placement::arena) return make_ready(lp);
+  run_.lps[lp]->ready.store(true, std::memory_order_release);
+  run_.activity.bell().ring();
 }
 
 // Delivers timers and delayed messages. Neither can wait for room in a mailbox.
@@ -294,6 +317,8 @@ VirtualTime WallScheduler<Chaos>::read_clock(WallThread& thread) const {
 template <class Chaos>
 void WallScheduler<Chaos>::run_lp(std::size_t index, WallThread& thread) {
   constexpr std::uint32_t kSamplePeriod = 32;
+  const Turn turn = flow_.is_calm() ? Turn::ordinary : admit(index, thread);
+  if (turn == Turn::wait) return;  // the LP stays claimed, and another thread may already be running it
   WallLp& lp = *run_.lps[index];
   // Sample only LPs in the arena that handle messages: starting a group, or running the coordinator, costs a different
   // amount.
@@ -301,28 +326,18 @@ void WallScheduler<Chaos>::run_lp(std::size_t index, WallThread& thread) {
                        ++thread.runs % kSamplePeriod == 1;
   const auto began = sampled ? SteadyClock::now() : SteadyClock::time_point{};
   chaos_.point();
-  if (lp.stalled() && lp.reserve_first_stalled()) lp.resume(thread);
-  if (!lp.stalled()) lp.work(thread);
+  lp.work(thread, turn);
   if (sampled) {
     const double ns = std::chrono::duration<double, std::nano>(SteadyClock::now() - began).count();
     const double before = ns_per_run_.load(std::memory_order_relaxed);
     ns_per_run_.store(before == 0 ? ns : 0.75 * before + 0.25 * ns, std::memory_order_relaxed);
   }
-  if (lp.stalled())
-    flush_pending_counts(thread);  // another thread may resume and finish the LP before this one updates the count
-  while (lp.stalled() && !run_.activity.ended()) {
-    run_.lps[lp.stalled_on()]->mailbox().count_blocked();
-    chaos_.point();
-    const auto verdict = flow_.block(static_cast<std::uint32_t>(index), static_cast<std::uint32_t>(lp.stalled_on()),
-                                     [&lp] { return lp.reserve_first_stalled(); });
-    if (verdict == FlowControl<>::Verdict::wait)
-      return;  // the LP stays claimed, and another thread may already be running it
-    if (verdict == FlowControl<>::Verdict::exceed_capacity) lp.reserve_first_stalled_always();
-    lp.resume(thread);
-  }
   chaos_.point();
   const bool unfinished = lp.unfinished();  // must be read before the claim is released
-  if (lp.claim().release([&] { return !run_.activity.ended() && (unfinished || lp.has_mail()); })) {
+  const auto has_work = [&] {
+    return !run_.activity.ended() && (unfinished || lp.has_mail() || flow_.expects(static_cast<std::uint32_t>(index)));
+  };
+  if (lp.claim().release(has_work)) {
     if (lp.slice().placement == Placement::coordinator_thread) {
       lp.ready.store(true, std::memory_order_release);
     } else {

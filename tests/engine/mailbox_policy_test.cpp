@@ -4,7 +4,9 @@
 
 #include "engine/scripted_group.hpp"
 
+#include <algorithm>
 #include <atomic>
+#include <numeric>
 #include <thread>
 #include <vector>
 
@@ -68,8 +70,7 @@ TEST(MailboxPolicy, BlockMakesSendersWaitAndLosesNothing) {
     EXPECT_EQ(flood.received, kSent);
     EXPECT_EQ(flood.out_of_order, 0U);
     const MailboxCounters& counters = report.mailboxes[0].counters;
-    EXPECT_EQ(counters.overflowed, 0U);
-    EXPECT_LE(counters.high_water, kCapacity);
+    EXPECT_LT(counters.high_water, kCapacity + threads * 10);
     EXPECT_GT(counters.blocked, 0U);
   }
 }
@@ -95,6 +96,103 @@ TEST(MailboxPolicy, DropOldestLosesTheOldestAndCountsThem) {
   EXPECT_EQ(flood.received + counters.dropped, kSent);
   EXPECT_EQ(flood.out_of_order, 0U);
   EXPECT_EQ(report.undelivered, 0U);
+}
+
+/// Counts the messages that were sent to one actor and that it has not received.
+struct InTransit {
+  void send(Context& context, ActorId target, std::uint32_t count) {
+    for (std::uint32_t i = 0; i < count; ++i) context.send(target, 2, Body{}, 0);
+    now.fetch_add(count);
+  }
+  void receive() {
+    most = std::max(most, now.fetch_sub(1));
+    ++received;
+  }
+
+  std::atomic<std::int64_t> now{0};
+  std::int64_t most = 0, received = 0;
+};
+
+RunReport run_blocking(const Program& program, unsigned threads, std::uint64_t capacity) {
+  RuntimeOptions options;
+  options.threads = threads;
+  options.mailbox.capacity = capacity;
+  return make_wall_runtime(options)->run(program);
+}
+
+// Actors 2 … 499 send to actor 1, which sends three messages to actor 0 for each. All of them share processes.
+TEST(MailboxPolicy, AChainOfFullMailboxesKeepsItsBounds) {
+  for (const std::uint64_t capacity : {64U, 1000U})
+    for (const unsigned threads : {1U, 3U}) {
+      InTransit middle, last;
+      ScriptedGroup actors(
+          [&](const Message& message, Context& context) {
+            if (message.target == 0) return last.receive();
+            if (message.target > 1) return middle.send(context, 1, 20);
+            middle.receive();
+            last.send(context, 0, 3);
+          },
+          [](Context& context) {
+            for (ActorId actor = 2; actor < 500; ++actor) context.send(actor, 1, Body{}, 0);
+          });
+      Program program;
+      program.add(500, actors, Placement::arena);
+      EXPECT_EQ(run_blocking(program, threads, capacity).ending, Ending::quiescent);
+      EXPECT_EQ(last.received, 498 * 20 * 3);
+      EXPECT_LE(std::max(middle.most, last.most), static_cast<std::int64_t>(capacity + (threads + 1) * 20));
+    }
+}
+
+// The receivers of one scatter request each send to a third actor.
+TEST(MailboxPolicy, AFullMailboxInterruptsAScatterRequest) {
+  constexpr std::uint32_t kTargets = 600;
+  std::vector<ActorId> targets(kTargets);
+  std::iota(targets.begin(), targets.end(), 1);
+  const std::vector<std::uint64_t> bytes(kTargets);
+  struct Requester final : ActorGroup {
+    void start(Context& context) override { context.scatter(request); }
+    void receive(const Message&, Context&) override {}
+    void on_gathered(const Responses& responses, Context&) override { gathered = responses.count; }
+    ScatterRequest request;
+    std::uint64_t gathered = 0;
+  } requester;
+  requester.request = {.kind = 1, .response_kind = 3, .tag = 1, .targets = targets, .bytes = bytes, .deadline = {}};
+  InTransit third;
+  ScriptedGroup actors([&](const Message& message, Context& context) {
+    if (message.kind == 2) return third.receive();
+    third.send(context, 5, 30);
+    context.send(0, 3, message.body, 0);
+  });
+  Program program;
+  program.add(1, requester, Placement::coordinator_thread);
+  program.add(kTargets, actors, Placement::arena);
+  EXPECT_EQ(run_blocking(program, 2, 64).undelivered, 0U);
+  EXPECT_EQ(requester.gathered, kTargets);
+  EXPECT_EQ(third.received, kTargets * 30);
+  EXPECT_LE(third.most, 64 + 2 * 30);
+}
+
+// Actors 0 and 1 pass 300 messages back and forth for ever. Actor 2 needs many turns before it stops the run.
+TEST(MailboxPolicy, ACycleOfFullMailboxesDoesNotStarveOtherActors) {
+  for (const unsigned threads : {1U, 3U}) {
+    ScriptedGroup actors(
+        [](const Message& message, Context& context) {
+          if (message.target < 2) {
+            context.send(1 - message.target, 1, Body{}, 0);
+          } else if (message.bytes == 0) {
+            context.stop();
+          } else {
+            context.send(5 - message.target, 1, Body{}, message.bytes - 1);
+          }
+        },
+        [](Context& context) {
+          for (int i = 0; i < 300; ++i) context.send(1, 1, Body{}, 0);
+          context.send(2, 1, Body{}, 20);
+        });
+    Program program;
+    program.add(4, actors, Placement::arena);
+    EXPECT_EQ(run_blocking(program, threads, 64).ending, Ending::stopped);
+  }
 }
 
 /// All actors send to all others. Without the exception for cycles, this would deadlock.

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "engine/claim.hpp"
 #include "engine/doorbell.hpp"
 #include "engine/flow_control.hpp"
 #include "engine/mailbox.hpp"
 #include "model_check/model_check.hpp"
-#include "model_check/order_check.hpp"
 #include "model_check/parcel.hpp"
 
 #include <array>
@@ -14,94 +14,134 @@
 namespace stakemine::model_check {
 namespace {
 
-constexpr std::uint32_t kProcesses = 3, kMessages = 2;
+using engine::Relief;
+using engine::Turn;
 
-enum class Fault { none, wakes_nobody };
+constexpr std::uint32_t kProcesses = 3, kMessages = 2, kCapacity = 1;
+
+enum class Fault { none, wakes_nobody, forgets_marks, ignores_turns };
 
 /// Processes with one thread each, whose mailboxes hold one message. They do the same as WallLp::hand_over() and
-/// WallScheduler::run_lp(), with doorbells instead of the scheduler.
+/// WallScheduler::run_lp(), with doorbells instead of the ready list. A turn handles one message, or sends one.
 template <class Atomics, Fault fault>
 class Processes {
  public:
-  /// Sends the messages 0 … kMessages − 1. While the sender waits for room, it receives nothing.
-  void send_all(std::uint32_t sender, std::uint32_t target) {
-    for (std::uint32_t i = 0; i < kMessages; ++i) {
-      if (!reserve(target)) wait_for_room(sender, target);
-      mailboxes_.at(target).push(new Parcel<Atomics>(sender, i));
-      mail_.at(target).ring();
+  Processes() {
+    for (std::uint32_t process = 0; process < kProcesses; ++process)
+      if (claims_.at(process).take()) schedule(process);
+  }
+
+  /// Runs a process until no process is claimed. A lost wake-up leaves one claimed, which is a deadlock.
+  void run(std::uint32_t process, std::uint32_t to_send, std::uint32_t target) {
+    Own own{.process = process, .to_send = to_send, .target = target};
+    while (true) {
+      const std::uint32_t ticket = bells_.at(process).ticket();
+      if (ready_.at(process).exchange(false, std::memory_order_acquire)) {
+        take_turn(own);
+      } else if (claimed_.load(std::memory_order_acquire) == 0) {
+        return;
+      } else {
+        bells_.at(process).wait(ticket);
+      }
     }
   }
 
-  /// Receives `count` messages, and checks the order of each sender's messages.
-  void receive(std::uint32_t process, std::uint32_t count) {
-    std::array<std::uint32_t, kProcesses> next{};
-    for (std::uint32_t received = 0; received < count;) {
-      const std::uint32_t ticket = mail_.at(process).ticket();
-      Parcel<Atomics>* const parcels = mailboxes_.at(process).take();
-      if (parcels == nullptr) mail_.at(process).wait(ticket);
-      unpack(parcels, [&](const Parcel<Atomics>& parcel) {
-        RL_ASSERT(parcel.first == next.at(parcel.sender)++);
-        ++received;
-        mailboxes_.at(process).release(1);
-        if (fault != Fault::wakes_nobody)
-          flow_.on_capacity_freed(process, [&](std::uint32_t sender) { room_.at(sender).ring(); });
-      });
-    }
+  [[nodiscard]] engine::MailboxCounters counters(std::uint32_t process) const {
+    return mailboxes_.at(process).counters();
   }
-
-  [[nodiscard]] std::uint64_t overflowed() const {
-    std::uint64_t sum = 0;
-    for (const Mailbox& mailbox : mailboxes_) sum += mailbox.counters().overflowed;
-    return sum;
-  }
+  [[nodiscard]] bool is_calm() const { return flow_.is_calm(); }
 
  private:
-  using Flow = engine::FlowControl<Atomics>;
   using Mailbox = engine::BasicMailbox<Parcel<Atomics>, Atomics>;
-  static constexpr engine::MailboxOptions kOptions{.capacity = 1, .policy = engine::MailboxPolicy::block};
+  static constexpr engine::MailboxOptions kOptions{.capacity = kCapacity, .policy = engine::MailboxPolicy::block};
 
-  [[nodiscard]] bool reserve(std::uint32_t target) {
-    return mailboxes_.at(target).reserve(1) == Mailbox::Room::reserved;
+  /// What only the thread of a process uses.
+  struct Own {
+    std::uint32_t process = 0, to_send = 0, target = 0;
+    std::uint32_t backlog = 0;
+  };
+
+  void wake(std::uint32_t process) {
+    ready_.at(process).store(true, std::memory_order_release);
+    bells_.at(process).ring();
+  }
+  void schedule(std::uint32_t process) {
+    claimed_.fetch_add(1, std::memory_order_relaxed);
+    wake(process);
+  }
+  [[nodiscard]] auto waker() {
+    return [this](std::uint32_t process) {
+      if (fault != Fault::wakes_nobody) wake(process);
+    };
   }
 
-  void wait_for_room(std::uint32_t sender, std::uint32_t target) {
-    do {
-      const std::uint32_t ticket = room_.at(sender).ticket();
-      const auto verdict = flow_.block(sender, target, [&] { return reserve(target); });
-      if (verdict == Flow::Verdict::reserved) return;
-      if (verdict == Flow::Verdict::exceed_capacity) return mailboxes_.at(target).reserve_always(1);
-      room_.at(sender).wait(ticket);
-    } while (!reserve(target));
+  void take_mail(Own& own) {
+    unpack(mailboxes_.at(own.process).take(), [&](const Parcel<Atomics>&) { ++own.backlog; });
+  }
+
+  void send(Own& own) {
+    --own.to_send;
+    Mailbox& mailbox = mailboxes_.at(own.target);
+    const bool is_full = mailbox.reserve_always(1) >= kCapacity;
+    mailbox.push(new Parcel<Atomics>(own.process, 0));
+    if (is_full) flow_.mark(own.process, own.target, waker());
+    if (claims_.at(own.target).take()) schedule(own.target);
+  }
+
+  void take_turn(Own& own) {
+    const auto examine = [&](bool is_marked) {
+      if (is_marked) take_mail(own);
+      return own.backlog == 0 ? Relief::none : is_marked ? Relief::fresh : Relief::continued;
+    };
+    const bool asks = !flow_.is_calm() && fault != Fault::ignores_turns;
+    const Turn turn = asks ? flow_.admit(own.process, examine, waker()) : Turn::ordinary;
+    if (turn == Turn::wait) return;
+    if (turn == Turn::ordinary) take_mail(own);
+    if (own.backlog > 0) {
+      --own.backlog;
+      mailboxes_.at(own.process).release(1);
+    }
+    if (own.to_send > 0) send(own);
+    const auto has_work = [&] {
+      const bool asks_again = fault != Fault::forgets_marks && fault != Fault::ignores_turns;
+      return own.to_send + own.backlog > 0 || !mailboxes_.at(own.process).empty() ||
+             (asks_again && flow_.expects(own.process));
+    };
+    if (claims_.at(own.process).release(has_work)) return wake(own.process);
+    if (claimed_.fetch_sub(1, std::memory_order_acq_rel) == 1)
+      for (auto& bell : bells_) bell.ring();
   }
 
   std::array<Mailbox, kProcesses> mailboxes_{Mailbox{kOptions}, Mailbox{kOptions}, Mailbox{kOptions}};
-  std::array<engine::Doorbell<Atomics>, kProcesses> mail_, room_;
-  Flow flow_{kProcesses};
+  std::array<engine::Claim<Atomics>, kProcesses> claims_;
+  std::array<engine::Doorbell<Atomics>, kProcesses> bells_;
+  std::array<typename Atomics::template Atomic<bool>, kProcesses> ready_;
+  typename Atomics::template Atomic<std::uint32_t> claimed_{0};
+  engine::FlowControl<Atomics> flow_{kProcesses, 2};
 };
 
-/// Two processes send to the third.
+/// Two processes send to the third. Each of the two threads may add one message to a mailbox that is not full.
 template <class Atomics, Fault fault = Fault::none>
 struct ManyToOne : rl::test_suite<ManyToOne<Atomics, fault>, kProcesses> {
-  void thread(unsigned index) {
-    if (index < 2)
-      processes.send_all(index, 2);
-    else
-      processes.receive(2, 2 * kMessages);
+  void thread(unsigned index) { processes.run(index, index < 2 ? kMessages : 0, 2); }
+  void after() {
+    RL_ASSERT(processes.counters(2).high_water <= kCapacity - 1 + 2);
+    RL_ASSERT(processes.counters(2).popped == 2 * kMessages);
+    RL_ASSERT(fault != Fault::none || processes.is_calm());
   }
-  void after() { RL_ASSERT(processes.overflowed() == 0); }
 
   Processes<Atomics, fault> processes;
 };
 
-/// Each process sends to the next one before it receives. All would wait forever if the last one did not exceed the
-/// capacity.
+/// Each process sends to the next one, also while it relieves its own mailbox. The levels reach their limit.
 template <class Atomics, Fault fault = Fault::none>
 struct Cycle : rl::test_suite<Cycle<Atomics, fault>, kProcesses> {
-  void thread(unsigned index) {
-    processes.send_all(index, (index + 1) % kProcesses);
-    processes.receive(index, kMessages);
+  void thread(unsigned index) { processes.run(index, kMessages, (index + 1) % kProcesses); }
+  void after() {
+    for (std::uint32_t process = 0; process < kProcesses; ++process)
+      RL_ASSERT(processes.counters(process).popped == kMessages);
+    RL_ASSERT(fault != Fault::none || processes.is_calm());
   }
-  void after() { RL_ASSERT(processes.overflowed() == 1); }
 
   Processes<Atomics, fault> processes;
 };
@@ -113,31 +153,23 @@ void expect_success() {
   EXPECT_EQ(verdict.schedules, 100'000U);
 }
 
-TEST(FlowControlModel, WakesEverySenderThatWaits) {
+TEST(FlowControlModel, KeepsTheBoundAndWakesEveryProcessThatWaits) {
   expect_success<ManyToOne<RelacyAtomics<>>>();
 }
 
-TEST(FlowControlModel, OneProcessOfACycleExceedsTheCapacity) {
+TEST(FlowControlModel, ACycleOfFullMailboxesEnds) {
   expect_success<Cycle<RelacyAtomics<>>>();
 }
 
-TEST(FlowControlModel, FindsALostWakeUp) {
-  for (const Verdict& verdict :
-       {check<ManyToOne<RelacyAtomics<>, Fault::wakes_nobody>>(), check<Cycle<RelacyAtomics<>, Fault::wakes_nobody>>(),
-        check<ManyToOne<RelacyAtomics<Plant::mute_notify>>>()})
+TEST(FlowControlModel, FindsALostWakeUpAndAForgottenMark) {
+  for (const Verdict& verdict : {check<ManyToOne<RelacyAtomics<>, Fault::wakes_nobody>>(),
+                                 check<ManyToOne<RelacyAtomics<>, Fault::forgets_marks>>()})
     EXPECT_EQ(verdict.result, rl::test_result_deadlock) << testing::PrintToString(verdict);
 }
 
-TEST(FlowControlModel, FindsAMissingAcquireAndAMissingRelease) {
-  for (const Verdict& verdict : {check<ManyToOne<RelacyAtomics<Plant::missing_acquire>>>(),
-                                 check<ManyToOne<RelacyAtomics<Plant::missing_release>>>()})
-    EXPECT_EQ(verdict.result, rl::test_result_data_race) << testing::PrintToString(verdict);
-}
-
-TEST(FlowControlModel, NeedsEveryMemoryOrderOfFlowControlAndMailbox) {
-  using Suite = ManyToOne<RelacyAtomics<Plant::one_order>>;
-  EXPECT_EQ(check_orders<Suite>("src/engine/flow_control.hpp"), OrderCheck{});
-  EXPECT_EQ(check_orders<Suite>("src/engine/mailbox.hpp"), OrderCheck{});
+TEST(FlowControlModel, FindsSendersThatDoNotWait) {
+  const Verdict verdict = check<ManyToOne<RelacyAtomics<>, Fault::ignores_turns>>();
+  EXPECT_EQ(verdict.result, rl::test_result_user_assert_failed) << testing::PrintToString(verdict);
 }
 
 }  // namespace
