@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 stakemine_module(NAME game
-  SOURCES check_changes.cpp coalitions.cpp dynamics.cpp measure.cpp options.cpp paired_runs.cpp play.cpp repairs.cpp search.cpp
-          repair_search.cpp strategy_line.cpp
+  SOURCES certify.cpp check_changes.cpp coalitions.cpp dynamics.cpp measure.cpp members.cpp options.cpp paired_runs.cpp
+          play.cpp repairs.cpp search.cpp repair_search.cpp run_forecast.cpp strategies.cpp strategy_line.cpp untried.cpp
   DEPENDS core config engine adversary consensus incentive protocol statistics tasks experiment study
   PRIVATE_LIBRARIES fmt::fmt)

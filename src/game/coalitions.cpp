@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 namespace stakemine::game {
 namespace {
@@ -24,25 +25,26 @@ class CoalitionSearch {
 
   CoalitionReport run(const Candidate& best) {
     const auto size = static_cast<std::uint64_t>(shares_.size() - 1);
-    const bool largest_gains =
-        best.deviation.who == Deviators::largest && best.measured.gain.verdict == statistics::Verdict::profitable;
+    const bool largest_gains = best.deviation.who == Deviators::largest && is_profitable(best);
     if (best.any_member_gains || (largest_gains && deviation_.who == Deviators::largest_first)) {
       report_.high = best.any_member_gains ? 1 / static_cast<double>(size) : shares_[1];
       report_.members = 1;
       return report_;
     }
-    std::uint64_t losing = 0;  // The empty coalition gains nothing.
+    // Single members are judged by the table of deviations alone, so that the two cannot disagree.
+    std::uint64_t losing = best.measured.gain.verdict == statistics::Verdict::not_profitable ? 1 : 0;
+    std::uint64_t last = 0;
     // If the whole group together does not gain, a part of it may.
     std::optional<std::uint64_t> winning;
     for (const std::uint64_t members : {size, size - size / 4, size / 2, size / 4}) {
-      if (members == 0 || winning) continue;
+      if (members < 2 || winning || std::exchange(last, members) == members) continue;
       const statistics::Verdict verdict = judge(members);
       if (verdict == statistics::Verdict::profitable) winning = members;
     }
     if (winning) {
       const auto halfway = [&](std::uint64_t low, std::uint64_t high) -> std::optional<std::uint64_t> {
-        if (high - low < 2 || shares_[high] - shares_[low] < kFineShare) return std::nullopt;
-        return low + (high - low) / 2;
+        if (high - low < 2 || high == 2 || shares_[high] - shares_[low] < kFineShare) return std::nullopt;
+        return std::max<std::uint64_t>(2, low + (high - low) / 2);
       };
       bisect(
           losing, *winning, halfway, [&](std::uint64_t members) { return judge(members); }, kMostSteps);
@@ -60,8 +62,10 @@ class CoalitionSearch {
  private:
   statistics::Verdict judge(std::uint64_t members) {
     deviation_.count = members;
-    const Precision precision{
-        .looks = {8, 32, 128}, .comparisons = kTestComparisons, .tolerance = study_.rules.game.tolerance};
+    const Precision precision{.looks = {8, 32, 128},
+                              .comparisons = kTestComparisons,
+                              .tolerance = study_.rules.game.tolerance,
+                              .gives_up_from = 32};
     const Measured measured = measure(study_.runs, {&deviation_, 1}, precision).front();
     // A network that stops because of the coalition pays nobody.
     if (!measured.failure.empty()) return statistics::Verdict::not_profitable;

@@ -3,6 +3,7 @@
 #include "stakemine/core/random.hpp"
 
 #include "game/game_study.hpp"
+#include "game/strategies.hpp"
 #include "game/strategy_line.hpp"
 
 #include <algorithm>
@@ -39,14 +40,13 @@ class Dynamics {
       }
       const std::string group = next->deviation.group;
       moves_.push_back(*next);
-      strategy_of(group) = next->deviation.strategy;
-      if (next->deviation.leaves) {  // Nobody of the group is left to respond.
+      make_move(*next);
+      if (next->deviation.leaves) {  // The network without these members is not simulated.
         state_.test_accuracy = report_.test_accuracy = state_.score = report_.score = std::nullopt;
         report_.leaving_group = group;
         report_.path.push_back(state_);
         break;
       }
-      played_[group] = next->deviation.alternative;
       const auto same = [&](const State& earlier) { return earlier.has_same_strategies(state_); };
       const auto earlier = static_cast<std::size_t>(std::ranges::find_if(report_.path, same) - report_.path.begin());
       const auto setting = study_.make_setting(config_of(played_), study_.honest);
@@ -67,6 +67,40 @@ class Dynamics {
 
   StrategyReport& strategy_of(const std::string& group) {
     return std::ranges::find(state_.strategies, group, [](const auto& entry) { return entry.first; })->second;
+  }
+
+  static Played played_of(const Candidate& move) {
+    return {move.deviation.strategy, move.deviation.alternative, move.parts};
+  }
+
+  // Whether only some members gain, which the config lists.
+  static bool moves_members(const Candidate& move) {
+    return !move.any_member_gains && !move.gaining.empty() && move.gaining.front().who == Deviators::listed &&
+           move.gaining.front().span == 1;
+  }
+
+  void make_move(const Candidate& move) {
+    const std::string& group = move.deviation.group;
+    if (moves_members(move)) {
+      for (const Deviation& one : move.gaining) singles_[{group, one.place}] = {one.strategy, one.alternative};
+    } else {
+      play(group, played_of(move));
+    }
+    std::erase_if(singles_, [&](const auto& single) {
+      return single.first.first == group && (!moves_members(move) || single.second.strategy == strategy_of(group));
+    });
+    state_.members.clear();
+    for (const auto& [who, played] : singles_) state_.members.push_back({who.first, who.second, played.strategy});
+  }
+
+  void play(const std::string& group, const Played& played) {
+    strategy_of(group) = played.strategy;
+    played_[group] = played.alternative;
+    parts_[group] = played.parts;
+  }
+
+  [[nodiscard]] bool has_singles(const std::string& group) const {
+    return std::ranges::count(state_.members, group, &MemberStrategy::group) > 0;
   }
 
   void measure_learning(const Setting& setting) {
@@ -106,19 +140,24 @@ class Dynamics {
     };
     describe(config.miners, &experiment::ExperimentConfig::miners);
     describe(config.validators, &experiment::ExperimentConfig::validators);
+    for (const auto& [who, single] : singles_)
+      experiment::describe_members(config, *single.alternative, who.first, {&who.second, 1});
     return config;
   }
 
-  // Members may also return to their own description. \param eligible the members of a mixed group that may deviate.
+  // Members may also add a deviation to their strategy, or return to their own description. \param eligible the members
+  // of a mixed group that may deviate.
   std::vector<Candidate> search(const std::shared_ptr<const Setting>& setting, const Eligible& eligible) {
     SearchTask task{.rules = &study_.rules,
                     .setting = setting,
                     .options = study_.options,
                     .tolerance = study_.rules.game.tolerance,
                     .most_pairs = std::min<std::uint64_t>(256, study_.rules.game.pairs),
-                    .eligible = eligible};
+                    .eligible = eligible,
+                    .goal = SearchGoal::any_gain};
     for (const auto& [group, strategy] : state_.strategies) {
-      if (strategy == StrategyReport{} && !eligible.contains(group)) continue;
+      if (strategy == StrategyReport{} && !eligible.contains(group) && !has_singles(group)) continue;
+      for (Option& option : on_top_of(parts_[group], group, study_.options)) task.options.push_back(std::move(option));
       Option& honest = task.options.emplace_back();
       honest.change.name = StrategyReport{}.name;
       honest.change.group = group;
@@ -127,7 +166,7 @@ class Dynamics {
     // To keep one's strategy is no move.
     for (Candidate& candidate : found)
       if (const Deviation& one = candidate.deviation;
-          !eligible.contains(one.group) && one.strategy == strategy_of(one.group))
+          !eligible.contains(one.group) && !has_singles(one.group) && one.strategy == strategy_of(one.group))
         candidate.measured.gain.verdict = statistics::Verdict::not_profitable;
     return found;
   }
@@ -135,7 +174,10 @@ class Dynamics {
   // Looks for an equilibrium between the strategies of a cycle in which only one group moves.
   void look_inside(std::span<const Candidate> cycle) {
     const std::string& group = cycle.front().deviation.group;
-    if (std::ranges::any_of(cycle, [&](const Candidate& move) { return move.deviation.group != group; })) return;
+    const auto is_of_others = [&](const Candidate& move) {
+      return move.deviation.group != group || moves_members(move);
+    };
+    if (std::ranges::any_of(cycle, is_of_others)) return;
     if (const auto line = StrategyLine::through(study_, cycle)) {
       try {
         settle_on(*line, cycle);
@@ -144,8 +186,7 @@ class Dynamics {
       }
     }
     if (report_.status == DynamicsStatus::cycle && cycle.size() == 2)
-      mix(group, {cycle[0].deviation.strategy, cycle[0].deviation.alternative},
-          {cycle[1].deviation.strategy, cycle[1].deviation.alternative});
+      mix(group, played_of(cycle[0]), played_of(cycle[1]));
   }
 
   // Looks for a number at which nobody gains. The best response to each number says on which side the search continues.
@@ -162,9 +203,7 @@ class Dynamics {
         if (halving > 0) mix(group, line.at(low), line.at(high));
         return;
       }
-      const Played all = line.at(*middle);
-      strategy_of(group) = all.strategy;
-      played_[group] = all.alternative;
+      play(group, line.at(*middle));
       const auto setting = study_.make_setting(config_of(played_), study_.honest);
       const std::vector<Candidate> found = search(setting, {});
       if (found.empty()) return;
@@ -221,7 +260,7 @@ class Dynamics {
       } else if (gains[1].gain.verdict == statistics::Verdict::profitable) {
         high = middle;
       } else {
-        if (!is_stable(setting, group, firsts) || !is_stable(setting, group, seconds)) return;
+        if (!is_stable(setting, group, firsts, first) || !is_stable(setting, group, seconds, second)) return;
         const double share = static_cast<double>(middle) / static_cast<double>(size);
         report_.status = DynamicsStatus::mixed_equilibrium;
         report_.mixed_group = group;
@@ -234,7 +273,8 @@ class Dynamics {
 
   // Whether no strategy gains for these members of a mixed group, nor for a member of another group.
   bool is_stable(const std::shared_ptr<const Setting>& setting, const std::string& group,
-                 const std::vector<std::uint64_t>& members) {
+                 const std::vector<std::uint64_t>& members, const Played& played) {
+    parts_[group] = played.parts;
     const std::vector<Candidate> found = search(setting, {{group, members}});
     const bool stays = !found.empty() && best_response(found) == nullptr;
     report_.has_small_gains = stays && (report_.has_small_gains || has_undecided(found));
@@ -246,6 +286,8 @@ class Dynamics {
   State state_;
   std::vector<Candidate> moves_;  // move k leads from state k of the path to state k + 1
   std::map<std::string, Alternative> played_;
+  std::map<std::string, std::vector<StrategyPart>> parts_;           // of each group's strategy
+  std::map<std::pair<std::string, std::uint64_t>, Played> singles_;  // by group and member; see State::members
   DynamicsReport report_;
 };
 

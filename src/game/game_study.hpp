@@ -10,6 +10,7 @@
 #include "game/search.hpp"
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -24,6 +25,9 @@ struct Study {
   const PlayOptions& play;
   experiment::Measure measure = experiment::Measure::time;  ///< by which the networks of the study are compared
   std::uint64_t next_setting = 1;
+  /// The searches for repairs share their networks, by changes of the rules, and their verdicts.
+  std::map<std::string, std::shared_ptr<const Setting>> repaired{};
+  std::map<std::string, statistics::Verdict> verdicts{};
 
   void begin(const std::string& part) const {
     if (play.begins) play.begins(part);
@@ -42,6 +46,9 @@ inline constexpr std::uint64_t kTestComparisons = 48;
 /// Shares and accuracies are means over so many seeds.
 inline constexpr std::uint64_t kSeedsOfMeans = 8;
 
+/// Returns what the config keeps the study from trying.
+[[nodiscard]] std::vector<Untried> untried_of(const Study& study);
+
 /// Finds out how much stake each deviation needs to be profitable. \param best the best strategies of single members.
 [[nodiscard]] CoalitionReport find_coalition(Study& study, const Candidate& best, Deviators order);
 
@@ -49,7 +56,8 @@ inline constexpr std::uint64_t kSeedsOfMeans = 8;
 [[nodiscard]] DynamicsReport follow_best_responses(Study& study, const std::vector<Candidate>& best,
                                                    std::vector<GainRow>& tried);
 
-/// Finds the smallest change of each rule at which nothing is profitable, and adds it to the report. \param best the
+/// Finds the smallest change of each rule at which nothing is profitable, and adds it to the report. If no rule
+/// is enough, it searches for a repair of each deviation, and then for all together. \param best the
 /// best strategies under the present rules. \param found is called after each repair.
 void find_repairs(Study& study, const std::vector<Candidate>& best, Report& report, const std::function<void()>& found);
 

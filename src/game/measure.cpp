@@ -18,30 +18,56 @@ bool can_be_punished(const Deviation& deviation) {
   return group != miners.end() && !group->behavior.make()->is_honest();
 }
 
+// Whether the interval of an undecided gain will probably still contain the tolerance after so many pairs.
+bool stays_undecided(const Measured& measured, std::uint64_t pairs, double tolerance) {
+  const double gain = measured.gain.gain;
+  const double shrinks = std::sqrt(static_cast<double>(measured.pairs) / static_cast<double>(pairs));
+  return std::lerp(gain, measured.gain.interval.low, shrinks) <= tolerance &&
+         std::lerp(gain, measured.gain.interval.high, shrinks) > tolerance;
+}
+
+// Beside a larger gain that is certain, a deviation gets more pairs only if they will probably give it a verdict.
+bool is_settled_beside_a_gain(const Measured& measured, std::span<const Measured> all, const Precision& precision) {
+  const auto gains_more = [&](const Measured& other) {
+    return other.gain.verdict == statistics::Verdict::profitable && other.gain.gain > measured.gain.gain;
+  };
+  if (precision.beside_a_gain == 0 || std::ranges::none_of(all, gains_more)) return false;
+  return measured.gain.verdict != statistics::Verdict::undecided || measured.pairs >= precision.beside_a_gain ||
+         stays_undecided(measured, precision.beside_a_gain, precision.tolerance);
+}
+
 bool is_settled(const Measured& measured, const Precision& precision) {
   const statistics::Interval& interval = measured.gain.interval;
   if (!measured.failure.empty()) return true;
-  if (measured.gain.verdict != statistics::Verdict::undecided) return interval.high - interval.low <= precision.width;
-  if (measured.pairs < precision.gives_up_from) return false;
-  const double gain = measured.gain.gain;
-  const double shrinks = std::sqrt(static_cast<double>(measured.pairs) / static_cast<double>(precision.looks.back()));
-  return std::lerp(gain, interval.low, shrinks) <= precision.tolerance &&
-         std::lerp(gain, interval.high, shrinks) > precision.tolerance;
+  if (measured.gain.verdict != statistics::Verdict::undecided)
+    return interval.high - interval.low <= std::max(precision.width, std::abs(measured.gain.gain) / 2);
+  return measured.pairs >= precision.gives_up_from &&
+         stays_undecided(measured, precision.looks.back(), precision.tolerance);
+}
+
+void doubt_early_verdict(statistics::PairedGain& gain, double tolerance) {
+  const statistics::Interval wide{.low = std::lerp(gain.gain, gain.interval.low, 2.0),
+                                  .high = std::lerp(gain.gain, gain.interval.high, 2.0)};
+  gain.verdict = statistics::judge(wide, tolerance);
 }
 
 }  // namespace
 
 Measured estimate_gain(const Deviation& deviation, std::span<const Pair> pairs, const Precision& precision) {
   Measured measured{.pairs = pairs.size()};
-  std::vector<double> honest, deviating, pay, detections, costs;
+  std::vector<double> honest, deviating, pay, mean_pay, detections, costs;
   for (const Pair& pair : pairs) {
     if (!pair.failure.empty()) measured.failure = pair.failure;
     honest.push_back(pair.weight * pair.honest);
     deviating.push_back(pair.weight * pair.deviating);
     pay.push_back(pair.weight * pair.pay);
+    mean_pay.push_back(pair.weight * pair.mean_pay);
     detections.push_back(pair.detections);
     costs.push_back(pair.weight * pair.detection_cost);
   }
+  constexpr double kAlmostNothing = 0.01;
+  measured.is_of_mean_pay = tree_sum(pay) < kAlmostNothing * tree_sum(mean_pay);
+  if (measured.is_of_mean_pay) pay = mean_pay;
   if (measured.failure.empty() && tree_sum(pay) <= 0) measured.failure = "honest members earn nothing";
   if (!measured.failure.empty()) return measured;
   statistics::GainOptions options{.comparisons = precision.comparisons, .tolerance = precision.tolerance};
@@ -69,8 +95,13 @@ std::vector<Measured> measure(PairedRuns& runs, std::span<const Deviation> devia
       std::vector<Pair>& own = pairs[open[i]];
       own.insert(own.end(), more[i].begin(), more[i].end());
       measured[open[i]] = estimate_gain(deviations[open[i]], own, precision);
+      if (pairs_if_small < precision.sure_from && measured[open[i]].failure.empty())
+        doubt_early_verdict(measured[open[i]].gain, precision.tolerance);
     }
-    std::erase_if(open, [&](std::size_t index) { return is_settled(measured[index], precision); });
+    std::erase_if(open, [&](std::size_t index) {
+      return is_settled(measured[index], precision) ||
+             (pairs_if_small >= kSurePairs && is_settled_beside_a_gain(measured[index], measured, precision));
+    });
     if (open.empty()) break;
     if (looked && pairs_if_small != precision.looks.back()) looked(measured);
     done = look;

@@ -13,20 +13,27 @@
 
 namespace stakemine::game {
 
+/// From so many pairs on, the scatter of a gain is known well enough for its interval.
+inline constexpr std::uint64_t kSurePairs = 64;
+
 struct Precision {
   std::vector<std::uint64_t> looks;  ///< numbers of pairs after which the gain is judged, ascending
   std::uint64_t comparisons = 1;     ///< number of all intervals that must hold together
   double tolerance = 0;
-  double width = 1e300;  ///< the interval of a gain should not be wider than this
+  double width = 1e300;  ///< the interval of a gain should not be wider than this, or than half of the gain
   /// From this number of pairs on, a gain stays undecided if it is so near the tolerance that the last look will
   /// probably not decide it.
   std::uint64_t gives_up_from = UINT64_MAX;
+  /// With fewer pairs, a verdict must also hold for an interval of twice the width: they may all miss a rare event.
+  std::uint64_t sure_from = 0;
+  std::uint64_t beside_a_gain = 0;  ///< the last look if a larger gain is certain; 0: as for all
 };
 
 struct Measured {
   statistics::PairedGain gain{};
   std::uint64_t pairs = 0;
-  std::string failure{};  ///< why there is no gain; empty if there is one
+  std::string failure{};        ///< why there is no gain; empty if there is one
+  bool is_of_mean_pay = false;  ///< see GainRow
 };
 
 /// The gain over the pairs. Detections count if the rules can punish the deviation.

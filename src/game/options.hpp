@@ -12,12 +12,21 @@
 
 namespace stakemine::game {
 
+/// A deviation with fixed parameters. A strategy may consist of several that change different fields.
+struct StrategyPart {
+  StrategyReport strategy;
+  std::vector<config::Override> changes;  ///< of the member's description
+  std::vector<std::string> with;          ///< groups that share the profit
+};
+
 /// A strategy with free parameters.
 struct Option {
   experiment::DeviationConfig change;
-  bool is_built_in = false;  ///< is left out if the config does not allow it
-  bool leaves = false;       ///< the member leaves the network
-  bool attacks = false;      ///< the member may harm the model, and with it the pay of others
+  bool is_built_in = false;          ///< is left out if the config does not allow it
+  bool leaves = false;               ///< the member leaves the network
+  bool attacks = false;              ///< the member may harm the model, and with it the pay of others
+  bool is_derived = false;           ///< the search has made it from a built-in behaviour and several identities
+  std::vector<StrategyPart> base{};  ///< what the member does besides
 };
 
 /// The strategies that members may choose instead of their own.

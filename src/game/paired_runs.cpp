@@ -11,8 +11,9 @@
 #include "stakemine/experiment/memory.hpp"
 #include "stakemine/experiment/population.hpp"
 
+#include "game/members.hpp"
+
 #include <algorithm>
-#include <numeric>
 
 namespace stakemine::game {
 namespace {
@@ -28,66 +29,6 @@ std::vector<double> as_numbers(const std::vector<std::uint64_t>& values, std::si
   std::vector<double> numbers(values.begin(), values.end());
   numbers.resize(size);
   return numbers;
-}
-
-double sum_of(std::span<const double> column, std::span<const std::uint64_t> members) {
-  std::vector<double> picked;
-  for (const std::uint64_t member : members) picked.push_back(column[member]);
-  return tree_sum(picked);
-}
-
-std::uint64_t owners_of(const experiment::ExperimentConfig& config, std::string_view group) {
-  std::uint64_t count = 0;
-  for (const experiment::MinerGroup& one : config.miners) count += one.name == group ? *one.count : 0;
-  for (const experiment::ValidatorGroupConfig& one : config.validators) count += one.name == group ? one.count : 0;
-  return count;
-}
-
-struct ChosenMembers {
-  std::vector<std::uint64_t> members;  // ascending
-  double weight = 1;                   // see Pair
-};
-
-// Draws one member, half of the time in proportion to stake.
-ChosenMembers choose_one(std::span<const std::uint64_t> members, std::span<const double> stakes, KeyedRandom random) {
-  const double total = sum_of(stakes, members);
-  std::uint64_t chosen = members[random.below(members.size())];
-  if (total <= 0) return {{chosen}};
-  if (random.uniform() < 0.5) {
-    double rest = random.uniform() * total;
-    const auto holds = [&](std::uint64_t member) { return (rest -= stakes[member]) < 0; };
-    const auto found = std::ranges::find_if(members, holds);
-    chosen = found == members.end() ? members.back() : *found;
-  }
-  return {{chosen}, 2 / (1 + static_cast<double>(members.size()) * stakes[chosen] / total)};
-}
-
-// \param taken members that already deviate in this run.
-ChosenMembers choose_members(const Deviation& deviation, std::uint64_t count, std::span<const double> stakes,
-                             KeyedRandom random, const std::set<std::uint64_t>& taken) {
-  std::vector<std::uint64_t> members = deviation.eligible;
-  if (members.empty()) {
-    members.resize(stakes.size());
-    std::iota(members.begin(), members.end(), std::uint64_t{0});
-  }
-  if (!taken.empty()) std::erase_if(members, [&](std::uint64_t member) { return taken.contains(member); });
-  switch (deviation.who) {
-    case Deviators::random:
-      if (count == 1) return choose_one(members, stakes, random);
-      for (std::size_t i = 0; i < std::min<std::size_t>(count, members.size()); ++i)
-        std::swap(members[i], members[i + random.below(members.size() - i)]);
-      break;
-    case Deviators::smallest_first:
-      std::ranges::stable_sort(members, {}, [&](std::uint64_t member) { return stakes[member]; });
-      break;
-    case Deviators::largest:
-    case Deviators::largest_first:
-      std::ranges::stable_sort(members, std::greater<>{}, [&](std::uint64_t member) { return stakes[member]; });
-      break;
-  }
-  members.resize(std::min<std::size_t>(count, members.size()));
-  std::ranges::sort(members);
-  return {std::move(members)};
 }
 
 // What a detection takes: the pay for an update, the slashed stake, and the pay of the rounds in jail.
@@ -129,7 +70,9 @@ std::vector<std::optional<double>> to_values(const Pair& pair) {
           pair.pay,
           pair.detections,
           pair.detection_cost,
-          pair.test_accuracy};
+          pair.test_accuracy,
+          pair.mean_pay,
+          pair.deviating_pay};
 }
 
 Pair from_record(const study::TrialRecord& record, std::uint64_t seed) {
@@ -145,7 +88,9 @@ Pair from_record(const study::TrialRecord& record, std::uint64_t seed) {
           .detections = value(7),
           .detection_cost = value(8),
           .test_accuracy = record.values.at(9),
-          .failure = record.failure};
+          .failure = record.failure,
+          .mean_pay = value(10),
+          .deviating_pay = value(11)};
 }
 
 }  // namespace
@@ -161,6 +106,7 @@ std::uint64_t enough_pairs(const Deviation& deviation, std::uint64_t pairs) {
 }
 
 PairedRuns::PairedRuns(const experiment::ExperimentConfig& config, Options options) : options_(std::move(options)) {
+  owners_ = config.miner_count() + config.validator_count();
   const auto task = config.task.make();
   experiment::refuse_if_too_large(config, *task);
   double bytes = 0;
@@ -180,6 +126,8 @@ std::uint64_t PairedRuns::seed_of(std::uint64_t number) const {
 }
 
 void PairedRuns::forget_settings_except(std::span<const Deviation> deviations) {
+  constexpr std::uint64_t kMostKeptOwners = 1'000'000;  // 32 bytes each
+  if (honest_.size() * owners_ <= kMostKeptOwners) return;
   std::erase_if(honest_, [&](const auto& entry) {
     const std::uint64_t id = entry.first.first;
     return id != 0 && std::ranges::none_of(deviations, [&](const Deviation& one) {
@@ -194,7 +142,8 @@ std::vector<PairedRuns::Job> PairedRuns::plan(std::span<const Deviation> deviati
     const std::uint64_t owners = owners_of(deviation.setting->config, deviation.group);
     auto job = std::ranges::find(jobs, deviation.setting.get(), &Job::setting);
     if (job == jobs.end()) job = jobs.insert(job, Job{.setting = deviation.setting.get(), .seed = seed});
-    const bool may_share = owners >= kManyMembers && deviation.who == Deviators::random && !deviation.leaves;
+    const bool is_drawn = deviation.who == Deviators::random || deviation.has_place();
+    const bool may_share = owners >= kManyMembers && is_drawn && !deviation.leaves;
     const auto shares = [&](const Bundle& bundle) {
       return bundle.members_each > 1 && bundle.deviations.size() < owners / kMembersPerDeviator &&
              bundle.deviations.front()->attacks == deviation.attacks;
@@ -282,7 +231,7 @@ void PairedRuns::run_bundle(const Job& job, experiment::SeedRuns& runs, Bundle& 
     std::set<std::uint64_t>& others = taken[deviation->group];
     const std::uint64_t count = std::max(deviation->count, bundle.members_each);
     ChosenMembers chosen =
-        choose_members(*deviation, count, own.stake,
+        choose_members(*deviation, count, {own.stake, own.pay, own.profit},
                        {options_.seed, Purpose::bootstrap, kMembersNode + job.seed, others.size()}, others);
     members.push_back(std::move(chosen.members));
     weights.push_back(chosen.weight);
@@ -308,7 +257,8 @@ void PairedRuns::run_bundle(const Job& job, experiment::SeedRuns& runs, Bundle& 
             .honest = sum_of(own.profit, members[i]),
             .pay = sum_of(pay, members[i]),
             .test_accuracy = job.honest->test_accuracy,
-            .failure = failure};
+            .failure = failure,
+            .mean_pay = tree_sum(pay) * static_cast<double>(members[i].size()) / static_cast<double>(pay.size())};
     for (const std::string& partner : deviation.with) {
       pair.honest += tree_sum(job.honest->groups.at(partner).profit);
       pair.pay += tree_sum(job.paying->groups.at(partner).pay);
@@ -319,6 +269,7 @@ void PairedRuns::run_bundle(const Job& job, experiment::SeedRuns& runs, Bundle& 
     if (!result) continue;
     const experiment::HolderTable& after = result->holders;
     pair.deviating = sum_of(experiment::sum_by_owner(config, deviation.group, after.profit), members[i]);
+    pair.deviating_pay = sum_of(experiment::sum_by_owner(config, deviation.group, after.pay), members[i]);
     for (const std::string& partner : deviation.with)
       pair.deviating += tree_sum(experiment::sum_by_owner(config, partner, after.profit));
     if (after.failed_checks.empty()) continue;
@@ -487,7 +438,9 @@ std::vector<std::vector<Pair>> PairedRuns::run(std::span<const Deviation> deviat
                        .stake = pair.stake,
                        .honest = pair.honest,
                        .deviating = pair.deviating,
-                       .pay = pair.pay});
+                       .pay = pair.pay,
+                       .mean_pay = pair.mean_pay,
+                       .deviating_pay = pair.deviating_pay});
   return found;
 }
 

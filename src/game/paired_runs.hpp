@@ -34,8 +34,9 @@ struct Setting {
 
 /// Which members of a group deviate. Coalitions consist of the members with the smallest or the largest stakes. A
 /// single random member is drawn half of the time in proportion to stake, since large stakes determine most of the
-/// gain; its pair then counts less.
-enum class Deviators { random, largest, smallest_first, largest_first };
+/// gain; its pair then counts less. The last three take a member from some places in the order of the config, of
+/// falling stakes, or of falling costs.
+enum class Deviators { random, largest, smallest_first, largest_first, listed, by_stake, by_cost };
 
 struct Deviation {
   std::shared_ptr<const Setting> setting;
@@ -48,6 +49,9 @@ struct Deviation {
   std::vector<std::uint64_t> eligible;  ///< members that may deviate, ascending; empty: all
   bool leaves = false;                  ///< the members leave, with a profit of 0
   bool attacks = false;                 ///< shares runs only with other attacks, since it may change the pay of others
+  std::uint64_t place = 0, span = 1;    ///< the first of the places from which members are taken, and their number
+
+  [[nodiscard]] bool has_place() const { return who >= Deviators::listed; }
 };
 
 /// Whether a group has so many members that several of them deviate in the same run.
@@ -65,8 +69,9 @@ struct Pair {
   double stake = 0;   ///< of all that deviate, in tokens
   double honest = 0, deviating = 0, pay = 0;
   double detections = 0, detection_cost = 0;
-  std::optional<double> test_accuracy;  ///< without the deviation
-  std::string failure;                  ///< why a run was impossible; empty if both were possible
+  std::optional<double> test_accuracy;     ///< without the deviation
+  std::string failure;                     ///< why a run was impossible; empty if both were possible
+  double mean_pay = 0, deviating_pay = 0;  ///< see PairRow
 };
 
 /// Not thread-safe.
@@ -159,7 +164,8 @@ class PairedRuns {
   };
 
   [[nodiscard]] std::uint64_t seed_of(std::uint64_t number) const;
-  /// Frees the memory of settings that are not in use. The first one is always kept.
+  /// If the runs without a deviation take much memory, frees those of settings that are not in use. The first one is
+  /// always kept.
   void forget_settings_except(std::span<const Deviation> deviations);
   /// Runs without a deviation.
   [[nodiscard]] std::vector<std::shared_ptr<const Honest>> honest_runs(const Setting& setting, std::uint64_t first,
@@ -176,6 +182,7 @@ class PairedRuns {
 
   Options options_;
   experiment::SimulateOptions simulate_;
+  std::uint64_t owners_ = 0;  // of all groups
   unsigned run_threads_ = 1;  // threads of a single run
   std::map<HonestKey, std::shared_ptr<const Honest>> honest_;
   std::set<HonestKey> honest_runs_;

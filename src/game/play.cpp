@@ -7,6 +7,8 @@
 #include "stakemine/experiment/simulate.hpp"
 
 #include "game/game_study.hpp"
+#include "game/members.hpp"
+#include "game/run_forecast.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -19,14 +21,41 @@ namespace {
 using statistics::Verdict;
 
 // The journal numbers the runs in the order in which a study asks for them. Raise this number if that order changes.
-constexpr int kOrderOfRuns = 2;
+constexpr int kOrderOfRuns = 3;
 
 Honesty honesty_of(const std::vector<Candidate>& best) {
   const auto any = [&](Verdict verdict) {
-    return std::ranges::any_of(best, [&](const Candidate& one) { return one.measured.gain.verdict == verdict; });
+    return std::ranges::any_of(best, [&](const Candidate& one) {
+      return one.measured.failure.empty() && one.measured.gain.verdict == verdict;
+    });
   };
   if (any(Verdict::profitable)) return Honesty::exploitable;
   return best.empty() || any(Verdict::undecided) ? Honesty::undecided : Honesty::best_response;
+}
+
+// Returns the share of its pay that a miner keeps if it does no work, if that is all of it and nothing is taken.
+std::optional<double> pay_without_work(const Candidate& candidate, const experiment::ExperimentConfig& rules,
+                                       const std::vector<PairRow>& pairs) {
+  constexpr double kSmallLoss = -0.01, kLargeLoss = -0.1;
+  const Deviation& deviation = candidate.deviation;
+  const auto group_in = [&](const experiment::ExperimentConfig& network) {
+    return std::ranges::find(network.miners, deviation.group, &experiment::MinerGroup::name);
+  };
+  const auto own = group_in(rules), changed = group_in(*deviation.alternative);
+  if (own == rules.miners.end() || changed->behavior.name() != "free_rider" || own->behavior.name() != "honest" ||
+      changed->identities != own->identities || !deviation.with.empty() ||
+      candidate.measured.gain.interval.high < kSmallLoss)
+    return std::nullopt;
+  std::vector<double> honest, deviating;
+  for (const PairRow& pair : pairs) {
+    if (pair.group != deviation.group || pair.strategy != deviation.strategy) continue;
+    honest.push_back(pair.weight * pair.pay);
+    deviating.push_back(pair.weight * pair.deviating_pay);
+  }
+  if (honest.size() < 2 || std::ranges::max(honest) <= 0) return std::nullopt;
+  const statistics::PairedGain change = statistics::paired_gain({honest, deviating, honest});
+  if (change.gain < kSmallLoss || change.interval.low < kLargeLoss) return std::nullopt;
+  return 1 + change.gain;
 }
 
 class Play {
@@ -38,16 +67,18 @@ class Play {
                        .threads = options.threads,
                        .stop = options.stop,
                        .journal = options.journal,
-                       .progress = options.progress,
+                       .progress = [this](std::uint64_t runs) { show_progress(runs); },
                        .data = options.data}),
         study_{.rules = rules_,
                .honest = std::make_shared<const Setting>(Setting{.id = 0, .config = rules_, .honest = nullptr}),
                .options = options_of(rules_),
                .runs = runs_,
-               .play = options} {
+               .play = options},
+        forecast_(study_) {
     report_.description = config.description_text;
     report_.seed = config.seed;
     report_.tolerance = config.game.tolerance;
+    report_.not_tried = untried_of(study_);
     report_.work_is_free = std::ranges::all_of(config.miners, [](const experiment::MinerGroup& group) {
       return group.work_cost.is_constant() && group.work_cost.constant() == 0;
     });
@@ -57,12 +88,16 @@ class Play {
     try {
       judge_network();
       find_deviations();
+      forecast_.learn(best_);
+      forecast_.begin(RunForecast::Part::coalitions, runs_.count());
       if (rules_.game.coalitions) find_coalitions();
+      forecast_.begin(RunForecast::Part::dynamics, runs_.count());
       if (rules_.game.dynamics) {
         study_.begin("following best responses");
         report_.dynamics = follow_best_responses(study_, best_, report_.tried);
         tell();
       }
+      forecast_.begin(RunForecast::Part::repairs, runs_.count());
       if (report_.honesty == Honesty::exploitable) find_repairs(study_, best_, report_, [&] { tell(); });
       report_.is_complete = true;
     } catch (const Interrupted&) {
@@ -85,6 +120,11 @@ class Play {
     if (options_.found) options_.found(report_);
   }
 
+  void show_progress(std::uint64_t runs) const {
+    if (options_.expects) options_.expects(forecast_.runs_left(runs));
+    if (options_.progress) options_.progress(runs);
+  }
+
   void judge_network() {
     report_.honest_run = run_as_configured(rules_, options_);
     study_.measure = experiment::judge(*report_.honest_run).measure;
@@ -93,7 +133,15 @@ class Play {
 
   void keep_deviations(const std::vector<Candidate>& best) {
     report_.deviations.clear();
-    for (const Candidate& candidate : best) report_.deviations.push_back(row_of(candidate));
+    report_.pay_without_work.clear();
+    for (const Candidate& candidate : best) {
+      if (!candidate.measured.failure.empty()) continue;
+      report_.deviations.push_back(row_of(candidate));
+      const std::string& group = candidate.deviation.group;
+      if (std::ranges::count(report_.pay_without_work, group, &PayWithoutWork::group) > 0) continue;
+      if (const auto share = pay_without_work(candidate, rules_, runs_.rows()))
+        report_.pay_without_work.push_back({group, *share});
+    }
   }
 
   // All looks count as comparisons, so a gain that is certain after the first one is a verdict.
@@ -108,13 +156,16 @@ class Play {
 
   void find_deviations() {
     study_.begin("searching for deviations");
+    std::vector<Untried> impossible;
     best_ = find_best_strategies({.rules = &rules_,
                                   .setting = study_.honest,
                                   .options = study_.options,
                                   .tolerance = rules_.game.tolerance,
                                   .most_pairs = rules_.game.pairs,
-                                  .found_so_far = [&](const auto& best) { keep_early_deviations(best); }},
+                                  .found_so_far = [&](const auto& best) { keep_early_deviations(best); },
+                                  .impossible = &impossible},
                                  runs_, report_.tried);
+    report_.not_tried.insert(report_.not_tried.begin(), impossible.begin(), impossible.end());
     keep_deviations(best_);
     report_.are_gains_final = true;
     report_.honesty = honesty_of(best_);
@@ -127,11 +178,17 @@ class Play {
   void find_coalitions() {
     for (const Candidate& candidate : best_) {
       if (!changes_behavior(candidate)) continue;  // Such members have nothing to agree on.
+      if (candidate.deviation.has_place() && is_profitable(candidate)) continue;  // The table names who gains alone.
       study_.begin("testing coalitions that play " + candidate.deviation.strategy.text());
-      for (const Deviators order : {Deviators::smallest_first, Deviators::largest_first}) {
-        report_.coalitions.push_back(find_coalition(study_, candidate, order));
-        tell();
-      }
+      report_.coalitions.push_back(find_coalition(study_, candidate, Deviators::smallest_first));
+      tell();
+      // With equal stakes, both orders give the same coalitions.
+      CoalitionReport largest = stakes_differ(rules_, candidate.deviation.group)
+                                    ? find_coalition(study_, candidate, Deviators::largest_first)
+                                    : report_.coalitions.back();
+      largest.order = "largest_first";
+      report_.coalitions.push_back(std::move(largest));
+      tell();
     }
   }
 
@@ -139,6 +196,7 @@ class Play {
   const PlayOptions& options_;
   PairedRuns runs_;
   Study study_;
+  RunForecast forecast_;
   std::vector<Candidate> best_;
   Report report_;
 };

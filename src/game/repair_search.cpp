@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "game/repair_search.hpp"
 
+#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
+
+#include "game/members.hpp"
+#include "game/strategies.hpp"
 
 #include <algorithm>
 #include <string>
@@ -16,6 +20,10 @@ using config::Value;
 using statistics::Verdict;
 
 constexpr int kRepairHalvings = 8, kRepairRounds = 6;
+// A repair of single deviations is a step towards one for all, and may be coarser.
+constexpr int kPartialHalvings = 6;
+// Bisection tests only so many strategies, those that gain most. The search at its end tries all others.
+constexpr std::size_t kTestedStrategies = 3;
 
 // Users type the value again, so it has three digits if such a number lies between the two others.
 std::optional<Value> short_value_between(const config::AxisConfig& rule, const Value& a, const Value& b) {
@@ -29,11 +37,13 @@ std::optional<Value> short_value_between(const config::AxisConfig& rule, const V
 }  // namespace
 
 RepairSearch::RepairSearch(Study& study, config::AxisConfig rule, std::vector<config::Override> with,
-                           std::vector<Candidate> profitable, std::vector<GainRow>& tried)
+                           std::vector<Candidate> profitable, std::vector<DeviationName> against,
+                           std::vector<GainRow>& tried)
     : study_(study), rule_(std::move(rule)), profitable_(std::move(profitable)), tried_(tried) {
   report_.pointer = rule_.pointer;
   report_.present = report_.low = rule_.range ? rule_.range->from : rule_.values.front();
   report_.with = std::move(with);
+  report_.against = std::move(against);
 }
 
 RepairReport RepairSearch::run() {
@@ -60,21 +70,27 @@ RepairReport RepairSearch::run() {
 
 std::optional<Value> RepairSearch::least_against_known() {
   Value high = rule_.range ? rule_.range->to : rule_.values.back();
-  if (judge_known(high) != Verdict::not_profitable) return std::nullopt;
+  if (judge_known(high, Step::decision) != Verdict::not_profitable) return std::nullopt;
   bisect(
       high, report_.low, [&](const Value& a, const Value& b) { return short_value_between(rule_, a, b); },
-      [&](const Value& value) { return judge_known(value); }, kRepairHalvings);
+      [&](const Value& value) { return judge_known(value, Step::bisection); },
+      report_.against.empty() ? kRepairHalvings : kPartialHalvings);
   return high;
 }
 
 std::shared_ptr<const Setting> RepairSearch::setting_at(const Value& value) {
   RepairReport repair = report_;
   repair.high = value;
+  std::string key;
+  for (const config::Override& change : repair.changes())
+    key += config::pointer_of(change.path) + config::to_json(change.value);
+  const auto [known, is_new] = study_.repaired.try_emplace(key);
   try {
-    return study_.make_setting(experiment::edit_config(study_.rules, repair.changes()));
+    if (is_new) known->second = study_.make_setting(experiment::edit_config(study_.rules, repair.changes()));
   } catch (const UserError&) {
     return nullptr;
   }
+  return known->second;
 }
 
 std::optional<RuleCosts> RepairSearch::costs_of(const Setting& setting) {
@@ -83,33 +99,46 @@ std::optional<RuleCosts> RepairSearch::costs_of(const Setting& setting) {
 
 // A strategy that the rules make impossible is not profitable.
 Verdict RepairSearch::judge_one(const Candidate& candidate, const std::shared_ptr<const Setting>& setting,
-                                double tolerance) {
+                                double tolerance, Step step) {
   Deviation deviation = candidate.deviation;
   deviation.setting = setting;
+  const std::string key = fmt::format("{} {} {} {} {}", setting->id, tolerance, deviation.group,
+                                      deviation.strategy.text(), member_name(deviation));
+  if (const auto known = study_.verdicts.find(key); known != study_.verdicts.end()) return known->second;
   try {
     deviation.alternative = std::make_shared<const experiment::ExperimentConfig>(
         with_group_changes(setting->config, deviation.group, candidate.changes));
   } catch (const UserError&) {
     return Verdict::not_profitable;
   }
-  Precision precision{
-      .looks = {16, 64, 256}, .comparisons = kTestComparisons, .tolerance = tolerance, .gives_up_from = 256};
-  if (study_.rules.game.pairs > precision.looks.back()) precision.looks.push_back(study_.rules.game.pairs);
+  Precision precision{.looks = {16, 64, 256},
+                      .comparisons = kTestComparisons,
+                      .tolerance = tolerance,
+                      .gives_up_from = kSurePairs,
+                      .sure_from = kSurePairs};
+  // Who lists the rules wants to know their thresholds more precisely.
+  if (const experiment::GameConfig& game = study_.rules.game; game.repairs) {
+    precision.gives_up_from = precision.looks.back();
+    if (game.pairs > precision.looks.back()) precision.looks.push_back(game.pairs);
+  } else if (step == Step::bisection) {
+    precision.looks.pop_back();
+  }
   const Measured measured = measure(study_.runs, {&deviation, 1}, precision).front();
-  return measured.failure.empty() ? measured.gain.verdict : Verdict::not_profitable;
+  return study_.verdicts[key] = measured.failure.empty() ? measured.gain.verdict : Verdict::not_profitable;
 }
 
 // Tests whether any of the known strategies is still profitable. The first one that is not clearly unprofitable ends
 // the test, and is tested first next time.
-Verdict RepairSearch::judge_known(const Value& value) {
+Verdict RepairSearch::judge_known(const Value& value, Step step) {
   const auto setting = setting_at(value);
   if (setting == nullptr) return Verdict::not_profitable;
   // More pay makes every gain a smaller share of the pay. That alone must not count as a repair.
   double tolerance = study_.rules.game.tolerance;
   if (const auto before = costs_of(*study_.honest), after = costs_of(*setting); before && after)
     tolerance *= std::min(1.0, before->pay / after->pay);
-  for (auto candidate = profitable_.begin(); candidate != profitable_.end(); ++candidate) {
-    const Verdict verdict = judge_one(*candidate, setting, tolerance);
+  std::size_t count = step == Step::bisection ? kTestedStrategies : profitable_.size();
+  for (auto candidate = profitable_.begin(); candidate != profitable_.end() && count > 0; ++candidate, --count) {
+    const Verdict verdict = judge_one(*candidate, setting, tolerance, step);
     if (verdict == Verdict::not_profitable) continue;
     std::rotate(profitable_.begin(), candidate, candidate + 1);
     return verdict;
@@ -117,22 +146,37 @@ Verdict RepairSearch::judge_known(const Value& value) {
   return Verdict::not_profitable;
 }
 
+// The rules may allow built-in strategies that the present ones do not.
+std::vector<Option> RepairSearch::options_in(const Setting& setting) {
+  std::vector<Option> options = options_of(setting.config);
+  if (!report_.against.empty())
+    std::erase_if(options, [&](const Option& option) {
+      return std::ranges::count(report_.against, DeviationName{option.change.group, option.change.name}) == 0;
+    });
+  for (Option& option : options)
+    for (const std::string& pointer : vary_numbers(option))
+      if (std::ranges::count(report_.varied, pointer) == 0) report_.varied.push_back(pointer);
+  return options;
+}
+
 // Searches among all strategies, and tests those that seem to gain. The first one that is not clearly unprofitable
 // joins the known ones.
 Verdict RepairSearch::judge_all(const std::shared_ptr<const Setting>& setting) {
   constexpr std::uint64_t kPairs = 64;
-  // The rules may allow built-in strategies that the present ones do not.
   const SearchTask task{.rules = &setting->config,
                         .setting = setting,
-                        .options = options_of(setting->config),
+                        .options = options_in(*setting),
                         .tolerance = study_.rules.game.tolerance,
-                        .most_pairs = kPairs};
+                        .most_pairs = kPairs,
+                        .goal = SearchGoal::any_gain,
+                        .derives_options = report_.against.empty()};
   std::vector<Candidate> found = find_best_strategies(task, study_.runs, tried_);
   sort_by_gain(found);
   report_.largest_gain = found.empty() ? std::nullopt : std::optional{row_of(found.front())};
   for (Candidate& candidate : found) {
     if (candidate.measured.gain.gain <= task.tolerance) break;
-    const Verdict verdict = judge_one(candidate, setting, task.tolerance);
+    const Verdict verdict =
+        is_profitable(candidate) ? Verdict::profitable : judge_one(candidate, setting, task.tolerance, Step::decision);
     if (verdict == Verdict::not_profitable) continue;
     profitable_.insert(profitable_.begin(), std::move(candidate));
     return verdict;

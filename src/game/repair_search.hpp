@@ -13,22 +13,29 @@ namespace stakemine::game {
 class RepairSearch {
  public:
   /// \param with changes of the config that are made before the rule changes. \param profitable the strategies that
-  /// gain under the present rules, those that gain most first. \param tried receives all strategies that are tried.
+  /// gain under the present rules, those that gain most first. \param against see RepairReport. \param tried receives
+  /// all strategies that are tried.
   RepairSearch(Study& study, config::AxisConfig rule, std::vector<config::Override> with,
-               std::vector<Candidate> profitable, std::vector<GainRow>& tried);
+               std::vector<Candidate> profitable, std::vector<DeviationName> against, std::vector<GainRow>& tried);
 
   /// The report has no price, and the honest network with the repair is not judged. \throws Interrupted
   [[nodiscard]] RepairReport run();
   /// Returns the smallest change that stops the given strategies, without a search for others. \throws Interrupted
   [[nodiscard]] std::optional<config::Value> least_against_known();
+  /// The given strategies, and those that the search has added.
+  [[nodiscard]] const std::vector<Candidate>& known() const { return profitable_; }
 
  private:
+  /// A step of the bisection tests fewer strategies in fewer pairs than one that decides whether there is a repair.
+  enum class Step { bisection, decision };
+
   /// Returns null if the value does not fit the rest of the config.
   [[nodiscard]] std::shared_ptr<const Setting> setting_at(const config::Value& value);
   [[nodiscard]] std::optional<RuleCosts> costs_of(const Setting& setting);
   [[nodiscard]] statistics::Verdict judge_one(const Candidate& candidate, const std::shared_ptr<const Setting>& setting,
-                                              double tolerance);
-  [[nodiscard]] statistics::Verdict judge_known(const config::Value& value);
+                                              double tolerance, Step step);
+  [[nodiscard]] statistics::Verdict judge_known(const config::Value& value, Step step);
+  [[nodiscard]] std::vector<Option> options_in(const Setting& setting);
   [[nodiscard]] statistics::Verdict judge_all(const std::shared_ptr<const Setting>& setting);
 
   Study& study_;

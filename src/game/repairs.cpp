@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 
 #include "game/game_study.hpp"
 #include "game/repair_search.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <optional>
 #include <utility>
 
@@ -13,8 +15,6 @@ namespace {
 
 using experiment::Summary;
 
-// Bisection tests only so many strategies, those that gain most. The search at its end tries all others.
-constexpr std::size_t kTestedStrategies = 3;
 // A network without checks gets audits of this share of the updates, before other rules are searched.
 constexpr double kFirstAudits = 0.1;
 
@@ -35,12 +35,23 @@ RepairPrice price_of(const Summary& before, const Summary& after) {
   return changed == prices.end() ? prices.back() : *changed;
 }
 
+bool is_enough(const RepairReport& repair) {
+  return repair.high.has_value();
+}
+
+// How far a value of a rule is from the present one.
+double strictness(const config::Value& value, const config::Value& present, const config::AxisConfig& rule) {
+  if (value.is_number() && present.is_number()) return std::abs(value.number() - present.number());
+  const auto as_text = [](const config::Value& one) { return config::to_json(one); };
+  return static_cast<double>(std::ranges::find(rule.values, as_text(value), as_text) - rule.values.begin());
+}
+
 class Repairs {
  public:
   Repairs(Study& study, const std::vector<Candidate>& best, Report& report, const std::function<void()>& found)
       : study_(study), report_(report), found_(found) {
     for (const Candidate& candidate : best)
-      if (candidate.measured.gain.verdict == statistics::Verdict::profitable) profitable_.push_back(candidate);
+      if (is_profitable(candidate)) profitable_.push_back(candidate);
     sort_by_gain(profitable_);
     for (const Candidate& candidate : profitable_)
       if (candidate.deviation.leaves) leaving_.push_back(candidate);
@@ -52,22 +63,116 @@ class Repairs {
   }
 
   void run() {
-    for (const config::AxisConfig& rule : repairs_of(study_.rules, limits_)) {
-      report_.repairs.push_back(search(rule, {}));
+    rules_ = repairs_of(study_.rules, limits_);
+    for (const config::AxisConfig& rule : rules_) {
+      std::vector<Candidate> known = profitable_;
+      report_.repairs.push_back(search(rule, {}, known, {}));
       found_();
     }
-    const auto is_enough = [](const RepairReport& repair) { return repair.high.has_value(); };
-    if (!study_.rules.game.repairs && std::ranges::none_of(report_.repairs, is_enough)) combine();
+    if (rules_.empty() || std::ranges::any_of(report_.repairs, is_enough)) return;
+    // A strategy that the search has derived from two others is left to the repair for all.
+    std::vector<Candidate> deviations = profitable_;
+    std::erase_if(deviations, [](const Candidate& one) { return one.is_derived; });
+    if (deviations.size() > 1) repair_each(deviations);
+    if (!study_.rules.game.repairs && report_.combined_repairs.empty()) combine();
   }
 
  private:
-  RepairReport search(const config::AxisConfig& rule, const std::vector<config::Override>& with) {
+  using Changes = std::vector<config::Override>;
+
+  // \param known gets the strategies that the search finds, for the next one.
+  RepairReport search(const config::AxisConfig& rule, const Changes& with, std::vector<Candidate>& known,
+                      const std::vector<DeviationName>& against) {
     study_.begin("searching for a repair by " + rule.pointer);
-    std::vector<Candidate> tested = profitable_;
-    tested.resize(std::min(tested.size(), kTestedStrategies));
-    RepairReport repair = RepairSearch{study_, rule, with, std::move(tested), report_.tried}.run();
+    RepairSearch bisection{study_, rule, with, known, against, report_.tried};
+    RepairReport repair = bisection.run();
+    known = bisection.known();
     if (repair.high) judge_network(repair);
     return repair;
+  }
+
+  // The rules that may change after these changes.
+  [[nodiscard]] std::vector<config::AxisConfig> rules_after(const Changes& changes) const {
+    try {
+      return repairs_of(experiment::edit_config(study_.rules, changes), {.stake = limits_.stake});
+    } catch (const UserError&) {
+      return {};  // The network cannot have these changes, such as audits.
+    }
+  }
+
+  std::optional<RepairReport> first_repair(const std::vector<config::AxisConfig>& rules, const Changes& with,
+                                           std::vector<Candidate> known, const std::vector<DeviationName>& against) {
+    for (const config::AxisConfig& rule : rules)
+      if (RepairReport repair = search(rule, with, known, against); repair.high) return repair;
+    return std::nullopt;
+  }
+
+  RepairReport repair_of(const Candidate& deviation) {
+    const std::vector<DeviationName> against{{deviation.deviation.group, deviation.deviation.strategy.name}};
+    std::optional<RepairReport> repair = first_repair(rules_, {}, {deviation}, against);
+    if (const Changes audits{audits_with(kFirstAudits)};
+        !repair && !study_.rules.game.repairs && needs_audits(deviation))
+      repair = first_repair(rules_after(audits), audits, {deviation}, against);
+    if (repair) return *repair;
+    RepairReport none;
+    none.against = against;
+    none.remaining = deviation.deviation.strategy;
+    return none;
+  }
+
+  // Adds the changes of a repair. If two repairs change the same rule, the stricter value counts.
+  void merge(const RepairReport& repair, Changes& merged) const {
+    for (const config::Override& change : repair.changes()) {
+      const auto same = std::ranges::find(merged, change.path, &config::Override::path);
+      if (same == merged.end()) {
+        merged.push_back(change);
+        continue;
+      }
+      const auto rule = std::ranges::find(rules_, config::pointer_of(change.path), &config::AxisConfig::pointer);
+      const config::AxisConfig axis = rule == rules_.end() ? config::AxisConfig{} : *rule;
+      if (strictness(change.value, repair.present, axis) > strictness(same->value, repair.present, axis))
+        *same = change;
+    }
+  }
+
+  // Tests changes together, and makes one more if they are not enough.
+  std::optional<RepairReport> repair_together(const Changes& changes, std::vector<Candidate> known,
+                                              const std::vector<DeviationName>& against) {
+    config::AxisConfig last;
+    last.pointer = config::pointer_of(changes.back().path);
+    const auto single = std::ranges::find(report_.repairs, last.pointer, &RepairReport::pointer);
+    last.values = {single == report_.repairs.end() ? config::Value{} : single->present, changes.back().value};
+    if (RepairReport repair = search(last, changes, known, against); repair.high) return repair;
+    return first_repair(rules_after(changes), changes, std::move(known), against);
+  }
+
+  void repair_each(const std::vector<Candidate>& deviations) {
+    Changes merged;
+    std::vector<Candidate> stopped;
+    std::vector<DeviationName> names;
+    for (const Candidate& deviation : deviations) {
+      const RepairReport& repair = report_.partial_repairs.emplace_back(repair_of(deviation));
+      found_();
+      if (!repair.high) continue;
+      merge(repair, merged);
+      stopped.push_back(deviation);
+      names.push_back(repair.against.front());
+    }
+    if (stopped.size() < 2) return;
+    const bool stops_all = stopped.size() == deviations.size();
+    const auto together = stops_all ? repair_together(merged, profitable_, {}) : std::nullopt;
+    if (together) {
+      report_.combined_repairs.push_back(*together);
+    } else if (const auto partial = repair_together(merged, stopped, names)) {
+      report_.partial_repairs.push_back(*partial);
+    }
+    found_();
+  }
+
+  [[nodiscard]] bool needs_audits(const Candidate& candidate) const {
+    const auto& miners = study_.rules.miners;
+    return !study_.rules.protocol.verification && changes_behavior(candidate) &&
+           std::ranges::find(miners, candidate.deviation.group, &experiment::MinerGroup::name) != miners.end();
   }
 
   // Runs the honest network with the repair, as a user would who follows the advice.
@@ -97,15 +202,10 @@ class Repairs {
     std::vector<config::Override> changes;
     if (const auto rule = emission_rule(study_.rules, limits_); rule && !leaving_.empty()) {
       study_.begin("searching for an emission that covers the costs");
-      if (const auto emission = RepairSearch{study_, *rule, {}, leaving_, report_.tried}.least_against_known())
+      if (const auto emission = RepairSearch{study_, *rule, {}, leaving_, {}, report_.tried}.least_against_known())
         changes.push_back({config::pointer_tokens(rule->pointer), *emission});
     }
-    const auto is_cheating_miner = [&](const Candidate& candidate) {
-      const auto& miners = study_.rules.miners;
-      return changes_behavior(candidate) &&
-             std::ranges::find(miners, candidate.deviation.group, &experiment::MinerGroup::name) != miners.end();
-    };
-    if (!study_.rules.protocol.verification && std::ranges::any_of(profitable_, is_cheating_miner))
+    if (std::ranges::any_of(profitable_, [&](const Candidate& one) { return needs_audits(one); }))
       changes.push_back(audits_with(kFirstAudits));
     return changes;
   }
@@ -113,14 +213,9 @@ class Repairs {
   void combine() {
     const std::vector<config::Override> first = first_changes();
     if (first.empty()) return;
-    std::vector<config::AxisConfig> rules;
-    try {
-      rules = repairs_of(experiment::edit_config(study_.rules, first), {.stake = limits_.stake});
-    } catch (const UserError&) {
-      return;  // The network cannot have audits.
-    }
-    for (const config::AxisConfig& rule : rules) {
-      RepairReport repair = search(rule, first);
+    for (const config::AxisConfig& rule : rules_after(first)) {
+      std::vector<Candidate> known = profitable_;
+      RepairReport repair = search(rule, first, known, {});
       if (!repair.high) continue;
       report_.combined_repairs.push_back(std::move(repair));
       found_();
@@ -132,6 +227,7 @@ class Repairs {
   const std::function<void()>& found_;
   std::vector<Candidate> profitable_, leaving_;  // those that gain most come first
   RuleLimits limits_;
+  std::vector<config::AxisConfig> rules_;
 };
 
 }  // namespace

@@ -3,10 +3,13 @@
 
 #include "stakemine/core/error.hpp"
 
+#include "game/certify.hpp"
+#include "game/members.hpp"
+#include "game/strategies.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <map>
-#include <tuple>
 #include <utility>
 
 #include <fmt/core.h>
@@ -16,37 +19,11 @@ namespace {
 
 using config::AxisPoint;
 
-// Numbers of pairs in the steps of the search.
-constexpr std::uint64_t kFirstPairs = 4, kSecondPairs = 16;
 constexpr int kRefinements = 2;
 const std::vector<std::uint64_t> kAll;  // see Deviation::eligible
 
-template <class Groups>
-bool stakes_differ(const Groups& groups, std::string_view name) {
-  return std::ranges::any_of(groups, [&](const auto& group) {
-    const std::optional<config::Quantity> stake = group.stake;
-    return group.name == name && stake && !stake->is_constant();
-  });
-}
-
-double gain_of(const Candidate& candidate) {
-  double gained = 0, pay = 0;
-  for (const Pair& pair : candidate.pairs) {
-    if (!pair.failure.empty()) return -HUGE_VAL;
-    gained += pair.weight * (pair.deviating - pair.honest);
-    pay += pair.weight * pair.pay;
-  }
-  return pay > 0 ? gained / pay : -HUGE_VAL;
-}
-
 bool gains_more(const Candidate* a, const Candidate* b) {
   return gain_of(*a) > gain_of(*b);
-}
-
-// Ranks certified candidates by verdict, then by gain, so that an undecided one is not hidden by an unprofitable one.
-std::tuple<bool, bool, double> rank_of(const Candidate& candidate) {
-  const statistics::PairedGain& gain = candidate.measured.gain;
-  return {gain.verdict == statistics::Verdict::profitable, gain.verdict == statistics::Verdict::undecided, gain.gain};
 }
 
 class Search {
@@ -56,20 +33,27 @@ class Search {
 
   std::vector<Candidate> run() {
     for (std::size_t option = 0; option < options_.size(); ++option) add_option(option);
-    for (std::vector<Candidate>& entry : entries_) drop_impossible(entry);
-    extend_all(kFirstPairs);
-    for (std::vector<Candidate>& entry : entries_) keep_best_quarter(entry);
-    extend_all(kSecondPairs);
+    measure_new();
+    for (Entry& entry : entries_) keep_best_quarter(entry);
+    measure_rivals();
     for (int refinement = 0; refinement < kRefinements; ++refinement) {
-      for (std::vector<Candidate>& entry : entries_) add_neighbours(entry);
-      extend_all(kSecondPairs);
+      for (Entry* entry : promising_entries()) add_neighbours(*entry);
+      measure_new();
+      measure_rivals();
     }
-    add_identities();
-    extend_all(kSecondPairs);
-    for (const Candidate& candidate : others_) log(candidate);
-    for (const Entry& entry : entries_)
-      for (const Candidate& candidate : entry) log(candidate);
-    return certify();
+    if (task_.derives_options) add_identities();
+    measure_new();
+    measure_rivals();
+    for (const Candidate& candidate : others_) log_search(candidate, tried_);
+    std::vector<Candidate> best;
+    for (const Entry& entry : entries_) {
+      for (const Candidate& candidate : entry) log_search(candidate, tried_);
+      if (!entry.empty()) best.push_back(*std::ranges::max_element(entry, {}, gain_of));
+    }
+    std::vector<Candidate> chosen = certify(task_, std::move(best), runs_, tried_);
+    drop_impossible(chosen);
+    report_impossible(chosen);
+    return chosen;
   }
 
  private:
@@ -85,8 +69,8 @@ class Search {
     const experiment::ExperimentConfig& config = task_.setting->config;
     const std::string& group = options_[option].change.group;
     add_entry(option, Deviators::random);
-    const bool is_equal = !stakes_differ(config.miners, group) && !stakes_differ(config.validators, group);
-    if (!is_equal && !options_[option].leaves && !is_large(config, group)) add_entry(option, Deviators::largest);
+    if (stakes_differ(config, group) && !options_[option].leaves && !is_large(config, group))
+      add_entry(option, Deviators::largest);
   }
 
   [[nodiscard]] std::string place_of(std::size_t option) const {
@@ -98,75 +82,103 @@ class Search {
     return !options_[option].is_built_in && task_.setting->id == 0;
   }
 
+  void refuse(std::size_t option, const std::string& reason) {
+    if (is_required(option)) throw UserError(fmt::format("{}: {}", place_of(option), reason));
+    reasons_.emplace(option, reason);
+  }
+
   void add(Entry& entry, std::size_t option, const std::vector<AxisPoint>& points, Deviators who) {
     const experiment::DeviationConfig& change = options_[option].change;
-    const std::vector<config::Override> changes = changes_at(change, points);
-    auto& alternative = alternatives_[describe(options_[option], points).text() + "/" + change.group];
+    const std::vector<StrategyPart> parts = parts_of(options_[option], points);
+    const StrategyPart whole = joined(parts);
+    auto& alternative = alternatives_[whole.strategy.text() + "/" + change.group];
     try {
       if (alternative == nullptr)
         alternative = std::make_shared<const experiment::ExperimentConfig>(
-            with_group_changes(*task_.rules, change.group, changes));
+            with_group_changes(*task_.rules, change.group, whole.changes));
     } catch (const UserError& error) {
-      if (!is_required(option)) return;
-      throw UserError(fmt::format("{}: {}", place_of(option), error.lines().front()));
+      return refuse(option, error.lines().front());
     }
     const auto eligible = task_.eligible.find(change.group);
     entry.push_back({.option = option,
                      .points = points,
-                     .changes = changes,
+                     .changes = whole.changes,
                      .deviation = {.setting = task_.setting,
                                    .alternative = alternative,
-                                   .strategy = describe(options_[option], points),
+                                   .strategy = whole.strategy,
                                    .group = change.group,
-                                   .with = change.with,
+                                   .with = whole.with,
                                    .who = who,
                                    .eligible = eligible == task_.eligible.end() ? kAll : eligible->second,
                                    .leaves = options_[option].leaves,
                                    .attacks = options_[option].attacks},
                      .pairs = {},
                      .measured = {},
-                     .any_member_gains = false});
+                     .any_member_gains = false,
+                     .parts = parts,
+                     .axes = options_[option].is_derived ? std::vector<config::AxisConfig>{} : change.axes,
+                     .is_derived = options_[option].is_derived});
   }
 
-  // A single candidate needs no search, unless it is compared with other behaviours.
+  // A single candidate needs no search, unless it is compared with other deviations.
   [[nodiscard]] bool needs_search(const Entry& entry) const {
-    return entry.size() > 1 || (entry.size() == 1 && options_[entry.front().option].is_built_in);
+    if (entry.size() != 1) return !entry.empty();
+    return options_[entry.front().option].is_built_in || task_.goal == SearchGoal::any_gain;
   }
 
-  // Runs candidates until each has `pairs` pairs.
-  void extend_all(std::uint64_t pairs) {
-    std::map<std::pair<std::uint64_t, std::uint64_t>, std::vector<Candidate*>> by_length;  // now and afterwards
+  void extend_all(const std::vector<Entry*>& entries, std::uint64_t pairs) {
+    std::vector<Candidate*> candidates;
+    for (Entry* entry : entries)
+      for (Candidate& candidate : *entry) candidates.push_back(&candidate);
+    extend(runs_, candidates, pairs, task_.tolerance);
+    for (Entry* entry : entries) drop_impossible(*entry);
+  }
+
+  void measure_new() {
+    std::vector<Entry*> entries;
     for (Entry& entry : entries_)
-      for (Candidate& candidate : entry)
-        if (needs_search(entry) && candidate.pairs.size() < enough_pairs(candidate.deviation, pairs))
-          by_length[{candidate.pairs.size(), enough_pairs(candidate.deviation, pairs)}].push_back(&candidate);
-    for (const auto& [lengths, candidates] : by_length) {
-      std::vector<Deviation> deviations;
-      for (const Candidate* candidate : candidates) deviations.push_back(candidate->deviation);
-      const auto found = runs_.run(deviations, lengths.first, lengths.second);
-      for (std::size_t i = 0; i < candidates.size(); ++i)
-        candidates[i]->pairs.insert(candidates[i]->pairs.end(), found[i].begin(), found[i].end());
-    }
-    for (Entry& entry : entries_) drop_impossible(entry);
+      if (needs_search(entry)) entries.push_back(&entry);
+    extend_all(entries, kFirstPairs);
   }
 
-  void drop_impossible(Entry& entry) {
-    std::erase_if(entry, [&](const Candidate& candidate) {
-      const auto failed = std::ranges::find_if(candidate.pairs, [](const Pair& pair) { return !pair.failure.empty(); });
-      if (failed == candidate.pairs.end()) return false;
-      if (is_required(candidate.option))
-        throw UserError(fmt::format("{}: {}", place_of(candidate.option), failed->failure));
+  // Gives more pairs to the candidates among which the search must still choose.
+  void measure_rivals() {
+    std::vector<Entry*> entries = promising_entries();
+    std::erase_if(entries, [](const Entry* entry) { return entry->size() < 2; });
+    extend_all(entries, task_.goal == SearchGoal::table ? kSecondPairs : kSecondPairs / 2);
+  }
+
+  // Leaves out the entries that clearly lose. If one gain is enough, it also leaves out those that are clearly behind.
+  [[nodiscard]] std::vector<Entry*> promising_entries() {
+    double reached = -HUGE_VAL;
+    for (const Entry& entry : entries_)
+      for (const Candidate& candidate : entry)
+        if (task_.goal == SearchGoal::any_gain && is_profitable(candidate))
+          reached = std::max(reached, candidate.measured.gain.interval.low);
+    const auto may_lead = [&](const Candidate& one) {
+      return !clearly_loses(one) && one.measured.gain.interval.high >= reached;
+    };
+    std::vector<Entry*> entries;
+    for (Entry& entry : entries_)
+      if (std::ranges::any_of(entry, may_lead)) entries.push_back(&entry);
+    return entries;
+  }
+
+  void drop_impossible(std::vector<Candidate>& candidates) {
+    std::erase_if(candidates, [&](const Candidate& candidate) {
+      if (candidate.measured.failure.empty()) return false;
+      refuse(candidate.option, candidate.measured.failure);
       return true;
     });
   }
 
-  // Lists a candidate with the gain that the search has measured.
-  void log(const Candidate& candidate) {
-    if (candidate.pairs.empty()) return;
-    GainRow& row = tried_.emplace_back(row_of(candidate));
-    row.gain = estimate_gain(candidate.deviation, candidate.pairs, {.looks = {}, .tolerance = task_.tolerance}).gain;
-    row.pairs = candidate.pairs.size();
-    row.is_certified = false;
+  void report_impossible(const std::vector<Candidate>& chosen) const {
+    if (task_.impossible == nullptr) return;
+    const std::string file = task_.rules->file + ": ";
+    for (const auto& [option, reason] : reasons_)
+      if (!options_[option].is_derived && std::ranges::count(chosen, option, &Candidate::option) == 0)
+        task_.impossible->push_back({options_[option].change.group, options_[option].change.name,
+                                     reason.substr(reason.starts_with(file) ? file.size() : 0)});
   }
 
   void keep_best_quarter(Entry& entry) {
@@ -218,7 +230,7 @@ class Search {
     for (const Entry& entry : entries_)
       for (const Candidate& candidate : entry) {
         const Option& option = options_[candidate.option];
-        if (!option.is_built_in || option.attacks || !changes_behavior(candidate)) continue;
+        if (!option.is_built_in || option.attacks || !option.base.empty() || !changes_behavior(candidate)) continue;
         const Candidate*& most = best[{option.change.group, candidate.deviation.who}];
         if (most == nullptr || gains_more(&candidate, most)) most = &candidate;
       }
@@ -228,6 +240,7 @@ class Search {
         continue;
       Option option = options_[candidate->option];
       option.change.name += "_with_identities";
+      option.is_derived = true;
       for (std::size_t axis = 0; axis < candidate->points.size(); ++axis) {
         option.change.axes[axis].range.reset();
         option.change.axes[axis].values = {candidate->points[axis].changes.front().value};
@@ -244,50 +257,6 @@ class Search {
     }
   }
 
-  std::vector<Candidate> certify() {
-    std::vector<Candidate> best;
-    for (const Entry& entry : entries_)
-      if (!entry.empty()) best.push_back(*std::ranges::max_element(entry, {}, gain_of));
-    std::vector<Deviation> deviations;
-    for (const Candidate& candidate : best) deviations.push_back(candidate.deviation);
-    Precision precision{.looks = {}, .tolerance = task_.tolerance, .width = 0.1};
-    for (std::uint64_t look = 64; look <= task_.most_pairs; look *= 4) precision.looks.push_back(look);
-    precision.comparisons = deviations.size() * precision.looks.size();
-    const std::vector<Measured> measured = measure(runs_, deviations, precision, [&](const auto& so_far) {
-      if (task_.found_so_far) task_.found_so_far(choose(best, so_far));
-    });
-    std::vector<Candidate> chosen = choose(best, measured);
-    for (const Candidate& candidate : best)
-      if (candidate.measured.failure.empty()) tried_.push_back(row_of(candidate));
-    return chosen;
-  }
-
-  // Gives the candidates their gains. Returns for each strategy the kind of member that gains more.
-  std::vector<Candidate> choose(std::vector<Candidate>& best, const std::vector<Measured>& measured) const {
-    std::vector<Candidate> chosen;
-    for (std::size_t i = 0; i < best.size(); ++i) {
-      best[i].measured = measured[i];
-      const Option& option = options_[best[i].option];
-      if (!measured[i].failure.empty()) {
-        if (!is_required(best[i].option)) continue;
-        throw UserError(fmt::format("{}: {}", place_of(best[i].option), measured[i].failure));
-      }
-      best[i].any_member_gains =
-          best[i].deviation.who == Deviators::random && measured[i].gain.verdict == statistics::Verdict::profitable;
-      const auto same = std::ranges::find_if(chosen, [&](const Candidate& other) {
-        return options_[other.option].change.name == option.change.name &&
-               options_[other.option].change.group == option.change.group;
-      });
-      if (same == chosen.end()) {
-        chosen.push_back(best[i]);
-      } else if (rank_of(best[i]) > rank_of(*same)) {
-        best[i].any_member_gains = best[i].any_member_gains || same->any_member_gains;
-        *same = best[i];
-      }
-    }
-    return chosen;
-  }
-
   const SearchTask& task_;
   std::vector<Option> options_;
   PairedRuns& runs_;
@@ -295,12 +264,17 @@ class Search {
   std::vector<Entry> entries_;
   std::vector<Candidate> others_;  // candidates that were not among the best
   std::map<std::string, std::shared_ptr<const experiment::ExperimentConfig>> alternatives_;
+  std::map<std::size_t, std::string> reasons_;  // by option: why its first impossible candidate was left out
 };
 
 }  // namespace
 
 std::vector<Candidate> find_best_strategies(const SearchTask& task, PairedRuns& runs, std::vector<GainRow>& tried) {
   return Search{task, runs, tried}.run();
+}
+
+bool is_profitable(const Candidate& candidate) {
+  return candidate.measured.failure.empty() && candidate.measured.gain.verdict == statistics::Verdict::profitable;
 }
 
 bool changes_behavior(const Candidate& candidate) {
@@ -312,14 +286,19 @@ void sort_by_gain(std::vector<Candidate>& candidates) {
 }
 
 GainRow row_of(const Candidate& candidate) {
+  std::vector<std::string> gaining;
+  for (const Deviation& deviation : candidate.gaining) gaining.push_back(member_name(deviation));
   return {.group = candidate.deviation.group,
           .strategy = candidate.deviation.strategy,
-          .member = candidate.deviation.who == Deviators::largest ? "largest" : "random",
+          .member = member_name(candidate.deviation),
           .gain = candidate.measured.gain,
           .pairs = candidate.measured.pairs,
           .network = candidate.deviation.setting->id,
           .is_certified = true,
-          .is_best_attack = candidate.deviation.attacks};
+          .is_best_attack = candidate.deviation.attacks,
+          .is_of_mean_pay = candidate.measured.is_of_mean_pay,
+          .members_tried = candidate.members_tried,
+          .gaining_members = std::move(gaining)};
 }
 
 }  // namespace stakemine::game

@@ -25,6 +25,16 @@ struct Candidate {
   std::vector<Pair> pairs;        ///< of the search
   Measured measured;              ///< the certified gain
   bool any_member_gains = false;  ///< whether the strategy is profitable for a random member
+  std::vector<StrategyPart> parts{};
+  std::vector<config::AxisConfig> axes{};  ///< of the option; empty if it is derived
+  bool is_derived = false;                 ///< see Option
+  std::uint64_t members_tried = 0;         ///< see GainRow
+  std::vector<Deviation> gaining{};
+};
+
+enum class SearchGoal {
+  table,     ///< the gain of every deviation
+  any_gain,  ///< a profitable strategy, if possible the best; the search ends when it has one
 };
 
 struct SearchTask {
@@ -37,13 +47,19 @@ struct SearchTask {
   std::map<std::string, std::vector<std::uint64_t>> eligible{};
   /// Gets the result of the search each time before its gains are measured with more pairs. May be empty.
   std::function<void(const std::vector<Candidate>& best)> found_so_far{};
+  SearchGoal goal = SearchGoal::table;
+  bool derives_options = true;                 ///< see Option::is_derived
+  std::vector<Untried>* impossible = nullptr;  ///< receives the built-in options that are left out; may be null
 };
 
-/// Each option is searched for a random member and, if stakes differ, for the largest. \param tried receives all
+/// Each option is searched for a random member and, if stakes differ, for the largest. If members differ, the best
+/// strategy is then tried for each of them. \param tried receives all
 /// strategies that were tried. \return for each option the best strategy, and the member that gains more; without
 /// options that are impossible. \throws Interrupted, and UserError if an option of the config is impossible.
 [[nodiscard]] std::vector<Candidate> find_best_strategies(const SearchTask& task, PairedRuns& runs,
                                                           std::vector<GainRow>& tried);
+
+[[nodiscard]] bool is_profitable(const Candidate& candidate);
 
 /// Whether the strategy changes what the member does, and not only its number of identities or the like.
 [[nodiscard]] bool changes_behavior(const Candidate& candidate);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "game/strategy_line.hpp"
 
+#include "game/strategies.hpp"
+
 #include <algorithm>
 #include <utility>
 #include <vector>
@@ -13,11 +15,9 @@ StrategyLine::StrategyLine(const Study& study, const Candidate& example, std::si
 }
 
 std::optional<StrategyLine> StrategyLine::through(const Study& study, std::span<const Candidate> strategies) {
-  // The options of the study come first in every search; later ones were derived by the search.
-  const auto example =
-      std::ranges::find_if(strategies, [&](const Candidate& one) { return one.option < study.options.size(); });
+  const auto example = std::ranges::find_if(strategies, [](const Candidate& one) { return !one.axes.empty(); });
   if (example == strategies.end()) return std::nullopt;
-  const auto& axes = study.options[example->option].change.axes;
+  const auto& axes = example->axes;
   const auto& parameters = example->deviation.strategy.parameters;
   for (std::size_t parameter = 0; parameter < parameters.size(); ++parameter) {
     const auto axis = std::ranges::find(axes, parameters[parameter].first, &config::AxisConfig::pointer);
@@ -61,11 +61,16 @@ Played StrategyLine::at(const config::Value& value) const {
   Played played;
   std::vector<config::Override> changes;
   if (!own_ || own_->number() != value.number()) {
-    played.strategy = example_.deviation.strategy;
-    played.strategy.parameters[parameter_].second = value;
-    changes = example_.changes;
-    for (config::Override& change : changes)
-      if (config::pointer_of(change.path) == axis_.pointer) change.value = value;
+    played.parts = example_.parts;
+    for (StrategyPart& part : played.parts) {
+      for (auto& [pointer, parameter] : part.strategy.parameters)
+        if (pointer == axis_.pointer) parameter = value;
+      for (config::Override& change : part.changes)
+        if (config::pointer_of(change.path) == axis_.pointer) change.value = value;
+    }
+    StrategyPart whole = joined(played.parts);
+    played.strategy = std::move(whole.strategy);
+    changes = std::move(whole.changes);
   }
   played.alternative = std::make_shared<const experiment::ExperimentConfig>(
       with_group_changes(*rules_, example_.deviation.group, std::move(changes)));

@@ -16,6 +16,7 @@ namespace stakemine::game {
 struct Played {
   StrategyReport strategy;
   std::shared_ptr<const experiment::ExperimentConfig> alternative;
+  std::vector<StrategyPart> parts{};
 };
 
 /// The group's own description is on the line if it has a value for the number, and the strategy changes nothing else.

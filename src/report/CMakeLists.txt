@@ -15,6 +15,7 @@ stakemine_module(NAME report
     answer/choice.cpp
     answer/comparison.cpp
     answer/finding.cpp
+    answer/incentives.cpp
     answer/rules.cpp
     answer/run.cpp
     answer/run_attack.cpp
@@ -82,6 +83,8 @@ stakemine_module(NAME report
     store/trace_events.cpp
     text/closing_summary.cpp
     text/incentives_words.cpp
+    text/labelled_lines.cpp
+    text/stress_words.cpp
     text/journal_damage.cpp
     text/judgement_words.cpp
     text/limit_words.cpp

@@ -31,6 +31,7 @@ LoadState::LoadState(const LoadRequest& request, std::vector<Channel> channels)
     : request_(request),
       messages_(std::move(channels), request.seed, request.losses, verdicts_),
       turns_(request.actors, verdicts_),
+      waiting_(request.actors),
       latencies_(request.actors),
       state_(request.actors),
       received_(request.actors) {
@@ -45,6 +46,7 @@ bool LoadState::post(std::uint32_t channel, Kind kind, engine::Context& context,
     messages_.cancel_send(channel);
     return false;
   }
+  waiting_.sent(ends.receiver);
   stake -= stamp.amount;
   return true;
 }
@@ -53,6 +55,7 @@ const Stamp* LoadState::receive(const engine::Message& message, std::int64_t now
   Stamp& stamp = received_[message.target];
   stamp = message.body.as<Stamp>();
   if (!messages_.receive(message.target, stamp)) return nullptr;
+  waiting_.received(message.target);
   state_[message.target].stake += stamp.amount;
   latencies_.record(message.target, now_ns - stamp.sent_ns);
   const std::array<std::uint32_t, 2> which{stamp.channel, stamp.number};

@@ -6,6 +6,8 @@
 #include "stakemine/engine/actor.hpp"
 #include "stakemine/stress/load.hpp"
 
+#include "stress/waiting_book.hpp"
+
 #include <atomic>
 #include <cstdint>
 #include <memory>
@@ -47,6 +49,8 @@ class LoadState {
   [[nodiscard]] LatencyRecorder& latencies() noexcept { return latencies_; }
   [[nodiscard]] const LatencyRecorder& latencies() const noexcept { return latencies_; }
   [[nodiscard]] const MessageBook& messages() const noexcept { return messages_; }
+  [[nodiscard]] WaitingBook& waiting() noexcept { return waiting_; }
+  [[nodiscard]] const WaitingBook& waiting() const noexcept { return waiting_; }
   [[nodiscard]] std::uint64_t result() const;
   [[nodiscard]] std::uint64_t moves() const;
 
@@ -62,6 +66,7 @@ class LoadState {
   Verdicts verdicts_;
   MessageBook messages_;
   TurnBook turns_;
+  WaitingBook waiting_;
   LatencyRecorder latencies_;
   std::vector<ActorState> state_;
   std::vector<Stamp> received_;  ///< for each actor, the stamp of the message that it is handling
@@ -100,6 +105,7 @@ class BasicLoadRun : public LoadRun {
   [[nodiscard]] std::uint64_t result() const final { return load_state_.result(); }
   [[nodiscard]] std::uint64_t moves() const final { return load_state_.moves(); }
   [[nodiscard]] std::uint64_t senders() const override { return load_state_.request().actors; }
+  [[nodiscard]] Waiting waiting() const final { return load_state_.waiting().result(); }
 
  protected:
   [[nodiscard]] LoadState& load_state() noexcept { return load_state_; }

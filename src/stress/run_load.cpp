@@ -131,11 +131,11 @@ StressCell run_load(const StressConfig& config, const StressOptions& options) {
   cell.messages = report.totals.delivered + report.totals.timers;
   cell.messages_a_second = static_cast<double>(cell.messages) / cell.elapsed_s;
   cell.interrupted = report.interrupted() && !watchdog.stuck();
+  cell.queues = figures_of(report);
   if (!cell.interrupted) {
     compare_books(report, *load_run);
-    check_mailboxes(report, runtime.mailbox, load_run->verdicts());
+    cell.queues->bounds = check_mailboxes(report, runtime.mailbox, *load_run);
   }
-  cell.queues = figures_of(report);
   cell.moves = load_run->moves();
   report_latencies(*load_run, cell);
   cell.outcomes = load_run->verdicts().outcomes();

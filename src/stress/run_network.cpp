@@ -92,6 +92,7 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
     longest_round_s = std::max(longest_round_s, round["duration_s"].value_or(0));
   StressCell cell;
   cell.nodes = config.miner_count();
+  cell.left_out = left_out_of(network.config);
   const UsageMeter meter;
   const Watchdog watchdog{options, verdicts,
                           [&] { return clock.latencies().count() + faulty_rounds.latencies().count(); }};

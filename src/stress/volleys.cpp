@@ -142,7 +142,10 @@ class Volleys final : public LoadActors {
 class VolleyRun final : public BasicLoadRun {
  public:
   VolleyRun(const LoadRequest& request, const VolleyPlan& plan)
-      : BasicLoadRun(request, channels_of(request.actors, plan.partner)), volleys_(load_state(), plan) {}
+      : BasicLoadRun(request, channels_of(request.actors, plan.partner)), volleys_(load_state(), plan) {
+    load_state().waiting().expect(plan.size,
+                                  plan.partner == Partner::first ? Waiting::Excess::none : Waiting::Excess::cycle);
+  }
 
   [[nodiscard]] engine::Program program() override {
     engine::Program program;

@@ -27,7 +27,7 @@ void check_deviations(const Report& report, const json& wanted) {
   for (const auto& [name, answer] : wanted.items()) {
     const auto row = std::ranges::find(report.deviations, name, [](const GainRow& one) { return one.strategy.name; });
     ASSERT_NE(row, report.deviations.end()) << name;
-    EXPECT_EQ(name_of(row->gain.verdict), answer["verdict"]) << name;
+    EXPECT_EQ(name_of(row->gain.verdict), answer["verdict"].get<std::string>()) << name;
     if (answer.contains("gain")) {
       const double gain = answer["gain"], tolerance = answer.value("tolerance", 0.005);
       EXPECT_GE(gain, row->gain.interval.low - tolerance) << name;
@@ -62,7 +62,7 @@ void check_repairs(const Report& report, const json& wanted) {
 }
 
 void check_dynamics(const DynamicsReport& dynamics, const json& wanted) {
-  EXPECT_EQ(name_of(dynamics.status), wanted["status"]);
+  EXPECT_EQ(name_of(dynamics.status), wanted["status"].get<std::string>());
   for (const auto& [group, strategy] : dynamics.path.back().strategies)
     EXPECT_THAT(wanted["strategies"][group].get<std::vector<std::string>>(), testing::Contains(strategy.name)) << group;
   EXPECT_LT(*dynamics.test_accuracy, wanted["test_accuracy_below"].get<double>());
@@ -72,7 +72,7 @@ TEST_P(Mechanisms, GiveTheAnswerOfArithmetic) {
   const json one = mechanism(GetParam()), answer = one["answer"];
   const Report report = play_mechanism(one["config"], one["config"]["seed"]);
   ASSERT_TRUE(report.is_complete);
-  EXPECT_EQ(name_of(*report.honesty), answer["honesty"]);
+  EXPECT_EQ(name_of(*report.honesty), answer["honesty"].get<std::string>());
   check_deviations(report, answer.value("deviations", json::object()));
   check_coalitions(report, answer.value("coalitions", json::object()));
   check_repairs(report, answer.value("repairs", json::object()));

@@ -20,6 +20,13 @@ stakemine_test(NAME whole_runs_test
   SOURCES attack_report_test.cpp byzantine_digits_test.cpp learning_scenario_test.cpp local_steps_test.cpp
           model_families_test.cpp resume_test.cpp robust_learning_test.cpp shipped_configs_test.cpp
   LIBRARIES stakemine::report stakemine_test_program fmt::fmt nlohmann_json::nlohmann_json)
+if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the program.
+  set(incentives_laws python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/incentives_laws_test.py $<TARGET_FILE:stakemine>)
+  add_test(NAME Incentives.Laws COMMAND ${incentives_laws})
+  add_test(NAME Incentives.LawsOfHundreds COMMAND ${incentives_laws} --cases 300 CONFIGURATIONS long)
+  set_tests_properties(Incentives.Laws PROPERTIES TIMEOUT 300)
+  set_tests_properties(Incentives.LawsOfHundreds PROPERTIES LABELS long TIMEOUT 1800)
+endif()
 stakemine_test(NAME judgement_test
   SOURCES judgement_test.cpp
   LIBRARIES stakemine_test_program nlohmann_json::nlohmann_json)

@@ -20,12 +20,12 @@ using testing::IsEmpty;
 
 // The invariants that are violated after `change` has falsified the report of a correct run.
 std::set<Invariant> broken_after(const std::function<void(engine::RunReport&)>& change) {
-  const auto load = Load::family().choose("all_to_all").make();
+  const auto load = Load::family().choose("many_to_one").make();
   const auto load_run = load->build({.actors = 4, .seed = 3, .rounds = 3});
   engine::RunReport report = engine::make_wall_runtime({})->run(load_run->program());
   change(report);
   compare_books(report, *load_run);
-  check_mailboxes(report, engine::RuntimeOptions{}.mailbox, load_run->verdicts());
+  check_mailboxes(report, engine::RuntimeOptions{}.mailbox, *load_run);
   return broken_of(load_run->verdicts());
 }
 
@@ -53,7 +53,7 @@ TEST(EngineChecks, FindWrongNumbersOfMessages) {
 TEST(EngineChecks, FindAMailboxAboveItsCapacity) {
   EXPECT_THAT(broken_after([](engine::RunReport& report) {
                 auto& counters = report.mailboxes.front().counters;
-                counters.high_water = engine::RuntimeOptions{}.mailbox.capacity + counters.overflowed + 1;
+                counters.high_water = counters.overflowed = 2 * engine::RuntimeOptions{}.mailbox.capacity;
               }),
               ElementsAre(Invariant::bounds_held));
 }

@@ -6,6 +6,7 @@
 
 #include <filesystem>
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 namespace stakemine::stress::run_test {
@@ -72,6 +73,49 @@ INSTANTIATE_TEST_SUITE_P(Configs, ShippedStress, testing::ValuesIn(shipped()), [
   std::ranges::replace(name, '-', '_');
   return name;
 });
+
+StressCell with_small_mailboxes(const std::string& name, std::uint64_t actors, std::uint64_t threads,
+                                const StressOptions& options = {}) {
+  StressConfig config = read_stress_config(kConfigs + "stress/" + name + ".json",
+                                           {{{"actors"}, actors},
+                                            {{"runtime", "threads"}, threads},
+                                            {{"runtime", "mailbox", "capacity"}, std::uint64_t{64}},
+                                            {{"runtime", "mailbox", "when_full"}, "block"}});
+  config.duration_s.reset();
+  config.messages = 30'000;
+  return run_load(config, options);
+}
+
+// Each sender's handler sends 64 messages. A mailbox serves 4 of 100 actors, and 32 of 1,000.
+TEST(SmallMailboxes, KeepTheirBoundForAnyNumberOfSenders) {
+  for (const auto& [actors, range] : {std::pair{100U, 4U}, std::pair{1000U, 32U}})
+    for (const std::uint64_t threads : {1U, 4U}) {
+      const StressCell cell = with_small_mailboxes("many-to-one", actors, threads);
+      EXPECT_TRUE(cell.clean()) << broken_text(cell);
+      EXPECT_LE(cell.queues->bounds->actor_most, 64 + threads * 64);
+      EXPECT_LE(cell.queues->deepest, 64 + threads * 64 + range);
+    }
+}
+
+TEST_P(ShippedStress, ViolatesNothingWithSmallMailboxesUnderChaos) {
+  StressOptions options;
+  options.chaos = engine::ChaosOptions{.seed = 2, .yield = 0.02, .sleep = 0.001, .pause = 0, .death = 0.01};
+  const StressCell cell = with_small_mailboxes(GetParam().stem().string(), 70, 3, options);
+  EXPECT_TRUE(cell.clean()) << broken_text(cell);
+  EXPECT_FALSE(cell.interrupted);
+}
+
+TEST(NetworkStress, NamesWhatItLeavesOut) {
+  NetworkStress network;
+  network.config = experiment::read_config(kConfigs + "quickstart.json", {{{"rounds"}, std::uint64_t{1}}});
+  network.messages = 1;
+  EXPECT_THAT(run_network(network, {}).left_out, testing::IsEmpty());
+  network.config = experiment::edit_config(
+      network.config, {{{"protocol", "quorum"}, 0.9},
+                       {{"exchange"}, config::Value::make_object({{"type", "tree"}, {"aggregators", 2}})}});
+  EXPECT_THAT(run_network(network, {}).left_out,
+              testing::UnorderedElementsAre("the quorum (/protocol/quorum)", "the tree (/exchange)"));
+}
 
 TEST(NetworkStress, ComparesBothClocks) {
   NetworkStress network;

@@ -134,8 +134,8 @@ struct InspectArguments {
 int inspect_command(const InspectArguments& arguments);
 
 struct PredictArguments {
-  std::string run, file, out;  ///< run: its folder, or a model.json
-  std::string id;              ///< the column that names the rows; empty: they are numbered
+  std::string run, file, out;       ///< run: its folder, or a model.json
+  std::string id;                   ///< the column that names the rows; empty: they are numbered
   std::vector<std::string> format;  ///< KEY=VALUE of config::TableFormat
   std::string date_order;           ///< empty: as the file shows
   std::optional<double> threshold;  ///< absent: that of the model

@@ -49,17 +49,13 @@ int stress_command(const StressArguments& arguments) {
       clear_terminal_line();
       fmt::print(stderr, "{}", line);
     };
-  options.cell_finished = [&](const stress::StressCell& cell) {
-    if (shows_progress) clear_terminal_line();
-    if (shows_table) std::cout << report::stress_table_line(cell) << std::flush;
-  };
+  if (shows_progress) options.cell_finished = [](const stress::StressCell&) { clear_terminal_line(); };
   report::StressJob job{input, std::move(options)};
   std::stop_source interrupt;
   const engine::InterruptHandler handler{interrupt};
-  if (shows_table) std::cout << report::stress_table_legend() << report::stress_table_head();
   const report::StressJobResult done = job.run(interrupt.get_token());
 
-  if (shows_table) std::cout << '\n' << report::stress_conclusion(done.report);
+  if (shows_table) std::cout << report::stress_conclusion(done.report) << std::flush;
   if (arguments.json) print_json([&](std::ostream& out) { report::write_stress_json(out, done.report); });
   if (!arguments.quiet) print_note("report  " + (done.directory / "report.html").string());
   for (const std::string& failure : done.report.failed_limits) fmt::print(stderr, "failed  {}\n", failure);

@@ -311,11 +311,11 @@ struct FaultReport {
   std::uint64_t reassigned_shards = 0;
   std::uint64_t late_messages = 0;  ///< still in transit when the round continued without them
   std::uint64_t retransmissions = 0, duplicates = 0, reordered = 0;
-  std::uint64_t incomplete_rounds = 0;  ///< rounds with lost shards
-  double idle_wait_s = 0;               ///< time spent waiting for responses that did not arrive
-  double reassign_s = 0;                ///< time spent on reassigned shards
-  double retransmission_s = 0;          ///< total delay of messages by retransmissions
-  double reordering_s = 0;              ///< total delay of messages by reordering
+  std::uint64_t incomplete_rounds = 0;     ///< rounds with lost shards
+  double idle_wait_s = 0;                  ///< time spent waiting for responses that did not arrive
+  double reassign_s = 0;                   ///< time spent on reassigned shards
+  double retransmission_s = 0;             ///< total delay of messages by retransmissions
+  double reordering_s = 0;                 ///< total delay of messages by reordering
   double vain_s = 0, fallen_behind_s = 0;  ///< deprecated: copies of `idle_wait_s` and `reordering_s`
   std::vector<FaultBaseline> baselines;
 };
@@ -429,13 +429,13 @@ struct Summary {
   std::optional<HubUse> hub;                  ///< virtual clock only
   std::optional<RoundTimeReport> round_time;  ///< virtual clock only, not of asynchronous runs
   std::optional<AttackReport> attack;
-  std::vector<std::string> not_modelled;  ///< effects that the run does not simulate, as short phrases
+  std::vector<std::string> not_modelled;     ///< effects that the run does not simulate, as short phrases
   std::optional<double> first_train_loss{};  ///< after the first round; absent if that is the last one
   /// Settings that do not do in this run what their users expect. Each is a sentence without its full stop.
   std::vector<std::string> warnings{};
   std::optional<JoiningReport> joining{};  ///< with /task/compare
   std::optional<StopReport> stop_when{};
-  std::optional<TreeReport> tree{};        ///< with the exchange "tree"
+  std::optional<TreeReport> tree{};         ///< with the exchange "tree"
   std::optional<double> longest_round_s{};  ///< absent without a round
 };
 

@@ -30,6 +30,8 @@ struct PlayOptions {
   std::function<void(const Report& report)> found_so_far{};
   /// Called when a part of the study begins, with a phrase such as "searching for deviations".
   std::function<void(const std::string& part)> begins{};
+  /// Called before `progress`, with a rough estimate of the runs that the whole study still needs.
+  std::function<void(std::uint64_t runs_left)> expects{};
 };
 
 /// Applies every deviation and repair of the section "game" to the config, without running anything. \throws UserError

@@ -32,12 +32,30 @@ struct StrategyReport {
 struct GainRow {
   std::string group;
   StrategyReport strategy;
-  std::string member;  ///< "random" or "largest"
+  std::string member;  ///< "random", "largest", or a name such as "member 9" or "ranks 9 to 16 by stake"
   statistics::PairedGain gain;
   std::uint64_t pairs = 0;
-  std::uint64_t network = 0;  ///< see PairRow
-  bool is_certified = false;  ///< measured under seeds that the search has not used
+  std::uint64_t network = 0;    ///< see PairRow
+  bool is_certified = false;    ///< measured under seeds that the search has not used
   bool is_best_attack = false;  ///< stands for all behaviours that have no built-in strategy of their own
+  /// The members earn almost nothing if they are honest, so the gain is a share of the mean pay in their group.
+  bool is_of_mean_pay = false;
+  /// For Report::deviations: how many members or strata were tried one by one, and which of them certainly gain.
+  std::uint64_t members_tried = 0;
+  std::vector<std::string> gaining_members{};
+};
+
+/// Something that a study has not tried.
+struct Untried {
+  std::string group;  ///< empty if it concerns all
+  std::string name;   ///< of a built-in deviation, or a phrase
+  std::string reason;
+};
+
+/// A group of miners whose pay does not depend on their work.
+struct PayWithoutWork {
+  std::string group;
+  double share = 0;  ///< of its honest pay that a free rider gets
 };
 
 /// One pair of runs. Amounts are in units of money, and include all members that share the profit.
@@ -50,6 +68,8 @@ struct PairRow {
   double weight = 1;                      ///< of this pair in the gain
   double stake = 0;                       ///< of the deviating members, in tokens
   double honest = 0, deviating = 0, pay = 0;
+  double mean_pay = 0;  ///< of as many average members of the group; see GainRow::is_of_mean_pay
+  double deviating_pay = 0;
 };
 
 /// A tested coalition.
@@ -71,13 +91,25 @@ struct CoalitionReport {
   std::vector<CoalitionTest> tests;      ///< by size, ascending
 };
 
+/// A member that has another strategy than the rest of its group.
+struct MemberStrategy {
+  std::string group;
+  std::uint64_t member = 0;
+  StrategyReport strategy;
+
+  [[nodiscard]] bool operator==(const MemberStrategy&) const = default;
+};
+
 /// The strategy of each group, and how well the network then learns.
 struct State {
   std::vector<std::pair<std::string, StrategyReport>> strategies;
   std::optional<double> test_accuracy;
-  std::optional<double> score{};  ///< see Report::score
+  std::optional<double> score{};          ///< see Report::score
+  std::vector<MemberStrategy> members{};  ///< ordered by group and member
 
-  [[nodiscard]] bool has_same_strategies(const State& other) const { return strategies == other.strategies; }
+  [[nodiscard]] bool has_same_strategies(const State& other) const {
+    return strategies == other.strategies && members == other.members;
+  }
 };
 
 struct DynamicsReport {
@@ -105,6 +137,13 @@ struct RepairPrice {
   double before = 0, after = 0;
 };
 
+/// Names a row of Report::deviations.
+struct DeviationName {
+  std::string group, name;
+
+  [[nodiscard]] bool operator==(const DeviationName&) const = default;
+};
+
 /// How much a rule must change for honest work to be the best strategy.
 struct RepairReport {
   std::string pointer;
@@ -120,6 +159,10 @@ struct RepairReport {
   std::optional<RepairPrice> price{};  ///< present if the repair can be advised
   /// The largest gain that the search found at `high`; absent if no deviation is possible there.
   std::optional<GainRow> largest_gain{};
+  /// The deviations against which it was searched; empty: all.
+  std::vector<DeviationName> against{};
+  /// Pointers of the numbers that deviations of the config set, for which other values were tried too.
+  std::vector<std::string> varied{};
 
   /// All changes of the config that make this repair. \pre `high` is present.
   [[nodiscard]] std::vector<config::Override> changes() const;
@@ -153,6 +196,11 @@ struct Report {
   std::vector<RepairReport> combined_repairs{};
   /// False if the study was interrupted while it measured `deviations`, which then have fewer pairs than planned.
   bool are_gains_final = true;
+  /// If no single rule is enough: one entry for each profitable deviation, which has no `high` if no rule stops it. If
+  /// some have none, a last entry may stop all others together.
+  std::vector<RepairReport> partial_repairs{};
+  std::vector<Untried> not_tried{};
+  std::vector<PayWithoutWork> pay_without_work{};
 };
 
 }  // namespace stakemine::game

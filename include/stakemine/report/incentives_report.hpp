@@ -25,6 +25,7 @@ namespace stakemine::report {
 [[nodiscard]] std::string deviations_text(const game::Report& report);
 
 /// The repairs that can be advised: ordered by the pay that they need, then by their checks, then by honest profit.
+/// If none stops all gains, these are the partial ones, and those that stop more deviations come first.
 [[nodiscard]] std::vector<const game::RepairReport*> advised_repairs(const game::Report& report);
 /// Writes advice.json. The metric of an entry is what the repair costs in a run of the honest network, and the gains of
 /// deviations stand beside it. If there is advice, its base is written too.

@@ -63,9 +63,9 @@ class StressJob {
   std::unique_ptr<State> state_;
 };
 
-/// The lines above stress_table_head(), which explain its columns.
+/// The lines that explain the columns of stress_table_head().
 [[nodiscard]] std::string stress_table_legend();
-/// The lines below the table: the answer, and what was checked.
+/// The text for a terminal: the answer, the table, and what was checked.
 [[nodiscard]] std::string stress_conclusion(const StressReport& report);
 
 }  // namespace stakemine::report

@@ -24,6 +24,22 @@ struct LoadRequest {
   Losses losses = Losses::none;
 };
 
+/// What the checkers know about the messages that were sent to an actor and that it had not received yet.
+struct Waiting {
+  /// Why no engine could promise a bound for a load.
+  enum class Excess : std::uint8_t {
+    none,
+    cycle,   ///< actors send to each other in a cycle, so they would all wait for room
+    timers,  ///< timers expire whether there is room or not
+  };
+
+  std::uint64_t per_handler = 1;  ///< the most messages that one handler of the load sends to one actor
+  Excess excess = Excess::none;
+  std::uint64_t checks = 0;  ///< how often the waiting messages were counted
+  std::uint64_t most = 0;    ///< the largest count
+  std::uint32_t actor = 0;   ///< for which they waited
+};
+
 /// One run of a load: its actors, and the records that the checkers keep. Can be used once.
 class LoadRun {
  public:
@@ -45,6 +61,8 @@ class LoadRun {
   [[nodiscard]] virtual std::uint64_t moves() const = 0;
   /// The number of actors that start messages; the others only respond.
   [[nodiscard]] virtual std::uint64_t senders() const = 0;
+  /// To be called after the run.
+  [[nodiscard]] virtual Waiting waiting() const { return {}; }
 };
 
 /// Immutable and thread-safe.

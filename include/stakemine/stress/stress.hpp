@@ -20,11 +20,23 @@ namespace stakemine::stress {
 
 inline constexpr std::array<double, 6> kQuantiles{0.5, 0.9, 0.99, 0.999, 0.9999, 1.0};
 
+/// The most messages that waited at once, beside the number that the engine promises.
+struct BoundFigures {
+  std::uint64_t capacity = 0;
+  std::optional<std::uint64_t>
+      actor_most{};  ///< for one actor, by the checkers' count; absent if messages may be dropped
+  std::uint64_t actor_bound = 0;
+  std::uint64_t mailbox_bound = 0;  ///< for QueueFigures::deepest
+  /// Why a bound was exceeded without a fault of the engine; `none` if none was.
+  Waiting::Excess excess = Waiting::Excess::none;
+};
+
 struct QueueFigures {
   std::uint64_t processes = 0;       ///< number of mailboxes, one per logical process
   std::uint64_t deepest = 0;         ///< largest number of messages that waited in one mailbox
   std::uint64_t median_deepest = 0;  ///< median over the mailboxes of their largest number
   std::uint64_t blocked = 0, refused = 0, dropped = 0, overflowed = 0;
+  std::optional<BoundFigures> bounds{};  ///< absent if the run was interrupted
 };
 
 /// The speed during a part of a run.
@@ -52,6 +64,8 @@ struct StressCell {
   double peak_memory_bytes = 0;  ///< of the process since its start
   std::vector<Outcome> outcomes;
   bool interrupted = false;
+  /// What the test of a network had to leave out, such as "the quorum (/protocol/quorum)".
+  std::vector<std::string> left_out{};
 
   [[nodiscard]] bool clean() const;
 };

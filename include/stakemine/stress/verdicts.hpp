@@ -21,7 +21,7 @@ enum class Invariant : std::uint8_t {
   not_torn,             ///< messages are received unchanged
   in_order,             ///< messages from one sender to one receiver keep their order
   one_at_a_time,        ///< no actor handles two messages at once
-  bounds_held,          ///< no mailbox exceeds its capacity, except by the messages that it reports
+  bounds_held,          ///< no more messages wait than the capacity and one handler per thread allow
   books_agree,          ///< the engine and the checkers count the same number of messages
   shards_counted_once,  ///< every shard is counted exactly once in every round
   timers_once,          ///< each timer fires or is cancelled exactly once, and not too early

@@ -8,15 +8,22 @@ namespace stakemine::experiment {
 struct RunResult;
 }  // namespace stakemine::experiment
 
+namespace stakemine::game {
+struct Report;
+}  // namespace stakemine::game
+
 namespace stakemine::report {
 
 struct PlanReport;
 struct ScaleReport;
+struct StressReport;
 struct SweepReport;
 
 [[nodiscard]] Findings findings_of(const experiment::RunResult& result);
 [[nodiscard]] Findings findings_of(const PlanReport& report);
 [[nodiscard]] Findings findings_of(const ScaleReport& report);
 [[nodiscard]] Findings findings_of(const SweepReport& report);
+[[nodiscard]] Findings findings_of(const StressReport& report);
+[[nodiscard]] Findings findings_of(const game::Report& report);
 
 }  // namespace stakemine::report

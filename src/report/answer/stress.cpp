@@ -2,34 +2,75 @@
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/answer/choice.hpp"
+#include "report/answer/findings_of.hpp"
+#include "report/text/stress_words.hpp"
+
 #include <algorithm>
 #include <cmath>
 
 #include <fmt/core.h>
 
 namespace stakemine::report {
+namespace {
 
-Answer answer_of(const StressReport& report) {
+Clause count_of_cell(const StressReport& report, const stress::StressCell& cell, std::string_view key, double value) {
+  return figure_in_summary(fmt::format("cells/{}/{}", &cell - report.cells.data(), key), value,
+                           format_count(static_cast<std::uint64_t>(std::llround(value))));
+}
+
+void add_stress_verdict(const StressReport& report, Findings& findings) {
+  const auto answer = [&](Clause clause) { findings.add("invariants", FindingRank::answer, std::move(clause)); };
   std::uint64_t messages = 0, checked = 0;
-  double most_per_second = 0;
-  for (const stress::StressCell& cell : report.cells) {
-    messages += cell.messages;
-    most_per_second = std::max(most_per_second, cell.messages_a_second);
-  }
+  for (const stress::StressCell& cell : report.cells) messages += cell.messages;
   std::string broken;
   for (const stress::Outcome& outcome : sum_of_outcomes(report.cells)) {
-    if (outcome.checks > 0) ++checked;
+    const bool is_exceeded = outcome.invariant == stress::Invariant::bounds_held && !describe_excess(report).empty();
+    if (outcome.checks > 0 && !is_exceeded) ++checked;
     if (outcome.broken > 0)
       broken += fmt::format("{}{}", broken.empty() ? "" : "; ", stress::invariant_name(outcome.invariant));
   }
-  if (!broken.empty()) return {fmt::format("The engine failed. These invariants were violated: {}.", broken), ""};
-  if (!report.failed_limits.empty())
-    return {fmt::format("The test failed on {}.", report.failed_limits.front()), "No invariant was violated."};
-  if (checked == 0) return {"The test ended before anything was checked.", ""};
-  return {fmt::format("The engine passed: {} held for {}. It delivered up to {} per second.",
-                      plural(checked, "invariant"), plural(messages, "message"),
-                      plural(static_cast<std::uint64_t>(std::llround(most_per_second)), "message")),
-          ""};
+  if (!broken.empty()) return answer(say("The engine failed. These invariants were violated: {}.", broken));
+  if (!report.failed_limits.empty()) {
+    findings.add("invariants", FindingRank::basis, "No invariant was violated.");
+    return answer(say("The test failed on {}.", report.failed_limits.front()));
+  }
+  if (checked == 0) return answer("The test ended before anything was checked.");
+  const auto& fastest = *std::ranges::max_element(report.cells, {}, &stress::StressCell::messages_a_second);
+  answer(say("The engine passed: {} held for {}. It delivered up to {} messages per second.",
+             plural(checked, "invariant"), plural(messages, "message"),
+             count_of_cell(report, fastest, "messages_a_second", fastest.messages_a_second)));
+}
+
+void add_mailbox_findings(const StressReport& report, Findings& findings) {
+  const stress::StressCell* const cell = fullest_cell(report);
+  if (cell == nullptr) return;
+  const stress::BoundFigures& bounds = *cell->queues->bounds;
+  std::vector<Clause> figures;
+  const auto add = [&](const std::string& key, std::uint64_t count) {
+    figures.push_back(count_of_cell(report, *cell, "mailboxes/" + key, static_cast<double>(count)));
+  };
+  add("capacity", bounds.capacity);
+  add("deepest", cell->queues->deepest);
+  add("mailbox_bound", bounds.mailbox_bound);
+  if (bounds.actor_most) add("most_for_one_actor", *bounds.actor_most);
+  if (bounds.actor_most) add("actor_bound", bounds.actor_bound);
+  findings.add("mailboxes", FindingRank::warning, citing(describe_excess(report), figures));
+  findings.add("mailboxes", FindingRank::line, citing(describe_waiting(*cell), figures));
+}
+
+}  // namespace
+
+Findings findings_of(const StressReport& report) {
+  Findings findings;
+  add_stress_verdict(report, findings);
+  add_mailbox_findings(report, findings);
+  findings.add("left out", FindingRank::warning, describe_left_out(report));
+  return findings;
+}
+
+Answer answer_of(const StressReport& report) {
+  return findings_of(report).answer();
 }
 
 }  // namespace stakemine::report

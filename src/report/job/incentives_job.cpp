@@ -10,10 +10,13 @@
 
 #include "core/printable.hpp"
 #include "report/job/study_session.hpp"
+#include "report/text/incentives_words.hpp"
+#include "report/text/labelled_lines.hpp"
 
 #include <chrono>
+#include <cmath>
 #include <filesystem>
-#include <set>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -31,42 +34,64 @@ class IncentivesFindings {
   // Passes on what is certain before the table of deviations is.
   void found_so_far(const game::Report& report) {
     if (const std::string failure = describe_failure(report); !failure.empty() && !has_failure_) {
-      pass_on(failure + " The gains below are those in this network, which fails even if all are honest.\n");
+      pass_on(indented_lines(
+          0, failure + " The gains below are those in this network, which fails even if all are honest."));
       has_failure_ = true;
     }
     if (!report.honesty || has_verdict_) return;
-    pass_on(line("so far", "honest work " + describe_honesty(report)));
+    pass_on(pay_text(report) + labelled_lines("so far", "honest work " + describe_honesty(report)));
     has_verdict_ = true;
   }
 
   void found(const game::Report& report) {
     std::string text;
-    if (!has_deviations_) text += deviations_text(report);
-    has_deviations_ = true;
-    for (; coalitions_ < report.coalitions.size(); ++coalitions_) {
-      const game::CoalitionReport& coalition = report.coalitions[coalitions_];
-      const bool is_known = coalition.members == 1 && !groups_with_enough_.insert(coalition.group).second;
-      if (!is_known) text += line("coalition", describe_coalition(coalition));
-    }
-    if (report.dynamics && !has_dynamics_) text += line("in the end", describe_end(report));
+    if (!std::exchange(has_deviations_, true)) text += pay_text(report) + deviations_text(report);
+    for (const auto gaining = gaining_coalitions(report); coalitions_ < gaining.size(); ++coalitions_)
+      text += labelled_lines("coalition", describe_coalition(*gaining[coalitions_]));
+    if (report.dynamics && !has_dynamics_) text += labelled_lines("in the end", describe_end(report));
     has_dynamics_ = report.dynamics.has_value();
     for (; repairs_ < report.repairs.size(); ++repairs_)
-      text += line("repair", describe_repair(report.repairs[repairs_]));
+      if (const game::RepairReport& repair = report.repairs[repairs_]; repair.high || repair.failed_run)
+        text += labelled_lines("repair", describe_repair(repair));
+    if (!report.partial_repairs.empty() || !report.combined_repairs.empty()) text += failed_rules_text(report);
+    for (; partial_ < report.partial_repairs.size(); ++partial_)
+      text += labelled_lines("repair", describe_repair(report.partial_repairs[partial_]));
     for (; combined_ < report.combined_repairs.size(); ++combined_)
-      text += line("repair", describe_repair(report.combined_repairs[combined_]));
+      text += labelled_lines("repair", describe_repair(report.combined_repairs[combined_]));
     pass_on(text);
   }
 
   // An interrupted study may know gains that were not passed on yet.
   void finish(const game::Report& report) {
     if (!report.deviations.empty()) found(report);
-    if (const auto advised = advised_repairs(report); !advised.empty())
-      pass_on(line("advice", set_arguments(advised.front()->changes())));
+    pass_on(failed_rules_text(report));
+    const auto advised = advised_repairs(report);
+    if (advised.empty()) return;
+    pass_on(advice_text(advised.front()->changes()));
+    if (const auto open = not_stopped_by(*advised.front(), report); !open.empty())
+      pass_on(labelled_lines("", "This is no repair for " + deviation_names(open) + "."));
   }
 
  private:
-  static std::string line(std::string_view label, const std::string& phrase) {
-    return fmt::format("  {:<12} {}\n", label, printable(phrase));
+  // Long arguments go on in the next line after a backslash, so that they can still be pasted.
+  static std::string advice_text(const std::vector<config::Override>& changes) {
+    constexpr std::size_t kWidest = 100;
+    std::string arguments = printable(set_arguments(changes));
+    if (arguments.size() > kWidest) {
+      arguments.clear();
+      for (const config::Override& change : changes)
+        arguments += fmt::format("{}{}", arguments.empty() ? "" : " \\\n               ",
+                                 printable(set_arguments({&change, 1})));
+    }
+    return fmt::format("  advice       {}\n", arguments);
+  }
+  std::string pay_text(const game::Report& report) {
+    const std::string sentences = describe_pay_without_work(report);
+    return sentences.empty() || std::exchange(has_pay_, true) ? "" : indented_lines(0, sentences) + "\n";
+  }
+  std::string failed_rules_text(const game::Report& report) {
+    const std::string phrase = describe_failed_rules(report);
+    return phrase.empty() || std::exchange(has_failed_rules_, true) ? "" : labelled_lines("repair", phrase);
   }
   void pass_on(const std::string& text) const {
     if (options_->found) options_->found(text);
@@ -74,8 +99,33 @@ class IncentivesFindings {
 
   const StudyJobOptions* options_;
   bool has_failure_ = false, has_verdict_ = false, has_deviations_ = false, has_dynamics_ = false;
-  std::size_t coalitions_ = 0, repairs_ = 0, combined_ = 0;
-  std::set<std::string> groups_with_enough_;  // in which one member is enough
+  bool has_pay_ = false, has_failed_rules_ = false;
+  std::size_t coalitions_ = 0, repairs_ = 0, partial_ = 0, combined_ = 0;
+};
+
+// Turns a number of runs into time, by the speed of the latest ones: networks with more identities run much longer.
+class TimeLeft {
+ public:
+  // Returns ", about 3 min left", or nothing until the speed is known.
+  std::string text(std::uint64_t runs, std::uint64_t runs_left) {
+    const Mark now{std::chrono::steady_clock::now(), runs};
+    if (!older_) older_ = newer_ = now;
+    if (now.time - newer_.time > std::chrono::seconds{20}) older_ = std::exchange(newer_, now);
+    const std::chrono::duration<double> elapsed = now.time - older_->time;
+    if (runs <= older_->runs || elapsed < std::chrono::milliseconds{200}) return "";
+    const double left_s = elapsed.count() * static_cast<double>(runs_left) / static_cast<double>(runs - older_->runs);
+    if (left_s < 90) return fmt::format(", about {:.0f} s left", 5 * std::ceil(left_s / 5));
+    return left_s < 7200 ? fmt::format(", about {:.0f} min left", left_s / 60)
+                         : fmt::format(", about {:.0f} h left", left_s / 3600);
+  }
+
+ private:
+  struct Mark {
+    std::chrono::steady_clock::time_point time;
+    std::uint64_t runs = 0;
+  };
+  std::optional<Mark> older_;
+  Mark newer_;
 };
 
 game::Report report_before_first_run(const experiment::ExperimentConfig& config) {
@@ -126,8 +176,13 @@ IncentivesJobResult IncentivesJob::run(std::stop_token stop) {
   play.found = [&](const game::Report& report) { findings.found(report); };
   play.found_so_far = [&](const game::Report& report) { findings.found_so_far(report); };
   play.begins = [&](const std::string& begun) { part = begun; };
+  TimeLeft time_left;
+  std::uint64_t runs_left = 0;
+  play.expects = [&](std::uint64_t runs) { runs_left = runs; };
   play.progress = [&](std::uint64_t runs) {
-    show_progress(options_, {.what = fmt::format("{}: {}", part, plural(runs, "run")), .share = std::nullopt});
+    show_progress(options_,
+                  {.what = fmt::format("{}: {}{}", part, plural(runs, "run"), time_left.text(runs, runs_left)),
+                   .share = std::nullopt});
   };
   const game::Report& report = result.report.emplace(game::play(config_, play));
   findings.finish(report);

@@ -7,7 +7,9 @@
 #include "stakemine/report/advice.hpp"
 #include "stakemine/report/csv_writer.hpp"
 
+#include "report/answer/findings_of.hpp"
 #include "report/store/incentives_json.hpp"
+#include "report/text/incentives_words.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -49,6 +51,21 @@ config::Value gain_value(const GainRow& row) {
                                      {"high", row.gain.interval.high}});
 }
 
+config::Value names_value(const std::vector<game::DeviationName>& names) {
+  config::Value::Array values;
+  for (const auto& [group, name] : names)
+    values.push_back(config::Value::make_object({{"group", group}, {"name", name}}));
+  return values;
+}
+
+// The largest gain among the deviations that a repair stops.
+const GainRow& largest_stopped(const game::RepairReport& repair, const game::Report& report) {
+  return *std::ranges::max_element(report.deviations, {}, [&](const GainRow& row) {
+    const game::DeviationName name{row.group, row.strategy.name};
+    return std::pair{repair.against.empty() || std::ranges::count(repair.against, name) > 0, row.gain.gain};
+  });
+}
+
 }  // namespace
 
 void write_incentives_advice(const StudyDirectory& directory, const game::Report& report,
@@ -56,15 +73,17 @@ void write_incentives_advice(const StudyDirectory& directory, const game::Report
   const std::string base = advice_base_name(config.miner_count());
   std::vector<Advice> advice;
   for (const game::RepairReport* repair : advised_repairs(report)) {
-    const auto most = std::ranges::max_element(report.deviations, {}, [](const GainRow& row) { return row.gain.gain; });
     advice.push_back({.base = base,
                       .set = repair->changes(),
                       .metric = repair->price->metric,
                       .before = repair->price->before,
                       .after = repair->price->after,
-                      .details = {{"largest_gain_before", gain_value(*most)}}});
+                      .details = {{"largest_gain_before", gain_value(largest_stopped(*repair, report))}}});
     if (repair->largest_gain)
       advice.back().details.push_back({"largest_gain_after", gain_value(*repair->largest_gain)});
+    if (repair->against.empty()) continue;
+    advice.back().details.push_back({"stops", names_value(repair->against)});
+    advice.back().details.push_back({"not_for", names_value(not_stopped_by(*repair, report))});
   }
   if (!advice.empty())
     manifest.files.push_back(directory.write(
@@ -74,7 +93,8 @@ void write_incentives_advice(const StudyDirectory& directory, const game::Report
 
 void write_deviations_csv(std::ostream& out, const game::Report& report) {
   CsvWriter csv{out};
-  csv.header({"group", "name", "parameters", "member", "pairs", "gain", "low", "high", "verdict", "network", "step"});
+  csv.header({"group", "name", "parameters", "member", "pairs", "gain", "low", "high", "verdict", "network", "step",
+              "share_of"});
   for (const GainRow& row : report.tried) {
     csv.cell(row.group);
     csv.cell(row.strategy.name);
@@ -83,6 +103,7 @@ void write_deviations_csv(std::ostream& out, const game::Report& report) {
     gain_cells(csv, row.gain, row.pairs);
     csv.cell(row.network);
     csv.cell(std::string_view{row.is_certified ? "certification" : "search"});
+    csv.cell(std::string_view{row.is_of_mean_pay ? "mean_pay" : "pay"});
     csv.end_row();
   }
 }
@@ -90,7 +111,7 @@ void write_deviations_csv(std::ostream& out, const game::Report& report) {
 void write_pairs_csv(std::ostream& out, const game::Report& report) {
   CsvWriter csv{out};
   csv.header({"network", "seed", "group", "name", "parameters", "member", "members", "weight", "stake", "honest",
-              "deviating", "pay"});
+              "deviating", "pay", "mean_pay", "deviating_pay"});
   for (const game::PairRow& row : report.pairs) {
     csv.cell(row.network);
     csv.cell(row.seed);
@@ -104,6 +125,8 @@ void write_pairs_csv(std::ostream& out, const game::Report& report) {
     csv.cell(row.honest);
     csv.cell(row.deviating);
     csv.cell(row.pay);
+    csv.cell(row.mean_pay);
+    csv.cell(row.deviating_pay);
     csv.end_row();
   }
 }
@@ -125,18 +148,24 @@ void write_coalitions_csv(std::ostream& out, const game::Report& report) {
 
 void write_path_csv(std::ostream& out, const game::Report& report) {
   CsvWriter csv{out};
-  csv.header({"state", "group", "name", "parameters", "test_accuracy", "score"});
+  csv.header({"state", "group", "name", "parameters", "test_accuracy", "score", "member"});
   if (!report.dynamics) return;
-  for (std::size_t state = 0; state < report.dynamics->path.size(); ++state)
-    for (const auto& [group, strategy] : report.dynamics->path[state].strategies) {
-      csv.cell(state);
+  for (std::size_t step = 0; step < report.dynamics->path.size(); ++step) {
+    const game::State& state = report.dynamics->path[step];
+    const auto write_row = [&](const std::string& group, const StrategyReport& strategy, const std::string& member) {
+      csv.cell(step);
       csv.cell(group);
       csv.cell(strategy.name);
       csv.cell(parameters_text(strategy));
-      csv.cell(report.dynamics->path[state].test_accuracy);
-      csv.cell(report.dynamics->path[state].score);
+      csv.cell(state.test_accuracy);
+      csv.cell(state.score);
+      csv.cell(member);
       csv.end_row();
-    }
+    };
+    for (const auto& [group, strategy] : state.strategies) write_row(group, strategy, "");
+    for (const game::MemberStrategy& single : state.members)
+      write_row(single.group, single.strategy, std::to_string(single.member));
+  }
 }
 
 void write_repairs_csv(std::ostream& out, const game::Report& report) {
@@ -172,6 +201,7 @@ void write_incentives_files(const StudyDirectory& directory, const game::Report&
   };
   write("config.json", [&](std::ostream& out) { out << resolved_config; });
   write("summary.json", [&](std::ostream& out) { write_incentives_json(out, report); });
+  write(kFindingsName, [&](std::ostream& out) { findings_of(report).write_file(out); });
   constexpr std::pair<const char*, void (*)(std::ostream&, const game::Report&)> kTables[] = {
       {"deviations.csv", write_deviations_csv},
       {"pairs.csv", write_pairs_csv},

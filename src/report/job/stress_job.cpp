@@ -11,8 +11,11 @@
 #include "stakemine/report/wording.hpp"
 #include "stakemine/study/scale.hpp"
 
+#include "report/answer/findings_of.hpp"
 #include "report/job/stress_limits.hpp"
 #include "report/store/replacing.hpp"
+#include "report/text/labelled_lines.hpp"
+#include "report/text/stress_words.hpp"
 
 #include <cmath>
 #include <sstream>
@@ -141,6 +144,7 @@ void write_stress_files(const RunDirectory& directory, const StressJobResult& re
   write("config.json", [&](std::ostream& out) { out << result.config; });
   write("summary.json", [&](std::ostream& out) { write_stress_json(out, result.report); });
   write("stress.csv", [&](std::ostream& out) { write_stress_csv(out, result.report); });
+  write(kFindingsName, [&](std::ostream& out) { findings_of(result.report).write_file(out); });
   write("manifest.json", [&](std::ostream& out) { write_manifest(out, whole); });
   write("report.html",
         [&](std::ostream& out) { render_stress_page(out, result.report, result.config, result.manifest); });
@@ -258,7 +262,14 @@ std::string stress_table_legend() {
 
 std::string stress_conclusion(const StressReport& report) {
   std::string text = terminal_text(answer_of(report));
-  for (const std::string& line : describe_outcomes(report)) text += line + "\n";
+  if (!report.cells.empty()) text += stress_table_head();
+  for (const stress::StressCell& cell : report.cells) text += stress_table_line(cell);
+  text += stress_table_legend() + "\n";
+  if (const stress::StressCell* const cell = fullest_cell(report)) text += indented_lines(0, describe_waiting(*cell));
+  for (const std::string& line : describe_outcomes(report)) {
+    const std::size_t indent = line.find_first_not_of(' ');
+    text += indented_lines(indent, line.substr(indent));
+  }
   return text;
 }
 

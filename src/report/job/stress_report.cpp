@@ -9,6 +9,7 @@
 
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
+#include "report/text/stress_words.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -46,6 +47,15 @@ void write_outcomes(JsonTextWriter& json, const std::vector<stress::Outcome>& ou
   json.end_array();
 }
 
+void write_bounds(JsonMembers& members, const stress::BoundFigures& bounds) {
+  members.count("capacity", bounds.capacity);
+  members.count("mailbox_bound", bounds.mailbox_bound);
+  if (bounds.actor_most) members.count("most_for_one_actor", *bounds.actor_most);
+  members.count("actor_bound", bounds.actor_bound);
+  if (bounds.excess != stress::Waiting::Excess::none)
+    members.text("exceeded_by", bounds.excess == stress::Waiting::Excess::cycle ? "cycle" : "timers");
+}
+
 void write_cell(JsonTextWriter& json, const StressCell& cell) {
   JsonMembers members{json};
   json.begin_object();
@@ -73,6 +83,7 @@ void write_cell(JsonTextWriter& json, const StressCell& cell) {
     members.count("refused", cell.queues->refused);
     members.count("dropped", cell.queues->dropped);
     members.count("overflowed", cell.queues->overflowed);
+    if (cell.queues->bounds) write_bounds(members, *cell.queues->bounds);
     json.end_object();
   }
   if (cell.moves) members.count("moves", *cell.moves);
@@ -102,6 +113,7 @@ void write_report(JsonTextWriter& json, const StressReport& report) {
   members.count("cores", report.cores);
   if (!report.failed_limits.empty()) members.texts("failed_limits", report.failed_limits);
   if (report.chaos_seed) members.count("chaos_seed", *report.chaos_seed);
+  if (!report.cells.empty()) members.texts("left_out", report.cells.front().left_out);
   members.flag("clean", report.clean());
   members.flag("interrupted", report.interrupted());
   members.numbers("quantiles", kQuantiles);
@@ -158,6 +170,11 @@ std::string stress_table_line(const StressCell& cell) {
 std::vector<std::string> describe_outcomes(const StressReport& report) {
   std::vector<std::string> lines;
   for (const stress::Outcome& outcome : sum_of_outcomes(report.cells)) {
+    if (outcome.invariant == stress::Invariant::bounds_held && outcome.broken == 0 &&
+        !describe_excess(report).empty()) {
+      lines.emplace_back("mailbox bounds: exceeded by the load itself");
+      continue;
+    }
     if (outcome.checks == 0 && outcome.broken == 0) continue;
     if (outcome.broken == 0) {
       lines.push_back(
@@ -203,7 +220,8 @@ void write_stress_csv(std::ostream& out, const StressReport& report) {
               "involuntary_switches",
               "cpu_s",
               "peak_memory_bytes",
-              "broken"});
+              "broken",
+              "most_for_one_actor"});
   for (const StressCell& cell : report.cells) {
     csv.cell(cell.nodes);
     csv.cell(cell.threads);
@@ -229,6 +247,8 @@ void write_stress_csv(std::ostream& out, const StressReport& report) {
     std::uint64_t broken = 0;
     for (const stress::Outcome& outcome : cell.outcomes) broken += outcome.broken;
     csv.cell(broken);
+    const auto most = cell.queues && cell.queues->bounds ? cell.queues->bounds->actor_most : std::nullopt;
+    csv.cell(most ? std::optional{static_cast<double>(*most)} : std::nullopt);
     csv.end_row();
   }
 }

@@ -9,6 +9,7 @@ const strategyText = (row) => data.deviation_texts[deviations.indexOf(row)] ?? c
 const measure = data.figures[data.measure] ?? {label: 'score'};
 const measureName = capitalised(measure.label), scoreText = writerOf(measure);
 const verdicts = {profitable: 'profitable', not_profitable: 'not profitable', undecided: 'undecided'};
+const gainersText = (row) => row.members_tried ? `${row.gaining_members.length} of ${row.members_tried}` : '–';
 const kGain = 'gain, as a share of honest pay';
 const zeroPoints = (xs) => ({name: 'honest work', colour: 'soft', dash: 'dashed', symbol: 'none', points: xs.map((x) => ({x, y: 0}))});
 
@@ -21,7 +22,7 @@ const zeroLine = (colours) => ({type: 'custom', silent: true, tooltip: {show: fa
 function addCards() {
   const best = deviations.filter((row) => row.verdict === 'profitable').sort((a, b) => b.gain - a.gain)[0];
   addCard('Honest work', {exploitable: 'does not pay best', best_response: 'pays best', undecided: 'undecided'}[data.honesty] || 'unknown', `${plural(deviations.length, 'deviation')} tried in ${plural(data.runs, 'run')}`);
-  if (best) addCard('Largest gain of one member', inPercent(best.gain), `of honest pay, by ${strategyText(best)}; with its 95 % interval: [${inPercent(best.low)}, ${inPercent(best.high)}]`);
+  if (best) addCard('Largest gain of one member', inPercent(best.gain), `of ${best.share_of === 'mean_pay' ? 'its group’s mean' : 'honest'} pay, by ${strategyText(best)}; with its 95 % interval: [${inPercent(best.low)}, ${inPercent(best.high)}]`);
   const smallest = coalitions.filter((row) => row.high !== null).sort((a, b) => a.high - b.high)[0];
   if (smallest && !best) addCard('Stake that an attack needs', finePercent(smallest.high), `${plural(smallest.members, 'member')} of ${smallest.group}, by ${smallest.name}`);
   if (dynamics && finite(dynamics.score) !== null) addCard(`${measureName} in the end`, scoreText(dynamics.score), finite(data.score) === null ? '' : `${scoreText(data.score)} if all are honest`);
@@ -45,8 +46,11 @@ function addGains() {
   }
   byId('gains-tables').append(sortableTable({caption: 'The best strategy of each deviation (all that were tried are in deviations.csv, their runs in pairs.csv)', rows: deviations, columns: [
     {head: 'Deviation', cell: strategyText, by: (row) => row.name}, {head: 'Group', cell: (row) => row.group, by: (row) => row.group}, {head: 'Member', wide: true, cell: (row) => row.member, by: (row) => row.member},
+    {head: 'Members that gain alone', wide: true, cell: gainersText, by: (row) => row.gaining_members.length},
     {head: 'Gain', number: true, cell: (row) => inPercent(row.gain), by: (row) => row.gain}, {head: 'Interval', number: true, wide: true, cell: (row) => `[${inPercent(row.low)}, ${inPercent(row.high)}]`, by: (row) => row.low},
     {head: 'Pairs of runs', number: true, wide: true, cell: (row) => count(row.pairs), by: (row) => row.pairs}, {head: 'Verdict', cell: (row) => verdicts[row.verdict], by: (row) => row.verdict}]}));
+  if (data.untried_texts.length)
+    byId('gains-tables').append(table({caption: 'Not tried', rows: data.untried_texts, columns: [{head: 'What, and why not', cell: (text) => text}]}));
 }
 
 function addCoalitions() {
@@ -91,8 +95,12 @@ function addRepairs() {
     {head: 'Extra work for checks', number: true, cell: cost('extra_work')}, {head: 'Honest profit, share of pay', number: true, cell: cost('profit')}]}));
   const failed = data.repair_texts.filter((text, i) => repairs[i].outcome);
   byId('repairs-tables').append(...failed.map((text) => element('p', {class: 'notice'}, `${text}.`)));
+  const several = [...data.partial_texts, ...data.combined_texts];
+  if (several.length)
+    byId('repairs-tables').append(table({caption: 'Repairs of single deviations, and of several together', rows: several, columns: [{head: 'Repair', cell: (text) => text}]}));
+  const limits = data.advice_limits.some((text) => text) ? [{head: 'No repair for', cell: (text) => data.advice_limits[data.advice_texts.indexOf(text)]}] : [];
   if (data.advice_texts.length)
-    byId('repairs-tables').append(table({caption: 'Advice, the cheapest first (advice.json)', rows: data.advice_texts, columns: [{head: 'Add to the command', cell: (text) => text}]}));
+    byId('repairs-tables').append(table({caption: 'Advice, the cheapest first (advice.json)', rows: data.advice_texts, columns: [{head: 'Add to the command', cell: (text) => text}, ...limits]}));
 }
 
 const story = [];

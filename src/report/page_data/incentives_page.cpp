@@ -6,17 +6,16 @@
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/answer/findings_of.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/store/incentives_json.hpp"
+#include "report/text/incentives_words.hpp"
 
 #include <algorithm>
-#include <optional>
 #include <set>
 #include <sstream>
 #include <string>
-
-#include <fmt/core.h>
 
 namespace stakemine::report {
 namespace {
@@ -84,7 +83,8 @@ void write_path(JsonTextWriter& json, const game::Report& report) {
   for (const game::State& state : report.dynamics->path) {
     json.begin_object();
     members.number("score", state.score);
-    write_each(json, "strategies", state.strategies, [](const auto& entry) { return entry.second.text(); });
+    write_each(json, "strategies", state.strategies,
+               [&](const auto& entry) { return describe_group(state, entry.first); });
     json.end_object();
   }
   json.end_array();
@@ -97,20 +97,13 @@ void write_texts(JsonTextWriter& json, const game::Report& report) {
   write_page_figures(json, measures);
   write_each(json, "deviation_texts", report.deviations, [](const auto& row) { return row.strategy.text(); });
   write_each(json, "repair_texts", report.repairs, describe_repair);
+  write_each(json, "partial_texts", report.partial_repairs, describe_repair);
+  write_each(json, "combined_texts", report.combined_repairs, describe_repair);
+  write_each(json, "untried_texts", describe_untried(report), [](const std::string& phrase) { return phrase; });
+  write_each(json, "advice_limits", advised_repairs(report),
+             [&](const game::RepairReport* repair) { return deviation_names(not_stopped_by(*repair, report)); });
   write_each(json, "advice_texts", advised_repairs(report),
              [](const game::RepairReport* repair) { return set_arguments(repair->changes()); });
-}
-
-// The sentence about honesty. If single members gain nothing, a second one names the smallest coalition that gains.
-std::string answer_text(const game::Report& report) {
-  const std::string failure = describe_failure(report);
-  std::string text = fmt::format("{}Honest work {}.", failure.empty() ? "" : failure + " ", describe_honesty(report));
-  std::optional<double> least;
-  for (const game::CoalitionReport& coalition : report.coalitions)
-    if (coalition.high && (!least || *coalition.high < *least)) least = coalition.high;
-  if (least && report.honesty != game::Honesty::exploitable)
-    text += fmt::format(" But a coalition with {} of the stake gains.", format_percent(*least));
-  return text;
 }
 
 }  // namespace
@@ -122,14 +115,7 @@ void render_incentives_page(std::ostream& out, const game::Report& report, std::
   JsonMembers members{json};
   json.begin_object();
   write_incentives_members(json, report);
-  write_page_answer(
-      json,
-      {.text = answer_text(report),
-       .basis = fmt::format("Measured in {}; all intervals hold together with 95 %. Only {} tried, so others may "
-                            "gain more.",
-                            plural(report.runs, "run"),
-                            report.deviations.size() == 1 ? "one deviation was"
-                                                          : plural(report.deviations.size(), "deviation") + " were")});
+  write_page_findings(json, findings_of(report));
   members.flag("work_is_free", report.work_is_free);
   write_members(json, report);
   write_coalition_tests(json, report);

@@ -29,11 +29,21 @@ class IncentivesJson {
     }
     members_.number("score", report.score);
     list("deviations", report.deviations, [&](const game::GainRow& row) { write_row(row); });
+    list("pay_without_work", report.pay_without_work, [&](const game::PayWithoutWork& pay) {
+      members_.text("group", pay.group);
+      members_.number("share", pay.share);
+    });
+    list("not_tried", report.not_tried, [&](const game::Untried& untried) {
+      members_.text("group", untried.group);
+      members_.text("name", untried.name);
+      members_.text("reason", untried.reason);
+    });
     list("coalitions", report.coalitions, [&](const game::CoalitionReport& coalition) { write_coalition(coalition); });
     if (report.dynamics) write_dynamics(*report.dynamics);
     const auto write_one = [&](const game::RepairReport& repair) { write_repair(repair); };
     list("repairs", report.repairs, write_one);
     list("combined_repairs", report.combined_repairs, write_one);
+    list("partial_repairs", report.partial_repairs, write_one);
     members_.count("runs", report.runs);
     members_.text("digest", report.digest);
   }
@@ -77,6 +87,9 @@ class IncentivesJson {
     write_strategy(row.strategy);
     members_.text("member", row.member);
     write_gain(row.gain, row.pairs);
+    members_.text("share_of", row.is_of_mean_pay ? "mean_pay" : "pay");
+    members_.count("members_tried", row.members_tried);
+    members_.texts("gaining_members", row.gaining_members);
   }
 
   void write_coalition(const game::CoalitionReport& coalition) {
@@ -95,6 +108,12 @@ class IncentivesJson {
     value("present", repair.present);
     value("low", repair.low);
     value("high", repair.high.value_or(config::Value{}));
+    if (!repair.against.empty())
+      list("against", repair.against, [&](const game::DeviationName& deviation) {
+        members_.text("group", deviation.group);
+        members_.text("name", deviation.name);
+      });
+    if (!repair.varied.empty()) members_.texts("varied", repair.varied);
     if (repair.failed_run) members_.text("outcome", experiment::name_of(repair.failed_run->outcome));
     if (!repair.high) return;
     json_.key("set");
@@ -124,6 +143,11 @@ class IncentivesJson {
       json_.end_object();
     }
     json_.end_array();
+    list("members", dynamics.path.back().members, [&](const game::MemberStrategy& single) {
+      members_.text("group", single.group);
+      members_.count("member", single.member);
+      write_strategy(single.strategy);
+    });
     list("shares", dynamics.shares, [&](const auto& entry) {
       members_.text("group", dynamics.mixed_group);
       write_strategy(entry.first);

@@ -33,7 +33,7 @@ constexpr std::string_view kScaleFiles[] = {"scale.json",   "scale.csv", "summar
                                             "failures.csv", kAdviceName, kFindingsName};
 constexpr std::string_view kPlanFiles[] = {"plan.json", "plan.csv", "summary.json", kFindingsName};
 constexpr std::string_view kIncentivesFiles[] = {"summary.json", "deviations.csv", "pairs.csv", "coalitions.csv",
-                                                 "path.csv",     "repairs.csv",    kAdviceName};
+                                                 "path.csv",     "repairs.csv",    kAdviceName, kFindingsName};
 constexpr std::string_view kPlanRuns[] = {"meets", "fails"};
 
 std::span<const std::string_view> own_files_of(FolderKind kind) {

@@ -29,7 +29,7 @@ bool is_number_with_unit(std::string_view before, std::string_view after) {
   constexpr std::array<std::string_view, 20> kUnits{"%",  "ns",    "µs",     "ms",     "s",      "min",   "h",
                                                     "d",  "B",     "kB",     "MB",     "GB",     "TB",    "PB",
                                                     "EB", "bytes", "kbit/s", "Mbit/s", "Gbit/s", "points"};
-  const std::string_view word = after.substr(0, after.find_first_of(" ,.;:)`'"));
+  const std::string_view word = after.substr(0, after.find_first_of(" ,.;:)]`'"));
   return !before.empty() && before.back() >= '0' && before.back() <= '9' && std::ranges::count(kUnits, word) > 0;
 }
 

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "report/text/incentives_words.hpp"
+
 #include "stakemine/config/json.hpp"
 #include "stakemine/report/advice.hpp"
 #include "stakemine/report/incentives_report.hpp"
@@ -6,10 +8,12 @@
 
 #include "core/printable.hpp"
 #include "report/text/judgement_words.hpp"
+#include "report/text/labelled_lines.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <tuple>
+#include <utility>
 
 #include <fmt/core.h>
 
@@ -20,16 +24,26 @@ using game::GainRow;
 using game::StrategyReport;
 using statistics::Verdict;
 
-constexpr std::size_t kLeastNameWidth = 20;
+constexpr std::size_t kLeastNameWidth = 20, kMostNameWidth = 64;
 
-// A share in percent: 24 or -0.3.
-std::string percent_text(double share) {
-  const double percent = 100 * share;
-  return std::abs(percent) < 9.95 ? fmt::format("{:.1f}", percent) : fmt::format("{:.0f}", percent);
+// "a, b and c"
+std::string listed_words(const std::vector<std::string>& words) {
+  std::string text;
+  for (std::size_t i = 0; i < words.size(); ++i)
+    text += (i == 0 ? "" : i + 1 < words.size() ? ", " : " and ") + words[i];
+  return text;
+}
+
+// Collects words under their keys, in the order in which the keys first appear.
+using WordsByKey = std::vector<std::pair<std::string, std::vector<std::string>>>;
+void add_word(WordsByKey& all, const std::string& key, std::string word) {
+  auto entry = std::ranges::find(all, key, &WordsByKey::value_type::first);
+  if (entry == all.end()) entry = all.insert(entry, {key, {}});
+  entry->second.push_back(std::move(word));
 }
 
 std::string gain_text(double share) {
-  return (share <= -0.0005 ? "-" : "+") + percent_text(std::abs(share));
+  return (share <= -0.0005 ? "-" : "+") + gain_percent_text(std::abs(share));
 }
 
 std::string interval_text(const statistics::PairedGain& gain) {
@@ -48,14 +62,34 @@ std::string verdict_text(Verdict verdict) {
   return "undecided";
 }
 
-const GainRow* most_profitable(const game::Report& report) {
-  const GainRow* most = nullptr;
-  for (const GainRow& row : report.deviations)
-    if (row.gain.verdict == Verdict::profitable && (most == nullptr || row.gain.gain > most->gain.gain)) most = &row;
-  return most;
+bool is_stratum(const std::string& member) {
+  return member.starts_with("ranks ") || member.starts_with("members ");
 }
 
-std::string value_text(const config::Value& value) {
+// "profitable for 2 of 11"
+std::string row_verdict_text(const GainRow& row) {
+  if (row.gaining_members.empty() || row.member == "random") return verdict_text(row.gain.verdict);
+  return fmt::format("{} for {} of {}{}", verdict_text(row.gain.verdict), row.gaining_members.size(), row.members_tried,
+                     is_stratum(row.gaining_members.front()) ? " strata" : "");
+}
+
+std::string largest_gain_text(const GainRow& row) {
+  const std::string gain =
+      fmt::format("gains {} % of {} [{} %, {} %]", gain_percent_text(row.gain.gain),
+                  row.is_of_mean_pay ? "its group's mean pay" : "honest pay", gain_percent_text(row.gain.interval.low),
+                  gain_percent_text(row.gain.interval.high));
+  if (row.member == "random") return fmt::format("{} {}", row.strategy.text(), gain);
+  const std::string who = row.member == "largest"             ? "the largest holder"
+                          : row.member.starts_with("member ") ? row.member
+                          : is_stratum(row.member)            ? "one of the " + row.member
+                                                              : "the one of " + row.member;
+  if (row.gaining_members.empty() || is_stratum(row.member))
+    return fmt::format("with {}, {} of {} {}", row.strategy.text(), who, row.group, gain);
+  return fmt::format("{} of {} {} gain{} alone with {}; {} {}", row.gaining_members.size(), row.members_tried,
+                     row.group, row.gaining_members.size() == 1 ? "s" : "", row.strategy.text(), who, gain);
+}
+
+std::string rule_value_text(const config::Value& value) {
   if (value.is_unsigned_integer()) return format_count(value.unsigned_integer());
   return value.is_string() ? value.string() : value.is_null() ? "none" : config::to_json(value);
 }
@@ -63,20 +97,27 @@ std::string value_text(const config::Value& value) {
 // "all clinics play lazy (share 0.05)"
 std::string strategies_text(const game::State& state) {
   std::string text;
-  for (const auto& [group, strategy] : state.strategies)
-    text += fmt::format("{}all {} play {}", text.empty() ? "" : ", ", group, strategy.text());
+  for (const auto& entry : state.strategies)
+    text += fmt::format("{}all {} play {}",
+                        text.empty()            ? ""
+                        : state.members.empty() ? ", "
+                                                : "; ",
+                        entry.first, describe_group(state, entry.first));
   return text;
 }
 
 // "clinics: lazy (share 0.05), largest holder". The group is left out if there is only one.
 std::string row_text(const GainRow& row, bool has_groups) {
   return fmt::format("{}{}{}", has_groups ? row.group + ": " : "", row.strategy.text(),
-                     row.member == "largest" ? ", largest holder" : "");
+                     row.member == "random"    ? ""
+                     : row.member == "largest" ? ", largest holder"
+                                               : ", " + row.member);
 }
 
 std::string costs_text(const game::RepairReport& repair) {
   const auto change = [&](const char* name, double game::RuleCosts::*cost, const char* unit) {
-    const std::string before = percent_text(repair.costs_before.*cost), after = percent_text(repair.costs_after.*cost);
+    const std::string before = gain_percent_text(repair.costs_before.*cost),
+                      after = gain_percent_text(repair.costs_after.*cost);
     return before == after ? "" : fmt::format("{} {} % of {} instead of {} %", name, after, unit, before);
   };
   const std::string work = change("checks add", &game::RuleCosts::extra_work, "the work");
@@ -109,7 +150,110 @@ std::string why_no_repair(const game::RepairReport& repair) {
   return "none was found at which the network runs and nothing gains";
 }
 
+// ", also with other values of /identities"
+std::string varied_text(const game::RepairReport& repair) {
+  return repair.varied.empty() ? "" : ", also with other values of " + listed_words(repair.varied);
+}
+
+std::string partial_repair_text(const game::RepairReport& repair) {
+  const std::string names = deviation_names(repair.against);
+  if (!repair.high) return fmt::format("no rule that was tried stops {}", names);
+  return fmt::format("{} stops {}{}; {}", set_arguments(repair.changes()), names, varied_text(repair),
+                     repair.failed_run ? "it is not advised: " + failure_text(*repair.failed_run) : costs_text(repair));
+}
+
 }  // namespace
+
+std::string gain_percent_text(double share) {
+  const double percent = 100 * share;
+  return std::abs(percent) < 9.95 ? fmt::format("{:.1f}", percent) : fmt::format("{:.0f}", percent);
+}
+
+const GainRow* most_profitable(const game::Report& report) {
+  const GainRow* most = nullptr;
+  for (const GainRow& row : report.deviations)
+    if (row.gain.verdict == Verdict::profitable && (most == nullptr || row.gain.gain > most->gain.gain)) most = &row;
+  return most;
+}
+
+std::string describe_pay_without_work(const game::Report& report) {
+  std::vector<std::string> groups;
+  for (const game::PayWithoutWork& pay : report.pay_without_work)
+    groups.push_back(fmt::format("among {} gets {} %", pay.group, gain_percent_text(pay.share)));
+  if (groups.empty()) return "";
+  return fmt::format("Pay does not depend on work: a free rider {} of its honest pay.", listed_words(groups));
+}
+
+std::vector<std::string> describe_untried(const game::Report& report) {
+  std::vector<std::string> reasons, phrases;
+  for (const game::Untried& untried : report.not_tried)
+    if (std::ranges::count(reasons, untried.reason) == 0) reasons.push_back(untried.reason);
+  for (const std::string& reason : reasons) {
+    WordsByKey by_group;
+    for (const game::Untried& untried : report.not_tried)
+      if (untried.reason == reason)
+        add_word(by_group, untried.group, untried.name == "identities" ? "splitting" : untried.name);
+    std::string what;
+    for (const auto& [group, names] : by_group)
+      what +=
+          fmt::format("{}{}{}", what.empty() ? "" : "; ", listed_words(names), group.empty() ? "" : " for " + group);
+    phrases.push_back(fmt::format("{} ({})", what, reason));
+  }
+  return phrases;
+}
+
+std::vector<const game::CoalitionReport*> gaining_coalitions(const game::Report& report) {
+  std::vector<const game::CoalitionReport*> gaining;
+  for (const game::CoalitionReport& coalition : report.coalitions) {
+    const auto is_same = [&](const game::CoalitionReport* other) {
+      return other->group == coalition.group && other->members == coalition.members &&
+             (coalition.members == 1 || (other->strategy == coalition.strategy && other->high == coalition.high));
+    };
+    if (coalition.high && std::ranges::none_of(gaining, is_same)) gaining.push_back(&coalition);
+  }
+  return gaining;
+}
+
+std::string describe_group(const game::State& state, const std::string& group) {
+  WordsByKey by_strategy;
+  for (const game::MemberStrategy& single : state.members)
+    if (single.group == group) add_word(by_strategy, single.strategy.text(), std::to_string(single.member));
+  std::vector<std::string> others;
+  for (const auto& [strategy, members] : by_strategy)
+    others.push_back(fmt::format("member{} {} play{} {}", members.size() == 1 ? "" : "s", listed_words(members),
+                                 members.size() == 1 ? "s" : "", strategy));
+  const auto own = std::ranges::find(state.strategies, group, [](const auto& entry) { return entry.first; });
+  return own->second.text() + (others.empty() ? "" : ", except that " + listed_words(others));
+}
+
+std::vector<game::DeviationName> not_stopped_by(const game::RepairReport& repair, const game::Report& report) {
+  std::vector<game::DeviationName> names;
+  for (const GainRow& row : report.deviations)
+    if (const game::DeviationName name{row.group, row.strategy.name}; row.gain.verdict == Verdict::profitable &&
+                                                                      !repair.against.empty() &&
+                                                                      std::ranges::count(repair.against, name) == 0)
+      names.push_back(name);
+  return names;
+}
+
+std::string deviation_names(const std::vector<game::DeviationName>& names) {
+  std::vector<std::string> words;
+  for (const auto& [group, name] : names)
+    words.push_back(fmt::format("{} ({})", name == "identities" ? "splitting" : name, group));
+  return listed_words(words);
+}
+
+std::string describe_failed_rules(const game::Report& report) {
+  std::vector<std::string> pointers;
+  for (const game::RepairReport& repair : report.repairs)
+    if (!repair.high && !repair.failed_run) pointers.push_back(repair.pointer);
+  if (pointers.empty()) return "";
+  if (report.repairs.size() == 1) return describe_repair(report.repairs.front());
+  return fmt::format("{}: {}",
+                     pointers.size() == report.repairs.size() ? "no single rule stops all gains; these were tried"
+                                                              : "these rules are not enough at any value",
+                     listed_words(pointers));
+}
 
 std::string describe_failure(const game::Report& report) {
   return report.honest_run ? problem_sentence(*report.honest_run, experiment::judge(*report.honest_run)) : "";
@@ -119,12 +263,8 @@ std::string describe_honesty(const game::Report& report) {
   if (!report.honesty) return "is unknown, because the study was interrupted";
   const std::size_t tried = report.deviations.size();
   switch (*report.honesty) {
-    case game::Honesty::exploitable: {
-      const GainRow& most = *most_profitable(report);
-      return fmt::format("is not the best response: {} gains {} % of honest pay [{} %, {} %]", most.strategy.text(),
-                         percent_text(most.gain.gain), percent_text(most.gain.interval.low),
-                         percent_text(most.gain.interval.high));
-    }
+    case game::Honesty::exploitable:
+      return "is not the best response: " + largest_gain_text(*most_profitable(report));
     case game::Honesty::best_response:
       return tried == 1
                  ? fmt::format("is the best response: {} does not gain", report.deviations.front().strategy.text())
@@ -141,19 +281,31 @@ std::string deviations_text(const game::Report& report) {
   const bool has_groups = std::ranges::any_of(
       report.deviations, [&](const GainRow& row) { return row.group != report.deviations.front().group; });
   std::size_t width = kLeastNameWidth;
-  for (const GainRow& row : report.deviations) width = std::max(width, row_text(row, has_groups).size());
-  std::string text = report.description.empty() ? "" : printable(report.description) + "\n";
-  text += fmt::format("  honesty      {}\n\n", printable(describe_honesty(report)));
-  text += fmt::format("  {:<{}}  {:<23}  {}\n", "deviation", width, "gain, % of honest pay", "verdict");
   for (const GainRow& row : report.deviations)
-    text += fmt::format("  {:<{}}  {:<5} {:<17}  {}\n", printable(row_text(row, has_groups)), width,
-                        gain_text(row.gain.gain), interval_text(row.gain), verdict_text(row.gain.verdict));
-  if (std::ranges::any_of(report.deviations, [](const GainRow& row) { return row.is_best_attack; }))
+    if (const std::size_t own = row_text(row, has_groups).size(); own <= kMostNameWidth) width = std::max(width, own);
+  std::string text = indented_lines(0, report.description);
+  text += labelled_lines("honesty", describe_honesty(report)) + "\n";
+  text += fmt::format("  {:<{}}  {:<23}  {}\n", "deviation", width, "gain, % of honest pay", "verdict");
+  for (const GainRow& row : report.deviations) {
+    std::string name = printable(row_text(row, has_groups));
+    if (name.size() > width) text += indented_lines(2, std::exchange(name, {}));
+    text += fmt::format("  {:<{}}  {:<5} {:<17}  {}\n", name, width, gain_text(row.gain.gain), interval_text(row.gain),
+                        row_verdict_text(row));
+  }
+  for (const GainRow& row : report.deviations)
+    if (row.member != "random" && row.gaining_members.size() > 1 && row.gaining_members.size() < row.members_tried)
+      text += indented_lines(2, fmt::format("Among {}, {} pays for {}.", row.group, row.strategy.text(),
+                                            listed_words(row.gaining_members)));
+  if (std::ranges::any_of(report.deviations, &GainRow::is_of_mean_pay))
+    text += "  If a member earns almost nothing by honest work, its gain is a share of its group's mean pay.\n";
+  if (std::ranges::any_of(report.deviations, &GainRow::is_best_attack))
     text += "  An attack is the one that gains most among all other behaviours that this network accepts.\n";
   if (report.work_is_free)
     text += "  Work costs nothing in this config (/miners/.../work_cost), so avoiding it saves no money.\n";
   if (!report.are_gains_final) text += "  The study was interrupted, so some intervals are wider than planned.\n";
-  return text + "\n";
+  text += "\n";
+  for (const std::string& phrase : describe_untried(report)) text += labelled_lines("not tried", phrase);
+  return text;
 }
 
 std::string describe_coalition(const game::CoalitionReport& coalition) {
@@ -185,7 +337,12 @@ std::string describe_end(const game::Report& report) {
     case incentive::DynamicsStatus::undecided:
       text = dynamics.leaving_group.empty()
                  ? "no equilibrium was found"
-                 : fmt::format("the {} leave, because they lose money", dynamics.leaving_group);
+                 : fmt::format("{} {} leave, because they lose money",
+                               std::ranges::count(dynamics.path.back().members, dynamics.leaving_group,
+                                                  &game::MemberStrategy::group) > 0
+                                   ? "some"
+                                   : "the",
+                               dynamics.leaving_group);
       break;
   }
   if (dynamics.has_small_gains) text += ", as far as these runs can tell";
@@ -193,16 +350,17 @@ std::string describe_end(const game::Report& report) {
 }
 
 std::string describe_repair(const game::RepairReport& repair) {
-  const std::string low = value_text(repair.low), present = value_text(repair.present);
+  if (!repair.against.empty()) return partial_repair_text(repair);
+  const std::string low = rule_value_text(repair.low), present = rule_value_text(repair.present);
   if (!repair.high)
     return fmt::format("{}: no value in its range is enough (now {}); {}", repair.pointer, present,
                        why_no_repair(repair));
   const std::string enough =
-      repair.with.empty() ? fmt::format("{}: {} is enough (now {}{})", repair.pointer, value_text(*repair.high),
+      repair.with.empty() ? fmt::format("{}: {} is enough (now {}{})", repair.pointer, rule_value_text(*repair.high),
                                         present, low == present ? "" : fmt::format("; {} is too little", low))
                           : fmt::format("together, these changes are enough: {}", set_arguments(repair.changes()));
   if (repair.failed_run) return fmt::format("{}, but is not advised: {}", enough, failure_text(*repair.failed_run));
-  return fmt::format("{}; {}", enough, costs_text(repair));
+  return fmt::format("{}{}; {}", enough, varied_text(repair), costs_text(repair));
 }
 
 std::vector<const game::RepairReport*> advised_repairs(const game::Report& report) {
@@ -210,9 +368,13 @@ std::vector<const game::RepairReport*> advised_repairs(const game::Report& repor
   for (const auto* repairs : {&report.repairs, &report.combined_repairs})
     for (const game::RepairReport& repair : *repairs)
       if (repair.price) advised.push_back(&repair);
+  if (advised.empty())
+    for (const game::RepairReport& repair : report.partial_repairs)
+      if (repair.price) advised.push_back(&repair);
   std::ranges::stable_sort(advised, {}, [](const game::RepairReport* repair) {
     const game::RuleCosts& costs = repair->costs_after;
-    return std::tuple{std::max(costs.pay, repair->costs_before.pay), costs.extra_work, -costs.profit};
+    return std::tuple{-std::ssize(repair->against), std::max(costs.pay, repair->costs_before.pay), costs.extra_work,
+                      -costs.profit};
   });
   return advised;
 }

@@ -52,7 +52,9 @@ class Everybody final : public LoadActors {
 class AllToAllRun final : public BasicLoadRun {
  public:
   explicit AllToAllRun(const LoadRequest& request)
-      : BasicLoadRun(request, channels_between_all(request.actors)), everybody_(load_state()) {}
+      : BasicLoadRun(request, channels_between_all(request.actors)), everybody_(load_state()) {
+    load_state().waiting().expect(1, Waiting::Excess::cycle);
+  }
 
   [[nodiscard]] engine::Program program() override {
     engine::Program program;

@@ -40,6 +40,7 @@ class Requester final : public LoadActors {
   void begin(engine::Context& context, std::int64_t now_ns) {
     if (!load_state().may_begin(round_, now_ns)) return;
     began_ns_ = now_ns;
+    for (const engine::ActorId target : targets_) load_state().waiting().sent(target);
     context.scatter({.kind = kData,
                      .response_kind = kAcknowledged,
                      .tag = round_,
@@ -65,6 +66,7 @@ class Responders final : public LoadActors {
     load_state().verdicts().expect(Invariant::not_invented, item.index + 1 == message.target, [&] {
       return fmt::format("actor {} received the request for actor {}", message.target, item.index + 1);
     });
+    load_state().waiting().received(message.target);
     shards_.count(item.tag, message.target - 1);
     load_state().fold(message.target, item.tag * item.tag);
     context.send(0, kAcknowledged, message.body, sizeof(Stamp));

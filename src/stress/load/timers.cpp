@@ -5,7 +5,9 @@
 
 #include "stress/load_state.hpp"
 
+#include <algorithm>
 #include <optional>
+#include <span>
 #include <vector>
 
 namespace stakemine::stress {
@@ -34,6 +36,7 @@ class TimerGroup final : public LoadActors {
  private:
   struct State {
     std::uint64_t settled = 0;  ///< timers that have fired or were cancelled
+    std::uint64_t fired = 0;
   };
   struct Slot {
     std::uint32_t number = 0;
@@ -51,9 +54,19 @@ class TimerGroup final : public LoadActors {
       return;
     }
     const auto name = message.body.as<TimerName>();
+    if (state_[context.self()].fired++ % each_ == 0) count_expired(context.self(), now_ns);
     book_.fired(context.self() * each_ + name.slot, name.number, now_ns);
     settle(name.slot, context, now_ns, now_ns - message.time.time_since_epoch().count());
     if (cancel_ == Cancel::one_for_each) cancel_another(name.slot, context, now_ns);
+  }
+
+  // A timer waits for its actor from the moment at which it expires.
+  void count_expired(std::uint32_t actor, std::int64_t now_ns) {
+    const auto has_expired = [&](const Slot& slot) {
+      return slot.pending && slot.id.due.time_since_epoch().count() <= now_ns;
+    };
+    load_state().waiting().counted(actor,
+                                   std::ranges::count_if(std::span{slots_}.subspan(actor * each_, each_), has_expired));
   }
 
   void cancel_another(std::uint32_t slot, engine::Context& context, std::int64_t now_ns) {
@@ -98,7 +111,9 @@ class TimerRun final : public BasicLoadRun {
   TimerRun(const LoadRequest& request, const Timers::Options& options, Cancel cancel)
       : BasicLoadRun(request, {}),
         book_(request.actors * options.each, load_state().verdicts()),
-        group_(load_state(), book_, options, cancel) {}
+        group_(load_state(), book_, options, cancel) {
+    load_state().waiting().expect(1, Waiting::Excess::timers);
+  }
 
   [[nodiscard]] engine::Program program() override {
     engine::Program program;

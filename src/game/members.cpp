@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "game/members.hpp"
+
+#include "stakemine/core/tree_sum.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <numeric>
+#include <optional>
+
+#include <fmt/core.h>
+
+namespace stakemine::game {
+namespace {
+
+using experiment::ExperimentConfig;
+using MaybeQuantity = std::optional<config::Quantity>;
+
+constexpr std::uint64_t kStrata = 8;
+
+bool is_listed(const MaybeQuantity& quantity) {
+  return quantity && quantity->length().has_value();
+}
+
+bool is_drawn(const MaybeQuantity& quantity) {
+  return quantity && !quantity->is_constant() && !is_listed(quantity);
+}
+
+bool has_recorded_weights(const experiment::ValidatorGroupConfig& group) {
+  return group.behavior.name() == "recorded";
+}
+
+// Returns how the members of a group are told apart; nothing if they are alike.
+std::optional<Deviators> difference_of(const ExperimentConfig& config, std::string_view name) {
+  for (const experiment::ValidatorGroupConfig& group : config.validators) {
+    if (group.name != name) continue;
+    if (is_drawn(group.stake)) return Deviators::by_stake;
+    if (is_listed(group.stake) || is_listed(group.latency) || is_listed(group.bandwidth) || has_recorded_weights(group))
+      return Deviators::listed;
+  }
+  for (const experiment::MinerGroup& group : config.miners) {
+    if (group.name != name) continue;
+    if (is_drawn(group.stake)) return Deviators::by_stake;
+    if (!group.work_cost.is_constant() && (is_drawn(group.work_cost) || *group.count > kMostSingleMembers))
+      return Deviators::by_cost;
+    const std::initializer_list<MaybeQuantity> columns{group.stake,    group.work_cost,     group.speed,
+                                                       group.latency,  group.bandwidth,     group.upload,
+                                                       group.download, group.capacity.get()};
+    if (std::ranges::any_of(columns, is_listed) || std::ranges::any_of(config.validators, has_recorded_weights) ||
+        config.task.make()->miners_hold_data())
+      return Deviators::listed;
+  }
+  return std::nullopt;
+}
+
+// Draws one member, half of the time in proportion to stake.
+ChosenMembers choose_one(std::span<const std::uint64_t> members, std::span<const double> stakes, KeyedRandom random) {
+  const double total = sum_of(stakes, members);
+  std::uint64_t chosen = members[random.below(members.size())];
+  if (total <= 0) return {{chosen}};
+  if (random.uniform() < 0.5) {
+    double rest = random.uniform() * total;
+    const auto holds = [&](std::uint64_t member) { return (rest -= stakes[member]) < 0; };
+    const auto found = std::ranges::find_if(members, holds);
+    chosen = found == members.end() ? members.back() : *found;
+  }
+  return {{chosen}, 2 / (1 + static_cast<double>(members.size()) * stakes[chosen] / total)};
+}
+
+void put_in_order(std::vector<std::uint64_t>& members, Deviators who, const OwnerFigures& owners) {
+  const auto stake = [&](std::uint64_t member) { return owners.stake[member]; };
+  const auto cost = [&](std::uint64_t member) { return owners.pay[member] - owners.profit[member]; };
+  switch (who) {
+    case Deviators::smallest_first:
+      std::ranges::stable_sort(members, {}, stake);
+      break;
+    case Deviators::largest:
+    case Deviators::largest_first:
+    case Deviators::by_stake:
+      std::ranges::stable_sort(members, std::greater<>{}, stake);
+      break;
+    case Deviators::by_cost:
+      std::ranges::stable_sort(members, std::greater<>{}, cost);
+      break;
+    case Deviators::random:
+    case Deviators::listed:
+      break;
+  }
+}
+
+}  // namespace
+
+std::uint64_t owners_of(const ExperimentConfig& config, std::string_view group) {
+  std::uint64_t count = 0;
+  for (const experiment::MinerGroup& one : config.miners) count += one.name == group ? *one.count : 0;
+  for (const experiment::ValidatorGroupConfig& one : config.validators) count += one.name == group ? one.count : 0;
+  return count;
+}
+
+bool stakes_differ(const ExperimentConfig& config, std::string_view group) {
+  const auto differs = [&](const auto& one) {
+    const MaybeQuantity stake = one.stake;
+    return one.name == group && stake && !stake->is_constant();
+  };
+  return std::ranges::any_of(config.miners, differs) || std::ranges::any_of(config.validators, differs);
+}
+
+std::vector<Deviation> for_each_member(const ExperimentConfig& config, const Deviation& deviation) {
+  const std::uint64_t size = owners_of(config, deviation.group);
+  std::optional<Deviators> who = difference_of(config, deviation.group);
+  if (!who || size < 2) return {};
+  const std::uint64_t parts = size <= kMostSingleMembers ? size : kStrata;
+  if (parts < size && who == Deviators::listed && stakes_differ(config, deviation.group)) who = Deviators::by_stake;
+  std::vector<Deviation> each(parts, deviation);
+  for (std::uint64_t part = 0; part < parts; ++part) {
+    each[part].who = *who;
+    each[part].place = part * size / parts;
+    each[part].span = (part + 1) * size / parts - each[part].place;
+  }
+  return each;
+}
+
+std::string member_name(const Deviation& deviation) {
+  if (!deviation.has_place()) return deviation.who == Deviators::largest ? "largest" : "random";
+  const std::uint64_t first = deviation.place, last = first + deviation.span - 1;
+  if (deviation.who == Deviators::listed)
+    return first == last ? fmt::format("member {}", first) : fmt::format("members {} to {}", first, last);
+  const char* const order = deviation.who == Deviators::by_stake ? "stake" : "cost";
+  return first == last ? fmt::format("rank {} by {}", first + 1, order)
+                       : fmt::format("ranks {} to {} by {}", first + 1, last + 1, order);
+}
+
+ChosenMembers choose_members(const Deviation& deviation, std::uint64_t count, const OwnerFigures& owners,
+                             KeyedRandom random, const std::set<std::uint64_t>& taken) {
+  std::vector<std::uint64_t> members = deviation.eligible;
+  if (members.empty()) {
+    members.resize(owners.stake.size());
+    std::iota(members.begin(), members.end(), std::uint64_t{0});
+  }
+  put_in_order(members, deviation.who, owners);
+  if (deviation.has_place()) {
+    members.erase(members.begin(), members.begin() + static_cast<std::ptrdiff_t>(deviation.place));
+    members.resize(deviation.span);
+  }
+  if (!taken.empty()) std::erase_if(members, [&](std::uint64_t member) { return taken.contains(member); });
+  if (deviation.who == Deviators::random && count == 1) return choose_one(members, owners.stake, random);
+  const std::size_t chosen = std::min<std::size_t>(count, members.size());
+  if (deviation.who == Deviators::random || deviation.has_place())
+    for (std::size_t i = 0; i < chosen; ++i) std::swap(members[i], members[i + random.below(members.size() - i)]);
+  members.resize(chosen);
+  std::ranges::sort(members);
+  return {std::move(members)};
+}
+
+double sum_of(std::span<const double> column, std::span<const std::uint64_t> members) {
+  std::vector<double> picked;
+  for (const std::uint64_t member : members) picked.push_back(column[member]);
+  return tree_sum(picked);
+}
+
+}  // namespace stakemine::game

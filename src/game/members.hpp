@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Chooses the members of a group that deviate.
+#pragma once
+
+#include "stakemine/core/random.hpp"
+
+#include "game/paired_runs.hpp"
+
+#include <cstdint>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace stakemine::game {
+
+/// In a group of up to so many members that differ, each is tried. A larger one is divided into strata.
+inline constexpr std::uint64_t kMostSingleMembers = 64;
+
+[[nodiscard]] std::uint64_t owners_of(const experiment::ExperimentConfig& config, std::string_view group);
+[[nodiscard]] bool stakes_differ(const experiment::ExperimentConfig& config, std::string_view group);
+
+/// Returns the same deviation for each member or stratum of its group; nothing if the members are alike. Members keep
+/// their numbers if the config lists their differences. If these are drawn anew for each seed, they are ranked.
+[[nodiscard]] std::vector<Deviation> for_each_member(const experiment::ExperimentConfig& config,
+                                                     const Deviation& deviation);
+
+/// "random", "largest", "member 9", "rank 3 by stake" or "ranks 9 to 16 by cost".
+[[nodiscard]] std::string member_name(const Deviation& deviation);
+
+/// The owners of a group in the run without a deviation.
+struct OwnerFigures {
+  std::span<const double> stake, pay, profit;
+};
+
+struct ChosenMembers {
+  std::vector<std::uint64_t> members;  ///< ascending
+  double weight = 1;                   ///< see Pair
+};
+
+/// \param taken members that already deviate in this run.
+[[nodiscard]] ChosenMembers choose_members(const Deviation& deviation, std::uint64_t count, const OwnerFigures& owners,
+                                           KeyedRandom random, const std::set<std::uint64_t>& taken);
+
+[[nodiscard]] double sum_of(std::span<const double> column, std::span<const std::uint64_t> members);
+
+}  // namespace stakemine::game

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Lists what a study does not try, so that its verdict claims no more than it knows.
+#include "stakemine/config/json.hpp"
+
+#include "game/game_study.hpp"
+#include "game/members.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include <fmt/core.h>
+
+namespace stakemine::game {
+namespace {
+
+// Whether a deviation of the config sets the field or the behaviour after which a built-in one is named.
+bool covers(const experiment::DeviationConfig& own, const experiment::DeviationConfig& built_in) {
+  if (own.group != built_in.group) return false;
+  for (const auto& points : grid_of(own, ""))
+    for (const config::Override& change : changes_at(own, points)) {
+      const config::Value* const type = change.value.is_object() ? change.value.find("type") : &change.value;
+      const bool is_named = type != nullptr && type->is_string() && type->string() == built_in.name;
+      if (change.path.front() == built_in.name || (change.path.front() == "behavior" && is_named)) return true;
+    }
+  return false;
+}
+
+void add_built_in(const experiment::ExperimentConfig& config, std::vector<Untried>& untried) {
+  experiment::ExperimentConfig without = config;
+  without.game.deviations.clear();
+  for (const Option& option : options_of(without))
+    if (std::ranges::none_of(config.game.deviations, [&](const auto& own) { return covers(own, option.change); }))
+      untried.push_back({option.change.group, option.change.name, "/game/deviations lists others"});
+}
+
+}  // namespace
+
+std::vector<Untried> untried_of(const Study& study) {
+  std::vector<Untried> untried;
+  const experiment::GameConfig& game = study.rules.game;
+  if (!game.deviations.empty()) add_built_in(study.rules, untried);
+  std::map<std::string, std::uint64_t> deviations;  // by group
+  for (const Option& option : study.options) ++deviations[option.change.group];
+  for (const auto& [group, count] : deviations) {
+    Deviation any;
+    any.group = group;
+    if (const auto each = for_each_member(study.rules, any); !each.empty() && each.front().span > 1)
+      untried.push_back(
+          {group, "each single member",
+           fmt::format("{} strata stand for its {} members", each.size(), owners_of(study.rules, group))});
+    if (count > 1 && !game.deviations.empty() && !game.dynamics)
+      untried.push_back({group, "several deviations at once", "/game/dynamics is false"});
+  }
+  if (!game.coalitions) untried.push_back({"", "coalitions", "/game/coalitions is false"});
+  return untried;
+}
+
+}  // namespace stakemine::game

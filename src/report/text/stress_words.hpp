@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The words of `stakemine stress` about the bounds of mailboxes, and about what it has left out.
+#pragma once
+
+#include "stakemine/report/stress_report.hpp"
+
+#include <string>
+
+namespace stakemine::report {
+
+/// The cell that comes nearest to its bounds, or exceeds them most; null if none has figures of them.
+[[nodiscard]] const stress::StressCell* fullest_cell(const StressReport& report);
+/// A sentence with the most messages that waited, and their bounds. \pre the cell has figures of them.
+[[nodiscard]] std::string describe_waiting(const stress::StressCell& cell);
+/// A sentence that says by how much cycles of actors or timers have exceeded a bound; empty if they have not.
+[[nodiscard]] std::string describe_excess(const StressReport& report);
+/// A sentence that names what the test of a network has left out; empty if there is nothing.
+[[nodiscard]] std::string describe_left_out(const StressReport& report);
+
+}  // namespace stakemine::report

@@ -1,0 +1,225 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Checks that the verdicts of `stakemine incentives` agree with its tables, on known and on random games.
+
+Usage: incentives_laws_test.py PROGRAM [--cases N] [arguments of unittest]
+"""
+
+import argparse
+import copy
+import csv
+import json
+import random
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+OPTIONS = argparse.Namespace()
+TABLES = ("deviations", "pairs", "coalitions", "path")
+RIDE = {"name": "ride", "group": "miners", "set": {"/behavior": "free_rider"}}
+SPLIT = {"name": "split", "group": "miners", "set": {"/identities": 4}}
+LAZY = {"name": "lazy", "group": "validators", "set": {"/behavior": "lazy"}}
+
+
+def play(config):
+    """Returns the terminal's text and the files of a study."""
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        (folder / "game.json").write_text(json.dumps(config))
+        command = [OPTIONS.program, "incentives", "game.json", "--out", "out", "--threads", "1"]
+        done = subprocess.run(command, cwd=folder, capture_output=True, encoding="utf-8", check=False)
+        assert done.returncode == 0, done.stderr
+        study = {"config": config, "text": done.stdout}
+        for file in (folder / "out").glob("*.json"):
+            study[file.name] = json.loads(file.read_text())
+        for table in TABLES:
+            study[table] = list(csv.DictReader((folder / "out" / f"{table}.csv").read_text().splitlines()))
+        return study
+
+
+def words(study):
+    return " ".join(study["text"].split())
+
+
+def verdict_agrees_with_the_tables(study):
+    summary = study["summary.json"]
+    own = [row for row in study["deviations"] if row["network"] == "0"]
+    gains = any(row["verdict"] == "profitable" for row in own)
+    assert gains == (summary["honesty"] == "exploitable") == ("is not the best response" in words(study))
+    assert gains == any(row["verdict"] == "profitable" for row in summary["deviations"])
+    assert gains or not any(row["members"] == 1 for row in summary["coalitions"])
+    assert gains or not any(row["members"] == "1" and row["verdict"] == "profitable" for row in study["coalitions"])
+    if "dynamics" in summary:
+        assert gains == (len(summary["dynamics"]["path"]) > 1) == ("all stay honest" not in words(study))
+    assert bool(study["advice.json"]) <= gains
+
+
+def every_deviation_is_tried_or_named(study):
+    summary = study["summary.json"]
+    known = {(row["group"], row["name"]) for row in summary["deviations"] + summary["not_tried"]}
+    for built_in, own in (("free_rider", "ride"), ("identities", "split"), ("copier", ""), ("leave", "")):
+        assert {("miners", built_in), ("miners", own)} & known, built_in
+    assert bool(summary["not_tried"]) == ("  not tried " in study["text"])
+
+
+def each_figure_is_its_subjects(study):
+    rows = study["summary.json"]["deviations"]
+    shown = re.findall(r"([+-][\d.]+) +\[([+-][\d.]+), ([+-][\d.]+)\] +[npu]", study["text"])
+    assert len(shown) == len(rows)
+    for texts, row in zip(shown, rows):
+        for text, key in zip(texts, ("gain", "low", "high")):
+            assert abs(float(text) - 100 * row[key]) <= (0.0501 if "." in text else 0.501), (row, key)
+    for finding in study["findings.json"]:
+        for figure in finding["figures"]:
+            stored = study[figure["file"]]
+            for key in figure["pointer"].split("/")[1:]:
+                stored = stored[int(key) if isinstance(stored, list) else key]
+            assert stored == figure["value"] and figure["text"] in finding["clause"], figure
+
+
+def gains_follow_from_their_pairs(study):
+    """The pairs of a certification are the last ones of their strategy and member."""
+    for row in study["summary.json"]["deviations"]:
+        if not row["member"].startswith("member "):
+            continue
+        subject = ("0", row["group"], row["name"], row["member"].split()[1], "1")
+        keys = ("network", "group", "name", "member", "members")
+        pairs = [pair for pair in study["pairs"] if tuple(pair[key] for key in keys) == subject][-row["pairs"] :]
+        gained = sum(float(pair["deviating"]) - float(pair["honest"]) for pair in pairs)
+        assert abs(gained / sum(float(pair[row["share_of"]]) for pair in pairs) - row["gain"]) < 1e-9, row
+
+
+def lines_are_short(study):
+    assert max(map(len, study["text"].splitlines())) <= 120
+
+
+LAWS = (
+    verdict_agrees_with_the_tables,
+    every_deviation_is_tried_or_named,
+    each_figure_is_its_subjects,
+    gains_follow_from_their_pairs,
+    lines_are_short,
+)
+
+
+def network(miners, deviations, **more):
+    """Four miners share one token by their work, which is divided equally among identities."""
+    game = {"pairs": 64, "coalitions": False, "dynamics": False, "deviations": deviations, **more.pop("game", {})}
+    return {
+        "seed": 1,
+        "rounds": 1,
+        "task": {"type": "synthetic", "shards": 840},
+        "miners": [{"name": "miners", "count": 4, "stake": 10, **miners}],
+        "allocation": {"type": "systematic", "weighting": "equal"},
+        "incentives": {"emission_per_epoch": 1_000_000_000, "reward": "work"},
+        "game": game,
+        **more,
+    }
+
+
+def listed(*values):
+    return {"type": "explicit", "values": values}
+
+
+def random_game(draw):
+    stake = draw.choice([10, listed(1, 5, 20, 50), {"type": "uniform", "minimum": 1, "maximum": 30}])
+    cost = draw.choice([0, 300_000, listed(0, 4_000_000, 0, 50_000)])
+    game = {"coalitions": draw.random() < 0.6, "dynamics": draw.random() < 0.5, "repairs": []}
+    config = network({"stake": stake, "work_cost": cost}, draw.choice([[RIDE], [SPLIT], [RIDE, SPLIT]]), game=game)
+    config["seed"] = draw.randrange(1000)
+    config["identity"] = {"registration_cost": draw.choice([0, 0.2])}
+    config["incentives"]["reward"] = draw.choice(["work", "stake"])
+    if draw.random() < 0.6:
+        config["protocol"] = {"verification": {"type": "audit", "probability": draw.choice([0.2, 1])}}
+    elif draw.random() < 0.5:
+        config["validators"] = [{"name": "validators", "stake": listed(5, 3, 1), "evaluation_cost": 4_000_000}]
+        config["consensus"] = "yuma"
+        config["incentives"]["reward"] = "consensus"
+        config["game"]["deviations"] = [*config["game"]["deviations"], LAZY]
+    return config
+
+
+def one_costly_miner():
+    """Every update is audited. Work costs miner 2 more than it earns, and the others nothing."""
+    audits = {"verification": {"type": "audit", "probability": 1}}
+    game = {"coalitions": True, "dynamics": True, "repairs": []}
+    return network({"work_cost": listed(0, 0, 4_000_000, 0)}, [RIDE], protocol=audits, game=game)
+
+
+class Laws(unittest.TestCase):
+    def test_hold_for_random_games(self):
+        for case in range(OPTIONS.cases):
+            study = play(random_game(random.Random(case)))
+            for law in LAWS:
+                with self.subTest(law=law.__name__, config=json.dumps(study["config"])):
+                    law(study)
+
+    def test_each_can_fail(self):
+        study = play(one_costly_miner())
+        faults = (
+            lambda wrong: wrong["summary.json"].update(honesty="best_response"),
+            lambda wrong: wrong["summary.json"]["not_tried"].clear(),
+            lambda wrong: wrong["summary.json"]["deviations"][0].update(low=0.5),
+            lambda wrong: wrong["summary.json"]["deviations"][0].update(gain=0.5),
+            lambda wrong: wrong.update(text="x" * 121),
+        )
+        for law, plant in zip(LAWS, faults, strict=True):
+            law(study)
+            wrong = copy.deepcopy(study)
+            plant(wrong)
+            self.assertRaises(AssertionError, law, wrong)
+
+
+class Cases(unittest.TestCase):
+    def test_one_member_that_gains_decides_the_verdict_and_moves_alone(self):
+        study = play(one_costly_miner())
+        row = study["summary.json"]["deviations"][0]
+        self.assertEqual(row["gaining_members"], ["member 2"])
+        self.assertAlmostEqual(row["gain"], 210 * 4_000_000 / 250_000_000 - 1)
+        self.assertIn("1 of 4 miners gains alone", words(study))
+        self.assertIn("all miners play honest, except that member 2 plays ride", words(study))
+
+    def test_a_large_group_is_tried_in_strata(self):
+        config = one_costly_miner()
+        config["miners"][0].update(count=80, work_cost=listed(*[0] * 70, *[2_000_000] * 10))
+        config["game"].update(coalitions=False, dynamics=False)
+        study = play(config)
+        self.assertEqual(study["summary.json"]["deviations"][0]["gaining_members"], ["ranks 1 to 10 by cost"])
+        self.assertIn("8 strata stand for its 80 members", words(study))
+
+    def test_pay_without_work_is_said_first(self):
+        study = play(network({}, [RIDE], game={"coalitions": True}))
+        self.assertRegex(study["text"], "^Pay does not depend on work: a free rider among miners gets 100 %")
+        self.assertNotIn("  coalition ", study["text"])
+        audited = play(network({}, [RIDE], protocol={"verification": {"type": "audit", "probability": 1}}))
+        self.assertNotIn("Pay does not", audited["text"])
+
+    def test_a_repair_also_stops_other_numbers_of_identities(self):
+        rule = {"pointer": "/identity/minimum_stake", "range": {"from": 0, "to": 10}}
+        repair = play(network({}, [SPLIT], game={"repairs": [rule]}))["summary.json"]["repairs"][0]
+        self.assertTrue(5 < repair["high"] < 5.1, repair)
+
+    def test_each_deviation_gets_a_repair_and_then_all_together(self):
+        study = play(network({"work_cost": 300_000}, [RIDE, SPLIT], game={"dynamics": True}))
+        summary = study["summary.json"]
+        self.assertEqual(summary["dynamics"]["path"][-1]["miners"]["name"], "ride + split")
+        stopped = {repair["against"][0]["name"]: repair["pointer"] for repair in summary["partial_repairs"]}
+        self.assertEqual(stopped, {"ride": "/protocol/verification", "split": "/identity/registration_cost"})
+        self.assertEqual(set(study["advice.json"][0]["set"]), set(stopped.values()))
+
+    def test_advice_says_what_it_does_not_stop(self):
+        rule = {"pointer": "/identity/registration_cost", "range": {"from": 0, "to": 1}}
+        study = play(network({"work_cost": 300_000}, [RIDE, SPLIT], game={"repairs": [rule]}))
+        self.assertEqual(study["advice.json"][0]["not_for"], [{"group": "miners", "name": "ride"}])
+        self.assertIn("This is no repair for ride (miners).", words(study))
+
+
+if __name__ == "__main__":
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("program", type=lambda name: Path(name).absolute())
+    parser.add_argument("--cases", type=int, default=6)
+    rest = parser.parse_known_args(namespace=OPTIONS)[1]
+    unittest.main(argv=[sys.argv[0], *rest])
