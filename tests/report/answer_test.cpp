@@ -202,6 +202,16 @@ TEST_F(SweepAnswer, ChoosesAmongRulesButNotAmongNetworks) {
   EXPECT_THAT(answer(kRules, 1, accuracy), StartsWith("With one seed, `coordinate_median` is best: accuracy 80.0 %"));
 }
 
+TEST_F(SweepAnswer, NamesTheCircumstancesInWhichAnotherOptionIsBetter) {
+  const auto crossing = [](const std::vector<std::size_t>& points, std::uint64_t) {
+    constexpr double kByRuleAndHub[2][2] = {{0.8, 0.3}, {0.7, 0.9}};
+    return kByRuleAndHub[points[0]][points[1]];
+  };
+  EXPECT_THAT(
+      answer(fmt::format("{}, {}", kRules, kHubs), 3, crossing),
+      EndsWith("But `rule = mean, hub = 1 Gbit/s` does better, with 80.0 %; `coordinate_median` has 70.0 % there."));
+}
+
 TEST_F(SweepAnswer, SeesNoDifferenceWithinTheNoise) {
   const auto noise = [](const std::vector<std::size_t>& points, std::uint64_t repetition) {
     return (repetition + points[0]) % 2 == 0 ? 0.8 : 0.81;

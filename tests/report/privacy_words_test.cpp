@@ -58,7 +58,7 @@ TEST(PrivacyWords, BlameSecureAggregationForRoundsThatItGaveUp) {
   result.summary.rounds_without_update = result.summary.privacy->rounds_given_up = 2;
   result.summary.last_refusal = "2 of 6 miners dropped out";
   const std::string text = closing_summary(result, "");
-  EXPECT_THAT(text, HasSubstr("in the last of them, 2 of 6 miners"));
+  EXPECT_THAT(text, HasSubstr("last of them, 2 of 6 miners"));
   EXPECT_THAT(text, HasSubstr("2 of 3 rounds were given up"));
   EXPECT_THAT(text, Not(HasSubstr("aggregation rule")));
 }

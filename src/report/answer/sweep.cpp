@@ -8,6 +8,7 @@
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <optional>
 #include <set>
 #include <vector>
@@ -16,6 +17,9 @@
 
 namespace stakemine::report {
 namespace {
+
+// A single cell contradicts a choice only if it is better by this share.
+constexpr double kLeastException = 0.05;
 
 // Collects the findings of a sweep that has at least one finished run.
 class SweepFindings {
@@ -66,7 +70,7 @@ class SweepFindings {
     const Option &best = options.front(), &worst = options.back();
     if (options.size() == 1)
       return say("Choose `{}`: {} {}{}.", best.name, figure_name(judged_), best.value, averaged_over(ranking));
-    if (seeds_ < 2 && worst.is_clearly_worse)
+    if (seeds_ < 2 && !has_tie_)
       return say(
           "With one seed, `{}` is best: {} {}{}, compared with {} for `{}`. More seeds would show whether this is "
           "chance.",
@@ -80,6 +84,7 @@ class SweepFindings {
     has_tie_ = std::ranges::count(ranking.ranked, false, &Candidate::is_clearly_worse) > 1;
     answer("choice", choice_sentence(ranking));
     find_failed_options(ranking);
+    answer("exception", exception_sentence(ranking));
     if (chosen.rows.size() < chosen.failures.runs && chosen.failures.failed > 0)
       findings_.add("basis", FindingRank::basis, "The means have only the runs that can be compared for all options.");
     const std::vector<std::size_t> choices = choice_axes(sweep_);
@@ -93,6 +98,33 @@ class SweepFindings {
     if (std::ranges::any_of(with_chosen, &Candidate::is_clearly_worse))
       answer("choice", say("The best combination with `{}` is `{}`: {}.", chosen.name, with_chosen.front().name,
                            mean(*combined, with_chosen.front())));
+  }
+
+  // An average can hide circumstances in which another option is clearly better. Names the largest such difference.
+  [[nodiscard]] Clause exception_sentence(const AxisRanking& ranking) const {
+    const auto is_of_seeds = [](const config::Axis& axis) {
+      return axis.points.front().changes.front().path.front() == "seed";
+    };
+    if (sweep_.axes().size() == ranking.axes.size() || std::ranges::any_of(sweep_.axes(), is_of_seeds)) return {};
+    const bool more_is_better = judged_.figure().better == Better::higher;
+    double largest = kLeastException;
+    Clause sentence;
+    for (const std::uint64_t first : first_cells_of(sweep_, ranking.axes)) {
+      const Candidate chosen = cell_candidate(judged_, first + ranking.chosen().cell);
+      for (const Candidate& option : ranking.ranked) {
+        const Candidate other = cell_candidate(judged_, first + option.cell);
+        if (other.failures.failed > 0 ||
+            !(more_is_better ? is_clearly_more(other, chosen) : is_clearly_more(chosen, other)))
+          continue;
+        const double gap = std::abs(other.mean - chosen.mean) / std::max(std::abs(other.mean), std::abs(chosen.mean));
+        if (gap <= largest) continue;
+        largest = gap;
+        sentence = say("But `{}` does better, with {}; `{}` has {} there.", other.name,
+                       mean_of_candidate(report_, judged_, other, all_axes(sweep_)), ranking.chosen().name,
+                       mean_of_candidate(report_, judged_, chosen, all_axes(sweep_)));
+      }
+    }
+    return sentence;
   }
 
   void find_failed_options(const AxisRanking& ranking) {
@@ -135,7 +167,9 @@ class SweepFindings {
     const Clause high = mean_of_candidate(report_, judged_, *most, all_axes(sweep_));
     if (least->cell == most->cell) return say("The mean of {} is {}.", name, high);
     has_tie_ = !is_clearly_more(*most, *least);
-    if (has_tie_) return say("The axes make no clear difference to {}: {} to {}.", name, low, high);
+    if (has_tie_)
+      return say("The axes make no clear difference to {}: from {} with `{}` to {} with `{}`.", name, low, least->name,
+                 high, most->name);
     return say("{} rises from {} with `{}` to {} with `{}`.", capitalised(name), low, least->name, high, most->name);
   }
 
@@ -191,6 +225,7 @@ class SweepFindings {
       findings_.add("basis", kBasis,
                     say("Means over {}, with their 95 % interval. Differences are judged by runs with the same seed.",
                         plural(seeds_, "seed")));
+    if (has_tie_ && seeds_ < 2) findings_.add("basis", kBasis, "One seed; more would show what is chance.");
     if (has_tie_)
       findings_.add(
           "tie", kBasis,
