@@ -44,7 +44,8 @@ tasks::UpdateWorkload::Setup setup_of_object(const OwnTask::Options& task, const
           .gossip = request.gossip,
           .protection = request.protection,
           .precision = task.precision,
-          .evaluation_interval = task.evaluation.value_or(learning::EvaluationConfig{}).every};
+          .evaluation_interval = task.evaluation.value_or(learning::EvaluationConfig{}).every,
+          .download_compressor = request.download_compressor};
 }
 
 // A tuple of two numbers is the update of two parameters.

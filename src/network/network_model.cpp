@@ -7,6 +7,7 @@
 #include "stakemine/network/graph.hpp"
 #include "stakemine/network/regions.hpp"
 #include "stakemine/network/star.hpp"
+#include "stakemine/network/tcp.hpp"
 
 #include "network/describe_hub.hpp"
 
@@ -104,6 +105,11 @@ std::unique_ptr<Network> NetworkModel::build(const LinkColumns& links) const {
   check_column(links.upload_bps, "the upload", config::above(0), config::Dimension::bandwidth);
   LinkColumns connected = links;
   if (connected.tcp.config == nullptr) connected.tcp.config = tcp();
+  TcpConfig of_all_servers;
+  if (connected.tcp.config != nullptr) {
+    of_all_servers = side_by_side(*connected.tcp.config, servers());
+    connected.tcp.config = &of_all_servers;
+  }
   return do_build(connected);
 }
 

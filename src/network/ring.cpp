@@ -36,7 +36,8 @@ std::vector<PieceHop> piece_hops(const Exchange& exchange, std::span<const std::
     if (const TcpConfig* const tcp = exchange.tcp.config) {
       hop.rate_Bps = connection_rate_Bps(*tcp, {latency_s, hop.rate_Bps / kWithAcknowledgements});
       if (starts_slowly(exchange.tcp, from, latency_s))
-        hop.departs_s += slow_start_s(*tcp, hop.piece_bytes, {latency_s, hop.rate_Bps});
+        hop.departs_s += restart_s(*tcp, hop.piece_bytes, {latency_s, hop.rate_Bps},
+                                   halvings_after(exchange.tcp.pause_s[from], latency_s));
     }
     hops.push_back(hop);
   }

@@ -7,12 +7,17 @@
 #include "network/link_clock.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 namespace stakemine::network {
 namespace {
 
 double round_trip_s(double latency_s) {
   return 2 * std::min(latency_s, kLongestLatency_s);
+}
+
+bool can_restart(const TcpConnections& connections) {
+  return connections.config != nullptr && connections.config->slow_start && !connections.pause_s.empty();
 }
 
 }  // namespace
@@ -31,8 +36,8 @@ const config::ObjectDescription& TcpConfig::description() {
           .field("max_window", &TcpConfig::max_window_bytes, "The most that a connection sends in one round trip.",
                  {.dimension = config::Dimension::size, .range = kWindows, .relief = config::rises("TCP's window")})
           .field("slow_start", &TcpConfig::slow_start,
-                 "Whether a connection starts slowly again after its miner has computed for longer than 0.2 s plus a "
-                 "round trip. Choose false for BBR.",
+                 "Whether a sender halves its window for each 0.2 s plus a round trip in which it is idle, and then "
+                 "starts slowly. Choose false for BBR.",
                  {.relief = config::becomes("false", "TCP's slow start",
                                             "On Linux, this needs BBR or net.ipv4.tcp_slow_start_after_idle=0.")})
           .check([](const TcpConfig& tcp, const config::ReportError& report_error) {
@@ -48,9 +53,44 @@ double connection_rate_Bps(const TcpConfig& tcp, const TcpPath& path) {
 }
 
 bool starts_slowly(const TcpConnections& connections, std::size_t node, double latency_s) {
+  return can_restart(connections) && halvings_after(connections.pause_s[node], latency_s) > 0;
+}
+
+std::uint8_t halvings_after(double idle_s, double latency_s) {
   constexpr double kLeastTimeout_s = 0.2;  // Linux's TCP_RTO_MIN
-  return connections.config != nullptr && connections.config->slow_start && !connections.pause_s.empty() &&
-         connections.pause_s[node] > kLeastTimeout_s + round_trip_s(latency_s);
+  constexpr double kMostHalvings = 63;     // They leave nothing of the largest window.
+  const double timeouts = idle_s / (kLeastTimeout_s + round_trip_s(latency_s));
+  return timeouts > 1 ? static_cast<std::uint8_t>(std::min(kMostHalvings, std::ceil(timeouts) - 1)) : 0;
+}
+
+Halvings halvings_of(const TcpConnections& connections, std::size_t node, const TcpPath& to_node,
+                     const TcpPath& to_hub) {
+  if (!can_restart(connections)) return {};
+  const UsualBytes& bytes = connections.usual_bytes;
+  const double both_s = connections.pause_s[node] + to_node.latency_s + to_hub.latency_s;
+  const auto after = [&](double down_wait_s, double up_wait_s) -> Halvings {
+    return {.to_node = halvings_after(both_s + up_wait_s + bytes.to_hub / to_hub.rate_Bps, to_node.latency_s),
+            .to_hub = halvings_after(both_s + down_wait_s + bytes.to_node / to_node.rate_Bps, to_hub.latency_s)};
+  };
+  // The opposite transfer starts slowly too, which makes the idle time longer.
+  const Halvings least = after(0, 0);
+  return after(restart_s(*connections.config, bytes.to_node, to_node, least.to_node),
+               restart_s(*connections.config, bytes.to_hub, to_hub, least.to_hub));
+}
+
+double restart_s(const TcpConfig& tcp, double bytes, const TcpPath& path, std::uint8_t halvings) {
+  if (halvings == 0) return 0;
+  const double before = std::min(bytes, path.rate_Bps * round_trip_s(path.latency_s));
+  TcpConfig halved = tcp;
+  halved.initial_window_bytes =
+      std::max(tcp.initial_window_bytes, before / static_cast<double>(std::uint64_t{1} << halvings));
+  return slow_start_s(halved, bytes, path);
+}
+
+TcpConfig side_by_side(TcpConfig tcp, std::uint32_t connections) {
+  tcp.initial_window_bytes *= connections;
+  tcp.max_window_bytes *= connections;
+  return tcp;
 }
 
 double slow_start_s(const TcpConfig& tcp, double bytes, const TcpPath& path) {

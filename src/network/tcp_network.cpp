@@ -28,20 +28,25 @@ TcpNetwork::TcpNetwork(std::unique_ptr<Network> fluid, TcpRoutes routes, const T
       routes_(std::move(routes)),
       part_of_singles_(equal_part(connections.simultaneous > 0 ? connections.simultaneous : routes_.to_nodes.size())),
       singles_(tcp_, routes_.from_hub_Bps) {
-  for (std::vector<TcpRoute>* const of_direction : {&routes_.to_nodes, &routes_.to_hub})
-    for (std::size_t node = 0; node < of_direction->size(); ++node)
-      if (double& latency_s = (*of_direction)[node].alone.latency_s; !starts_slowly(connections, node, latency_s))
-        latency_s = 0;
+  halvings_.reserve(routes_.to_nodes.size());
+  for (std::size_t node = 0; node < routes_.to_nodes.size(); ++node)
+    halvings_.push_back(halvings_of(connections, node, path_of(node, Direction::to_node, part_of_singles_),
+                                    path_of(node, Direction::to_hub, part_of_singles_)));
+}
+
+TcpPath TcpNetwork::path_of(std::size_t node, Direction direction, double part) const {
+  const bool is_like_down = direction == Direction::to_node || routes_.to_hub.empty();
+  const TcpRoute& route = (is_like_down ? routes_.to_nodes : routes_.to_hub)[node];
+  return {.latency_s = route.alone.latency_s, .rate_Bps = std::min(route.alone.rate_Bps, part * route.common_Bps)};
 }
 
 VirtualTime TcpNetwork::delayed_start(const Transfer& transfer, double part, FirstWindows& queue) const {
   if (transfer.start == kNever) return kNever;
   const bool is_to_node = transfer.direction == Direction::to_node;
   const auto bytes = static_cast<double>(transfer.bytes);
-  const TcpRoute& route = (is_to_node || routes_.to_hub.empty() ? routes_.to_nodes : routes_.to_hub)[transfer.node];
-  const double wait_s = slow_start_s(
-      tcp_, bytes,
-      {.latency_s = route.alone.latency_s, .rate_Bps = std::min(route.alone.rate_Bps, part * route.common_Bps)});
+  const Halvings halvings = halvings_[transfer.node];
+  const double wait_s = restart_s(tcp_, bytes, path_of(transfer.node, transfer.direction, part),
+                                  is_to_node ? halvings.to_node : halvings.to_hub);
   VirtualTime start = is_to_node ? queue.start(transfer.start, bytes) : transfer.start;
   if (wait_s > 0) start = seconds_later(start, wait_s);
   return std::min(start, kNever - Duration{1});  // kNever would mean that there is no transfer.

@@ -32,7 +32,7 @@ struct TcpRoutes {
 };
 
 /// Delays the starts of transfers by rules 3 and 4. The hub's transfers must be submitted in the order of their starts.
-/// Cost: O(log(max_window / initial_window)) per transfer. Memory: 32 B per node, or 56 B if the directions differ.
+/// Cost: O(log(max_window / initial_window)) per transfer. Memory: 26 B per node, or 50 B if the directions differ.
 class TcpNetwork final : public Network {
  public:
   /// \param fluid its rates already follow rules 1 and 2. \param connections with a config; nothing refers to them
@@ -53,12 +53,15 @@ class TcpNetwork final : public Network {
  private:
   void do_submit(std::span<const Transfer> transfers) override;
   void do_advance(VirtualTime until, std::vector<Arrival>& arrivals) override { fluid_->advance(until, arrivals); }
+  /// The path of a node's transfer. \param part of the common links that it gets.
+  [[nodiscard]] TcpPath path_of(std::size_t node, Direction direction, double part) const;
   /// When a transfer starts to flow. \param part of the common links that it gets.
   [[nodiscard]] VirtualTime delayed_start(const Transfer& transfer, double part, FirstWindows& queue) const;
 
   std::unique_ptr<Network> fluid_;
   TcpConfig tcp_;
-  TcpRoutes routes_;  // A route whose connection does not start slowly has no latency here.
+  TcpRoutes routes_;
+  std::vector<Halvings> halvings_;  // [nodes]
   double part_of_singles_;
   FirstWindows singles_;
   std::vector<VirtualTime> starts_;

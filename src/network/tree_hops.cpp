@@ -77,8 +77,13 @@ TreeHops::TreeHops(const TreeSetup& setup, const TreeShape& shape, std::span<con
   if (const std::span<const double> of_miners = miners_.tcp.pause_s; !of_miners.empty()) {
     pause_s_.resize(stars_.size());
     const auto pass_on = [&](double pause_s, std::uint32_t to) { pause_s_[to] = std::max(pause_s_[to], pause_s); };
-    for (std::size_t miner = 0; miner < parent_of_miner.size(); ++miner)
-      pass_on(of_miners[miner], parent_of_miner[miner]);
+    const UsualBytes& bytes = miners_.tcp.usual_bytes;
+    for (std::size_t miner = 0; miner < parent_of_miner.size(); ++miner) {
+      const double on_link_s =
+          2 * miners_.latency_s[miner] + kBitsPerByte * (bytes.to_node / miners_.bandwidth_bps[miner] +
+                                                         bytes.to_hub / miners_.from_nodes_bps()[miner]);
+      pass_on(of_miners[miner] + on_link_s, parent_of_miner[miner]);
+    }
     for (std::uint32_t child = 0; child < shape.aggregators(); ++child)
       pass_on(pause_s_[child], shape.parent_of(child));
   }
@@ -122,7 +127,9 @@ TreeHops::Hop TreeHops::hop(Direction direction, const ParentEnd& parent, std::u
 }
 
 TcpConnections TreeHops::connections_of(const ParentEnd& parent) const {
-  return {.config = miners_.tcp.config, .pause_s = parent.has_miners ? miners_.tcp.pause_s : pause_s_};
+  return {.config = miners_.tcp.config,
+          .pause_s = parent.has_miners ? miners_.tcp.pause_s : pause_s_,
+          .usual_bytes = miners_.tcp.usual_bytes};
 }
 
 bool TreeHops::crosses_border(Direction direction, const HopTransfers& transfers) const {
@@ -150,7 +157,8 @@ std::unique_ptr<TreeHops::ParentStar> TreeHops::star_of(const HopTransfers& tran
   Star::Options options;
   options.hub = parent.link;
   const Star model{options};
-  LinkColumns links{.latency_s = down_s, .bandwidth_bps = down_bps, .tcp = {tcp.config, pause_s}};
+  LinkColumns links{.latency_s = down_s, .bandwidth_bps = down_bps, .tcp = tcp};
+  links.tcp.pause_s = pause_s;
   if (up_bps != down_bps) links.upload_bps = up_bps;
   auto star = std::make_unique<ParentStar>();
   star->children = transfers.children;
@@ -177,12 +185,22 @@ bool TreeHops::carry(Direction direction, HopTransfers& transfers, const BlockRu
 void TreeHops::add_flows(Direction direction, HopTransfers& transfers, BorderTraffic& traffic) const {
   const bool is_downward = direction == Direction::to_node;
   const ParentEnd parent = end_of(transfers.parent);
-  const TcpConnections tcp = connections_of(parent);
+  TcpConnections tcp = connections_of(parent);
+  const TcpConfig of_all_servers =
+      side_by_side(tcp.config != nullptr ? *tcp.config : TcpConfig{}, parent.link.servers.value_or(1));
+  if (tcp.config != nullptr) tcp.config = &of_all_servers;
   const HubConfig link = usable_hub(parent.link, miners_);
   const double link_Bps = (is_downward ? link.from_hub_bps() : link.to_hub_bps()) / kBitsPerByte;
   const ResourceUse own_link{static_cast<std::uint32_t>(traffic.capacities_Bps.size())};
   traffic.capacities_Bps.push_back(link_Bps);
-  FirstWindows windows{tcp.config != nullptr ? *tcp.config : TcpConfig{}, link_Bps};
+  FirstWindows windows{of_all_servers, link_Bps};
+  const auto path_of = [&](Direction way, std::uint32_t child) -> TcpPath {
+    const Hop one = hop(way, parent, child);
+    const double common_bps = way == Direction::to_node ? link.from_hub_bps() : link.to_hub_bps();
+    return {one.latency_s,
+            std::min(connection_rate_Bps(of_all_servers, {one.latency_s, one.bandwidth_bps / kBitsPerByte}),
+                     common_bps / kBitsPerByte / static_cast<double>(transfers.children.size()))};
+  };
   transfers.arrivals.assign(transfers.children.size(), kNever);
   for (std::size_t i = 0; i < transfers.children.size(); ++i) {
     const Hop way = hop(direction, parent, transfers.children[i]);
@@ -192,9 +210,11 @@ void TreeHops::add_flows(Direction direction, HopTransfers& transfers, BorderTra
     if (tcp.config != nullptr) {
       rate_Bps = connection_rate_Bps(*tcp.config, {way.latency_s, rate_Bps});
       if (is_downward) start = windows.start(start, bytes);
-      const TcpPath path{way.latency_s, std::min(rate_Bps, link_Bps / static_cast<double>(transfers.children.size()))};
-      if (starts_slowly(tcp, transfers.children[i], way.latency_s))
-        start = later(start, duration_from_seconds(slow_start_s(*tcp.config, bytes, path)));
+      const TcpPath down = path_of(Direction::to_node, transfers.children[i]);
+      const TcpPath up = path_of(Direction::to_hub, transfers.children[i]);
+      const Halvings halvings = halvings_of(tcp, transfers.children[i], down, up);
+      start = later(start, duration_from_seconds(is_downward ? restart_s(*tcp.config, bytes, down, halvings.to_node)
+                                                             : restart_s(*tcp.config, bytes, up, halvings.to_hub)));
     }
     BorderFlow flow{.begins = later(start, whole_latency(way.latency_s)),
                     .cancelled = transfers.cancelled,

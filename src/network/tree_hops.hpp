@@ -79,7 +79,7 @@ class TreeHops {
   std::span<const RegionConfig> regions_;       // the same
   std::optional<RegionPairs> pairs_;
   bool has_borders_ = false;
-  std::vector<double> pause_s_;  // [parents] the longest pause of a miner below each; empty if no connection pauses
+  std::vector<double> pause_s_;  // [parents] the longest round of a miner below each; empty without pauses
   std::vector<std::unique_ptr<ParentStar>> stars_;  // [parents] the last one of each, if it is large
 };
 

@@ -78,6 +78,7 @@ class TreeNetwork::State {
     VirtualTime answers = kNever;        ///< its update departs
     VirtualTime arrives = kNever;        ///< its parent takes the update; in the end: the coordinator does
     bool has_update = false;             ///< otherwise its answer, if it gives one, is an empty message
+    bool needs_model = false, needs_whole_model = false;  ///< for a participant below it, as in TreeRound
     TreeTraffic traffic;
   };
 
@@ -173,13 +174,18 @@ void TreeNetwork::State::plan(const TransferBatch& batch) {
   for (std::size_t i = 0; i < batch.nodes.size(); ++i) {
     Parent& parent = parents[substitute[home_of_miner[batch.nodes[i]]]];
     ++parent.count;
-    parent.shard_bytes += batch.bytes[i] - std::min(batch.bytes[i], round.model_bytes);
+    const bool lacks_model = !round.lacks_model.empty() && round.lacks_model[batch.nodes[i]] != 0;
+    (lacks_model ? parent.needs_whole_model : parent.needs_model) = true;
+    parent.shard_bytes +=
+        batch.bytes[i] - std::min(batch.bytes[i], lacks_model ? round.whole_model_bytes : round.model_bytes);
   }
   for (std::uint32_t child = 0; child < shape.aggregators(); ++child) {
     if (parents[child].count == 0) continue;
     Parent& parent = parents[substitute[shape.parent_of(child)]];
     ++parent.count;
     parent.shard_bytes += parents[child].shard_bytes;
+    parent.needs_model |= parents[child].needs_model;
+    parent.needs_whole_model |= parents[child].needs_whole_model;
   }
   std::vector<std::uint32_t> next(parents.size());
   std::uint32_t total = 0;
@@ -309,7 +315,9 @@ void TreeNetwork::State::describe(const Pass& pass, std::uint32_t parent, HopTra
     } else {
       transfers.children[i] = child;
       const std::uint64_t answer_bytes = parents[child].has_update ? round.result_bytes : 0;
-      transfers.bytes[i] = is_downward ? round.model_bytes + parents[child].shard_bytes : answer_bytes;
+      const std::uint64_t model_bytes = (parents[child].needs_model ? round.model_bytes : 0) +
+                                        (parents[child].needs_whole_model ? round.whole_model_bytes : 0);
+      transfers.bytes[i] = is_downward ? model_bytes + parents[child].shard_bytes : answer_bytes;
     }
     if (!is_downward) transfers.starts[i] = delayed(departure_of(pass, parent, child), parents[parent], i);
   }

@@ -8,7 +8,7 @@ stakemine_module(NAME protocol
           stages/aggregate_updates.cpp stages/assign_work.cpp stages/collect_updates.cpp stages/commit_aggregate.cpp
           stages/evaluate_model.cpp stages/measure_contributions.cpp stages/rate_miners.cpp stages/record_round.cpp
           stages/settle_payments.cpp stages/verify_updates.cpp exchange_config.cpp stake_lottery.cpp
-          miner_clocks.cpp stages/reduce_updates.cpp presence.cpp epoch_updates.cpp
+          miner_clocks.cpp model_holders.cpp stages/reduce_updates.cpp presence.cpp epoch_updates.cpp
           differential_privacy.cpp releases.cpp stages/protect_aggregate.cpp stages/secure_aggregation.cpp stages/take_majority.cpp
           stages/stop_when.cpp
           downtime.cpp miner_speeds.cpp old_round_members.cpp

@@ -5,6 +5,7 @@
 #include "stakemine/network/tree.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace stakemine::protocol {
 
@@ -28,8 +29,12 @@ const config::ObjectDescription& ExchangeConfig::description() {
       config::Description<Self>("exchange", "How updates travel.")
           .choice(&Self::pattern)
           .field("compression", &Self::compression, "What is done to an update before it is sent, in this order.")
+          .field("download_compression", &Self::download_compression,
+                 "What is done to the change of the model before it is sent to the miners, in this order. Default: "
+                 "they get the whole model.")
           .field("error_feedback", &Self::error_feedback,
-                 "Share of what compression left out of an update that is added to the miner's next update.",
+                 "Share of what compression left out of an update that is added to the miner's next update. It also "
+                 "applies to download_compression.",
                  {.range = config::between(0, 1)})
           .field("fragments", &Self::fragments,
                  "Number of parts of the model. Each round exchanges one of them, in turn.",
@@ -37,8 +42,17 @@ const config::ObjectDescription& ExchangeConfig::description() {
           .field("overlap", &Self::overlap, "How miners go on computing while updates travel. Default: they wait.")
           .check([](const Self& config, const config::ReportError& report_error) {
             learning::check_compression(config.compression, report_error);
+            if (!config.download_compression) return;
+            learning::check_compression(*config.download_compression, [&](std::string_view, auto message) {
+              report_error("download_compression", std::move(message));
+            });
           });
   return described;
+}
+
+learning::UpdateCompressor ExchangeConfig::download_compressor() const {
+  if (!download_compression) return {};
+  return {*download_compression, error_feedback};
 }
 
 bool ExchangeConfig::selects_numbers() const {

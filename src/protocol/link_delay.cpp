@@ -11,16 +11,22 @@ namespace stakemine::protocol {
 double own_link_s(const Population& population, const network::TcpConnections& tcp, std::uint32_t node,
                   const Population::LinkBytes& bytes) {
   if (tcp.config == nullptr) return population.transmission_s(node, bytes);
-  const auto one_way_s = [&](double size, double bandwidth_bps) {
+  const network::TcpConfig of_all_servers = network::side_by_side(*tcp.config, tcp.servers);
+  network::TcpConnections connections = tcp;
+  connections.config = &of_all_servers;
+  const auto path_with = [&](double bandwidth_bps) {
     constexpr double kBitsPerByte = 8;
     network::TcpPath path{.latency_s = population.latency_s[node], .rate_Bps = bandwidth_bps / kBitsPerByte};
-    path.rate_Bps = network::connection_rate_Bps(*tcp.config, path);
-    const bool is_slow = network::starts_slowly(tcp, node, path.latency_s);
-    return size / path.rate_Bps + (is_slow ? network::slow_start_s(*tcp.config, size, path) : 0);
+    path.rate_Bps = network::connection_rate_Bps(of_all_servers, path);
+    return path;
   };
-  const double down_bps = population.bandwidth_bps[node];
-  return one_way_s(bytes.to_node, down_bps) +
-         one_way_s(bytes.from_node, population.upload_bps.empty() ? down_bps : population.upload_bps[node]);
+  const network::TcpPath down = path_with(population.bandwidth_bps[node]);
+  const network::TcpPath up = population.upload_bps.empty() ? down : path_with(population.upload_bps[node]);
+  const network::Halvings halvings = network::halvings_of(connections, node, down, up);
+  const auto one_way_s = [&](double size, const network::TcpPath& path, std::uint8_t halved) {
+    return size / path.rate_Bps + network::restart_s(of_all_servers, size, path, halved);
+  };
+  return one_way_s(bytes.to_node, down, halvings.to_node) + one_way_s(bytes.from_node, up, halvings.to_hub);
 }
 
 VirtualTime LinkDelay::arrival(const engine::Message& departure) const {

@@ -52,10 +52,13 @@ WorkExchange::WorkExchange(const Setup& setup)
       updates_computed_(setup.population->size()),
       compute_s_(setup.population->size()),
       work_flops_(setup.population->size()),
-      shards_done_(setup.population->size()) {}
+      shards_done_(setup.population->size()) {
+  if (setup.workload->model_change_bytes()) holders_.emplace(setup.population->size());
+}
 
 void WorkExchange::begin_round(RoundState& round) {
   if (releases_ != nullptr) releases_->begin_round(round.number);
+  if (holders_) holders_->begin_round();
   round.record.first_request = tag_ + 1;
   observers_ = observers_of(*setup_.observers, round.number);
   round.assignments.began.clear();
@@ -71,15 +74,13 @@ Request WorkExchange::request(RoundState& round, Reason reason, std::optional<Du
   for (std::size_t i = 0; i < response_bytes_.size(); ++i)
     response_bytes_[i] =
         (assignments.end_of(i) - assignments.first_update_of(i)) * setup_.workload->update_message_bytes();
+  if (holders_) holders_->send_changes(*setup_.workload, round.plan, assignments);
   if (!engine::requests_travel(setup_.travelling)) std::ranges::fill(assignments.bytes, 0U);
   if (!observers_.empty()) {
     assignments.began.assign(assignments.size(), kNever);
     assignments.done.assign(assignments.size(), kNever);
   }
-  if (setup_.tree != nullptr)
-    setup_.tree->begin_round({.model_bytes = setup_.workload->assignment_bytes({}),
-                              .result_bytes = setup_.workload->uncompressed_update_bytes(),
-                              .request = tag_ + 1});
+  if (setup_.tree != nullptr) begin_round_of_tree();
   return {.targets = assignments.actor,
           .bytes = assignments.bytes,
           .response_bytes = response_bytes_,
@@ -88,6 +89,16 @@ Request WorkExchange::request(RoundState& round, Reason reason, std::optional<Du
           .required = setup_.tree != nullptr ? assignments.size() : 0,
           .tag = next_tag(),
           .travelling = setup_.travelling};
+}
+
+void WorkExchange::begin_round_of_tree() const {
+  const Workload& workload = *setup_.workload;
+  const std::uint64_t whole_bytes = workload.assignment_bytes({});
+  setup_.tree->begin_round({.model_bytes = workload.model_change_bytes().value_or(whole_bytes),
+                            .result_bytes = workload.uncompressed_update_bytes(),
+                            .request = tag_ + 1,
+                            .whole_model_bytes = whole_bytes,
+                            .lacks_model = holders_ ? holders_->lacks_model() : std::span<const std::uint8_t>{}});
 }
 
 std::optional<Duration> WorkExchange::work(const AssignedWork& work, Round round, VirtualTime now) {
@@ -138,6 +149,7 @@ AssignedWork WorkExchange::work_of(const RoundState& round, std::size_t assignme
   if (!assignments.began.empty()) assignments.began[assignment] = now;
   const std::optional<Duration> busy = work(assigned, round.number, now);
   if (!busy) return std::nullopt;
+  if (holders_) holders_->receive(assigned.miner, now);
   if (!assignments.done.empty()) assignments.done[assignment] = later(now, *busy);
   for (std::size_t update = assignments.first_update_of(assignment); update < assignments.end_of(assignment);
        ++update) {
@@ -149,6 +161,7 @@ AssignedWork WorkExchange::work_of(const RoundState& round, std::size_t assignme
 
 void WorkExchange::on_responses(RoundState& round, const engine::Responses& responses, VirtualTime now) {
   round.updates.complete(round.plan);
+  if (holders_) holders_->end_request(now);
   if (releases_ != nullptr) deliver_releases(round, responses);
   MetricRow& metrics = round.record.metrics;
   metrics.add(kResults, reason_ == Reason::verification ? copies_in(round.assignments, responses) : responses.count);

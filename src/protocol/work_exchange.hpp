@@ -13,6 +13,7 @@
 #include "stakemine/protocol/workload.hpp"
 
 #include "protocol/miner_clocks.hpp"
+#include "protocol/model_holders.hpp"
 #include "protocol/releases.hpp"
 
 #include <cstddef>
@@ -70,18 +71,21 @@ class WorkExchange {
 
   void serialize(Archive& archive) {
     archive(tag_, shards_assigned_, updates_computed_, compute_s_, work_flops_, shards_done_);
+    if (holders_) archive(*holders_);
   }
   void report(RunOutcome& outcome) const;
 
  private:
   /// The total work of an assignment, and the share of it that the miner does.
   [[nodiscard]] AssignedWork work_of(const RoundState& round, std::size_t assignment) const;
+  void begin_round_of_tree() const;
   void deliver_releases(const RoundState& round, const engine::Responses& responses);
   void record_last_response(RoundState& round, const engine::Responses& responses) const;
   void record_waiting_time(MetricRow& metrics, const engine::Responses& responses, VirtualTime now) const;
 
   Setup setup_;
   Releases* releases_ = nullptr;  // null without differential privacy
+  std::optional<ModelHolders> holders_;  // absent if all miners get the whole model
   std::uint64_t tag_ = 0;
   Round counted_round_ = 0;                      // the last one whose accepted work was counted
   std::vector<std::uint64_t> response_bytes_;    // [assignments] of the current request, or [1] if all are equal

@@ -204,6 +204,7 @@ std::unique_ptr<protocol::Workload> LearningTask::build(const TaskRequest& reque
         .class_weights = class_weights_,
         .first_parameters = first_parameters_,
         .gossip = request.gossip,
+        .download_compressor = request.download_compressor,
     });
   } catch (const UserError& error) {  // as above
     throw UserError(fmt::format("{}: /task/model/{}", request.file, error.what()));

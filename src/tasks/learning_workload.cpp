@@ -64,7 +64,8 @@ UpdateWorkload::Setup update_setup_of(LearningWorkload::Parts& parts, const Mode
       .gossip = parts.gossip,
       .protection = parts.protection,
       .precision = parts.data->is_narrow() ? learning::Precision::float32 : learning::Precision::float64,
-      .evaluation_interval = parts.evaluation.every};
+      .evaluation_interval = parts.evaluation.every,
+      .download_compressor = parts.download_compressor};
 }
 
 }  // namespace

@@ -54,7 +54,7 @@ std::unique_ptr<protocol::Workload> TimingTask::build(const TaskRequest& request
           .step_flops = options_.step_work_flop.value_or(kDefaultSpeed_flops * options_.step_time_s.value_or(0)),
           .local_steps = options_.local_steps,
           .match_speed = options_.match_speed},
-      request.miners, request.population, request.compressor, request.sharing);
+      request.miners, request.population, request.compressor, request.sharing, request.download_compressor);
 }
 
 }  // namespace stakemine::tasks

@@ -10,14 +10,24 @@
 namespace stakemine::tasks {
 
 TimingWorkload::TimingWorkload(const Shape& shape, std::uint64_t miners, const protocol::Population* population,
-                               learning::UpdateCompressor compressor, const learning::ModelSharing& sharing)
-    : shape_(shape), population_(population), compressor_(std::move(compressor)), sharing_(sharing) {
+                               learning::UpdateCompressor compressor, const learning::ModelSharing& sharing,
+                               learning::UpdateCompressor download_compressor)
+    : shape_(shape),
+      population_(population),
+      compressor_(std::move(compressor)),
+      download_compressor_(std::move(download_compressor)),
+      sharing_(sharing) {
   for (std::uint64_t miner = 0; miner < miners; ++miner) shards_.push_back({miner, 1});
 }
 
 // Assignments are made before begin_round(). They contain what the last round has changed; at first, the whole model.
 std::uint64_t TimingWorkload::assignment_bytes(protocol::ShardRange) const {
   return sharing_.news_after(round_, shape_.parameters).size() * shape_.number_bytes;
+}
+
+std::optional<std::uint64_t> TimingWorkload::model_change_bytes() const {
+  if (!download_compressor_.compresses()) return std::nullopt;
+  return download_compressor_.message_bytes(shape_.parameters, shape_.number_bytes);
 }
 
 std::uint64_t TimingWorkload::update_message_bytes() const {

@@ -6,6 +6,7 @@
 #include "stakemine/protocol/work_plan.hpp"
 
 #include "tasks/group_models.hpp"
+#include "tasks/model_broadcast.hpp"
 #include "tasks/own_models.hpp"
 
 #include <cmath>
@@ -43,6 +44,8 @@ UpdateWorkload::UpdateWorkload(Setup setup)
   if (setup_.sharing.has_own_models())
     miner_models_ = std::make_unique<OwnModels>(setup_.sharing, miner_count(), *this);
   if (setup_.gossip) form_groups(*setup_.gossip);
+  if (setup_.download_compressor.compresses())
+    model_broadcast_ = std::make_unique<ModelBroadcast>(setup_.download_compressor, parameters_.size());
 }
 
 void UpdateWorkload::form_groups(const network::GossipOptions& options) {
@@ -78,6 +81,13 @@ double UpdateWorkload::parameter_norm() const {
 std::uint64_t UpdateWorkload::assignment_bytes(protocol::ShardRange) const {
   const std::uint64_t changed = setup_.sharing.news_after(begun_, setup_.wire.parameters).size();
   return (changed + broadcast().size()) * setup_.wire.number_bytes + setup_.wire.extra_bytes;
+}
+
+std::optional<std::uint64_t> UpdateWorkload::model_change_bytes() const {
+  if (model_broadcast_ == nullptr) return std::nullopt;
+  const Wire& wire = setup_.wire;
+  return setup_.download_compressor.message_bytes(wire.parameters, wire.number_bytes) +
+         broadcast().size() * wire.number_bytes + wire.extra_bytes;
 }
 
 std::uint64_t UpdateWorkload::sent_numbers() const {
@@ -177,10 +187,15 @@ void UpdateWorkload::try_update(std::span<const double> update, std::vector<doub
 
 void UpdateWorkload::apply(std::span<const double> aggregate) {
   ++steps_made_;
-  miner_models_->change_shared(miners_of_ranks(), parameters_, [&] {
+  const auto server_step = [&] {
     step_model({.round = steps_made_, .aggregate = aggregate, .state = state_, .participation = participation_},
                parameters_);
-  });
+  };
+  if (model_broadcast_ != nullptr) {
+    model_broadcast_->change(parameters_, server_step);
+  } else {
+    miner_models_->change_shared(miners_of_ranks(), parameters_, server_step);
+  }
   round_to_precision(parameters_);
 }
 
@@ -195,6 +210,7 @@ void UpdateWorkload::gather_state() {
 
 void UpdateWorkload::serialize(Archive& archive) {
   archive(parameters_, state_, memory_, steps_made_, begun_, *miner_models_);
+  if (model_broadcast_ != nullptr) archive(*model_broadcast_);
 }
 
 }  // namespace stakemine::tasks

@@ -11,7 +11,7 @@ stakemine_test(NAME training_settings_test
   SOURCES training_settings_test.cpp
   LIBRARIES stakemine::experiment fmt::fmt)
 stakemine_test(NAME transfers_test
-  SOURCES region_tables_test.cpp tcp_test.cpp
+  SOURCES download_compression_test.cpp region_tables_test.cpp tcp_test.cpp
   LIBRARIES stakemine::experiment fmt::fmt)
 stakemine_test(NAME rated_pay_test
   SOURCES rated_pay_test.cpp

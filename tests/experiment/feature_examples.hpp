@@ -72,6 +72,7 @@ inline std::map<std::string, Changes> feature_examples() {
       {R"("gossip" in a task that learns)", gossip},
       {"compression", set(R"(/exchange/compression=[{"type": "quantize", "bits": 8}])")},
       {R"(the compression "top_k")", set(R"(/exchange/compression=[{"type": "top_k", "count": 3}])")},
+      {"download_compression", set(R"(/exchange/download_compression=[{"type": "quantize", "bits": 8}])")},
       {"fragments", set("/exchange/fragments=2")},
       {"overlap.steps", set("/exchange/overlap/steps=1")},
       {"overlap.keep", set("/exchange/overlap/keep=0.5")},

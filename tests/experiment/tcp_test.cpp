@@ -50,18 +50,31 @@ TEST(Tcp, TheWindowLimitsTheRate) {
   EXPECT_NEAR(round_s({R"(/network/tcp={"max_window": "20 kB", "slow_start": false})"}), 1.1 + 2 * 0.5, kClose_s);
 }
 
-TEST(Tcp, StartsSlowlyOnlyAfterALongPause) {
-  EXPECT_NEAR(round_s(without_headers()), kPlain_s + 2 * kSlowStart_s, kClose_s);
-  EXPECT_NEAR(round_s(without_headers() + Changes{"/task/step_time=0.29 s"}), 0.59, kClose_s);
-  EXPECT_NEAR(round_s(without_headers() + Changes{"/task/step_time=0.31 s"}), 0.61 + 2 * kSlowStart_s, kClose_s);
+// A sender is idle for the work, the round trip and the opposite transfer. The timeout is 0.3 s.
+TEST(Tcp, HalvesItsWindowForEachTimeoutInWhichItIsIdle) {
+  const auto with_work = [](const std::string& time) {
+    return round_s(without_headers() + Changes{"/task/step_time=" + time});
+  };
+  EXPECT_NEAR(with_work("0.09 s"), 0.39, kClose_s);
+  EXPECT_NEAR(with_work("0.11 s"), 0.41 + 2 * 0.05, kClose_s) << "a window of 50 kB";
+  EXPECT_NEAR(with_work("0.31 s"), 0.61 + 2 * 0.05, kClose_s);
+  EXPECT_NEAR(with_work("0.45 s"), 0.75 + 2 * (0.075 + 0.05), kClose_s) << "windows of 25 and 50 kB";
+  EXPECT_NEAR(with_work("1 s"), kPlain_s + 2 * kSlowStart_s, kClose_s) << "no window is below the first one";
+}
+
+TEST(Tcp, IsIdleDuringTheOppositeTransfer) {
+  const Changes unequal{R"(/task={"type": "synthetic", "shards_per_miner": 1, "shard_work": 0, "shard_size": "2 MB",
+                                  "result_size": "50 kB"})"};
+  // The miner is idle for 2.1 s, so its update waits for 0.09 + 0.08 s. The hub is idle for 0.32 s, and loses 0.05 s.
+  EXPECT_NEAR(round_s(unequal + without_headers()), 0.1 + 2.05 + 0.17 + 0.05, kClose_s);
 }
 
 TEST(Tcp, KnowsThePausesOfWorkThatFollowsSpeed) {
-  // Both miners compute for 0.2 s. With equal work, the slow one would take 1 s.
+  // Both miners compute for 0.15 s. With equal work, the slow one would take 0.75 s.
   const Changes by_speed{R"(/miners=[{"speed": "1 Gflop/s"}, {"speed": "9 Gflop/s"}])", "/allocation/speed=nominal",
-                         R"(/task={"type": "synthetic", "shards": 10, "shard_work": "200 Mflop", "shard_size": 0,
+                         R"(/task={"type": "synthetic", "shards": 10, "shard_work": "150 Mflop", "shard_size": 0,
                                    "result_size": "100 kB"})"};
-  EXPECT_NEAR(round_s(by_speed + without_headers()), 0.4, kClose_s);
+  EXPECT_NEAR(round_s(by_speed + without_headers()), 0.35, kClose_s);
 }
 
 TEST(Tcp, AFullHubSendsSmallMessagesInOrder) {
@@ -147,7 +160,7 @@ TEST(Rings, HaveOptionsThatOtherExchangesRefuse) {
   EXPECT_THAT(error_of({"/exchange/handshake=true"}), HasSubstr("/exchange/handshake"));
   EXPECT_THAT(error_of({R"(/exchange={"type": "all_gather", "handshake": true})"}), HasSubstr("only for rings"));
   EXPECT_THAT(error_of({R"(/exchange={"type": "all_gather", "ring": true})", "/protocol/quorum=0.5"}),
-              HasSubstr(R"("all_gather" in a "ring")"));
+              HasSubstr("is not simulated with an exchange in rings"));
 }
 
 TEST(Servers, MultiplyTheCapacityOfTheHub) {
@@ -157,6 +170,17 @@ TEST(Servers, MultiplyTheCapacityOfTheHub) {
   const Summary eight = simulate(config_with(crowd + Changes{"/network/hub/servers=8"})).summary;
   EXPECT_NEAR(eight.virtual_time_s, 2 * 22.04, kClose_s);
   EXPECT_EQ(eight.digest, simulate(config_with(crowd + Changes{"/network/hub/bandwidth=8 Gbit/s"})).summary.digest);
+}
+
+TEST(Servers, HaveAWindowEach) {
+  // A window of 20 kB carries 200 kB/s, so that four of them send 100 kB in 0.125 s.
+  const Changes four{R"(/network/tcp={"max_window": "20 kB", "slow_start": false})", "/network/hub/servers=4"};
+  const Changes border{"/network/type=regions", R"(/network/regions=[{"name": "a", "uplink": "1 Gbit/s"}])"};
+  EXPECT_NEAR(round_s(four), 1.1 + 2 * 0.125, kClose_s);
+  EXPECT_NEAR(round_s(four + border), round_s(four), kClose_s);
+  EXPECT_NEAR(simulate(config_with(four)).rounds.back()["last_transfer_s"].value_or(0), 0.1 + 2 * 0.125, kClose_s);
+  // Four first windows are 40 kB, and the next four hold the rest.
+  EXPECT_NEAR(round_s(without_headers() + Changes{"/network/hub/servers=4"}), kPlain_s + 2 * 0.06, kClose_s);
 }
 
 std::vector<std::string> warnings_with(const Changes& changes) {
@@ -182,7 +206,7 @@ TEST(MissingTcp, IsTheOnlyCaseInWhichSlowStartIsNotModelled) {
 }
 
 TEST(MissingTcp, IsNotReportedIfItWouldChangeLittle) {
-  for (const char* change : {"/network/tcp={}", "/task/step_time=10 s", "/task/step_time=0.1 s",
+  for (const char* change : {"/network/tcp={}", "/task/step_time=10 s", "/task/step_time=0.05 s",
                              "/network/link/latency=1 ms", "/protocol/deadline=1.35 s", "/exchange/overlap/steps=1"})
     EXPECT_THAT(warnings_with({change}), IsEmpty()) << change;
 }

@@ -61,6 +61,7 @@ std::optional<Span> drawn_range(const std::string& name) {
       {"training.batch_size", {1, 30}},
       {"training.clients_per_round", {1, 6}},
       {"exchange.compression", {1, 1}},
+      {"exchange.download_compression", {1, 1}},
       {"exchange.aggregators", {1, 5}},
       {"exchange.fan_in", {2, 4}},
       {"exchange.wait", {0.3, 3}},

@@ -61,6 +61,7 @@ class Graph final : public NetworkModel {
   [[nodiscard]] const LinkConfig& link() const override { return options_.link; }
   [[nodiscard]] bool supports_rings() const override { return false; }
   [[nodiscard]] const TcpConfig* tcp() const override { return options_.tcp ? &*options_.tcp : nullptr; }
+  [[nodiscard]] std::uint32_t servers() const override { return options_.hub.servers.value_or(1); }
   [[nodiscard]] std::vector<std::string> places() const override;
   [[nodiscard]] std::vector<std::uint32_t> place_of_nodes(const LinkColumns& links) const override;
 

@@ -66,6 +66,8 @@ class NetworkModel {
   [[nodiscard]] virtual const LinkConfig& link() const = 0;
   /// Null if transfers are plain fluids.
   [[nodiscard]] virtual const TcpConfig* tcp() const { return nullptr; }
+  /// The number of parameter servers.
+  [[nodiscard]] virtual std::uint32_t servers() const { return 1; }
   /// Whether the model can carry messages from miner to miner, and between the aggregators of a tree.
   [[nodiscard]] virtual bool supports_rings() const { return true; }
   [[nodiscard]] virtual bool supports_trees() const { return false; }

@@ -26,6 +26,7 @@ class Star final : public NetworkModel {
   [[nodiscard]] const LinkConfig& link() const override { return options_.link; }
   [[nodiscard]] bool supports_trees() const override { return true; }
   [[nodiscard]] const TcpConfig* tcp() const override { return options_.tcp ? &*options_.tcp : nullptr; }
+  [[nodiscard]] std::uint32_t servers() const override { return options_.hub.servers.value_or(1); }
 
  private:
   [[nodiscard]] std::unique_ptr<Network> do_build(const LinkColumns& links) const override;

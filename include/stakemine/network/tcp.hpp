@@ -3,14 +3,17 @@
 ///
 /// 1. Headers leave `payload_share` of every bandwidth.
 /// 2. No transfer is faster than `max_window` / R.
-/// 3. A connection that has paused starts slowly again (RFC 5681, sections 3.1 and 4.1).
+/// 3. A sender halves its window for each timeout in which it has sent nothing, down to W, and then starts slowly
+///    (RFC 2861; `tcp_cwnd_restart` in Linux's net/ipv4/tcp_output.c).
 /// 4. The hub sends the first windows of its messages one after another.
+/// 5. Each parameter server has a connection of its own to each node.
 #pragma once
 
 #include "stakemine/core/time.hpp"
 #include "stakemine/network/tcp_config.hpp"
 
 #include <cstddef>
+#include <cstdint>
 
 namespace stakemine::network {
 
@@ -31,6 +34,24 @@ struct TcpPath {
 /// While it is below both the remaining bytes and rate · R, a round trip sends only w bytes, and so loses R − w / rate.
 /// \param path with the rate at which the transfer finally flows.
 [[nodiscard]] double slow_start_s(const TcpConfig& tcp, double bytes, const TcpPath& path);
+
+/// Rule 3: how often a sender halves its window while it is idle.
+[[nodiscard]] std::uint8_t halvings_after(double idle_s, double latency_s);
+
+/// The same for the two ends of a node's connection.
+struct Halvings {
+  std::uint8_t to_node = 0, to_hub = 0;
+};
+/// In a usual round, each end is idle for R, the node's pause, and the transfer in the opposite direction.
+/// \param to_node, to_hub with the rates at which the transfers finally flow.
+[[nodiscard]] Halvings halvings_of(const TcpConnections& connections, std::size_t node, const TcpPath& to_node,
+                                   const TcpPath& to_hub);
+
+/// Rule 3: slow_start_s() from a halved window. Before that, the window was rate · R, but at most the whole message.
+[[nodiscard]] double restart_s(const TcpConfig& tcp, double bytes, const TcpPath& path, std::uint8_t halvings);
+
+/// Rule 5: connections that carry equal slices of a message act like one connection with the sum of their windows.
+[[nodiscard]] TcpConfig side_by_side(TcpConfig tcp, std::uint32_t connections);
 
 /// Rule 4: a message of the hub starts when the first windows of all earlier ones have passed its link.
 class FirstWindows {

@@ -17,12 +17,19 @@ struct TcpConfig {
   static const config::ObjectDescription& description();
 };
 
+/// The sizes of the two messages of a node in a usual round.
+struct UsualBytes {
+  double to_node = 0, to_hub = 0;
+};
+
 /// The TCP connections of a set of nodes. The caller owns everything that this refers to.
 struct TcpConnections {
   const TcpConfig* config = nullptr;  ///< null: transfers are plain fluids
   /// [nodes] how long each connection pauses in a usual round, because miners compute. Empty: no connection pauses.
   std::span<const double> pause_s{};
   std::uint64_t simultaneous = 0;  ///< number of nodes that use the hub's link in a round; 0: all
+  UsualBytes usual_bytes{};        ///< while one message travels, the sender of the other one is idle too
+  std::uint32_t servers = 1;       ///< at the other end of each node's own link; networks take theirs from the hub
 };
 
 }  // namespace stakemine::network

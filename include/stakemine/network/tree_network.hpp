@@ -21,6 +21,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <vector>
 
 namespace stakemine::network {
@@ -29,7 +30,7 @@ struct TreeSetup {
   TreeOptions options{};
   HubConfig hub{};
   /// The miners' links, which must outlive the network. With regions, `place` is required; it is copied. `tcp` applies
-  /// to every hop, and an aggregator's connection pauses as long as that of the slowest miner below it.
+  /// to every hop, and an aggregator's connection pauses while the slowest miner below it receives, computes and sends.
   LinkColumns miners{};
   const Regions::Options* regions = nullptr;  ///< must outlive the network; null: a star
   std::vector<ChurnConfig> churn{};           ///< only the entries with aggregators count
@@ -47,6 +48,10 @@ struct TreeRound {
   std::uint64_t model_bytes = 0;   ///< the part of every assignment that is the same for all miners
   std::uint64_t result_bytes = 0;  ///< an aggregator's update
   std::uint64_t request = 0;       ///< the number of the round's request, by which faults are drawn
+  /// If `model_bytes` is the size of the model's change: the size of the model itself, which replaces it for each miner
+  /// with a 1 in `lacks_model`. An aggregator receives each of the two once, if a miner below it needs it.
+  std::uint64_t whole_model_bytes = 0;
+  std::span<const std::uint8_t> lacks_model{};  ///< [miners], valid during the round; empty: all have the model
 };
 
 /// A message between a parent and one of its children.

@@ -8,6 +8,7 @@
 #include "stakemine/network/exchange_pattern.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -28,6 +29,8 @@ struct ExchangeConfig {
   double error_feedback = 0;                                       ///< in [0, 1]
   std::uint64_t fragments = 1;                                     ///< each round exchanges one, in turn
   OverlapConfig overlap;
+  /// For the change of the model, in this order. Absent or empty: miners get the whole model.
+  std::optional<std::vector<config::Choice<learning::Compression>>> download_compression{};
   static const config::ObjectDescription& description();
 
   [[nodiscard]] bool is_hub() const { return pattern.make()->combiner() == Combiner::coordinator; }
@@ -47,6 +50,8 @@ struct ExchangeConfig {
   [[nodiscard]] bool is_all_reduce() const;
   [[nodiscard]] learning::ModelSharing sharing() const { return {fragments, overlap.steps, overlap.keep}; }
   [[nodiscard]] learning::UpdateCompressor compressor() const { return {compression, error_feedback}; }
+  [[nodiscard]] bool compresses_downloads() const { return download_compression && !download_compression->empty(); }
+  [[nodiscard]] learning::UpdateCompressor download_compressor() const;
 };
 
 }  // namespace stakemine::protocol

@@ -157,6 +157,9 @@ class Workload {
   /// Whether a miner's update contains parts of its earlier releases that its new noise does not hide, as with error
   /// feedback. An update that was lost then costs privacy, too.
   [[nodiscard]] virtual bool remembers_releases() const { return false; }
+  /// Size on the wire of the model's latest change. For a miner that has the model before it, this takes the place of
+  /// assignment_bytes({}) in each assignment. Absent if all miners get the whole model.
+  [[nodiscard]] virtual std::optional<std::uint64_t> model_change_bytes() const { return std::nullopt; }
 };
 
 }  // namespace stakemine::protocol

@@ -53,6 +53,7 @@ class LearningWorkload final : public UpdateWorkload {
     std::vector<double> class_weights{};             ///< [classes] each > 0; empty: all rows count alike
     std::vector<double> first_parameters{};          ///< empty: the model initializes them
     std::optional<network::GossipOptions> gossip{};  ///< as in average_in_groups(); absent: all miners share a model
+    learning::UpdateCompressor download_compressor{};
   };
   explicit LearningWorkload(Parts parts);
   ~LearningWorkload() override;

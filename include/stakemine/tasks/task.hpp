@@ -55,6 +55,7 @@ struct TaskRequest {
   bool needs_auc = false;  ///< whether each evaluation measures the AUC of two classes, even if neither is rare
   std::optional<network::GossipOptions> gossip{};  ///< if miners average their models in groups
   bool is_audited = false;                         ///< whether verification calls Workload::recompute()
+  learning::UpdateCompressor download_compressor{};  ///< for the change of the model; as `compressor`
 };
 
 /// Memory that a run needs because of one config field.

@@ -23,11 +23,13 @@ class TimingWorkload final : public protocol::Workload {
   };
   /// \param population must outlive this; null: miners are equally fast.
   TimingWorkload(const Shape& shape, std::uint64_t miners, const protocol::Population* population,
-                 learning::UpdateCompressor compressor, const learning::ModelSharing& sharing);
+                 learning::UpdateCompressor compressor, const learning::ModelSharing& sharing,
+                 learning::UpdateCompressor download_compressor = {});
 
   [[nodiscard]] std::span<const protocol::ShardRange> shards_of_miners() const override { return shards_; }
   [[nodiscard]] std::uint64_t shards() const override { return shards_.size(); }
   [[nodiscard]] std::uint64_t assignment_bytes(protocol::ShardRange shards) const override;
+  [[nodiscard]] std::optional<std::uint64_t> model_change_bytes() const override;
   [[nodiscard]] std::uint64_t update_message_bytes() const override;
   [[nodiscard]] std::uint64_t uncompressed_update_bytes() const override {
     return sharing_.fragment(round_, shape_.parameters).size() * shape_.number_bytes;
@@ -46,7 +48,7 @@ class TimingWorkload final : public protocol::Workload {
  private:
   Shape shape_;
   const protocol::Population* population_;
-  learning::UpdateCompressor compressor_;
+  learning::UpdateCompressor compressor_, download_compressor_;
   learning::ModelSharing sharing_;
   std::vector<protocol::ShardRange> shards_;  // [miners]
   std::vector<std::uint64_t> steps_;          // [miners] in this round; empty if all take the same number

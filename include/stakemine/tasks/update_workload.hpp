@@ -6,7 +6,7 @@
 ///     the model of a miner       the shared one, its own (fragments, overlap), or that of its group (gossip)
 ///     update = learn(…)          the derived class
 ///     the update that is sent    clipping and noise for a whole miner, then the fragment, then compression
-///     the next model             the server's optimiser
+///     the next model             the server's optimiser, then the compression of its change
 #pragma once
 
 #include "stakemine/learning/compression.hpp"
@@ -25,6 +25,7 @@
 namespace stakemine::tasks {
 
 class MinerModels;
+class ModelBroadcast;
 
 class UpdateWorkload : public protocol::ModelWorkload {
  public:
@@ -48,6 +49,7 @@ class UpdateWorkload : public protocol::ModelWorkload {
     std::optional<UpdateProtection> protection{};  ///< with the unit `record`, learn() protects the updates
     learning::Precision precision = learning::Precision::float64;
     Round evaluation_interval = 1;
+    learning::UpdateCompressor download_compressor{};  ///< only if all miners begin with the shared model
   };
   ~UpdateWorkload() override;
 
@@ -57,6 +59,7 @@ class UpdateWorkload : public protocol::ModelWorkload {
   [[nodiscard]] std::optional<learning::ClientsPerRound> clients() const override { return setup_.training->clients(); }
   /// The bytes of what the miners do not know of the model yet.
   [[nodiscard]] std::uint64_t assignment_bytes(protocol::ShardRange shards) const override;
+  [[nodiscard]] std::optional<std::uint64_t> model_change_bytes() const override;
   [[nodiscard]] std::uint64_t update_message_bytes() const override;
   [[nodiscard]] std::uint64_t uncompressed_update_bytes() const override;
   [[nodiscard]] std::size_t update_size() const override { return setup_.training->update_size(parameters_.size()); }
@@ -138,6 +141,7 @@ class UpdateWorkload : public protocol::ModelWorkload {
   std::vector<double> parameters_, state_;   // state_: server state of the training method
   std::vector<std::vector<double>> memory_;  // [miners] each from its first round on; empty if miners have no state
   std::unique_ptr<MinerModels> miner_models_;
+  std::unique_ptr<ModelBroadcast> model_broadcast_;  // null: miners get the whole model
   protocol::ReleaseSource release_source_;
   std::span<const std::uint8_t> paused_attackers_;  // [miners] empty if there are none
   double participation_ = 1;

@@ -11,6 +11,9 @@ void check_exchange(const ExperimentConfig& config, config::Reader& reader) {
     refuse(reader, "/exchange/compression",
            "has no effect, because the updates of this task have a fixed size; choose the task \"learning\", or "
            "remove it");
+  if (config.exchange.compresses_downloads() && !config.task.make()->sends_model_updates())
+    refuse(reader, "/exchange/download_compression",
+           R"(has no effect, because this task sends no model; choose the task "learning" or "timing", or remove it)");
   const auto* const gossip = config.exchange.pattern.options_as<network::GossipOptions>();
   if (gossip != nullptr && gossip->formation == network::GossipFormation::grid &&
       gossip->places() < config.miner_count())

@@ -105,6 +105,8 @@ constexpr Feature kGossipOfModels{R"("gossip" in a task that learns)", "/exchang
                                   [](Of f) { return f.config.exchange.is_gossip() && f.task.training() != nullptr; }};
 constexpr Feature kCompression{"compression", "/exchange/compression",
                                [](Of f) { return !f.config.exchange.compression.empty(); }};
+constexpr Feature kDownloadCompression{"download_compression", "/exchange/download_compression",
+                                       [](Of f) { return f.config.exchange.compresses_downloads(); }};
 constexpr Feature kTopK{R"(the compression "top_k")", "/exchange/compression",
                         [](Of f) { return f.config.exchange.selects_numbers(); }};
 constexpr Feature kFragments{"fragments", "/exchange/fragments", [](Of f) { return f.config.exchange.fragments > 1; }};

@@ -245,7 +245,8 @@ std::unique_ptr<protocol::Workload> build_workload(const Network& network, const
        .draws_test_rows = !network.config.validators.empty() || network.reward->measure() != nullptr,
        .needs_auc = config::figure_of_condition(network.config.stop_when.value_or("")) == "test_auc",
        .gossip = gossip != nullptr ? std::optional{*gossip} : std::nullopt,
-       .is_audited = verification && verification.make()->recomputes()});
+       .is_audited = verification && verification.make()->recomputes(),
+       .download_compressor = network.config.exchange.download_compressor()});
 }
 
 void check_run(const Network& network) {

@@ -6,9 +6,29 @@
 
 namespace stakemine::experiment {
 
+std::uint64_t usual_assignment_bytes(const protocol::Workload& workload, protocol::ShardRange shards) {
+  const std::optional<std::uint64_t> change_bytes = workload.model_change_bytes();
+  const std::uint64_t bytes = workload.assignment_bytes(shards);
+  return change_bytes ? bytes - workload.assignment_bytes({}) + *change_bytes : bytes;
+}
+
+network::UsualBytes usual_bytes_of(const Network& network, const protocol::Workload& workload) {
+  const protocol::ExchangeConfig& exchange = network.config.exchange;
+  const std::uint64_t miners = std::max<std::uint64_t>(1, network.population.size());
+  const auto update_bytes = static_cast<double>(workload.update_message_bytes());
+  // Without a coordinator, a miner fetches the updates of all others.
+  if (!exchange.is_hub() && !exchange.is_tree()) return {static_cast<double>(miners - 1) * update_bytes, update_bytes};
+  if (exchange.fragments > 1) return {static_cast<double>(workload.uncompressed_update_bytes()), update_bytes};
+  const protocol::ShardRange shards{.first = 0, .count = std::max<std::uint64_t>(1, workload.shards() / miners)};
+  return {static_cast<double>(usual_assignment_bytes(workload, shards)), update_bytes};
+}
+
 TcpPauses::TcpPauses(const Network& network, const protocol::Workload& workload)
-    : config_(network.model->tcp()), miners_(network.population.size()) {
+    : config_(network.model->tcp()),
+      miners_(network.population.size()),
+      servers_(network.config.exchange.is_tree() ? 1 : network.model->servers()) {
   if (config_ == nullptr || !config_->slow_start) return;
+  bytes_ = usual_bytes_of(network, workload);
   const protocol::Population& population = network.population;
   const bool follows_speed = network.config.allocation_or_default().speed != stake::SpeedSource::none;
   const auto weight_of = [&, weights = network.allocation_weights()](MinerIndex miner) {

@@ -11,6 +11,11 @@
 
 namespace stakemine::experiment {
 
+/// The size of an assignment for a miner that has the model of the round before.
+[[nodiscard]] std::uint64_t usual_assignment_bytes(const protocol::Workload& workload, protocol::ShardRange shards);
+/// The sizes of the messages of a miner with an average amount of work.
+[[nodiscard]] network::UsualBytes usual_bytes_of(const Network& network, const protocol::Workload& workload);
+
 /// A miner's connection pauses while the miner computes its usual work: the shards that it holds, or that its first
 /// weight gives it, without random slowdowns. If work follows speed, the nominal speed counts. A validator's connection
 /// pauses as long as the slowest miner's.
@@ -20,11 +25,13 @@ class TcpPauses {
   TcpPauses(const Network& network, const protocol::Workload& workload);
 
   /// The result refers to this object.
-  [[nodiscard]] network::TcpConnections connections() const { return {config_, pause_s_, miners_}; }
+  [[nodiscard]] network::TcpConnections connections() const { return {config_, pause_s_, miners_, bytes_, servers_}; }
 
  private:
   const network::TcpConfig* config_;
   std::uint64_t miners_;
+  std::uint32_t servers_;
+  network::UsualBytes bytes_;
   std::vector<double> pause_s_;
 };
 

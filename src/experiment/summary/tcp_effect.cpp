@@ -5,6 +5,7 @@
 #include "stakemine/network/region_hops.hpp"
 #include "stakemine/network/ring.hpp"
 
+#include "experiment/run/tcp_pauses.hpp"
 #include "experiment/run/tree_run.hpp"
 
 #include <algorithm>
@@ -41,9 +42,10 @@ class TypicalRound {
       : network_(network),
         miners_(sample),
         participants_(participants),
-        update_bytes_(workload.update_message_bytes()) {
+        update_bytes_(workload.update_message_bytes()),
+        usual_bytes_(usual_bytes_of(network, workload)) {
     if (network.config.exchange.is_tree())
-      tree_round_ = {.model_bytes = workload.assignment_bytes({}),
+      tree_round_ = {.model_bytes = usual_assignment_bytes(workload, {}),
                      .result_bytes = workload.uncompressed_update_bytes()};
     const protocol::Population& population = network.population;
     const std::vector<std::uint32_t> places = places_of_all();
@@ -58,7 +60,7 @@ class TypicalRound {
       down_bps_.push_back(population.bandwidth_bps[miner]);
       up_bps_.push_back((population.upload_bps.empty() ? population.bandwidth_bps : population.upload_bps)[miner]);
       if (!places.empty()) place_.push_back(places[miner]);
-      assignment_bytes_.push_back(workload.assignment_bytes(shards));
+      assignment_bytes_.push_back(usual_assignment_bytes(workload, shards));
       compute_s_.push_back(run.compute_s[miner] / static_cast<double>(run.results[miner]));
       if (compute_s_.back() <= longest_compute_s_) continue;
       longest_compute_s_ = compute_s_.back();
@@ -70,7 +72,7 @@ class TypicalRound {
   /// In the asynchronous mode, this is the time in which the miners send one update each on average.
   [[nodiscard]] double time_s(const network::TcpConfig* tcp) const {
     if (network_.config.exchange.is_tree()) return through_tree_s(tcp);
-    const network::TcpConnections connections{.config = tcp, .pause_s = compute_s_};
+    const network::TcpConnections connections{.config = tcp, .pause_s = compute_s_, .usual_bytes = usual_bytes_};
     const std::optional<network::RingRules> ring = network_.config.exchange.pattern.make()->ring_rules();
     const double whole_s = ring ? ring_s(connections, *ring) : through_hub_s(connections);
     return hidden_s_ > 0 ? std::max(longest_compute_s_, whole_s - hidden_s_) : whole_s;
@@ -146,7 +148,7 @@ class TypicalRound {
   [[nodiscard]] double through_tree_s(const network::TcpConfig* tcp) const {
     std::vector<double> pause_s(network_.population.size());
     for (std::size_t i = 0; i < miners_.size(); ++i) pause_s[miners_[i]] = compute_s_[i];
-    const auto tree = build_tree(network_, {.config = tcp, .pause_s = pause_s});
+    const auto tree = build_tree(network_, {.config = tcp, .pause_s = pause_s, .usual_bytes = usual_bytes_});
     tree->begin_round(tree_round_);
     const VirtualTime begin{};
     std::vector<VirtualTime> done(miners_.size()), arrivals(miners_.size());
@@ -180,6 +182,7 @@ class TypicalRound {
   const Network& network_;
   std::span<const MinerIndex> miners_;
   std::uint64_t participants_, update_bytes_;
+  network::UsualBytes usual_bytes_;
   network::TreeRound tree_round_;
   std::vector<double> latency_s_, down_bps_, up_bps_, compute_s_;  // [sample]
   std::vector<std::uint32_t> place_;                               // [sample], or empty
