@@ -2,5 +2,6 @@
 stakemine_module(NAME study
   SOURCES cell_summary.cpp check_cells.cpp estimate.cpp journal.cpp process_meter.cpp scale.cpp scale_fits.cpp
           limits.cpp study.cpp sweep.cpp sweep_config.cpp candidates.cpp change_judge.cpp limit_search.cpp probes.cpp
+          design_search.cpp levelling.cpp old_advice.cpp relief_search.cpp
           old_formats.cpp plan.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

@@ -63,13 +63,17 @@ bool is_switched_already(const config::Value& value, const config::Relief& relie
 // Visits a resolved config beside its descriptions.
 class CandidateFinder {
  public:
-  explicit CandidateFinder(experiment::ExperimentConfig config) : miners_(static_cast<double>(config.miner_count())) {
+  /// \param all gets the result of peers_of(), unless it is null.
+  explicit CandidateFinder(experiment::ExperimentConfig config, std::vector<Peer>* all = nullptr)
+      : miners_(static_cast<double>(config.miner_count())), all_(all) {
     if (!config.task.make()->miners_hold_data()) config.allocation = config.allocation_or_default();
     // There may be a million groups, so only one at a time becomes a document.
     const std::vector<experiment::MinerGroup> groups = std::exchange(config.miners, {});
     visit_struct(config);
     for (std::size_t index = 0; index < groups.size(); ++index) {
       path_ = {"miners", std::to_string(index)};
+      weight_ = static_cast<double>(groups[index].nodes());
+      list_weight_ = miners_;
       if (groups[index].nodes() > 0) visit_struct(groups[index]);
     }
   }
@@ -137,13 +141,20 @@ class CandidateFinder {
       for (std::size_t index = 0; index < value.array().size(); ++index)
         found_.push_back({.path = path_, .field = &options, .list = list, .element = index});
     } else if (value.is_array()) {
+      const double weight = std::exchange(weight_, 1);
+      const double list_weight = std::exchange(list_weight_, static_cast<double>(value.array().size()));
       for (std::size_t index = 0; index < value.array().size(); ++index) {
         path_.push_back(std::to_string(index));
         visit_field(field, value.array()[index]);
         path_.pop_back();
       }
+      weight_ = weight;
+      list_weight_ = list_weight;
     } else if (kind == ReliefKind::becomes) {
-      if (!is_switched_already(value, options.relief)) found_.push_back({.path = path_, .field = &options});
+      const bool is_on = !is_switched_already(value, options.relief);
+      if (is_on) found_.push_back({.path = path_, .field = &options});
+      const double state = is_on ? 1 : 0;
+      add_peer({.path = path_, .field = &options, .current = value.is_number() ? value.number() : state});
     } else if (kind != ReliefKind::unstated) {
       const bool is_table = value.is_object() && field.nested() == &network::MatrixFile::description();
       add_number(options, value, is_table ? median_of_matrix(value, options) : typical_value(value, options));
@@ -159,6 +170,7 @@ class CandidateFinder {
         .path = path_, .field = &options, .current = current, .target = current, .is_drawn = value.is_object()};
     const ReliefKind kind = options.relief.kind;
     if (kind == ReliefKind::catches_up) {
+      add_peer(candidate);
       peers_.push_back(std::move(candidate));
       return;
     }
@@ -169,11 +181,18 @@ class CandidateFinder {
     if (kind == ReliefKind::rises)
       candidate.target =
           std::max(current, options.dimension == config::Dimension::speed ? kHighestSpeed_flops : kHighestRate_bps);
+    add_peer(candidate);
     if (candidate.target != current || candidate.is_drawn || kind == ReliefKind::shortens)
       found_.push_back(std::move(candidate));
   }
 
+  void add_peer(const Candidate& candidate) {
+    if (all_ != nullptr) all_->push_back({candidate, weight_, list_weight_});
+  }
+
   double miners_;
+  std::vector<Peer>* all_;
+  double weight_ = 1, list_weight_ = 0;  // as in Peer, for the present path
   std::vector<std::string> path_;
   Candidates found_, multipliers_, balanced_;
   Candidates peers_;  // their targets depend on the other groups
@@ -181,7 +200,8 @@ class CandidateFinder {
 
 // Without a space, a value needs no quotes in a shell.
 config::Value target_value(const Candidate& candidate) {
-  if (candidate.kind() == ReliefKind::becomes) return switched_value(candidate.field->relief);
+  if (candidate.kind() == ReliefKind::becomes)
+    return candidate.target > 0 ? config::Value{candidate.target} : switched_value(candidate.field->relief);
   if (candidate.field->dimension == config::Dimension::none) return static_cast<std::uint64_t>(candidate.target);
   std::string text = config::format_quantity(candidate.target, candidate.field->dimension);
   std::erase(text, ' ');
@@ -197,7 +217,58 @@ config::Override without_elements(const Candidate& first, std::span<const Candid
   return {first.path, std::move(rest)};
 }
 
+// Whether a fault names those whom it hits.
+bool hits_only_some(const config::Value& fault) {
+  const auto has_names = [&](std::string_view key) {
+    const config::Value* const names = fault.find(key);
+    return names != nullptr && names->is_array() && !names->array().empty();
+  };
+  return has_names("groups") || has_names("regions");
+}
+
+AdviceKind kind_of_field(const Candidate& candidate) {
+  using enum AdviceKind;
+  const std::string& section = candidate.path.front();
+  switch (candidate.kind()) {
+    case ReliefKind::loses_element:
+      return hits_only_some(candidate.list->array()[candidate.element]) ? level : purchase;
+    case ReliefKind::becomes:
+      return section == "miners" || section == "faults" ? purchase : design;
+    case ReliefKind::falls:
+      return section == "protocol" ? design : purchase;
+    case ReliefKind::rises:  // A size, such as that of a window, is only a setting.
+      return candidate.field->dimension == config::Dimension::size ? design : purchase;
+    case ReliefKind::catches_up:
+      return purchase;
+    default:
+      return design;
+  }
+}
+
 }  // namespace
+
+std::vector<Peer> peers_of(const experiment::ExperimentConfig& config) {
+  std::vector<Peer> peers;
+  const CandidateFinder finder{config, &peers};
+  return peers;
+}
+
+AdviceKind kind_of(std::span<const Candidate> candidates) {
+  AdviceKind kind = AdviceKind::level;
+  for (const Candidate& candidate : candidates) kind = std::max(kind, kind_of_field(candidate));
+  return kind;
+}
+
+Candidates within_factor(Candidates candidates, double factor) {
+  // A product has a rounding error, which would show in the advice.
+  const auto tidy = [](double value) { return std::strtod(fmt::format("{:.12g}", value).c_str(), nullptr); };
+  for (Candidate& one : candidates) {
+    if (one.current <= 0 || one.kind() == ReliefKind::becomes || kind_of_field(one) != AdviceKind::purchase) continue;
+    if (one.target > one.current * factor) one.target = tidy(one.current * factor);
+    if (one.target < one.current / factor) one.target = tidy(one.current / factor);
+  }
+  return candidates;
+}
 
 Candidates candidates_of(const experiment::ExperimentConfig& config) {
   return CandidateFinder{config}.take_candidates();

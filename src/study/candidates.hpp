@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The changes of a config that may make it faster. They follow from the descriptions of its fields
-/// (config/relief.hpp); only tree_instead_of_hub() knows a field by name.
+/// (config/relief.hpp); only tree_instead_of_hub() and design_search.cpp know fields by name.
 #pragma once
 
 #include "stakemine/config/reader.hpp"
 #include "stakemine/experiment/config.hpp"
+#include "stakemine/study/limit_search.hpp"
 
 #include <cstddef>
 #include <memory>
@@ -33,6 +34,16 @@ struct Candidate {
 };
 using Candidates = std::vector<Candidate>;
 
+/// A field of one element of a list, such as the speed of a group, with the furthest target. For a switch, `current` is
+/// its number, or else 1 while it is on.
+struct Peer {
+  Candidate candidate;
+  double weight = 1;       ///< the miners of a group; otherwise 1
+  double list_weight = 1;  ///< of all elements, also of those that leave the field out; 0 outside a list
+};
+/// All numbers and switches with a relief, also those that are at their target.
+[[nodiscard]] std::vector<Peer> peers_of(const experiment::ExperimentConfig& config);
+
 /// All candidates of a config, in the order of its fields, each with the furthest target: 1 ns, or 10^15 bit/s. A time
 /// limit keeps its value as the target, because only a simulation can tell how short it may be.
 [[nodiscard]] Candidates candidates_of(const experiment::ExperimentConfig& config);
@@ -48,6 +59,11 @@ using Candidates = std::vector<Candidate>;
 [[nodiscard]] std::optional<Candidate> tree_instead_of_hub(const experiment::ExperimentConfig& config);
 [[nodiscard]] Candidates of_limit(std::span<const Candidate> candidates, std::string_view limit);
 
+/// What the change asks for: the most that one of its fields does. Levels of numbers are found elsewhere
+/// (levelling.hpp), so these count as purchases here.
+[[nodiscard]] AdviceKind kind_of(std::span<const Candidate> candidates);
+/// The same candidates, of which each purchase changes its number by at most `factor`.
+[[nodiscard]] Candidates within_factor(Candidates candidates, double factor);
 /// The same candidates with round targets that change each number by at least `factor`, but go no further than before.
 /// A time limit that was made longer stays so, because a shorter one would lose updates.
 [[nodiscard]] Candidates moderated(Candidates candidates, double factor);

@@ -12,6 +12,7 @@ namespace {
 // Faults and quorums hit other updates if the timing changes, so the work of two runs differs by chance.
 constexpr double kSameWork = 0.05, kLeastWorkKept = 0.9;
 constexpr double kWorkRounding = 1e-9;
+constexpr double kSameQuality = 0.01 + 1e-9;
 
 // Whether the speed-up describes the change, and not the time. It does if the work differs and the median speed, which
 // is its unit, stays.
@@ -45,6 +46,19 @@ bool loses_too_much(const Probe& before, const Probe& after) {
   return experiment::judge_loss(after.lost_share, accepted) == Loss::excessive;
 }
 
+// By how much the model is worse than before: a difference of accuracy or AUC, or a share of the error.
+double lost_quality(const Probe& before, const Probe& after) {
+  using experiment::Measure;
+  if (before.measure == Measure::time || !before.quality) return 0;
+  if (!after.quality) return 1;
+  if (before.measure == Measure::accuracy || before.measure == Measure::auc) return *before.quality - *after.quality;
+  return *before.quality > 0 ? *after.quality / *before.quality - 1 : *after.quality;
+}
+
+bool changes_design(const Candidates& change) {
+  return std::ranges::any_of(change, [](const Candidate& one) { return kind_of({&one, 1}) == AdviceKind::design; });
+}
+
 bool keeps_everything(const Probe& before, const Probe& after) {
   return after.work >= before.work * (1 - kWorkRounding) && after.decisions >= before.decisions * (1 - kWorkRounding);
 }
@@ -58,10 +72,11 @@ std::optional<Probe> ChangeJudge::run(const Candidates& change, std::uint64_t se
 double ChangeJudge::gain(const Candidates& change) {
   const std::optional<Probe> after = run(change, 0);
   if (!after || !has_not_failed(base_, *after) || after->work <= 0 || loses_too_much(base_, *after)) return 0;
+  if (changes_design(change) && lost_quality(base_, *after) > kSameQuality) return 0;
   const bool moves_time_limit = std::ranges::any_of(
       change, [](const Candidate& candidate) { return candidate.kind() == config::Relief::Kind::shortens; });
   const bool keeps_work =
-      moves_time_limit ? keeps_everything(base_, *after) : after->work >= kLeastWorkKept * base_.work;
+      moves_time_limit ? keeps_everything(base_, *after) : after->work >= (kLeastWorkKept - kWorkRounding) * base_.work;
   return keeps_work ? times_as_fast(base_, *after) : 0;
 }
 
@@ -79,6 +94,23 @@ std::optional<SpeedFactor> ChangeJudge::factor(const Candidates& change) {
   SpeedFactor mean{std::exp(statistics::mean(factors)), statistics::student_interval(factors)};
   if (mean.interval) mean.interval = {std::exp(mean.interval->low), std::exp(mean.interval->high)};
   return mean;
+}
+
+bool ChangeJudge::holds_under_all_seeds(const Candidates& change) {
+  if (!changes_design(change)) return true;
+  std::vector<double> lost;
+  for (std::uint64_t seed = 0; seed < seeds_; ++seed) {
+    const std::optional<Probe> before = run({}, seed), after = before ? run(change, seed) : std::nullopt;
+    if (!before || !after) continue;
+    if (loses_too_much(*before, *after)) return false;
+    lost.push_back(lost_quality(*before, *after));
+  }
+  return lost.empty() || statistics::mean(lost) <= kSameQuality;
+}
+
+double ChangeJudge::saved_share(const Candidates& change, const Candidates& complete) {
+  const Probe after = run(change, 0).value_or(base_);
+  return 1 - std::min(after.time_s, run(complete, 0).value_or(after).time_s) / base_.time_s;
 }
 
 bool ChangeJudge::loses_nothing(const Candidate& time_limit, std::uint64_t seed) {
@@ -127,9 +159,9 @@ Remedy ChangeJudge::remedy(const Candidates& change, const Candidates& complete)
   const Probe after = probe.value_or(base_);
   Remedy remedy;
   for (const Candidate& candidate : change) {
-    if (std::ranges::find(remedy.limits, candidate.limit()) != remedy.limits.end()) continue;
-    remedy.limits.emplace_back(candidate.limit());
-    if (const std::string_view caution = candidate.field->relief.caution; !caution.empty())
+    if (std::ranges::count(remedy.limits, candidate.limit()) == 0) remedy.limits.emplace_back(candidate.limit());
+    if (const std::string_view caution = candidate.field->relief.caution;
+        remedy.caution.find(caution) == std::string::npos)
       remedy.caution.append(remedy.caution.empty() ? "" : " ").append(caution);
   }
   if (std::ranges::any_of(change, &Candidate::is_drawn))
@@ -137,6 +169,8 @@ Remedy ChangeJudge::remedy(const Candidates& change, const Candidates& complete)
   remedy.set = overrides_of(change);
   remedy.factor = factor(change);
   remedy.lost_share = after.lost_share;
+  if (base_.round_s && after.round_s) remedy.round_s = BeforeAndAfter{*base_.round_s, *after.round_s};
+  if (base_.cost && after.cost) remedy.cost = BeforeAndAfter{*base_.cost, *after.cost};
   if (is_told_by_speed_up(base_, after)) {
     remedy.metric = "speed_up";
     remedy.before = base_.speed_up.value_or(0);
@@ -146,7 +180,7 @@ Remedy ChangeJudge::remedy(const Candidates& change, const Candidates& complete)
   remedy.metric = "virtual_time_s";
   remedy.before = base_.time_s;
   remedy.after = after.time_s;
-  remedy.time_share = 1 - std::min(after.time_s, run(complete, 0).value_or(after).time_s) / base_.time_s;
+  remedy.time_share = saved_share(change, complete);
   return remedy;
 }
 

@@ -23,6 +23,12 @@ class ChangeJudge {
   [[nodiscard]] double gain(const Candidates& change);
   /// The same over all seeds; absent if no run has a result, or if the network is stalled.
   [[nodiscard]] std::optional<SpeedFactor> factor(const Candidates& change);
+  /// Whether the change loses few enough shards under every seed, and learns as well as before in their mean.
+  [[nodiscard]] bool holds_under_all_seeds(const Candidates& change);
+  /// The share of the shards that the changed network loses under the first seed.
+  [[nodiscard]] double lost_share(const Candidates& change) { return run(change, 0).value_or(base_).lost_share; }
+  /// The share of the time that the better of the two changes saves.
+  [[nodiscard]] double saved_share(const Candidates& change, const Candidates& complete);
   /// A time limit with the shortest round value that loses nothing under any seed; absent if it does not matter.
   [[nodiscard]] std::optional<Candidate> tuned(Candidate time_limit);
   /// \param change has a gain. \param complete the same fields, relieved completely.

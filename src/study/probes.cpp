@@ -18,7 +18,18 @@
 namespace stakemine::study {
 namespace {
 
-enum ProbeValue : std::size_t { kProbeOutcome = kScaleMeasures, kProbeTime, kProbeWork, kProbeDecisions, kProbeEnd };
+enum ProbeValue : std::size_t {
+  kProbeOutcome = kScaleMeasures,
+  kProbeTime,
+  kProbeWork,
+  kProbeDecisions,
+  kProbeLoss,  // The journals of 0.3.0 and 0.4.0 end before this one.
+  kProbeRound,
+  kProbeCost,
+  kProbeMeasure,
+  kProbeQuality,
+  kProbeEnd
+};
 
 std::uint64_t probe_number(std::uint64_t nodes, std::uint64_t repetition, const std::vector<config::Override>& set) {
   std::string text = fmt::format("{} {}", nodes, repetition);
@@ -29,13 +40,19 @@ std::uint64_t probe_number(std::uint64_t nodes, std::uint64_t repetition, const 
 
 std::optional<Probe> probe_of(const TrialRecord& record) {
   if (!record.failure.empty() || !has_probe_values(record)) return std::nullopt;
-  const auto value = [&](std::size_t place) { return record.values[place].value_or(0); };
+  std::vector<std::optional<double>> values = record.values;
+  values.resize(kProbeEnd);
+  const auto value = [&](std::size_t place) { return values[place].value_or(0); };
   return Probe{.outcome = static_cast<experiment::Outcome>(static_cast<int>(value(kProbeOutcome))),
                .time_s = value(kProbeTime),
-               .speed_up = record.values[static_cast<std::size_t>(ScaleMeasure::speed_up)],
+               .speed_up = values[static_cast<std::size_t>(ScaleMeasure::speed_up)],
                .work = value(kProbeWork),
                .decisions = value(kProbeDecisions),
-               .lost_share = record.values.size() > kProbeEnd ? value(kProbeEnd) : 0};
+               .lost_share = value(kProbeLoss),
+               .round_s = values[kProbeRound],
+               .cost = values[kProbeCost],
+               .measure = static_cast<experiment::Measure>(static_cast<int>(value(kProbeMeasure))),
+               .quality = values[kProbeQuality]};
 }
 
 // One run, with the measures of a scaling study.
@@ -62,7 +79,8 @@ class SingleRun final : public Study {
 
 }  // namespace
 
-void append_probe_values(const experiment::RunResult& result, std::vector<std::optional<double>>& values) {
+void append_probe_values(const experiment::RunResult& result, const ScaleOptions& options,
+                         std::vector<std::optional<double>>& values) {
   const experiment::Summary& summary = result.summary;
   const auto rounds = static_cast<double>(summary.rounds);
   const double shards = static_cast<double>(summary.work_total) - result.totals["lost_shards"].sum.value();
@@ -72,14 +90,23 @@ void append_probe_values(const experiment::RunResult& result, std::vector<std::o
     for (const experiment::ValidatorGroupReport& group : summary.consensus->groups)
       decisions += group.ratings_arrived * static_cast<double>(group.count);
   values.resize(kProbeEnd);
-  values[kProbeOutcome] = static_cast<int>(experiment::judge(summary).outcome);
+  const experiment::Judgement judgement = experiment::judge(summary);
+  values[kProbeOutcome] = static_cast<int>(judgement.outcome);
   values[kProbeTime] = summary.virtual_time_s;
   values[kProbeWork] = values[static_cast<std::size_t>(ScaleMeasure::work_flop)].value_or(shards / rounds);
   values[kProbeDecisions] = decisions;
-  values.emplace_back(experiment::lost_share(summary));  // Older journals end before it.
+  values[kProbeLoss] = experiment::lost_share(summary);
+  values[kProbeRound] = experiment::round_s(summary);
+  if (options.cost) values[kProbeCost] = options.cost(summary);
+  values[kProbeMeasure] = static_cast<int>(judgement.measure);
+  values[kProbeQuality] = judgement.value;
 }
 
 bool has_probe_values(const TrialRecord& record) {
+  return record.values.size() >= kProbeLoss;
+}
+
+bool has_all_probe_values(const TrialRecord& record) {
   return record.values.size() >= kProbeEnd;
 }
 

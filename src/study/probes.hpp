@@ -20,12 +20,19 @@ struct Probe {
   double work = 0;       ///< useful work of a round: flop, or shards if they take no work
   double decisions = 0;  ///< changes of the model, committed rounds and ratings that arrived in time
   double lost_share = 0;
+  // Older journals lack the rest.
+  std::optional<double> round_s{}, cost{};
+  experiment::Measure measure = experiment::Measure::time;
+  std::optional<double> quality{};  ///< the value of the measure
 };
 
 /// The values that a trial stores for the search, behind those of ScaleMeasure.
-void append_probe_values(const experiment::RunResult& result, std::vector<std::optional<double>>& values);
+void append_probe_values(const experiment::RunResult& result, const ScaleOptions& options,
+                         std::vector<std::optional<double>>& values);
 /// Whether a record has them.
 [[nodiscard]] bool has_probe_values(const TrialRecord& record);
+/// Whether it also has those that Probe marks as newer.
+[[nodiscard]] bool has_all_probe_values(const TrialRecord& record);
 
 class Probes {
  public:

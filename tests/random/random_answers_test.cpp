@@ -64,7 +64,10 @@ class RandomAnswers : public testing::Test {
       if (!planted || !scale(planted->config)) continue;
       --networks;
       const Json advice = read_json(path("scale") / "advice.json");
-      const double share = (advice.empty() ? 1 : advice[0].value("times_as_fast", 1.0)) / planted->gain;
+      double most = 1;
+      for (const Json& one : advice) most = std::max(most, one.value("times_as_fast", 1.0));
+      // Advice buys at most ten times today's value, which leaves a tenth of the planted time.
+      const double share = most / (planted->gain / (1 + (planted->gain - 1) / 10));
       least_share = std::min(least_share, share);
       EXPECT_GE(share, kLeastShare) << "case " << number << ": lifting " << planted->field << " gains " << planted->gain
                                     << "; advice: " << advice.dump() << "\n"

@@ -31,7 +31,7 @@ class ScalingEngineer : public testing::Test {
     for (const std::string& change : changes_) arguments.insert(arguments.end(), {"--set", change});
     const Outcome outcome = run_program(arguments);
     EXPECT_EQ(outcome.status, 0) << outcome.err;
-    std::string answer = outcome.out.substr(outcome.out.find("\n\n") + 2);
+    std::string answer = outcome.out;
     for (char& character : answer)
       if (character == '\n') character = ' ';
     return answer;
@@ -68,7 +68,7 @@ TEST_F(ScalingEngineer, RemovesOneBottleneckAfterTheOtherAndGetsWhatWasPromised)
 TEST_F(ScalingEngineer, GetsTheFactorOfTheLimitsTableByPastingThePrintedChange) {
   changes_.emplace_back("/allocation/weighting=equal");
   const std::string answer = scale("slow");
-  const std::size_t begin = answer.find("--set ") + 6;
+  const std::size_t begin = answer.find("--set /network/hub/bandwidth") + 6;
   changes_.push_back(answer.substr(begin, answer.find(' ', begin) - begin));
   EXPECT_THAT(changes_.back(), StartsWith("/network/hub/bandwidth="));
   scale("fast");

@@ -3,6 +3,7 @@
 #include "stakemine/study/limit_search.hpp"
 
 #include "stakemine/config/changes.hpp"
+#include "stakemine/config/json.hpp"
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/study/journal.hpp"
 
@@ -17,8 +18,11 @@
 namespace stakemine::study::limit_search_test {
 namespace {
 
+using testing::Contains;
 using testing::ElementsAre;
+using testing::HasSubstr;
 using testing::IsEmpty;
+using testing::Not;
 using testing::UnorderedElementsAre;
 
 // Each miner computes for 4 s, and its messages take 28 ms.
@@ -49,6 +53,8 @@ void expect_replay(const ScaleStudy& study, std::uint64_t nodes, const Remedy& r
   };
   EXPECT_EQ(metric({}), remedy.before);
   EXPECT_EQ(metric(remedy.set), remedy.after);
+  const auto changed = experiment::simulate(experiment::read_config_text(base, "base.json", ".", remedy.set)).summary;
+  EXPECT_EQ(experiment::round_s(changed), remedy.round_s.value_or(BeforeAndAfter{}).after);
 }
 
 struct Found {
@@ -59,6 +65,20 @@ struct Found {
   std::size_t runs = 0;
 };
 
+// The first remedy is of the first kind that doubles the speed, or else has the largest gain.
+void expect_ranking(const std::vector<Remedy>& remedies) {
+  const auto gain_of = [](const Remedy& one) { return std::max(one.before / one.after, one.after / one.before); };
+  for (const Remedy& other : remedies) {
+    const Remedy& first = remedies.front();
+    if (!first.factor) return;
+    if (gain_of(first) < 2 || other.kind == first.kind) {
+      EXPECT_LE(gain_of(other), gain_of(first));
+    } else if (other.kind < first.kind) {
+      EXPECT_LT(gain_of(other), 2);
+    }
+  }
+}
+
 Found find(const ScaleStudy& study) {
   Journal journal = Journal::in_memory();
   Found found;
@@ -66,6 +86,7 @@ Found find(const ScaleStudy& study) {
   found.runs = journal.records().size();
   EXPECT_TRUE(found.size.is_complete);
   for (const Remedy& remedy : found.size.remedies) expect_replay(study, found.size.nodes, remedy);
+  expect_ranking(found.size.remedies);
   if (found.size.remedies.empty()) return found;
   found.best = found.size.remedies.front();
   for (const config::Override& change : found.best.set) found.fields.push_back(config::pointer_of(change.path));
@@ -76,6 +97,21 @@ Found find(const ScaleStudy& study) {
 double gain_without(const Found& found, const std::string& limit) {
   const auto gain = std::ranges::find(found.size.gains, limit, &LimitGain::limit);
   return gain == found.size.gains.end() ? 0 : gain->factor.value;
+}
+
+// The changes of a remedy, as "/pointer=value /pointer=value".
+std::string text_of(const Remedy& remedy) {
+  std::string text;
+  for (const config::Override& change : remedy.set)
+    text += fmt::format("{}{}={}", text.empty() ? "" : " ", config::pointer_of(change.path),
+                        change.value.is_string() ? change.value.string() : config::to_json(change.value));
+  return text;
+}
+
+std::vector<std::string> texts_of(const Found& found) {
+  std::vector<std::string> texts;
+  for (const Remedy& remedy : found.size.remedies) texts.push_back(text_of(remedy));
+  return texts;
 }
 
 void expect_limit(const std::vector<std::string>& sets, const std::string& field, double factor) {
@@ -91,8 +127,61 @@ TEST(LimitSearch, FindsTheUplinkOfARegion) {
                "/network/regions/1/uplink", 44.2 / 4.23);
 }
 
-TEST(LimitSearch, FindsOneDirectionOfTheHub) {
-  expect_limit({R"(/network/hub={"upload": "10 Gbit/s", "download": "2 Mbit/s"})"}, "/network/hub/download", 84 / 4.03);
+TEST(LimitSearch, OffersServersBeforeAFasterHub) {
+  // Twenty updates of 8 Mbit take 80 s, and a tenth of that with ten times the capacity.
+  const Found found =
+      find(study_of({R"(/network/hub={"upload": "10 Gbit/s", "download": "2 Mbit/s"})", "/aggregation=trimmed_mean"}));
+  EXPECT_THAT(texts_of(found), ElementsAre("/network/hub/servers=10", "/network/hub/download=20Mbit/s"));
+  EXPECT_NEAR(found.factor, 84 / 12.02, 0.05);
+}
+
+TEST(LimitSearch, BringsTheWorstGroupToTheLevelOfTheOthers) {
+  const Found found = find(study_of({R"(/miners=[{"count": 4, "background": 0.5}, {"count": 6, "background": 0.95},
+                                                 {"count": 10, "background": 0.5}])"}));
+  EXPECT_EQ(text_of(found.best), "/miners/1/background=0.5");
+  EXPECT_EQ(found.best.kind, AdviceKind::level);
+  EXPECT_NEAR(found.best.round_s.value_or(BeforeAndAfter{}).before, 80.03, 0.01);
+  EXPECT_NEAR(found.best.round_s.value_or(BeforeAndAfter{}).after, 8.03, 0.01);
+}
+
+TEST(LimitSearch, DoesNotTakeOneFastMinerForTheLevelOfAll) {
+  const Found found = find(study_of({R"(/miners=[{"count": 1, "speed": "1 Tflop/s"}, {"count": 19}])"}));
+  EXPECT_EQ(text_of(found.best), "/miners/1/speed=10Gflop/s");
+}
+
+constexpr const char* kLargeModel = R"(/task={"type": "timing", "parameters": 25000000, "step_time": "1 s"})";
+
+TEST(LimitSearch, CombinesChangesOfTheDesign) {
+  // A message takes 8 s on a miner's link, and all of them 16 s on the hub's.
+  const Found found = find(study_of({kLargeModel, "/rounds=10", "/network/hub/bandwidth=1 Gbit/s",
+                                     "/network/link/bandwidth=100 Mbit/s", "/aggregation=trimmed_mean"}));
+  EXPECT_THAT(found.fields,
+              UnorderedElementsAre("/exchange/compression", "/exchange/download_compression", "/network/hub/servers"));
+  EXPECT_EQ(found.best.kind, AdviceKind::design);
+  // With 8 bits, a message takes 2 s. The first model is whole.
+  EXPECT_NEAR(found.factor, 33 / (1 + 4 + 0.6), 0.05);
+}
+
+TEST(LimitSearch, OffersNoChangeOfTheDesignThatLearnsLess) {
+  const auto texts_with = [](const std::string& task) {
+    return texts_of(
+        find(study_of({task, "/rounds=10", R"(/miners=[{"count": 9}, {"count": 1, "latency": "10 s"}])"}, {10})));
+  };
+  EXPECT_THAT(texts_with(kLargeModel), Contains("/protocol/quorum=0.9"));
+  // Only the slow miner has the last class.
+  EXPECT_THAT(texts_with(R"(/task={"type": "learning", "placement": {"type": "label", "classes_per_miner": 1},
+      "data": {"type": "make_blobs", "n_samples": 1000, "centers": 10, "n_features": 10, "standardize": true},
+      "training": {"type": "federated_averaging", "learning_rate": 0.5}})"),
+              Not(Contains(HasSubstr("quorum"))));
+}
+
+TEST(LimitSearch, TellsTheCostIfItIsKnown) {
+  ScaleOptions options{.nodes = {20}, .threads = {1}, .repetitions = 1};
+  EXPECT_FALSE(find({study_of({}).base(), options}).best.cost);
+  options.cost = [](const experiment::Summary& summary) { return 2 * summary.virtual_time_s; };
+  const Remedy best = find({study_of({}).base(), options}).best;
+  EXPECT_EQ(best.cost.value_or(BeforeAndAfter{}).before, 2 * best.before);
+  EXPECT_EQ(best.cost.value_or(BeforeAndAfter{}).after, 2 * best.after);
 }
 
 TEST(LimitSearch, FindsTheUploadOfAGroup) {
@@ -100,7 +189,7 @@ TEST(LimitSearch, FindsTheUploadOfAGroup) {
 }
 
 TEST(LimitSearch, FindsJitter) {
-  expect_limit({"/network/link/jitter=10 s"}, "/network/link/jitter", 24 / 4.03);
+  expect_limit({"/network/link/jitter=10 s"}, "/network/link/jitter", 24 / 6.03);
 }
 
 TEST(LimitSearch, FindsASlowMajority) {
@@ -117,7 +206,7 @@ TEST(LimitSearch, FindsTheEvaluationOfValidators) {
 TEST(LimitSearch, FindsTheKeyAgreementOfSecureAggregation) {
   const Found found = find(study_of({R"(/privacy={"secure_aggregation": {"key_agreement": "1 s"}})"}));
   EXPECT_THAT(found.fields, ElementsAre("/privacy/secure_aggregation/key_agreement"));
-  EXPECT_GT(found.factor, 5);
+  EXPECT_EQ(found.best.set.at(0).value.string(), "100ms") << "at most ten times as fast";
 }
 
 TEST(LimitSearch, GivesIdleMinersShardsAndMeasuresThatByTheSpeedUp) {
@@ -129,18 +218,19 @@ TEST(LimitSearch, GivesIdleMinersShardsAndMeasuresThatByTheSpeedUp) {
 
 TEST(LimitSearch, PrefersAShorterDeadlineToANetworkWithoutLosses) {
   const Found found = find(study_of({"/faults/loss/rate=0.015", "/protocol/deadline=60 s"}, {200}));
-  ASSERT_THAT(found.fields, ElementsAre("/protocol/deadline"));
-  EXPECT_EQ(found.best.set.front().value.string(), "5s") << "4 s would lose every update";
-  EXPECT_NEAR(found.factor, 12, 1e-9);
+  EXPECT_EQ(found.best.kind, AdviceKind::design);
+  EXPECT_THAT(texts_of(found), Contains("/protocol/deadline=5s")) << "4 s would lose every update";
   EXPECT_GT(gain_without(found, "faults"), 14);
 }
 
-TEST(LimitSearch, NeverCutsOffSlowMiners) {
-  const Found found =
+TEST(LimitSearch, CutsOffAtMostATenthOfTheWork) {
+  const Found few =
       find(study_of({R"(/miners=[{"count": 19}, {"count": 1, "speed": "100 Mflop/s"}])", "/protocol/deadline=41 s"}));
-  ASSERT_EQ(found.size.remedies.size(), 2U);
-  EXPECT_THAT(found.fields, ElementsAre("/miners/1/speed"));
-  EXPECT_THAT(found.size.remedies[1].limits, ElementsAre("unequal speeds"));
+  EXPECT_THAT(few.fields, ElementsAre("/miners/1/speed"));
+  EXPECT_THAT(texts_of(few), Contains("/protocol/quorum=0.95"));
+  EXPECT_THAT(texts_of(few), Not(Contains(HasSubstr("deadline"))));
+  const Found whale = find(study_of({R"(/miners=[{"count": 19}, {"count": 1, "stake": 19}])"}));
+  EXPECT_THAT(texts_of(whale), Not(Contains(HasSubstr("quorum"))));
 }
 
 TEST(LimitSearch, FindsWorkBySpeed) {
@@ -167,7 +257,7 @@ TEST(LimitSearch, NamesTwoLimitsThatHideEachOther) {
   // Twenty links of 1 Mbit/s carry as much as the hub.
   const Found found = find(study_of({"/network/hub/bandwidth=20 Mbit/s", "/network/link/bandwidth=1 Mbit/s"}));
   EXPECT_THAT(found.fields, UnorderedElementsAre("/network/hub/bandwidth", "/network/link/bandwidth"));
-  EXPECT_NEAR(found.factor, 12.3 / 4.02, 0.15);
+  EXPECT_NEAR(found.factor, 12.3 / 4.85, 0.05) << "with ten times the capacities, a tenth of the 8.3 s stays";
 }
 
 TEST(LimitSearch, TellsTheShareOfLatencyInARing) {
@@ -192,22 +282,21 @@ TEST(LimitSearch, FindsOneLinkAmongManyInFewRuns) {
 TEST(LimitSearch, LetsUpdatesArriveInANetworkWhereNoneDoes) {
   const Found found = find(study_of({"/network/hub/bandwidth=2 Mbit/s", "/protocol/deadline=10 s"}));
   EXPECT_EQ(found.size.outcome, experiment::Outcome::no_updates);
-  EXPECT_THAT(found.fields, ElementsAre("/network/hub/bandwidth"));
   EXPECT_EQ(found.best.before, 0);
-  EXPECT_GT(found.best.after, 18);
+  EXPECT_GT(found.best.after, 10);
+  EXPECT_EQ(found.best.lost_share, 0);
 }
 
 TEST(LimitSearch, LengthensADeadlineUntilEveryUpdateArrives) {
   const Found found =
       find(study_of({R"(/miners=[{"count": 19}, {"count": 1, "speed": "100 Mflop/s"}])", "/protocol/deadline=1 s"}));
-  ASSERT_THAT(found.fields, ElementsAre("/protocol/deadline"));
-  EXPECT_EQ(found.best.set.front().value.string(), "100s") << "the slow miner needs 40 s";
+  EXPECT_THAT(texts_of(found), Contains("/protocol/deadline=100s")) << "the slow miner needs 40 s";
 }
 
 TEST(LimitSearch, AdvisesFasterMinersIfNothingElseHelps) {
   const Found found = find(study_of({}));
   EXPECT_TRUE(found.size.only_faster_miners_help);
-  EXPECT_THAT(found.fields, ElementsAre("/miners/0/speed"));
+  EXPECT_EQ(text_of(found.best), "/miners/0/speed=10Gflop/s");
 }
 
 TEST(LimitSearch, PutsFasterMinersBeforeASmallGain) {
@@ -217,10 +306,9 @@ TEST(LimitSearch, PutsFasterMinersBeforeASmallGain) {
   EXPECT_THAT(found.size.remedies[1].limits, ElementsAre("slow miners"));
 }
 
-TEST(LimitSearch, PutsFasterMinersBeforeAClearGainFromLessBackgroundLoad) {
-  const Found found = find(study_of({"/miners/0/speed=10 Mflop/s", "/miners/0/background=0.9"}));
-  ASSERT_EQ(found.size.remedies.size(), 2U);
-  EXPECT_THAT(found.fields, ElementsAre("/miners/0/speed"));
+TEST(LimitSearch, NeedsNoFasterMinersIfLessBackgroundLoadGainsClearly) {
+  EXPECT_THAT(texts_of(find(study_of({"/miners/0/speed=10 Mflop/s", "/miners/0/background=0.9"}))),
+              ElementsAre("/miners/0/background=0"));
 }
 
 TEST(LimitSearch, AdvisesNothingIfTheTrainingDiverges) {
@@ -239,15 +327,6 @@ TEST(LimitSearch, NamesTheLimitAtEachSize) {
   ASSERT_EQ(found.sizes.size(), 2U);
   EXPECT_THAT(found.sizes[0].remedies.at(0).limits, ElementsAre("the coordinator's link"));
   EXPECT_THAT(found.sizes[1].remedies.at(0).limits, ElementsAre("latency"));
-}
-
-TEST(LimitSearch, OffersServersAfterAFasterHub) {
-  const Found found = find(study_of({"/network/hub/bandwidth=10 Mbit/s", "/network/hub/servers=2"}));
-  EXPECT_THAT(found.fields, ElementsAre("/network/hub/bandwidth"));
-  const Remedy& servers = found.size.remedies.back();
-  ASSERT_EQ(servers.set.size(), 1U);
-  EXPECT_EQ(config::pointer_of(servers.set.front().path), "/network/hub/servers");
-  EXPECT_NEAR(servers.after, found.best.after, 0.01 * found.best.after);
 }
 
 TEST(LimitSearch, FindsTheWindowOfTcp) {
@@ -283,8 +362,8 @@ TEST(LimitSearch, AddsFewRunsToAStudyOfUnequalStake) {
   const ScaleStudy study{experiment::read_config(STAKEMINE_SOURCE_DIR "/configs/star-scaling.json"),
                          {.nodes = {300}, .threads = {1}, .repetitions = 1}};
   const Found found = find(study);
-  EXPECT_THAT(found.fields, ElementsAre("/allocation/weighting"));
-  EXPECT_LE(found.runs, study.trial_count() + 2);
+  EXPECT_EQ(found.fields.at(0), "/allocation/weighting");
+  EXPECT_LE(found.runs, study.trial_count() + 18);
 }
 
 }  // namespace

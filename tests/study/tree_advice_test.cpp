@@ -42,23 +42,25 @@ std::vector<std::string> advised_fields(const std::vector<std::string>& sets) {
   return advised;
 }
 
-TEST(TreeAdvice, NamesTheLinksOfTheAggregatorsAndThenTheirNumber) {
+TEST(TreeAdvice, NamesTheNumberOfTheAggregatorsBeforeTheirLinks) {
   const auto advised = advised_fields({R"(/exchange={"type": "tree", "aggregators": 4, "bandwidth": "100 Mbit/s"})"});
-  EXPECT_THAT(advised, testing::ElementsAre("/exchange/bandwidth;", "/exchange/aggregators;"));
+  EXPECT_THAT(advised.at(0), testing::StartsWith("/exchange/aggregators;"));
+  EXPECT_EQ(advised.back(), "/exchange/bandwidth;");
 }
 
 TEST(TreeAdvice, AddsALevelIfTheCoordinatorHasTooManyChildren) {
-  EXPECT_THAT(advised_fields({R"(/exchange={"type": "tree", "aggregators": 200})"}), Contains("/exchange/fan_in;"));
+  EXPECT_THAT(advised_fields({R"(/exchange={"type": "tree", "aggregators": 200})"}),
+              Contains(HasSubstr("/exchange/fan_in;")));
 }
 
-TEST(TreeAdvice, OffersATreeAfterAFasterHub) {
+TEST(TreeAdvice, OffersATreeBeforeAFasterHub) {
   const auto advised = advised_fields({});
-  EXPECT_EQ(advised.at(0), "/network/hub/bandwidth;");
-  EXPECT_THAT(advised, Contains(HasSubstr("/exchange/type;")));
+  EXPECT_THAT(advised.at(0), HasSubstr("/exchange/type;"));
+  EXPECT_EQ(advised.back(), "/network/hub/bandwidth;");
 }
 
 TEST(TreeAdvice, OffersNoTreeThatIsRefusedOrDoesNotHelp) {
-  EXPECT_THAT(advised_fields({"/network/link/jitter=1 ms"}), Not(Contains(HasSubstr("/exchange"))));
+  EXPECT_THAT(advised_fields({"/network/link/jitter=1 ms"}), Not(Contains(HasSubstr("/exchange/type"))));
   EXPECT_THAT(advised_fields({R"(/task={"type": "synthetic", "shard_size": "10 MB", "result_size": 0})"}),
               Not(Contains(HasSubstr("/exchange"))));
 }

@@ -2,15 +2,16 @@
 /// Finds the changes of a config that make the networks of a scaling study faster, by simulating them (as the causal
 /// profiler Coz does: Curtsinger and Berger 2015). For each size, under the first seed:
 ///
-/// 1. All fields of one limit are relieved together (config/relief.hpp).
-/// 2. If that gains at least 10 %, halving finds the few fields that bring 90 % of the gain. Then their values go only
-///    as far as that gain needs.
-/// 3. If no limit alone doubles the speed, all are relieved together, and halving finds those that hide each other.
-/// 4. If nothing helps, or nothing doubles the speed of the largest size, the miners get faster computers.
+/// 1. The worst group, link or region is brought to the level of the others.
+/// 2. The design changes: a tree, servers, the division of work, compression, a quorum, time limits; up to three of
+///    these together.
+/// 3. All fields of one limit are relieved together (config/relief.hpp), or all limits if they hide each other. Halving
+///    finds the few fields that bring 90 % of the gain. These change by at most a factor of ten.
+/// 4. If nothing doubles the speed, the miners get faster computers.
 ///
-/// A change counts only if its run did not fail, did the same useful work, and did not begin to lose too many
-/// shards (experiment::judge_loss()). Of two changes that gain alike, the
-/// smaller one wins. Every run goes into the study's journal, so the search can be resumed, and repeated from there.
+/// A change counts only if its run did not fail, did nine tenths of the useful work, and did not begin to lose too many
+/// shards (experiment::judge_loss()). After a change of the design, a model must also learn as well as before. Every
+/// run goes into the study's journal, so the search can be resumed, and repeated from there.
 #pragma once
 
 #include "stakemine/experiment/judgement.hpp"
@@ -21,6 +22,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace stakemine::study {
@@ -32,6 +34,19 @@ inline constexpr double kLeastGain = 1.1;
 struct SpeedFactor {
   double value = 1;
   std::optional<statistics::Interval> interval = std::nullopt;
+};
+
+/// What a change asks for, the least first.
+enum class AdviceKind : std::uint8_t {
+  level,     ///< the worst group, link or region comes up to the others
+  design,    ///< the same machines and links work together in another way, possibly with more servers
+  purchase,  ///< everybody gets something faster
+};
+[[nodiscard]] std::string_view name_of(AdviceKind kind);
+
+/// A figure without and with a change, under the first seed.
+struct BeforeAndAfter {
+  double before = 0, after = 0;
 };
 
 /// A change of a config that was simulated.
@@ -47,6 +62,10 @@ struct Remedy {
   /// The share of the time that vanishes if these fields are relieved completely; absent for the metric "speed_up".
   std::optional<double> time_share;
   double lost_share = 0;  ///< after the change, under the first seed
+  // Studies that 0.4.0 or an earlier release stored have none of these.
+  std::optional<AdviceKind> kind{};
+  std::optional<BeforeAndAfter> round_s{};
+  std::optional<BeforeAndAfter> cost{};  ///< of the whole run; only with prices
 };
 
 /// The gain of a network if all fields of one limit are relieved.
@@ -60,7 +79,9 @@ struct SizeLimits {
   std::optional<experiment::Outcome> outcome;  ///< of the unchanged network; absent if it has no result
   bool is_complete = false;                    ///< whether no run of the search is missing
   std::vector<LimitGain> gains;                ///< only of the largest size: the limits beyond those of limits.hpp
-  std::vector<Remedy> remedies;                ///< the best first
+  /// The first is the best one of the first kind that doubles the speed; if none does, it has the largest gain. The
+  /// others follow by kind, and then by gain. Only the largest size has these others.
+  std::vector<Remedy> remedies;
   bool only_faster_miners_help = false;
   double lost_share = 0;  ///< of the unchanged network, under the first seed
 };

@@ -8,6 +8,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -22,6 +23,8 @@ struct ScaleOptions {
   /// Number of runs of each size, with the seeds seed, seed + 1, … Default: one to five, so that the runs of a size
   /// have together at most 100,000 miners if possible.
   std::optional<std::uint64_t> repetitions;
+  /// Returns what a run costs, which the advice then shows. Null, or absent for a run: it shows no cost.
+  std::function<std::optional<double>(const experiment::Summary&)> cost{};
 };
 
 /// Changes the counts of all groups proportionally to a total of `nodes`, rounded by largest remainder (Hamilton).

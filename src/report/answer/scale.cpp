@@ -64,6 +64,16 @@ std::string effect_sentence(const Remedy& remedy, std::uint64_t nodes) {
                      nodes == 1 ? "is" : "are", factor_text(remedy.factor->value), loss_beside(remedy.lost_share));
 }
 
+// Ends with a space, unless it is empty.
+std::string round_and_cost_sentence(const Remedy& remedy) {
+  if (!remedy.round_s) return "";
+  const std::string cost = remedy.cost ? fmt::format(", and the run costs {} instead of {}",
+                                                     cost_figure(remedy.cost->after), cost_figure(remedy.cost->before))
+                                       : "";
+  return fmt::format("Under the first seed, a round then takes {} instead of {}{}. ",
+                     format_duration(remedy.round_s->after), format_duration(remedy.round_s->before), cost);
+}
+
 std::string seeds_sentence(const Remedy& remedy) {
   if (!remedy.factor || !remedy.factor->interval) return "This compares two simulations with one seed.";
   const std::string low = factor_text(remedy.factor->interval->low), high = factor_text(remedy.factor->interval->high);
@@ -98,7 +108,8 @@ Answer name_bottleneck(const SizeLimits& size) {
   const std::string cost =
       best.time_share ? fmt::format(", for {:.0f} % of each round", std::min(99.0, 100 * *best.time_share)) : "";
   return {fmt::format("{}{}. {}", holds_back(best.limits), cost, effect_sentence(best, size.nodes)),
-          fmt::format("{}{}{} After the change, run scale again: another limit may take its place.", best.caution,
+          fmt::format("{}{}{}{} After the change, run scale again: another limit may take its place.",
+                      round_and_cost_sentence(best), best.caution,
                       best.caution.empty() ? "" : " ", seeds_sentence(best))};
 }
 
@@ -114,7 +125,8 @@ Answer without_bottleneck(const ScaleReport& report, const SizeLimits& size) {
   return {fmt::format("No single limit holds this network back: with {}, computing takes {:.0f} % of each round. Only "
                       "faster miners help.",
                       plural(size.nodes, "node"), 100 * faster.time_share.value_or(computing)),
-          fmt::format("{} {}", effect_sentence(faster, size.nodes), seeds_sentence(faster))};
+          fmt::format("{} {}{}", effect_sentence(faster, size.nodes), round_and_cost_sentence(faster),
+                      seeds_sentence(faster))};
 }
 
 Answer of_largest_size(const ScaleReport& report, const SizeLimits& size) {

@@ -37,6 +37,17 @@ Advice advice_for(const study::SizeLimits& size, const study::Remedy& remedy) {
   Advice advice{advice_base_name(size.nodes), remedy.set, remedy.metric, remedy.before, remedy.after};
   advice.details.push_back({"nodes", size.nodes});
   advice.details.push_back({"limit", limits_text(remedy.limits)});
+  if (remedy.kind) {
+    advice.details.push_back({"kind", study::name_of(*remedy.kind)});
+    advice.details.push_back({"lost_share", remedy.lost_share});
+  }
+  const auto add_figure = [&](const std::string& name, const std::optional<study::BeforeAndAfter>& figure) {
+    if (!figure) return;
+    advice.details.push_back({name + "_before", figure->before});
+    advice.details.push_back({name + "_after", figure->after});
+  };
+  add_figure("round_s", remedy.round_s);
+  add_figure("cost", remedy.cost);
   if (!remedy.factor) return advice;
   advice.details.push_back({"times_as_fast", remedy.factor->value});
   if (const auto& interval = remedy.factor->interval) {

@@ -6,6 +6,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/job/study_session.hpp"
+#include "report/store/summary_pointer.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -37,6 +38,10 @@ study::ScaleOptions checked_options(study::ScaleOptions scale, const experiment:
   scale.nodes = distinct_counts(scale.nodes, "nodes", 1, kMaximumMiners);
   scale.threads = scale.threads.empty() ? std::vector{config.runtime.threads}
                                         : distinct_counts(scale.threads, "threads", 0, ScaleJob::kMostThreads);
+  if (!scale.cost)
+    scale.cost = [](const experiment::Summary& summary) {
+      return find_number(summary_document(summary), "cost/total").value;
+    };
   return scale;
 }
 

@@ -36,6 +36,8 @@ function lawCurves() {
 
 function addCards() {
   const last = nodes.length - 1;
+  const round = known(withLosses('round_time_s')).at(-1);
+  if (round) addCard('Time of a round', duration(round.y), withLoss(`with ${nodeCount(round.x)}`, round.loss));
   addCard('Number of nodes', `${axisCount(nodes[0])} – ${axisCount(largest)}`, `${plural(nodes.length, 'network size')}, ${plural(data.rounds, 'round')} each`);
   const best = speedUps.reduce((a, b) => (a && a.y >= b.y ? a : b), null);
   if (best) addCard('Largest speed-up', significant(best.y), `with ${nodeCount(best.x)}, compared with one miner of median speed`);
@@ -49,8 +51,12 @@ function addCards() {
 function addLimits() {
   if (!gains.length && !advice.length) return;
   addPart('limits', 'What limits the speed', 'Each row compares simulations that differ only in one change. advice.json has the configs to repeat them.');
+  const figures = [['Round', 'round'], ['Cost of the run', 'cost'], ['Kind', 'kind']]
+      .filter(([, key]) => advice.some((row) => row[key])).map(([head, key]) => ({head, cell: (row) => row[key]}));
   if (advice.length) byId('limits-tables').append(table({caption: 'The limit at each size', rows: advice, columns: [{head: 'Nodes', cell: (row) => count(row.nodes)},
-    {head: 'Limit', cell: (row) => row.limit}, {head: 'Times as fast', number: true, cell: (row) => row.factor}, {head: 'Change', cell: (row) => row.change && element('code', {}, row.change)}]}));
+    {head: 'Limit', cell: (row) => row.limit},
+    {head: 'Times as fast', number: true, cell: (row) => row.factor}, ...figures,
+    {head: 'Change', cell: (row) => row.change && element('code', {}, row.change)}]}));
   if (!gains.length) return;
   const most = Math.max(...gains.map(({factor}) => factor.value));
   const text = ({value, low, high}) => `${significant(value)}${significant(low) !== significant(high) ? ` [${significant(low)}, ${significant(high)}]` : ''}`;

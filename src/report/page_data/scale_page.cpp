@@ -120,6 +120,9 @@ void write_limits(JsonTextWriter& json, const ScaleReport& report) {
     members.text("factor", row.factor);
     members.text("limit", row.limit);
     members.text("change", row.change);
+    members.text("kind", row.kind);
+    members.text("round", row.round);
+    members.text("cost", row.cost);
     json.end_object();
   }
   json.end_array();

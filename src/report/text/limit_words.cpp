@@ -31,7 +31,29 @@ std::string change_below_row(std::string change) {
   return fmt::format("{}{}\n", kIndent, change);
 }
 
+std::string before_and_after(const std::optional<study::BeforeAndAfter>& figure, std::string (*write)(double)) {
+  return figure ? fmt::format("{} to {}", write(figure->before), write(figure->after)) : "";
+}
+
+// The columns between the factor and the change, without those that no row has.
+std::vector<std::string> middle_columns(const std::vector<AdviceRow>& rows) {
+  std::vector<std::string> lines(rows.size());
+  for (const auto column : {&AdviceRow::round, &AdviceRow::cost, &AdviceRow::kind, &AdviceRow::limit}) {
+    if (std::all_of(rows.begin() + 1, rows.end(), [&](const AdviceRow& row) { return (row.*column).empty(); }))
+      continue;
+    std::size_t width = 0;
+    for (const AdviceRow& row : rows) width = std::max(width, (row.*column).size());
+    for (std::size_t i = 0; i < rows.size(); ++i) lines[i] += fmt::format("{:<{}}  ", rows[i].*column, width);
+  }
+  return lines;
+}
+
 }  // namespace
+
+std::string cost_figure(double cost) {
+  return cost >= 999.5 && cost < 1e18 ? format_count(static_cast<std::uint64_t>(std::llround(cost)))
+                                      : format_significant(cost);
+}
 
 std::string factor_text(double factor) {
   if (factor >= 999.5 && factor < 1e18) return format_count(static_cast<std::uint64_t>(std::llround(factor)));
@@ -57,26 +79,29 @@ std::vector<AdviceRow> advice_rows(const study::LimitSearch& search) {
     if (size.remedies.empty()) rows.push_back({size.nodes, "–", size.is_complete ? "none found" : "unknown", ""});
     for (const study::Remedy& remedy : size.remedies)
       rows.push_back({size.nodes, remedy.factor ? factor_text(remedy.factor->value) : "–",
-                      limits_text(remedy.limits) + loss_beside(remedy.lost_share), printed_change(remedy)});
+                      limits_text(remedy.limits) + loss_beside(remedy.lost_share), printed_change(remedy),
+                      remedy.kind ? std::string{study::name_of(*remedy.kind)} : "",
+                      before_and_after(remedy.round_s, format_duration), before_and_after(remedy.cost, cost_figure)});
   }
   return rows;
 }
 
 std::string limits_table(const ScaleReport& report) {
-  const std::vector<AdviceRow> rows = advice_rows(report.search);
-  std::size_t width = 0;
-  for (const AdviceRow& row : rows) width = std::max(width, row.limit.size());
+  constexpr std::size_t kLongestLine = 120;
+  std::vector<AdviceRow> rows = advice_rows(report.search);
+  rows.insert(rows.begin(), AdviceRow{0, "times as fast", "limit", "simulated change", "kind", "round", "cost"});
+  const std::vector<std::string> middle = middle_columns(rows);
   std::string text;
-  const auto add = [&](const std::string& nodes, const AdviceRow& row) {
-    constexpr std::size_t kWidthOfOthers = 29, kLongestLine = 120;
-    const bool fits = kWidthOfOthers + width + row.change.size() <= kLongestLine;
-    text += fmt::format("{:>10} {:>14}  {:<{}}  {}", nodes, row.factor, row.limit, width, fits ? row.change : "");
+  for (std::size_t i = 0; rows.size() > 1 && i < rows.size(); ++i) {
+    const AdviceRow& row = rows[i];
+    const std::string start =
+        fmt::format("{:>10} {:>14}  {}", i == 0 ? "nodes" : format_count(row.nodes), row.factor, middle[i]);
+    const bool fits = start.size() + row.change.size() <= kLongestLine;
+    text += fits ? start + row.change : start;
     text.erase(text.find_last_not_of(' ') + 1);
     text += '\n';
     if (!fits) text += change_below_row(row.change);
-  };
-  if (!rows.empty()) add("nodes", {0, "times as fast", "limit", "simulated change"});
-  for (const AdviceRow& row : rows) add(format_count(row.nodes), row);
+  }
   if (report.limits.empty()) return text;
   text += fmt::format("\nWith {} and one limit removed completely:\n",
                       plural(std::stoull(report.network.cells.back()[0]), "node"));

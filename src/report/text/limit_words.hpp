@@ -17,10 +17,14 @@ namespace stakemine::report {
 /// Returns the factor that a replay of the remedy gains. Requires a remedy with a factor.
 [[nodiscard]] double first_seed_factor(const study::Remedy& remedy);
 
+/// "0.0312", "4.5", "1,200"
+[[nodiscard]] std::string cost_figure(double cost);
+
 /// A row of the table of advice.
 struct AdviceRow {
   std::uint64_t nodes = 0;
   std::string factor, limit, change;
+  std::string kind{}, round{}, cost{};  ///< such as "design", "41 s to 2.5 s", "12 to 3.1"; empty if unknown
 };
 /// A row for each remedy, and one for each size without a remedy; the largest size first.
 [[nodiscard]] std::vector<AdviceRow> advice_rows(const study::LimitSearch& search);

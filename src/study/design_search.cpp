@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/design_search.hpp"
+
+#include "stakemine/core/error.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <limits>
+
+namespace stakemine::study {
+namespace {
+
+// One way to change the design.
+struct DesignOption {
+  std::vector<Candidates> variants;  // the mildest first
+  /// If this variant does not help, the others are not tried. Absent: all are.
+  std::optional<std::size_t> sample{};
+  Candidates relieves{};  // the limit, relieved completely; empty if the option is a limit of its own
+};
+
+Candidates with_addition(const Candidates& change, const Candidates& addition) {
+  return joined_changes(std::array{change, addition});
+}
+
+class DesignSearch {
+ public:
+  DesignSearch(const experiment::ExperimentConfig& config, ChangeJudge& judge, ReliefSearch& reliefs)
+      : config_(config), judge_(judge), reliefs_(reliefs) {
+    add_settings();
+    add_servers();
+    add_tree();
+    add_compression();
+    add_quorum();
+  }
+
+  std::vector<Change> run() {
+    std::vector<Change> found;
+    std::size_t best = 0, best_option = 0;
+    for (std::size_t index = 0; index < options_.size(); ++index) {
+      const std::optional<Change> alone = try_alone(options_[index]);
+      if (!alone) continue;
+      found.push_back(*alone);
+      if (found.size() > 1 && alone->gain <= found[best].gain) continue;
+      best = found.size() - 1;
+      best_option = index;
+    }
+    if (found.empty()) return found;
+    options_.erase(options_.begin() + static_cast<std::ptrdiff_t>(best_option));
+    Change together = found[best];
+    together.first_part = together.moderate;
+    for (int parts = 2; parts <= 3 && add_best_option(together); ++parts) found.push_back(together);
+    return found;
+  }
+
+ private:
+  [[nodiscard]] bool is_legal(const Candidates& change) const {
+    try {
+      (void)with_overrides(config_, overrides_of(change));
+      return true;
+    } catch (const UserError&) {
+      return false;
+    }
+  }
+  [[nodiscard]] double gain_of(const Candidates& change) { return is_legal(change) ? judge_.gain(change) : 0; }
+
+  [[nodiscard]] Candidates limit_named(std::string_view name) const {
+    return of_limit(joined_changes(reliefs_.limits()), name);
+  }
+
+  void add_settings() {
+    const auto is_switch = [](const Candidate& one) { return one.kind() == config::Relief::Kind::becomes; };
+    for (const Candidates& limit : reliefs_.limits()) {
+      if (kind_of(limit) != AdviceKind::design) continue;
+      if (judge_.gain(limit) >= kLeastGain) {
+        options_.push_back({.variants = {reliefs_.smallest(limit, std::numeric_limits<double>::infinity()).moderate},
+                            .relieves = limit});
+      } else if (std::ranges::all_of(limit, is_switch)) {
+        options_.push_back({.variants = {limit}});  // Another limit may hide this one.
+      }
+    }
+    if (Candidates by_speed = reliefs_.work_by_speed(); !by_speed.empty())
+      options_.push_back({.variants = {std::move(by_speed)}});
+  }
+
+  void add_servers() {
+    for (Candidate parts : multipliers_of(config_)) {
+      DesignOption option{.variants = {}, .sample = 2, .relieves = limit_named(parts.limit())};
+      for (const double factor : {2, 4, 10}) {
+        parts.target = std::min(factor * parts.current, parts.field->range.maximum);
+        option.variants.push_back({parts});
+      }
+      options_.push_back(std::move(option));
+    }
+  }
+
+  void add_tree() {
+    constexpr int kFewest = 3, kUsual = 6, kMost = 9;
+    DesignOption option;
+    Candidates type;
+    if (const std::optional<Candidate> tree = tree_instead_of_hub(config_); tree && is_legal({*tree})) {
+      type = {*tree};
+      option.sample = kUsual - kFewest;
+      option.relieves = limit_named(tree->limit());
+    }
+    for (const Candidate& number :
+         balanced_numbers_of(type.empty() ? config_ : with_overrides(config_, overrides_of(type))))
+      // Few aggregators are the mildest change, and a large fan-in gives few.
+      for (int step = 0; step <= kMost - kFewest; ++step) {
+        const int twelfths = number.path.back() == "fan_in" ? kMost - step : kFewest + step;
+        option.variants.push_back(with_addition(type, {balanced(number, config_.miner_count(), twelfths)}));
+      }
+    if (!option.variants.empty()) options_.push_back(std::move(option));
+  }
+
+  void add_compression() {
+    constexpr std::string_view kLimit = "the size of messages";
+    constexpr std::string_view kCaution = "Rounding changes what a model learns; only a task that learns shows how.";
+    static const std::array kRoundings{
+        config::FieldOptions{.relief = config::becomes(R"([{"type": "quantize", "bits": 16}])", kLimit, kCaution)},
+        config::FieldOptions{.relief = config::becomes(R"([{"type": "quantize", "bits": 8}])", kLimit, kCaution)}};
+    DesignOption option{.variants = {}, .sample = 1};
+    for (const config::FieldOptions& rounding : kRoundings) {
+      Candidates& both = option.variants.emplace_back();
+      const Candidate up{.path = {"exchange", "compression"}, .field = &rounding};
+      const Candidate down{.path = {"exchange", "download_compression"}, .field = &rounding};
+      if (config_.exchange.compression.empty() && is_legal({up})) both.push_back(up);
+      if (!config_.exchange.compresses_downloads() && is_legal({down})) both.push_back(down);
+      if (both.empty()) return;
+    }
+    // Smaller messages relieve the link that holds them back most.
+    double most = kLeastGain;
+    for (const Candidates& limit : reliefs_.limits())
+      if (limit.front().field->dimension == config::Dimension::bandwidth && judge_.gain(limit) > most) {
+        most = judge_.gain(limit);
+        option.relieves = limit;
+      }
+    options_.push_back(std::move(option));
+  }
+
+  void add_quorum() {
+    constexpr std::string_view kLimit = "the wait for the last miners";
+    constexpr std::string_view kCaution =
+        "The work of the slowest miners is lost, and so is what only their data tells.";
+    static const std::array kQuorums{config::FieldOptions{.relief = config::becomes("0.99", kLimit, kCaution)},
+                                     config::FieldOptions{.relief = config::becomes("0.95", kLimit, kCaution)},
+                                     config::FieldOptions{.relief = config::becomes("0.9", kLimit, kCaution)}};
+    if (judge_.is_stalled()) return;
+    DesignOption option{.variants = {}, .sample = 2};
+    for (const config::FieldOptions& quorum : kQuorums)
+      option.variants.push_back({Candidate{.path = {"protocol", "quorum"}, .field = &quorum}});
+    options_.push_back(std::move(option));
+  }
+
+  // Returns the variant to add to a change, which has this gain; null if none helps.
+  const Candidates* choose(const DesignOption& option, const Candidates& change, double gain) {
+    constexpr double kKeptByMilder = 0.9;
+    const auto gain_with = [&](const Candidates& variant) { return gain_of(with_addition(change, variant)); };
+    // A sample without any gain may only have gone too far.
+    if (option.sample)
+      if (const double sampled = gain_with(option.variants[*option.sample]); sampled > 0 && sampled < kLeastGain * gain)
+        return nullptr;
+    std::vector<double> gains;
+    for (const Candidates& variant : option.variants) gains.push_back(gain_with(variant));
+    const double wanted = std::max(kLeastGain * gain, part_of_gain(std::ranges::max(gains), kKeptByMilder));
+    const auto mildest = std::ranges::find_if(gains, [&](double one) { return one >= wanted; });
+    return mildest == gains.end() ? nullptr : &option.variants[static_cast<std::size_t>(mildest - gains.begin())];
+  }
+
+  std::optional<Change> try_alone(DesignOption& option) {
+    constexpr std::size_t kFewVariants = 3;
+    const bool may_help = option.relieves.empty() || judge_.is_stalled() || judge_.gain(option.relieves) >= kLeastGain;
+    std::optional<Change> alone;
+    if (const Candidates* const chosen = may_help ? choose(option, {}, 1) : nullptr) {
+      const Candidates& complete = option.relieves.empty() ? *chosen : option.relieves;
+      alone = Change{complete, *chosen, judge_.gain(*chosen), AdviceKind::design, complete.front().limit()};
+    }
+    // Beside other changes, only one of many variants is worth a run.
+    if (option.variants.size() > kFewVariants) {
+      Candidates kept = alone ? alone->moderate : option.variants[option.sample.value_or(kFewVariants)];
+      option = {.variants = {std::move(kept)}};
+    }
+    return alone;
+  }
+
+  bool add_best_option(Change& together) {
+    constexpr double kWorthAnotherChange = 1.5;
+    auto best_option = options_.end();
+    Candidates best;
+    double best_gain = kWorthAnotherChange * together.gain;
+    for (auto option = options_.begin(); option != options_.end(); ++option) {
+      const Candidates* const chosen = choose(*option, together.moderate, together.gain);
+      if (chosen == nullptr) continue;
+      Candidates change = with_addition(together.moderate, *chosen);
+      if (judge_.gain(change) < best_gain) continue;
+      best_gain = judge_.gain(change);
+      best = std::move(change);
+      best_option = option;
+    }
+    if (best_option == options_.end()) return false;
+    options_.erase(best_option);
+    together.moderate = std::move(best);
+    together.gain = best_gain;
+    return true;
+  }
+
+  const experiment::ExperimentConfig& config_;
+  ChangeJudge& judge_;
+  ReliefSearch& reliefs_;
+  std::vector<DesignOption> options_;
+};
+
+}  // namespace
+
+Candidate balanced(Candidate number, std::uint64_t nodes, int twelfths) {
+  const double value = std::pow(static_cast<double>(nodes), twelfths / 12.0);
+  number.target = std::max(number.field->range.minimum, std::round(round_number(step_at_most(1.1 * value))));
+  return number;
+}
+
+std::vector<Change> search_designs(const experiment::ExperimentConfig& config, ChangeJudge& judge,
+                                   ReliefSearch& reliefs) {
+  return DesignSearch{config, judge, reliefs}.run();
+}
+
+}  // namespace stakemine::study
