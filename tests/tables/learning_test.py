@@ -92,6 +92,14 @@ class SeveralFiles(InFolder):
         )
         self.assertIn('"pressure" has the median', self.warnings(measured(float), measured(lambda value: value / 100)))
 
+    def test_every_file_that_differs_is_named(self):
+        for name, sexes, scale in (("a.csv", "MF", 1), ("b.csv", "mf", 100), ("c.csv", "12", 100), ("d.csv", "MF", 1)):
+            rows = [[sexes[i % 2], row[2] * scale, row[3]] for i, row in enumerate(ROWS)]
+            write_csv(name, [["sex", *HEADER[2:]], *rows])
+        said = self.inspect("a.csv", "b.csv", "c.csv", "d.csv")[1]
+        for column in ("sex", "pressure"):
+            self.assertRegex(said, f'b.csv: column "{column}" has .*; the column also differs in c.csv\n')
+
 
 class Proposals(InFolder):
     def data(self, rows, *words):
@@ -156,6 +164,43 @@ class Proposals(InFolder):
             rows = with_column(last, cell)
             rows[0][3] = label
             self.assertEqual(self.data(rows)["label"], label)
+
+    def test_a_number_that_is_named_like_an_outcome_is_the_label(self):
+        for name, label in (("outcome", "outcome"), ("Target", "Target"), ("y", "smoker")):
+            rows = [[row[1], row[2], i % 2] for i, row in enumerate(ROWS)]
+            self.assertEqual(self.data([["age", name, "smoker"], *rows])["label"], label)
+        self.assertEqual(self.data([["x", "y"], *(row[1:3] for row in ROWS)])["label"], "y")
+
+    def test_measurements_of_a_small_table_are_no_classes(self):
+        for count, cell, model in (
+            (18, lambda i: 100 + 3 * i, "linear_regression"),
+            (60, lambda i: 36 + i % 15 / 10, "linear_regression"),
+            (60, lambda i: i % 15, "softmax_regression"),
+        ):
+            path = write_csv("a.csv", [["age", "level"], *([ROWS[i][1], cell(i)] for i in range(count))])
+            self.assertEqual(self.inspect(path, "--label=level")[0]["task"]["model"], model)
+
+    def test_a_placeholder_in_the_label_is_named_and_its_remedy_works(self):
+        warning = 'column "outcome": -99 is far from its other numbers.*"missing_in_columns"'
+        for cell in (lambda row: int(row[3] == "ill"), lambda row: row[2]):
+            rows = [[row[1], -99 if i % 20 == 3 else cell(row)] for i, row in enumerate(ROWS)]
+            config, said = self.inspect(write_csv("a.csv", [["age", "outcome"], *rows]), "--label=outcome")
+            self.assertRegex(said, warning)
+            self.assertRegex(self.run_config(config, "--rounds=1").stderr, warning)
+            config["task"]["data"].update(missing="fill", missing_in_columns=[{"column": "outcome", "texts": ["-99"]}])
+            said = self.run_config(config, "--rounds=1").stderr
+            self.assertIn("60 rows read, 57 used", said)
+            self.assertNotRegex(said, warning)
+
+    def test_blood_pressures_and_towns_are_not_called_names_of_rows(self):
+        said = self.inspect(write_csv("a.csv", with_column("bp", lambda i, _: f"{120 + i}/80", ROWS[::4])))[1]
+        self.assertRegex(said, "bp +text +0 +ignored: too many texts")
+        self.assertIn('column "bp" has two numbers in a field, such as "120/80"', said)
+        said = self.inspect(write_csv("a.csv", with_column("town", lambda i, _: f"T{i % 50}")))[1]
+        self.assertRegex(said, "town +text +0 +ignored: too many texts")
+
+    def test_a_range_of_years_is_shown_whole(self):
+        self.assertIn("1990 to 2024", self.inspect(write_csv("a.csv", with_column("born", lambda i, _: 1990 + i % 35)))[1])
 
 
 class Predictions(InFolder):

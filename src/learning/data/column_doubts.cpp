@@ -167,17 +167,28 @@ std::string doubt_of_leak(const std::string& column, const std::string& label) {
 }
 
 std::vector<std::string> doubts_of_placeholders(const std::vector<std::string>& header, const CsvColumns& columns,
-                                                const Matrix& fields) {
+                                                const Matrix& fields, const CsvRows& rows) {
   constexpr std::size_t kMostRows = 4096;
+  std::vector<std::string> doubts;
+  // "missing_texts" would also take a true 99 out of the other columns.
+  const auto doubt = [&](std::size_t column, const PlaceholderSearch& search) {
+    if (const auto number = search.found())
+      doubts.push_back(
+          fmt::format(R"(column "{}": {} is far from its other numbers; if it stands for a missing value, )"
+                      R"(list it in "missing_in_columns" exactly as the file writes it, and set "missing" )"
+                      R"(to "fill")",
+                      config::shown_text(header[column]), *number));
+  };
+  PlaceholderSearch of_label;
+  for (const double target : rows.targets) of_label.add(target);
+  for (const std::string& name : rows.classes.index.names())
+    if (double code = 0; config::parse_number(name, code)) of_label.add(code);
+  doubt(columns.label, of_label);
   std::vector<PlaceholderSearch> searches(fields.columns);
   for (const std::size_t row : spaced_rows(fields.rows, kMostRows))
     for (std::size_t i = 0; i < fields.columns; ++i) searches[i].add(fields.row(row)[i]);
-  std::vector<std::string> doubts;
   for (std::size_t i = 0; i < fields.columns; ++i)
-    if (const auto number = searches[i].found(); number && columns.features[i].kind == FieldKind::number)
-      doubts.push_back(fmt::format(R"(column "{0}": {1} is far from its other numbers; if it stands for a missing )"
-                                   R"(value, add "{1}" to "missing_texts" and set "missing" to "fill")",
-                                   config::shown_text(header[columns.features[i].index]), *number));
+    if (columns.features[i].kind == FieldKind::number) doubt(columns.features[i].index, searches[i]);
   return doubts;
 }
 
@@ -202,7 +213,7 @@ void warn_of_doubts(const std::string& file, const std::vector<std::string>& hea
     doubts.push_back(doubt_of_leak(header[leak.column], header[columns.label]));
   for (std::size_t i = 0; i < columns.features.size(); ++i)
     doubts.push_back(doubt_of_spellings(header[columns.features[i].index], rows.texts[i].names()));
-  for (std::string& doubt : doubts_of_placeholders(header, columns, fields)) doubts.push_back(std::move(doubt));
+  for (std::string& doubt : doubts_of_placeholders(header, columns, fields, rows)) doubts.push_back(std::move(doubt));
   std::erase(doubts, "");
   for (std::size_t i = 0; i < std::min(doubts.size(), kMostShown); ++i) warn_of_input(file, doubts[i]);
   if (doubts.size() > kMostShown)

@@ -25,9 +25,10 @@ struct Leak {
 [[nodiscard]] std::vector<Leak> find_leaks(const CsvColumns& columns, const Matrix& fields, const CsvRows& rows);
 [[nodiscard]] std::string doubt_of_leak(const std::string& column, const std::string& label);
 
-/// Columns with a number such as -9 or 9999, far from their other numbers.
+/// The label and the features with a number such as -9 or 9999, far from their other numbers.
 [[nodiscard]] std::vector<std::string> doubts_of_placeholders(const std::vector<std::string>& header,
-                                                              const CsvColumns& columns, const Matrix& fields);
+                                                              const CsvColumns& columns, const Matrix& fields,
+                                                              const CsvRows& rows);
 
 /// Empty unless two of the texts have the same config::spelling_key().
 [[nodiscard]] std::string doubt_of_spellings(const std::string& column, const std::vector<std::string>& texts);

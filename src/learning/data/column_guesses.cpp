@@ -125,7 +125,28 @@ std::vector<LabelCandidate> candidates_for_label(const CsvProfile& profile) {
   return candidates;
 }
 
+// A "y" is a coordinate, unless it is the last column.
+std::optional<std::size_t> quantity_named_like_label(const CsvProfile& profile) {
+  constexpr std::array<std::string_view, 4> kSureNames{"label", "labels", "target", "outcome"};
+  for (std::size_t i = 0; i < profile.columns.size(); ++i) {
+    if (!holds_quantity(profile.columns[i])) continue;
+    const std::string key = config::name_key(profile.columns[i].name);
+    if (is_listed_in(kSureNames, key) || (key == "y" && i + 1 == profile.columns.size())) return i;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
+
+bool holds_quantity(const ColumnProfile& column) {
+  constexpr std::size_t kMostGrades = 10;
+  const std::size_t values = column.values.size();
+  if (column.kind != FieldKind::number || values <= kMostGrades) return false;
+  // A small table cannot have many different numbers. But classes would be whole numbers, and would repeat.
+  std::uint64_t rows = 0;
+  for (const auto& [text, count] : column.values) rows += count;
+  return values > CsvProposal::kMostClasses || !column.has_whole_numbers || rows < 2 * values;
+}
 
 bool marks_test_rows(const ColumnProfile& column) {
   bool has_test = false;
@@ -148,7 +169,8 @@ bool divides_rows(const ColumnProfile& column) {
 
 std::optional<std::size_t> guess_label(const CsvProfile& profile) {
   const std::vector<LabelCandidate> candidates = candidates_for_label(profile);
-  if (candidates.empty()) return std::nullopt;
+  const std::optional<std::size_t> quantity = quantity_named_like_label(profile);
+  if (candidates.empty()) return quantity;
   for (const std::string_view name : kLabelNames)
     if (const auto found = std::ranges::find(candidates, name, &LabelCandidate::key); found != candidates.end())
       return found->column;
@@ -172,6 +194,7 @@ std::optional<std::size_t> guess_label(const CsvProfile& profile) {
     return candidate.has_two_classes && !candidate.mentions_any(kFeatureParts);
   };
   if (const auto column = first_with(kFates, is_fate_of_pair)) return column;
+  if (quantity) return quantity;
   if (is_last && last.has_two_classes) return last.column;
   if (is_last && last.mentions_any(kLabelParts) && profile.columns[last.column].kind == FieldKind::text)
     return last.column;

@@ -15,9 +15,12 @@ namespace stakemine::learning {
 /// The same, or another column that only says how the rows were divided for training, such as "is_train" or "fold".
 [[nodiscard]] bool divides_rows(const ColumnProfile& column);
 
+/// Whether its numbers are measured, and do not stand for classes.
+[[nodiscard]] bool holds_quantity(const ColumnProfile& column);
+
 /// The column to predict, among those with few different values. A whole name such as "outcome" comes first. Columns of
 /// two classes follow, and then the others: first a name that speaks of death or survival, then the last column, then a
-/// name with a word such as "class".
+/// name with a word such as "class". A quantity with a name such as "target" comes directly after a death.
 [[nodiscard]] std::optional<std::size_t> guess_label(const CsvProfile& profile);
 
 /// The column that says who holds a row, such as "hospital" or "site_id"; not "hospital_days".

@@ -85,13 +85,33 @@ void settle_markers(CsvProposal& proposal) {
   }
 }
 
+bool looks_like_number(const std::string& text) {
+  if (text.find_first_of("0123456789") == std::string::npos) return false;
+  return text.find_first_not_of("0123456789.,' -+/:()") == std::string::npos ||
+         text.find_first_of("$%") != std::string::npos || text.find("€") != std::string::npos ||
+         (text.front() >= '0' && text.front() <= '9' && text.find(' ') != std::string::npos);
+}
+
+bool has_texts_like_numbers(const ColumnProfile& column) {
+  const auto numbers =
+      std::ranges::count_if(column.values, [](const auto& entry) { return looks_like_number(entry.first); });
+  return 4 * static_cast<std::size_t>(numbers) > 3 * column.values.size();
+}
+
+constexpr const char* kTooManyTexts = "too many texts";
+
 std::string reason_to_ignore(const ColumnProfile& column, std::uint64_t rows) {
   constexpr std::size_t kMostFeaturesOfColumn = 100;
   if (column.values.empty() && column.formulas_without_value > 0) return "formulas have no saved values";
   if (column.values.size() < 2) return column.values.empty() ? "no values" : "only one value";
   if (divides_rows(column)) return "divides the rows";
-  if (names_rows(column, rows)) return "names the rows";
-  if (column.kind == FieldKind::text && column.values.size() > kMostFeaturesOfColumn) return "too many texts";
+  if (names_rows(column, rows)) {
+    // Towns and blood pressures such as "120/80" differ in most rows, too.
+    const bool is_no_name = column.kind == FieldKind::text && !has_name_of_identifier(column) &&
+                            (column.has_repeated_values || has_texts_like_numbers(column));
+    return is_no_name ? kTooManyTexts : "names the rows";
+  }
+  if (column.kind == FieldKind::text && column.values.size() > kMostFeaturesOfColumn) return kTooManyTexts;
   return "";
 }
 
@@ -157,7 +177,7 @@ void try_sample(const ProposalRequest& request, CsvProposal& proposal) {
   keep_features(proposal, sample);
   if (sample.fields.columns == 0) throw UserError(fmt::format("{}: no column is left for features", sample.place));
   ignore_leaks(sample, proposal);
-  for (std::string& doubt : doubts_of_placeholders(sample.header, sample.load.columns, sample.fields))
+  for (std::string& doubt : doubts_of_placeholders(sample.header, sample.load.columns, sample.fields, sample.rows))
     proposal.doubts.push_back(std::move(doubt));
   keep_features(proposal, sample);
   const Dataset data =
@@ -169,11 +189,20 @@ void try_sample(const ProposalRequest& request, CsvProposal& proposal) {
   try_proposal(data, proposal);
 }
 
-bool looks_like_number(const std::string& text) {
-  if (text.find_first_of("0123456789") == std::string::npos) return false;
-  return text.find_first_not_of("0123456789.,' -+/:()") == std::string::npos ||
-         text.find_first_of("$%") != std::string::npos || text.find("€") != std::string::npos ||
-         (text.front() >= '0' && text.front() <= '9' && text.find(' ') != std::string::npos);
+// Empty unless a column of texts is meant to hold numbers or dates. A few such texts may be categories, such as
+// "20-29".
+std::string doubt_of_numbers_as_texts(const ColumnProfile& column, bool is_ignored_for_texts) {
+  if (!has_texts_like_numbers(column) || has_name_of_identifier(column) ||
+      (column.values.size() <= CsvProposal::kMostClasses && !is_ignored_for_texts))
+    return {};
+  const auto is_pair = [](const auto& entry) { return std::ranges::count(entry.first, '/') == 1; };
+  if (2 * static_cast<std::size_t>(std::ranges::count_if(column.values, is_pair)) > column.values.size())
+    return fmt::format(R"(column "{}" has two numbers in a field, such as "{}", and is taken for texts; split it into )"
+                       "two columns",
+                       column.name, config::shown_text(std::ranges::find_if(column.values, is_pair)->first));
+  return fmt::format(R"(column "{}" looks like numbers or dates, but is taken for texts; write them in one form, such )"
+                     "as 1234.5 or 2024-03-31",
+                     column.name);
 }
 
 void doubt_texts(CsvProposal& proposal) {
@@ -196,11 +225,7 @@ void doubt_texts(CsvProposal& proposal) {
     if (column.kind != FieldKind::text) continue;
     std::vector<std::string> texts;
     for (const auto& [text, count] : column.values) texts.push_back(text);
-    const auto numbers = static_cast<std::size_t>(std::ranges::count_if(texts, looks_like_number));
-    if (numbers > CsvProposal::kMostClasses && 4 * numbers > 3 * texts.size() && !has_name_of_identifier(column))
-      proposal.doubts.push_back(fmt::format(R"(column "{}" looks like numbers or dates, but is taken for texts; write )"
-                                            "them in one form, such as 1234.5 or 2024-03-31",
-                                            column.name));
+    proposal.doubts.push_back(doubt_of_numbers_as_texts(column, proposal.reasons_to_ignore[i] == kTooManyTexts));
     if (proposal.reasons_to_ignore[i].empty()) proposal.doubts.push_back(doubt_of_spellings(column.name, texts));
   }
 }
@@ -275,7 +300,7 @@ CsvProposal propose_learning(const ProposalRequest& request) {
   proposal.label = *label;
   proposal.holder = request.holder.empty() ? guess_holder(profile, *label) : named(request.holder, "--miners");
   const ColumnProfile& predicted = profile.columns[*label];
-  proposal.predicts_number = predicted.kind == FieldKind::number && predicted.values.size() > CsvProposal::kMostClasses;
+  proposal.predicts_number = holds_quantity(predicted);
   proposal.split = find_split(proposal);
   settle_stray_texts(proposal);
   settle_markers(proposal);

@@ -43,8 +43,8 @@ std::string listed_values(const std::set<std::string>& values) {
   return quoted_list(std::vector<std::string_view>(shown.begin(), shown.end()), kShown);
 }
 
-// The first file that no chain of shared values links with the first one, such as 1 and 0 beside "ill" and "well".
-const FileTraits* file_with_other_values(std::span<const FileTraits> files, std::size_t column) {
+// The files that no chain of shared values links with the first one, such as 1 and 0 beside "ill" and "well".
+std::vector<const FileTraits*> files_with_other_values(std::span<const FileTraits> files, std::size_t column) {
   std::set<std::string> linked = files.front().columns[column].texts;
   std::vector<const FileTraits*> apart;
   for (const FileTraits& file : files.subspan(1))
@@ -57,16 +57,26 @@ const FileTraits* file_with_other_values(std::span<const FileTraits> files, std:
   };
   while (std::erase_if(apart, link) > 0) {
   }
-  return apart.empty() ? nullptr : apart.front();
+  return apart;
 }
 
 // If every file has two classes, they are likely meant to be the same two: 0 and 1 beside 1 and 2 share a text only.
-const FileTraits* file_with_another_pair(std::span<const FileTraits> files) {
+std::vector<const FileTraits*> files_with_another_pair(std::span<const FileTraits> files) {
   const auto classes = [](const FileTraits& file) -> const auto& { return file.columns.front().texts; };
-  if (std::ranges::any_of(files, [&](const FileTraits& file) { return classes(file).size() != 2; })) return nullptr;
-  const auto other =
-      std::ranges::find_if(files, [&](const FileTraits& file) { return classes(file) != classes(files.front()); });
-  return other == files.end() ? nullptr : &*other;
+  if (std::ranges::any_of(files, [&](const FileTraits& file) { return classes(file).size() != 2; })) return {};
+  std::vector<const FileTraits*> others;
+  for (const FileTraits& file : files)
+    if (classes(file) != classes(files.front())) others.push_back(&file);
+  return others;
+}
+
+// A column gets one warning, which describes the first of these files and ends with the others.
+std::string further_differing_files(std::span<const FileTraits* const> differing) {
+  constexpr std::size_t kMostNamed = 4;
+  std::string text;
+  for (std::size_t i = 1; i < std::min(differing.size(), kMostNamed); ++i)
+    text += (i == 1 ? "; the column also differs in " : ", ") + differing[i]->path;
+  return differing.size() > kMostNamed ? fmt::format("{} and {} more", text, differing.size() - kMostNamed) : text;
 }
 
 // Patients differ between hospitals, too. So the usual numbers must lie apart, and by a factor.
@@ -117,22 +127,25 @@ void warn_of_differences(std::span<const FileTraits> files) {
   const FileTraits& first = files.front();
   std::size_t warnings = 0;
   for (std::size_t column = 0; column < first.columns.size(); ++column) {
-    const auto warn = [&](const FileTraits& file, const std::string& what) {
+    const auto warn = [&](const std::vector<const FileTraits*>& differing, const std::string& what) {
       if (++warnings > kMostWarnings) return;
-      warn_of_input(file.path, fmt::format(R"(column "{}" {})", config::shown_text(file.columns[column].name), what));
+      const FileTraits& file = *differing.front();
+      warn_of_input(file.path, fmt::format(R"(column "{}" {}{})", config::shown_text(file.columns[column].name), what,
+                                           further_differing_files(differing)));
     };
-    const FileTraits* other = file_with_other_values(files, column);
-    if (other == nullptr && column == 0) other = file_with_another_pair(files);
-    if (other != nullptr)
-      warn(*other, fmt::format("has the {} {}, but {} in {}; if they mean the same, write them alike in all files",
-                               column == 0 ? "classes" : "texts", listed_values(other->columns[column].texts),
+    std::vector<const FileTraits*> others = files_with_other_values(files, column);
+    if (others.empty() && column == 0) others = files_with_another_pair(files);
+    if (!others.empty())
+      warn(others, fmt::format("has the {} {}, but {} in {}; if they mean the same, write them alike in all files",
+                               column == 0 ? "classes" : "texts", listed_values(others.front()->columns[column].texts),
                                listed_values(first.columns[column].texts), first.path));
-    for (const FileTraits& file : files.subspan(1)) {
-      const std::string difference = difference_of_numbers(file.columns[column], first.columns[column], first.path);
-      if (difference.empty()) continue;
-      warn(file, difference);
-      break;
-    }
+    const auto difference = [&](const FileTraits& file) {
+      return difference_of_numbers(file.columns[column], first.columns[column], first.path);
+    };
+    others.clear();
+    for (const FileTraits& file : files.subspan(1))
+      if (!difference(file).empty()) others.push_back(&file);
+    if (!others.empty()) warn(others, difference(*others.front()));
   }
   if (warnings > kMostWarnings)
     warn_of_input(first.path, fmt::format("{} more columns differ between the files", warnings - kMostWarnings));

@@ -11,6 +11,7 @@
 #include "core/printable.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <cstdint>
 #include <functional>
 #include <sstream>
@@ -33,10 +34,16 @@ bool has_classes(const ColumnProfile& column) {
   return column.values.size() >= 2 && column.values.size() <= CsvProposal::kMostClasses;
 }
 
+// With three digits, the years 2016 and 2024 would look the same.
+std::string end_of_range(double number) {
+  const double size = std::abs(number);
+  return size >= 999.5 && size < 1e15 ? fmt::format("{:.0f}", number) : format_significant(number);
+}
+
 std::string column_values_text(const ColumnProfile& column) {
   constexpr std::size_t kShown = 4;
   if (column.kind == FieldKind::number && !has_classes(column) && !column.values.empty())
-    return fmt::format("{} to {}", format_significant(column.least), format_significant(column.greatest));
+    return fmt::format("{} to {}", end_of_range(column.least), end_of_range(column.greatest));
   if (column.has_many_values()) return fmt::format("more than {} different", ColumnProfile::kMostValues);
   if (column.kind == FieldKind::date) return plural(column.values.size(), "different date");
   std::vector<std::pair<std::uint64_t, std::string>> frequent;
