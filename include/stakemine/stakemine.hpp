@@ -22,6 +22,7 @@
 #include "stakemine/report/prediction.hpp"
 #include "stakemine/report/run_job.hpp"
 #include "stakemine/report/scale_job.hpp"
+#include "stakemine/report/sizing_job.hpp"
 #include "stakemine/report/stored_page.hpp"
 #include "stakemine/report/stress_job.hpp"
 #include "stakemine/report/study_job.hpp"

@@ -5,6 +5,7 @@
 #include "stakemine/report/incentives_job.hpp"
 #include "stakemine/report/plan_job.hpp"
 #include "stakemine/report/scale_job.hpp"
+#include "stakemine/report/sizing_job.hpp"
 #include "stakemine/report/stored_page.hpp"
 #include "stakemine/report/sweep_job.hpp"
 #include "stakemine/report/whatif_job.hpp"
@@ -81,6 +82,20 @@ py::dict sweep_file(const py::dict& given, const py::dict& sweep) {
   });
 }
 
+py::dict plan_file(const py::dict& given, const py::dict& plan) {
+  const auto file = plan["file"].cast<std::string>();
+  if (!study::is_sweep_file(file)) {
+    (void)config::parse_json_file(file);
+    throw UserError(file + ": /base: is missing; expected a sweep file, or else require with least or most");
+  }
+  const std::vector<config::Override> overrides = overrides_in(plan["changes"]);
+  const report::SizingOptions how{.threads = plan["threads"].cast<std::optional<std::uint32_t>>().value_or(0)};
+  StudyCall call{given};
+  return call.run([&] {
+    return report::SizingJob{study::read_sweep_config(file, overrides), how, call.options()}.run(call.stop());
+  });
+}
+
 // \param request_of returns the Request of a cell; None if no cell has Python objects.
 py::dict sweep_axes(const py::dict& given, const py::dict& sweep, const py::object& request_of,
                     const Strings& own_columns) {
@@ -91,6 +106,9 @@ py::dict sweep_axes(const py::dict& given, const py::dict& sweep, const py::obje
   definition.repetitions = sweep["seeds"].cast<std::uint64_t>();
   definition.target = sweep["target"].cast<std::optional<double>>();
   for (const std::string& field : sweep["metrics"].cast<Strings>()) definition.metrics.emplace_back().field = field;
+  definition.require = sweep["require"].cast<std::optional<Strings>>();
+  definition.least = sweep["least"].cast<std::optional<std::string>>();
+  definition.most = sweep["most"].cast<std::optional<std::string>>();
   for (const auto& [name, pointer, values, labels] : sweep["axes"].cast<Grid>()) {
     config::AxisConfig& axis = definition.axes.emplace_back();
     axis.name = name;
@@ -134,7 +152,8 @@ py::dict plan_network(const py::dict& given, const py::object& request, const py
                 .to = ends.at(1)},
       .require = plan["require"].cast<std::string>(),
       .seeds = plan["seeds"].cast<std::uint64_t>(),
-      .threads = plan["threads"].cast<std::optional<std::uint32_t>>()};
+      .threads = plan["threads"].cast<std::optional<std::uint32_t>>(),
+      .also_require = plan["also_require"].cast<Strings>()};
   StudyCall call{given};
   if (!request_of.is_none()) {
     question.make_config = [make = maker_of_cells(call, request_of)](const config::Value& value) {
@@ -184,6 +203,7 @@ void bind_studies(py::module_& module) {
   module.def("sweep_axes", &sweep_axes);
   module.def("scale", &scale_network);
   module.def("plan", &plan_network);
+  module.def("plan_file", &plan_file);
   module.def("incentives", &test_incentives);
   module.def("whatif", &ask_what_if);
   module.def("read_journal", &read_journal);

@@ -225,9 +225,12 @@ class Incentives(Study):
 
 
 class Plan(Study):
-    """The least or the most of a field that meets a condition.
+    """The best design of a sweep file, or the least or the most of one field, that meets conditions.
 
-    value    that value in base units; None if the search has found none
+    set      of a sweep file: the design as values by JSON pointer, for `run(base, set=...)`; if nothing meets the
+             conditions, the closest
+    figures  of a sweep file: that design's objective and the figures of its conditions
+    value    of one field: its value in base units; None if the search has found none
     summary  the content of summary.json
     runs     plan.csv as a DataFrame
     """
@@ -238,6 +241,14 @@ class Plan(Study):
     @functools.cached_property
     def summary(self) -> dict[str, Any]:
         return self._document("summary.json")
+
+    @property
+    def set(self) -> dict[str, Any]:
+        return dict(self.summary.get("set", {}))
+
+    @property
+    def figures(self) -> dict[str, float]:
+        return dict(self.summary.get("figures", {}))
 
     @property
     def value(self) -> float | None:

@@ -73,6 +73,23 @@ def values_by_pointer(name: str, lists: Any) -> dict[str, list[Any]]:
     return checked
 
 
+def goal_of(require: str | Iterable[str] | None, least: object, most: object) -> dict[str, Any]:
+    """Checks the arguments that give a sweep a goal."""
+    given = [figure for figure in (least, most) if figure is not None]
+    if len(given) > 1 or not all(isinstance(figure, str) for figure in given):
+        raise ConfigError(['least, most: expected one of the two, with a figure such as "cost/per_round"'])
+    conditions = None if require is None else [str(condition) for condition in _as_list(require)]
+    return {"require": conditions, "least": least, "most": most}
+
+
+def goal_changes(goal: Mapping[str, Any]) -> dict[str, Any]:
+    """The changes of a sweep file that replace the given parts of its goal."""
+    keys = [] if goal["require"] is None else ["require"]
+    if goal["least"] is not None or goal["most"] is not None:
+        keys += ["least", "most"]
+    return {f"/{key}": goal[key] for key in keys}
+
+
 def network_request(config: Config, changes: Mapping[str, Any] | None, **fields: int | None) -> _config.Request:
     """The config of a study that changes the miners. `fields` replace values at its top level, unless they are None."""
     given = {f"/{key}": value for key, value in fields.items() if value is not None}
@@ -126,10 +143,10 @@ def scale(
 def plan(
     config: Config,
     *,
-    require: str,
-    least: Mapping[str, Iterable[float | str]] | None = None,
-    most: Mapping[str, Iterable[float | str]] | None = None,
-    seeds: int = 5,
+    require: str | Iterable[str] | None = None,
+    least: Mapping[str, Iterable[float | str]] | str | None = None,
+    most: Mapping[str, Iterable[float | str]] | str | None = None,
+    seeds: int | None = None,
     seed: int | None = None,
     rounds: int | None = None,
     threads: int | None = None,
@@ -139,15 +156,30 @@ def plan(
     resume: bool = False,
     progress: bool | None = None,
 ) -> Plan:
-    """Finds the least or the most of one field with which the mean of a figure meets a condition.
+    """Finds the best design of a sweep file, or the least or the most of one field, whose means meet conditions.
 
-    require      a number of summary.json and its limit, such as "virtual_time_s <= 20 s"
-    least, most  one of the two: the field and the ends of its range, such as {"/exchange/aggregators": (1, 1000)}
-    seeds        number of runs with each value
+    config       a sweep file with "least" or "most", whose keys the other arguments replace; or a network
+    require      a number of summary.json and its limit, such as "round_s <= 20 s", or a list of these
+    least, most  one of the two: the field and the ends of its range, such as {"/exchange/aggregators": (1, 1000)};
+                 for a sweep file, a figure
+    seeds        number of runs with each value; default: 5, or the file's
     threads      number of runs at the same time; default: the config's, or 1 if the config has functions
 
     The other arguments are those of `run`. Ctrl-C raises Interrupted, whose `result` has the completed attempts.
     """
+    count = None if threads is None else thread_count(threads)
+    if not isinstance(config, Mapping) and all(one is None or isinstance(one, str) for one in (least, most)):
+        keys = {"/repetitions": seeds, "/seed": seed, "/set/~1rounds": rounds}
+        edits = {**(set or {}), **goal_changes(goal_of(require, least, most))}
+        edits |= {key: value for key, value in keys.items() if value is not None}
+        texts = [f"{key}={_config.to_json(value, key)}" for key, value in edits.items()]
+        how = {"file": _config.find(config), "changes": texts, "threads": count}
+        return run_job(
+            Plan, lambda given: _core.plan_file(given, how), out=out, force=force, resume=resume, progress=progress
+        )
+    conditions = [] if require is None else [str(condition) for condition in _as_list(require)]
+    if not conditions:
+        raise ConfigError(['require: is missing; expected a condition such as "round_s <= 20 s"'])
     ranges = [
         (name, pointer, ends)
         for name, given in (("least", least), ("most", most))
@@ -164,9 +196,10 @@ def plan(
         "is_least": goal == "least",
         "pointer": pointer,
         "ends": [_config.to_json(end, pointer) for end in ends],
-        "require": str(require),
-        "seeds": whole_number("seeds", seeds),
-        "threads": None if threads is None else thread_count(threads),
+        "require": conditions[0],
+        "also_require": conditions[1:],
+        "seeds": 5 if seeds is None else whole_number("seeds", seeds),
+        "threads": count,
     }
 
     def request_of(value: str) -> _config.Request:

@@ -12,7 +12,7 @@ from ._arguments import Config, Path, real_number, whole_number
 from ._errors import ConfigError
 from ._labels import labels_of
 from ._results import Sweep
-from ._study import Job, run_job, thread_count, values_by_pointer
+from ._study import Job, goal_changes, goal_of, run_job, thread_count, values_by_pointer
 
 
 def _names(pointers):
@@ -41,6 +41,9 @@ def sweep(
     force: bool = False,
     resume: bool = False,
     progress: bool | None = None,
+    require: str | Iterable[str] | None = None,
+    least: str | None = None,
+    most: str | None = None,
 ) -> Sweep:
     """Runs a network with all combinations of the `axes`, each with the same seeds, and returns a Sweep.
 
@@ -54,6 +57,8 @@ def sweep(
     metrics  numbers of summary.json, such as "rewards/gini"; default: all at its top level, or the file's
     target   a test accuracy; adds the time and the bytes until it is reached
     part     such as "3/16": runs only this part, into `out`; report(out) joins the parts
+    require  conditions, such as ["round_s <= 60 s"]; the answer is the best cell whose means meet them
+    least    the number of summary.json by which a cell is best, such as "cost/per_round"; or else `most`
 
     The other arguments are those of run(). Ctrl-C raises Interrupted, whose `result` has the completed runs.
     """
@@ -64,10 +69,13 @@ def sweep(
     how = {"threads": None if threads is None else thread_count(threads), "part": None if part is None else str(part)}
     if axes is None and labels is not None:
         raise ConfigError(['labels: need `axes`; in a sweep file, give each axis its "labels"'])
+    goal = goal_of(require, least, most)
     if axes is None:
-        job = _job_of_file(config, set or {}, {"/repetitions": seeds, "/metrics": metrics, "/target": target}, how)
+        job = _job_of_file(config, {**(set or {}), **goal_changes(goal)}, {"/repetitions": seeds, "/metrics": metrics, "/target": target}, how)
     else:
-        how.update(seeds=seeds or 5, metrics=metrics or [], target=target)
+        if require is not None and least is None and most is None:
+            raise ConfigError(['require: needs least or most, such as least="cost/per_round"'])
+        how.update(goal, seeds=seeds or 5, metrics=metrics or [], target=target)
         values = values_by_pointer("axes", axes)
         how["labels"] = labels_of(values, labels, is_stored=out is not None)
         job = _job_of_axes(config, set or {}, values, how)

@@ -14,6 +14,7 @@ stakemine_module(NAME experiment
     config/game_config.cpp
     config/identity_config.cpp
     config/outside_behaviors.cpp
+    config/prices.cpp
     config/validator_config.cpp
     run/baselines.cpp
     run/checkpoints.cpp
@@ -23,6 +24,7 @@ stakemine_module(NAME experiment
     run/memory.cpp
     run/population.cpp
     run/privacy_run.cpp
+    run/region_tally.cpp
     run/round_spool.cpp
     run/round_times.cpp
     run/run_keeper.cpp
@@ -31,6 +33,7 @@ stakemine_module(NAME experiment
     run/splitting.cpp
     run/streaming.cpp
     run/variants.cpp
+    summary/cost.cpp
     summary/delegation_report.cpp
     summary/judgement.cpp
     summary/lost_work.cpp

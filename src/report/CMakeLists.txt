@@ -14,12 +14,16 @@ stakemine_module(NAME report
   SOURCES
     answer/choice.cpp
     answer/comparison.cpp
+    answer/design_findings.cpp
+    answer/designs.cpp
     answer/finding.cpp
     answer/incentives.cpp
+    answer/goal.cpp
     answer/rules.cpp
     answer/run.cpp
     answer/run_attack.cpp
     answer/run_checks.cpp
+    answer/run_cost.cpp
     answer/run_joining.cpp
     answer/run_model.cpp
     answer/run_outcome.cpp
@@ -109,6 +113,9 @@ stakemine_module(NAME report
     answer/plan.cpp
     job/plan_job.cpp
     job/plan_report.cpp
+    job/sizing_job.cpp
+    job/sizing_report.cpp
+    page_data/design_page.cpp
     page_data/plan_page.cpp
     page_data/joining_data.cpp
     store/joining_columns.cpp

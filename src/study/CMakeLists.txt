@@ -4,4 +4,5 @@ stakemine_module(NAME study
           limits.cpp study.cpp sweep.cpp sweep_config.cpp candidates.cpp change_judge.cpp limit_search.cpp probes.cpp
           design_search.cpp levelling.cpp old_advice.cpp relief_search.cpp
           old_formats.cpp plan.cpp
+          design_guide.cpp design_runs.cpp design_space.cpp goal.cpp sizing_search.cpp surrogate.cpp sweep_goal.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

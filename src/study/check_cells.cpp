@@ -42,6 +42,7 @@ std::vector<CellEstimate> check_cells(const Study& study, config::InputFiles* in
       refuse_memory(config, cells[cell], usable_bytes);
       if (inputs != nullptr && !config.files.empty()) return [inputs, files = config.files] { inputs->add(files); };
     } catch (const UserError& error) {
+      if (study.skips(cell)) return [] {};
       return [&wrong, cell, lines = error.lines()] { wrong[cell] = lines; };
     }
     return [] {};

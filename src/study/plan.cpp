@@ -9,6 +9,7 @@
 #include "stakemine/study/journal.hpp"
 
 #include "config/value_like.hpp"
+#include "study/goal.hpp"
 
 #include <algorithm>
 #include <array>
@@ -64,12 +65,13 @@ std::vector<std::optional<double>> plan_values(std::optional<double> figure, con
 
 PlanRun plan_run_of(const TrialRecord& record) {
   std::vector<std::optional<double>> values = record.values;
-  values.resize(kPlanValues);
+  values.resize(std::max<std::size_t>(kPlanValues, values.size()));
   PlanRun run{
       .figure = values[kPlanFigure], .failure = record.failure, .lost_share = values[kPlanLostShare].value_or(0)};
   if (const double code = values[kPlanOutcome].value_or(-1);
       code >= 0 && code <= static_cast<double>(experiment::Outcome::completed))
     run.outcome = static_cast<experiment::Outcome>(code);
+  run.further_figures.assign(values.begin() + kPlanValues, values.end());
   return run;
 }
 
@@ -89,7 +91,8 @@ bool rises_and_falls(std::span<const PlanAttempt> attempts) {
 class PlanSearch {
  public:
   PlanSearch(const PlanConfig& plan, const config::Condition& condition, std::span<const TrialRecord> records)
-      : plan_(plan), condition_(condition) {
+      : plan_(plan), condition_(condition), conditions_(plan.further_conditions) {
+    conditions_.insert(conditions_.begin(), condition);
     for (const TrialRecord& record : records) records_[record.trial] = &record;
   }
 
@@ -100,7 +103,7 @@ class PlanSearch {
     result_.monotonic = !rises_and_falls(first);
     const auto success = std::ranges::find(first, true, &PlanAttempt::meets);
     if (success == first.end()) {
-      search_beside_losses();
+      search_between_misses();
     } else if (success == first.begin()) {
       result_.outcome = PlanOutcome::at_bound;
       result_.meets = *success;
@@ -134,11 +137,36 @@ class PlanSearch {
     const std::optional<double> first = made.runs.front().figure;
     const bool are_equal = std::ranges::count(made.runs, first, &PlanRun::figure) == std::ssize(made.runs);
     if (!std::isnan(sum)) made.mean = are_equal ? first : sum / static_cast<double>(plan_.seeds);
-    made.loses_too_much = experiment::gains_from_loss(condition_.figure) &&
-                          experiment::judge_loss(made.lost_share(), {&condition_, 1}) == experiment::Loss::excessive;
-    made.meets = made.mean && condition_.holds(*made.mean) && !made.loses_too_much;
+    Design further;
+    for (const PlanRun& run : made.runs) further.runs.push_back({.values = run.further_figures});
+    for (std::size_t i = 0; i < plan_.further_conditions.size(); ++i) made.further_means.push_back(further.mean(i));
+    made.loses_too_much =
+        needs_loss_rule(conditions_, "") && experiment::judge_loss(made.lost_share()) == experiment::Loss::excessive;
+    made.meets = misses_of(made) == 0;
     result_.attempts.push_back(std::move(made));
     return true;
+  }
+
+  [[nodiscard]] static std::optional<double> mean_of(const PlanAttempt& one, std::size_t condition) {
+    return condition == 0 ? one.mean : one.further_means[condition - 1];
+  }
+
+  // A bit for each condition that the attempt misses, and one if it loses too much.
+  [[nodiscard]] std::uint64_t misses_of(const PlanAttempt& one) const {
+    std::uint64_t bits = one.loses_too_much ? 1 : 0;
+    for (std::size_t i = 0; i < conditions_.size(); ++i)
+      if (const std::optional<double> mean = mean_of(one, i); !mean || !conditions_[i].holds(*mean))
+        bits |= std::uint64_t{2} << i;
+    return bits;
+  }
+
+  // The sum of the relative distances from the limits that the attempt misses.
+  [[nodiscard]] double distance_of(const PlanAttempt& one) const {
+    double sum = 0;
+    for (std::size_t i = 0; i < conditions_.size(); ++i)
+      if (const std::optional<double> mean = mean_of(one, i); !mean || !conditions_[i].holds(*mean))
+        sum += mean && std::isfinite(*mean) ? Requirement{.condition = conditions_[i]}.distance(*mean) : 2;
+    return sum;
   }
 
   [[nodiscard]] bool are_close(const PlanAttempt& one, const PlanAttempt& other) const {
@@ -146,14 +174,11 @@ class PlanSearch {
     return gap <= (plan_.whole ? 1 : kPlanTolerance * std::min(std::abs(one.number), std::abs(other.number)));
   }
 
-  // None of the first values meets the condition. Some may still do so between a value that is fast enough but loses
-  // too much, and its neighbour that loses little but is too slow.
-  void search_beside_losses() {
-    const auto only_loses = [this](const PlanAttempt& one) {
-      return one.loses_too_much && one.mean && condition_.holds(*one.mean);
-    };
+  // None of the first values meets the conditions. Some may still do so between two neighbours that fail for different
+  // reasons, such as a value that is fast enough but loses too much, and one that loses little but is too slow.
+  void search_between_misses() {
     const auto edge = std::ranges::adjacent_find(result_.attempts, [&](const PlanAttempt& a, const PlanAttempt& b) {
-      return a.mean && b.mean && a.loses_too_much != b.loses_too_much && (only_loses(a) || only_loses(b));
+      return a.mean && b.mean && (misses_of(a) & misses_of(b)) == 0;
     });
     if (edge != result_.attempts.end()) {
       PlanAttempt preferred = *edge, other = *std::next(edge);
@@ -163,13 +188,14 @@ class PlanSearch {
         if (!attempt(*middle)) return;
         const PlanAttempt& tried = result_.attempts.back();
         if (tried.meets) return bisect(tried, preferred);
-        (tried.loses_too_much == preferred.loses_too_much ? preferred : other) = tried;
+        ((misses_of(tried) & misses_of(preferred)) != 0 ? preferred : other) = tried;
       }
     }
     result_.outcome = PlanOutcome::out_of_reach;
     result_.fails = *std::ranges::min_element(result_.attempts, {}, [this](const PlanAttempt& one) {
       if (!one.mean) return std::pair{2.0, 0.0};
-      return std::pair{one.loses_too_much ? one.lost_share() : 0, std::abs(*one.mean - condition_.limit)};
+      return std::pair{one.loses_too_much ? one.lost_share() : 0,
+                       conditions_.size() > 1 ? distance_of(one) : std::abs(*one.mean - condition_.limit)};
     });
   }
 
@@ -202,6 +228,7 @@ class PlanSearch {
 
   const PlanConfig& plan_;
   const config::Condition& condition_;
+  std::vector<config::Condition> conditions_;  // this one and the further ones
   std::map<std::uint64_t, const TrialRecord*> records_;
   PlanResult result_;
 };
@@ -229,7 +256,10 @@ class PlanRuns final : public Study {
   [[nodiscard]] std::vector<std::optional<double>> measure(const Trial& /*trial*/,
                                                            const experiment::ExperimentConfig& /*config*/,
                                                            const experiment::RunResult& result) const override {
-    return plan_values(subject_.figure(result), result.summary);
+    std::vector<std::optional<double>> values = plan_values(subject_.figure(result), result.summary);
+    if (subject_.further_figures)
+      for (const std::optional<double>& figure : subject_.further_figures(result)) values.push_back(figure);
+    return values;
   }
 
   [[nodiscard]] std::uint64_t number_in_plan(std::uint64_t index) const {
@@ -318,6 +348,7 @@ const config::ObjectDescription& PlanConfig::description() {
           .field("to", &PlanConfig::to, "The upper end of the range.", {.required = true})
           .field("whole", &PlanConfig::whole, "Whether the field takes only whole numbers.")
           .field("require", &PlanConfig::require, "The condition.", {.required = true})
+          .field("also_require", &PlanConfig::also_require, "Further conditions.")
           .field("seeds", &PlanConfig::seeds, "Number of runs with each value.",
                  {.range = config::between(1, kMostPlanSeeds)})
           .field("first_seed", &PlanConfig::first_seed, "The seed of the first of them.");

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/study/sweep.hpp"
 
+#include "stakemine/config/changes.hpp"
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
 #include <algorithm>
-#include <filesystem>
+#include <cmath>
 #include <set>
 
 #include <fmt/core.h>
@@ -52,7 +53,20 @@ Sweep::Sweep(SweepConfig config, config::Value base, CellMaker make_cell)
       throw UserError(
           fmt::format("{}: the grid has more than {} runs; expected fewer values or repetitions", place, kMostTrials));
   }
-  check_axes();
+  for (std::size_t i = 0; i < axes_.size(); ++i) {
+    config::AxisConfig axis = config_.axes[i];
+    if (axis.range && !axis.range->whole && takes_only_whole_numbers(i)) {
+      axis.range->whole = true;
+      axes_[i] = config::make_axis(axis, "");
+    }
+    whole_ranges_.push_back(axis.range && axis.range->whole);
+  }
+  if (config_.has_goal()) {
+    find_valid_cell();
+    add_goal_metrics();
+  } else {
+    check_axes();
+  }
   find_baseline();
   find_seeds();
 }
@@ -127,11 +141,32 @@ std::vector<Round> Sweep::wanted_rounds() const {
 
 experiment::ExperimentConfig Sweep::read_cell(const std::vector<std::size_t>& points) const {
   if (make_cell_) return make_cell_(cell_at(axes_, points));
-  config::Value document = base_;
-  for (std::size_t i = 0; i < axes_.size(); ++i)
-    for (const config::Override& change : axes_[i].points[points[i]].changes) config::apply_override(document, change);
-  return experiment::read_config_value(document, config_.base.path,
-                                       std::filesystem::path{config_.base.path}.parent_path());
+  return config_with(axis_changes(cell_at(axes_, points)));
+}
+
+// Asks the config whether it accepts a fraction. Other axes may decide whether the field exists at all.
+bool Sweep::takes_only_whole_numbers(std::size_t axis) const {
+  constexpr std::uint64_t kMostAsked = 32;
+  const config::AxisConfig& given = config_.axes[axis];
+  const auto is_whole = [](const config::Value& end) {
+    return end.is_number() && end.number() == std::floor(end.number());
+  };
+  if (make_cell_ || !given.range || !is_whole(given.range->from) || !is_whole(given.range->to)) return false;
+  const double fraction = std::min(given.range->from.number(), given.range->to.number()) + 0.5;
+  for (std::uint64_t index = 0; index < std::min(cell_count_, kMostAsked); ++index) {
+    std::vector<config::Override> asked = axis_changes(spread_cell(index));
+    asked.push_back({config::pointer_tokens(given.pointer), fraction});
+    try {
+      (void)config_with(asked);
+      return false;
+    } catch (const UserError& error) {
+      for (const std::string& line : error.lines())
+        if (const std::size_t at = line.find(given.pointer + ": ");
+            at != std::string::npos && line.find("expected a whole number", at) != std::string::npos)
+          return true;
+    }
+  }
+  return false;
 }
 
 void Sweep::check_axes() const {
@@ -160,6 +195,7 @@ void Sweep::check_axes() const {
 }
 
 void Sweep::find_baseline() {
+  baseline_ = valid_cell_;
   if (!config_.baseline.is_object()) return;
   std::vector<std::size_t> chosen(axes_.size());
   for (const config::Entry& entry : config_.baseline.object()) {

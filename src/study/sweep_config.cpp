@@ -80,7 +80,16 @@ const config::ObjectDescription& SweepConfig::description() {
                  {.range = config::between(1, kMostRepetitions)})
           .field("seed", &SweepConfig::seed,
                  "Seed of repetition 0; the others follow it. Default: the seed of the base config.")
-          .field("metrics", &SweepConfig::metrics, "The metrics to store for each run.", {.required = true})
+          .field("metrics", &SweepConfig::metrics, 
+                 "The metrics to store for each run. The figures of require, least and most are added; without these, "
+                 "at least one metric is required.")
+          .field("require", &SweepConfig::require,
+                 "Conditions that the means of a design must meet, such as \"round_s <= 60 s\". Each has a number of "
+                 "summary.json, <= or >=, and a limit.")
+          .field("least", &SweepConfig::least,
+                 "A number of summary.json, such as /cost/per_round. The answer is the design that meets the conditions "
+                 "with the least of it. `stakemine plan` searches it with few runs.")
+          .field("most", &SweepConfig::most, "Instead of least: the number of which the answer has the most.")
           .field("target", &SweepConfig::target,
                  "A test accuracy. Adds the metrics time_to_target_s and bytes_to_target: the simulated time and the "
                  "bytes "
@@ -94,7 +103,16 @@ const config::ObjectDescription& SweepConfig::description() {
                  "Which run directories to keep in addition to the tables: none, the first repetition of each cell, or "
                  "all. Each takes at least 1.3 MB.")
           .check([](const SweepConfig& sweep, const ReportError& report_error) {
-            if (sweep.metrics.empty()) report_error("metrics", "is empty; expected at least one metric");
+            constexpr std::size_t kMostConditions = 32;
+            if (sweep.least && sweep.most)
+              report_error("most", "cannot be combined with least; expected one of the two");
+            if (sweep.require && sweep.require->size() > kMostConditions)
+              report_error("require", fmt::format("has too many conditions; expected at most {}", kMostConditions));
+            if (sweep.require && !sweep.has_goal()) {
+              report_error("require", R"(needs "least" or "most", such as "least": "/cost/per_round")");
+            } else if (sweep.metrics.empty() && !sweep.has_goal()) {
+              report_error("metrics", R"(is missing or is empty; expected at least one metric, or "least" or "most")");
+            }
             if (!sweep.baseline.is_null() && !sweep.baseline.is_object())
               report_error("baseline", "expected an object such as {\"alpha\": 2}");
           });

@@ -164,6 +164,20 @@ class BothFrontEnds(InFolder):
         self.assertEqual(sm.open("whole/meets").summary["bytes"], sizes[0])
         self.assertEqual(opened.runs.query("value == @opened.value")["figure"].iloc[0], sizes[0])
 
+    def test_goals(self):
+        goal = {"require": ["miners <= 5", "lost_share <= 0"], "most": "messages"}
+        axes = [{"name": "count", "pointer": "/miners/0/count", "range": {"from": 2, "to": 9, "count": 8}}]
+        pathlib.Path("goal.json").write_text(json.dumps({"base": "network.json", "axes": axes, "repetitions": 1, **goal}))
+        plan = sm.plan("goal.json")
+        self.assertEqual(plan.set, {"/miners/0/count": 5})
+        self.assertEqual(plan.figures["messages"], sm.run(NETWORK, set=plan.set).summary["messages"])
+        command("plan", "goal.json", "--out", "whole")
+        self.assertEqual(sm.open("whole").summary, plan.summary)
+        self.assertEqual(sm.plan("goal.json", require="miners <= 3").set, {"/miners/0/count": 3})
+        sweep = sm.sweep(NETWORK, {"/miners/0/count": [0, 4, 5, 6]}, seeds=1, **goal)
+        self.assertEqual(sweep.advice[0]["set"], plan.set)
+        self.assertEqual(sm.plan(NETWORK, most={"/miners/0/count": (2, 9)}, require=goal["require"], seeds=1).value, 5)
+
     def test_what_if(self):
         made = sm.whatif(NETWORK, {"/miners/0/count": [4, 8]}, seeds=2, target=0.5)
         self.assert_nothing_written()

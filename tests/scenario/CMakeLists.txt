@@ -37,6 +37,14 @@ if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the 
   set_tests_properties(Findings PROPERTIES TIMEOUT 300)
   set_tests_properties(Findings.OfHundreds PROPERTIES LABELS long TIMEOUT 1800)
 endif()
+if(NOT STAKEMINE_SANITIZE)
+  add_test(NAME Sizing COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/sizing_test.py $<TARGET_FILE:stakemine>)
+  set(sizing_bench python3 -B ${PROJECT_SOURCE_DIR}/tests/bench/sizing_bench.py $<TARGET_FILE:stakemine>)
+  add_test(NAME Sizing.AgainstTheSweep COMMAND ${sizing_bench} --problems 3 --miners 60 --most-cells 800)
+  add_test(NAME Sizing.AgainstTwentySweeps COMMAND ${sizing_bench} CONFIGURATIONS long)
+  set_tests_properties(Sizing Sizing.AgainstTheSweep PROPERTIES TIMEOUT 300)
+  set_tests_properties(Sizing.AgainstTwentySweeps PROPERTIES LABELS long TIMEOUT 1800)
+endif()
 stakemine_test(NAME plan_test
   SOURCES plan_test.cpp
   LIBRARIES stakemine::study stakemine_test_program nlohmann_json::nlohmann_json)

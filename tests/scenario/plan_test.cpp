@@ -122,9 +122,9 @@ TEST_F(Plan, NamesTheClosestAttemptIfNothingIsEnough) {
 }
 
 TEST_F(Plan, CountsAMissingNumberAsAFailure) {
-  const json found = search({"--least", "/network/hub/servers=1,2", "--require", "test_accuracy >= 50 %"}, 1);
+  const json found = search({"--least", "/network/hub/servers=1,2", "--require", "attack/attackers >= 1"}, 1);
   EXPECT_TRUE(found["fails"]["mean"].is_null());
-  EXPECT_THAT(found["answer"].get<std::string>(), HasSubstr("a run has no `test_accuracy`"));
+  EXPECT_THAT(found["answer"].get<std::string>(), HasSubstr("a run has no `attack/attackers`"));
 }
 
 TEST_F(Plan, AveragesOverTheSeedsFromThatOfTheConfig) {
@@ -205,6 +205,7 @@ TEST_F(Plan, RefusesABadQuestionBeforeItWritesAnything) {
       {{"--least", "/network/hub/servers=0,8", "--require", require}, "/network/hub/servers"},
       {{"--least", "/seed=1,8", "--require", require}, "cannot be searched"},
       {{"--least", range, "--require", "virtual_time <= 20"}, "did you mean \"virtual_time_s\""},
+      {{"--least", range, "--require", "test_accuracy >= 50 %"}, "needs a task that learns"},
       {{"--least", range, "--require", "virtual_time_s = 20"}, "<= or >="},
       {{"--least", range, "--require", "virtual_time_s <= 20 MB"}, "a unit of that number"},
       {{"--least", range, "--require", require, "--seeds", "0"}, "--seeds"}};

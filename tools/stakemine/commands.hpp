@@ -42,10 +42,9 @@ struct ScaleArguments {
 int scale_command(const ScaleArguments& arguments);
 
 struct PlanArguments {
-  std::string config, least, most, require;
-  std::vector<std::string> sets;
-  std::uint64_t seeds = 5;
-  std::optional<std::uint64_t> seed, rounds;
+  std::string config, least, most;
+  std::vector<std::string> require, sets;
+  std::optional<std::uint64_t> seeds, seed, rounds;
   std::optional<std::uint32_t> threads;
   StudyArguments study;
 };

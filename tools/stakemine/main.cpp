@@ -138,17 +138,19 @@ void add_sweep(CLI::App& app, SweepArguments& arguments) {
 }
 
 void add_plan(CLI::App& app, PlanArguments& arguments) {
-  CLI::App& plan = *app.add_subcommand("plan", "Find the least or the most of a config value that meets a target.");
-  add_config(plan, "config", arguments.config, "The config of the network (JSON file)");
-  plan.add_option("--least", arguments.least, "The field and its range; a lower value is better")
+  CLI::App& plan = *app.add_subcommand("plan", "Find the best design, or value of one field, that meets conditions.");
+  add_config(plan, "config", arguments.config,
+             "A sweep file with least or most, such as sizing/cheapest, or the config of a network");
+  plan.add_option("--least", arguments.least,
+                  "The field and its range; a lower value is better. For a sweep file: a figure")
       ->type_name("/POINTER=LOW,HIGH");
   plan.add_option("--most", arguments.most, "The same if a higher value is better")->type_name("/POINTER=LOW,HIGH");
-  plan.add_option("--require", arguments.require, R"(A number of summary.json and its limit: "virtual_time_s <= 20 s")")
-      ->required()
-      ->type_name("CONDITION");
-  add_number(plan, "--seeds", arguments.seeds, "Number of seeds for each value")
-      ->default_str(std::to_string(arguments.seeds));
-  plan.add_option("--set", arguments.sets, "Set one value of the config (null: its default); may be repeated")
+  plan.add_option("--require", arguments.require,
+                  R"(A number of summary.json and its limit: "round_s <= 20 s"; may be repeated)")
+      ->type_name("CONDITION")
+      ->allow_extra_args(false);
+  add_number(plan, "--seeds", arguments.seeds, "Number of seeds for each value (default: 5, or the sweep file's)");
+  plan.add_option("--set", arguments.sets, "Set one value of the file (null: its default); may be repeated")
       ->type_name("/POINTER=VALUE")
       ->allow_extra_args(false);
   add_number(plan, "--seed", arguments.seed, "The first of these seeds, instead of the config's");
@@ -315,7 +317,8 @@ void add_validate(CLI::App& app, ValidateArguments& validate) {
 
 void add_new(CLI::App& app, NewArguments& arguments) {
   app.add_subcommand("new", "Print a config to start from, which runs from any folder: stakemine new >my.json")
-      ->add_option("shipped", arguments.shipped, "A config that comes with the program; see \"list configs\"")
+      ->add_option("shipped", arguments.shipped, 
+                   "A config that comes with the program, such as sizing/cheapest; see \"list configs\"")
       ->capture_default_str()
       ->type_name("SHIPPED");
 }

@@ -1,34 +1,74 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/command_parts.hpp"
+#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/plan_job.hpp"
+#include "stakemine/report/sizing_job.hpp"
 
 #include "core/printable.hpp"
 
 #include <fmt/core.h>
 
 namespace stakemine::tools {
+namespace {
+
+void print_plan(const report::Answer& answer, const std::string& table, const report::StudyJobResult& done) {
+  fmt::print("{}{}", report::terminal_text(answer), table);
+  std::fflush(stdout);
+  fmt::print(stderr, "\nPage: {0}/report.html\nTable: {0}/plan.csv\n", printable(done.directory.string()));
+}
+
+// The options change the sweep file, and --require adds to its conditions.
+study::SweepConfig sweep_of_plan(const PlanArguments& arguments) {
+  std::vector<config::Override> overrides = parse_overrides(arguments.sets, arguments.seed);
+  if (arguments.seeds) overrides.push_back({{"repetitions"}, *arguments.seeds});
+  if (arguments.rounds) overrides.push_back({{"set", "/rounds"}, *arguments.rounds});
+  if (!arguments.least.empty() || !arguments.most.empty()) {
+    overrides.push_back({{"least"}, arguments.least.empty() ? config::Value{} : config::Value{arguments.least}});
+    overrides.push_back({{"most"}, arguments.most.empty() ? config::Value{} : config::Value{arguments.most}});
+  }
+  study::SweepConfig sweep = study::read_sweep_config(arguments.config, overrides);
+  for (const std::string& condition : arguments.require) {
+    (void)report::read_requirement(condition, "--require");
+    (sweep.require ? *sweep.require : sweep.require.emplace()).push_back(condition);
+  }
+  return sweep;
+}
+
+int plan_sweep_file(const PlanArguments& arguments) {
+  StudyTerminal terminal{arguments.study};
+  report::SizingJob job{sweep_of_plan(arguments), {.threads = arguments.threads.value_or(0)}, terminal.options()};
+  const report::SizingJobResult done = terminal.run(job);
+  if (!arguments.study.quiet) print_plan(done.answer, done.table, done);
+  const int status = end_study(done);
+  return status == kDone && done.outcome == study::PlanOutcome::out_of_reach ? kFailed : status;
+}
+
+}  // namespace
 
 int plan_command(const PlanArguments& arguments) {
-  if (arguments.least.empty() == arguments.most.empty())
-    throw UserError("plan: expected one of --least and --most, such as --least /network/hub/servers=1,64");
+  constexpr std::uint64_t kUsualSeeds = 5;
+  if (study::is_sweep_file(arguments.config)) return plan_sweep_file(arguments);
+  if (arguments.least.empty() == arguments.most.empty()) {
+    (void)config::parse_json_file(arguments.config);  // It may be a sweep file with a mistake.
+    throw UserError(
+        "plan: expected one of --least and --most, such as --least /network/hub/servers=1,64, or else a sweep file");
+  }
+  if (arguments.require.empty()) throw UserError(R"(plan: expected --require, such as --require "round_s <= 20 s")");
   StudyTerminal terminal{arguments.study};
   report::PlanJob job{
       {.network = {.file = arguments.config,
                    .overrides = parse_overrides(arguments.sets, arguments.seed, arguments.rounds)},
        .range = arguments.most.empty() ? report::PlanRange::parse(study::PlanGoal::least, arguments.least)
                                        : report::PlanRange::parse(study::PlanGoal::most, arguments.most),
-       .require = arguments.require,
-       .seeds = arguments.seeds,
-       .threads = arguments.threads},
+       .require = arguments.require.front(),
+       .seeds = arguments.seeds.value_or(kUsualSeeds),
+       .threads = arguments.threads,
+       .also_require = {arguments.require.begin() + 1, arguments.require.end()}},
       terminal.options()};
   const report::PlanJobResult done = terminal.run(job);
-  if (!arguments.study.quiet) {
-    fmt::print("{}{}", report::terminal_text(report::answer_of(done.report)), report::plan_table(done.report));
-    std::fflush(stdout);
-    fmt::print(stderr, "\nPage: {0}/report.html\nTable: {0}/plan.csv\n", printable(done.directory.string()));
-  }
+  if (!arguments.study.quiet) print_plan(report::answer_of(done.report), report::plan_table(done.report), done);
   const int status = end_study(done);
   return status == kDone && !done.report.result.meets ? kFailed : status;
 }

@@ -12,6 +12,7 @@
 #include "stakemine/engine/mailbox.hpp"
 #include "stakemine/experiment/game_config.hpp"
 #include "stakemine/experiment/identity_config.hpp"
+#include "stakemine/experiment/prices.hpp"
 #include "stakemine/experiment/rare_quantity.hpp"
 #include "stakemine/experiment/taken_rows.hpp"
 #include "stakemine/experiment/validator_config.hpp"
@@ -130,6 +131,7 @@ struct ExperimentConfig {
   std::optional<std::string> stop_when{};
   /// The field "not_modelled": what the config leaves out of the system that it describes, as short phrases.
   std::optional<std::vector<std::string>> not_modelled{};
+  std::optional<PricesConfig> prices{};  ///< the section "prices"; absent: the summary has no cost
 
   static const config::ObjectDescription& description();
   [[nodiscard]] stake::AllocationConfig allocation_or_default() const {

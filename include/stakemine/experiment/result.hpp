@@ -5,6 +5,8 @@
 #include "stakemine/core/archive.hpp"
 #include "stakemine/core/ids.hpp"
 #include "stakemine/experiment/joining.hpp"
+#include "stakemine/experiment/prices.hpp"
+#include "stakemine/experiment/region_report.hpp"
 #include "stakemine/experiment/tree_report.hpp"
 #include "stakemine/incentive/fairness.hpp"
 #include "stakemine/incentive/payroll.hpp"
@@ -437,6 +439,9 @@ struct Summary {
   std::optional<StopReport> stop_when{};
   std::optional<TreeReport> tree{};         ///< with the exchange "tree"
   std::optional<double> longest_round_s{};  ///< absent without a round
+  std::vector<RegionReport> regions{};      ///< with the network "regions", in the order of the config
+  std::optional<CostReport> cost{};         ///< with prices and the virtual clock
+  std::string currency{};                   ///< of the cost; may be empty
 };
 
 /// The simulator's real time in one phase of the run.

@@ -37,6 +37,7 @@ struct PlanQuestion {
   /// Makes the config with a value of the field, if it has parts that JSON cannot describe. `network` then only names
   /// it. Called from several threads at once.
   std::function<experiment::ExperimentConfig(const config::Value&)> make_config = {};
+  std::vector<std::string> also_require = {};  ///< further conditions
 };
 
 struct PlanJobResult : StudyJobResult {

@@ -23,6 +23,8 @@ struct PlanReport {
 /// Reads a condition on a number of summary.json, such as "virtual_time_s <= 20 s". \param place names the text in
 /// errors. \throws UserError
 [[nodiscard]] config::Condition read_requirement(const std::string& text, const std::string& place);
+/// Parses `also_require` into `further_conditions`. \throws UserError
+void read_further_requirements(study::PlanConfig& plan, const std::string& place);
 
 [[nodiscard]] Answer answer_of(const PlanReport& report);
 /// A table for a terminal, with a line for each attempt, ascending by value.

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "stakemine/experiment/result.hpp"
+#include "stakemine/report/cost_members.hpp"
 #include "stakemine/report/joining_members.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/members_io.hpp"
@@ -434,6 +435,7 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
   io.unless_empty("splitting", summary.splitting);
   io("hub", summary.hub);
   io("tree", summary.tree);
+  regions_and_cost_of(io, summary);
   io("round_time", summary.round_time);
   io("faults", summary.faults);
   io("attack", summary.attack);

@@ -37,6 +37,8 @@ struct PlanConfig {
   std::string require;     ///< the condition, as the user wrote it
   std::uint64_t seeds = 5;
   std::uint64_t first_seed = 0;
+  std::optional<std::vector<std::string>> also_require{};  ///< further conditions, as the user wrote them
+  std::vector<config::Condition> further_conditions{};     ///< the same, parsed; not a field of the document
 
   static const config::ObjectDescription& description();
 };
@@ -49,7 +51,8 @@ struct PlanRun {
   std::string failure;           ///< empty if the run did not fail
   // The next two keep their defaults if a line of the journal has only the figure.
   experiment::Outcome outcome = experiment::Outcome::completed;
-  double lost_share = 0;  ///< of the assigned shards: those without an accepted update
+  double lost_share = 0;                                 ///< of the assigned shards: those without an accepted update
+  std::vector<std::optional<double>> further_figures{};  ///< [further conditions]
 };
 
 /// One value of the field, under all seeds.
@@ -62,6 +65,7 @@ struct PlanAttempt {
   /// Whether the condition is on a time, bytes or a cost, and a run lost too many shards (experiment::judge_loss()).
   /// The attempt then does not meet it.
   bool loses_too_much = false;
+  std::vector<std::optional<double>> further_means{};  ///< [further conditions]
 
   /// The largest of its runs.
   [[nodiscard]] double lost_share() const;
@@ -108,6 +112,8 @@ struct PlanSubject {
   /// The config with this value. \throws UserError if it is invalid.
   std::function<experiment::ExperimentConfig(const config::Value&)> config;
   std::function<std::optional<double>(const experiment::RunResult&)> figure;
+  /// Those of the further conditions; may be empty if there are none.
+  std::function<std::vector<std::optional<double>>(const experiment::RunResult&)> further_figures{};
 };
 
 /// Checks the first values. \param inputs receives the files that their configs name. \throws UserError

@@ -79,6 +79,8 @@ class Study {
   [[nodiscard]] virtual std::vector<std::optional<double>> measure(const Trial& trial,
                                                                    const experiment::ExperimentConfig& config,
                                                                    const experiment::RunResult& result) const = 0;
+  /// Whether a cell is invalid, and the study goes on without it. Its trials then fail with the config's error.
+  [[nodiscard]] virtual bool skips(std::uint64_t /*cell*/) const { return false; }
 };
 
 class Journal;

@@ -22,7 +22,7 @@ using Meter = std::function<std::vector<std::optional<double>>(const Trial&, con
 using CellMaker = std::function<experiment::ExperimentConfig(std::uint64_t cell)>;
 
 /// In the numbering of cells, the last axis changes fastest. Trials are ordered by cell. Without axes there is one
-/// cell.
+/// cell. A sweep with a goal (SweepConfig::has_goal()) skips the cells that the config refuses.
 class Sweep final : public Study {
  public:
   /// Reads the base config and the axes, and checks each value of each axis separately. \throws UserError that names
@@ -45,6 +45,18 @@ class Sweep final : public Study {
   [[nodiscard]] std::string name(std::uint64_t cell) const;
   /// The changes that turn the base config into the cell's config, without the seed.
   [[nodiscard]] std::vector<config::Override> changes(std::uint64_t cell) const;
+  /// The same without those of SweepConfig::set.
+  [[nodiscard]] std::vector<config::Override> axis_changes(std::uint64_t cell) const;
+  /// The config with these changes in place of a cell's. \throws UserError if it is invalid.
+  [[nodiscard]] experiment::ExperimentConfig config_with(const std::vector<config::Override>& of_axes) const;
+  /// The first line of that error; empty if the config is valid.
+  [[nodiscard]] std::string refusal_of(const std::vector<config::Override>& of_axes) const;
+  /// A cell that the config accepts: the first, unless the sweep skips that.
+  [[nodiscard]] std::uint64_t valid_cell() const { return valid_cell_; }
+  /// Lists all cells in an order of which any beginning is spread over the grid.
+  [[nodiscard]] std::uint64_t spread_cell(std::uint64_t index) const;
+  /// Whether the axis is a range of whole numbers, because the file says so or its field takes no others.
+  [[nodiscard]] bool has_whole_range(std::size_t axis) const { return whole_ranges_[axis]; }
   void measure_by(Meter meter) { meter_ = std::move(meter); }
   /// Replaces the metrics of sweep_config().
   void set_metrics(std::vector<MetricConfig> metrics) { config_.metrics = std::move(metrics); }
@@ -64,10 +76,14 @@ class Sweep final : public Study {
                                                            const experiment::RunResult& result) const override {
     return meter_(trial, config, result);
   }
+  [[nodiscard]] bool skips(std::uint64_t cell) const override;
 
  private:
   [[nodiscard]] experiment::ExperimentConfig read_cell(const std::vector<std::size_t>& points) const;
+  [[nodiscard]] bool takes_only_whole_numbers(std::size_t axis) const;
   void check_axes() const;
+  void find_valid_cell();
+  void add_goal_metrics();
   void find_baseline();
   void find_seeds();
 
@@ -82,6 +98,8 @@ class Sweep final : public Study {
   CellMaker make_cell_;
   std::size_t seed_axis_ = 0;
   std::vector<std::uint64_t> first_seeds_;  ///< [points of the axis that changes /seed]; empty if none does
+  std::vector<bool> whole_ranges_;
+  std::uint64_t valid_cell_ = 0;
 };
 
 }  // namespace stakemine::study

@@ -57,6 +57,11 @@ struct SweepConfig {
   /// Name of the sweep file. Not part of the document.
   std::string file;
 
+  /// The goal: conditions such as "round_s <= 60 s", and the number of summary.json that is to be least or most.
+  std::optional<std::vector<std::string>> require{};
+  std::optional<std::string> least{}, most{};
+
+  [[nodiscard]] bool has_goal() const { return least || most; }
   static const config::ObjectDescription& description();
 };
 

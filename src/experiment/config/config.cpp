@@ -340,6 +340,8 @@ const config::ObjectDescription& ExperimentConfig::description() {
                  "Limits what the coordinator or a reader of the model learns about the miners' data. Default: nothing "
                  "is protected.")
           .field("incentives", &ExperimentConfig::incentives, "Rewards, fees and slashing.")
+          .field("prices", &ExperimentConfig::prices,
+                 "Prices of machines and links, from which the summary gets the cost of the run. Default: no cost.")
           .field("game", &ExperimentConfig::game,
                  "How `stakemine incentives` searches for strategies that earn more than honest work.")
           .field("runtime", &ExperimentConfig::runtime, "How the simulator itself runs.")

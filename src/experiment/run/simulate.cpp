@@ -11,6 +11,7 @@
 
 #include "experiment/run/joining_run.hpp"
 #include "experiment/run/network_run.hpp"
+#include "experiment/run/region_tally.hpp"
 #include "experiment/run/round_times.hpp"
 
 #include <algorithm>
@@ -107,10 +108,13 @@ RunResult run_once(const Network& network, const SimulateOptions& options, const
   SimulateOptions watched = options;
   if (options.progress != nullptr) watched.observers.push_back(options.progress);
   if (network.config.runtime.clock == Clock::simulated) watched.work_observers.push_back(&times);
+  RegionTally regions{network};
+  if (network.config.runtime.clock == Clock::simulated && !regions.empty()) watched.work_observers.push_back(&regions);
   NetworkRun run = run_network(network, watched, name);
   RunResult result;
   result.phases = phases_of(run, seconds_since(began));
   summarise(network, run, result);
+  result.summary.regions = regions.report();
   if (options.target_accuracy) {
     const protocol::AccuracyRecord* const reached = result.totals.first_with_accuracy(*options.target_accuracy);
     result.summary.time_to_target_s = reached ? std::optional{reached->virtual_time_s} : std::nullopt;

@@ -8,6 +8,7 @@
 
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/run/network_run.hpp"
+#include "experiment/summary/cost.hpp"
 #include "experiment/summary/tree_losses.hpp"
 
 #include <algorithm>
@@ -236,6 +237,7 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
     summary.not_modelled.front() = "the network (the wall clock measures the simulator)";
   if (config.not_modelled)
     summary.not_modelled.insert(summary.not_modelled.end(), config.not_modelled->begin(), config.not_modelled->end());
+  report_cost(config, summary);
   report_distributions(network, run, result);
   summary.delegation = run.delegation;
   summary.consensus = report_consensus(network, run);

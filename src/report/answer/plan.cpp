@@ -32,14 +32,32 @@ Clause mean_of_attempt(const PlanReport& report, const PlanAttempt& attempt) {
 }
 
 std::string loss_of_attempt(const PlanReport& report, const PlanAttempt& attempt) {
-  return report.condition.figure == "lost_share" ? "" : loss_beside(attempt.lost_share());
+  const std::vector<config::Condition>& further = report.plan.further_conditions;
+  const bool is_shown = report.condition.figure == "lost_share" ||
+                        std::ranges::count(further, "lost_share", &config::Condition::figure) > 0;
+  return is_shown ? "" : loss_beside(attempt.lost_share());
+}
+
+// " with `lost_share` 4 %", for the further conditions.
+std::string further_figures_of(const PlanReport& report, const PlanAttempt& attempt) {
+  std::string text;
+  for (std::size_t i = 0; i < attempt.further_means.size(); ++i) {
+    const config::Condition& condition = report.plan.further_conditions[i];
+    const std::optional<double> mean = attempt.further_means[i];
+    text += fmt::format(" {} `{}` {}", i == 0 ? "with" : "and", condition.figure,
+                        mean ? format_beside_limit(condition.figure, *mean, condition.limit) : "missing");
+  }
+  return text;
+}
+
+std::string beside_mean(const PlanReport& report, const PlanAttempt& attempt) {
+  return loss_of_attempt(report, attempt) + further_figures_of(report, attempt);
 }
 
 // "10 gives 19.7 s"
 Clause result_of_attempt(const PlanReport& report, const PlanAttempt& attempt) {
   const std::string value = value_of_attempt(attempt.value);
-  if (attempt.mean)
-    return say("{} gives {}{}", value, mean_of_attempt(report, attempt), loss_of_attempt(report, attempt));
+  if (attempt.mean) return say("{} gives {}{}", value, mean_of_attempt(report, attempt), beside_mean(report, attempt));
   if (!attempt.failure().empty()) return say("with {}, a run failed ({})", value, attempt.failure());
   return say("with {}, a run has no `{}`", value, report.condition.figure);
 }
@@ -58,22 +76,24 @@ Clause outcome_of_plan(const PlanReport& report) {
   const study::PlanConfig& plan = report.plan;
   const study::PlanResult& result = report.result;
   const bool is_least = plan.goal == study::PlanGoal::least;
+  std::string require = plan.require;
+  for (const std::string& text : plan.also_require.value_or(std::vector<std::string>{})) require += "` and `" + text;
   if (result.outcome == study::PlanOutcome::unfinished)
     return say("The search for the {} `{}` has not ended; it has tried {}{}.", is_least ? "least" : "largest",
                plan.pointer, plural(result.attempts.size(), "value"),
                result.early_runs.empty() ? "" : ", and has " + plural(result.early_runs.size(), "run") + " of others");
   if (!result.meets)
     return say("None of the {} of `{}` from {} to {} meets `{}`{}{} {}.", plural(result.attempts.size(), "value"),
-               plan.pointer, value_of_attempt(plan.from), value_of_attempt(plan.to), plan.require,
+               plan.pointer, value_of_attempt(plan.from), value_of_attempt(plan.to), require,
                std::ranges::any_of(result.attempts, &PlanAttempt::loses_too_much) ? " without losing too much" : "",
                result.fails->mean ? ". The closest is:" : ":", result_of_attempt(report, *result.fails));
   const std::string meets = value_of_attempt(result.meets->value);
-  const Clause mean = say("{}{}", mean_of_attempt(report, *result.meets), loss_of_attempt(report, *result.meets));
+  const Clause mean = say("{}{}", mean_of_attempt(report, *result.meets), beside_mean(report, *result.meets));
   if (!result.fails)
-    return say("Even the {} end of the range meets `{}`: `{}` = {} gives {}.", is_least ? "lower" : "upper",
-               plan.require, plan.pointer, meets, mean);
+    return say("Even the {} end of the range meets `{}`: `{}` = {} gives {}.", is_least ? "lower" : "upper", require,
+               plan.pointer, meets, mean);
   return say("The {} `{}` that meets `{}` is {}. It gives {}; {}.", is_least ? "least" : "largest", plan.pointer,
-             plan.require, meets, mean, result_of_attempt(report, *result.fails));
+             require, meets, mean, result_of_attempt(report, *result.fails));
 }
 
 }  // namespace
@@ -123,7 +143,7 @@ std::string plan_table(const PlanReport& report) {
     const std::string defect = defect_of_attempt(*attempt);
     const std::string verdict = defect.empty() ? "  meets" : "  meets, but " + defect;
     text += line(value_of_attempt(attempt->value), mean_of_attempt(report, *attempt).text,
-                 (attempt->meets ? verdict : "") + loss_of_attempt(report, *attempt));
+                 (attempt->meets ? verdict : "") + beside_mean(report, *attempt));
   }
   return text;
 }

@@ -53,6 +53,7 @@ void find_leakage(const JudgedRun& run, Findings& findings);
 void find_attack(const JudgedRun& run, Findings& findings);
 void find_checks(const JudgedRun& run, Findings& findings);
 void find_traffic(const JudgedRun& run, Findings& findings);
+void find_cost(const JudgedRun& run, Findings& findings);
 void find_work(const JudgedRun& run, Findings& findings);
 void find_basis(const JudgedRun& run, Findings& findings);
 

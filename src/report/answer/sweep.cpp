@@ -3,6 +3,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
+#include "report/answer/designs.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/sweep_figures.hpp"
 #include "report/text/judgement_words.hpp"
@@ -244,6 +245,7 @@ class SweepFindings {
 }  // namespace
 
 Findings findings_of(const SweepReport& report) {
+  if (report.sweep->sweep_config().has_goal()) return findings_of(designs_of_sweep(report));
   const auto& records = report.result.records;
   if (std::ranges::any_of(records, [](const study::TrialRecord& record) { return record.failure.empty(); }))
     return SweepFindings{report}.find();

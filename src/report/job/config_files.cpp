@@ -10,6 +10,8 @@
 #include "stakemine/stress/config.hpp"
 #include "stakemine/study/sweep.hpp"
 
+#include "report/answer/goal.hpp"
+
 #include <fmt/core.h>
 
 namespace stakemine::report {
@@ -37,10 +39,22 @@ ConfigDocument document_of(ConfigKind kind) {
           "stakemine.schema.json"};
 }
 
-void validate_sweep(const ConfigInput& input) {
+void validate_sweep(const ConfigInput& input, const std::function<void(const std::string&)>& notify) {
   const study::Sweep sweep{study::read_sweep_config(input.file, input.overrides)};
+  check_goal(sweep);
   (void)Metrics{sweep.sweep_config()};
-  for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell) (void)sweep.config(cell);
+  std::vector<std::uint64_t> skipped;
+  for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell) {
+    try {
+      (void)sweep.config(cell);
+    } catch (const UserError&) {
+      if (!sweep.skips(cell)) throw;
+      skipped.push_back(cell);
+    }
+  }
+  if (notify && !skipped.empty())
+    notify(fmt::format("warning: {} of {} cells will be skipped, such as {}: {}", skipped.size(), sweep.cell_count(),
+                       sweep.name(skipped.front()), sweep.refusal_of(sweep.axis_changes(skipped.front()))));
 }
 
 void validate_network(const ConfigInput& input, const std::function<void(const std::string&)>& notify) {
@@ -63,6 +77,7 @@ config::Value resolved_values(const ConfigInput& input, ConfigKind kind) {
   config::ValueBuilder builder;
   if (kind == ConfigKind::sweep) {
     const study::Sweep sweep{study::read_sweep_config(input.file, input.overrides)};
+    check_goal(sweep);
     (void)Metrics{sweep.sweep_config()};
     study::write_sweep_config(sweep.sweep_config(), builder);
   } else if (kind == ConfigKind::stress) {
@@ -89,7 +104,7 @@ experiment::ExperimentConfig ConfigInput::read_network() const {
 void validate(const ConfigInput& input, const std::function<void(const std::string&)>& notify) {
   const ConfigKind kind = input.kind();
   if (kind == ConfigKind::sweep) {
-    validate_sweep(input);
+    validate_sweep(input, notify);
   } else if (kind == ConfigKind::stress) {
     (void)stress::read_stress_config(input.file, input.overrides);
   } else {

@@ -11,6 +11,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "config/value_like.hpp"
+#include "report/answer/goal.hpp"
 #include "report/job/study_session.hpp"
 
 #include <algorithm>
@@ -62,6 +63,8 @@ study::PlanConfig checked_plan(const PlanQuestion& question) {
         fmt::format("{} {}: {} and {} are no range; expected two numbers or two quantities of one "
                     "dimension, the lower one first",
                     option, range.pointer, config::to_json(range.from), config::to_json(range.to)));
+  if (!question.also_require.empty()) plan.also_require = question.also_require;
+  read_further_requirements(plan, "--require");
   return plan;
 }
 
@@ -76,9 +79,20 @@ config::Value document_of_network(const ConfigInput& network) {
   return document;
 }
 
-Metrics metric_of_condition(const config::Condition& condition) {
+// Two conditions may be on one figure, so the metrics are named by their numbers.
+std::vector<study::MetricConfig> figures_of_conditions(const PlanReport& report) {
+  std::vector<study::MetricConfig> metrics(1);
+  metrics.front().field = report.condition.figure;
+  for (const config::Condition& condition : report.plan.further_conditions) {
+    metrics.emplace_back().field = condition.figure;
+    metrics.back().name = std::to_string(metrics.size());
+  }
+  return metrics;
+}
+
+Metrics metrics_of_conditions(const PlanReport& report) {
   study::SweepConfig sweep;
-  sweep.metrics.emplace_back().field = condition.figure;
+  sweep.metrics = figures_of_conditions(report);
   return Metrics{sweep};
 }
 
@@ -119,10 +133,14 @@ PlanJob::PlanJob(PlanQuestion question, StudyJobOptions options)
       document_(question_.make_config ? config::Value{} : document_of_network(question_.network)),
       report_{
           .plan = checked_plan(question_), .condition = read_requirement(question_.require, "--require"), .result{}},
-      metrics_(metric_of_condition(report_.condition)) {
+      metrics_(metrics_of_conditions(report_)) {
   study::PlanConfig& plan = report_.plan;
   plan.first_seed = config_with(plan.from).seed;
   (void)config_with(plan.to);
+  for (const study::MetricConfig& metric : figures_of_conditions(report_))
+    if (const std::string reason = why_unavailable(metric.field, config_with(plan.from));
+        !reason.empty() && !why_unavailable(metric.field, config_with(plan.to)).empty())
+      throw UserError(fmt::format(R"(--require: "{}" {})", metric.field, reason));
   plan.whole = takes_only_whole_numbers();
   study::check_plan(plan, subject(), inputs_);
 }
@@ -143,8 +161,14 @@ study::PlanSubject PlanJob::subject() const {
     if (question_.threads) made.runtime.threads = *question_.threads;
     return made;
   };
+  const auto further = [this](const experiment::RunResult& result) {
+    std::vector<std::optional<double>> figures = metrics_.measure(result);
+    figures.erase(figures.begin());
+    return figures;
+  };
   return {.config = config,
-          .figure = [this](const experiment::RunResult& result) { return metrics_.measure(result).front(); }};
+          .figure = [this](const experiment::RunResult& result) { return metrics_.measure(result).front(); },
+          .further_figures = further};
 }
 
 // Asks the config, which accepts both ends, whether it also accepts a fraction between them.

@@ -22,7 +22,16 @@ namespace {
 
 void write_plan_csv(std::ostream& out, const PlanReport& report) {
   CsvWriter csv{out};
-  csv.header({"value", "seed", "figure", "mean", "meets", "failure", "lost_share"});
+  const std::size_t further = report.plan.further_conditions.size();
+  for (const char* name : {"value", "seed", "figure", "mean", "meets", "failure", "lost_share"}) csv.cell(name);
+  for (std::size_t i = 0; i < further; ++i) csv.cell(fmt::format("figure_{}", i + 2));
+  csv.end_row();
+  const auto end_row = [&](const study::PlanRun& run) {
+    csv.cell(run.lost_share);
+    for (std::size_t i = 0; i < further; ++i)
+      csv.cell(i < run.further_figures.size() ? run.further_figures[i] : std::nullopt);
+    csv.end_row();
+  };
   for (const study::PlanAttempt& attempt : report.result.attempts)
     for (std::size_t repetition = 0; repetition < attempt.runs.size(); ++repetition) {
       csv.cell(attempt.number);
@@ -31,8 +40,7 @@ void write_plan_csv(std::ostream& out, const PlanReport& report) {
       csv.cell(attempt.mean);
       csv.cell(attempt.meets ? 1 : 0);
       csv.cell(attempt.runs[repetition].failure);
-      csv.cell(attempt.runs[repetition].lost_share);
-      csv.end_row();
+      end_row(attempt.runs[repetition]);
     }
   for (const study::EarlyPlanRun& early : report.result.early_runs) {
     csv.cell(early.number);
@@ -41,7 +49,7 @@ void write_plan_csv(std::ostream& out, const PlanReport& report) {
     csv.cell("");
     csv.cell("");
     csv.cell(early.run.failure);
-    csv.end_row();
+    end_row(early.run);
   }
 }
 
@@ -52,6 +60,12 @@ void write_end_of_bracket(config::JsonWriter& json, const char* key, const std::
   JsonMembers{json}.number("value", attempt->number);
   json.key("mean");
   attempt->mean ? json.number(*attempt->mean) : json.null();
+  if (!attempt->further_means.empty()) {
+    json.key("further_means");
+    json.begin_array();
+    for (const std::optional<double>& mean : attempt->further_means) mean ? json.number(*mean) : json.null();
+    json.end_array();
+  }
   json.end_object();
 }
 
@@ -65,6 +79,7 @@ void write_plan_summary(std::ostream& out, const PlanReport& report) {
   members.flag("monotonic", report.result.monotonic);
   members.text("pointer", report.plan.pointer);
   members.text("require", report.plan.require);
+  if (report.plan.also_require) members.texts("also_require", *report.plan.also_require);
   members.count("seeds", report.plan.seeds);
   members.text("answer", answer_of(report).text);
   json.end_object();
@@ -86,6 +101,14 @@ config::Condition read_requirement(const std::string& text, const std::string& p
                                 place, text));
   condition->figure = figure;
   return *condition;
+}
+
+void read_further_requirements(study::PlanConfig& plan, const std::string& place) {
+  constexpr std::size_t kMostConditions = 32;
+  if (!plan.also_require) return;
+  if (plan.also_require->size() >= kMostConditions)
+    throw UserError(fmt::format("{}: has too many conditions; expected at most {}", place, kMostConditions));
+  for (const std::string& text : *plan.also_require) plan.further_conditions.push_back(read_requirement(text, place));
 }
 
 void write_plan_files(const StudyDirectory& directory, const PlanReport& report, std::string_view resolved_config,
@@ -116,6 +139,7 @@ PlanReport read_plan_report(const std::filesystem::path& folder) {
   if (!stored.identity.empty() && stored.identity.front() != study::identity_of(report.plan))
     throw UserError(fmt::format("{}: differs from the plan of the runs in {}; undo the change", file, kJournalName));
   report.condition = read_requirement(report.plan.require, file + ": /require");
+  read_further_requirements(report.plan, file + ": /also_require");
   report.result = study::follow_plan(report.plan, report.condition, stored.records);
   return report;
 }

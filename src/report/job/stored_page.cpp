@@ -14,6 +14,7 @@
 #include "stakemine/report/sweep_report.hpp"
 #include "stakemine/study/sweep.hpp"
 
+#include "report/job/sizing_report.hpp"
 #include "report/store/replacing.hpp"
 #include "report/store/stored_summary.hpp"
 
@@ -66,7 +67,11 @@ class FolderPage {
     } else if (holds_plan(folder_) && has("manifest.json")) {
       Manifest manifest = read_manifest(folder_ / "manifest.json");
       manifest.files.clear();
-      write_plan_files(memory, read_plan_report(folder_), report::text_of(folder_ / "config.json"), manifest);
+      if (study::is_sweep_file(folder_ / "plan.json")) {
+        write_stored_sizing(folder_, memory, manifest);
+      } else {
+        write_plan_files(memory, read_plan_report(folder_), report::text_of(folder_ / "config.json"), manifest);
+      }
     } else {
       throw UserError(fmt::format(
           "{}: this study was killed before it wrote its results; repeat its command with --resume", folder_.string()));

@@ -4,6 +4,7 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "report/answer/designs.hpp"
 #include "report/answer/sweep_ranking.hpp"
 
 #include <cmath>
@@ -104,20 +105,46 @@ std::vector<config::Override> changes_between(const std::string& from, const std
   return changes;
 }
 
+std::string text_of_run(const study::Sweep& sweep, std::uint64_t cell, std::uint64_t repetition) {
+  experiment::ExperimentConfig config = sweep.config(cell);
+  config.seed = sweep.trial(cell * sweep.sweep_config().repetitions + repetition).seed;
+  return experiment::resolved_text(config);
+}
+
+// Leads from the baseline to the best cell that meets the goal. If the baseline has no result, it starts at that cell.
+std::optional<SweepAdvice> advise_by_goal(const DesignStudy& designs) {
+  if (!designs.is_met()) return std::nullopt;
+  const study::Sweep& sweep = *designs.sweep;
+  const study::Design& best = designs.chosen_design();
+  const study::GoalFigure& objective = designs.goal.objective;
+  const std::uint64_t to = designs.result.chosen.value_or(0);
+  const study::Design& baseline = designs.result.designs[sweep.baseline_cell()];
+  const std::uint64_t from = baseline.has_all_seeds && baseline.mean(objective.metric) ? sweep.baseline_cell() : to;
+  SweepAdvice result{.advice = {}, .base_text = text_of_run(sweep, from, 0)};
+  result.advice.base = advice_base_name(1);
+  result.advice.set = changes_between(result.base_text, text_of_run(sweep, to, 0), best.changes);
+  result.advice.metric = objective.path;
+  result.advice.before = designs.result.designs[from].runs.front().values[objective.metric].value_or(0);
+  result.advice.after = best.runs.front().values[objective.metric].value_or(0);
+  result.advice.details = config::Value::make_object({{"choice", designs.name_of(best)},
+                                                      {"chosen_by", figure_of(objective.path).label},
+                                                      {"mean", best.mean(objective.metric).value_or(0)},
+                                                      {"seeds", std::uint64_t{best.runs.size()}}})
+                              .object();
+  return result;
+}
+
 }  // namespace
 
 std::optional<SweepAdvice> advise(const SweepReport& report) {
+  if (report.sweep->sweep_config().has_goal()) return advise_by_goal(designs_of_sweep(report));
   const JudgedSweep judged{report};
   const std::optional<AxisRanking> ranking = rank_choices(judged);
   if (!ranking) return std::nullopt;
   const std::optional<RunPair> pair = telling_pair(judged, *ranking);
   if (!pair) return std::nullopt;
   const study::Sweep& sweep = *report.sweep;
-  const auto text_of_cell = [&](std::uint64_t cell) {
-    experiment::ExperimentConfig config = sweep.config(cell);
-    config.seed = sweep.trial(cell * judged.repetitions() + pair->repetition).seed;
-    return experiment::resolved_text(config);
-  };
+  const auto text_of_cell = [&](std::uint64_t cell) { return text_of_run(sweep, cell, pair->repetition); };
   SweepAdvice result{.advice = {}, .base_text = text_of_cell(pair->from)};
   const Candidate& chosen = ranking->chosen();
   result.advice.base = advice_base_name(1);

@@ -8,6 +8,7 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/run_directory.hpp"
 
+#include "report/answer/goal.hpp"
 #include "report/job/study_session.hpp"
 #include "report/store/learning_curves.hpp"
 
@@ -38,7 +39,7 @@ bool has_stop_condition(const study::Sweep& sweep) {
     for (const config::AxisPoint& point : axis.points)
       for (const config::Override& change : point.changes)
         if (change.path.front() == "stop_when") return true;
-  return sweep.config(0).stop_when.has_value();
+  return sweep.config(sweep.valid_cell()).stop_when.has_value();
 }
 
 void add_stop_metrics(std::vector<study::MetricConfig>& metrics) {
@@ -48,6 +49,7 @@ void add_stop_metrics(std::vector<study::MetricConfig>& metrics) {
 
 // Gives the sweep the metrics that its definition leaves open.
 Metrics complete_metrics(study::Sweep& sweep, const std::vector<std::string>& own_columns) {
+  check_goal(sweep);
   std::vector<study::MetricConfig> metrics = sweep.sweep_config().metrics;
   if (metrics.empty()) {
     std::vector<std::string> fields = usual_metrics();
@@ -145,6 +147,7 @@ std::vector<config::NamedFile> files_of_cells(const study::Sweep& sweep) {
   std::vector<config::NamedFile> files;
   std::set<std::string> paths;
   for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell) {
+    if (sweep.skips(cell)) continue;
     const experiment::ExperimentConfig config = sweep.config(cell);
     for (const config::NamedFile& file : config.files)
       if (paths.insert(file.file.path).second) files.push_back(file);
@@ -248,14 +251,19 @@ SweepJobResult SweepJob::run(std::stop_token stop) {
   trials.target_accuracy = definition.target;
   trials.inputs = &inputs_;
   trials.part = how_.part.value_or(study::Part{});
-  trials.failures = how_.failures;
+  // The record of a skipped cell says why the config refuses it.
+  trials.failures = definition.has_goal() && !how_.make_cell ? study::StudyOptions::Failures::record : how_.failures;
   RunCounter counter{options_, runs_of_part(sweep_, trials.part), session.journal().records().size()};
   trials.observer = &counter;
   SweepJobResult result;
   result.is_complete = study::run_study(sweep_, estimates_, session.journal(), trials);
   session.end_work();
 
-  note_failures(session.journal().records(), how_.part ? "" : ": see failures.csv", result);
+  std::vector<study::TrialRecord> failed = session.journal().records();
+  std::erase_if(failed, [this](const study::TrialRecord& record) {
+    return record.failure.empty() || sweep_.skips(sweep_.trial(record.trial).cell);
+  });
+  note_failures(failed, how_.part ? "" : ": see failures.csv", result);
   if (!how_.part) {
     if (definition.base.path.empty()) sweep_.set_base_file(kOwnBase);  // The page's commands need a name.
     result.report = make_sweep_report(sweep_, metrics_.names(), session.journal().records());

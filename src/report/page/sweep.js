@@ -145,6 +145,7 @@ function addTables() {
 
 fillHead({title: data.title, kicker: ['sweep', `${plural(data.runs, 'run')}`, `seeds from ${data.first_seed}`], story: data.story, notice: data.notice});
 addCardsOfFindings();
+if (data.trade_off) addTradeOff(data.trade_off);
 addMeasures();
 addCrossTables();
 addLearningCurves();

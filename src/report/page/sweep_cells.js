@@ -12,6 +12,7 @@ function meanWithMargin(measure, cell) {
   if (mean === null) return data.failures[cell] ? 'failed' : '–';
   const margin = low === null ? 0 : Math.max(high - mean, mean - low);
   const text = `${write(mean)}${margin > 0 ? ` ± ${write(margin)}` : ''}`;
+  if (data.trade_off && data.failures[cell]) return `${text} (${data.failures[cell]})`;
   return data.failures[cell] ? `${text} (runs failed)` : withLoss(text, lossOf(measure, cell));
 }
 

@@ -7,6 +7,7 @@
 
 #include "report/answer/findings_of.hpp"
 #include "report/answer/sweep_ranking.hpp"
+#include "report/page_data/design_page.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/page_data/shares.hpp"
@@ -150,7 +151,8 @@ std::vector<std::string> story(const SweepReport& report, const Shown& shown) {
     sentences.push_back(fmt::format("The sweep was interrupted: {} of {} were finished.",
                                     format_count(result.records.size()), plural(result.trials.size(), "run")));
   if (const std::uint64_t failures = failure_count(result); failures > 0)
-    sentences.push_back(fmt::format("{} failed (failures.csv).", plural(failures, "run")));
+    sentences.push_back(fmt::format("{} failed{} (failures.csv).", plural(failures, "run"),
+                                    report.sweep->sweep_config().has_goal() ? " or could not start" : ""));
   return sentences;
 }
 
@@ -162,6 +164,11 @@ void write_failures(JsonTextWriter& json, const SweepReport& report, const Shown
     const FailedRuns failures = failed_runs_of(judged, cell);
     texts.push_back(failures.failed > 0 ? failures.text() : "");
     losses.push_back(loss_words(failures.lost_share()));
+  }
+  if (report.sweep->sweep_config().has_goal()) {
+    const DesignStudy designs = designs_of_sweep(report);
+    for (std::size_t i = 0; i < texts.size(); ++i) texts[i] = designs.fault_of(designs.result.designs[shown.cells[i]]);
+    write_trade_off(json, designs);
   }
   JsonMembers members{json};
   members.texts("failures", texts);

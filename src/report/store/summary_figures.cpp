@@ -231,6 +231,23 @@ void add_network_figures(FigureTable& table) {
                         {"utilisation_to_hub", "use of the link to the hub", share, neither,
                          "The same in the other direction."},
                     });
+  table.add("regions/*/",
+            {
+                {"miners", "miners of a region", count, neither, "Miners in the region."},
+                {"response_s", "time of a response", seconds, lower,
+                 "Mean time from sending an assignment until its update is at the coordinator."},
+                {"lost_share", "share of a region's lost shards", share, lower,
+                 "Shards of its miners whose update did not arrive in time, also if others repeated them."},
+            });
+  table.add("cost/", {
+                         {"servers", "cost of servers", number, lower, "By `server_hour` of the section `prices`."},
+                         {"aggregators", "cost of aggregators", number, lower, "By `aggregator_hour`."},
+                         {"miners", "cost of miners", number, lower, "By `miner_hour`."},
+                         {"bandwidth", "cost of links", number, lower, "By `gigabit_hour`."},
+                         {"traffic", "cost of traffic", number, lower, "By `gigabyte`."},
+                         {"total", "cost", number, lower, "The sum of these five parts."},
+                         {"per_round", "cost of a round", number, lower, "`cost/total` divided by `rounds`."},
+                     });
   table.add("tree/", {
                          {"aggregators", "aggregators", count, neither, "Those of all levels."},
                          {"levels", "levels of aggregators", count, neither, "Between miners and coordinator."},

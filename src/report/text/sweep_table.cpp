@@ -5,6 +5,7 @@
 
 #include "core/printable.hpp"
 #include "report/answer/choice.hpp"
+#include "report/answer/designs.hpp"
 #include "report/answer/sweep_ranking.hpp"
 #include "report/text/judgement_words.hpp"
 
@@ -163,6 +164,7 @@ class SweepColumns {
 }  // namespace
 
 std::string sweep_table(const SweepReport& report, std::size_t most) {
+  if (report.sweep->sweep_config().has_goal()) return design_table(designs_of_sweep(report));
   constexpr std::size_t kWidthOfAxes = 64;
   const std::size_t cells = report.result.cells.size();
   const SweepColumns source{report, std::min(cells, most)};

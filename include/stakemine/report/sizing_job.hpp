@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Searches the best design of a sweep file that has `least` or `most`, from the file to its folder (study_job.hpp).
+///
+///     SizingJob job{study::read_sweep_config("cheapest.json"), {}, {.out = "cheapest"}};
+///     const SizingJobResult found = job.run();
+#pragma once
+
+#include "stakemine/config/input_files.hpp"
+#include "stakemine/report/answer.hpp"
+#include "stakemine/report/metrics.hpp"
+#include "stakemine/report/study_job.hpp"
+#include "stakemine/study/plan.hpp"
+#include "stakemine/study/sweep.hpp"
+
+#include <cstdint>
+#include <map>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+namespace stakemine::report {
+
+struct SizingOptions {
+  std::uint32_t threads = 0;  ///< number of runs at the same time; 0: one per core. No result depends on it.
+};
+
+struct SizingJobResult : StudyJobResult {
+  study::PlanOutcome outcome = study::PlanOutcome::unfinished;
+  /// The changes that turn the base config into the best design, or into the closest if none meets the conditions.
+  std::vector<config::Override> set{};
+  /// The means of that design's objective and conditions, by their names in the file.
+  std::map<std::string, double> figures{};
+  std::uint64_t runs = 0;
+  Answer answer{};
+  std::string table{};  ///< the best designs, for a terminal
+};
+
+class SizingJob {
+ public:
+  /// \throws UserError if the sweep has no goal or a mistake, or if the config refuses all of its cells.
+  SizingJob(study::SweepConfig sweep, SizingOptions how, StudyJobOptions options);
+
+  /// Searches, and repeats the first seed's run of the answer into the folder `meets` (of the closest design: `fails`).
+  /// If `stop` is requested, the finished runs are kept. \throws UserError if the folder cannot be used, RunError if
+  /// the disk fails.
+  [[nodiscard]] SizingJobResult run(const std::stop_token& stop = {});
+
+ private:
+  void collect_files();
+
+  SizingOptions how_;
+  StudyJobOptions options_;
+  study::Sweep sweep_;
+  Metrics metrics_;
+  std::vector<config::NamedFile> files_;
+  config::InputFiles inputs_;
+};
+
+}  // namespace stakemine::report

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/run/region_tally.hpp"
+
+#include "stakemine/experiment/population.hpp"
+#include "stakemine/network/regions.hpp"
+
+#include "experiment/run/network_run.hpp"
+
+namespace stakemine::experiment {
+
+RegionTally::RegionTally(const Network& network) : times_responses_(!network.config.exchange.has_own_clocks()) {
+  if (network.config.network.options_as<network::Regions::Options>() == nullptr) return;
+  for (const std::string& name : network.model->places()) regions_.push_back({.name = name});
+  if (regions_.empty()) return;
+  const protocol::Population& population = network.population;
+  const NodeColumns nodes{population};
+  region_of_ = network.model->place_of_nodes({.latency_s = population.latency_s,
+                                              .bandwidth_bps = population.bandwidth_bps,
+                                              .group = nodes.group,
+                                              .groups = nodes.names});
+  for (MinerIndex miner = 0; miner < population.size(); ++miner) ++regions_[region_of_[miner]].miners;
+  shards_ = lost_ = responses_ = std::vector<std::uint64_t>(regions_.size());
+  response_s_.resize(regions_.size());
+}
+
+void RegionTally::count(MinerIndex miner, std::uint64_t shards, VirtualTime sent, VirtualTime arrived) {
+  const std::uint32_t region = region_of_[miner];
+  shards_[region] += shards;
+  if (arrived == kNever) {
+    lost_[region] += shards;
+    return;
+  }
+  ++responses_[region];
+  response_s_[region] += seconds(arrived - sent);
+}
+
+void RegionTally::request_ended(const protocol::EndedRequest& request) {
+  if (request.is_repeated_work) return;
+  const protocol::Assignments& assignments = request.assignments;
+  for (std::size_t i = 0; i < assignments.size(); ++i) {
+    const std::size_t first = assignments.first_update_of(i);
+    std::uint64_t shards = 0;
+    for (std::size_t update = first; update < assignments.end_of(i); ++update)
+      shards += request.plan.shards[update].count;
+    count(request.plan.miner[first], shards, request.sent, request.responses.arrivals[i]);
+  }
+}
+
+void RegionTally::work_ended(const protocol::EndedWork& work) {
+  count(work.miner, work.shards, work.sent, work.arrived);
+}
+
+void RegionTally::serialize(Archive& archive) {
+  archive(shards_, lost_, responses_, response_s_);
+}
+
+std::vector<RegionReport> RegionTally::report() const {
+  std::vector<RegionReport> regions = regions_;
+  for (std::size_t i = 0; i < regions.size(); ++i) {
+    if (times_responses_ && responses_[i] > 0)
+      regions[i].response_s = response_s_[i] / static_cast<double>(responses_[i]);
+    if (shards_[i] > 0) regions[i].lost_share = static_cast<double>(lost_[i]) / static_cast<double>(shards_[i]);
+  }
+  return regions;
+}
+
+}  // namespace stakemine::experiment

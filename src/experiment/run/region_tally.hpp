@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Counts the responses and the lost shards of each region, in all rounds.
+#pragma once
+
+#include "stakemine/experiment/region_report.hpp"
+#include "stakemine/protocol/round_record.hpp"
+
+#include <cstdint>
+#include <vector>
+
+namespace stakemine::experiment {
+
+struct Network;
+
+class RegionTally final : public protocol::WorkObserver {
+ public:
+  explicit RegionTally(const Network& network);
+
+  /// Whether the network has no regions. The tally then need not observe its run.
+  [[nodiscard]] bool empty() const { return regions_.empty(); }
+
+  void run_begins(const protocol::RunInfo& /*run*/) override {}
+  [[nodiscard]] bool observes(Round /*round*/) override { return true; }
+  void request_ended(const protocol::EndedRequest& request) override;
+  void work_ended(const protocol::EndedWork& work) override;
+  void serialize(Archive& archive) override;
+
+  [[nodiscard]] std::vector<RegionReport> report() const;
+
+ private:
+  void count(MinerIndex miner, std::uint64_t shards, VirtualTime sent, VirtualTime arrived);
+
+  std::vector<RegionReport> regions_;     // with names and miners
+  std::vector<std::uint32_t> region_of_;  // [miners + validators]
+  bool times_responses_;
+  std::vector<std::uint64_t> shards_, lost_, responses_;  // [regions]
+  std::vector<double> response_s_;                        // [regions] sums, in the order of the assignments
+};
+
+}  // namespace stakemine::experiment

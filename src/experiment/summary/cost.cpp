@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/summary/cost.hpp"
+
+#include "stakemine/network/full_mesh.hpp"
+#include "stakemine/network/graph.hpp"
+#include "stakemine/network/regions.hpp"
+#include "stakemine/network/star.hpp"
+#include "stakemine/network/tree.hpp"
+
+#include <algorithm>
+
+namespace stakemine::experiment {
+namespace {
+
+// An aggregator sends to its children and to its parent. The children of the lowest level are miners.
+double bytes_of_operator(const Summary& summary) {
+  const HubUse hub = summary.hub.value_or(HubUse{});
+  auto bytes = static_cast<double>(hub.bytes_to_nodes);
+  if (!summary.tree) return bytes;
+  bytes += static_cast<double>(hub.bytes_to_hub);
+  for (const TreeLevelReport& level : summary.tree->by_level) {
+    bytes += static_cast<double>(level.bytes_to_children);
+    if (&level != &summary.tree->by_level.front()) bytes += static_cast<double>(level.bytes_from_children);
+  }
+  return bytes;
+}
+
+}  // namespace
+
+network::HubConfig hub_of_config(const ExperimentConfig& config) {
+  using Hub = const network::HubConfig&;
+  if (const auto* const star = config.network.options_as<network::Star::Options>()) return star->hub;
+  if (const auto* const mesh = config.network.options_as<network::FullMesh::Options>()) return mesh->hub;
+  if (const auto* const map = config.network.options_as<network::Regions::Options>()) return static_cast<Hub>(map->hub);
+  if (const auto* const graph = config.network.options_as<network::Graph::Options>())
+    return static_cast<Hub>(graph->hub);
+  return {};
+}
+
+void report_cost(const ExperimentConfig& config, Summary& summary) {
+  constexpr double kSecondsPerHour = 3600, kGiga = 1e9;
+  if (!config.prices || summary.rounds == 0) return;
+  if (config.runtime.clock == Clock::wall) {
+    summary.not_modelled.emplace_back("the cost (with the wall clock, links are unlimited)");
+    return;
+  }
+  const PricesConfig& prices = *config.prices;
+  const network::HubConfig hub = hub_of_config(config);
+  const auto* const tree = config.exchange.pattern.options_as<network::TreeOptions>();
+  const double hours = summary.virtual_time_s / kSecondsPerHour;
+  const double aggregators = summary.tree ? static_cast<double>(summary.tree->aggregators) : 0;
+  const double links_bps =
+      std::max(hub.from_hub_bps(), hub.to_hub_bps()) + (tree != nullptr ? aggregators * tree->bandwidth_bps : 0);
+  CostReport cost{.servers = prices.server_hour * hours * hub.servers.value_or(1),
+                  .aggregators = prices.aggregator_hour * hours * aggregators,
+                  .miners = prices.miner_hour * hours * static_cast<double>(summary.miners),
+                  .bandwidth = prices.gigabit_hour > 0 ? prices.gigabit_hour * hours * (links_bps / kGiga) : 0,
+                  .traffic = prices.gigabyte * (bytes_of_operator(summary) / kGiga)};
+  cost.total = cost.servers + cost.aggregators + cost.miners + cost.bandwidth + cost.traffic;
+  cost.per_round = cost.total / static_cast<double>(summary.rounds);
+  summary.cost = cost;
+  summary.currency = prices.currency;
+}
+
+}  // namespace stakemine::experiment

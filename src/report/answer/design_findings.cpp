@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The answer of a sweep file with a goal: the design, its machines, its check, and what each condition costs.
+#include "stakemine/report/result_figures.hpp"
+#include "stakemine/report/wording.hpp"
+
+#include "report/answer/designs.hpp"
+#include "report/text/judgement_words.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+// A label does not tell the elements of a list apart.
+std::string label_of_goal_figure(const study::GoalFigure& figure) {
+  const ResultFigure described = figure_of(figure.path);
+  return described.path.find('*') == std::string::npos ? described.label : figure.path;
+}
+
+class DesignFindings {
+ public:
+  explicit DesignFindings(const DesignStudy& designs) : study_(&designs), goal_(&designs.goal) {}
+
+  Findings find() && {
+    if (study_->result.outcome == study::PlanOutcome::unfinished)
+      answer("outcome", say("The {} has not ended; it has {}.", study_->is_plan ? "search" : "sweep",
+                            plural(study_->run_count(), "run")));
+    if (!study_->chosen) {
+      find_no_result();
+    } else if (study_->is_met()) {
+      find_choice(*study_->chosen);
+    } else {
+      find_closest(*study_->chosen);
+    }
+    find_basis();
+    return std::move(findings_);
+  }
+
+ private:
+  void answer(std::string_view topic, Clause clause) { findings_.add(topic, FindingRank::answer, std::move(clause)); }
+  void basis(std::string_view topic, Clause clause) { findings_.add(topic, FindingRank::basis, std::move(clause)); }
+
+  [[nodiscard]] Clause mean(const study::Design& design, const study::GoalFigure& figure,
+                            std::optional<double> limit = {}) const {
+    config::Value::Array rows;
+    for (const study::DesignRun& run : design.runs) rows.emplace_back(run.row);
+    const double value = design.mean(figure.metric).value_or(0);
+    return ShownFigure{.text = study_->value_text(figure.path, value, limit),
+                       .value = value,
+                       .place = config::Value::make_object({{"file", study_->is_plan ? "plan.csv" : "sweep.csv"},
+                                                            {"column", study_->metrics[figure.metric]},
+                                                            {"where", config::Value::make_object()},
+                                                            {"rows", rows}}),
+                       .subject = study_->name_of(design)};
+  }
+
+  // "time of a round 58.1 s"
+  [[nodiscard]] Clause figure_of_requirement(const study::Design& design, std::size_t index) const {
+    const study::Requirement& one = goal_->requirements[index];
+    if (!one.is_implied)
+      return say("{} {}", label_of_goal_figure(one.figure), mean(design, one.figure, one.condition.limit));
+    const double most = study::criteria_of(*goal_, design).value_or(study::Criteria(index + 2))[index + 1];
+    return is_loss_shown(most) ? (design.runs.size() > 1 ? "up to " : "") + loss_words(most) : "";
+  }
+
+  [[nodiscard]] Clause figures_of(const study::Design& design) const {
+    std::vector<Clause> parts{say("{} {}", label_of_goal_figure(goal_->objective), mean(design, goal_->objective))};
+    std::vector<std::string> shown{goal_->objective.path};
+    for (std::size_t i = 0; i < goal_->requirements.size(); ++i) {
+      if (std::ranges::count(shown, goal_->requirements[i].figure.path) > 0) continue;
+      shown.push_back(goal_->requirements[i].figure.path);
+      parts.push_back(figure_of_requirement(design, i));
+    }
+    return join_clauses(parts, ", ");
+  }
+
+  // "`round_s <= 60 s` (time of a round 61 s)"
+  [[nodiscard]] Clause misses_of(const study::Design& design, const study::Criteria& criteria) const {
+    std::vector<Clause> parts;
+    for (const std::size_t missed : study::missed_requirements(*goal_, criteria))
+      parts.push_back(say("`{}` ({})", goal_->requirements[missed].text, figure_of_requirement(design, missed)));
+    return list_clauses(parts, "and");
+  }
+
+  // "7.5 EUR (4.2 % less)"
+  [[nodiscard]] Clause objective_beside_chosen(std::size_t index, double chosen) const {
+    const study::Design& design = study_->result.designs[index];
+    const double value = design.mean(goal_->objective.metric).value_or(0);
+    const Clause own = mean(design, goal_->objective);
+    if (chosen == 0) return own;
+    return say("{} ({} {})", own, format_percent(std::abs((value - chosen) / chosen)),
+               value < chosen ? "less" : "more");
+  }
+
+  void find_no_result() {
+    const std::vector<study::Design>& designs = study_->result.designs;
+    const auto tried = std::ranges::find_if(designs, [](const study::Design& one) { return !one.runs.empty(); });
+    if (tried == designs.end() || study_->result.outcome == study::PlanOutcome::unfinished) return;
+    answer("outcome",
+           say("No design has a result: `{}`, for example, {}.", study_->name_of(*tried), study_->fault_of(*tried)));
+  }
+
+  void find_closest(const study::Criteria& criteria) {
+    const study::Design& closest = study_->chosen_design();
+    answer("choice", say("{} meets all conditions. The closest is `{}`, which misses {}.",
+                         study_->is_plan ? "No design that was tried" : "No cell", study_->name_of(closest),
+                         misses_of(closest, criteria)));
+    answer("figures", say("Its figures are: {}.", figures_of(closest)));
+    find_ends();
+    find_cards(criteria);
+  }
+
+  void find_choice(const study::Criteria& criteria) {
+    const study::Design& chosen = study_->chosen_design();
+    const bool has_ended = study_->result.outcome != study::PlanOutcome::unfinished;
+    answer("choice", say("{} `{}`: {}.", has_ended ? "Choose" : "The best so far is", study_->name_of(chosen),
+                         figures_of(chosen)));
+    if (std::ranges::count(chosen.runs, experiment::Outcome::not_learned, &study::DesignRun::outcome) > 0)
+      findings_.add(
+          "outcome", FindingRank::warning,
+          say("But a run of it {}; add a condition on the model.", outcome_words(experiment::Outcome::not_learned)));
+    find_check(criteria);
+    answer("machines", say("It needs {} for {}.", machines(), plural(study_->miners, "miner")));
+    for (std::size_t i = 0; has_ended && i < goal_->requirements.size(); ++i) find_trade_off(i, criteria);
+    find_ends();
+    find_cards(criteria);
+  }
+
+  [[nodiscard]] std::string machines() const {
+    const std::uint64_t aggregators = study_->aggregators();
+    if (aggregators == 0) return plural(study_->servers, "server");
+    return fmt::format("{} in total ({} and {})", plural(study_->servers + aggregators, "machine"),
+                       plural(study_->servers, "server"), plural(aggregators, "aggregator"));
+  }
+
+  void find_check(const study::Criteria& criteria) {
+    const std::vector<study::DesignCheck>& checks = study_->result.checks;
+    if (checks.empty()) return;
+    const study::Design& fresh = checks.back().design;
+    const std::string seeds = plural(fresh.runs.size(), "new seed");
+    const std::optional<study::Criteria> figures = study::criteria_of(*goal_, fresh);
+    if (study::standing_of(*goal_, figures).meets()) {
+      basis("check", say("Under {}, it meets the conditions too: {}.", seeds, figures_of(fresh)));
+    } else {
+      findings_.add("check", FindingRank::warning,
+                    say("But under {}, it {}.", seeds,
+                        figures ? say("misses {}", misses_of(fresh, *figures)) : Clause{study_->fault_of(fresh)}));
+      basis("check", "With more `repetitions`, the answer depends less on its seeds.");
+    }
+    if (const std::optional<std::size_t> safer = study_->result.safer)
+      basis("check", say("`{}` leaves more room, and gives {}.", study_->name_of(study_->result.designs[*safer]),
+                         objective_beside_chosen(*safer, criteria.front())));
+    if (checks.size() > 1)
+      basis("check", say("`{}` was the search's best, but missed a condition under new seeds.",
+                         study_->name_of(checks.front().design)));
+  }
+
+  // A predicate for the limit that is looser by this share; empty if the answer stays.
+  [[nodiscard]] Clause effect_of_limit(std::size_t index, double share, const study::Criteria& criteria) const {
+    constexpr double kNegligible = 1e-3;
+    const study::TradeOff& trade_off = study_->trade_offs[index];
+    const std::optional<std::size_t> best = share > 0 ? trade_off.looser : trade_off.tighter;
+    if (!best) return study_->is_plan ? "is met by no design that was tried" : "is met by no cell";
+    const double objective = study_->result.designs[*best].mean(goal_->objective.metric).value_or(0);
+    if (study::standing_of(goal_->loosened(index, share), criteria).meets() &&
+        (share < 0 || goal_->gain(objective, criteria.front()) < kNegligible))
+      return {};
+    return say("gives {}", objective_beside_chosen(*best, criteria.front()));
+  }
+
+  void find_trade_off(std::size_t index, const study::Criteria& criteria) {
+    const study::Requirement& requirement = goal_->requirements[index];
+    const bool binds = study_->trade_offs[index].binds;
+    if (requirement.is_implied) {
+      if (binds) basis("loss", say("{} A condition on `lost_share` would allow more.", kLossRule));
+      return;
+    }
+    const Clause verdict = say("`{}` {}", requirement.text, binds ? "binds" : "does not bind");
+    std::vector<Clause> effects, without_effect;
+    for (const double share : {study::kLimitStep, -study::kLimitStep}) {
+      const double limit = goal_->loosened(index, share).requirements[index].condition.limit;
+      if (limit == requirement.condition.limit) continue;
+      const std::string text = study_->value_text(requirement.figure.path, limit);
+      const Clause effect = effect_of_limit(index, share, criteria);
+      if (effect.empty()) without_effect.emplace_back(text);
+      if (!effect.empty()) effects.push_back(say("{} {}", text, effect));
+    }
+    if (!without_effect.empty()) effects.push_back(say("{} changes nothing", list_clauses(without_effect, "or")));
+    basis("limit", effects.empty() ? say("{}.", verdict)
+                                   : say("{}. A limit of {}.", verdict, join_clauses(effects, "; one of ")));
+  }
+
+  void find_ends() {
+    for (const std::size_t axis : study_->result.axes_at_end)
+      basis("range",
+            say("`{}` is at an end of its range; nothing beyond was tried.", study_->sweep->axes()[axis].name));
+  }
+
+  void find_cards(const study::Criteria& criteria) {
+    const study::Design& chosen = study_->chosen_design();
+    findings_.add(label_of_goal_figure(goal_->objective), FindingRank::card,
+                  say("{}: of the {} design", mean(chosen, goal_->objective), study_->is_met() ? "chosen" : "closest"));
+    for (std::size_t i = 0; i < goal_->requirements.size(); ++i) {
+      const study::Requirement& one = goal_->requirements[i];
+      if (one.is_implied) continue;
+      findings_.add(label_of_goal_figure(one.figure), FindingRank::card,
+                    say("{}: {} {}", mean(chosen, one.figure, one.condition.limit),
+                        one.holds(criteria[i + 1]) ? "meets" : "misses", one.text));
+    }
+    findings_.add("machines", FindingRank::card,
+                  say("{}: {} and {}", format_count(study_->servers + study_->aggregators()),
+                      plural(study_->servers, "server"), plural(study_->aggregators(), "aggregator")));
+  }
+
+  void find_basis() {
+    const std::vector<study::Design>& designs = study_->result.designs;
+    const std::uint64_t skipped = study_->skipped_count();
+    std::uint64_t without_result = 0;
+    for (const study::Design& design : designs)
+      without_result += !design.runs.empty() && !study::criteria_of(*goal_, design) ? 1 : 0;
+    if (!study_->is_met() && study_->chosen && !goal_->requirements.empty() && goal_->requirements.back().is_implied &&
+        !goal_->requirements.back().holds(study_->chosen->back()))
+      basis("loss", kLossRule);
+    if (const std::uint64_t seeds = study_->sweep->sweep_config().repetitions; seeds > 1 && study_->chosen)
+      basis("basis", say("Means of {}.", plural(seeds, "seed")));
+    if (study_->is_plan)
+      basis("basis", say("The search tried {} in {}; one that it did not try may be better.",
+                         plural(designs.size() - skipped, "design"), plural(study_->run_count(), "run")));
+    if (without_result > 0 && study_->chosen)
+      basis("failures", say("{} had no result.", plural(without_result, "design")));
+    const auto refused = std::ranges::find_if(designs, [](const study::Design& one) { return !one.refusal.empty(); });
+    if (refused != designs.end())
+      basis("skipped", say("Skipped {} that the config refuses, such as `{}` ({}).", plural(skipped, "design"),
+                           study_->name_of(*refused), refused->refusal));
+  }
+
+  const DesignStudy* study_;
+  const study::Goal* goal_;
+  Findings findings_;
+};
+
+}  // namespace
+
+Findings findings_of(const DesignStudy& designs) {
+  return DesignFindings{designs}.find();
+}
+
+}  // namespace stakemine::report

@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/answer/designs.hpp"
+
+#include "stakemine/report/wording.hpp"
+
+#include "core/printable.hpp"
+#include "experiment/summary/cost.hpp"
+#include "report/answer/choice.hpp"
+#include "report/answer/goal.hpp"
+#include "report/answer/sweep_ranking.hpp"
+#include "report/text/judgement_words.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+// The best designs with all seeds that meet the goal, and those better ones that miss it least.
+std::vector<const study::Design*> designs_worth_showing(const DesignStudy& designs) {
+  constexpr std::size_t kMostOfAKind = 5;
+  const study::Standing chosen = study::standing_of(designs.goal, designs.chosen);
+  std::vector<std::pair<study::Standing, std::size_t>> ranked;
+  for (const study::Design& design : designs.result.designs)
+    ranked.emplace_back(study::standing_of(designs.goal, design), ranked.size());
+  std::ranges::sort(ranked);
+  std::vector<const study::Design*> meeting, missing;
+  for (const auto& [standing, index] : ranked) {
+    const study::Design& design = designs.result.designs[index];
+    const bool is_shown = standing.meets() ? design.has_all_seeds
+                                           : standing.tier == study::Standing::Tier::misses &&
+                                                 (!chosen.meets() || standing.objective < chosen.objective);
+    if (auto& kind = standing.meets() ? meeting : missing; is_shown && kind.size() < kMostOfAKind)
+      kind.push_back(&design);
+  }
+  meeting.insert(meeting.end(), missing.begin(), missing.end());
+  return meeting;
+}
+
+std::size_t letters_in(const std::string& text) {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(text, [](char byte) { return (static_cast<unsigned char>(byte) & 0xC0U) != 0x80U; }));
+}
+
+}  // namespace
+
+std::uint64_t DesignStudy::run_count() const {
+  std::uint64_t count = 0;
+  for (const study::Design& design : result.designs) count += design.runs.size();
+  for (const study::DesignCheck& check : result.checks) count += check.design.runs.size();
+  return count;
+}
+
+std::uint64_t DesignStudy::skipped_count() const {
+  return static_cast<std::uint64_t>(
+      std::ranges::count_if(result.designs, [](const study::Design& design) { return !design.refusal.empty(); }));
+}
+
+std::uint64_t DesignStudy::aggregators() const {
+  const std::vector<study::MetricConfig>& all = sweep->sweep_config().metrics;
+  const auto metric =
+      static_cast<std::size_t>(std::ranges::find(all, "tree/aggregators", figure_path_of) - all.begin());
+  return metric < all.size() ? static_cast<std::uint64_t>(std::llround(chosen_design().mean(metric).value_or(0))) : 0;
+}
+
+std::vector<config::Override> DesignStudy::changes_of(const study::Design& design) const {
+  std::vector<config::Override> all = sweep->sweep_config().set.list;
+  all.insert(all.end(), design.changes.begin(), design.changes.end());
+  return all;
+}
+
+std::string DesignStudy::name_of(const study::Design& design) const {
+  std::string text;
+  for (std::size_t i = 0; i < design.labels.size(); ++i)
+    text += fmt::format("{}{} = {}", i == 0 ? "" : ", ", sweep->axes()[i].name, design.labels[i]);
+  return text.empty() ? "the only cell" : text;
+}
+
+std::string DesignStudy::value_text(const std::string& path, double value, std::optional<double> limit) const {
+  return (limit ? format_beside_limit(path, value, *limit) : format_result(path, value)) +
+         (path.starts_with("cost/") && !currency.empty() ? " " + currency : "");
+}
+
+std::string DesignStudy::fault_of(const study::Design& design) const {
+  if (!design.refusal.empty()) return "is skipped: " + design.refusal;
+  for (const study::DesignRun& run : design.runs)
+    if (!run.has_worked())
+      return run.failure.empty() ? std::string{outcome_words(run.outcome)} : "failed: " + run.failure;
+  const std::optional<study::Criteria> criteria = study::criteria_of(goal, design);
+  if (!criteria) {
+    if (design.runs.empty()) return "has no run yet";
+    std::string lacking = goal.objective.name;
+    for (const study::Requirement& requirement : goal.requirements)
+      if (!design.mean(requirement.figure.metric)) lacking = requirement.figure.name;
+    return "has no " + lacking;
+  }
+  std::string text;
+  for (const std::size_t missed : study::missed_requirements(goal, *criteria))
+    text += (text.empty() ? "misses " : " and ") + goal.requirements[missed].text;
+  return text;
+}
+
+void complete_study(DesignStudy& designs) {
+  if (!designs.result.chosen) return;
+  designs.chosen = study::criteria_of(designs.goal, designs.chosen_design());
+  if (designs.chosen && designs.is_met())
+    designs.trade_offs = study::trade_offs_of(designs.goal, designs.result.designs, *designs.chosen);
+  const experiment::ExperimentConfig config = designs.is_plan
+                                                  ? designs.sweep->config_with(designs.chosen_design().changes)
+                                                  : designs.sweep->config(*designs.result.chosen);
+  designs.currency = config.prices ? config.prices->currency : "";
+  designs.servers = experiment::hub_of_config(config).servers.value_or(1);
+  designs.miners = config.miner_count();
+}
+
+DesignStudy designs_of_sweep(const SweepReport& report) {
+  const study::Sweep& sweep = *report.sweep;
+  DesignStudy designs{.sweep = &sweep, .goal = read_goal(sweep.sweep_config()), .metrics = report.result.measures};
+  std::vector<study::Design>& cells = designs.result.designs;
+  for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell)
+    cells.push_back({.labels = report.result.cells[cell], .changes = sweep.axis_changes(cell)});
+  std::uint64_t row = 0;
+  for (const study::TrialRecord& record : report.result.records) {
+    const study::Trial trial = sweep.trial(record.trial);
+    study::Design& design = cells[trial.cell];
+    if (!record.failure.empty() && sweep.skips(trial.cell)) {
+      design.refusal = sweep.refusal_of(design.changes);
+    } else {
+      design.runs.push_back({.seed = trial.seed, .failure = record.failure, .values = record.values, .row = row});
+      if (record.failure.empty())
+        design.runs.back().outcome = judgement_in(record.values, designs.metrics.size()).outcome;
+      design.has_all_seeds = design.runs.size() == sweep.sweep_config().repetitions;
+    }
+    ++row;
+  }
+  designs.result.chosen = study::best_design(designs.goal, cells);
+  complete_study(designs);
+  if (report.is_complete)
+    designs.result.outcome = designs.is_met() ? study::PlanOutcome::found : study::PlanOutcome::out_of_reach;
+  return designs;
+}
+
+std::string design_table(const DesignStudy& designs) {
+  constexpr std::size_t kWidth = 120;
+  std::vector<std::vector<std::string>> rows(1);
+  for (const config::Axis& axis : designs.sweep->axes()) rows.front().push_back(axis.name);
+  rows.front().push_back(designs.goal.objective.path);
+  for (const study::Requirement& requirement : designs.goal.requirements)
+    rows.front().push_back(requirement.figure.path);
+  rows.front().emplace_back();
+  for (const study::Design* design : designs_worth_showing(designs)) {
+    const study::Criteria criteria = study::criteria_of(designs.goal, *design).value_or(study::Criteria{});
+    std::vector<std::string> row = design->labels;
+    row.push_back(designs.value_text(designs.goal.objective.path, criteria.front()));
+    for (std::size_t i = 0; i + 1 < criteria.size(); ++i) {
+      const study::Requirement& requirement = designs.goal.requirements[i];
+      row.push_back(designs.value_text(requirement.figure.path, criteria[i + 1], requirement.condition.limit));
+    }
+    const bool meets = study::standing_of(designs.goal, criteria).meets();
+    row.emplace_back(!meets ? "misses" : design == &designs.chosen_design() ? "chosen" : "meets");
+    rows.push_back(std::move(row));
+  }
+  if (rows.size() == 1) return {};
+  std::vector<std::size_t> widths(rows.front().size());
+  for (std::vector<std::string>& row : rows)
+    for (std::size_t i = 0; i < row.size(); ++i)
+      widths[i] = std::max(widths[i], letters_in(row[i] = printable(row[i])));
+  std::string text;
+  for (const std::vector<std::string>& row : rows) {
+    std::size_t used = 0;
+    for (std::size_t i = 0; i < row.size() && !(i + 1 == row.size() && row[i].empty()); ++i) {
+      const bool is_broken = used > 0 && used + 2 + widths[i] > kWidth;  // The row goes on in a further line.
+      text += is_broken ? "\n  " : used > 0 ? "  " : "";
+      used = (is_broken ? 0 : used) + (used > 0 ? 2 : 0) + widths[i];
+      text += std::string(widths[i] - letters_in(row[i]), ' ') + row[i];
+    }
+    text += '\n';
+  }
+  return text;
+}
+
+}  // namespace stakemine::report

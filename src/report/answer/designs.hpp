@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The designs of a sweep file with a goal, and their words. A sweep and a plan of that file share them.
+#pragma once
+
+#include "stakemine/report/sweep_report.hpp"
+
+#include "report/answer/finding.hpp"
+#include "study/goal.hpp"
+#include "study/sizing_search.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace stakemine::report {
+
+struct DesignStudy {
+  const study::Sweep* sweep = nullptr;  ///< must outlive this
+  study::Goal goal{};
+  std::vector<std::string> metrics{};  ///< the names of their columns
+  /// A sweep has a design for each cell, and no checks.
+  study::SearchResult result{};
+  bool is_plan = false;
+
+  // complete_study() derives these.
+  std::optional<study::Criteria> chosen{};    ///< the figures of the chosen design
+  std::vector<study::TradeOff> trade_offs{};  ///< [requirements] if that meets the goal; else empty
+  std::string currency{};
+  std::uint64_t servers = 0, miners = 0;  ///< of the chosen design
+
+  [[nodiscard]] const study::Design& chosen_design() const { return result.designs[result.chosen.value_or(0)]; }
+  [[nodiscard]] bool is_met() const { return study::standing_of(goal, chosen).meets(); }
+  [[nodiscard]] std::uint64_t run_count() const;
+  [[nodiscard]] std::uint64_t skipped_count() const;
+  /// Of the chosen design.
+  [[nodiscard]] std::uint64_t aggregators() const;
+  /// The changes that turn the base config into that of a design.
+  [[nodiscard]] std::vector<config::Override> changes_of(const study::Design& design) const;
+
+  /// Such as "aggregators = 79, link = 10 Gbit/s".
+  [[nodiscard]] std::string name_of(const study::Design& design) const;
+  /// A figure's value with its unit or currency. Beside a limit, it has the digits that tell the two apart.
+  [[nodiscard]] std::string value_text(const std::string& path, double value, std::optional<double> limit = {}) const;
+  /// Why a design does not meet the goal, such as "misses round_s <= 60 s"; empty if it does.
+  [[nodiscard]] std::string fault_of(const study::Design& design) const;
+};
+
+void complete_study(DesignStudy& designs);
+/// Requires a sweep with a goal.
+[[nodiscard]] DesignStudy designs_of_sweep(const SweepReport& report);
+
+[[nodiscard]] Findings findings_of(const DesignStudy& designs);
+/// A table for a terminal: the best designs that meet the goal, and the closest of the better ones that do not.
+[[nodiscard]] std::string design_table(const DesignStudy& designs);
+
+}  // namespace stakemine::report

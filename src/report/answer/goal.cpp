@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/answer/goal.hpp"
+
+#include "stakemine/config/changes.hpp"
+#include "stakemine/core/error.hpp"
+#include "stakemine/core/nearest_name.hpp"
+#include "stakemine/network/regions.hpp"
+#include "stakemine/report/metrics.hpp"
+#include "stakemine/report/plan_report.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+using experiment::ExperimentConfig;
+
+// What the figures below one key of summary.json need.
+struct FigureNeed {
+  std::string_view key;
+  bool (*is_met)(const ExperimentConfig&);
+  const char* remedy;
+};
+
+bool may_learn(const ExperimentConfig& config) {
+  const std::string task{config.task.name()};
+  return task != "timing" && task != "synthetic" && task != "row_times_stake";
+}
+
+bool simulates_links(const ExperimentConfig& config) {
+  return config.runtime.clock == experiment::Clock::simulated;
+}
+
+constexpr const char* kNeedsModel = R"(needs a task that learns; choose the task "learning", or a figure such as )"
+                                    R"("round_s" or "lost_share")";
+
+constexpr std::array<FigureNeed, 19> kFigureNeeds{{
+    {"cost", [](const ExperimentConfig& c) { return c.prices.has_value(); },
+     R"(needs prices; add a section such as "prices": {"server_hour": 2} to the network)"},
+    {"cost", simulates_links, R"(needs simulated links; set /runtime/clock to "virtual")"},
+    {"hub", simulates_links, R"(needs simulated links; set /runtime/clock to "virtual")"},
+    {"tree", [](const ExperimentConfig& c) { return c.exchange.is_tree(); },
+     R"(needs a tree; set /exchange/type to "tree")"},
+    {"regions", [](const ExperimentConfig& c) { return c.network.options_as<network::Regions::Options>() != nullptr; },
+     R"(needs regions; set /network/type to "regions")"},
+    {"faults",
+     [](const ExperimentConfig& c) {
+       return c.faults.any() || c.protocol.may_end_early() || c.exchange.may_end_early();
+     },
+     R"(needs faults, a deadline or a quorum; every run has "lost_share" and "lost_messages")"},
+    {"privacy", [](const ExperimentConfig& c) { return c.privacy.has_value(); }, R"(needs the section "privacy")"},
+    {"stop_when", [](const ExperimentConfig& c) { return c.stop_when.has_value(); }, R"(needs the field "stop_when")"},
+    {"consensus", [](const ExperimentConfig& c) { return !c.validators.empty(); }, R"(needs the section "validators")"},
+    {"quorum", [](const ExperimentConfig& c) { return !c.validators.empty(); }, R"(needs the section "validators")"},
+    {"delegation", [](const ExperimentConfig& c) { return !c.incentives.delegation.empty(); },
+     "needs /incentives/delegation"},
+    {"test_accuracy", may_learn, kNeedsModel},
+    {"test_rmse", may_learn, kNeedsModel},
+    {"test_rows", may_learn, kNeedsModel},
+    {"train_loss", may_learn, kNeedsModel},
+    {"first_train_loss", may_learn, kNeedsModel},
+    {"scores", may_learn, kNeedsModel},
+    {"time_to_target_s", may_learn, kNeedsModel},
+    {"bytes_to_target", may_learn, kNeedsModel},
+}};
+
+std::string why_no_such_region(const std::string& name, const ExperimentConfig& config) {
+  const std::vector<std::string> regions = config.network.make()->places();
+  for (std::size_t i = 0; i < regions.size(); ++i)
+    if (name == regions[i] || name == "name=" + regions[i] || name == std::to_string(i)) return {};
+  const std::vector<std::string_view> names(regions.begin(), regions.end());
+  return names.empty() ? "needs a list in /network/regions" : "names no region; expected " + quoted_list(names);
+}
+
+std::string without_first_slash(std::string_view figure) {
+  return std::string{figure.starts_with('/') ? figure.substr(1) : figure};
+}
+
+study::GoalFigure goal_figure_of(const study::SweepConfig& sweep, std::string_view name) {
+  const std::string path = without_first_slash(name);
+  const auto metric = std::ranges::find(sweep.metrics, path, figure_path_of);
+  return {.name = std::string{name}, .path = path, .metric = static_cast<std::size_t>(metric - sweep.metrics.begin())};
+}
+
+std::string place_of_objective(const study::SweepConfig& sweep) {
+  return fmt::format("{}: /{}", sweep.file, sweep.least ? "least" : "most");
+}
+
+std::string place_of_requirement(const study::SweepConfig& sweep, std::size_t index) {
+  return fmt::format("{}: /require/{}", sweep.file, index);
+}
+
+// One cell that can have the figure is enough. Of a large grid, only a sample is asked.
+void check_available(const study::Sweep& sweep, const std::string& path, const std::string& place) {
+  constexpr std::uint64_t kMostAsked = 256;
+  std::string reason = why_unavailable(path, sweep.config(sweep.valid_cell()));
+  for (std::uint64_t i = 0; !reason.empty() && i < std::min(kMostAsked, sweep.cell_count()); ++i)
+    if (const std::uint64_t cell = sweep.spread_cell(i); !sweep.skips(cell))
+      reason = why_unavailable(path, sweep.config(cell));
+  if (reason.empty() && path.find("_to_target") != std::string::npos && !sweep.sweep_config().target)
+    reason = R"(needs an accuracy to reach; set "target")";
+  if (!reason.empty()) throw UserError(fmt::format(R"({}: "{}" {})", place, path, reason));
+}
+
+}  // namespace
+
+std::string why_unavailable(const std::string& path, const ExperimentConfig& config) {
+  const std::vector<std::string> tokens = config::pointer_tokens("/" + path);
+  if (tokens.empty()) return {};
+  for (const FigureNeed& need : kFigureNeeds)
+    if (need.key == tokens.front() && !need.is_met(config)) return need.remedy;
+  return tokens.front() == "regions" && tokens.size() > 1 ? why_no_such_region(tokens[1], config) : "";
+}
+
+study::Goal read_goal(const study::SweepConfig& sweep) {
+  study::Goal goal{.direction = sweep.least ? study::PlanGoal::least : study::PlanGoal::most,
+                   .objective = goal_figure_of(sweep, sweep.least.value_or(sweep.most.value_or("")))};
+  if (goal.objective.path == "wall_time_s")
+    throw UserError(place_of_objective(sweep) + ": wall_time_s is no result of the simulation; did you mean round_s?");
+  check_summary_number(goal.objective.path, place_of_objective(sweep));
+  std::vector<config::Condition> conditions;
+  for (const std::string& text : sweep.require.value_or(std::vector<std::string>{})) {
+    conditions.push_back(read_requirement(text, place_of_requirement(sweep, conditions.size())));
+    goal.requirements.push_back({.figure = goal_figure_of(sweep, config::figure_of_condition(text)),
+                                 .text = text,
+                                 .condition = conditions.back()});
+  }
+  if (study::needs_loss_rule(conditions, goal.objective.path))
+    goal.requirements.push_back({.figure = goal_figure_of(sweep, "lost_share"),
+                                 .text = fmt::format("lost_share <= {:g} %", 100 * experiment::kToleratedLoss),
+                                 .condition = {.figure = "lost_share",
+                                               .comparison = config::Condition::Comparison::at_most,
+                                               .limit = experiment::kToleratedLoss},
+                                 .is_implied = true});
+  return goal;
+}
+
+void check_goal(const study::Sweep& sweep) {
+  const study::SweepConfig& definition = sweep.sweep_config();
+  if (!definition.has_goal()) return;
+  const study::Goal goal = read_goal(definition);
+  check_available(sweep, goal.objective.path, place_of_objective(definition));
+  for (std::size_t i = 0; i < goal.requirements.size(); ++i)
+    check_available(sweep, goal.requirements[i].figure.path, place_of_requirement(definition, i));
+}
+
+}  // namespace stakemine::report

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Reads the goal of a sweep file, and refuses figures that no run of it can have.
+#pragma once
+
+#include "stakemine/study/sweep.hpp"
+
+#include "study/goal.hpp"
+
+#include <string>
+
+namespace stakemine::report {
+
+/// Requires a sweep that has a goal. \throws UserError if a figure is unknown or a condition is not legal.
+[[nodiscard]] study::Goal read_goal(const study::SweepConfig& sweep);
+
+/// Does nothing without a goal. \throws UserError as read_goal(), and if no cell has one of the goal's figures.
+void check_goal(const study::Sweep& sweep);
+
+/// Says what a config lacks for this number of summary.json, with a remedy. Empty if its runs may have the number.
+[[nodiscard]] std::string why_unavailable(const std::string& path, const experiment::ExperimentConfig& config);
+
+}  // namespace stakemine::report

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/job/sizing_report.hpp"
+
+#include "stakemine/config/changes.hpp"
+#include "stakemine/config/json.hpp"
+#include "stakemine/core/error.hpp"
+#include "stakemine/report/answer.hpp"
+#include "stakemine/report/csv_writer.hpp"
+#include "stakemine/report/metrics.hpp"
+
+#include "report/answer/goal.hpp"
+#include "report/page_data/design_page.hpp"
+
+#include <algorithm>
+#include <functional>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+using config::Value;
+
+// A design that the config refuses has one row without a seed.
+void write_design_rows(CsvWriter& csv, const DesignStudy& designs, const study::Design& design, const char* step) {
+  const bool meets = study::standing_of(designs.goal, design).meets();
+  const std::vector<study::DesignRun> refused{{.failure = design.refusal}};
+  for (const study::DesignRun& run : design.refusal.empty() ? design.runs : refused) {
+    for (const std::string& label : design.labels) csv.cell(label);
+    csv.cell(design.refusal.empty() ? step : "skipped");
+    csv.cell(design.refusal.empty() ? std::to_string(run.seed) : "");
+    for (std::size_t i = 0; i < designs.metrics.size(); ++i)
+      csv.cell(i < run.values.size() ? run.values[i] : std::nullopt);
+    csv.cell(meets ? 1U : 0U);
+    csv.cell(run.failure);
+    csv.end_row();
+  }
+}
+
+void write_designs_csv(std::ostream& out, const DesignStudy& designs) {
+  CsvWriter csv{out};
+  for (const config::Axis& axis : designs.sweep->axes()) csv.cell(axis.name);
+  csv.cell("step");
+  csv.cell("seed");
+  for (const std::string& metric : designs.metrics) csv.cell(metric);
+  csv.cell("meets");
+  csv.cell("failure");
+  csv.end_row();
+  for (const study::Design& design : designs.result.designs) write_design_rows(csv, designs, design, "search");
+  for (const study::DesignCheck& check : designs.result.checks) write_design_rows(csv, designs, check.design, "check");
+}
+
+// Numbers the runs as write_designs_csv() lists them.
+void number_design_rows(study::SearchResult& result) {
+  std::uint64_t row = 0;
+  const auto number = [&](study::Design& design) {
+    row += design.refusal.empty() ? 0 : 1;
+    for (study::DesignRun& run : design.runs) run.row = row++;
+  };
+  for (study::Design& design : result.designs) number(design);
+  for (study::DesignCheck& check : result.checks) number(check.design);
+}
+
+Value figures_as_json(const study::Goal& goal, const study::Design& design) {
+  Value figures = Value::make_object();
+  for (const auto& [name, mean] : goal_figures_of(goal, design)) figures.set(name, mean);
+  return figures;
+}
+
+Value design_as_json(const DesignStudy& designs, const study::Design& design) {
+  Value set = Value::make_object();
+  for (const config::Override& change : designs.changes_of(design)) {
+    // A later change of the same field must also stay behind the changes between the two.
+    const std::string pointer = config::pointer_of(change.path);
+    std::erase_if(set.object(), [&](const config::Entry& entry) { return entry.key == pointer; });
+    set.set(pointer, change.value);
+  }
+  return Value::make_object({{"set", set}, {"figures", figures_as_json(designs.goal, design)}});
+}
+
+Value conditions_as_json(const DesignStudy& designs, const study::Criteria& chosen) {
+  Value::Array conditions;
+  for (std::size_t i = 0; i < designs.goal.requirements.size(); ++i) {
+    const study::Requirement& requirement = designs.goal.requirements[i];
+    Value& entry = conditions.emplace_back(Value::make_object({{"require", requirement.text},
+                                                               {"implied", requirement.is_implied},
+                                                               {"meets", requirement.holds(chosen[i + 1])}}));
+    if (designs.trade_offs.empty()) continue;
+    entry.set("binds", designs.trade_offs[i].binds);
+    if (requirement.is_implied) continue;
+    const auto add = [&](const char* key, std::optional<std::size_t> best, double share) {
+      Value other = best ? design_as_json(designs, designs.result.designs[*best]) : Value::make_object();
+      other.set("limit", designs.goal.loosened(i, share).requirements[i].condition.limit);
+      entry.set(key, std::move(other));
+    };
+    add("looser", designs.trade_offs[i].looser, study::kLimitStep);
+    add("tighter", designs.trade_offs[i].tighter, -study::kLimitStep);
+  }
+  return conditions;
+}
+
+Value check_as_json(const DesignStudy& designs) {
+  const study::Design& fresh = designs.result.checks.back().design;
+  Value::Array seeds;
+  for (const study::DesignRun& run : fresh.runs) seeds.emplace_back(run.seed);
+  Value check = Value::make_object({{"seeds", seeds},
+                                    {"meets", study::standing_of(designs.goal, fresh).meets()},
+                                    {"figures", figures_as_json(designs.goal, fresh)}});
+  if (designs.result.safer) check.set("safer", design_as_json(designs, designs.result.designs[*designs.result.safer]));
+  return check;
+}
+
+Value sizing_summary(const DesignStudy& designs, const Findings& findings) {
+  Value summary = Value::make_object({{"outcome", study::name_of(designs.result.outcome)}});
+  if (designs.chosen) {
+    const Value chosen = design_as_json(designs, designs.chosen_design());
+    for (const config::Entry& entry : chosen.object()) summary.set(entry.key, entry.value);
+    summary.set("machines", Value::make_object({{"total", designs.servers + designs.aggregators()},
+                                                {"servers", designs.servers},
+                                                {"aggregators", designs.aggregators()}}));
+    summary.set("conditions", conditions_as_json(designs, *designs.chosen));
+  }
+  if (!designs.result.checks.empty()) summary.set("check", check_as_json(designs));
+  summary.set("runs", designs.run_count());
+  summary.set("designs", std::uint64_t{designs.result.designs.size()} - designs.skipped_count());
+  summary.set("skipped", designs.skipped_count());
+  summary.set("seeds", designs.sweep->sweep_config().repetitions);
+  summary.set("answer", findings.answer().text);
+  return summary;
+}
+
+}  // namespace
+
+DesignStudy follow_sizing(const study::Sweep& sweep, study::DesignRuns& runs) {
+  DesignStudy designs{.sweep = &sweep, .goal = read_goal(sweep.sweep_config()), .is_plan = true};
+  designs.metrics = Metrics{sweep.sweep_config()}.names();
+  designs.result = study::search_designs(sweep, designs.goal, runs);
+  number_design_rows(designs.result);
+  complete_study(designs);
+  return designs;
+}
+
+std::map<std::string, double> goal_figures_of(const study::Goal& goal, const study::Design& design) {
+  std::map<std::string, double> figures;
+  const auto add = [&](const study::GoalFigure& figure) {
+    if (const std::optional<double> mean = design.mean(figure.metric)) figures[figure.name] = *mean;
+  };
+  add(goal.objective);
+  for (const study::Requirement& requirement : goal.requirements)
+    if (!requirement.is_implied) add(requirement.figure);
+  return figures;
+}
+
+void write_sizing_files(const StudyDirectory& directory, const DesignStudy& designs, Manifest manifest) {
+  const study::Sweep& sweep = *designs.sweep;
+  const Findings findings = findings_of(designs);
+  const auto write = [&](const char* name, const std::function<void(std::ostream&)>& content) {
+    manifest.files.push_back(directory.write(name, content));
+  };
+  write("plan.json", [&](std::ostream& out) {
+    config::JsonTextWriter json{out, config::Layout::indented};
+    study::write_sweep_config(sweep.sweep_config(), json);
+    out << '\n';
+  });
+  write("plan.csv", [&](std::ostream& out) { write_designs_csv(out, designs); });
+  write("summary.json", [&](std::ostream& out) {
+    out << config::to_json(sizing_summary(designs, findings), config::Layout::indented) << '\n';
+  });
+  write(kFindingsName, [&](std::ostream& out) { findings.write_file(out); });
+  directory.write("manifest.json", [&](std::ostream& out) { write_manifest(out, manifest); });
+  directory.write("report.html", [&](std::ostream& out) { render_sizing_page(out, designs, manifest); });
+}
+
+void write_stored_sizing(const std::filesystem::path& folder, const StudyDirectory& directory,
+                         const Manifest& manifest) {
+  const study::StoredTrials stored = study::Journal::read(folder / kJournalName);  // refuses a newer format
+  const study::Sweep sweep{study::read_sweep_config(folder / "plan.json")};
+  for (const NamedHash& part : sweep.identity())
+    if (!stored.identity.empty() && std::ranges::count(stored.identity, part) == 0)
+      throw UserError(fmt::format("{}: differs in its {} from the plan of the runs in {}; undo the change",
+                                  (folder / "plan.json").string(), part.name, kJournalName));
+  study::DesignRuns runs{sweep, stored.records};
+  write_sizing_files(directory, follow_sizing(sweep, runs), manifest);
+}
+
+}  // namespace stakemine::report

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+// Fills the page of `stakemine plan` for a sweep file.
+'use strict';
+
+const unfinished = data.outcome === 'unfinished';
+fillHead({title: data.title, kicker: ['plan', plural(data.runs, 'run')],
+  story: unfinished ? ['Repeat the command with --resume to continue the search.'] : [], notice: unfinished});
+addCardsOfFindings();
+addTradeOff(data.trade_off);
+addDetails('All designs that were tried').append(designTable(data.trade_off));
+fillStudyConfig('The sweep file, default values included');
+fillOrigin();
+keepDrawn();

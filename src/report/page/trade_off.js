@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+// The trade-off between the objective of a sweep file and each of its conditions, and the table of its designs.
+'use strict';
+
+function goalWriter(goal, path) {
+  const write = writerOf(data.figures[path]);
+  return path.startsWith('cost/') && goal.currency ? (x) => `${write(x)} ${goal.currency}` : write;
+}
+
+// A label does not tell the elements of a list apart.
+const goalLabel = (path) => (/\/.*\//.test(path) ? word(path) : data.figures[path].label);
+const designName = (goal, design) => design.labels.map((label, i) => `${goal.axes[i]} = ${label}`).join(', ');
+
+// The points that no other one beats in both figures, from the tightest limit to the loosest.
+function frontierOf(points, xSign, ySign) {
+  const frontier = [];
+  for (const point of [...points].sort((a, b) => xSign * (a.x - b.x) || ySign * (a.y - b.y))) {
+    if (!frontier.length || ySign * point.y < ySign * last(frontier).y) frontier.push(point);
+  }
+  return frontier;
+}
+
+function addTradeOffChart(id, goal, index) {
+  const kMostFactor = 4;
+  const {figure, text, limit, is_upper: isUpper} = goal.requirements[index];
+  const all = goal.designs.filter((one) => one.figures)
+      .map((design) => ({x: design.figures[index + 1], y: design.figures[0], design}));
+  const chosen = all.find((p) => p.design.chosen);
+  const isNear = (a, b) => !(a > 0 && b > 0) || Math.max(a / b, b / a) < kMostFactor;
+  const points = all.filter((p) => isNear(p.y, chosen.y));
+  const meetsOthers = (p) => p.design.missed.every((missed) => missed === index);
+  const frontier = frontierOf(points.filter(meetsOthers), isUpper ? 1 : -1, goal.least ? 1 : -1);
+  const [across, heights] = [[limit, ...points.map((p) => p.x)], points.map((p) => p.y)];
+  const marks = (name, colour, symbol, keep) => ({name, colour, symbol, line: false, points: points.filter(keep)});
+  const series = [
+    marks(chosen.design.fault ? 'closest' : 'chosen', 'run', 'rect', (p) => p === chosen),
+    marks('meets all conditions', 'good', 'circle', (p) => p !== chosen && !p.design.fault),
+    marks('misses only this one', 'bad', 'triangle', (p) => p !== chosen && p.design.fault && meetsOthers(p)),
+    marks('misses another one', 'soft', 'triangle', (p) => p !== chosen && !meetsOthers(p)),
+    {name: 'frontier', colour: 'run', dash: 'solid', symbol: 'none', points: frontier},
+    {name: 'limit', colour: 'bad', dash: 'dashed', symbol: 'none',
+     points: [Math.min(...heights), Math.max(...heights)].map((y) => ({x: limit, y}))},
+  ].filter((one) => one.points.length);
+  const [writeX, writeY] = [figure, goal.objective].map((path) => goalWriter(goal, path));
+  const nameAt = (x) => points.filter((p) => p.x === x).slice(0, 1).map((p) => `: ${designName(goal, p.design)}`);
+  const hidden = all.length - points.length;
+  addChart(id, {
+    title: `${capitalised(goalLabel(goal.objective))} against ${goalLabel(figure)}`,
+    quantity: goalLabel(goal.objective),
+    gist: `The condition is ${text}. ` +
+      'The frontier joins the best designs for each limit that meet the other conditions.' +
+      (hidden ? ` Only in the table: ${plural(hidden, 'design')} over ${kMostFactor} times as far out.` : ''),
+    key: series.map(({name, colour, symbol, dash, line}) =>
+      (line === false ? {name, colour, symbol} : {name, colour, dash})),
+    option: (colours) => pointsOption(colours, {
+      series, xName: goalLabel(figure), writeX, writeY, xTitle: (x) => writeX(x) + nameAt(x),
+      logX: across.every((x) => x > 0) && isWide(across, 10), logY: heights.every((y) => y > 0) && isWide(heights, 30),
+      ...axisEnds(data.figures[goal.objective], heights)}),
+  });
+}
+
+function addTradeOff(goal) {
+  if (!goal.tightest.length || !goal.designs.some((one) => one.chosen)) return;
+  const note = goal.total > goal.designs.length ?
+    `These are the best ${count(goal.designs.length)} of ${count(goal.total)} designs.` : '';
+  const id = addPart('trade-off', 'What each condition costs', `The tightest condition is first. ${note}`);
+  for (const index of goal.tightest) addTradeOffChart(id, goal, index);
+}
+
+function designTable(goal) {
+  const figureColumn = (path, place) => ({
+    head: capitalised(goalLabel(path)), number: true, by: (one) => one.figures?.[place] ?? null,
+    cell: (one) => (one.figures ? goalWriter(goal, path)(one.figures[place]) : '–')});
+  const verdict = (one) => one.fault || (one.chosen ? 'chosen' : 'meets');
+  return sortableTable({
+    caption: 'Designs, the best first (plan.csv has each run)', rows: goal.designs,
+    rowClass: (one) => (one.chosen ? 'own' : ''),
+    columns: [
+      ...goal.axes.map((name, i) => ({head: word(name), cell: (one) => one.labels[i], by: (one) => one.labels[i]})),
+      ...[goal.objective, ...goal.requirements.map((one) => one.figure)].map(figureColumn),
+      {head: 'Seeds', number: true, cell: (one) => count(one.seeds), by: (one) => one.seeds},
+      {head: 'Verdict', cell: verdict, by: verdict}]});
+}

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The data of the pages that show the designs of a sweep file with a goal.
+#pragma once
+
+#include "stakemine/config/json_writer.hpp"
+#include "stakemine/report/manifest.hpp"
+
+#include "report/answer/designs.hpp"
+
+#include <ostream>
+
+namespace stakemine::report {
+
+/// Writes the member "trade_off" of the object that is open. Its figures must be among the page's "figures".
+void write_trade_off(config::JsonWriter& json, const DesignStudy& designs);
+
+/// Writes the page of a plan over a sweep file.
+void render_sizing_page(std::ostream& out, const DesignStudy& designs, const Manifest& manifest);
+
+}  // namespace stakemine::report

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The runs of a plan over a sweep file. They come from its journal, and those that it lacks are run and added.
+#pragma once
+
+#include "stakemine/study/journal.hpp"
+#include "stakemine/study/sweep.hpp"
+
+#include "study/goal.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <span>
+#include <vector>
+
+namespace stakemine::study {
+
+/// A design gets the runs of these repetitions.
+struct WantedRuns {
+  Design* design = nullptr;
+  std::uint64_t first = 0, count = 1;
+};
+
+class DesignRuns {
+ public:
+  using Measure = std::function<std::vector<std::optional<double>>(const experiment::RunResult&)>;
+
+  /// Only looks up these records. \param sweep must outlive this.
+  DesignRuns(const Sweep& sweep, std::span<const TrialRecord> records);
+  /// Also runs what the journal lacks, or has as a failure. \param journal must outlive this. \param measure returns
+  /// the sweep's metrics; it is called from several threads at once.
+  DesignRuns(const Sweep& sweep, Journal& journal, Measure measure, StudyOptions options);
+
+  /// Appends the runs to their designs. Returns false if some are missing; the others are appended all the same.
+  [[nodiscard]] bool fill(std::span<const WantedRuns> wanted);
+
+ private:
+  class Batch;
+
+  const Sweep* sweep_;
+  std::map<std::uint64_t, TrialRecord> records_;  // by their numbers
+  Journal* journal_ = nullptr;
+  Measure measure_;
+  StudyOptions options_;
+};
+
+}  // namespace stakemine::study

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/goal.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+namespace stakemine::study {
+namespace {
+
+bool limits_from_above(const config::Condition& condition) {
+  using Comparison = config::Condition::Comparison;
+  return condition.comparison == Comparison::below || condition.comparison == Comparison::at_most;
+}
+
+std::optional<std::size_t> best_that_meets(const Goal& goal, std::span<const Design> designs) {
+  const std::optional<std::size_t> best = best_design(goal, designs);
+  return best && standing_of(goal, designs[*best]).meets() ? best : std::nullopt;
+}
+
+}  // namespace
+
+bool Requirement::is_upper_limit() const {
+  return limits_from_above(condition);
+}
+
+bool Requirement::holds(double value) const {
+  return is_implied ? experiment::judge_loss(value) != experiment::Loss::excessive : condition.holds(value);
+}
+
+double Requirement::distance(double value) const {
+  const double larger = std::max(std::abs(value), std::abs(condition.limit));
+  return larger > 0 ? std::abs(value - condition.limit) / larger : 0;
+}
+
+Goal Goal::with_limit(std::size_t requirement, double limit) const {
+  Goal changed = *this;
+  changed.requirements[requirement].condition.limit = limit;
+  changed.requirements[requirement].is_implied = false;
+  return changed;
+}
+
+Goal Goal::loosened(std::size_t requirement, double share) const {
+  const Requirement& own = requirements[requirement];
+  const double limit = own.condition.limit + (own.is_upper_limit() ? share : -share) * std::abs(own.condition.limit);
+  // A product such as 0.1 · 0.9 must equal the number that a user would write.
+  constexpr double kDigits = 1e12;
+  const double unit = limit == 0 ? 1 : kDigits / std::pow(10, std::ceil(std::log10(std::abs(limit))));
+  return with_limit(requirement, unit >= 1 && std::isfinite(unit) ? std::round(limit * unit) / unit : limit);
+}
+
+double Goal::gain(double value, double other) const {
+  if (value == other) return 0;
+  return (direction == PlanGoal::least ? other - value : value - other) / std::abs(other == 0 ? value : other);
+}
+
+bool needs_loss_rule(std::span<const config::Condition> conditions, std::string_view objective) {
+  bool gains = experiment::gains_from_loss(objective);
+  for (const config::Condition& condition : conditions) {
+    if (condition.figure == "lost_share" && limits_from_above(condition)) return false;
+    gains = gains || experiment::gains_from_loss(condition.figure);
+  }
+  return gains;
+}
+
+bool DesignRun::has_worked() const {
+  using enum experiment::Outcome;
+  return failure.empty() && outcome != no_updates && outcome != diverged && outcome != cut_short;
+}
+
+std::optional<double> Design::mean(std::size_t metric) const {
+  if (runs.empty()) return std::nullopt;
+  double first = 0, sum = 0;
+  bool are_equal = true;
+  for (const DesignRun& run : runs) {
+    const double value = metric < run.values.size() ? run.values[metric].value_or(NAN) : NAN;
+    if (!std::isfinite(value)) return std::nullopt;
+    if (&run == &runs.front()) first = value;
+    are_equal = are_equal && value == first;
+    sum += value;
+  }
+  // The sum of equal figures can be rounded, and their mean then lie on the wrong side of an equal limit.
+  return are_equal ? first : sum / static_cast<double>(runs.size());
+}
+
+std::optional<Criteria> criteria_of(const Goal& goal, const Design& design) {
+  const std::optional<double> objective = design.mean(goal.objective.metric);
+  if (!objective || !std::ranges::all_of(design.runs, &DesignRun::has_worked)) return std::nullopt;
+  Criteria criteria{*objective};
+  for (const Requirement& requirement : goal.requirements) {
+    const std::optional<double> mean = design.mean(requirement.figure.metric);
+    if (!mean) return std::nullopt;
+    criteria.push_back(*mean);
+    if (!requirement.is_implied) continue;
+    for (const DesignRun& run : design.runs)
+      criteria.back() = std::max(criteria.back(), run.values[requirement.figure.metric].value_or(0));
+  }
+  return criteria;
+}
+
+std::vector<std::size_t> missed_requirements(const Goal& goal, const Criteria& criteria) {
+  std::vector<std::size_t> missed;
+  for (std::size_t i = 0; i < goal.requirements.size(); ++i)
+    if (!goal.requirements[i].holds(criteria[i + 1])) missed.push_back(i);
+  return missed;
+}
+
+Standing standing_of(const Goal& goal, const std::optional<Criteria>& criteria) {
+  if (!criteria) return {};
+  Standing standing{.tier = Standing::Tier::meets,
+                    .objective = goal.direction == PlanGoal::least ? criteria->front() : -criteria->front()};
+  for (const std::size_t missed : missed_requirements(goal, *criteria)) {
+    standing.tier = Standing::Tier::misses;
+    standing.distance += goal.requirements[missed].distance((*criteria)[missed + 1]);
+  }
+  return standing;
+}
+
+Standing standing_of(const Goal& goal, const Design& design) {
+  return standing_of(goal, criteria_of(goal, design));
+}
+
+std::optional<std::size_t> best_design(const Goal& goal, std::span<const Design> designs) {
+  std::optional<std::size_t> best;
+  Standing of_best;
+  for (std::size_t i = 0; i < designs.size(); ++i) {
+    if (!designs[i].has_all_seeds) continue;
+    if (const Standing standing = standing_of(goal, designs[i]); standing < of_best) {
+      best = i;
+      of_best = standing;
+    }
+  }
+  return best;
+}
+
+std::vector<TradeOff> trade_offs_of(const Goal& goal, std::span<const Design> designs, const Criteria& chosen) {
+  constexpr double kClose = 0.01;
+  std::vector<TradeOff> trade_offs;
+  for (std::size_t i = 0; i < goal.requirements.size(); ++i)
+    trade_offs.push_back({.binds = goal.requirements[i].distance(chosen[i + 1]) <= kClose,
+                          .looser = best_that_meets(goal.loosened(i, kLimitStep), designs),
+                          .tighter = best_that_meets(goal.loosened(i, -kLimitStep), designs)});
+  for (const Design& design : designs) {
+    const std::optional<Criteria> criteria = criteria_of(goal, design);
+    if (!criteria || goal.gain(criteria->front(), chosen.front()) <= kClose) continue;
+    if (const std::vector<std::size_t> missed = missed_requirements(goal, *criteria); missed.size() == 1)
+      trade_offs[missed.front()].binds = true;
+  }
+  return trade_offs;
+}
+
+}  // namespace stakemine::study

@@ -1,0 +1,300 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/sizing_search.hpp"
+
+#include "study/design_guide.hpp"
+#include "study/design_space.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <exception>
+#include <utility>
+
+namespace stakemine::study {
+namespace {
+
+// So many designs are proposed together. The number must not depend on the threads, since the result would.
+constexpr std::size_t kDesignsAtOnce = 4;
+// A design that is expected to gain less than this share is not worth a run.
+constexpr double kLeastPromise = 1e-3;
+
+// Ends a search that was interrupted, or that has reached the end of its journal.
+struct RunsAreMissing : std::exception {};
+
+// The number of designs after which the first step ends: a sixth of a grid with five values for each range.
+std::size_t most_explored(const DesignSpace& space) {
+  constexpr double kValuesOfRange = 5, kShare = 1.0 / 6, kFewest = 64, kMost = 200;
+  double cells = 1;
+  for (const SearchAxis& axis : space.axes())
+    cells *= axis.is_range() ? kValuesOfRange : static_cast<double>(axis.choices());
+  return static_cast<std::size_t>(std::clamp(kShare * cells, kFewest, kMost));
+}
+
+// The standard error of the mean of a metric.
+double error_of_mean(const Design& design, std::size_t metric) {
+  const double mean = design.mean(metric).value_or(0), count = static_cast<double>(design.runs.size());
+  double squares = 0;
+  for (const DesignRun& run : design.runs) squares += std::pow(run.values[metric].value_or(mean) - mean, 2);
+  return std::sqrt(squares / (count - 1) / count);
+}
+
+class SizingSearch {
+ public:
+  SizingSearch(const Sweep& sweep, const Goal& goal, DesignRuns& runs)
+      : sweep_(&sweep),
+        goal_(goal),
+        runs_(&runs),
+        seeds_(sweep.sweep_config().repetitions),
+        space_(sweep),
+        guide_(goal, space_) {}
+
+  SearchResult run() && {
+    try {
+      explore();
+      polish(goal_);
+      if (is_met(goal_)) {
+        try_other_limits();
+        polish(goal_);
+      }
+      result_.chosen = best(goal_);
+      if (is_met(goal_)) check();
+      conclude();
+    } catch (const RunsAreMissing&) {
+      result_.chosen = best(goal_);
+      result_.checks.clear();
+    }
+    return std::move(result_);
+  }
+
+ private:
+  [[nodiscard]] std::optional<std::size_t> best(const Goal& goal) const { return best_design(goal, result_.designs); }
+
+  [[nodiscard]] Standing best_standing(const Goal& goal) const {
+    const std::optional<std::size_t> index = best(goal);
+    return index ? standing_of(goal, result_.designs[*index]) : Standing{};
+  }
+
+  [[nodiscard]] bool is_met(const Goal& goal) const { return best_standing(goal).meets(); }
+
+  void fill(const std::vector<WantedRuns>& wanted) {
+    if (!runs_->fill(wanted)) throw RunsAreMissing{};
+  }
+
+  // Runs the first seed of the points that are new. Returns whether there were any.
+  bool try_points(const std::vector<DesignPoint>& points) {
+    const std::size_t before = points_.size();
+    for (const DesignPoint& point : points) {
+      if (std::ranges::find(points_, point) != points_.end()) continue;
+      points_.push_back(point);
+      Design& design = result_.designs.emplace_back(space_.design_at(point));
+      design.refusal = sweep_->refusal_of(design.changes);
+    }
+    std::vector<WantedRuns> wanted;
+    for (std::size_t i = before; i < points_.size(); ++i)
+      if (result_.designs[i].refusal.empty()) wanted.push_back({.design = &result_.designs[i]});
+    fill(wanted);
+    for (const WantedRuns& one : wanted) one.design->has_all_seeds = seeds_ == 1;
+    designs_run_ += wanted.size();
+    return points_.size() > before;
+  }
+
+  // Gives all seeds to each design that may be better than the best one that has them, the most likely first.
+  void confirm(const Goal& goal) {
+    constexpr double kDeviations = 2;
+    while (seeds_ > 1) {
+      const SeedCorrection correction{goal_, result_.designs};
+      const Standing to_beat = best_standing(goal);
+      Design* next = nullptr;
+      Standing of_next;
+      for (Design& design : result_.designs) {
+        if (design.has_all_seeds || !(standing_of(goal, correction.estimate(design, kDeviations)) < to_beat)) continue;
+        if (const Standing expected = standing_of(goal, correction.estimate(design)); expected < of_next) {
+          next = &design;
+          of_next = expected;
+        }
+      }
+      if (next == nullptr) return;
+      fill({{.design = next, .first = 1, .count = seeds_ - 1}});
+      next->has_all_seeds = true;
+    }
+  }
+
+  bool try_neighbouring_choices() {
+    const std::optional<std::size_t> leader = best(goal_);
+    if (!leader) return false;
+    std::vector<DesignPoint> points;
+    for (std::size_t axis = 0; axis < space_.axes().size(); ++axis)
+      for (const double value : space_.axes()[axis].neighbours(points_[*leader][axis]))
+        points.emplace_back(points_[*leader])[axis] = value;
+    const bool are_new = try_points(points);
+    confirm(goal_);
+    return are_new;
+  }
+
+  void try_first_points() {
+    const std::size_t axes = space_.axes().size();
+    std::vector<DesignPoint> points;
+    while (points.size() < 2 * axes + kDesignsAtOnce) points.push_back(space_.next_point());
+    try_points(points);
+    if (designs_run_ == 0) {
+      DesignPoint valid;
+      for (std::size_t axis = 0; axis < axes; ++axis)
+        valid.push_back(space_.axes()[axis].value_of(sweep_->points(sweep_->valid_cell())[axis]));
+      try_points({valid});
+    }
+    confirm(goal_);
+  }
+
+  void explore() {
+    constexpr std::size_t kFewestPerAxis = 8, kQuietBatches = 2;
+    try_first_points();
+    const std::size_t most = most_explored(space_);
+    // Designs that the config refuses cost no run, but the models grow with them.
+    for (std::size_t quiet = 0; designs_run_ < most && points_.size() < 2 * most;) {
+      if (quiet >= kQuietBatches && designs_run_ >= kFewestPerAxis * space_.axes().size()) {
+        if (!try_neighbouring_choices()) return;
+        quiet = kQuietBatches - 1;
+      }
+      guide_.learn(points_, result_.designs);
+      std::vector<DesignPoint> points;
+      while (points.size() < kDesignsAtOnce) {
+        const std::optional<DesignGuide::Proposal> proposal = guide_.propose(goal_);
+        if (!proposal) break;
+        if (points.empty()) quiet = proposal->promise < kLeastPromise ? quiet + 1 : 0;
+        points.push_back(proposal->point);
+      }
+      if (!try_points(points)) return;
+      confirm(goal_);
+    }
+    try_neighbouring_choices();
+  }
+
+  // Moves the best design in one direction of a range. The step grows while that gains, and then shrinks again.
+  void slide(const Goal& goal, std::size_t axis, double direction) {
+    constexpr double kGrowth = 3;
+    constexpr int kGainsBeforeGrowth = 2;
+    int gains_to_wait = 0;  // with the finest step, before it may grow again
+    for (double steps = 1;;) {
+      const std::optional<std::size_t> leader = best(goal);
+      if (!leader) return;
+      DesignPoint point = points_[*leader];
+      point[axis] = space_.axes()[axis].moved(point[axis], direction * steps);
+      try_points({point});
+      confirm(goal);
+      const bool gains = best(goal) != leader;
+      if (!gains && steps == 1) return;
+      if (!gains) gains_to_wait = kGainsBeforeGrowth;
+      if (gains_to_wait > 0 && steps == 1) --gains_to_wait;
+      steps = gains_to_wait > 0 ? std::ceil(steps / 2) : steps * kGrowth;
+    }
+  }
+
+  // A move along one range can make room on another. Further passes would only creep along a limit.
+  void polish(const Goal& goal) {
+    constexpr int kMostPasses = 2;
+    for (int pass = 0; pass < kMostPasses; ++pass)
+      for (std::size_t axis = 0; axis < space_.axes().size(); ++axis)
+        for (const double direction : {-1.0, 1.0})
+          if (space_.axes()[axis].is_range()) slide(goal, axis, direction);
+  }
+
+  // Runs a few designs that promise most for goals with other limits.
+  void search_briefly(const std::vector<Goal>& goals) {
+    constexpr int kPasses = 4;
+    constexpr double kPromiseWorthTelling = 5 * kLeastPromise;
+    for (int pass = 0; pass < kPasses; ++pass) {
+      guide_.learn(points_, result_.designs);
+      std::vector<DesignPoint> points;
+      for (const Goal& goal : goals)
+        if (const auto proposal = guide_.propose(goal); proposal && proposal->promise >= kPromiseWorthTelling)
+          points.push_back(proposal->point);
+      if (!try_points(points)) break;
+    }
+    for (const Goal& goal : goals) confirm(goal);
+    confirm(goal_);
+  }
+
+  void try_other_limits() {
+    std::vector<Goal> goals;
+    for (std::size_t i = 0; i < goal_.requirements.size(); ++i)
+      for (const double share : {kLimitStep, -kLimitStep})
+        if (!goal_.requirements[i].is_implied) goals.push_back(goal_.loosened(i, share));
+    search_briefly(goals);
+  }
+
+  // The goal whose limits leave room for the difference that a failed check has shown. Absent if a run of it failed.
+  [[nodiscard]] std::optional<Goal> stricter_goal(Goal goal, const DesignCheck& failed) const {
+    const std::optional<Criteria> fresh = criteria_of(goal_, failed.design);
+    const std::optional<Criteria> searched = criteria_of(goal_, result_.designs[failed.index]);
+    if (!fresh || !searched) return std::nullopt;
+    for (const std::size_t i : missed_requirements(goal_, *fresh)) {
+      const Requirement& requirement = goal_.requirements[i];
+      const double room =
+          std::abs((*fresh)[i + 1] - (*searched)[i + 1]) + error_of_mean(failed.design, requirement.figure.metric);
+      goal = goal.with_limit(i, requirement.condition.limit + (requirement.is_upper_limit() ? -room : room));
+    }
+    return goal;
+  }
+
+  void check() {
+    constexpr std::uint64_t kFewestSeeds = 3, kMostSeeds = 20;
+    constexpr std::size_t kMostChecks = 3;
+    constexpr double kMostSacrificed = 0.03;
+    const std::uint64_t count = std::clamp(seeds_, kFewestSeeds, kMostSeeds);
+    const auto objective_of = [&](std::size_t index) {
+      return result_.designs[index].mean(goal_.objective.metric).value_or(0);
+    };
+    const std::size_t first = result_.chosen.value_or(0);
+    std::size_t index = first;
+    for (std::optional<Goal> stricter = goal_;;) {
+      const std::uint64_t used = seeds_ + count * result_.checks.size();
+      DesignCheck made{.index = index, .design = space_.design_at(points_[index])};
+      fill({{.design = &made.design, .first = used, .count = count}});
+      result_.checks.push_back(made);
+      result_.chosen = index;
+      if (standing_of(goal_, made.design).meets() || result_.checks.size() == kMostChecks) return;
+      stricter = stricter_goal(stricter.value_or(goal_), made);
+      if (!stricter) return;
+      search_briefly({*stricter});
+      if (!is_met(*stricter)) return;
+      polish(*stricter);
+      index = best(*stricter).value_or(index);
+      if (index == made.index || !standing_of(goal_, result_.designs[index]).meets()) return;
+      if (-goal_.gain(objective_of(index), objective_of(first)) <= kMostSacrificed) continue;
+      result_.safer = index;
+      return;
+    }
+  }
+
+  // As in the search of one field, a design is at a bound if the ends of the ranges stop it, and no condition does.
+  void conclude() {
+    result_.outcome = PlanOutcome::out_of_reach;
+    if (!result_.chosen) return;
+    const std::vector<SearchAxis>& axes = space_.axes();
+    for (std::size_t axis = 0; axis < axes.size(); ++axis)
+      if (axes[axis].is_at_end(points_[*result_.chosen][axis])) result_.axes_at_end.push_back(axis);
+    const std::optional<Criteria> chosen = criteria_of(goal_, result_.designs[*result_.chosen]);
+    if (!chosen || !standing_of(goal_, chosen).meets()) return;
+    const bool is_at_bound = !result_.axes_at_end.empty() &&
+                             std::ssize(result_.axes_at_end) == std::ranges::count_if(axes, &SearchAxis::is_range) &&
+                             std::ranges::none_of(trade_offs_of(goal_, result_.designs, *chosen), &TradeOff::binds);
+    result_.outcome = is_at_bound ? PlanOutcome::at_bound : PlanOutcome::found;
+  }
+
+  const Sweep* sweep_;
+  Goal goal_;
+  DesignRuns* runs_;
+  std::uint64_t seeds_;
+  DesignSpace space_;
+  DesignGuide guide_;
+  std::vector<DesignPoint> points_;  // [designs]
+  std::size_t designs_run_ = 0;
+  SearchResult result_;
+};
+
+}  // namespace
+
+SearchResult search_designs(const Sweep& sweep, const Goal& goal, DesignRuns& runs) {
+  return SizingSearch{sweep, goal, runs}.run();
+}
+
+}  // namespace stakemine::study

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The search of `stakemine plan` for the best design of a sweep file. Its steps depend only on the file and on the
+/// results of runs, so that it can be followed again from its journal.
+///
+///  1. It runs designs that are spread over all axes, and then those that promise most (design_guide.hpp). When little
+///     is promised, it tries the neighbouring choices of the best design. A design gets the first seed, and all seeds
+///     only if it may be the best.
+///  2. It moves the best design along each range, down to steps of 1 % or a whole number.
+///  3. It searches briefly with each limit a tenth looser and tighter.
+///  4. It checks the best design under new seeds. If that misses a condition, it steps back from the limit, as long as
+///     this costs at most 3 % of the objective, and checks again.
+#pragma once
+
+#include "study/design_runs.hpp"
+#include "study/goal.hpp"
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace stakemine::study {
+
+/// A design under seeds that the search has not used.
+struct DesignCheck {
+  std::size_t index = 0;  ///< among the designs of the search
+  Design design{};
+};
+
+struct SearchResult {
+  PlanOutcome outcome = PlanOutcome::unfinished;
+  std::vector<Design> designs{};  ///< in the order of the search
+  /// The answer, or the closest design, or the best so far. Absent if none has a result.
+  std::optional<std::size_t> chosen{};
+  std::vector<DesignCheck> checks{};  ///< the last one is that of the answer
+  /// If the answer fails its check: a design that leaves enough room, but costs too much to replace it.
+  std::optional<std::size_t> safer{};
+  std::vector<std::size_t> axes_at_end{};  ///< the ranges at whose end the chosen design lies
+};
+
+/// The result is unfinished if `runs` lacks a run that the search needs.
+[[nodiscard]] SearchResult search_designs(const Sweep& sweep, const Goal& goal, DesignRuns& runs);
+
+}  // namespace stakemine::study

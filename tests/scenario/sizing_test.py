@@ -1,0 +1,200 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Tests prices, regions, and the goal of a sweep file under `sweep` and `plan`, against formulas and plain runs."""
+
+import json
+import statistics
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+import finding_laws as laws
+
+PRICES = {"server_hour": 2, "aggregator_hour": 0.5, "miner_hour": 0.01, "gigabit_hour": 0.1, "gigabyte": 3}
+HOMES = {
+    "seed": 1,
+    "rounds": 2,
+    "task": {"type": "timing", "parameters": 5_000_000, "step_time": "2 s"},
+    "miners": [{"count": 60, "download": 1e9, "upload": {"type": "lognormal", "median": 1e8, "sigma": 0.5}}],
+    "network": {"type": "star", "hub": {"bandwidth": 1e10}},
+    "exchange": {"type": "tree", "aggregators": 4, "bandwidth": 1e9},
+    "prices": {"currency": "EUR", "server_hour": 1, "aggregator_hour": 2, "gigabit_hour": 1},
+}
+AGGREGATORS = {"name": "n", "pointer": "/exchange/aggregators", "range": {"from": 1, "to": 20, "count": 20}}
+LINK = {"name": "link", "pointer": "/exchange/bandwidth", "values": ["200 Mbit/s", "1 Gbit/s"]}
+QUORUM = {"name": "quorum", "pointer": "/protocol/quorum", "values": [0.5, 1]}
+GOAL = {
+    "base": "network.json",
+    "axes": [AGGREGATORS, LINK],
+    "repetitions": 2,
+    "require": ["round_s <= 9 s"],
+    "least": "/cost/per_round",
+}
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        scratch = tempfile.TemporaryDirectory()
+        self.addCleanup(scratch.cleanup)
+        self.folder = Path(scratch.name)
+        self.write("network.json", HOMES)
+
+    def write(self, name, content):
+        (self.folder / name).write_text(json.dumps(content), encoding="utf-8")
+
+    def read(self, name):
+        return laws.read_json(self.folder / name)
+
+    def call(self, *words, status=0):
+        threads = [] if "--threads" in words or words[0] == "report" else ["--threads", "1"]
+        done = subprocess.run([PROGRAM, *words, *threads], cwd=self.folder, capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, status, done.stderr)
+        return " ".join((done.stdout + done.stderr).split())
+
+    def run_network(self, changes, file="network.json"):
+        words = [word for key, value in changes.items() for word in ("--set", f"{key}={json.dumps(value)}")]
+        self.call("run", file, *words, "--out", "run", "--force")
+        return self.read("run/summary.json")
+
+    def study(self, command, status=0, **keys):
+        self.write("goal.json", {key: value for key, value in (GOAL | keys).items() if value is not None})
+        text = self.call(command, "goal.json", "--out", command, "--force", status=status)
+        if status != 2:
+            self.assertEqual(laws.own_figures(self.folder / command, self.read(f"{command}/findings.json")), [])
+        return text
+
+
+class Figures(Case):
+    def test_the_cost_follows_from_the_prices(self):
+        hub = {"bandwidth": 1e10, "upload": 2e10, "servers": 3}
+        design = {"/network/hub": hub, "/exchange/aggregators": 6, "/exchange/fan_in": 3}
+        run = self.run_network(design | {"/prices": PRICES})
+        hours = run["virtual_time_s"] / 3600
+        # In each round, the model goes to 8 aggregators and 60 miners, and each aggregator sends one update.
+        gigabytes = 2 * (8 + 60 + 8) * 0.02
+        parts = {"servers": 2 * 3 * hours, "aggregators": 0.5 * 8 * hours, "miners": 0.01 * 60 * hours}
+        parts |= {"bandwidth": 0.1 * (3 * 20 + 8) * hours, "traffic": 3 * gigabytes}
+        expected = parts | {"total": sum(parts.values()), "per_round": sum(parts.values()) / 2}
+        self.assertEqual(run["cost"].keys(), expected.keys())
+        for name, amount in expected.items():
+            self.assertAlmostEqual(run["cost"][name] / amount, 1, delta=1e-4, msg=name)
+        without = self.run_network(design | {"/prices": None})
+        self.assertNotIn("cost", without)
+        self.assertEqual(without["digest"], run["digest"])
+
+    def test_each_region_has_its_own_responses_and_losses(self):
+        regions = [{"name": "near", "share": 0.75}, {"name": "far", "share": 0.25}]
+        network = {"type": "regions", "regions": regions, "latency": [[0, 3], [3, 0]]}
+        small = {"/network": network, "/exchange": None, "/task/parameters": 1}
+        near, far = self.run_network(small)["regions"]
+        self.assertEqual((near["name"], near["miners"], far["miners"], far["lost_share"]), ("near", 45, 15, 0))
+        self.assertAlmostEqual(near["response_s"], 2.04, places=2)
+        self.assertAlmostEqual(far["response_s"], 8.04, places=2)
+        run = self.run_network(small | {"/protocol/deadline": 5})
+        self.assertEqual([one["lost_share"] for one in run["regions"]] + [run["lost_share"]], [0, 1, 0.25])
+        self.assertNotIn("response_s", run["regions"][1])
+
+
+class Goal(Case):
+    def test_the_sweep_and_the_plan_find_the_best_cell(self):
+        text = self.study("sweep")
+        cells = {}
+        for row in laws.read_rows(self.folder / "sweep/sweep.csv"):
+            cells.setdefault((int(row["n"]), row["link"]), []).append(row)
+        means = {
+            cell: [statistics.fmean(float(row[name]) for row in rows) for name in ("cost/per_round", "round_s")]
+            for cell, rows in cells.items()
+        }
+        best = min((cell for cell in means if means[cell][1] <= 9), key=means.get)
+        self.assertNotEqual(best, min(means, key=means.get))
+        self.assertIn(f"Choose n = {best[0]}, link = {best[1]}", text.replace("`", ""))
+        advice = self.read("sweep/advice.json")[0]
+        self.assertEqual(self.run_network(advice["set"], f"sweep/{advice['base']}")["cost"]["per_round"], advice["after"])
+
+        text = self.study("plan")
+        plan = self.read("plan/summary.json")
+        self.assertEqual(plan["outcome"], "found")
+        self.assertEqual(plan["set"], {"/exchange/aggregators": best[0], "/exchange/bandwidth": best[1]})
+        self.assertEqual(plan["figures"], dict(zip(("/cost/per_round", "round_s"), means[best])))
+        self.assertEqual(plan["machines"]["total"], best[0] + 1)
+        self.assertTrue(plan["conditions"][0]["binds"])
+        self.assertEqual(self.run_network(plan["set"])["digest"], self.read("plan/meets/summary.json")["digest"])
+        rows = laws.read_rows(self.folder / "plan/plan.csv")
+        self.assertEqual(len(rows), plan["runs"])
+        self.assertFalse({int(row["seed"]) for row in rows if row["step"] == "search"} & {*plan["check"]["seeds"]})
+        fresh = [self.run_network(plan["set"] | {"/seed": seed})["round_s"] for seed in plan["check"]["seeds"]]
+        self.assertAlmostEqual(plan["check"]["figures"]["round_s"], statistics.fmean(fresh))
+        self.assertEqual(plan["check"]["meets"], statistics.fmean(fresh) <= 9)
+
+    def test_a_range_is_searched_to_one_percent(self):
+        link = {"pointer": "/exchange/bandwidth", "range": {"from": "10 Mbit/s", "to": "100 Gbit/s", "count": 2}}
+        fixed = {"/miners/0/upload": 1e8, "/prices": {"gigabit_hour": 1}, "/network/hub/bandwidth": 1e9}
+        self.study("plan", axes=[link], set=fixed, require=["round_s <= 8 s"], repetitions=1)
+        plan = self.read("plan/summary.json")
+        self.assertLessEqual(self.run_network(plan["set"])["round_s"], 8)
+        number, unit = plan["set"]["/exchange/bandwidth"].split()
+        lower = f"{0.985 * float(number)} {unit}"
+        self.assertGreater(self.run_network(plan["set"] | {"/exchange/bandwidth": lower})["round_s"], 8)
+
+    def test_losing_shards_wins_only_if_a_condition_allows_it(self):
+        for command in ("sweep", "plan"):
+            self.assertIn("quorum = 1", self.study(command, axes=[QUORUM], require=None))
+            self.assertIn("quorum = 0.5", self.study(command, axes=[QUORUM], require=["lost_share <= 60 %"]))
+
+    def test_refused_cells_are_skipped_and_counted(self):
+        axes = [{"name": "n", "pointer": "/exchange/aggregators", "values": [0, 8]}, LINK]
+        for command in ("sweep", "plan"):
+            text = self.study(command, axes=axes, require=None)
+            self.assertIn("Skipped 2 designs", text)
+            self.assertIn("n = 8", text)
+        self.assertEqual(self.read("plan/summary.json")["skipped"], 2)
+
+    def test_an_impossible_goal_shows_the_closest_design(self):
+        text = self.study("plan", status=1, axes=[LINK], require=["round_s <= 1 s"])
+        plan = self.read("plan/summary.json")
+        self.assertEqual((plan["outcome"], plan["set"]), ("out_of_reach", {"/exchange/bandwidth": "1 Gbit/s"}))
+        self.assertIn("misses round_s <= 1 s", text.replace("`", ""))
+        self.assertFalse((self.folder / "plan/meets").exists())
+
+    def test_a_plan_resumes_from_any_part_of_its_journal_with_any_threads(self):
+        self.study("plan")
+        whole = {name: (self.folder / "plan" / name).read_text() for name in ("plan.csv", "summary.json")}
+        journal = self.folder / "plan/trials.journal"
+        journal.write_text("".join(journal.read_text().splitlines(keepends=True)[:8]))
+        self.call("report", "plan")
+        self.assertIn("has not ended; it has 7 runs", (self.folder / "plan/report.html").read_text())
+        self.call("plan", "goal.json", "--out", "plan", "--resume", "--threads", "3")
+        self.assertEqual({name: (self.folder / "plan" / name).read_text() for name in whole}, whole)
+        self.assertEqual(len(journal.read_text().splitlines()), self.read("plan/summary.json")["runs"] + 1)
+
+    def test_mistakes_are_refused_before_any_run(self):
+        mistakes = [
+            ({"require": ["round <= 3"]}, '/require/0: no number of summary.json "round"'),
+            ({"require": ["round_s = 3"]}, "<= or >="),
+            ({"require": ["test_accuracy >= 0.9"]}, "needs a task that learns"),
+            ({"require": ["regions/eu/lost_share <= 0.1"]}, "needs regions"),
+            ({"least": "cost/per_rund"}, 'did you mean "cost/per_round"'),
+            ({"set": {"/prices": None}}, '/least: "cost/per_round" needs prices'),
+            ({"most": "miners"}, "cannot be combined with least"),
+            ({"least": None}, '/require: needs "least" or "most"'),
+            ({"axes": [{"pointer": "/exchange/agregators", "values": [1, 2]}]}, "aggregators"),
+            ({"axes": [{"pointer": "/seed", "values": [1, 2]}]}, "a seed is no part of a design"),
+        ]
+        for command in ("sweep", "plan"):
+            for keys, message in mistakes:
+                with self.subTest(command=command, keys=keys):
+                    self.assertIn(message, self.study(command, status=2, **keys))
+                    self.assertFalse((self.folder / command).exists())
+
+    def test_one_field_meets_several_conditions_between_its_first_values(self):
+        # Both conditions hold only for 13 and 14, and the first nine values include 12 and 19, but nothing between.
+        conditions = ("--require", "tree/aggregators >= 13", "--require", "tree/aggregators <= 14")
+        self.call("plan", "network.json", "--most", "/exchange/aggregators=1,50", *conditions, "--seeds", "1", "--out", "p")
+        self.assertEqual([self.read("p/summary.json")[end]["value"] for end in ("meets", "fails")], [14, 15])
+
+
+if __name__ == "__main__":
+    PROGRAM = Path(sys.argv.pop(1)).absolute()
+    unittest.main()
