@@ -27,8 +27,11 @@ GAP = "…"
 WITHOUT_EXAMPLE = {
     *("commands", "install", "limits", "performance", "results", "upgrading", "validation"),  # These are for look-up.
     *("cpp", "flower", "python", "pytorch", "task-objects", "workers"),  # The tests of the libraries run their code.
-    "studies",
 }
+
+
+class BrokenExample(Exception):
+    """An example that cannot be mended by rewriting its printed block."""
 
 
 def run(commands: str, folder: Path, program: Path) -> list[str]:
@@ -42,7 +45,7 @@ def run(commands: str, folder: Path, program: Path) -> list[str]:
         check=False,
     )
     if done.returncode != 0:
-        sys.exit(f"{commands}ended with status {done.returncode}:\n{done.stderr}")
+        raise BrokenExample(f"{commands}ended with status {done.returncode}:\n{done.stderr}")
     # Standard error has progress and estimates, which depend on the machine. It counts only if there is nothing else.
     printed = REAL_TIME.sub("", done.stdout or done.stderr).replace(f"{folder}/", "")
     return [line.rstrip() for line in printed.strip("\n").splitlines()]
@@ -57,6 +60,8 @@ def excerpt(shown: list[str], printed: list[str]) -> list[str]:
     if GAP not in shown:
         return printed
     labels = {label_of(line) for line in shown} - {None}
+    if missing := labels - {label_of(line) for line in printed}:
+        raise BrokenExample(f"the program no longer prints these lines: {', '.join(sorted(map(str, missing)))}")
     lines: list[str] = []
     is_kept = shown[0] != GAP
     for line in printed:
@@ -113,7 +118,12 @@ def main() -> int:
         if path.stem not in WITHOUT_EXAMPLE and not re.search(EXAMPLE, page, re.DOTALL):
             print(f"{path} has no example: a block `sh`, and directly after it a block `text`.")
             status = 1
-        real, agrees = followed(page, arguments.program.absolute())
+        try:
+            real, agrees = followed(page, arguments.program.absolute())
+        except BrokenExample as error:
+            print(f"{path}: {error}")
+            status = 1
+            continue
         if real == page or (agrees and not arguments.update):
             continue
         sys.stdout.writelines(difflib.unified_diff(page.splitlines(True), real.splitlines(True), path.name, "printed"))
