@@ -3,9 +3,9 @@
 #   podman build -f Containerfile -t stakemine build/packages
 #   podman run --rm --userns=keep-id --user "$(id -u)" -v "$PWD:/data" stakemine run quickstart
 FROM debian:bookworm-slim
-COPY stakemine_*_amd64.deb /tmp/
+COPY stakemine_*.deb /tmp/
 RUN apt-get update \
- && apt-get install -y --no-install-recommends /tmp/stakemine_*_amd64.deb \
+ && apt-get install -y --no-install-recommends /tmp/stakemine_*_"$(dpkg --print-architecture)".deb \
  && rm -rf /tmp/*.deb /var/lib/apt/lists/* \
  && useradd --uid 1000 stakemine \
  && install -d -o stakemine -g stakemine /data

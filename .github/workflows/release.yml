@@ -7,13 +7,18 @@ on:
 permissions:
   contents: write
 jobs:
-  release:
-    runs-on: ubuntu-latest
+  packages:
+    strategy:
+      matrix:
+        include:
+          - {runner: ubuntu-latest, arch: amd64}
+          - {runner: ubuntu-24.04-arm, arch: arm64}
+    runs-on: ${{ matrix.runner }}
     container:
       image: debian:bookworm
       options: --privileged  # The test with Debian 13 mounts /proc in a root of its own.
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates debootstrap gh git libopenmpi-dev lintian python3-venv
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates debootstrap git libopenmpi-dev lintian python3-venv
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
@@ -24,7 +29,7 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
       - run: tools/package
       - name: Check that the tag names the version of CMakeLists.txt
-        run: ls "build/packages/stakemine_${GITHUB_REF_NAME#v}_amd64.deb"
+        run: ls "build/packages/stakemine_${GITHUB_REF_NAME#v}_${{ matrix.arch }}.deb"
       - run: lintian --fail-on error build/packages/*.deb
       - run: apt-get install -y ./build/packages/stakemine_*.deb && stakemine run quickstart
       - name: Try the other ways of installing
@@ -32,10 +37,26 @@ jobs:
           for way in conda debian-13 fetch-content git sdist; do
             tests/install/ways_test.sh "$way" /usr/bin/stakemine
           done
-      - name: Add the source archive and a wheel for Python 3.11
+      - name: Add the source archive
+        if: matrix.arch == 'amd64'
+        run: PYTHONPATH=tools/python python3 -c 'import build_wheel_with_cmake as b; b.build_sdist("build/packages")'
+      - name: Add a wheel for Python 3.11
         run: |
-          PYTHONPATH=tools/python python3 -c 'import build_wheel_with_cmake as b; b.build_sdist("build/packages"); b.build_wheel("build/packages")'
-          cd build/packages && sha256sum -- *.deb *.tar.gz *.whl >SHA256SUMS
-      - run: gh release create "$GITHUB_REF_NAME" --generate-notes build/packages/*
+          PYTHONPATH=tools/python python3 -c 'import build_wheel_with_cmake as b; b.build_wheel("build/packages")'
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.arch }}
+          path: |
+            build/packages
+            !build/packages/SHA256SUMS
+  release:
+    needs: packages
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          merge-multiple: true
+      - run: sha256sum -- *.deb *.tar.gz *.whl >SHA256SUMS
+      - run: gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --generate-notes ./*
         env:
           GH_TOKEN: ${{ github.token }}

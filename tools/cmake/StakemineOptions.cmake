@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # Compiler settings for all targets of stakemine.
 
-set(STAKEMINE_ARCH "x86-64-v3" CACHE STRING "Value of -march, such as 'native'. Results are equal bit for bit only with the same build")
+include(StakemineProcessor)
+stakemine_default_arch(default_arch ${CMAKE_SYSTEM_PROCESSOR} /proc/cpuinfo)
+set(STAKEMINE_ARCH "${default_arch}" CACHE STRING "Value of -march, such as 'native'. Results are equal bit for bit only with the same build")
 set(STAKEMINE_SANITIZE "" CACHE STRING "Value of -fsanitize= (address,undefined or thread), empty for none")
 option(STAKEMINE_COVERAGE "Instrument for line coverage" OFF)
 option(STAKEMINE_BENCHMARKS "Build the benchmarks of tests/bench (needs Google Benchmark)" OFF)
@@ -43,7 +45,7 @@ set_target_properties(stakemine_options PROPERTIES EXPORT_NAME options)
 target_compile_features(stakemine_options INTERFACE cxx_std_20)
 # Fused multiply-adds would make results depend on how the compiler evaluates an expression.
 target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:-ffp-contract=off>)
-if(CMAKE_SYSTEM_PROCESSOR MATCHES "x86_64|AMD64" OR STAKEMINE_ARCH STREQUAL "native")
+if(STAKEMINE_ARCH)
   target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:-march=${STAKEMINE_ARCH}>)
 endif()
 target_compile_options(stakemine_options INTERFACE
@@ -58,6 +60,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:-Wno-stringop-overflow>
     $<BUILD_INTERFACE:-Wno-restrict> $<BUILD_INTERFACE:-Wno-array-bounds>
     $<BUILD_INTERFACE:-Wno-stringop-overread>)
+  # Without AVX, vector types are passed in another way. No public function has such an argument.
+  target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:-Wno-psabi>)
   # g++ collects its garbage from 1 GB on, instead of 0.25 GB. This saves about 7 % of its time.
   target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:--param=ggc-min-heapsize=500000>)
   if(STAKEMINE_SANITIZE)

@@ -20,7 +20,8 @@ from pathlib import Path
 TIDY = "clang-tidy-16"
 BUILD = Path("build/lint")
 FILES_PER_UNIT = 20
-COMMON_FLAGS = ["-std=gnu++20", "-march=x86-64-v3", "-Iinclude", "-Iinclude/compat", "-Isrc", "-Itests"]
+COMMON_FLAGS = ["-std=gnu++20", "-Iinclude", "-Iinclude/compat", "-Isrc", "-Itests"]
+KEPT_FLAGS = ("-I", "-D", "-isystem", "-march")
 DIAGNOSTIC = re.compile(r"^(?:(\S.*?):(\d+):\d+: )?(?:fatal )?(?:error|warning): ", re.MULTILINE)
 PLACE = re.compile(r"^(\S.*?):\d+:\d+: (?:fatal error|error|warning|note): ", re.MULTILINE)
 COMPILER_ERROR = "[clang-diagnostic-error]"
@@ -45,7 +46,7 @@ def read_flags() -> Flags:
     flags = {}
     for entry in json.loads((BUILD / "compile_commands.json").read_text()):
         words = shlex.split(entry["command"].replace(" -isystem ", " -isystem"))
-        flags[Path(os.path.relpath(entry["file"]))] = [w for w in words if w.startswith(("-I", "-D", "-isystem"))]
+        flags[Path(os.path.relpath(entry["file"]))] = [w for w in words if w.startswith(KEPT_FLAGS)]
     return flags
 
 

@@ -34,7 +34,7 @@ add_executable(stakemine
   ranks/cost_estimate.cpp ranks/launched_ranks.cpp ranks/watchdog.cpp huge_pages.cpp plan_command.cpp)
 target_include_directories(stakemine PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_options(stakemine PRIVATE LINKER:--wrap=_Znwm,--wrap=_Znam,--wrap=_ZnwmSt11align_val_t)  # see huge_pages.cpp
-if(STAKEMINE_ARCH STREQUAL "x86-64-v3" AND CMAKE_SYSTEM_PROCESSOR MATCHES "x86_64|AMD64")
+if(STAKEMINE_ARCH STREQUAL "x86-64-v3")
   # The check must run on every processor, so this file is compiled alone, without the others' instructions.
   add_library(stakemine_check_processor OBJECT check_processor.cpp)
   set_target_properties(stakemine_check_processor PROPERTIES POSITION_INDEPENDENT_CODE ON COMPILE_OPTIONS -march=x86-64)
