@@ -93,7 +93,8 @@ void Calls::call(const std::string& place, Round round, const std::function<void
   if (!has_failed_) {
     work_ = &noted;
     is_wanted_.notify_one();
-    is_done_.wait(lock, [this] { return work_ == nullptr; });
+    // A wait without a limit would need a newer C++ library than Red Hat 9 has.
+    while (work_ != nullptr) is_done_.wait_for(lock, std::chrono::seconds{1});
   }
   if (has_failed_) throw Interrupted{};
 }

@@ -6,7 +6,10 @@ endif()
 
 add_test(NAME install.subproject COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/subproject_test.sh)
 set_tests_properties(install.subproject PROPERTIES TIMEOUT 600 ENVIRONMENT CXX=${CMAKE_CXX_COMPILER})
+add_test(NAME install.processor COMMAND ${CMAKE_COMMAND} -P ${CMAKE_CURRENT_SOURCE_DIR}/processor_test.cmake)
 if(TARGET stakemine_python)
+  add_test(NAME install.older_systems
+    COMMAND ${Python_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/older_systems_test.py ${PROJECT_BINARY_DIR})
   add_test(NAME install.python COMMAND ${Python_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/backend_test.py ${PROJECT_BINARY_DIR})
   set_tests_properties(install.python PROPERTIES TIMEOUT 600)
 endif()

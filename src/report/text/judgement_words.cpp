@@ -145,8 +145,9 @@ bool is_clearly_better(const Judgement& first, const Judgement& second) {
   if (!first.interval || !second.interval)
     return advantage(first, second) > kClearShare * std::max(*first.value, *second.value);
   // The interval of the difference follows from the two intervals (Newcombe 1998, Statistics in Medicine 17).
-  return advantage(first, second) >
-         std::hypot(*first.value - first.interval->low, second.interval->high - *second.value);
+  // std::hypot would need glibc 2.35.
+  const double below = *first.value - first.interval->low, above = second.interval->high - *second.value;
+  return advantage(first, second) > std::sqrt(below * below + above * above);
 }
 
 const char* tie_rule(const Judgement& judgement) {

@@ -1,0 +1,67 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The archive and the wheel must start on Red Hat 9 and on a bare system. Usage: older_systems_test.py BUILD"""
+
+import platform
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+BUILD = Path(sys.argv.pop(1)).resolve()
+sys.path.insert(0, str(ROOT / "tools/python"))
+
+import cmake_build  # noqa: E402
+
+# The versions of Red Hat 9's C and C++ libraries, and the libraries that every bare system has.
+NEWEST = {"GLIBC": (2, 34), "GLIBCXX": (3, 4, 29), "CXXABI": (1, 3, 13)}
+EVERYWHERE = re.compile(r"(ld-linux.*|lib(c|m|z|gcc_s|stdc\+\+))\.so\.\d+")
+on_debian_12 = unittest.skipUnless(platform.libc_ver()[1] == "2.36", "the packages are built on Debian 12")
+
+
+def objdump(option, file):
+    return subprocess.run(["objdump", option, file], check=True, capture_output=True, text=True).stdout
+
+
+def too_new(file):
+    used = re.findall(r"\*UND\*.*\b(GLIBC|GLIBCXX|CXXABI)_([\d.]+)\)? +(\S+)", objdump("-T", file))
+    return [symbol for library, version, symbol in used if tuple(map(int, version.split("."))) > NEWEST[library]]
+
+
+def not_provided(file, shipped):
+    needed = re.findall(r"NEEDED +(\S+)", objdump("-p", file))
+    return [name for name in needed if not EVERYWHERE.fullmatch(name) and name not in {path.name for path in shipped}]
+
+
+@on_debian_12
+class OlderSystems(unittest.TestCase):
+    def setUp(self):
+        self.shipped = cmake_build.libraries_to_ship(BUILD)
+        self.program = BUILD / cmake_build.PROGRAM
+        self.files = [self.program, *(BUILD / "python/stakemine").glob("_core*.so"), *self.shipped]
+
+    def test_no_symbol_needs_a_newer_system(self):
+        for file in self.files:
+            with self.subTest(file=file.name):
+                self.assertEqual(too_new(file), [])
+
+    def test_each_library_is_shipped_or_on_every_system(self):
+        for file in self.files:
+            with self.subTest(file=file.name):
+                self.assertEqual(not_provided(file, self.shipped), [])
+
+    def test_a_library_that_is_not_shipped_is_found(self):
+        without_tbb = [path for path in self.shipped if "tbb" not in path.name]
+        self.assertRegex(" ".join(not_provided(self.program, without_tbb)), r"^libtbb\.so\.\d+$")
+
+    def test_a_newer_symbol_is_found(self):
+        source = "unsigned arc4random(void); int main(void) { return arc4random() == 0; }"
+        with tempfile.TemporaryDirectory() as folder:
+            subprocess.run(["cc", "-x", "c", "-", "-o", f"{folder}/planted"], input=source, text=True, check=True)
+            self.assertEqual(too_new(f"{folder}/planted"), ["arc4random"])
+
+
+if __name__ == "__main__":
+    unittest.main()
