@@ -79,26 +79,15 @@ stakemine_test(NAME other_systems_test
   LIBRARIES stakemine_test_program
   DEFINITIONS STAKEMINE_IMITATED_SYSTEM="$<TARGET_FILE:imitated_system>")
 add_dependencies(other_systems_test imitated_system)
+# Takes ten minutes, or STAKEMINE_SOAK_S seconds.
 stakemine_test(NAME soak_test
   SOURCES soak_test.cpp
-  LIBRARIES stakemine_test_program)
-# Takes ten minutes, or STAKEMINE_SOAK_S seconds. Run it with: ctest -C soak -L soak
-add_test(NAME Soak COMMAND soak_test --gtest_also_run_disabled_tests CONFIGURATIONS soak)
-set_tests_properties(Soak PROPERTIES LABELS soak TIMEOUT 1800)
-# Run it with: ctest -C long -L long
-add_test(NAME Kill.OfTwoHundred
-  COMMAND kill_test "--gtest_filter=*OfTwoHundred*" --gtest_also_run_disabled_tests CONFIGURATIONS long)
-set_tests_properties(Kill.OfTwoHundred PROPERTIES LABELS long TIMEOUT 1800)
-add_test(NAME Tampering.OfThousands
-  COMMAND tamper_test "--gtest_filter=*OfThousands*:*InAnyRegion*" --gtest_also_run_disabled_tests CONFIGURATIONS long)
-set_tests_properties(Tampering.OfThousands PROPERTIES LABELS long TIMEOUT 1800)
+  LIBRARIES stakemine_test_program
+  LONG_LABEL soak)
 # Needs root and the Debian packages slurm-wlm and munge. Run it with: ctest -C slurm -L slurm
 add_test(NAME SlurmSweep COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/slurm_sweep.sh $<TARGET_FILE:stakemine>
   ${PROJECT_SOURCE_DIR}/tools/slurm/sweep.sbatch CONFIGURATIONS slurm)
 set_tests_properties(SlurmSweep PROPERTIES LABELS slurm SKIP_RETURN_CODE 77 TIMEOUT 600)
-add_test(NAME FaultyDisk.AtEveryStep
-  COMMAND faulty_disk_test "--gtest_filter=*DISABLED_At*" --gtest_also_run_disabled_tests CONFIGURATIONS long)
-set_tests_properties(FaultyDisk.AtEveryStep PROPERTIES LABELS long TIMEOUT 3600)
 stakemine_test(NAME joining_commands_test
   SOURCES joining_commands_test.cpp
   LIBRARIES stakemine_test_program fmt::fmt nlohmann_json::nlohmann_json)

@@ -27,14 +27,18 @@ function(stakemine_module)
   set_property(GLOBAL APPEND PROPERTY STAKEMINE_MODULES ${arg_NAME})
 endfunction()
 
-# stakemine_test(NAME name SOURCES file… [LIBRARIES target…] [LABELS label…] [TIMEOUT seconds])
+# stakemine_test(NAME name SOURCES file… [LIBRARIES target…] [LABELS label…] [TIMEOUT seconds] [LONG_LABEL label])
 # Declares a GoogleTest program. Each of its test cases becomes a test of ctest. Each source has a namespace of its own
 # name, so that a unity build can compile them as one.
+# The cases whose names begin with DISABLED_ take long. Together they are the test long.<name>, which runs only if its
+# label is chosen: `tools/test -L long`. LONG_LABEL replaces `long`.
 function(stakemine_test)
-  cmake_parse_arguments(PARSE_ARGV 0 arg "" "NAME;TIMEOUT" "SOURCES;LIBRARIES;LABELS;DEFINITIONS")
+  cmake_parse_arguments(PARSE_ARGV 0 arg "" "NAME;TIMEOUT;LONG_LABEL" "SOURCES;LIBRARIES;LABELS;DEFINITIONS")
   add_executable(${arg_NAME} ${arg_SOURCES})
   set_target_properties(${arg_NAME} PROPERTIES PCH_WARN_INVALID OFF)
-  if(TARGET stakemine_test_headers)
+  if(TARGET stakemine_run_test_headers AND arg_LIBRARIES MATCHES "stakemine::(experiment|study|game|report)")
+    target_precompile_headers(${arg_NAME} REUSE_FROM stakemine_run_test_headers)
+  elseif(TARGET stakemine_test_headers)
     target_precompile_headers(${arg_NAME} REUSE_FROM stakemine_test_headers)
   endif()
   target_include_directories(${arg_NAME} PRIVATE ${PROJECT_SOURCE_DIR}/tests ${PROJECT_SOURCE_DIR}/src)
@@ -45,5 +49,19 @@ function(stakemine_test)
   if(NOT arg_TIMEOUT)
     set(arg_TIMEOUT 300)
   endif()
-  gtest_discover_tests(${arg_NAME} DISCOVERY_TIMEOUT 60 PROPERTIES TIMEOUT ${arg_TIMEOUT} LABELS "${arg_LABELS}")
+  gtest_discover_tests(${arg_NAME} TEST_FILTER "-*DISABLED_*" NO_PRETTY_VALUES DISCOVERY_TIMEOUT 60
+    PROPERTIES TIMEOUT ${arg_TIMEOUT} LABELS "${arg_LABELS}")
+
+  if(NOT arg_LONG_LABEL)
+    set(arg_LONG_LABEL long)
+  endif()
+  foreach(source IN LISTS arg_SOURCES)
+    file(STRINGS ${source} long_case REGEX "DISABLED_" LIMIT_COUNT 1)
+    if(long_case)
+      add_test(NAME ${arg_LONG_LABEL}.${arg_NAME} CONFIGURATIONS ${arg_LONG_LABEL}
+        COMMAND ${arg_NAME} "--gtest_filter=*DISABLED_*" --gtest_also_run_disabled_tests)
+      set_tests_properties(${arg_LONG_LABEL}.${arg_NAME} PROPERTIES LABELS ${arg_LONG_LABEL} TIMEOUT 7200)
+      break()
+    endif()
+  endforeach()
 endfunction()
