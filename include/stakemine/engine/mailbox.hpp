@@ -10,9 +10,9 @@ namespace stakemine::engine {
 /// What happens to a message if the target's mailbox is full. Wall-clock runtime only: in virtual time a mailbox is
 /// unbounded and holds the messages that the simulated network has in transit.
 enum class MailboxPolicy {
-  /// The sender's logical process waits and handles no further message until there is room. If processes would wait for
-  /// each other in a cycle, the last one exceeds the capacity instead (MailboxCounters::overflowed); so does a process
-  /// that sends to itself.
+  /// Senders finish their handlers. Then only the actors that empty the mailbox run, until it has room. The messages
+  /// that wait for one actor exceed the capacity by at most what one handler sends, for each thread. Timers, and actors
+  /// that fill each other's mailboxes in a cycle, may exceed it further (MailboxCounters::overflowed).
   block,
   refuse,       ///< send() returns Sent::refused and nothing is sent; responses to scatter requests are never refused
   drop_oldest,  ///< the oldest waiting messages are dropped, including scatter requests and responses, but never timers
