@@ -253,7 +253,7 @@ std::vector<Peer> peers_of(const experiment::ExperimentConfig& config) {
   return peers;
 }
 
-AdviceKind kind_of(std::span<const Candidate> candidates) {
+AdviceKind advice_kind_of(std::span<const Candidate> candidates) {
   AdviceKind kind = AdviceKind::level;
   for (const Candidate& candidate : candidates) kind = std::max(kind, kind_of_field(candidate));
   return kind;

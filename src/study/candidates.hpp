@@ -61,7 +61,7 @@ struct Peer {
 
 /// What the change asks for: the most that one of its fields does. Levels of numbers are found elsewhere
 /// (levelling.hpp), so these count as purchases here.
-[[nodiscard]] AdviceKind kind_of(std::span<const Candidate> candidates);
+[[nodiscard]] AdviceKind advice_kind_of(std::span<const Candidate> candidates);
 /// The same candidates, of which each purchase changes its number by at most `factor`.
 [[nodiscard]] Candidates within_factor(Candidates candidates, double factor);
 /// The same candidates with round targets that change each number by at least `factor`, but go no further than before.

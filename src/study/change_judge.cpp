@@ -56,7 +56,9 @@ double lost_quality(const Probe& before, const Probe& after) {
 }
 
 bool changes_design(const Candidates& change) {
-  return std::ranges::any_of(change, [](const Candidate& one) { return kind_of({&one, 1}) == AdviceKind::design; });
+  return std::ranges::any_of(change, [](const Candidate& one) {
+    return advice_kind_of({&one, 1}) == AdviceKind::design;
+  });
 }
 
 bool keeps_everything(const Probe& before, const Probe& after) {

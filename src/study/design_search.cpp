@@ -71,7 +71,7 @@ class DesignSearch {
   void add_settings() {
     const auto is_switch = [](const Candidate& one) { return one.kind() == config::Relief::Kind::becomes; };
     for (const Candidates& limit : reliefs_.limits()) {
-      if (kind_of(limit) != AdviceKind::design) continue;
+      if (advice_kind_of(limit) != AdviceKind::design) continue;
       if (judge_.gain(limit) >= kLeastGain) {
         options_.push_back({.variants = {reliefs_.smallest(limit, std::numeric_limits<double>::infinity()).moderate},
                             .relieves = limit});

@@ -154,7 +154,7 @@ Change ReliefSearch::smallest(const Candidates& all, double most_factor) {
     break;
   }
   change.gain = judge_.gain(change.moderate);
-  change.kind = kind_of(change.moderate);
+  change.kind = advice_kind_of(change.moderate);
   return change;
 }
 
