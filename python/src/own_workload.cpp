@@ -13,7 +13,7 @@
 namespace stakemine::python {
 
 namespace py = pybind11;
-using namespace py::literals;
+using py::literals::operator""_a;
 
 namespace {
 

@@ -159,8 +159,8 @@ class TorchModel final : public learning::ExternalModel {
     return jobs() != nullptr ? jobs()->runner() : BlockRunner{};
   }
 
-  bool gradient_sum_in_parts(const ModelShape& shape, std::span<const double> parameters, const LabelledRows& rows,
-                             const learning::GradientUse& use) const override {
+  [[nodiscard]] bool gradient_sum_in_parts(const ModelShape& shape, std::span<const double> parameters,
+                                           const LabelledRows& rows, const learning::GradientUse& use) const override {
     STAKEMINE_ASSERT(context_ != nullptr, "a gradient needs a miner's buffers and random numbers");
     if (rows.size() == 0) return false;
     call(parameters, [&] {

@@ -49,7 +49,7 @@ class MinerSpeeds final : public WorkObserver {
 
   const Population& population_;
   const network::TreeNetwork* tree_;
-  std::vector<double> measured_;  // [miners] shards/s, 0 if not measured yet; empty if speeds are nominal
+  std::vector<double> measured_;        // [miners] shards/s, 0 if not measured yet; empty if speeds are nominal
   std::vector<std::uint32_t> skipped_;  // [miners] offers since the latest shards; empty if not needed
 };
 

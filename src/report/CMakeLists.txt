@@ -48,6 +48,7 @@ stakemine_module(NAME report
     job/whatif.cpp
     page_data/comparison.cpp
     page_data/incentives_page.cpp
+    page_data/learning_curves.cpp
     page_data/page.cpp
     page_data/page_data.cpp
     page_data/page_json.cpp
@@ -63,7 +64,6 @@ stakemine_module(NAME report
     store/csv_writer.cpp
     store/difference.cpp
     store/incentives_json.cpp
-    store/learning_curves.cpp
     store/manifest.cpp
     store/members_io.cpp
     store/metrics.cpp

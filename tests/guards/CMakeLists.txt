@@ -15,6 +15,5 @@ add_test(NAME Guards.Limits COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/limit
 set(extremes python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/extreme_numbers_test.py $<TARGET_FILE:stakemine>)
 add_test(NAME Guards.ExtremeNumbers COMMAND ${extremes})
 set_tests_properties(Guards.Limits Guards.ExtremeNumbers PROPERTIES TIMEOUT 600)
-# Run it with: ctest -C long -L long
 add_test(NAME Guards.ExtremeNumbersEverywhere COMMAND ${extremes} --long CONFIGURATIONS long)
 set_tests_properties(Guards.ExtremeNumbersEverywhere PROPERTIES LABELS long TIMEOUT 3600)

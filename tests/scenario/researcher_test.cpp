@@ -86,13 +86,13 @@ TEST(Researcher, LearnsWhatTheRecommendedRuleAssumedAndOfAnAttackThatNeverHappen
   const ScratchFolder folder;
   const std::string config = folder.write("network.json", R"({"seed": 1, "rounds": 20,
     "task": {"type": "learning", "data": {"type": "make_blobs"}},
-    "miners": [{"name": "honest", "count": 6, "stake": 100},
-               {"name": "flip", "count": 4, "stake": 100, "behavior": "sign_flip"},
+    "miners": [{"name": "honest", "count": 7, "stake": 100},
+               {"name": "flip", "count": 3, "stake": 100, "behavior": {"type": "sign_flip", "scale": 10}},
                {"name": "poor", "count": 1, "stake": 0, "behavior": "sign_flip"}]})");
   const Outcome run = run_program({"run", config, "--out", (folder / "run").string()});
   ASSERT_EQ(run.status, 0) << run.err;
   EXPECT_THAT(replaced(run.out, "\n", " "),
-              AllOf(HasSubstr("`trimmed_mean` needs \"byzantine_share\": 0.4"), HasSubstr("`poor` got no work")));
+              AllOf(HasSubstr("`trimmed_mean` needs \"byzantine_share\": 0.3"), HasSubstr("`poor` got no work")));
 }
 
 }  // namespace

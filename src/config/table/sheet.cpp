@@ -15,7 +15,8 @@ void Sheet::add(std::uint32_t row, std::uint32_t column, CellType type, std::str
                   .type = type,
                   .begin = static_cast<std::uint32_t>(texts_.view().size()),
                   .bytes = static_cast<std::uint32_t>(text.size())};
-  STAKEMINE_ASSERT(column < kMostColumns && (cells_.empty() || is_before(cells_.back(), cell)), "cells are in order");
+  STAKEMINE_ASSERT(column < kMostColumns);
+  STAKEMINE_ASSERT(cells_.empty() || is_before(cells_.back(), cell), "cells are in order");
   count(cell, cells_.size() + 1);
   texts_.append(text);
   cells_.push_back(cell);

@@ -234,9 +234,9 @@ constexpr Feature kBalanced{
     R"("balanced")", "/task/class_weights",
     [](Of f) { return task_has(f, [](auto& task) { return task.class_weights && task.class_weights->is_balanced; }); },
     R"(expected weights from public figures, such as {"died": 10})"};
-constexpr Feature kClassWeights{
-    "class_weights", "/task/class_weights",
-    [](Of f) { return task_has(f, [](auto& task) { return task.class_weights.has_value(); }); }};
+constexpr Feature kClassWeights{"class_weights", "/task/class_weights", [](Of f) {
+                                  return task_has(f, [](auto& task) { return task.class_weights.has_value(); });
+                                }};
 constexpr Feature kOwnLoss{"a C++ model that does not weigh classes", "/task/model", [](Of f) {
                              return task_has(f, [](auto& task) { return !task.model.make()->weighs_classes(); });
                            }};

@@ -10,7 +10,7 @@
 
 #include "report/answer/goal.hpp"
 #include "report/job/study_session.hpp"
-#include "report/store/learning_curves.hpp"
+#include "report/page_data/learning_curves.hpp"
 
 #include <algorithm>
 #include <filesystem>

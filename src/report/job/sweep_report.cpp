@@ -10,7 +10,7 @@
 
 #include "report/answer/findings_of.hpp"
 #include "report/job/sweep_advice.hpp"
-#include "report/store/learning_curves.hpp"
+#include "report/page_data/learning_curves.hpp"
 
 #include <algorithm>
 #include <filesystem>

@@ -7,11 +7,11 @@
 
 #include "report/answer/findings_of.hpp"
 #include "report/answer/sweep_ranking.hpp"
+#include "report/page_data/learning_curves.hpp"
 #include "report/page_data/design_page.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/page_data/shares.hpp"
-#include "report/store/learning_curves.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "report/store/learning_curves.hpp"
+#include "report/page_data/learning_curves.hpp"
 
 #include "stakemine/statistics/statistics.hpp"
 
