@@ -151,6 +151,36 @@ class Goal(Case):
             self.assertIn("n = 8", text)
         self.assertEqual(self.read("plan/summary.json")["skipped"], 2)
 
+    def test_a_design_without_a_result_is_named_with_its_cause(self):
+        deadline = {"name": "deadline", "pointer": "/protocol/deadline", "values": ["1 s", "100 s"]}
+        for command in ("sweep", "plan"):
+            text = self.study(command, axes=[deadline], require=None).replace("`", "")
+            self.assertIn("1 design had no result: deadline = 1 s got no updates.", text)
+
+    def test_no_share_above_100_percent_is_offered_as_a_limit(self):
+        text = self.study("sweep", axes=[QUORUM], require=["lost_share <= 95 %"])
+        self.assertIn("A limit of 85.5 % changes nothing.", text)
+
+    def test_a_looser_limit_gets_no_credit_for_a_design_that_meets_the_present_one(self):
+        upload = {"type": "lognormal", "median": "10 Mbit/s", "sigma": 0.6}
+        network = {
+            "seed": 3,
+            "rounds": 3,
+            "task": {"type": "timing", "parameters": 2_000_000, "step_time": "3 s"},
+            "miners": [{"count": 2000, "download": "50 Mbit/s", "upload": upload}],
+            "network": {"type": "star", "hub": {"bandwidth": "1 Gbit/s"}},
+            "prices": {"server_hour": 1, "gigabit_hour": 0.3, "miner_hour": 0.001},
+        }
+        self.write("network.json", network)
+        axes = [
+            {"name": "servers", "pointer": "/network/hub/servers", "range": {"from": 1, "to": 64}},
+            {"name": "deadline", "pointer": "/protocol/deadline", "range": {"from": "5 s", "to": "120 s"}},
+        ]
+        text = self.study("plan", axes=axes, require=["cost/per_round <= 0.15"], least="round_s")
+        looser = self.read("plan/summary.json")["conditions"][0]["looser"]
+        self.assertLessEqual(looser["figures"]["cost/per_round"], 0.15)
+        self.assertIn("of 0.165 changes nothing", text)
+
     def test_an_impossible_goal_shows_the_closest_design(self):
         text = self.study("plan", status=1, axes=[LINK], require=["round_s <= 1 s"])
         plan = self.read("plan/summary.json")
@@ -193,6 +223,22 @@ class Goal(Case):
         conditions = ("--require", "tree/aggregators >= 13", "--require", "tree/aggregators <= 14")
         self.call("plan", "network.json", "--most", "/exchange/aggregators=1,50", *conditions, "--seeds", "1", "--out", "p")
         self.assertEqual([self.read("p/summary.json")[end]["value"] for end in ("meets", "fails")], [14, 15])
+
+
+class PlainSweep(Case):
+    def sweep(self):
+        deadlines = {"name": "deadline", "pointer": "/protocol/deadline", "values": ["1 s", "100 s", "200 s"]}
+        return self.study("sweep", axes=[deadlines], metrics=["round_s"], require=None, least=None)
+
+    def test_a_time_that_never_fell_is_not_said_to_have_fallen(self):
+        self.assertIn("From deadline 100 s on, time of a round does not change clearly", self.sweep().replace("`", ""))
+
+    def test_an_unfinished_sweep_says_so_in_its_answer(self):
+        self.assertNotIn("This answer has only", self.sweep())
+        journal = self.folder / "sweep/trials.journal"
+        journal.write_text("".join(journal.read_text().splitlines(keepends=True)[:6]))
+        self.call("report", "sweep")
+        self.assertIn("This answer has only 5 of 6 runs", (self.folder / "sweep/report.html").read_text())
 
 
 if __name__ == "__main__":

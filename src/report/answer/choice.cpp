@@ -90,9 +90,10 @@ std::string format_estimate(std::string_view path, double value, const std::opti
   const FigureUnit unit = figure_of(path).unit;
   if (!margin || fits_range(unit, value, *margin)) return format_result(path, value, margin);
   const statistics::Interval range = range_of(unit);
-  return fmt::format("{} ({} to {})", format_result(path, value),
-                     format_result(path, std::max(interval->low, range.low)),
-                     format_result(path, std::min(interval->high, range.high)));
+  const std::string low = format_result(path, std::max(interval->low, range.low));
+  const std::string high = format_result(path, std::min(interval->high, range.high));
+  if (low == high) return format_result(path, value);
+  return fmt::format("{} ({} to {})", format_result(path, value), low, high);
 }
 
 std::string format_beside_limit(std::string_view path, double value, double limit) {

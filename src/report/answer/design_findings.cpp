@@ -165,9 +165,12 @@ class DesignFindings {
     const study::TradeOff& trade_off = study_->trade_offs[index];
     const std::optional<std::size_t> best = share > 0 ? trade_off.looser : trade_off.tighter;
     if (!best) return study_->is_plan ? "is met by no design that was tried" : "is met by no cell";
-    const double objective = study_->result.designs[*best].mean(goal_->objective.metric).value_or(0);
+    const study::Design& design = study_->result.designs[*best];
+    const double objective = design.mean(goal_->objective.metric).value_or(0);
+    // After a step back from a limit, a better design may meet the present limits. A looser one is not the cause then.
+    const bool needs_no_change = study::standing_of(*goal_, study::criteria_of(*goal_, design)).meets();
     if (study::standing_of(goal_->loosened(index, share), criteria).meets() &&
-        (share < 0 || goal_->gain(objective, criteria.front()) < kNegligible))
+        (share < 0 || needs_no_change || goal_->gain(objective, criteria.front()) < kNegligible))
       return {};
     return say("gives {}", objective_beside_chosen(*best, criteria.front()));
   }
@@ -180,10 +183,11 @@ class DesignFindings {
       return;
     }
     const Clause verdict = say("`{}` {}", requirement.text, binds ? "binds" : "does not bind");
+    const statistics::Interval possible = range_of(figure_of(requirement.figure.path).unit);
     std::vector<Clause> effects, without_effect;
     for (const double share : {study::kLimitStep, -study::kLimitStep}) {
       const double limit = goal_->loosened(index, share).requirements[index].condition.limit;
-      if (limit == requirement.condition.limit) continue;
+      if (limit == requirement.condition.limit || limit < possible.low || limit > possible.high) continue;
       const std::string text = study_->value_text(requirement.figure.path, limit);
       const Clause effect = effect_of_limit(index, share, criteria);
       if (effect.empty()) without_effect.emplace_back(text);
@@ -219,9 +223,9 @@ class DesignFindings {
   void find_basis() {
     const std::vector<study::Design>& designs = study_->result.designs;
     const std::uint64_t skipped = study_->skipped_count();
-    std::uint64_t without_result = 0;
-    for (const study::Design& design : designs)
-      without_result += !design.runs.empty() && !study::criteria_of(*goal_, design) ? 1 : 0;
+    const auto has_no_result = [&](const study::Design& one) {
+      return !one.runs.empty() && !study::criteria_of(*goal_, one);
+    };
     if (!study_->is_met() && study_->chosen && !goal_->requirements.empty() && goal_->requirements.back().is_implied &&
         !goal_->requirements.back().holds(study_->chosen->back()))
       basis("loss", kLossRule);
@@ -230,8 +234,11 @@ class DesignFindings {
     if (study_->is_plan)
       basis("basis", say("The search tried {} in {}; one that it did not try may be better.",
                          plural(designs.size() - skipped, "design"), plural(study_->run_count(), "run")));
-    if (without_result > 0 && study_->chosen)
-      basis("failures", say("{} had no result.", plural(without_result, "design")));
+    if (const auto failed = std::ranges::find_if(designs, has_no_result); failed != designs.end() && study_->chosen) {
+      const auto count = static_cast<std::uint64_t>(std::ranges::count_if(designs, has_no_result));
+      basis("failures", say("{} had no result: `{}`{} {}.", plural(count, "design"), study_->name_of(*failed),
+                            count > 1 ? ", for example," : "", study_->fault_of(*failed)));
+    }
     const auto refused = std::ranges::find_if(designs, [](const study::Design& one) { return !one.refusal.empty(); });
     if (refused != designs.end())
       basis("skipped", say("Skipped {} that the config refuses, such as `{}` ({}).", plural(skipped, "design"),

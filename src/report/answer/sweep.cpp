@@ -35,6 +35,10 @@ class SweepFindings {
       find_range();
     }
     answer("measure", judged_.replacement());
+    if (const std::uint64_t ended = report_.result.records.size(); ended < sweep_.trial_count())
+      findings_.add("outcome", FindingRank::warning,
+                    say("This answer has only {} of {}; the others may change it.", format_count(ended),
+                        plural(sweep_.trial_count(), "run")));
     find_changing_subjects();
     find_basis();
     find_sweep_cards(report_, judged_, findings_);
@@ -58,8 +62,10 @@ class SweepFindings {
     Clause values = mean(ranking, ranking.chosen());
     if (const Clause at_end = mean(ranking, last); at_end.text != values.text)
       values += say(" there and {} for `{}`", at_end, last.name);
-    return say("From `{}` on, {} no longer {} clearly: {}{}{}.", ranking.chosen().name, figure_name(judged_),
-               judged_.figure().better == Better::higher ? "rises" : "falls", values, averaged_over(ranking),
+    const char* trend = judged_.figure().better == Better::higher ? "no longer rises" : "no longer falls";
+    // If all earlier values were set aside, nothing shows that the figure has improved.
+    return say("From `{}` on, {} {} clearly: {}{}{}.", ranking.chosen().name, figure_name(judged_),
+               worst.is_clearly_worse ? trend : "does not change", values, averaged_over(ranking),
                worst.is_clearly_worse ? say(", compared with {} for `{}`", mean(ranking, worst), worst.name) : "");
   }
 
