@@ -262,6 +262,20 @@ class Choices(Commands):
         self.assertIn("the index in `/compare/miners/1/together` means", self.answer)
 
 
+class Baselines(Commands):
+    def test_each_axis_is_compared_at_the_baseline(self):
+        axes = [
+            {"name": "speed", "pointer": "/miners/0/speed", "values": [1e9, 5e8]},
+            {"name": "rounds", "pointer": "/rounds", "values": [1, 2, 4]},
+        ]
+        sweep = {"axes": axes, "repetitions": 2, "metrics": ["virtual_time_s"], "baseline": {"rounds": 2}}
+        self.sweep(HOMES | {"miners": [{"count": 4}]}, sweep)
+        by_speed, by_rounds = (one for one in self.findings if one["rank"] == "answer")
+        self.assertEqual([figure["where"]["rounds"] for figure in by_speed["figures"]], ["2", "2"])
+        self.assertEqual([figure["where"]["rounds"] for figure in by_rounds["figures"]], ["1", "4"])
+        self.assertEqual(len({figure["where"]["speed"] for figure in by_rounds["figures"]}), 1)
+
+
 class Terminal(Commands):
     def test_the_quickstart_has_fifteen_lines_and_verbose_has_the_rest(self):
         brief = self.program("run", "quickstart", "--threads", "1").stdout

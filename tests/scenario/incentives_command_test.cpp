@@ -135,6 +135,7 @@ TEST_F(Incentives, AdviceReplaysAndStopsTheGains) {
   const Outcome outcome = play("all");
   ASSERT_EQ(outcome.status, 0) << outcome.err;
   EXPECT_THAT(outcome.out, HasSubstr("advice       --set "));
+  EXPECT_THAT(outcome.out, HasSubstr("checked for single members only"));
   const json advice = json::parse(read_file(folder_ / "all" / "advice.json"));
   ASSERT_FALSE(advice.empty());
   for (const json& entry : advice) {

@@ -65,8 +65,11 @@ void add_repair_findings(const game::Report& report, Findings& findings) {
   for (const auto* repairs : {&report.partial_repairs, &report.combined_repairs})
     for (const game::RepairReport& repair : *repairs)
       findings.add("repair", FindingRank::line, describe_repair(repair));
-  if (const auto advised = advised_repairs(report); !advised.empty())
+  if (const auto advised = advised_repairs(report); !advised.empty()) {
+    findings.add("repair", FindingRank::line,
+                 "each change was checked for single members only; a coalition may still gain");
     findings.add("advice", FindingRank::line, set_arguments(advised.front()->changes()));
+  }
 }
 
 }  // namespace

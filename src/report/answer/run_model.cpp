@@ -92,9 +92,9 @@ Clause poor_threshold(const JudgedRun& run, const learning::ClassifierScores& sc
   constexpr double kMostRows = 0.6;
   if (std::min(scores.figures.sensitivity, scores.figures.specificity) >= kMostRows) return {};
   return say(
-      "Its yes-or-no answers are no better than a guess and find {} of the rows with \"{}\"; set /task/threshold, or "
-      "give `stakemine predict` a threshold of your own.",
-      run.at("scores/sensitivity"), scores.positive);
+      "Its yes-or-no answers find {} of the rows with \"{}\" and are right on {} of the others; for another balance, "
+      "set /task/threshold, or give `stakemine predict` a threshold of your own.",
+      run.at("scores/sensitivity"), scores.positive, run.at("scores/specificity"));
 }
 
 // The answer for a run whose rule is not compared with others.

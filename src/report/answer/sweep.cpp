@@ -154,9 +154,72 @@ class SweepFindings {
   // The answer of a sweep that recommends nothing.
   void find_range() {
     answer("failures", failed_cells_sentence());
+    if (sweep_.axes().size() > 1 && sweep_.sweep_config().baseline.is_object() && find_effects_of_axes()) return;
     const auto only_axis = sweep_.axes().size() == 1 ? rank_axes(judged_, {0}) : std::nullopt;
     has_tie_ = only_axis && only_axis->plateau;
     answer("range", has_tie_ ? plateau_sentence(*only_axis) : range_sentence());
+  }
+
+  // Says what each axis changes while the others keep the baseline's values. Returns whether there was anything to say.
+  bool find_effects_of_axes() {
+    bool has_effect = false;
+    for (std::size_t axis = 0; axis < sweep_.axes().size(); ++axis) {
+      const std::vector<Candidate> line = cells_through_baseline(axis);
+      if (line.size() < 2) continue;
+      answer("range", effect_sentence(axis, line));
+      answer("range", levelling_sentence(axis, line));
+      has_effect = true;
+    }
+    return has_effect;
+  }
+
+  // The cells that have a value, and that differ from the baseline at most on this axis.
+  [[nodiscard]] std::vector<Candidate> cells_through_baseline(std::size_t axis) const {
+    const std::uint64_t first = sweep_.baseline_cell() - cell_on_axes(sweep_, sweep_.baseline_cell(), {axis});
+    std::vector<Candidate> line;
+    for (std::uint64_t cell = 0; cell < sweep_.cell_count(); ++cell) {
+      if (cell - cell_on_axes(sweep_, cell, {axis}) != first) continue;
+      if (Candidate one = cell_candidate(judged_, cell); !one.means.empty()) line.push_back(std::move(one));
+    }
+    return line;
+  }
+
+  // "`hub = 1 Gbit/s`"
+  [[nodiscard]] std::string setting(std::size_t axis, std::uint64_t cell) const {
+    const config::Axis& varied = sweep_.axes()[axis];
+    return fmt::format("`{} = {}`", varied.name, varied.points[sweep_.points(cell)[axis]].label);
+  }
+
+  Clause effect_sentence(std::size_t axis, const std::vector<Candidate>& line) {
+    std::vector<Clause> fixed;
+    for (std::size_t other = 0; other < sweep_.axes().size(); ++other)
+      if (other != axis) fixed.emplace_back(setting(other, sweep_.baseline_cell()));
+    const auto [least, most] = std::ranges::minmax_element(line, {}, &Candidate::mean);
+    const bool is_clear = is_clearly_more(*most, *least);
+    has_tie_ = has_tie_ || !is_clear;
+    return say("With {}, {} {} from {} for {} to {} for {}.", list_clauses(fixed, "and"), figure_name(judged_),
+               is_clear ? "ranges" : "does not change clearly:",
+               mean_of_candidate(report_, judged_, *least, all_axes(sweep_)), setting(axis, least->cell),
+               mean_of_candidate(report_, judged_, *most, all_axes(sweep_)), setting(axis, most->cell));
+  }
+
+  // Empty unless the figure changes along an ascending axis and then stays, for at least two values.
+  Clause levelling_sentence(std::size_t axis, const std::vector<Candidate>& line) {
+    const std::vector<config::AxisPoint>& points = sweep_.axes()[axis].points;
+    if (line.size() != points.size() ||
+        !std::ranges::all_of(points, [](const config::AxisPoint& point) { return point.number.has_value(); }) ||
+        !std::ranges::is_sorted(points, {}, &config::AxisPoint::number))
+      return {};
+    const auto stays_from = [&](std::size_t index) {
+      for (std::size_t later = index + 1; later < line.size(); ++later)
+        if (is_clearly_more(line[later], line[index]) || is_clearly_more(line[index], line[later])) return false;
+      return true;
+    };
+    std::size_t first = line.size() - 1;
+    while (first > 0 && stays_from(first - 1)) --first;
+    if (first == 0 || first + 1 == line.size()) return {};
+    has_tie_ = true;
+    return say("From {} on, it no longer changes clearly.", setting(axis, line[first].cell));
   }
 
   // Names the cells with the least and the largest mean.

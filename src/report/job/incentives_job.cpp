@@ -67,6 +67,7 @@ class IncentivesFindings {
     pass_on(failed_rules_text(report));
     const auto advised = advised_repairs(report);
     if (advised.empty()) return;
+    pass_on(labelled_lines("repair", "each change was checked for single members only; a coalition may still gain"));
     pass_on(advice_text(advised.front()->changes()));
     if (const auto open = not_stopped_by(*advised.front(), report); !open.empty())
       pass_on(labelled_lines("", "This is no repair for " + deviation_names(open) + "."));
