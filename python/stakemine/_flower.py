@@ -96,10 +96,6 @@ class FlowerCode(TaskCode):
     def model_of(self, parameters: Array) -> Any:
         return self.layout.as_given(parameters)
 
-    def note(self, line: str) -> None:
-        if f"/task: {line}" not in self.notes:
-            self.notes.append(f"/task: {line}")
-
     def rule(self) -> Callable[[Call], Array | None] | None:
         """The function for /aggregation, if there is a strategy."""
 
@@ -166,7 +162,7 @@ class FlowerMiners(Miners):
         batch.callback(setattr, self, "_is_in_batch", False)
         return batch
 
-    def evaluate(self, parameters: Array, round_number: int) -> Any:
+    def measure(self, parameters: Array, round_number: int) -> Any:
         task = self._flower.task
         key = _generators.key_of(self._seed, _EVALUATION, round_number)
         if central := task.evaluate or option_of(task.strategy, "evaluate_fn"):
@@ -251,7 +247,9 @@ class FlowerMiners(Miners):
         ]
         replies: Sequence[Reply] = self._flower.call_for_each(Clients.evaluate_each, instructions, parameters)
         self.states = {miner: reply.state for miner, reply in enumerate(replies) if reply.state}
-        return averaged((reply.samples, reply.metrics) for reply in replies)
+        counted = [(reply.samples, reply.metrics) for reply in replies if reply.samples > 0]
+        strategy = self._flower.strategy
+        return {**averaged(counted), **(strategy.metrics(counted, key) if strategy and counted else {})}
 
     def _evaluate_centrally(
         self, evaluate: Callable[..., Any], parameters: Array, round_number: int, key: int

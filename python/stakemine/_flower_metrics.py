@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import math
 import numbers
 import re
 from collections.abc import Iterable, Mapping
@@ -36,15 +35,14 @@ def measures_of(metrics: Mapping[str, Any]) -> tuple[dict[str, float], list[str]
     for name in sorted(filter(lambda name: _is_number(metrics[name]), metrics), key=lambda one: _short(one) != one):
         column = f"test_{_short(name)}"
         measures[f"test_{_plain(name)}" if column in measures else column] = float(metrics[name])
-    finite = {column: value for column, value in measures.items() if math.isfinite(value)}
-    return finite, [name for name, value in metrics.items() if not _is_number(value)]
+    return measures, [name for name, value in metrics.items() if not _is_number(value)]
 
 
 def train_loss_of(metrics: Mapping[str, Any]) -> dict[str, float]:
     """The measure `train_loss`, if the replies to the training have one."""
     losses = (value for name, value in metrics.items() if _short(_plain(name).removeprefix("train_")) == "loss")
-    loss = next(filter(_is_number, losses), math.nan)
-    return {"train_loss": float(loss)} if math.isfinite(loss) else {}
+    loss = next(filter(_is_number, losses), None)
+    return {} if loss is None else {"train_loss": float(loss)}
 
 
 def _is_number(value: Any) -> bool:

@@ -131,6 +131,15 @@ class Strategy(abc.ABC):
             return None, configs, state
         return self._layout.flat(arrays), configs, self._copies.dumps((strategy, [array.dtype for array in arrays]))
 
+    def metrics(self, replies: Sequence[tuple[float, Mapping[str, Any]]], key: int) -> Mapping[str, Any]:
+        """What the user's function in the strategy makes of the counts and metrics of the clients' evaluations."""
+        strategy, _ = self._copies.loads(self._first)
+        with _quietly(key):
+            return self._metrics(strategy, replies)
+
+    @abc.abstractmethod
+    def _metrics(self, strategy: Any, replies: Sequence[tuple[float, Mapping[str, Any]]]) -> Mapping[str, Any]: ...
+
     @abc.abstractmethod
     def _configure(
         self, strategy: Any, round_number: int, arrays: list[Array], config: Mapping[str, Any], nodes: Nodes
@@ -197,6 +206,14 @@ class MessageStrategy(Strategy):
         record, _ = strategy.aggregate_train(round_number, replies)
         return None if record is None else self._layout.arrays_in(record)
 
+    def _metrics(self, strategy: Any, replies: Sequence[tuple[float, Mapping[str, Any]]]) -> Mapping[str, Any]:
+        combine = option_of(strategy, "evaluate_metrics_aggr_fn")
+        if combine is None or str(getattr(combine, "__module__", "")).startswith("flwr."):  # Flower's takes the mean.
+            return {}
+        flwr, count = flower(), self._keys.samples
+        records = [flwr.MetricRecord({**metrics, count: samples}) for samples, metrics in replies]
+        return dict(combine([flwr.RecordDict({"metrics": record}) for record in records], count))
+
 
 class FitStrategy(Strategy):
     """One of flwr.server.strategy."""
@@ -215,6 +232,10 @@ class FitStrategy(Strategy):
             replies.append((_Proxy(str(node), node), reply))
         parameters, _ = strategy.aggregate_fit(round_number, replies, [])
         return None if parameters is None else list(common.parameters_to_ndarrays(parameters))
+
+    def _metrics(self, strategy: Any, replies: Sequence[tuple[float, Mapping[str, Any]]]) -> Mapping[str, Any]:
+        combine = option_of(strategy, "evaluate_metrics_aggregation_fn")
+        return {} if combine is None else dict(combine([(samples, dict(metrics)) for samples, metrics in replies]))
 
 
 def strategy_of(strategy: Any, layout: Layout) -> Strategy:

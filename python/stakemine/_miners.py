@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import contextlib
+import math
 import pickle
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any
@@ -13,6 +14,9 @@ if TYPE_CHECKING:
 
     from ._call import Call
     from ._workers import Workers
+
+# The simulator has these measures itself. `evaluate` may leave out the "test_".
+OWN_MEASURES = ("train_loss", "test_loss", "test_accuracy", "test_rmse", "test_auc")
 
 
 class TaskCode:
@@ -40,6 +44,10 @@ class TaskCode:
     def rule(self) -> Callable[[Call], Any] | None:
         """The function for /aggregation, if the task brings one."""
         return None
+
+    def note(self, line: str) -> None:
+        if f"/task: {line}" not in self.notes:
+            self.notes.append(f"/task: {line}")
 
     def call(self, function: Callable[..., Any], *arguments: Any) -> Any:
         """The result of function(trainer, *arguments)."""
@@ -82,6 +90,27 @@ class Miners:
         return answer, after
 
     def evaluate(self, parameters: NDArray[Any], round_number: int) -> Any:
+        """A model that diverges, as under an attack, loses the figures that are not finite, and the run goes on."""
+        measures = self.measure(parameters, round_number)
+        if not isinstance(measures, dict):
+            return measures  # The caller refuses it.
+        kept = dict(measures)
+        for name, value in measures.items():
+            column = name if name in OWN_MEASURES else f"test_{name}"
+            if column not in OWN_MEASURES or (number := _number_in(value)) is None:
+                continue
+            if not math.isfinite(number):
+                del kept[name]
+                self._code.note(f"{column} was not finite in some rounds of a run or baseline, and is left out there")
+            elif column == "test_accuracy" and not 0 <= number <= 1:
+                self._code.note(
+                    "test_accuracy is not between 0 and 1, but all texts and charts read it as a share; "
+                    "if it is in per cent, divide it by 100"
+                )
+        return kept
+
+    def measure(self, parameters: NDArray[Any], round_number: int) -> Any:
+        """What the task's evaluation returns."""
         assert self._code.evaluate is not None
         return self._code.evaluate(parameters)
 
@@ -96,9 +125,26 @@ class Miners:
         self.states, self._earlier = pickle.loads(content) if content else {}, {}
 
 
+def _number_in(value: Any) -> float | None:
+    try:
+        return None if isinstance(value, (str, bytes)) else float(value)
+    except (TypeError, ValueError, RuntimeError):
+        return None
+
+
+def _is_sequence(value: Any) -> bool:
+    return isinstance(value, (list, tuple)) or getattr(value, "ndim", 0) > 0
+
+
 def _train(train: Callable[[Call], Any], call: Call, state: bytes) -> tuple[Any, bytes]:
     call.state = pickle.loads(state) if state else {}
     answer = train(call)
+    has_parts = isinstance(answer, (list, tuple)) and len(answer) > 0 and _is_sequence(answer[0])
+    if has_parts and (not isinstance(answer, tuple) or len(answer) != 2):
+        raise ValueError(
+            f"train returns a {type(answer).__name__} of {len(answer)} parts; expected the change of all parameters as "
+            "one flat array, or the tuple (change, samples)"
+        )
     return answer, b"" if isinstance(call.state, dict) and not call.state else pickled_state(call.state)
 
 

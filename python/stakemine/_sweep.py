@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from . import _config, _core, _learning, _task_object
-from ._arguments import Config, Path, real_number, whole_number
+from ._arguments import Config, Path, real_number, warn_of, whole_number
 from ._errors import ConfigError
 from ._labels import labels_of
 from ._results import Sweep
@@ -70,6 +70,7 @@ def sweep(
     if axes is None and labels is not None:
         raise ConfigError(['labels: need `axes`; in a sweep file, give each axis its "labels"'])
     goal = goal_of(require, least, most)
+    notes: list[list[str]] = []  # Each run of a task object fills one of these lists.
     if axes is None:
         job = _job_of_file(config, {**(set or {}), **goal_changes(goal)}, {"/repetitions": seeds, "/metrics": metrics, "/target": target}, how)
     else:
@@ -78,8 +79,10 @@ def sweep(
         how.update(goal, seeds=seeds or 5, metrics=metrics or [], target=target)
         values = values_by_pointer("axes", axes)
         how["labels"] = labels_of(values, labels, is_stored=out is not None)
-        job = _job_of_axes(config, set or {}, values, how)
-    return run_job(Sweep, job, out=out, force=force, resume=resume, progress=progress)
+        job = _job_of_axes(config, set or {}, values, how, notes)
+    found = run_job(Sweep, job, out=out, force=force, resume=resume, progress=progress)
+    warn_of(dict.fromkeys(itertools.chain.from_iterable(notes)))
+    return found
 
 
 def _job_of_file(file: Config, changes: Mapping[str, Any], fields: dict[str, Any], how: dict[str, Any]) -> Job:
@@ -90,7 +93,9 @@ def _job_of_file(file: Config, changes: Mapping[str, Any], fields: dict[str, Any
     return lambda given: _core.sweep_file(given, {**how, "file": _config.find(file), "changes": texts})
 
 
-def _job_of_axes(config: Config, changes: Mapping[str, Any], axes: dict[str, list[Any]], how: dict[str, Any]) -> Job:
+def _job_of_axes(
+    config: Config, changes: Mapping[str, Any], axes: dict[str, list[Any]], how: dict[str, Any], notes: list[list[str]]
+) -> Job:
     if math.prod(map(len, axes.values())) * how["seeds"] > _core.most_runs:
         raise ConfigError([f"axes: the grid has more than {_core.most_runs} runs; expected fewer values or seeds"])
     cells = list(itertools.product(*axes.values()))
@@ -103,7 +108,10 @@ def _job_of_axes(config: Config, changes: Mapping[str, Any], axes: dict[str, lis
     )
 
     def request_of(cell: int) -> _config.Request:
-        return _config.Request(config, {**changes, **dict(zip(axes, cells[cell]))})
+        request = _config.Request(config, {**changes, **dict(zip(axes, cells[cell]))})
+        if task := request.functions.get(_task_object.PLACE):
+            notes.append(task["code"].notes)
+        return request
 
     def check_cells() -> list[str]:
         """Reports a mistake in the words of run(). Returns the columns that the user's models add."""

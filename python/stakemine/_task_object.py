@@ -9,7 +9,7 @@ from typing import Any
 
 from ._errors import ConfigError
 from ._flower_task import FlowerTask
-from ._miners import TaskCode
+from ._miners import OWN_MEASURES, TaskCode
 
 PLACE = "/task"
 _AVERAGING = "federated_averaging"
@@ -91,8 +91,7 @@ def add_strategy(functions: dict[str, Any], aggregation: Mapping[str, Any]) -> N
 
 def is_further_column(name: object) -> bool:
     """Whether `evaluate` may add a column of this name to the simulator's."""
-    own = ("test_loss", "test_accuracy", "test_rmse", "test_auc")
-    return isinstance(name, str) and name.startswith("test_") and name not in own
+    return isinstance(name, str) and name.startswith("test_") and name not in OWN_MEASURES
 
 
 def parts(task: Any) -> dict[str, Any]:

@@ -164,6 +164,26 @@ class Runs(Case):
         self.assertAlmostEqual(run.rounds.train_loss.iloc[3], run.rounds.test_loss.iloc[2])
         self.assertEqual(run.rounds.test_own_rounds.tolist(), [1, 2, 3, 4])
 
+    def test_combine_metrics_with_the_function_of_the_strategy(self):
+        class Tested(Client):
+            def evaluate(self, parameters, config):
+                return 2.0, ROWS[self.miner], {"accuracy": self.miner / 10}
+
+        strategy = older.FedAvg(on_fit_config_fn=lambda _: {"lr": 0.1}, fit_metrics_aggregation_fn=lambda _: {})
+        strategy.evaluate_metrics_aggregation_fn = lambda replies: {
+            "accuracy": max(own["accuracy"] for _, own in replies),
+            "rows": sum(count for count, _ in replies),
+        }
+        newer = strategies.FedAvg()
+        newer.evaluate_metrics_aggr_fn = lambda records, count: {
+            "eval_acc": max(record["metrics"]["eval_acc"] for record in records),
+            "rows": sum(record["metrics"][count] for record in records),
+        }
+        for task in (sm.FlowerTask([*map(Tested, range(5))], FIRST, strategy=strategy), task_of(strategy=newer)):
+            last = sm.run(network(task)).rounds.iloc[-1]
+            self.assertEqual((last.test_accuracy, last.test_rows), (0.4, sum(ROWS)))
+            self.assertGreater(last.test_loss, 0)
+
     def test_call_only_the_clients_that_were_drawn(self):
         clients = [Client(miner) for miner in range(5)]
         task = sm.FlowerTask(clients, FIRST, train_config={"lr": 0.1})

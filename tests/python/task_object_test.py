@@ -231,6 +231,28 @@ class TaskObjects(unittest.TestCase):
         with self.assertRaisesRegex(ValueError, "both the column test_loss"):
             sm.run(config)
 
+    def test_go_on_if_a_measure_is_not_finite(self):
+        task = Steps()
+        task.evaluate = lambda p: {"loss": np.inf if p[0] > 4 else 0.25, "accuracy": 0.5, "auc": np.float32("nan")}
+        with self.assertWarnsRegex(RuntimeWarning, "test_loss was not finite"):
+            run = sm.run(network(task=task))
+        np.testing.assert_array_equal(run.rounds["test_loss"], [0.25, np.nan])
+        self.assertEqual(run.summary["test_accuracy"], 0.5)
+
+    def test_warn_of_an_accuracy_in_per_cent_also_in_a_sweep(self):
+        task = Steps()
+        task.evaluate = lambda _: {"accuracy": 87.5}
+        for start in (sm.run, lambda config: sm.sweep(config, {"/rounds": [1, 2]}, seeds=2)):
+            with self.assertWarnsRegex(RuntimeWarning, "test_accuracy is not between 0 and 1"):
+                start(network(task=task))
+
+    def test_must_return_one_array_or_a_pair(self):
+        task = Steps()
+        for answer in ((np.ones(3), 4, {}), [np.ones(3), 4], [np.ones(2), np.ones(1)]):
+            task.train = lambda _, answer=answer: answer
+            with self.subTest(answer), self.assertRaisesRegex(ValueError, r"or the tuple \(change, samples\)"):
+                sm.run(network(task=task))
+
     def test_show_the_parameters_to_a_rule(self):
         seen = []
 
