@@ -281,9 +281,10 @@ class TorchModel final : public learning::ExternalModel {
   void do_gradient_sum(const ModelShape& shape, std::span<const double> parameters, const LabelledRows& rows,
                        ModelScratch& /*scratch*/, std::span<double> out) const override {
     std::ranges::fill(out, 0.0);
-    gradient_sum_in_parts(shape, parameters, rows, [out](std::size_t first, std::span<double> part) {
+    const auto store = [out](std::size_t first, std::span<double> part) {
       std::ranges::copy(part, out.subspan(first).begin());
-    });
+    };
+    static_cast<void>(gradient_sum_in_parts(shape, parameters, rows, store));
   }
 
   void do_add_penalty_gradient(const ModelShape& /*shape*/, std::span<const double> /*parameters*/,

@@ -45,7 +45,9 @@ class OlderSystems(unittest.TestCase):
     def test_no_symbol_needs_a_newer_system(self):
         for file in self.files:
             with self.subTest(file=file.name):
-                self.assertEqual(too_new(file), [])
+                # docs/install.md says what to do about Debian's Expat.
+                known = {"arc4random_buf"} if file.name.startswith("libexpat") else set()
+                self.assertEqual(set(too_new(file)) - known, set())
 
     def test_each_library_is_shipped_or_on_every_system(self):
         for file in self.files:

@@ -93,7 +93,7 @@ class Tables(InFolder):
                     pd.testing.assert_frame_equal(sm.predict("run", rows, id="patient_id"), expected, check_exact=True)
 
     def test_predict_takes_a_threshold(self):
-        self.train(patients())
+        self.train(patients()[:50])  # "yes" is the rarer class, and so the positive one.
         for threshold in (0.1, 0.9):
             printed = io.StringIO(command("predict", "run", "rows.csv", "--threshold", threshold))
             frame = sm.predict("run", "rows.csv", threshold=threshold)

@@ -33,8 +33,9 @@ def promised():
     return wanted
 
 
-def unreached_headers(source):
-    reached, waiting = set(), ["stakemine/stakemine.hpp"]
+def unreached_headers(source, released=()):
+    """The headers that neither stakemine.hpp nor one of the released headers needs."""
+    reached, waiting = set(), ["stakemine/stakemine.hpp", *released]
     while waiting:
         header = waiting.pop()
         if header not in reached:
@@ -71,7 +72,7 @@ class CppNames(unittest.TestCase):
 
     def test_new_headers_are_reached_from_the_entrance(self):
         exceptions = set((HERE / "0.4.0/names/headers.txt").read_text().split())  # The rule is younger than these.
-        unneeded = sorted(unreached_headers(SOURCE) - exceptions)
+        unneeded = sorted(unreached_headers(SOURCE, exceptions))
         self.assertEqual(unneeded, [], "move them to src, or include them in stakemine.hpp if users need them")
 
     def test_an_unreached_header_is_found(self):

@@ -60,6 +60,12 @@ TEST(Tell, StatesTheSizeAndTheAnswer) {
                           "The model is right on 96.0 % of new rows, in spite of the attack."));
 }
 
+TEST(Tell, DoesNotSayInSpiteOfAnAttackThatDidHarm) {
+  auto result = example_result();
+  result.summary.attack->accuracy_damage = 0.3;
+  EXPECT_THAT(describe(result), testing::Contains("The model is right on 96.0 % of new rows under this attack."));
+}
+
 TEST(Tell, StatesInterruptionsAndIgnoredUpdates) {
   auto result = example_result();
   result.summary.interrupted = true;

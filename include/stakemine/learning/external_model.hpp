@@ -69,8 +69,8 @@ class ExternalModel : public Model {
   /// Like gradient_sum(), but hands over the sum in small parts, so that a step passes through the memory only once. It
   /// leaves out the parameters that the rows have not used. `use` may change those of its part. \return false if the
   /// model does not offer this, and has done nothing. A model with a penalty must not offer it.
-  virtual bool gradient_sum_in_parts(const ModelShape& /*shape*/, std::span<const double> /*parameters*/,
-                                     const LabelledRows& /*rows*/, const GradientUse& /*use*/) const {
+  [[nodiscard]] virtual bool gradient_sum_in_parts(const ModelShape& /*shape*/, std::span<const double> /*parameters*/,
+                                                   const LabelledRows& /*rows*/, const GradientUse& /*use*/) const {
     return false;
   }
 };

@@ -90,7 +90,7 @@ class TreeNetwork final : public Network {
   [[nodiscard]] bool carry(const TransferBatch& batch, VirtualTime before, std::span<VirtualTime> arrivals) override;
   [[nodiscard]] bool completes_request() const override;
   [[nodiscard]] VirtualTime request_ends_at() const override;
-  [[deprecated("every round ends")]] [[nodiscard]] bool waits_forever() const { return false; }
+  [[deprecated("every round ends")]] [[nodiscard]] bool waits_forever() const { return false; }  // NOLINT(*-to-static)
   [[nodiscard]] TreeTraffic round_traffic() const;
   /// For each miner of the last batch whose update has arrived: the time from when its aggregator sent the assignment
   /// until it had the update. Empty unless the setup asks for it.

@@ -13,6 +13,14 @@
 namespace stakemine::report {
 namespace {
 
+// "In spite of" would be false if the attack has done harm.
+const char* relation_to_attack(const JudgedRun& run) {
+  constexpr double kSmallDamage = 0.05;
+  if (!run.summary.attack || run.judgement.attack_success) return "";
+  const bool has_harmed = run.summary.attack->accuracy_damage.value_or(0) > kSmallDamage;
+  return has_harmed ? " under this attack" : ", in spite of the attack";
+}
+
 // States the measure that fits the task.
 Clause quality_of_model(const JudgedRun& run) {
   using experiment::Measure;
@@ -24,8 +32,7 @@ Clause quality_of_model(const JudgedRun& run) {
       if (!summary.first_train_loss) return say("The training loss is {}.", run.measure());
       return say("Training changed the loss from {} to {}.", run.at("first_train_loss"), run.measure());
     case Measure::accuracy:
-      return say("The model is right on {} of new rows{}.", run.measure(),
-                 summary.attack && !run.judgement.attack_success ? ", in spite of the attack" : "");
+      return say("The model is right on {} of new rows{}.", run.measure(), relation_to_attack(run));
     case Measure::auc:
       return say("The model orders new rows by their risk{} with an AUC of {} (a guess: 0.5).",
                  summary.scores ? say(" of \"{}\"", summary.scores->positive) : "", run.measure());
