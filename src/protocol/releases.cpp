@@ -22,8 +22,8 @@ Releases::Releases(const Setup& setup, privacy::PrivacyAccount account)
       account_(std::move(account)),
       made_in_(setup.miners),
       uncharged_(setup.are_remembered ? setup.miners : 0) {
-  STAKEMINE_ASSERT(setup.protects_single_updates || !setup.are_remembered,
-                   "the noise of a sum cannot hide what miners carry over from earlier rounds");
+  const bool is_consistent = setup.protects_single_updates || !setup.are_remembered;
+  STAKEMINE_ASSERT(is_consistent, "the noise of a sum cannot hide what miners carry over from earlier rounds");
 }
 
 void Releases::begin_round(Round round) {
@@ -51,7 +51,8 @@ void Releases::deliver_update(MinerIndex miner) {
 }
 
 Releases::SumNoise Releases::make_sum(std::span<const MinerIndex> miners) {
-  STAKEMINE_ASSERT(!setup_.protects_single_updates && summed_in_ < round_, "a key of noise is used once");
+  STAKEMINE_ASSERT(!setup_.protects_single_updates);
+  STAKEMINE_ASSERT(summed_in_ < round_, "a key of noise is used once");
   summed_in_ = round_;
   if (setup_.hides_participants) {
     account_.count_all();

@@ -30,7 +30,7 @@ const pageNames = Object.assign({}, ...pageScripts.map((name) => declaredNames(`
 module.exports = [
   js.configs.recommended,
   {rules: {'eqeqeq': ['error', 'smart'], 'no-var': 'error', 'no-eval': 'error', 'no-implied-eval': 'error'}},
-  {ignores: [`${kPageFolder}/risks.js`], rules: {'max-len': ['error', {code: 120}]}},
+  {rules: {'max-len': ['error', {code: 120}]}},
   {ignores: [`${kPageFolder}/**`], languageOptions: {globals: globals.node}},
   // Tests send functions to the browser, where they run in the page.
   {

@@ -90,7 +90,7 @@ class DesignFindings {
   [[nodiscard]] Clause objective_beside_chosen(std::size_t index, double chosen) const {
     const study::Design& design = study_->result.designs[index];
     const double value = design.mean(goal_->objective.metric).value_or(0);
-    const Clause own = mean(design, goal_->objective);
+    Clause own = mean(design, goal_->objective);
     if (chosen == 0) return own;
     return say("{} ({} {})", own, format_percent(std::abs((value - chosen) / chosen)),
                value < chosen ? "less" : "more");

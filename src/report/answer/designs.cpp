@@ -171,7 +171,7 @@ std::string design_table(const DesignStudy& designs) {
   std::string text;
   for (const std::vector<std::string>& row : rows) {
     std::size_t used = 0;
-    for (std::size_t i = 0; i < row.size() && !(i + 1 == row.size() && row[i].empty()); ++i) {
+    for (std::size_t i = 0; i < row.size() && (i + 1 < row.size() || !row[i].empty()); ++i) {
       const bool is_broken = used > 0 && used + 2 + widths[i] > kWidth;  // The row goes on in a further line.
       text += is_broken ? "\n  " : used > 0 ? "  " : "";
       used = (is_broken ? 0 : used) + (used > 0 ? 2 : 0) + widths[i];
