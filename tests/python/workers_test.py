@@ -135,7 +135,8 @@ class Processes(unittest.TestCase):
 
     def test_end_with_ctrl_c_and_with_a_killed_run(self):
         script = """
-import os, time, stakemine as sm
+import os, signal, time, stakemine as sm
+signal.signal(signal.SIGINT, signal.default_int_handler)  # A job in the background ignores it.
 class Slow:
     parameters, flops = [0], 1
     def train(self, t):
