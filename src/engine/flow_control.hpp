@@ -22,7 +22,7 @@
 
 namespace stakemine::engine {
 
-/// What a process may do now.
+/// Tells a process which messages it may handle now.
 enum class Turn {
   wait,      ///< nothing; it stays claimed, and from now on it may be woken on any thread
   relief,    ///< handle the messages that fill its mailbox, and no others

@@ -116,7 +116,7 @@ Verdict RepairSearch::judge_one(const Candidate& candidate, const std::shared_pt
                       .tolerance = tolerance,
                       .gives_up_from = kSurePairs,
                       .sure_from = kSurePairs};
-  // Who lists the rules wants to know their thresholds more precisely.
+  // If the config names the rules to repair, their thresholds are measured more precisely.
   if (const experiment::GameConfig& game = study_.rules.game; game.repairs) {
     precision.gives_up_from = precision.looks.back();
     if (game.pairs > precision.looks.back()) precision.looks.push_back(game.pairs);

@@ -59,8 +59,8 @@ struct Peer {
 [[nodiscard]] std::optional<Candidate> tree_instead_of_hub(const experiment::ExperimentConfig& config);
 [[nodiscard]] Candidates of_limit(std::span<const Candidate> candidates, std::string_view limit);
 
-/// What the change asks for: the most that one of its fields does. Levels of numbers are found elsewhere
-/// (levelling.hpp), so these count as purchases here.
+/// Returns the most demanding kind of advice among the fields of a change. A change of a number counts as a purchase
+/// here; levelling.hpp finds those that only bring one group to the level of the others.
 [[nodiscard]] AdviceKind advice_kind_of(std::span<const Candidate> candidates);
 /// The same candidates, of which each purchase changes its number by at most `factor`.
 [[nodiscard]] Candidates within_factor(Candidates candidates, double factor);

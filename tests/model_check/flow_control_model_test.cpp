@@ -55,7 +55,7 @@ class Processes {
   using Mailbox = engine::BasicMailbox<Parcel<Atomics>, Atomics>;
   static constexpr engine::MailboxOptions kOptions{.capacity = kCapacity, .policy = engine::MailboxPolicy::block};
 
-  /// What only the thread of a process uses.
+  /// Only the thread that runs a process uses this state.
   struct Own {
     std::uint32_t process = 0, to_send = 0, target = 0;
     std::uint32_t backlog = 0;

@@ -103,7 +103,7 @@ class Task {
   /// Whether miners can clip their updates and add noise to them (TaskRequest::protection).
   [[nodiscard]] virtual bool protects_updates() const { return false; }
   [[nodiscard]] virtual bool supports_secure_aggregation() const { return protects_updates(); }
-  /// How the miners of a round are drawn; absent if all take part.
+  /// Returns the rule that draws the miners of a round, or nothing if all take part.
   [[nodiscard]] virtual std::optional<learning::ClientsPerRound> clients() const {
     return training() != nullptr ? training()->make()->clients() : std::nullopt;
   }

@@ -11,7 +11,7 @@
 
 namespace stakemine::config {
 
-/// What the format of a cell makes of its number. Dates and all kinds of times are stored in days.
+/// The format of a cell decides how its number is shown. Dates and all kinds of times are stored in days.
 enum class NumberFormat : std::uint8_t { plain, percent, date, time, hours, minutes, seconds };
 
 /// \param code such as `dd.mm.yyyy` or `0.0 "days"`.

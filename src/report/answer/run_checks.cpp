@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What the verification of updates and the votes of validators achieve.
+/// Makes the findings on the verification of updates and on the votes of validators.
 #include "report/answer/run_topics.hpp"
 
 namespace stakemine::report {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What became of a run, what limits its results, and how certain they are.
+/// Makes the findings on how a run ended, what limits its results, and how certain they are.
 #include "stakemine/config/condition.hpp"
 #include "stakemine/report/wording.hpp"
 
