@@ -398,7 +398,10 @@ void put_functions(experiment::ExperimentConfig& config, const py::dict& functio
     if (const Function behavior = at(fmt::format("/miners/{}/behavior", group)))
       put_behavior(config.miners[group], behavior);
   const Function model = at("/task/model"), data = at("/task/data");
-  if (model) model.callable.attr("is_private") = config.privacy.has_value();
+  if (model) {
+    model.callable.attr("is_private") = config.privacy.has_value();
+    model.callable.attr("protects_records") = config.privacy && config.privacy->unit == privacy::Unit::record;
+  }
   if (model || data) put_model_and_data(config.task, model, data);
   const Function step = at("/task/training"), server = at("/task/training/server_optimizer");
   if (step || server) put_training(config.task, step, server);

@@ -190,13 +190,9 @@ class TorchModel final : public learning::ExternalModel {
 
   [[nodiscard]] std::vector<double> measure(std::span<const double> parameters,
                                             const LabelledRows& rows) const override {
-    std::vector<double> means(session().facts.metrics.size());
-    in_batches(parameters, rows, [&](std::size_t, const LabelledRows& batch) {
-      const auto sums = compute("measure", batch).cast<std::vector<double>>();
-      std::ranges::transform(means, sums, means.begin(), std::plus{});
-    });
-    for (double& mean : means) mean /= static_cast<double>(rows.size());
-    return means;
+    std::vector<double> metrics;
+    call(parameters, [&] { metrics = compute("measure", rows, rows.size()).cast<std::vector<double>>(); });
+    return metrics;
   }
 
  private:

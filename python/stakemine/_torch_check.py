@@ -51,9 +51,9 @@ def _plain_figures(working: WorkingModule, model: Any, dtype: Any) -> dict[str, 
     with torch.no_grad(), working.seeded(1):
         for begin in range(0, rows, batch):
             inputs = _real_as(working.inputs(x[begin : begin + batch]), dtype)
-            outputs = map_tensors(lambda tensor: _real_as(tensor, working.dtype), model(inputs))
+            outputs = map_tensors(lambda tensor: _real_as(tensor, working.dtype), working.forward(model, inputs)[0])
             targets = working.targets(y[begin : begin + batch].reshape(-1), outputs)
-            loss += float(working.loss.plain(outputs, targets, working.scores)) * len(inputs)
+            loss += float(working.loss.for_evaluation(outputs, targets, working.scores, None)) * len(inputs)
             if working.scores is not None:
                 scores.append(working.scores.pick(outputs).reshape(len(inputs), -1).cpu())
             elif working.facts.measures_error:
@@ -65,8 +65,7 @@ def _plain_figures(working: WorkingModule, model: Any, dtype: Any) -> dict[str, 
         )
     elif working.facts.measures_error:
         figures["test_rmse"] = math.sqrt(squares / rows)
-    if not working.loss.divides_by_weights:  # Its mean depends on how the rows are cut into batches.
-        figures["test_loss"] = loss / rows
+    figures["test_loss"] = loss / rows
     return figures
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import math
 import warnings
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
@@ -25,6 +26,7 @@ if TYPE_CHECKING:
 _BINARY_LOSSES = (functional.binary_cross_entropy, functional.binary_cross_entropy_with_logits)
 _LOSSES_WITH_WEIGHTS = (functional.cross_entropy, functional.nll_loss)
 _IGNORED_CLASS = -100  # PyTorch's default
+_SUM_TOLERANCE = 1e-4
 
 
 class _Intercepted(TorchFunctionMode):  # type: ignore[misc, unused-ignore]
@@ -65,7 +67,7 @@ class Loss:
         # PyTorch's own losses take one tensor. A user's function gets all that the module returns.
         self.takes_scores = function is None or str(getattr(inner, "__module__", "")).startswith("torch.nn.")
         self.divides_by_weights = False
-        self.class_shares: NDArray[numpy.float64] | None = None  # among all training rows; None: not to be used
+        self.class_shares: NDArray[numpy.float64] | None = None  # among all training rows
         self._form: Callable[[Any, Any], Any] = _unchanged
 
     def fit(self, outputs: Any, targets: Any, scores: Scores | None, given: NDArray[Any] | None) -> None:
@@ -108,14 +110,37 @@ class Loss:
             table = table.clamp_min(torch.finfo(table.dtype).tiny).log()
         return functional.cross_entropy(table, targets)
 
-    def for_training(self, outputs: Any, targets: Any, scores: Scores | None, class_weights: Any) -> Any:
+    def is_sum(self, outputs: Any, targets: Any, scores: Scores | None) -> bool:
+        """Whether the loss of a batch doubles if each of its rows occurs twice."""
+
+        def twice(tensor: Any) -> Any:
+            return torch.cat([tensor, tensor]) if tensor.shape[:1] == targets.shape[:1] else tensor
+
+        with contextlib.suppress(Exception), warnings.catch_warnings():  # A user's loss need not take such outputs.
+            warnings.simplefilter("ignore")
+            single = float(self.plain(outputs, targets, scores))
+            double = float(self.plain(map_tensors(twice, outputs), twice(targets), scores))
+            return 0 < abs(single) < math.inf and math.isclose(double, 2 * single, rel_tol=_SUM_TOLERANCE)
+        return False
+
+    def for_training(
+        self, outputs: Any, targets: Any, scores: Scores | None, class_weights: Any, *, is_private: bool
+    ) -> Any:
+        """With privacy, no step may depend on how many rows of a class there are."""
+        with self._with_usual_weight(None if is_private else self.class_shares):
+            return self._weighted(outputs, targets, scores, class_weights)
+
+    def for_evaluation(self, outputs: Any, targets: Any, scores: Scores | None, class_weights: Any) -> Any:
+        with self._with_usual_weight(self.class_shares):
+            return self._weighted(outputs, targets, scores, class_weights)
+
+    def _with_usual_weight(self, shares: NDArray[numpy.float64] | None) -> contextlib.AbstractContextManager[Any]:
         """PyTorch divides by the weights of the batch, which cancels them in a batch of one class. This does not."""
         if not self.divides_by_weights:
-            return self.weighted(outputs, targets, scores, class_weights)
-        with _Intercepted(self._divide_by_usual_weight):
-            return self.weighted(outputs, targets, scores, class_weights)
+            return contextlib.nullcontext()
+        return _Intercepted(functools.partial(_divide_by_usual_weight, shares))
 
-    def weighted(self, outputs: Any, targets: Any, scores: Scores | None, class_weights: Any) -> Any:
+    def _weighted(self, outputs: Any, targets: Any, scores: Scores | None, class_weights: Any) -> Any:
         """The sum over the rows of weight times loss, divided by the number of rows. `class_weights` may be None."""
         if class_weights is None:
             return self.plain(outputs, targets, scores)
@@ -136,14 +161,15 @@ class Loss:
             self.function(leaves, targets).backward()  # type: ignore[misc]
         return [path for path, leaf in tensors_in(leaves) if leaf.grad is not None]
 
-    def _divide_by_usual_weight(self, function: Any, args: Any, options: Any) -> Any:
-        if not _divides_by_weights(function, args, options):
-            return function(*args, **options)
-        weights, usual = options["weight"].tolist(), 1.0
-        if self.class_shares is not None:
-            usual = sum(weight * share for weight, share in zip(weights, self.class_shares.tolist())) or 1.0
-        counted = int((args[1] != options.get("ignore_index", _IGNORED_CLASS)).sum())
-        return function(*args, **{**options, "reduction": "sum"}) / (max(1, counted) * usual)
+
+def _divide_by_usual_weight(shares: NDArray[numpy.float64] | None, function: Any, args: Any, options: Any) -> Any:
+    if not _divides_by_weights(function, args, options):
+        return function(*args, **options)
+    weights, usual = options["weight"].tolist(), 1.0
+    if shares is not None:
+        usual = sum(weight * share for weight, share in zip(weights, shares.tolist())) or 1.0
+    counted = int((args[1] != options.get("ignore_index", _IGNORED_CLASS)).sum())
+    return function(*args, **{**options, "reduction": "sum"}) / (max(1, counted) * usual)
 
 
 def _divides_by_weights(function: Any, args: Any, options: Any) -> bool:

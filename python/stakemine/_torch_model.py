@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import warnings
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
@@ -15,7 +16,7 @@ class TorchModel:
     module       its values are the initial parameters. A classifier returns logits or probabilities, alone or in a
                  dict or tuple. The default "precision" is float64 if the module has such parameters, else float32
     loss         loss(outputs, targets) is the mean over a batch; default: cross entropy
-    metrics      such functions by name; the mean of each over the test rows is the column `test_<name>` of `run.rounds`
+    metrics      such functions by name; the value of each for all test rows is the column `test_<name>` of `run.rounds`
     input_shape  the shape in which the module gets a row, such as (1, 28, 28)
     flops        the work of one row's gradient; default: PyTorch's count, or else 6 for each parameter
     predicts     "classes" or "numbers"; default: what the data and the loss suggest
@@ -42,12 +43,16 @@ class TorchModel:
         import torch
 
         from ._torch_copy import copy_of, trainable, untrained
+        from ._torch_stored import difference
 
         module = copy_of(self.module)
         parameters, buffers = trainable(module), untrained(module)
         sizes = [parameter.numel() for parameter in parameters]
         if sum(sizes) != len(run.parameters):
             raise ValueError(f"the run has {len(run.parameters)} parameters, and the module trains {sum(sizes)}")
+        stored = run.config["task"].get("model")
+        if isinstance(stored, dict) and (found := difference(stored.get("checksum", ""), run.buffers, self.module)):
+            warnings.warn(f"the model of the run {found}", RuntimeWarning, stacklevel=2)
         pairs = list(zip(parameters, torch.split(torch.tensor(run.parameters), sizes)))
         for name, values in run.buffers.items():
             pairs.append((buffers[name], torch.tensor(values)))

@@ -41,6 +41,46 @@ def map_tensors(function: Callable[[Any], Any], outputs: Any) -> Any:
     return mapped
 
 
+def first_of_two(tensor: Any) -> Any:
+    """The first row, if the tensor belongs to a batch of two."""
+    return tensor[:1] if tensor.shape[:1] == (2,) else tensor
+
+
+def joined(batches: Iterable[tuple[Any, int]], most_numbers: int) -> Iterator[tuple[Any, int]]:
+    """Joins the outputs of batches, each with its number of rows, if they fit together and into that many numbers."""
+    waiting: list[tuple[Any, int]] = []
+    numbers = 0
+    for outputs, rows in batches:
+        size, shapes = sum(tensor.numel() for _, tensor in tensors_in(outputs)), _shapes_of_a_row(outputs, rows)
+        if waiting and (numbers + size > most_numbers or shapes is None or shapes != _shapes_of_a_row(*waiting[0])):
+            yield _concatenated(waiting)
+            waiting, numbers = [], 0
+        waiting.append((outputs, rows))
+        numbers += size
+    if waiting:
+        yield _concatenated(waiting)
+
+
+def _shapes_of_a_row(outputs: Any, rows: int) -> list[Any] | None:
+    """None if the first axis of a tensor is not the row."""
+    shapes = [tensor.shape for _, tensor in tensors_in(outputs)]
+    return [shape[1:] for shape in shapes] if all(shape[:1] in ((), (rows,)) for shape in shapes) else None
+
+
+def _concatenated(batches: list[tuple[Any, int]]) -> tuple[Any, int]:
+    """A single number, such as a penalty, becomes its mean over the rows."""
+    if len(batches) == 1:
+        return batches[0]
+    counts = [rows for _, rows in batches]
+    places = zip(*([tensor for _, tensor in tensors_in(outputs)] for outputs, _ in batches))
+
+    def join(first: Any) -> Any:
+        parts = next(places)
+        return torch.cat(parts) if first.dim() else sum(one * rows for one, rows in zip(parts, counts)) / sum(counts)
+
+    return map_tensors(join, batches[0][0]), sum(counts)
+
+
 def _members(outputs: Any) -> Iterable[tuple[Any, Any]]:
     if isinstance(outputs, Mapping):
         return outputs.items()

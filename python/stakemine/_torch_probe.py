@@ -19,6 +19,7 @@ if TYPE_CHECKING:
 
 _SHAKES = (0.3, 1.0, 3.0, 10.0)  # deviations of the noise that is added to the parameters
 _SMALL_SHAKE = 0.01
+_SUM_TOLERANCE = 1e-3  # of probabilities
 
 
 class Buffer(NamedTuple):
@@ -63,6 +64,34 @@ def find_scores(outputs: Any, labels: Any, classes: int, loss: Loss) -> Scores:
         )
     read = loss.places_read(outputs, labels) if len(places) > 1 else []
     return Scores(next((place for place in places if place in read), places[0]))
+
+
+def check_default_loss(outputs: Any, targets: Any) -> None:
+    """Cross entropy also accepts targets that are no classes, and is then 0 or has no minimum."""
+    if isinstance(outputs, torch.Tensor) and outputs.shape[1:] > (1,):
+        if not targets.is_floating_point() and targets.dim() < outputs.dim():
+            return
+        is_alike = targets.is_floating_point() and targets.shape == outputs.shape
+        if is_alike and targets.min() >= 0 and (targets.sum(1) - 1).abs().max() < _SUM_TOLERANCE:
+            return
+    refuse(
+        "the default loss is cross entropy, but the targets are neither indices nor probabilities of classes; "
+        'give a loss, such as torch.nn.MSELoss() for numbers, or predicts="classes" if each row has one class'
+    )
+
+
+def needs_two_rows(module: Any, two_rows: Any, outputs: Any, *, protects_records: bool) -> bool:
+    """Whether a single row fails or loses its axis, as after `squeeze()`. `outputs` are those of `two_rows`."""
+    try:
+        single = dict(tensors_in(module(two_rows[:1])))
+    except Exception as error:
+        if protects_records and "more than 1 value per channel" in str(error):
+            refuse(
+                "the module normalises over the rows of a batch, but the privacy of records needs the gradient of "
+                "each row alone; replace that layer, such as BatchNorm, with GroupNorm or LayerNorm"
+            )
+        return True
+    return any(path in single and single[path].dim() != tensor.dim() for path, tensor in tensors_in(outputs))
 
 
 def gives_probabilities(module: Any, compute_scores: Callable[[Any], Any]) -> bool:

@@ -5,10 +5,8 @@ from __future__ import annotations
 
 import contextlib
 import copy
-import json
 import math
 import numbers
-import pathlib
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -20,8 +18,19 @@ from ._errors import ConfigError
 from ._torch_copy import checksum_of, copy_of, flat, in_precision, layers_kept_in_evaluation, trainable, untrained
 from ._torch_flops import count_flops, multiplied_parameters
 from ._torch_loss import Loss, is_binary
-from ._torch_outputs import Scores, tensors_in
-from ._torch_probe import Buffer, Facts, changed_tensors, find_scores, gives_probabilities, one_number, refuse
+from ._torch_outputs import Scores, first_of_two, joined, map_tensors, tensors_in
+from ._torch_probe import (
+    Buffer,
+    Facts,
+    changed_tensors,
+    check_default_loss,
+    find_scores,
+    gives_probabilities,
+    needs_two_rows,
+    one_number,
+    refuse,
+)
+from ._torch_stored import signature_of, take_stored_buffers
 
 if TYPE_CHECKING:
     from numpy.typing import NDArray
@@ -123,9 +132,10 @@ class WorkingModule:
         if not numpy.isfinite(self.initial).all():
             refuse(f"the module has parameters that are not finite in {precision}; initialise them")
         options = (list(model.metrics), model.input_shape, model.flops, predicts)
-        self.checksum = checksum_of(options, self._module, model.loss)
+        self.checksum = f"{checksum_of(options, self._module, model.loss)}-{signature_of(model.module)}"
         self.notes = _notes_on_precision(model, precision)  # They become warnings.
         self.is_private = False  # whether the run has "privacy"
+        self.protects_records = False  # whether its unit is the record
         self.workers: ModuleInWorkers | None = None
         self.test_rows: tuple[Array, Array, int] | None = None  # x and y, flat, and their number
         self.facts: Facts | None = None
@@ -133,6 +143,7 @@ class WorkingModule:
         self._training_scores: Scores | None = None
         self._sample: Sample | None = None
         self._x_shape: tuple[int, ...] = ()
+        self._needs_two_rows = False
         self._changing: list[tuple[Any, str]] = []  # the layer and the name of each buffer that training changes
         self._constant: list[tuple[str, Any, str, Any, int]] = []  # of the others also the tensor and its version
 
@@ -145,28 +156,8 @@ class WorkingModule:
         return _tried_module, (arguments, self.is_private, self._sample)
 
     def start_from(self, file: str) -> None:
-        """Takes the buffers of a stored model. The compiled half reads its parameters, and reports a damaged file."""
-        try:
-            stored = json.loads(pathlib.Path(file).read_bytes())["model"]
-            is_module = isinstance(stored, dict) and "checksum" in stored
-            listed = stored.get("buffers", ()) if is_module else ()
-            buffers = {buffer["name"]: torch.tensor(buffer["values"], dtype=torch.float64) for buffer in listed}
-        except (OSError, ValueError, LookupError, TypeError):
-            return
-        if not is_module:
-            raise ConfigError(
-                ["/task/start_from: the stored model is no PyTorch module; expected a run of a TorchModel"]
-            )
-        own = untrained(self._module)
-        for name, values in buffers.items():
-            if name not in own or own[name].numel() != values.numel():
-                raise ConfigError(
-                    [
-                        f'/task/start_from: the stored model has the buffer "{name}" with {values.numel()} numbers, '
-                        "and this module has not; give the module that was trained, or remove start_from"
-                    ]
-                )
-            own[name].detach().copy_(values.reshape(own[name].shape))
+        """The compiled half reads the parameters of the stored model."""
+        self.notes += take_stored_buffers(file, self.model.module, self._module)
 
     def inspect(self, x: Array, y: Array, rows: int, class_counts: Array) -> Facts:
         """Tries the module on some rows."""
@@ -182,7 +173,8 @@ class WorkingModule:
         """The gradient of the mean loss for each parameter, or None if it is unused, and the buffers afterwards."""
         with self._computing(buffers, seed, is_training=True):
             outputs, targets = self._forward_in_training(x, y, buffers)
-            self.loss.for_training(outputs, targets, self._training_scores, class_weights).backward()
+            scores = self._training_scores
+            self.loss.for_training(outputs, targets, scores, class_weights, is_private=self.is_private).backward()
         for name, layer, key, tensor, version in self._constant:
             if getattr(layer, key) is not tensor or tensor._version != version:
                 refuse(f'training has changed the buffer "{name}"; expected that the first batch changes it too')
@@ -191,30 +183,41 @@ class WorkingModule:
     def evaluate(self, x: Array, y: Array, buffers: Array, class_weights: Array | None) -> tuple[float, int, float]:
         """The sums over the rows of the loss, of the correct classes, and of the mean squared error."""
         with self._computing(buffers):
-            inputs = self.inputs(x)
-            outputs = self._module(inputs)
+            outputs, rows = self.forward(self._module, self.inputs(x))
             targets = self.targets(y, outputs)
             correct, error = 0, 0.0
             if self.scores is not None:
                 correct = int((self.scores.of_classes(outputs).argmax(1) == targets).sum())
             elif self.facts and self.facts.measures_error:
                 error = float((outputs.reshape(targets.shape) - targets).double().square().mean())
-            loss = float(self.loss.weighted(outputs, targets, self.scores, class_weights))
-            return loss * len(inputs), correct, error * len(inputs)
+            loss = float(self.loss.for_evaluation(outputs, targets, self.scores, class_weights))
+            return loss * rows, correct, error * rows
 
-    def measure(self, x: Array, y: Array, buffers: Array) -> list[float]:
-        """The sum over the rows of each metric."""
+    def measure(self, x: Array, y: Array, buffers: Array, rows: int) -> list[float]:
+        """Each metric of all these rows. If their outputs cannot be joined, it is the mean over parts of them."""
+        assert self.facts is not None
+        x, y, batch = x.reshape(rows, -1), y.reshape(rows, -1), self.facts.evaluated_rows
+        sums, begin = numpy.zeros(len(self.model.metrics)), 0
         with self._computing(buffers):
-            inputs = self.inputs(x)
-            outputs = self._module(inputs)
-            targets = self.loss.targets(outputs, self.targets(y, outputs), self.scores)
-            return [float(metric(outputs, targets)) * len(inputs) for metric in self.model.metrics.values()]
+            batches = (self.forward(self._module, self.inputs(x[row : row + batch])) for row in range(0, rows, batch))
+            for outputs, count in joined(batches, _MOST_EVALUATED_NUMBERS):
+                targets = self.targets(y[begin : begin + count].reshape(-1), outputs)
+                targets = self.loss.targets(outputs, targets, self.scores)
+                sums += [float(metric(outputs, targets)) * (count / rows) for metric in self.model.metrics.values()]
+                begin += count
+        return [float(one) for one in sums]
 
     def predict(self, x: Array, buffers: Array, classes: int) -> Array:
         """The probabilities [rows, classes]."""
         assert self.scores is not None
         with self._computing(buffers):
-            return flat([self.scores.probabilities(self._module(self.inputs(x)))[:, :classes]])
+            return flat([self.scores.probabilities(self.forward(self._module, self.inputs(x))[0])[:, :classes]])
+
+    def forward(self, module: Any, inputs: Any) -> tuple[Any, int]:
+        """The outputs and the number of rows. A module that cannot take a single row gets it twice."""
+        if len(inputs) > 1 or not self._needs_two_rows:
+            return module(inputs), len(inputs)
+        return map_tensors(first_of_two, module(torch.cat([inputs, inputs]))), 1
 
     def split(self, values: Array) -> tuple[Array, dict[str, Array]]:
         """Divides the final values of a run into its parameters and its buffers."""
@@ -277,6 +280,8 @@ class WorkingModule:
     def _forward_in_training(self, x: Array, y: Array, buffers: Array) -> tuple[Any, Any]:
         """The outputs and the targets."""
         inputs = self.inputs(x)
+        if len(inputs) == 1 and self._needs_two_rows:
+            return self._forward_of_one_row(x, y)
         try:
             outputs = self._module(inputs)
         except (ValueError, torch.jit.Error) as error:
@@ -288,13 +293,11 @@ class WorkingModule:
 
     def _forward_of_one_row(self, x: Array, y: Array) -> tuple[Any, Any]:
         """A single row has no variance. Batch normalisation then uses its running statistics, and keeps them."""
-        layers = [layer for layer in self._module.modules() if layer.training and hasattr(layer, "running_var")]
-        if any(layer.running_var is None for layer in layers):  # Without them, two equal rows are the nearest case.
-            x, y = numpy.tile(x, 2), numpy.tile(y, 2)
-        for layer in layers:
-            layer.training = False
-        self._is_training = None  # The next call sets all modes again.
-        outputs = self._module(self.inputs(x))
+        for layer in self._module.modules():
+            if layer.training and hasattr(layer, "running_var"):
+                layer.training = False
+                self._is_training = None  # The next call sets all modes again.
+        outputs, _ = self.forward(self._module, self.inputs(x))
         return outputs, self.targets(y, outputs)
 
     def _tensor(self, values: Array, like: Array | None) -> Any:
@@ -336,6 +339,9 @@ class WorkingModule:
             measures_error = targets.is_floating_point() and size == targets.numel()
             measures_error = measures_error and _name_of(self.model.loss) not in _LOSSES_OF_SCORES
             self._check_metrics(outputs, targets, measures_error=measures_error)
+            self._needs_two_rows = needs_two_rows(
+                self._module, self.inputs(x), outputs, protects_records=self.protects_records
+            )
         numbers = max(x.size, sum(tensor.numel() for _, tensor in tensors_in(outputs)))
         evaluated_rows = min(_MOST_EVALUATED_ROWS, max(1, _MOST_EVALUATED_NUMBERS * _FIRST_BATCH // numbers))
         buffers = self._sort_buffers(before, changed)
@@ -362,9 +368,15 @@ class WorkingModule:
             except ConfigError:
                 if self.loss.takes_scores or isinstance(outputs, torch.Tensor):
                     raise
+        elif self.model.loss is None:
+            check_default_loss(outputs, targets)
         self.loss.fit(outputs, targets, scores, self.given.y if self.given else None)
-        # With privacy, no step may depend on how many rows of a class there are.
-        if self.loss.divides_by_weights and not self.is_private:
+        if self.loss.is_sum(outputs, targets, scores):
+            self.notes.append(
+                "/task/model: the loss is a sum over the batch, so steps and reported losses depend on how the "
+                'simulator cuts the rows into batches; give a mean, as with reduction="mean"'
+            )
+        if self.loss.divides_by_weights:
             counts = sample.class_counts if self.has_classes else numpy.bincount(sample.y[sample.y >= 0].astype(int))
             self.loss.class_shares = counts / max(1, counts.sum())
         return scores

@@ -37,6 +37,12 @@ def wrapped(forward, **parts):
     return module
 
 
+def sorted_rows(copies):
+    """More rows than are evaluated at once, in the order of their classes."""
+    order = np.argsort(Y).repeat(copies)
+    return torch.tensor(X[order]), torch.tensor(Y[order])
+
+
 class Case(unittest.TestCase):
     """A warning fails a test, so the run's own check of its model applies to each."""
 
@@ -104,6 +110,32 @@ class Classifiers(Case):
             with self.subTest(name):
                 self.assert_same(sm.run(config), expected)
 
+    def test_have_metrics_of_all_test_rows(self):
+        def recall(outputs, y):
+            return (outputs["logits"].argmax(1) * y).sum() / y.sum()
+
+        module = wrapped(lambda m, x: {"logits": m.line(x), "penalty": m.line.bias.sum()}, line=nn.Linear(4, 2))
+        x, y = sorted_rows(5)
+        data = sm.Arrays(X, Y, test=(x, y))
+        run = sm.run(network(module, metrics={"recall": recall}), set={"/task/data": data})
+        self.assertAlmostEqual(run.rounds.test_recall.iloc[-1], recall(run.model(x), y).item())
+
+    def test_have_the_mean_of_a_metric_if_outputs_have_no_axis_of_rows(self):
+        def error(outputs, y):
+            return (outputs.T - y).square().mean()
+
+        x = sorted_rows(5)[0]
+        module = wrapped(lambda m, x: m.line(x).T, line=nn.Linear(4, 3))
+        run = sm.run(network(module, x, x[:, :3], loss=error, metrics={"error": error}), rounds=1)
+        self.assertAlmostEqual(run.rounds.test_error.iloc[-1], error(run.model(x), x[:, :3]).item())
+
+    def test_need_classes_for_the_default_loss(self):
+        for outputs, y in ((1, X[:, :1]), (1, X[:, 0]), (2, X[:, :2]), (2, 1.0 * (X[:, :2] > 0)), (2, 1.0 * Y)):
+            with self.subTest(y.shape), self.assertRaisesRegex(sm.ConfigError, "default loss is cross entropy"):
+                sm.run(network(nn.Linear(4, outputs), X, y))
+        line = nn.Linear(4, 2)
+        np.testing.assert_allclose(sm.run(network(line, X, np.eye(2)[Y])).parameters, sm.run(network(line)).parameters)
+
 
 class Weights(Case):
     STEP = {"type": "distributed_gradient", "learning_rate": 0.5}
@@ -131,6 +163,13 @@ class Weights(Case):
                         sm.run(config, set={**more, "/task/model": sm.TorchModel(line, loss=loss)}), expected
                     )
 
+    def test_of_the_loss_count_in_reported_losses(self):
+        loss, (x, y) = nn.CrossEntropyLoss(weight=torch.tensor([1.0, 9.0])), sorted_rows(5)
+        for changes in ({}, {"/privacy": {"unit": "miner", "clip": 1, "noise_multiplier": 0.01}}):
+            run = sm.run(network(nn.Linear(4, 2), x, y, loss=loss, training=self.STEP), set=changes)
+            for column in ("train_loss", "test_loss"):
+                self.assertAlmostEqual(run.rounds[column].iloc[-1], loss(run.model(x), y).item())
+
 
 class Modules(Case):
     def test_keep_frozen_statistics_also_in_a_second_run(self):
@@ -155,6 +194,25 @@ class Modules(Case):
         self.assertEqual(run.model[1].num_batches_tracked, 5)
         module[1] = nn.BatchNorm1d(4, track_running_stats=False)
         self.assertEqual(sm.run(network(module, training=training)).summary["rounds"], 5)
+
+    def test_take_single_rows_although_they_squeeze(self):
+        line, (x, y) = nn.Linear(4, 1), (rows[15:] for rows in sorted_rows(4))  # One row is left after 512.
+        options = {"loss": nn.BCEWithLogitsLoss(), "metrics": {"rows": lambda z, _: z.numel()}}
+        private = {"/privacy": {"clip": 1, "noise_multiplier": 0.1}, "/task/training/batch_share": 0.01}
+        for changes in ({"/task/training/batch_size": 64}, private):
+            run, expected = (
+                sm.run(network(wrapped(forward, line=line), x, y, **options), set=changes, rounds=2)
+                for forward in (lambda m, x: m.line(x).squeeze(), lambda m, x: m.line(x)[:, 0])
+            )
+            self.assert_same(run, expected)
+            self.assertEqual(run.rounds.test_rows.tolist(), [513, 513])
+
+    def test_that_normalise_over_a_batch_have_no_privacy_of_records(self):
+        module = nn.Sequential(nn.Linear(4, 4), nn.BatchNorm1d(4, track_running_stats=False), nn.Linear(4, 2))
+        config = {**network(module, training="distributed_gradient"), "privacy": {"clip": 1, "noise_multiplier": 1}}
+        with self.assertRaisesRegex(sm.ConfigError, "normalises over the rows of a batch"):
+            sm.run(config)
+        self.assertEqual(sm.run(config, set={"/privacy/unit": "miner"}).summary["rounds"], 5)
 
     def test_leave_unused_parameters_as_pytorch_does(self):
         def forward(m, x):
@@ -236,6 +294,7 @@ class Modules(Case):
                 "reports a test_accuracy of .*`run.model` has",
             ),
             (network(wrapped(noisy, line=nn.Linear(4, 1)), X, X[:, :1], loss=nn.SmoothL1Loss()), "reports a test_"),
+            (network(nn.Linear(4, 2), loss=nn.CrossEntropyLoss(reduction="sum")), "the loss is a sum"),
             (network(nn.Linear(4, 2).bfloat16()), "bfloat16, but the run computes and sends them in float32"),
             (network(wrapped(elementwise, line=nn.Linear(4, 2), weights=nn.Parameter(torch.rand(4, 99)))), "`flops`"),
         ):
@@ -271,6 +330,24 @@ class StoredRuns(Case):
             for other, message in ((nn.Linear(4, 2), "has the buffer"), (module[:2], "38 parameters")):
                 with self.assertRaisesRegex(sm.ConfigError, f"^/task/start_from: .*{message}"):
                     sm.run(network(other), set=start)
+
+    def test_notice_another_module_with_as_many_parameters(self):
+        def module():
+            return nn.Sequential(nn.Linear(4, 8).requires_grad_(False), nn.Linear(8, 2))
+
+        with tempfile.TemporaryDirectory() as folder:
+            first = sm.run(network(module()), out=f"{folder}/run")
+            start, stored = {"/task/start_from": f"{folder}/run"}, sm.open(f"{folder}/run")
+            with warnings.catch_warnings():
+                warnings.filterwarnings("error", ".*frozen")
+                sm.run(network(first.model), set=start)
+                sm.TorchModel(first.model).trained(stored)
+            with self.assertWarnsRegex(RuntimeWarning, "/task/start_from: .*other frozen parameters"):
+                sm.run(network(module()), set=start)
+            with self.assertWarnsRegex(RuntimeWarning, "other frozen parameters"):
+                sm.TorchModel(module()).trained(stored)
+            with self.assertRaisesRegex(sm.ConfigError, "other shapes"):
+                sm.run(network(nn.Sequential(nn.Linear(4, 3, bias=False), nn.Linear(3, 2, bias=False))), set=start)
 
 
 @unittest.skipUnless(importlib.util.find_spec("cloudpickle"), "needs cloudpickle")
