@@ -64,6 +64,13 @@ double number_in(const py::handle& value, std::string_view name) {
                                    py::str(py::type::handle_of(value).attr("__name__")).cast<std::string>()));
 }
 
+// Whether the answer has the shape of an update, and a number that is not finite.
+bool is_diverged_update(const py::object& answer, std::size_t size) {
+  const Numbers array = array_in(answer, size);
+  if (array.ndim() != 1 || static_cast<std::size_t>(array.size()) != size) return false;
+  return !std::ranges::all_of(std::span{array.data(), size}, [](double number) { return std::isfinite(number); });
+}
+
 // Null if the simulator has no such column.
 std::optional<double>* built_in_measure(std::string_view column, protocol::Evaluation& result) {
   if (column == "train_loss") return &result.train_loss;
@@ -92,9 +99,16 @@ std::optional<double> OwnWorkload::call_train(MinerIndex miner, Caller caller, s
         round, KeyedRandom{seed_, Purpose::shard_shuffle, miner + 1U, round},
         py::dict("parameters"_a = copy(start), "miner"_a = miner, "is_audit"_a = caller == Caller::auditor));
   };
+  // In round 1, such numbers are a mistake in the code. Later, an attack or noise may have ruined the model.
+  const auto read_update = [&](const py::object& update) {
+    if (round == 1 || !is_diverged_update(update, change.size())) return read_answer(update, change);
+    std::ranges::fill(change, std::numeric_limits<double>::quiet_NaN());
+    task_.code.callable.attr("note")(
+        "some updates were not finite in a run or baseline, as when the model diverges; they count as invalid");
+  };
   session_.train(round, argument, [&](const py::object& answer) {
-    if (!has_sample_count(answer)) return read_answer(answer, change);
-    read_answer(py::object{answer[py::int_(0)]}, change);
+    if (!has_sample_count(answer)) return read_update(answer);
+    read_update(py::object{answer[py::int_(0)]});
     count = number_in(py::object{answer[py::int_(1)]}, "the number of samples");
     if (!std::isfinite(*count) || *count < 0)
       throw py::value_error(fmt::format("the number of samples is {}; expected a finite number >= 0", *count));

@@ -48,6 +48,8 @@ class Request:
             if seed is not None and self.text and "seed" not in config and "/seed" not in changes:
                 self.changes.append(f"/seed={seed}")
             _task_object.add_strategy(self.functions, _learning.section_of(self.file or config, changes, "aggregation"))
+            sections = (_learning.section_of(self.file or config, changes, name) for name in ("exchange", "privacy"))
+            self.functions["/task"]["code"].fit_to(*sections)
         if self.functions.keys() & _learning.PLACES.keys():
             following = _learning.prepare(self.functions, _learning.section_of(self.file or config, changes, "task"))
             self.changes += [f"{pointer}={to_json(value)}" for pointer, value in following.items()]

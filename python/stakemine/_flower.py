@@ -16,7 +16,16 @@ from . import _generators
 from ._flower_arrays import Layout, flower, refuse
 from ._flower_clients import ClientFunctionApp, Clients, Instruction, MessageApp, NumPyClients, Reply
 from ._flower_metrics import averaged, measures_of, train_loss_of
-from ._flower_strategy import Nodes, Result, keys_of, option_of, strategy_of
+from ._flower_strategy import (
+    Configured,
+    Nodes,
+    Result,
+    keys_of,
+    may_use_metrics,
+    option_of,
+    strategy_of,
+    unused_methods,
+)
 from ._miners import Miners, TaskCode
 
 if TYPE_CHECKING:
@@ -86,6 +95,29 @@ class FlowerCode(TaskCode):
         self.flops = _FLOPS_PER_PARAMETER * len(self.parameters) if task.flops is None else task.flops
         self.samples = () if task.samples is None else task.samples
         self._running: FlowerMiners | None = None  # A run and its baselines take turns.
+        self.holds_counters = self.has_tree = False
+        if unused := unused_methods(task.strategy):
+            self.note(
+                f"the simulator does not call your strategy's {' and '.join(f'`{name}`' for name in unused)}; for "
+                "evaluations, give the FlowerTask `evaluate` or `evaluate_config`"
+            )
+
+    def fit_to(self, exchange: Mapping[str, Any], privacy: Mapping[str, Any]) -> None:
+        self.has_tree = exchange.get("type") == "tree"
+        # A counter grows by whole steps, so it would take all of a clipped norm, and set the scale of a compression.
+        self.holds_counters = bool(self.layout.counters) and any(
+            (exchange.get("compression"), exchange.get("download_compression"), privacy.get("clip"))
+        )
+        if self.holds_counters:
+            self.note(
+                f'counters such as the array "{next(iter(self.layout.counters))}" are not trained, because their steps '
+                "would crowd out the other numbers in compression and clipping"
+            )
+        if privacy and may_use_metrics(self.task.strategy):
+            self.note(
+                "the strategy gets the clients' metrics without noise; if they have an effect on the model, as in "
+                "QFedAvg, epsilon is too small"
+            )
 
     def begin(self, seed: int, miners: int) -> FlowerMiners:
         if isinstance(self.trainer, NumPyClients) and len(self.trainer.clients) != miners:
@@ -109,7 +141,7 @@ class FlowerCode(TaskCode):
 
 class _Round(NamedTuple):
     number: int
-    given: Mapping[str, Any]  # the user's train_config
+    given: Mapping[str, Any]  # the config that the strategy gets
     configs: Mapping[int, Mapping[str, Any]]  # by miner, from the strategy
     usual: Mapping[str, Any]  # for the other miners
     key: int
@@ -123,6 +155,7 @@ class FlowerMiners(Miners):
         self._flower, self._seed, self._miners = code, seed, miners
         self._samples: dict[int, float] = {}  # in each miner's latest reply
         self._round = _Round(0, {}, {}, {}, 0, {})
+        self._configured = Configured(0, b"", {}, {}, {})
         self._early: dict[int, Reply] = {}  # those that were computed for their counts, from `_early_parameters`
         self._early_parameters: Array = numpy.empty(0)
         self._is_in_batch = False
@@ -154,6 +187,8 @@ class FlowerMiners(Miners):
                 reply = self._flower.trainer.train(instruction, call.parameters)
             else:
                 (reply,) = self._flower.call(Clients.train_each, [instruction], call.parameters)
+        if self._flower.holds_counters and reply.update is not None:
+            reply.update[list(self._flower.layout.counters.values())] = 0
         return reply[:3], reply.state
 
     def batch(self) -> contextlib.ExitStack:
@@ -201,13 +236,21 @@ class FlowerMiners(Miners):
             code.note(
                 "the strategy changes its config by what it has aggregated, but the clients do not get that change"
             )
+        if code.has_tree and code.strategy.has_changed(state):
+            code.note(
+                "every parent of the tree applies the strategy, so one that keeps a model or a momentum takes its step "
+                "several times; use FedAvg with /task/training/server_optimizer, or no tree"
+            )
+        if parameters is not None and not numpy.isfinite(parameters).all():
+            code.note("the strategy's model was not finite in some rounds of a run or baseline, which have no result")
+            return None
         return None if parameters is None else parameters - call.parameters
 
     def save(self) -> bytes:
-        return pickle.dumps((super().save(), self._samples))
+        return pickle.dumps((super().save(), self._samples, self._configured))
 
     def restore(self, content: bytes) -> None:
-        states, self._samples = pickle.loads(content)
+        states, self._samples, self._configured = pickle.loads(content)
         super().restore(states)
 
     def _instruction(self, miner: int, state: bytes, now: _Round) -> Instruction:
@@ -225,10 +268,13 @@ class FlowerMiners(Miners):
     def _round_of(self, number: int, parameters: Array) -> _Round:
         with _generators.lock:
             if self._round.number != number:
-                code, configs = self._flower, {}
-                given = self._config(code.task.train_config, number)
-                if code.strategy is not None:
-                    configs = code.strategy.configs(number, parameters, given, self._nodes(number))
+                code = self._flower
+                configs: Mapping[int, Mapping[str, Any]] = {}
+                if code.strategy is None:
+                    given: Mapping[str, Any] = self._config(code.task.train_config, number)
+                else:
+                    self._configure_until(number, parameters)
+                    given, configs = self._configured.given, self._configured.configs
                     if len(configs) < self._miners:
                         code.note(
                             f"the strategy would choose {len(configs)} of the {self._miners} clients, but the simulator "
@@ -237,6 +283,17 @@ class FlowerMiners(Miners):
                 usual, key = next(iter(configs.values()), given), _generators.key_of(self._seed, _TRAINING, number)
                 self._round, self._early = _Round(number, given, configs, usual, key, {}), {}
             return self._round
+
+    def _configure_until(self, number: int, parameters: Array) -> None:
+        """The strategy configures each round once. It finds its earlier changes in the config, as in Flower's loop."""
+        strategy, settings = self._flower.strategy, self._flower.task.train_config
+        assert strategy is not None
+        for next_number in range(self._configured.number + 1, number + 1):
+            is_carried = next_number > 1 and not callable(settings)
+            given = self._config(self._configured.left if is_carried else settings, next_number)
+            self._configured = strategy.configure(
+                self._configured.state, next_number, parameters, given, self._nodes(next_number)
+            )
 
     def _evaluate_on_clients(self, parameters: Array, round_number: int, key: int) -> Mapping[str, Any]:
         task = self._flower.task

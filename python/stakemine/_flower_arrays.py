@@ -58,6 +58,11 @@ class Layout:
         self.first = self.flat(arrays)
         ends = list(itertools.accumulate(array.size for array in arrays))
         self._parts = [slice(end - array.size, end) for end, array in zip(ends, arrays)]
+        integers = [index for index, dtype in enumerate(self.dtypes) if dtype.kind != "f"]
+        # A counter is a single integer beside real numbers, such as BatchNorm's number of batches.
+        counters = [index for index in integers if not self.shapes[index] and len(integers) < len(arrays)]
+        self.counters = {self.names[index]: self._parts[index].start for index in counters}
+        self._whole = [index for index in integers if index not in counters]
         self._is_record = hasattr(given, "to_numpy_ndarrays")
         self._mapping = type(given) if isinstance(given, dict) else dict if isinstance(given, Mapping) else None
         self._tensor_types = [value.dtype if hasattr(value, "detach") else None for value in named.values()]
@@ -75,6 +80,15 @@ class Layout:
             raise ValueError(f"the reply has arrays of the shapes {shapes}; expected {self.shapes}, as in `arrays`")
         flat: Array = numpy.concatenate(arrays, axis=None, dtype=numpy.float64)
         return flat
+
+    def check_whole(self, parameters: Array) -> None:
+        """Refuses a client's fractions in an array of integers, since rounding would undo its training."""
+        for index in self._whole:
+            if (parameters[self._parts[index]] % 1 > 0).any():
+                raise ValueError(
+                    f'the reply has fractions in the array "{self.names[index]}", which is {self.dtypes[index]} in '
+                    "`arrays`; give its first values as real numbers"
+                )
 
     def arrays_in(self, record: Any) -> list[Array]:
         """The arrays of an ArrayRecord: by name if it has these names, else in its order."""

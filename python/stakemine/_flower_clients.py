@@ -55,6 +55,7 @@ class Clients(abc.ABC):
         if not samples and not len(arrays):  # The client has no function for training.
             return Reply(0 * parameters, 0, metrics, state)
         update = self.layout.flat(arrays)
+        self.layout.check_whole(update)
         update -= parameters
         return Reply(update, samples, metrics, state)
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import abc
 import contextlib
+import copy
 import io
 import logging
 import pickle
@@ -22,6 +23,8 @@ if TYPE_CHECKING:
     Array = NDArray[Any]
 
 _MOST_QUESTIONS = 3  # A strategy asks for the nodes again only while it waits for more.
+_AGGREGATING = ("aggregate_train", "aggregate_fit")
+_NOT_CALLED = ("configure_evaluate", "aggregate_evaluate", "evaluate", "start")
 
 
 class Result(NamedTuple):
@@ -38,6 +41,24 @@ def option_of(strategy: Any, name: str, default: Any = None) -> Any:
     while strategy is not None and not hasattr(strategy, name):
         strategy = getattr(strategy, "strategy", None)
     return getattr(strategy, name, default)
+
+
+def _own_methods(strategy: Any, names: Sequence[str]) -> list[str]:
+    """Those that the user has written, in the strategy or in one that it wraps."""
+    if strategy is None:
+        return []
+    modules = {name: str(getattr(getattr(strategy, name, None), "__module__", "flwr.")) for name in names}
+    inner = _own_methods(getattr(strategy, "strategy", None), names)
+    return [name for name in names if name in inner or not modules[name].startswith("flwr.")]
+
+
+def unused_methods(strategy: Any) -> list[str]:
+    return _own_methods(strategy, _NOT_CALLED)
+
+
+def may_use_metrics(strategy: Any) -> bool:
+    """Whether the next model may depend on the metrics in the replies. Among Flower's own, QFedAvg reads the loss."""
+    return bool(_own_methods(strategy, _AGGREGATING) or option_of(strategy, "train_loss_key"))
 
 
 def keys_of(strategy: Any) -> RecordKeys:
@@ -98,19 +119,43 @@ class _Copies:
         return self._shared.index(part) if part in self._shared else None
 
 
+class _Stored(NamedTuple):
+    strategy: Any
+    dtypes: list[Any] | None = None  # A strategy may go on in wider numbers than those of the clients.
+    latest: int = 0  # the round that it has aggregated last
+
+
+class Configured(NamedTuple):
+    """A strategy that has configured all rounds up to `number`, and has aggregated none."""
+
+    number: int
+    state: bytes
+    given: Mapping[str, Any]  # the config that it got in this round
+    left: Mapping[str, Any]  # the same after its changes. Flower passes this one to the next round.
+    configs: Mapping[int, Mapping[str, Any]]  # for each miner that it would choose
+
+
 class Strategy(abc.ABC):
     """Its state is an argument, because a rule is also tried on other updates, and each baseline has its own."""
 
     def __init__(self, strategy: Any, layout: Layout) -> None:
         self._layout, self._keys = layout, keys_of(strategy)
         self._copies = _Copies(strategy)
-        self._first = self._copies.dumps((strategy, None))
+        self._first = self._copies.dumps(_Stored(strategy))
 
-    def configs(self, round_number: int, parameters: Array, config: Mapping[str, Any], nodes: Nodes) -> dict[int, Any]:
-        """The config for each miner that the strategy in its first state would choose."""
-        strategy, _ = self._copies.loads(self._first)
+    def configure(
+        self, state: bytes, round_number: int, parameters: Array, config: Mapping[str, Any], nodes: Nodes
+    ) -> Configured:
+        """`state` is that of the round before, or empty."""
+        strategy, left = self._copies.loads(state or self._first).strategy, copy.deepcopy(dict(config))
         with _quietly(nodes.key):
-            return self._configure(strategy, round_number, self._layout.arrays(parameters), config, nodes)
+            configs = self._configure(strategy, round_number, self._layout.arrays(parameters), left, nodes)
+        return Configured(round_number, self._copies.dumps(_Stored(strategy)), config, left, configs)
+
+    def has_changed(self, state: bytes) -> bool:
+        """Whether the strategy has kept anything of the rounds that led to this state."""
+        first, now = (self._copies.loads(one).strategy for one in (self._first, state or self._first))
+        return self._copies.dumps(first) != self._copies.dumps(now)
 
     def aggregate(
         self,
@@ -122,18 +167,21 @@ class Strategy(abc.ABC):
         results: Sequence[Result],
     ) -> tuple[Array | None, dict[int, Any], bytes]:
         """The new parameters, the configs that the strategy would have sent, and its next state."""
-        # A strategy may go on in wider numbers than those of the clients.
-        strategy, dtypes = self._copies.loads(state or self._first)
+        strategy, dtypes, latest = self._copies.loads(state or self._first)
         with _quietly(nodes.key):
-            configs = self._configure(strategy, round_number, self._layout.arrays(parameters, dtypes), config, nodes)
+            # It also configures the rounds in which it had nothing to aggregate.
+            for number in (*range(latest + 1, round_number), round_number):
+                model, own = self._layout.arrays(parameters, dtypes), copy.deepcopy(dict(config))
+                configs = self._configure(strategy, number, model, own, copy.copy(nodes))
             arrays = self._aggregate(strategy, round_number, results)
         if arrays is None:
             return None, configs, state
-        return self._layout.flat(arrays), configs, self._copies.dumps((strategy, [array.dtype for array in arrays]))
+        stored = _Stored(strategy, [array.dtype for array in arrays], round_number)
+        return self._layout.flat(arrays), configs, self._copies.dumps(stored)
 
     def metrics(self, replies: Sequence[tuple[float, Mapping[str, Any]]], key: int) -> Mapping[str, Any]:
         """What the user's function in the strategy makes of the counts and metrics of the clients' evaluations."""
-        strategy, _ = self._copies.loads(self._first)
+        strategy = self._copies.loads(self._first).strategy
         with _quietly(key):
             return self._metrics(strategy, replies)
 
@@ -142,8 +190,9 @@ class Strategy(abc.ABC):
 
     @abc.abstractmethod
     def _configure(
-        self, strategy: Any, round_number: int, arrays: list[Array], config: Mapping[str, Any], nodes: Nodes
-    ) -> dict[int, Any]: ...
+        self, strategy: Any, round_number: int, arrays: list[Array], config: dict[str, Any], nodes: Nodes
+    ) -> dict[int, Any]:
+        """The config for each chosen miner. What the strategy changes in `config` stays there."""
 
     @abc.abstractmethod
     def _aggregate(self, strategy: Any, round_number: int, results: Sequence[Result]) -> list[Array] | None: ...
@@ -185,7 +234,7 @@ class MessageStrategy(Strategy):
     """One of flwr.serverapp.strategy."""
 
     def _configure(
-        self, strategy: Any, round_number: int, arrays: list[Array], config: Mapping[str, Any], nodes: Nodes
+        self, strategy: Any, round_number: int, arrays: list[Array], config: dict[str, Any], nodes: Nodes
     ) -> dict[int, Any]:
         record, settings = record_of(self._layout.names, arrays), flower().ConfigRecord(dict(config))
         configs = {}
@@ -193,6 +242,8 @@ class MessageStrategy(Strategy):
             if set(message.content) != {self._keys.arrays, self._keys.config}:
                 refuse(f"the strategy sends the records {list(message.content)}; expected only a model and a config")
             configs[message.metadata.dst_node_id - node_of(0)] = dict(message.content[self._keys.config])
+        config.clear()
+        config.update(settings)
         return configs
 
     def _aggregate(self, strategy: Any, round_number: int, results: Sequence[Result]) -> list[Array] | None:
@@ -219,7 +270,7 @@ class FitStrategy(Strategy):
     """One of flwr.server.strategy."""
 
     def _configure(
-        self, strategy: Any, round_number: int, arrays: list[Array], config: Mapping[str, Any], nodes: Nodes
+        self, strategy: Any, round_number: int, arrays: list[Array], config: dict[str, Any], nodes: Nodes
     ) -> dict[int, Any]:
         chosen = strategy.configure_fit(round_number, flower("common").ndarrays_to_parameters(arrays), nodes)
         return {proxy.node_id - node_of(0): {**config, **instruction.config} for proxy, instruction in chosen}

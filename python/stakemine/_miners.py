@@ -6,7 +6,7 @@ from __future__ import annotations
 import contextlib
 import math
 import pickle
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
@@ -44,6 +44,9 @@ class TaskCode:
     def rule(self) -> Callable[[Call], Any] | None:
         """The function for /aggregation, if the task brings one."""
         return None
+
+    def fit_to(self, exchange: Mapping[str, Any], privacy: Mapping[str, Any]) -> None:
+        """Gets these sections of the config before the run."""
 
     def note(self, line: str) -> None:
         if f"/task: {line}" not in self.notes:

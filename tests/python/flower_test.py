@@ -81,6 +81,17 @@ class Client(NumPyClient):
         return arrays, ROWS[self.miner], {"loss": loss}
 
 
+class Decaying(strategies.FedAvg):
+    """Halves the learning rate in the config in every second round, and lowers it by a factor that it keeps."""
+
+    factor = 1.0
+
+    def configure_train(self, server_round, arrays, config, grid):
+        self.factor *= 0.9
+        config["lr"] *= self.factor if server_round % 2 else 0.5
+        return super().configure_train(server_round, arrays, config, grid)
+
+
 def task_of(app=None, arrays=FIRST, **options):
     return sm.FlowerTask(app or make_app(), arrays, run_config={"factor": 2}, train_config={"lr": 0.1}, **options)
 
@@ -93,9 +104,9 @@ def flower_loop(strategy):
     """The rounds as `Strategy.start` makes them."""
     app, arrays, nodes = make_app(), ArrayRecord(FIRST), range(len(ROWS))
     contexts = [Context(0, node, {"partition-id": node}, RecordDict(), {"factor": 2}) for node in nodes]
-    grid = types.SimpleNamespace(get_node_ids=lambda: nodes)
+    grid, config = types.SimpleNamespace(get_node_ids=lambda: nodes), ConfigRecord({"lr": 0.1})
     for number in range(1, 5):
-        messages = strategy.configure_train(number, arrays, ConfigRecord({"lr": 0.1}), grid)
+        messages = strategy.configure_train(number, arrays, config, grid)
         replies = [app(message, contexts[message.metadata.dst_node_id]) for message in messages]
         arrays, _ = strategy.aggregate_train(number, replies)
     return arrays.to_numpy_ndarrays()
@@ -119,7 +130,7 @@ class Case(unittest.TestCase):
 class EqualsFlower(Case):
     def test_with_each_strategy(self):
         all_strategies = [strategies.FedAvg(), strategies.FedAdam(), strategies.FedMedian()]
-        all_strategies.append(strategies.FedProx(proximal_mu=1.0))
+        all_strategies += [strategies.FedProx(proximal_mu=1.0), Decaying()]
         if HAS_FLOWER:
             all_strategies += [strategies.Krum(), strategies.FedYogi(), strategies.FedAvgM(server_momentum=0.5)]
         for strategy in all_strategies:
@@ -226,12 +237,40 @@ class Runs(Case):
             if r.round == 2:
                 raise StopIteration
 
-        config = network(task_of(strategy=strategies.FedAdam()), rounds=30)
-        whole = sm.run(config)
-        with tempfile.TemporaryDirectory() as folder:
-            self.assertLess(sm.run(config, out=f"{folder}/run", on_round=stop).summary["rounds"], 30)
-            self.assertEqual(sm.run(config, out=f"{folder}/run", resume=True).digest, whole.digest)
-            self.assert_same(config["task"].trained(sm.open(f"{folder}/run")), whole.model)
+        for strategy in (strategies.FedAdam(), Decaying()):
+            config = network(task_of(strategy=strategy), rounds=30)
+            whole = sm.run(config)
+            with tempfile.TemporaryDirectory() as folder:
+                self.assertLess(sm.run(config, out=f"{folder}/run", on_round=stop).summary["rounds"], 30)
+                self.assertEqual(sm.run(config, out=f"{folder}/run", resume=True).digest, whole.digest)
+                self.assert_same(config["task"].trained(sm.open(f"{folder}/run")), whole.model)
+
+    def test_let_a_strategy_configure_rounds_without_updates(self):
+        config = network(task_of(strategy=Decaying()), faults={"loss": {"rate": 0.6}}, protocol={"deadline": "2 s"})
+        with warnings.catch_warnings():
+            warnings.filterwarnings("error", "/task: the strategy")
+            run = sm.run(config, rounds=8)
+        self.assertIn(0, run.rounds.parameter_norm.diff().tolist()[:-1])
+
+    def test_keep_counters_out_of_compression_and_clipping(self):
+        class Counting(NumPyClient):
+            def fit(self, parameters, config):
+                return [parameters[0] + 0.01, parameters[1] + 50], 1, {}
+
+        task = sm.FlowerTask([Counting()] * 5, [np.zeros(3), np.array(0)])
+        for changes in (
+            {"/exchange/compression": [{"type": "quantize", "bits": 8}]},
+            {"/exchange/download_compression": [{"type": "quantize", "bits": 8}]},
+            {"/privacy": {"unit": "miner", "clip": 1, "noise_multiplier": 0}},
+        ):
+            with self.subTest(changes), self.assertWarnsRegex(RuntimeWarning, 'counters such as the array "1"'):
+                np.testing.assert_allclose(sm.run(network(task), set=changes).model[0], 0.04, rtol=1e-6)
+
+    def test_go_on_if_an_attack_ruins_the_model(self):
+        task = task_of(arrays=[array.astype(np.float32) for array in FIRST], strategy=strategies.FedAvg())
+        with self.assertWarnsRegex(RuntimeWarning, "strategy's model was not finite"):
+            run = sm.run(network(task), set={"/miners/1/behavior": {"type": "sign_flip", "scale": 1e15}})
+        self.assertEqual(run.summary["rounds"], 4)
 
     def test_give_each_baseline_its_own_state(self):
         def train(message, context):
@@ -284,6 +323,34 @@ class Mistakes(unittest.TestCase):
     def test_a_strategy_that_samples_gets_a_warning(self):
         with self.assertWarnsRegex(RuntimeWarning, "would choose 2 of the 5 clients.*clients_per_round"):
             sm.run(network(task_of(strategy=strategies.FedAvg(fraction_train=0.4))))
+
+    def test_fractions_in_an_array_of_integers_end_the_run(self):
+        with self.assertRaisesRegex(ValueError, 'fractions in the array "1".*real numbers'):
+            sm.run(network(task_of(arrays=[FIRST[0], np.array([0])])))
+
+    def test_a_strategy_gets_a_warning_for_what_is_not_simulated(self):
+        class Evaluating(strategies.FedAvg):
+            def configure_evaluate(self, server_round, arrays, config, grid):
+                return []
+
+        class Choosing(strategies.FedAvg):
+            def aggregate_train(self, server_round, replies):
+                best = min(replies, key=lambda reply: reply.content["metrics"]["train_loss"])
+                return super().aggregate_train(server_round, [best])
+
+        private = {"/privacy": {"unit": "miner", "clip": 1, "noise_multiplier": 1}}
+        tree = {"/exchange": {"type": "tree", "aggregators": 2}}
+        for strategy, changes, message in (
+            (Evaluating(), {}, "does not call your strategy's `configure_evaluate`"),
+            (Choosing(), private, "metrics without noise"),
+            (strategies.FedAdam(), tree, "every parent of the tree applies the strategy"),
+        ):
+            with self.subTest(message):
+                with self.assertWarnsRegex(RuntimeWarning, message):
+                    sm.run(network(task_of(strategy=strategy)), set=changes)
+                with warnings.catch_warnings():
+                    warnings.filterwarnings("error", "/task")
+                    sm.run(network(task_of(strategy=strategies.FedAvg())), set=changes)
 
     def test_without_flower_say_what_to_install(self):
         script = (

@@ -239,6 +239,17 @@ class TaskObjects(unittest.TestCase):
         np.testing.assert_array_equal(run.rounds["test_loss"], [0.25, np.nan])
         self.assertEqual(run.summary["test_accuracy"], 0.5)
 
+    def test_go_on_if_an_update_is_not_finite_after_the_first_round(self):
+        task = Steps()
+        task.train = lambda t: np.full(3, np.nan if t.miner == 4 and t.round >= first else float(t.miner))
+        first = 2
+        with self.assertWarnsRegex(RuntimeWarning, "some updates were not finite"):
+            run = sm.run(network(task=task))
+        np.testing.assert_allclose(run.parameters, np.add(task.parameters, 2 + 1.5))
+        first = 1
+        with self.assertRaisesRegex(ValueError, "expected finite numbers"):
+            sm.run(network(task=task))
+
     def test_warn_of_an_accuracy_in_per_cent_also_in_a_sweep(self):
         task = Steps()
         task.evaluate = lambda _: {"accuracy": 87.5}
