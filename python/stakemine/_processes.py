@@ -1,19 +1,28 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The worker processes that a run starts on this machine."""
+"""The worker processes that a run starts on this machine.
+
+Each has its own pipe. Those of a ProcessPoolExecutor share one, and the pool waits for ever if a process is killed in
+the middle of an answer.
+"""
 
 from __future__ import annotations
 
 import multiprocessing
 import os
+import queue
 import signal
 import sys
 import threading
 import types
-from concurrent.futures import ProcessPoolExecutor
-from multiprocessing.context import SpawnContext, SpawnProcess
+from collections.abc import Callable
+from concurrent.futures import Executor, Future
+from multiprocessing.connection import Connection
+from multiprocessing.context import SpawnProcess
 from typing import Any
 
 _starting = threading.Lock()
+
+_Call = tuple[Future[Any], Callable[..., Any], tuple[Any, ...], dict[str, Any]]
 
 
 class _Process(SpawnProcess):
@@ -32,37 +41,60 @@ class _Process(SpawnProcess):
                 sys.modules["__main__"] = script
 
 
-class _Context(SpawnContext):
-    def __init__(self) -> None:
-        self.processes: list[_Process] = []
-
-    def Process(self, *arguments: Any, **options: Any) -> _Process:  # type: ignore[override]
-        self.processes.append(_Process(*arguments, **options))
-        return self.processes[-1]
+def _end_with_the_run() -> None:
+    parent = multiprocessing.parent_process()
+    assert parent is not None
+    parent.join()
+    os._exit(1)
 
 
-def _prepare_process() -> None:
-    def end_with_the_run() -> None:
-        parent = multiprocessing.parent_process()
-        assert parent is not None
-        parent.join()
-        os._exit(1)
-
+def _answer_calls(run: Connection) -> None:
+    """All that a worker does. The functions do not raise exceptions."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     os.environ.setdefault("OMP_WAIT_POLICY", "passive")  # A thread that spins takes a core from the other workers.
-    threading.Thread(target=end_with_the_run, daemon=True).start()
+    threading.Thread(target=_end_with_the_run, daemon=True).start()
+    try:
+        while True:
+            function, arguments, options = run.recv()
+            run.send(function(*arguments, **options))
+    except (EOFError, ConnectionError):
+        return
 
 
-class Processes(ProcessPoolExecutor):
+class Processes(Executor):
     def __init__(self, count: int) -> None:
-        self._spawned = _Context()
-        super().__init__(count, self._spawned, _prepare_process)
-        for _ in range(count):  # They start while the run is being prepared.
-            self.submit(int)
+        self._max_workers = count
+        self._calls: queue.SimpleQueue[_Call | None] = queue.SimpleQueue()
+        self._started: list[_Process] = []
+
+    def start(self) -> None:
+        for _ in range(self._max_workers):
+            ours, theirs = multiprocessing.Pipe()
+            with theirs:
+                process = _Process(target=_answer_calls, args=(theirs,))
+                process.start()
+            self._started.append(process)
+            threading.Thread(target=self._pass_calls_to, args=(ours,), daemon=True).start()
+
+    def submit(self, function: Callable[..., Any], /, *arguments: Any, **options: Any) -> Future[Any]:
+        future: Future[Any] = Future()
+        self._calls.put((future, function, arguments, options))
+        return future
 
     def end(self) -> None:
         """Also ends the processes that are computing."""
-        for process in self._spawned.processes:
-            if process.pid is not None:
-                process.kill()
-        self.shutdown()
+        for process in self._started:
+            process.kill()
+            self._calls.put(None)
+        for process in self._started:
+            process.join()
+
+    def _pass_calls_to(self, worker: Connection) -> None:
+        with worker:
+            for future, *call in iter(self._calls.get, None):
+                if future.set_running_or_notify_cancel():
+                    try:
+                        worker.send(call)
+                        future.set_result(worker.recv())
+                    except Exception as error:
+                        future.set_exception(error)

@@ -20,6 +20,7 @@ from ._worker import Job, Reply, Settings, serve
 _MOST_PROCESSES = 1024
 _MOST_CALLS = 256  # that are under way at once if the size of an executor is not known
 _LONGEST_WAIT_S = 0.05  # until it is checked whether the run was stopped
+_DELIVERY_WAIT_S = 1  # until a call that waits for shared values tries another worker
 
 _Wish = tuple[str, tuple[int, ...]]  # a worker, and the keys of the values that it lacks
 
@@ -64,6 +65,7 @@ class Workers:
         job = Job(self._run, 0, self._settings, function, shared, arguments, {})
         reply = self._wait(self._submit(job))
         while reply.missing:
+            self._check_that_the_run_goes_on()
             reply = self._repeat(job, reply)
         result = pickle.loads(reply.content)
         if reply.traceback:
@@ -80,7 +82,7 @@ class Workers:
                 raise
 
     def _repeat(self, job: Job, asked: Reply) -> Reply:
-        """An executor chooses the worker of each call. So one call brings the values, and others wait for it."""
+        """An executor chooses the worker of each call. So one call brings the values, and others are sent again."""
         wish = (asked.worker, asked.missing)
         with self._lock:
             delivery = self._deliveries.get(wish)
@@ -88,13 +90,20 @@ class Workers:
             if delivers:
                 enclosed = {key: self._shared[key] for key in asked.missing}
                 delivery = self._deliveries[wish] = self._submit(job._replace(enclosed=enclosed))
-        reply = self._wait(delivery) if delivery else asked
         if not delivers:
+            if delivery:  # It also computes, which may take long. Meanwhile another worker may have become free.
+                concurrent.futures.wait([delivery], _DELIVERY_WAIT_S)
             return self._wait(self._submit(job))
+        assert delivery is not None
+        reply = self._wait(delivery)
         with self._lock:
             del self._deliveries[wish]
             self._delivered[wish] = next(self._numbers)
         return reply
+
+    def _check_that_the_run_goes_on(self) -> None:
+        if self._is_stopped or self.has_run_failed():
+            raise _Abandoned
 
     def _submit(self, job: Job) -> concurrent.futures.Future[Reply]:
         with _reporting_lost_workers():
@@ -103,8 +112,7 @@ class Workers:
     def _wait(self, future: concurrent.futures.Future[Reply]) -> Reply:
         try:
             while not concurrent.futures.wait([future], _LONGEST_WAIT_S).done and not future.cancelled():
-                if self._is_stopped or self.has_run_failed():
-                    raise _Abandoned
+                self._check_that_the_run_goes_on()
         except BaseException:
             with contextlib.suppress(Exception):
                 future.cancel()
@@ -158,6 +166,7 @@ def started(workers: object) -> Iterator[Workers]:
         )
     processes = Processes(count)
     try:
+        processes.start()
         yield Workers(processes)
     finally:
         processes.end()

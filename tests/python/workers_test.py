@@ -2,7 +2,7 @@
 """Workers compute a task object to the same bits, and fail cleanly."""
 
 import concurrent.futures
-import multiprocessing
+import multiprocessing.connection
 import os
 import pathlib
 import signal
@@ -59,6 +59,28 @@ FEATURES = {
 }
 
 
+def meeting_in(folder):
+    def meet(t):
+        """Returns only after two processes have been here."""
+        pathlib.Path(folder, f"{os.getpid()}.pid").touch()
+        for _ in range(6000):
+            if len(list(pathlib.Path(folder).glob("*.pid"))) >= 2:
+                return
+            time.sleep(0.01)
+        raise TimeoutError("no second worker has got a call")
+
+    return meet
+
+
+def start_after_the_first(folder):
+    """The second process that calls this waits until the first one computes."""
+    try:
+        pathlib.Path(folder, "first").touch(exist_ok=False)
+    except FileExistsError:
+        while not list(pathlib.Path(folder).glob("*.pid")):
+            time.sleep(0.01)
+
+
 def check_features(case, executor):
     for name, changes in FEATURES.items():
         with case.subTest(name):
@@ -94,17 +116,18 @@ class Processes(unittest.TestCase):
                 with open(f"{folder}/received", "a") as log:
                     log.write(f"{os.getpid()}\n")
 
-        def meet(t):
-            """Returns only after two processes have been here."""
-            pathlib.Path(folder, f"{os.getpid()}.pid").touch()
-            while len(list(pathlib.Path(folder).glob("*.pid"))) < 2:
-                time.sleep(0.01)
-
         with tempfile.TemporaryDirectory() as folder:
-            self.assertEqual(sm.run(network(Counted(meet)), workers=2).digest, sm.run(network()).digest)
+            self.assertEqual(sm.run(network(Counted(meeting_in(folder))), workers=2).digest, sm.run(network()).digest)
             received = pathlib.Path(folder, "received").read_text().split()
         self.assertEqual((len(received), len({*received} - {str(os.getpid())})), (2, 2))
         self.assertEqual(multiprocessing.active_children(), [])
+
+    def test_get_calls_also_if_they_start_late(self):
+        spawn = multiprocessing.get_context("spawn")
+        with tempfile.TemporaryDirectory() as folder:
+            with concurrent.futures.ProcessPoolExecutor(2, spawn, start_after_the_first, (folder,)) as executor:
+                run = sm.run(network(Momentum(meeting_in(folder))), workers=executor)
+        self.assertEqual(run.digest, sm.run(network()).digest)
 
     def test_print_what_the_manual_shows(self):
         manual_examples.check_example(self, "workers.md")
@@ -133,12 +156,23 @@ class Processes(unittest.TestCase):
             resumed = sm.run(network(), out=f"{folder}/run", resume=True)
         self.assertEqual(resumed.digest, sm.run(network()).digest)
 
+    def test_that_die_within_an_answer_end_the_run(self):
+        def die_while_answering(t):
+            def send_half(connection, content):
+                os.write(connection.fileno(), bytes(content)[: len(content) // 2 + 3])
+                os.kill(os.getpid(), signal.SIGKILL)
+
+            multiprocessing.connection.Connection._send = send_half
+
+        with self.assertRaisesRegex(sm.RunError, "a worker has ended"):
+            sm.run(network(Momentum(die_while_answering)), workers=2)
+
     def test_end_with_ctrl_c_and_with_a_killed_run(self):
         script = """
 import os, signal, time, stakemine as sm
 signal.signal(signal.SIGINT, signal.default_int_handler)  # A job in the background ignores it.
 class Slow:
-    parameters, flops = [0], 1
+    parameters, flops = [0] * 100_000, 1  # A call that waits is larger than a pipe's buffer.
     def train(self, t):
         os.write(1, b"%d\\n" % os.getpid())
         time.sleep(1000)
