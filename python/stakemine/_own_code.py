@@ -38,6 +38,16 @@ def in_workers(functions: Mapping[str, Any], workers: object) -> Iterator[None]:
         yield
 
 
+def notes_of(functions: Mapping[str, Any]) -> list[str]:
+    """The warnings about the user's code. The list grows while that code runs."""
+    notes: list[str] = []
+    if "/task" in functions:
+        notes = functions["/task"]["code"].notes
+    elif MODEL in functions:
+        notes = functions[MODEL].notes
+    return notes
+
+
 def finish(functions: Mapping[str, Any], run: Run, *, is_interrupted: bool) -> list[str]:
     """Gives the run its model, and checks that unless the user wants to stop. Returns the warnings."""
     if "/task" in functions:

@@ -13,6 +13,7 @@ from typing import Any
 from . import _config, _core
 from ._arguments import Config, Path, path_text, plain_request, real_number, whole_number
 from ._errors import ConfigError, Interrupted
+from ._own_code import notes_of
 from ._progress import Line
 from ._results import AnyStudy, Incentives, Plan, Scale, WhatIf
 
@@ -28,8 +29,12 @@ def run_job(
     force: bool = False,
     resume: bool = False,
     progress: bool | None,
+    own_notes: Iterable[list[str]] = (),
 ) -> AnyStudy:
-    """For a public function. Calls `job` with the options that all studies share, and reads what it has made."""
+    """For a public function. Calls `job` with the options that all studies share, and reads what it has made.
+
+    `own_notes` are the lists that get the warnings about the user's code while the job runs.
+    """
     if force and resume:
         raise ConfigError(["force and resume: expected one of the two"])
     if resume and out is None:
@@ -45,7 +50,7 @@ def run_job(
     else:  # A part of a sweep has no tables of its own.
         result, of_parts = kind._read_journal(folder.parents[1])
         notes = [*notes, *of_parts]
-    for note in notes:
+    for note in dict.fromkeys(itertools.chain(notes, *own_notes)):
         warnings.warn(note, RuntimeWarning, stacklevel=3)
     if made["is_interrupt"]:
         raise Interrupted(result)
@@ -137,6 +142,7 @@ def scale(
         force=force,
         resume=resume,
         progress=progress,
+        own_notes=[notes_of(request.functions)],
     )
 
 
@@ -202,8 +208,12 @@ def plan(
         "threads": count,
     }
 
+    notes = []
+
     def request_of(value: str) -> _config.Request:
-        return _config.Request(config, {**changes, pointer: json.loads(value)})
+        changed = _config.Request(config, {**changes, pointer: json.loads(value)})
+        notes.append(notes_of(changed.functions))
+        return changed
 
     return run_job(
         Plan,
@@ -212,6 +222,7 @@ def plan(
         force=force,
         resume=resume,
         progress=progress,
+        own_notes=notes,
     )
 
 
@@ -241,6 +252,7 @@ def incentives(
         force=force,
         resume=resume,
         progress=progress,
+        own_notes=[notes_of(request.functions)],
     )
 
 

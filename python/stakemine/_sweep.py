@@ -7,8 +7,8 @@ import math
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from . import _config, _core, _learning, _task_object
-from ._arguments import Config, Path, real_number, warn_of, whole_number
+from . import _config, _core, _learning, _own_code, _task_object
+from ._arguments import Config, Path, real_number, whole_number
 from ._errors import ConfigError
 from ._labels import labels_of
 from ._results import Sweep
@@ -70,7 +70,7 @@ def sweep(
     if axes is None and labels is not None:
         raise ConfigError(['labels: need `axes`; in a sweep file, give each axis its "labels"'])
     goal = goal_of(require, least, most)
-    notes: list[list[str]] = []  # Each run of a task object fills one of these lists.
+    notes: list[list[str]] = []  # Each run of a user's code fills one of these lists.
     if axes is None:
         job = _job_of_file(config, {**(set or {}), **goal_changes(goal)}, {"/repetitions": seeds, "/metrics": metrics, "/target": target}, how)
     else:
@@ -80,9 +80,7 @@ def sweep(
         values = values_by_pointer("axes", axes)
         how["labels"] = labels_of(values, labels, is_stored=out is not None)
         job = _job_of_axes(config, set or {}, values, how, notes)
-    found = run_job(Sweep, job, out=out, force=force, resume=resume, progress=progress)
-    warn_of(dict.fromkeys(itertools.chain.from_iterable(notes)))
-    return found
+    return run_job(Sweep, job, out=out, force=force, resume=resume, progress=progress, own_notes=notes)
 
 
 def _job_of_file(file: Config, changes: Mapping[str, Any], fields: dict[str, Any], how: dict[str, Any]) -> Job:
@@ -109,8 +107,7 @@ def _job_of_axes(
 
     def request_of(cell: int) -> _config.Request:
         request = _config.Request(config, {**changes, **dict(zip(axes, cells[cell]))})
-        if task := request.functions.get(_task_object.PLACE):
-            notes.append(task["code"].notes)
+        notes.append(_own_code.notes_of(request.functions))
         return request
 
     def check_cells() -> list[str]:

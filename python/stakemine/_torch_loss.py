@@ -101,6 +101,8 @@ class Loss:
         targets = self.targets(outputs, targets, scores)
         if scores is not None and self.takes_scores:
             outputs = scores.pick(outputs)
+        elif self.takes_scores and _differ_in_axes_of_one(outputs, targets):
+            targets = targets.reshape(outputs.shape)  # PyTorch would compare each output with the target of every row.
         if self.function is not None:
             return self.function(outputs, targets)
         if scores is None or not scores.are_probabilities and outputs.shape[1:] > (1,):
@@ -176,6 +178,12 @@ def _divides_by_weights(function: Any, args: Any, options: Any) -> bool:
     if function not in _LOSSES_WITH_WEIGHTS or options.get("weight") is None:
         return False
     return options.get("reduction", "mean") == "mean" and not args[1].is_floating_point()
+
+
+def _differ_in_axes_of_one(outputs: Any, targets: Any) -> bool:
+    if not isinstance(outputs, torch.Tensor) or outputs.ndim == targets.ndim or not targets.is_floating_point():
+        return False
+    return bool(outputs.squeeze().shape == targets.squeeze().shape)
 
 
 def _rows_of(chosen: Any, tensor: Any) -> Any:

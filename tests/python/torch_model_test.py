@@ -111,6 +111,11 @@ class EqualsAPlainLoop(Case):
         self.assertAlmostEqual(run.summary["test_rmse"] ** 2, mse_loss(plain(X[:30]), y[:30]).item(), 9)
         self.assertAlmostEqual(run.rounds.test_absolute.iloc[-1], l1_loss(plain(X[:30]), y[:30]).item(), 9)
 
+    def test_with_a_column_of_outputs_for_flat_targets(self):
+        module, y = nn.Sequential(nn.Flatten(), nn.Linear(36, 1)), X[:, 0, 0, 0]
+        run = sm.run(network(module, X, y, loss=nn.MSELoss()))
+        self.assert_same(run.model, plain_averaging(module, X, y[:, None], mse_loss))
+
     def test_with_tokens_in_shuffled_batches(self):
         def loss(outputs, targets):
             self.assertTrue(torch.equal(targets, (seen[-1] + 1) % 12))
@@ -292,6 +297,16 @@ class Runs(Case):
         alone, parallel = (sm.sweep(config, {"/rounds": [1, 2]}, seeds=2, threads=threads) for threads in (1, 3))
         self.assertEqual(list(alone.runs.digest), list(parallel.runs.digest))
         self.assertEqual(alone.runs.test_nats.nunique(), 4)
+
+    def test_in_studies_keep_their_warnings(self):
+        config = network(linear().to(torch.bfloat16), miner=None)
+        for name, study in {
+            "sweep": lambda: sm.sweep(config, {"/rounds": [1, 2]}, seeds=1),
+            "scale": lambda: sm.scale(config, nodes=[3], rounds=1, repetitions=1),
+            "plan": lambda: sm.plan(config, require="round_s <= 1 h", least={"/rounds": (1, 2)}, seeds=1),
+        }.items():
+            with self.subTest(name), self.assertWarnsRegex(RuntimeWarning, "parameters in bfloat16"):
+                study()
 
     def test_shape_the_rows_of_built_in_sources(self):
         images = sm.TorchModel(nn.Sequential(nn.Conv2d(1, 10, 8), nn.Flatten()), input_shape=(1, 8, 8))
