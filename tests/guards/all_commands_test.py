@@ -7,6 +7,7 @@ Usage: all_commands_test.py PROGRAM
 import importlib.util
 import json
 import re
+import resource
 import shutil
 import signal
 import subprocess
@@ -178,14 +179,70 @@ class AllCommands(ProgramTest):
                 (self.folder / "out" / name).unlink()
 
     def test_a_users_file_with_the_name_of_an_optional_result_stays(self):
-        for command, name in (("run", "results.csv"), ("stress", "model.json"), ("plan", "meets/baselines.csv")):
-            with self.subTest(command):
+        for command, name in (
+            ("run", "results.csv"),
+            ("run", "trace.json"),
+            ("stress", "model.json"),
+            ("plan", "meets/baselines.csv"),
+            ("sweep", "failures.csv"),
+            ("sweep", "config.json"),
+            ("sweep", "runs/cell-0-seed-1/trace.json"),
+            ("scale", "failures.csv"),
+        ):
+            with self.subTest(command=command, name=name):
                 self.begin()
                 self.make(command)
                 self.write(f"out/{name}", "mine")
                 before = self.files()
                 self.assertIn(f"{name}: is yours", self.make(command, "--force", status=2).stderr)
+                if name == "failures.csv":
+                    self.assertIn(f"{name}: is yours", self.make(command, "--resume", status=2).stderr)
                 self.assertEqual(self.files(), before)
+
+    def test_a_users_config_stays_beside_the_plan_of_a_sweep_file(self):
+        self.begin()
+        axis = {"pointer": "/rounds", "values": [1, 2]}
+        self.write("goal.json", {"base": "network.json", "repetitions": 1, "least": "bytes", "axes": [axis]})
+        self.call("plan", "goal.json", "--out", "out", status=0)
+        self.write("out/config.json", "mine")
+        self.assertIn("is yours", self.call("plan", "goal.json", "--out", "out", "--force", status=2).stderr)
+        self.assertEqual(self.files()["config.json"], b"mine")
+
+    def test_optional_files_that_stakemine_wrote_are_replaced(self):
+        self.begin()
+        self.make("run", "--trace")
+        self.make("run", "--force")
+        self.assertNotIn("trace.json", self.files())
+        failing = ["--set", '/axes/0={"pointer": "/task/placement/shards", "values": [8, 1000]}']
+        for option in ("--force", "--resume"):
+            self.make("sweep", *failing, option, out="study", status=1)
+        self.assertIn("failures.csv", self.files("study"))
+        self.make("sweep", "--force", out="study")
+        self.assertNotIn("failures.csv", self.files("study"))
+
+    def test_a_sweep_whose_base_is_in_its_folder_starts_again_also_in_a_copy(self):
+        self.begin()
+        self.write("network.json", {"seed": 1, "rounds": 1, "task": "synthetic", "miners": [{"count": 2}]})
+        self.make("sweep")
+        shutil.copy(self.folder / "network.json", self.folder / "out/config.json")
+        self.write("out/sweep.json", self.read("out/sweep.json") | {"base": str(self.folder / "out/config.json")})
+        shutil.copytree(self.folder / "out", self.folder / "copy")
+        for out in ("copy", "out"):
+            self.call("sweep", "out/sweep.json", "--out", out, "--force", status=0)
+        self.assertEqual(self.read("out/config.json"), self.read("network.json"))
+
+    def test_predict_leaves_no_part_of_its_file_on_a_full_disk(self):
+        def fill_disk():
+            signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
+            resource.setrlimit(resource.RLIMIT_FSIZE, (200, 200))
+
+        self.begin()
+        self.make("run")
+        before = self.files(".")
+        self.call("predict", "out", "rows.csv", "--out", "new.csv", status=1, preexec_fn=fill_disk)
+        self.assertEqual(self.files("."), before)
+        self.call("predict", "out", "rows.csv", "--out", "new.csv", status=0)
+        self.assertEqual((self.folder / "new.csv").read_text().count("\n"), 41)
 
     def test_a_refusal_advises_only_what_works(self):
         self.begin()

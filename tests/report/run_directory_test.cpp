@@ -116,12 +116,12 @@ TEST(RunDirectory, RefusesAnExistingTargetBeforeItWrites) {
 TEST(RunDirectory, ReplacesAnotherOnRequest) {
   const ScratchFolder folder;
   write_example(folder.path() / "run", Overwrite::refuse);
-  write_text(folder.path() / "run" / "trace.json", "old");
+  write_text(folder.path() / "run" / "report.html", "old");
   write_text(folder.path() / "run" / "note", "mine");
   {
     RunDirectory directory{folder.path() / "run", Overwrite::replace};
     directory.write(example_result(), kConfig, {});
-    EXPECT_EQ(file_text(folder.path() / "run" / "trace.json"), "old")
+    EXPECT_EQ(file_text(folder.path() / "run" / "report.html"), "old")
         << "the old directory stays until the new one is complete";
     directory.publish();
     EXPECT_EQ(directory.left_behind(), "");
@@ -130,6 +130,7 @@ TEST(RunDirectory, ReplacesAnotherOnRequest) {
   Names expected = kFiles;
   expected.insert("note");
   EXPECT_EQ(ScratchFolder::names_in(folder.path() / "run"), expected) << "the user's files stay";
+  EXPECT_NE(file_text(folder.path() / "run" / "report.html"), "old");
   EXPECT_EQ(file_text(folder.path() / "run" / "note"), "mine");
 }
 

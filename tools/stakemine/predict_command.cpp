@@ -2,8 +2,8 @@
 #include "stakemine/commands.hpp"
 #include "stakemine/config/table_reader.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/report/output_file.hpp"
 #include "stakemine/report/prediction.hpp"
+#include "stakemine/report/study_directory.hpp"
 #include "stakemine/terminal.hpp"
 
 #include <filesystem>
@@ -33,9 +33,8 @@ int predict_command(const PredictArguments& arguments) {
   if (arguments.out.empty()) {
     report::write_predictions_csv(data_output(), table);
   } else {
-    report::OutputFile file{arguments.out};
-    report::write_predictions_csv(file, table);
-    file.finish();
+    check_predictions_file(arguments.out);  // The name may have been taken in the meantime.
+    report::write_file_atomically(arguments.out, [&](std::ostream& out) { report::write_predictions_csv(out, table); });
   }
   for (const std::string& note : table.notes) print_note(arguments.file + ": " + note);
   return kDone;

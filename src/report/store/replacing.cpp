@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/store/replacing.hpp"
 
+#include "stakemine/config/json.hpp"
+#include "stakemine/core/content_hash.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/owned_folder.hpp"
 #include "stakemine/report/advice.hpp"
@@ -68,14 +70,24 @@ std::vector<std::string> names_in_folder(const fs::path& folder) {
   return names;
 }
 
-// Other programs write a manifest.json, too. Only that of stakemine contains the source's "git_id".
-bool is_manifest(const fs::path& file) {
+bool has_near_beginning(const fs::path& file, std::string_view text, std::size_t bytes) {
   std::error_code ignored;
   if (!fs::is_regular_file(file, ignored)) return false;
   std::ifstream in{file, std::ios::binary};
-  std::string beginning(512, ' ');
+  std::string beginning(bytes, ' ');
   in.read(beginning.data(), static_cast<std::streamsize>(beginning.size()));
-  return beginning.find("\"git_id\"") != std::string::npos;
+  return beginning.find(text) != std::string::npos;
+}
+
+// Other programs write a manifest.json, too. Only that of stakemine contains the source's "git_id".
+bool is_manifest(const fs::path& file) {
+  return has_near_beginning(file, "\"git_id\"", 512);
+}
+
+// No manifest lists the trace, so it is recognised by the beginning that TraceEvents writes.
+bool is_own_trace(const fs::path& file) {
+  constexpr std::string_view kBeginning = R"({"displayTimeUnit":"ms","traceEvents":[{"ph":"M","name":"process_name")";
+  return has_near_beginning(file, kBeginning, kBeginning.size());
 }
 
 bool contains_study(const fs::path& folder) {
@@ -136,19 +148,43 @@ bool is_removed_with(const fs::path& folder, FolderKind kind, const fs::path& fi
 }
 
 [[noreturn]] void refuse_file_of_user(const fs::path& file) {
-  throw UserError(
-      fmt::format("{}: is yours, and the new result needs this name; rename it, or name another --out", file.string()));
+  throw UserError(fmt::format("{}: is yours, and a new result may need this name; rename it, or name another --out",
+                              file.string()));
 }
 
 // Not every run writes every file. If the manifest does not list one, such as results.csv, the user put it there.
 void refuse_unlisted_files(const fs::path& run) {
   constexpr std::string_view kNeverListed[] = {"manifest.json", "report.html", "trace.json"};
+  if (const fs::path trace = run / "trace.json"; path_exists(trace) && !is_own_trace(trace)) refuse_file_of_user(trace);
   const std::vector<NamedHash> listed = files_in_manifest(run);
   if (listed.empty()) return;
   for (const std::string& name : names_in_folder(run))
     if (is_file_of(FolderKind::run, name) && !has_name(kNeverListed, name) &&
         std::ranges::count(listed, name, &NamedHash::name) == 0)
       refuse_file_of_user(run / name);
+}
+
+// A sweep writes a config.json only if its base has no other file. The folder may have been moved or copied since.
+bool is_base_of_sweep(const fs::path& file) {
+  try {
+    const config::Value sweep = config::parse_json_file((file.parent_path() / "sweep.json").string());
+    const config::Value* const base = sweep.is_object() ? sweep.find("base") : nullptr;
+    if (base == nullptr || !base->is_string()) return false;
+    const fs::path named = file.parent_path() / base->string();
+    return named.filename() == file.filename() && (!path_exists(named) || hash_file(named) == hash_file(file));
+  } catch (const UserError&) {
+    return false;
+  }
+}
+
+// Most sweeps, and plans of a sweep file, write no config.json.
+void refuse_config_of_user(const fs::path& study, FolderKind kind) {
+  const fs::path file = study / "config.json";
+  if (!path_exists(file)) return;
+  if (kind == FolderKind::sweep && !is_base_of_sweep(file)) refuse_file_of_user(file);
+  if (kind != FolderKind::plan) return;
+  const std::vector<NamedHash> listed = files_in_manifest(study);
+  if (!listed.empty() && std::ranges::count(listed, "config.json", &NamedHash::name) == 0) refuse_file_of_user(file);
 }
 
 }  // namespace
@@ -186,6 +222,14 @@ std::vector<fs::path> kept_run_folders(const fs::path& study, FolderKind kind) {
   return folders;
 }
 
+void check_continuation(const fs::path& study) {
+  constexpr std::size_t kLongestHeader = std::size_t{1} << 16;
+  const fs::path file = study / "failures.csv";
+  if (!path_exists(file) || !is_file_of(kind_of_folder(study), "failures.csv")) return;
+  // The manifest cannot tell, because a killed study may have written this file and not yet its manifest.
+  if (!has_near_beginning(file, "repetition,seed,failure\n", kLongestHeader)) refuse_file_of_user(file);
+}
+
 void check_replacement(const fs::path& folder, FolderKind wanted, std::span<const config::NamedFile> inputs) {
   const FolderKind found = kind_of_folder(folder);
   if (found == FolderKind::free) return;
@@ -207,6 +251,13 @@ void check_replacement(const fs::path& folder, FolderKind wanted, std::span<cons
   }
   if (found == FolderKind::run) refuse_unlisted_files(folder);
   for (const fs::path& run : kept_run_folders(folder, found)) refuse_unlisted_files(run);
+  if (!is_study(found)) return;
+  std::vector<fs::path> studies = part_folders(folder);
+  studies.push_back(folder);
+  for (const fs::path& study : studies) {
+    check_continuation(study);
+    refuse_config_of_user(study, kind_of_folder(study));
+  }
 }
 
 }  // namespace stakemine::report

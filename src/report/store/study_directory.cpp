@@ -233,6 +233,7 @@ StudyDirectory::StudyDirectory(const fs::path& path, StudyStart start) : start_(
     throw not_a_study(target);
   }
   if (start == StudyStart::fresh && is_study(kind_of_folder(target))) throw exists_already(target);
+  if (start == StudyStart::resume) check_continuation(target);
 }
 
 StudyDirectory StudyDirectory::in_memory() {
