@@ -2,7 +2,9 @@
 """No row leaves in silence, files are compared, and what `inspect` proposes runs and learns."""
 
 import csv
+import json
 import random
+import re
 import unittest
 from pathlib import Path
 
@@ -92,6 +94,31 @@ class SeveralFiles(InFolder):
         )
         self.assertIn('"pressure" has the median', self.warnings(measured(float), measured(lambda value: value / 100)))
 
+    def test_zeros_in_one_file_are_named_and_the_remedy_works(self):
+        def zero(age, _, outcome):
+            return age, 0, outcome
+
+        self.assertRegex(self.warnings(zero, lambda *row: row), '"pressure" has the median 1.*but 0 in.*if 0 stands for')
+        self.assertRegex(self.warnings(lambda *row: row, zero), '"pressure" has the median 0, .*if 0 stands for')
+        config, _ = self.inspect("north.csv", "south.csv")
+        config["task"]["data"].update(missing="fill", missing_in_columns=[{"column": "pressure", "texts": ["0"]}])
+        self.assertEqual(self.run_config(config, "--rounds=1").stderr, "")
+        self.assertEqual(self.warnings(zero, lambda age, _, outcome: (age, age % 2, outcome)), "")
+
+    def test_a_number_in_two_spellings_is_one_value(self):
+        for name, form in (("a.csv", int), ("b.csv", float)):
+            write_csv(name, [HEADER[1:], *([*row[1:3], form(i % 10 == 0)] for i, row in enumerate(ROWS))])
+        config, said = self.inspect("a.csv", "b.csv")
+        self.assertRegex(said, r"predicted +0 \(108\), 1 \(12\)\n")
+        self.assertIn("threshold", config["task"])
+
+    def test_the_class_of_the_events_is_named(self):
+        rows = [[*row[:3], "well" if i % 3 == 0 else "ill"] for i, row in enumerate(ROWS)]
+        config, _ = self.inspect(write_csv("a.csv", [HEADER, *rows]))
+        Path("a.json").write_text(json.dumps(config))
+        said = self.command("run", "a.json", "--rounds=2", "--threads=1").stdout
+        self.assertIn('events are the test rows with "well"', said)
+
     def test_every_file_that_differs_is_named(self):
         for name, sexes, scale in (("a.csv", "MF", 1), ("b.csv", "mf", 100), ("c.csv", "12", 100), ("d.csv", "MF", 1)):
             rows = [[sexes[i % 2], row[2] * scale, row[3]] for i, row in enumerate(ROWS)]
@@ -148,6 +175,38 @@ class Proposals(InFolder):
             weight, discharge = round(55 + 0.7 * (i * 7 % 40), 1), 2 * (i % 3) + (row[3] == "ill")
             rows += [[f"P{i}", weight, discharge, 55 + (i * 31 + visit * 17) % 44, row[3]] for visit in range(4)]
         self.assertEqual(self.data(rows)["ignore"], ["patient_id", "discharge"])
+
+    def test_both_commands_warn_of_patients_with_several_rows_until_they_are_split_whole(self):
+        warning = 'column "patient_id" has only 30 different values in its first 60 rows.*"split_column"'
+        rows = with_column("patient_id", lambda i, _: f"P{i // 2}")
+        self.assertEqual(len(re.findall(warning, self.learn(write_csv("a.csv", rows))[1])), 2)
+        marked = [[*row, "is_test" if i < 0 else int(i % 8 < 2)] for i, row in enumerate(rows, -1)]
+        for harmless in (marked, with_column("patient_id", lambda i, _: f"P{i % 58}")):
+            self.assertNotIn("different values in", self.learn(write_csv("a.csv", harmless))[1])
+
+    def test_both_commands_warn_of_a_class_with_one_row(self):
+        rows = [HEADER[1:], *(row[1:] for row in patients(120))]
+        said = self.learn(write_csv("a.csv", [*rows, [0, 3, 2], [0, 2.5, 1.7]]))[1]
+        self.assertEqual(said.count('column "outcome": only one row has "1.7" or "2", yet each counts as a class'), 2)
+        coded = [rows[0], *([*row[:2], int(row[2] == "ill")] for row in rows[1:]), [50, 120, "1.0"]]
+        self.assertNotIn("only one row", self.learn(write_csv("a.csv", coded))[1])
+
+    def test_a_class_that_means_unknown_is_named_and_its_remedy_works(self):
+        warning = 'column "outcome": "[Not Available]" counts as a class'
+        rows = [[*row[1:3], "[Not Available]" if i % 20 == 3 else row[3]] for i, row in enumerate(ROWS)]
+        config, said = self.inspect(write_csv("a.csv", [HEADER[1:], *rows]))
+        self.assertIn(warning, said)
+        self.assertIn(warning, self.run_config(config, "--rounds=1").stderr)
+        missing = [{"column": "outcome", "texts": ["[Not Available]"]}]
+        config["task"]["data"].update(missing="fill", missing_in_columns=missing)
+        said = self.run_config(config, "--rounds=1").stderr
+        self.assertIn("60 rows read, 57 used", said)
+        self.assertNotIn(warning, said)
+
+    def test_times_of_day_are_not_called_numbers_in_several_forms(self):
+        said = self.inspect(write_csv("a.csv", with_column("admitted", lambda i, _: f"{10 + i % 9}:{10 + i % 50}")))[1]
+        self.assertIn('column "admitted" has times without a date, such as "10:', said)
+        self.assertNotIn("in one form", said)
 
     def test_identifiers_are_ignored(self):
         for name in ("uniquepid", "PATIENT_IDENTIFIER", "patientunitstayid", "patient_nbr", "uricacid"):

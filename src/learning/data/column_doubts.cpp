@@ -2,12 +2,16 @@
 #include "learning/data/column_doubts.hpp"
 
 #include "stakemine/core/input_notes.hpp"
+#include "stakemine/core/nearest_name.hpp"
+
+#include "learning/data/column_guesses.hpp"
 
 #include <algorithm>
 #include <array>
 #include <cmath>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <utility>
 
@@ -205,10 +209,61 @@ std::string doubt_of_spellings(const std::string& column, const std::vector<std:
   return {};
 }
 
+std::string doubt_of_single_rows(const std::string& label, const LabelPart& classes) {
+  constexpr std::size_t kRowsForEach = 50, kShown = 4;  // In a small table, true classes may have one row.
+  const TextClasses sorted = sorted_classes(classes.index.names());
+  std::vector<std::size_t> rows(sorted.names.size());
+  for (const std::uint32_t text : classes.labels) ++rows[sorted.class_of[text]];
+  std::vector<std::string> singles;
+  for (std::size_t i = 0; i < rows.size(); ++i)
+    if (rows[i] == 1) singles.push_back(config::shown_text(sorted.names[i]));
+  if (singles.empty() || rows.size() < singles.size() + 2 || kRowsForEach * singles.size() > classes.labels.size())
+    return {};
+  return fmt::format(R"(column "{}": only one row has {}, yet {} counts as a class; if such a row is a sum, a note or )"
+                     "a typing error, remove or correct it",
+                     config::shown_text(label),
+                     quoted_list(std::vector<std::string_view>(singles.begin(), singles.end()), kShown),
+                     singles.size() == 1 ? "it" : "each");
+}
+
+std::string doubt_of_unknown_class(const std::string& label, const std::vector<std::string>& classes) {
+  constexpr std::array<std::string_view, 8> kUnknown{"notavailable", "notapplicable", "notreported", "notrecorded",
+                                                     "notknown",     "unknown",       "missing",     "unbekannt"};
+  const auto found = std::ranges::find_if(classes, [&](const std::string& text) {
+    return std::ranges::find(kUnknown, config::name_key(text)) != kUnknown.end();
+  });
+  if (classes.size() < 3 || found == classes.end()) return {};
+  return fmt::format(R"(column "{}": "{}" counts as a class; if it stands for a missing value, list it in )"
+                     R"("missing_in_columns", and set "missing" to "fill")",
+                     config::shown_text(label), config::shown_text(*found));
+}
+
+std::string doubt_of_repeated_identifier(const config::TableReader& table, std::size_t column) {
+  constexpr std::size_t kLeastValues = 20, kRowsForEachRepeat = 10;  // Fewer values are more likely wards or devices.
+  ColumnProfile named;
+  named.name = table.header()[column];
+  named.has_repeated_values = true;
+  if (named.name.empty() || !has_name_of_identifier(named)) return {};
+  std::set<std::string_view> values;
+  std::size_t rows = 0;
+  for (const std::vector<std::string>& row : table.sample()) {
+    if (row[column].empty() || config::is_usual_missing_text(row[column])) continue;
+    values.insert(row[column]);
+    ++rows;
+  }
+  if (values.size() < kLeastValues || kRowsForEachRepeat * (rows - values.size()) < rows) return {};
+  return fmt::format(R"(column "{}" has only {} different values in its first {} rows; if it names patients, the same )"
+                     "ones are trained on and tested, and the scores may be too good; mark whole patients as test "
+                     R"(rows in a "split_column")",
+                     config::shown_text(named.name), values.size(), rows);
+}
+
 void warn_of_doubts(const std::string& file, const std::vector<std::string>& header, const CsvColumns& columns,
                     const Matrix& fields, const CsvRows& rows) {
   constexpr std::size_t kMostShown = 20;
-  std::vector<std::string> doubts{doubt_of_spellings(header[columns.label], rows.classes.index.names())};
+  std::vector<std::string> doubts{doubt_of_spellings(header[columns.label], rows.classes.index.names()),
+                                  doubt_of_single_rows(header[columns.label], rows.classes),
+                                  doubt_of_unknown_class(header[columns.label], rows.classes.index.names())};
   for (const Leak& leak : find_leaks(columns, fields, rows))
     doubts.push_back(doubt_of_leak(header[leak.column], header[columns.label]));
   for (std::size_t i = 0; i < columns.features.size(); ++i)

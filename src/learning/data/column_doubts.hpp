@@ -33,6 +33,15 @@ struct Leak {
 /// Empty unless two of the texts have the same config::spelling_key().
 [[nodiscard]] std::string doubt_of_spellings(const std::string& column, const std::vector<std::string>& texts);
 
+/// Empty unless a few classes have one row each, as notes and sums below a table do.
+[[nodiscard]] std::string doubt_of_single_rows(const std::string& label, const LabelPart& classes);
+
+/// Empty unless one of three or more classes says that the label is not known, as "[Not Available]" does.
+[[nodiscard]] std::string doubt_of_unknown_class(const std::string& label, const std::vector<std::string>& classes);
+
+/// Empty unless the column is named like a patient's identifier, and its values repeat in the first rows of the table.
+[[nodiscard]] std::string doubt_of_repeated_identifier(const config::TableReader& table, std::size_t column);
+
 /// Passes all doubts about loaded rows to core/input_notes.hpp.
 void warn_of_doubts(const std::string& file, const std::vector<std::string>& header, const CsvColumns& columns,
                     const Matrix& fields, const CsvRows& rows);

@@ -31,7 +31,7 @@ constexpr std::size_t kMostCategories = 20, kRowsWithWarnings = 200;
 
 // Counts the fields of a column that can be read in each way.
 struct Readings {
-  static constexpr std::size_t kMostOthers = 20;
+  static constexpr std::size_t kMostOthers = 20, kMostSpellings = 64;
 
   std::uint64_t fields = 0;  // that have a value
   std::uint64_t numbers = 0;
@@ -40,6 +40,7 @@ struct Readings {
   double previous = -least;  // in the same file
   bool ascends = true, are_whole = true;
   std::map<std::string, std::uint64_t, std::less<>> others;  // neither numbers nor dates, the first kMostOthers + 1
+  std::map<std::string, double, std::less<>> spellings;      // of numbers, the first kMostSpellings + 1
 
   void add(std::string_view text, std::optional<double> number) {
     ++fields;
@@ -50,6 +51,7 @@ struct Readings {
       are_whole = are_whole && *number == std::floor(*number);
       least = std::min(least, *number);
       greatest = std::max(greatest, *number);
+      if (spellings.size() <= kMostSpellings && !spellings.contains(text)) spellings.emplace(text, *number);
       return;
     }
     if (dates.add(text)) return;
@@ -80,6 +82,20 @@ DateEvidence dates_of(const std::vector<Readings>& columns) {
   return all;
 }
 
+// pandas writes 1.0 for 1 in a column with gaps, so one hospital's file may have the one and another's the other.
+void merge_equal_numbers(const Readings& readings, ColumnProfile& column) {
+  constexpr double kLargestExact = 1e15;  // Longer identifiers may differ although their doubles are equal.
+  if (readings.spellings.size() > Readings::kMostSpellings || column.has_many_values()) return;
+  std::map<double, std::string> kept;
+  for (const auto& [text, number] : readings.spellings) {
+    const auto [first, is_new] = kept.emplace(number, text);
+    if (is_new || std::abs(number) > kLargestExact) continue;
+    column.values[first->second] += column.values[text];
+    column.values.erase(text);
+    column.has_repeated_values = true;
+  }
+}
+
 // Decides what a column holds. Its other texts then count as missing.
 void choose_kind(const Readings& readings, const FieldFormat& format, ColumnProfile& column,
                  std::set<std::string>& missing_texts) {
@@ -88,6 +104,7 @@ void choose_kind(const Readings& readings, const FieldFormat& format, ColumnProf
   const double part = column.values.size() > kMostCategories && has_few_texts ? kHalf : kNearlyAll;
   if (readings.are_mostly(readings.numbers, part)) {
     column.kind = FieldKind::number;
+    merge_equal_numbers(readings, column);
   } else if (readings.are_mostly(readings.dates.dates_in(format.date_order), part)) {
     column.kind = FieldKind::date;
   } else {

@@ -177,6 +177,8 @@ void try_sample(const ProposalRequest& request, CsvProposal& proposal) {
   keep_features(proposal, sample);
   if (sample.fields.columns == 0) throw UserError(fmt::format("{}: no column is left for features", sample.place));
   ignore_leaks(sample, proposal);
+  proposal.doubts.push_back(doubt_of_single_rows(options.label, sample.rows.classes));
+  proposal.doubts.push_back(doubt_of_unknown_class(options.label, sample.rows.classes.index.names()));
   for (std::string& doubt : doubts_of_placeholders(sample.header, sample.load.columns, sample.fields, sample.rows))
     proposal.doubts.push_back(std::move(doubt));
   keep_features(proposal, sample);
@@ -200,6 +202,14 @@ std::string doubt_of_numbers_as_texts(const ColumnProfile& column, bool is_ignor
     return fmt::format(R"(column "{}" has two numbers in a field, such as "{}", and is taken for texts; split it into )"
                        "two columns",
                        column.name, config::shown_text(std::ranges::find_if(column.values, is_pair)->first));
+  const auto is_time = [](const auto& entry) {
+    const std::string& text = entry.first;
+    return text.find(':') != std::string::npos && text.find_first_not_of("0123456789:") == std::string::npos;
+  };
+  if (2 * static_cast<std::size_t>(std::ranges::count_if(column.values, is_time)) > column.values.size())
+    return fmt::format(R"(column "{}" has times without a date, such as "{}", and is taken for texts; to use them as )"
+                       "numbers, write them in hours or minutes",
+                       column.name, config::shown_text(std::ranges::find_if(column.values, is_time)->first));
   return fmt::format(R"(column "{}" looks like numbers or dates, but is taken for texts; write them in one form, such )"
                      "as 1234.5 or 2024-03-31",
                      column.name);

@@ -3,6 +3,7 @@
 
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/free_memory.hpp"
+#include "stakemine/core/input_notes.hpp"
 
 #include "learning/data/column_doubts.hpp"
 #include "learning/data/csv_tables.hpp"
@@ -141,6 +142,13 @@ std::vector<RawColumn> raw_columns(const CsvColumns& columns, const std::vector<
   return result;
 }
 
+// Test rows are drawn row by row. One warning is enough, since a patient may have several identifiers.
+void warn_of_repeated_identifiers(const TableReader& reader, const std::vector<std::string>& ignored) {
+  for (const std::string& name : ignored)
+    if (const std::string doubt = doubt_of_repeated_identifier(reader, reader.column_index(name)); !doubt.empty())
+      return warn_of_input(reader.path(), doubt);
+}
+
 }  // namespace
 
 const config::ObjectDescription& MissingInColumn::description() {
@@ -186,6 +194,7 @@ CsvTable read_table(TableReader& reader, CsvColumns columns, const CsvSource::Op
   record_format(reader, load.format);
   if (options.date_order == DateOrder::year_first)
     load.format.date_order = find_date_order(reader, load.columns, DateOrder::year_first, "\"date_order\"");
+  if (!options.split_column) warn_of_repeated_identifiers(reader, options.ignore);
   table.rows = load_rows(reader, load, table.fields);
   return table;
 }

@@ -87,14 +87,22 @@ bool is_on_larger_scale(const NumberSpread& large, const NumberSpread& small) {
   return (factor >= kLeastFactor && large.low > small.high) || (factor >= kSureFactor && large.lower > small.upper);
 }
 
+// A hospital that does not measure something may write 0 for it.
+bool is_zero_unlike(const NumberSpread& zero, const NumberSpread& measured) {
+  return zero.low == 0 && zero.upper == 0 && measured.lower > 0 && measured.lower < measured.upper;
+}
+
 // What distinguishes a column of a file from that of the first; empty: nothing.
 std::string difference_of_numbers(const ColumnTraits& own, const ColumnTraits& first, const std::string& first_path) {
   if (!own.unit.empty() && !first.unit.empty() && config::spelling_key(own.unit) != config::spelling_key(first.unit))
     return fmt::format(R"(has the unit "{}", but "{}" in {}; units are not converted, so write all files in one unit)",
                        config::shown_text(own.unit), config::shown_text(first.unit), first_path);
-  if (!own.spread || !first.spread ||
-      (!is_on_larger_scale(*own.spread, *first.spread) && !is_on_larger_scale(*first.spread, *own.spread)))
-    return {};
+  if (!own.spread || !first.spread) return {};
+  if (is_zero_unlike(*own.spread, *first.spread) || is_zero_unlike(*first.spread, *own.spread))
+    return fmt::format(R"(has the median {:.4g}, but {:.4g} in {}; if 0 stands for a missing value, list it in )"
+                       R"("missing_in_columns" exactly as the file writes it, and set "missing" to "fill")",
+                       own.spread->median, first.spread->median, first_path);
+  if (!is_on_larger_scale(*own.spread, *first.spread) && !is_on_larger_scale(*first.spread, *own.spread)) return {};
   return fmt::format("has the median {:.4g}, but {:.4g} in {}; if the units or scales differ, write all files alike",
                      own.spread->median, first.spread->median, first_path);
 }

@@ -109,12 +109,13 @@ function addJoiningTable() {
   const part = miners.length < summary.data.holders ?
     `: the ${miners.length} at both ends, of ${count(summary.data.holders)} (miners.csv has all)` : '';
   const whole = {...all, name: 'All test rows'};
+  const events = summary.scores?.positive ? `Events (${summary.scores.positive})` : 'Events';
   const made = table({caption: `${capitalised(label)} and the gain from joining${part}`, rows: [whole, ...miners],
     rowClass: (row) => (row === whole ? 'own' : ''), columns: [
     {head: capitalised(noun), cell: (row) => row.name},
     {head: 'Verdict', cell: (row) => joiningVerdict(row.joining)},
     {head: 'Gain, 95 % interval', number: true, cell: (row) => gainText(row.joining)},
-    ...(all.events === undefined ? [] : [{head: 'Events', number: true, cell: (row) => count(row.events)}]),
+    ...(all.events === undefined ? [] : [{head: events, number: true, cell: (row) => count(row.events)}]),
     {head: 'Test rows', number: true, wide: all.events !== undefined, cell: (row) => count(row.test_rows)},
     ...kJoiningModels.map(({name}) => ({head: capitalised(name), number: true, wide: true,
       cell: (row) => (finite(row[name]) === null ? '–' : write(row[name]))})),
