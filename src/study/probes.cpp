@@ -7,6 +7,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/study/journal.hpp"
 
+#include "experiment/summary/lost_work.hpp"
 #include "study/candidates.hpp"
 
 #include <algorithm>
@@ -83,7 +84,7 @@ void append_probe_values(const experiment::RunResult& result, const ScaleOptions
                          std::vector<std::optional<double>>& values) {
   const experiment::Summary& summary = result.summary;
   const auto rounds = static_cast<double>(summary.rounds);
-  const double shards = static_cast<double>(summary.work_total) - result.totals["lost_shards"].sum.value();
+  const double shards = experiment::ended_shards(summary) - result.totals["lost_shards"].sum.value();
   double decisions = rounds - static_cast<double>(summary.rounds_without_update);
   if (summary.quorum) decisions += static_cast<double>(summary.quorum->committed);
   if (summary.consensus)

@@ -6,9 +6,13 @@
 
 #include "experiment/run/network_run.hpp"
 
+#include <algorithm>
+
 namespace stakemine::experiment {
 
-RegionTally::RegionTally(const Network& network) : times_responses_(!network.config.exchange.has_own_clocks()) {
+RegionTally::RegionTally(const Network& network)
+    : times_responses_(!network.config.exchange.has_own_clocks()),
+      has_earlier_phases_(network.config.privacy && network.config.privacy->secure_aggregation) {
   if (network.config.network.options_as<network::Regions::Options>() == nullptr) return;
   for (const std::string& name : network.model->places()) regions_.push_back({.name = name});
   if (regions_.empty()) return;
@@ -19,17 +23,15 @@ RegionTally::RegionTally(const Network& network) : times_responses_(!network.con
                                               .group = nodes.group,
                                               .groups = nodes.names});
   for (MinerIndex miner = 0; miner < population.size(); ++miner) ++regions_[region_of_[miner]].miners;
-  shards_ = lost_ = responses_ = std::vector<std::uint64_t>(regions_.size());
+  shards_ = arrived_ = responses_ = std::vector<std::uint64_t>(regions_.size());
   response_s_.resize(regions_.size());
 }
 
 void RegionTally::count(MinerIndex miner, std::uint64_t shards, VirtualTime sent, VirtualTime arrived) {
   const std::uint32_t region = region_of_[miner];
   shards_[region] += shards;
-  if (arrived == kNever) {
-    lost_[region] += shards;
-    return;
-  }
+  if (arrived == kNever) return;
+  arrived_[region] += shards;
   ++responses_[region];
   response_s_[region] += seconds(arrived - sent);
 }
@@ -51,15 +53,21 @@ void RegionTally::work_ended(const protocol::EndedWork& work) {
 }
 
 void RegionTally::serialize(Archive& archive) {
-  archive(shards_, lost_, responses_, response_s_);
+  archive(shards_, arrived_, responses_, response_s_);
 }
 
-std::vector<RegionReport> RegionTally::report() const {
+std::vector<RegionReport> RegionTally::report(std::span<const std::uint64_t> assigned) const {
   std::vector<RegionReport> regions = regions_;
+  std::vector<std::uint64_t> shards = shards_;
+  if (has_earlier_phases_ && !empty()) {
+    std::ranges::fill(shards, 0U);
+    for (std::size_t miner = 0; miner < assigned.size(); ++miner) shards[region_of_[miner]] += assigned[miner];
+  }
   for (std::size_t i = 0; i < regions.size(); ++i) {
     if (times_responses_ && responses_[i] > 0)
       regions[i].response_s = response_s_[i] / static_cast<double>(responses_[i]);
-    if (shards_[i] > 0) regions[i].lost_share = static_cast<double>(lost_[i]) / static_cast<double>(shards_[i]);
+    if (shards[i] > 0)
+      regions[i].lost_share = static_cast<double>(shards[i] - arrived_[i]) / static_cast<double>(shards[i]);
   }
   return regions;
 }

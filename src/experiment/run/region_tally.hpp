@@ -6,6 +6,7 @@
 #include "stakemine/protocol/round_record.hpp"
 
 #include <cstdint>
+#include <span>
 #include <vector>
 
 namespace stakemine::experiment {
@@ -25,7 +26,8 @@ class RegionTally final : public protocol::WorkObserver {
   void work_ended(const protocol::EndedWork& work) override;
   void serialize(Archive& archive) override;
 
-  [[nodiscard]] std::vector<RegionReport> report() const;
+  /// \param assigned [miners] the shards of each over all rounds.
+  [[nodiscard]] std::vector<RegionReport> report(std::span<const std::uint64_t> assigned) const;
 
  private:
   void count(MinerIndex miner, std::uint64_t shards, VirtualTime sent, VirtualTime arrived);
@@ -33,7 +35,8 @@ class RegionTally final : public protocol::WorkObserver {
   std::vector<RegionReport> regions_;     // with names and miners
   std::vector<std::uint32_t> region_of_;  // [miners + validators]
   bool times_responses_;
-  std::vector<std::uint64_t> shards_, lost_, responses_;  // [regions]
+  bool has_earlier_phases_;  // Miners can drop out before they are asked for their updates.
+  std::vector<std::uint64_t> shards_, arrived_, responses_;  // [regions]
   std::vector<double> response_s_;                        // [regions] sums, in the order of the assignments
 };
 

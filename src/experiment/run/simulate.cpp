@@ -114,7 +114,7 @@ RunResult run_once(const Network& network, const SimulateOptions& options, const
   RunResult result;
   result.phases = phases_of(run, seconds_since(began));
   summarise(network, run, result);
-  result.summary.regions = regions.report();
+  result.summary.regions = regions.report(result.miners.shards);
   if (options.target_accuracy) {
     const protocol::AccuracyRecord* const reached = result.totals.first_with_accuracy(*options.target_accuracy);
     result.summary.time_to_target_s = reached ? std::optional{reached->virtual_time_s} : std::nullopt;

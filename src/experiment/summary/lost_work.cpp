@@ -1,18 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Decides whether the shards that a run lost allow a comparison of its time with that of others.
+#include "experiment/summary/lost_work.hpp"
+
 #include "stakemine/experiment/judgement.hpp"
 #include "stakemine/experiment/result.hpp"
 
 #include <algorithm>
 
 namespace stakemine::experiment {
+namespace {
+
+std::optional<double> combined_column(const Summary& summary, std::string_view name) {
+  const std::size_t column = protocol::MetricId{name}.index();
+  return column < summary.metrics.size() ? summary.metrics[column] : std::nullopt;
+}
+
+}  // namespace
+
+// The rounds of an asynchronous run have only the shards that arrived. It counts those that timed out as reassigned.
+double ended_shards(const Summary& summary) {
+  const bool is_asynchronous = combined_column(summary, "staleness_mean").has_value();
+  const std::uint64_t timed_out = is_asynchronous && summary.faults ? summary.faults->reassigned_shards : 0;
+  return static_cast<double>(summary.work_total + timed_out);
+}
 
 double lost_share(const Summary& summary) {
   // Verification rejects updates also in runs without faults.
-  const std::size_t column = protocol::MetricId{"lost_shards"}.index();
-  double lost = summary.faults ? static_cast<double>(summary.faults->lost_shards) : 0;
-  if (column < summary.metrics.size()) lost = std::max(lost, summary.metrics[column].value_or(0));
-  return lost > 0 ? std::min(1.0, lost / std::max(1.0, static_cast<double>(summary.work_total))) : 0;
+  const double lost = std::max(summary.faults ? static_cast<double>(summary.faults->lost_shards) : 0,
+                               combined_column(summary, "lost_shards").value_or(0));
+  return lost > 0 ? std::min(1.0, lost / std::max(1.0, ended_shards(summary))) : 0;
 }
 
 Loss judge_loss(double share, std::span<const config::Condition> conditions) {

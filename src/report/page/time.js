@@ -97,7 +97,7 @@ function addFaults() {
     number('Messages delivered out of order', count(faults.reordered), faults.reordering_s ? `delayed by ${duration(faults.reordering_s)} in total` : ''),
     number('Messages cancelled because they were late', count(faults.late_messages)),
     number('Rounds with lost shards', count(faults.incomplete_rounds), `of ${count(summary.rounds)}`),
-    number('Shards lost', count(faults.lost_shards), summary.work.total ? `${percent(faults.lost_shards / summary.work.total)} of the work` : ''),
+    number('Shards lost', count(faults.lost_shards), summary.work.total ? `${percent(summary.lost_share)} of the work` : ''),
     number('Shards reassigned to other miners', count(faults.reassigned_shards), faults.reassign_s ? `which took ${duration(faults.reassign_s)}` : ''),
     number('Time spent waiting for updates that never arrived', duration(faults.idle_wait_s), summary.virtual_time_s ? `${percent(faults.idle_wait_s / summary.virtual_time_s)} of the run` : ''),
   ].filter(([, value]) => value !== '0' && value !== '0 s');
