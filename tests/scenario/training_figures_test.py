@@ -104,6 +104,18 @@ class Training(Runs):
         self.assertAlmostEqual(statistics.stdev(run.model["parameters"]), 0.5, delta=0.05)
         self.assertEqual(self.start({"task": {"type": "synthetic"}, "miners": [{"speed": normal}]}).returncode, 2)
 
+    def test_a_code_for_missing_in_one_column_is_a_value_in_the_others(self):
+        rows = [{"age": row % 80 + 20, "score": 99 if row % 7 == 0 else row % 5, "y": int(row % 80 > 50)} for row in range(240)]
+        codes = [{"column": "score", "texts": ["99"]}, {"column": "y", "texts": ["9"]}]
+        run = self.learn(self.table(rows, missing="fill", missing_in_columns=codes, standardize=True))
+        mean_score = run.model["preparation"]["features"][1]["if_missing"]
+        new = self.table([{"score": score, "age": age} for score, age in [(2, 98), (2, 99), (2, 100), (99, 50), (mean_score, 50)]])
+        output = subprocess.check_output([PROGRAM, "predict", run.path, self.folder / new["path"]], text=True)
+        chances = [float(line.split(",")[-1]) for line in output.splitlines()[1:]]
+        logits = [math.log(chance / (1 - chance)) for chance in chances]
+        self.assertAlmostEqual(logits[1], (logits[0] + logits[2]) / 2, places=3)
+        self.assertAlmostEqual(logits[3], logits[4], places=3)
+
 
 class PositiveClass(Runs):
     def test_is_the_rarer_one_in_the_training_rows_unless_it_is_named(self):
@@ -176,7 +188,9 @@ class StartFrom(Runs):
 
     def test_warns_if_it_cannot_know_the_rows(self):
         first = self.learn(self.table(self.ROWS))
-        self.assertIn("has other rows", self.go_on(first, self.ROWS[::-1]).stderr)
+        turned = self.go_on(first, self.ROWS[::-1]).stderr
+        self.assertIn("has other rows", turned)
+        self.assertNotIn("was not trained on", turned)
         self.assertIn("has other rows", self.go_on(first, self.ROWS[1:]).stderr)
         del first.model["split"]
         (first.path / "model.json").write_text(json.dumps(first.model))
@@ -186,6 +200,10 @@ class StartFrom(Runs):
         first = self.learn(self.table(self.ROWS), {"privacy": {"clip": 1, "budget": 3}})
         self.assertNotIn("checksum", first.model["split"])
         self.assertEqual(marked_test_rows(self.go_on(first, self.ROWS).model), marked_test_rows(first.model))
+        for seed in [1, 2]:
+            turned = self.go_on(first, self.ROWS[::-1], seed=seed).stderr
+            self.assertIn("knows its training rows only by their places", turned)
+            self.assertNotIn("was not trained on", turned)
 
 
 class Compare(Runs):
@@ -267,6 +285,7 @@ class Warnings(Runs):
         for words, protocol in [
             ("quorum is 4, but", {"quorum": 4}),
             ("copies is 4, but", {"verification": {"type": "majority", "copies": 4}}),
+            ("replication/copies is 4, but", {"replication": {"copies": 4}}),
             ("the same miners do all the work", {"mode": "asynchronous"}),
         ]:
             for clients in (3, 5):

@@ -13,13 +13,6 @@
 
 namespace stakemine::learning {
 
-/// Texts that stand for a missing value in one column only.
-struct MissingInColumn {
-  std::string column;
-  std::vector<std::string> texts;
-  static const config::ObjectDescription& description();
-};
-
 /// A table (config/table_reader.hpp) of labelled rows. Every column is a feature, in the file's order, except
 /// those named by `label`, `split_column`, `ignore` and the placement. Its fields must be finite numbers, unless it is
 /// a column of texts or dates. Labels may be any text; if all are numbers, they are compared as numbers. If the model

@@ -48,6 +48,13 @@ struct FieldFormat {
   static const config::ObjectDescription& description();
 };
 
+/// Texts that stand for a missing value in one column only.
+struct MissingInColumn {
+  std::string column;
+  std::vector<std::string> texts;
+  static const config::ObjectDescription& description();
+};
+
 /// One feature of a model.
 struct Feature {
   std::string column;  ///< of the file
@@ -72,6 +79,8 @@ struct AppliedPreparation {
   double divide_by = 1;
   bool log1p = false;
   std::vector<Feature> features;  ///< [d]; empty if rows are sparse
+  /// In addition to the missing texts of `format`.
+  std::optional<std::vector<MissingInColumn>> missing_in_columns{};
   static const config::ObjectDescription& description();
 };
 

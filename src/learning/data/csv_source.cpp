@@ -151,14 +151,6 @@ void warn_of_repeated_identifiers(const TableReader& reader, const std::vector<s
 
 }  // namespace
 
-const config::ObjectDescription& MissingInColumn::description() {
-  static const auto described =
-      config::Description<MissingInColumn>("missing_in_column", "Texts that stand for a missing value in one column.")
-          .field("column", &MissingInColumn::column, "Name of the column.", {.required = true})
-          .field("texts", &MissingInColumn::texts, "The texts.", {.required = true});
-  return described;
-}
-
 const config::ObjectDescription& CsvSource::Options::description() {
   using Self = Options;
   static const auto described =
@@ -215,11 +207,9 @@ DataSource::Raw raw_of_table(CsvTable table, std::string name, const CsvSource::
   data.features = std::move(table.fields);
   for (const FieldColumn& column : load.columns.features) data.feature_names.push_back(table.header[column.index]);
   data.preparation.format = load.format;
-  // The model lists all these texts. In new rows, a text is not missing in a column in which the model knows it.
-  std::vector<std::string>& missing_texts = data.preparation.format->missing_texts;
-  for (const auto& [column, texts] : load.missing_in_columns)
-    for (const std::string& text : texts)
-      if (std::ranges::find(missing_texts, text) == missing_texts.end()) missing_texts.push_back(text);
+  std::vector<MissingInColumn> missing;
+  for (const auto& [column, texts] : load.missing_in_columns) missing.push_back({table.header[column], texts});
+  if (!missing.empty()) data.preparation.missing_in_columns = std::move(missing);
   data.preparation.rows_left_out = rows.ledger.rows_left_out();
   const auto is_number = [](const FieldColumn& column) { return column.kind == FieldKind::number; };
   if (options.missing == MissingValues::fill || !std::ranges::all_of(load.columns.features, is_number))

@@ -43,6 +43,14 @@ const config::ObjectDescription& FieldFormat::description() {
   return described;
 }
 
+const config::ObjectDescription& MissingInColumn::description() {
+  static const auto described =
+      config::Description<MissingInColumn>("missing_in_column", "Texts that stand for a missing value in one column.")
+          .field("column", &MissingInColumn::column, "Name of the column.", {.required = true})
+          .field("texts", &MissingInColumn::texts, "The texts.", {.required = true});
+  return described;
+}
+
 const config::ObjectDescription& Feature::description() {
   using Self = Feature;
   static const auto described =
@@ -70,7 +78,9 @@ const config::ObjectDescription& AppliedPreparation::description() {
           .field("rows_left_out", &Self::rows_left_out, "How many rows were left out because a value was missing.")
           .field("divide_by", &Self::divide_by, "Divisor of every feature.")
           .field("log1p", &Self::log1p, "Whether every feature x was then transformed to ln(1 + x).")
-          .field("features", &Self::features, "The features, in the order of the model.");
+          .field("features", &Self::features, "The features, in the order of the model.")
+          .field("missing_in_columns", &Self::missing_in_columns,
+                 "Texts that stand for a missing value in one column only.");
   return described;
 }
 

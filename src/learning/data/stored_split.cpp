@@ -87,20 +87,19 @@ RowList unseen_rows(const Split& earlier, std::size_t rows, std::size_t wanted, 
   return test;
 }
 
-void avoid_training_rows(const DataSource::Raw& raw, const Split& earlier, std::uint64_t seed, Split& split) {
+// Returns whether it has replaced test rows by as many others.
+bool avoid_training_rows(const DataSource::Raw& raw, const Split& earlier, std::uint64_t seed, Split& split) {
   const std::size_t wanted = split.test.size();
   RowList test = rows_without(split.test, earlier.train);
-  if (test.size() == wanted) return;
+  if (test.size() == wanted) return false;
   if (!raw.is_test) test = unseen_rows(earlier, raw.data.rows(), wanted, seed);
-  if (test.size() < wanted) {
+  if (test.size() < wanted)
     warn_of_input(raw.data.name, fmt::format("the run has {} test rows instead of {}, because the model of "
                                              "/task/start_from was trained on the others",
                                              test.size(), wanted));
-  } else {
-    note_input(raw.data.name, "the test rows are rows that the model of /task/start_from was not trained on");
-  }
   split.train = rows_without(rows_between(0, raw.data.rows()), test);
   split.test = std::move(test);
+  return split.test.size() == wanted;
 }
 
 }  // namespace
@@ -149,16 +148,20 @@ void continue_split(const DataSource& source, const DataSource::Raw& raw, const 
   bool is_known = false;
   if (stored->rows <= raw.data.rows()) {
     const Split earlier = restored_split(*stored);
-    is_known =
-        stored->checksum ? checksum_of_rows(raw, earlier.train) == *stored->checksum : has_same_length && !raw.is_test;
+    is_known = stored->checksum && checksum_of_rows(raw, earlier.train) == *stored->checksum;
     // A file of the same length may be the same one with some corrections.
-    if (is_known || (is_doubtful && has_same_length)) avoid_training_rows(raw, earlier, request.seed, split);
+    const bool may_be_same = has_same_length && (stored->checksum ? is_doubtful : !raw.is_test);
+    const bool has_replaced = (is_known || may_be_same) && avoid_training_rows(raw, earlier, request.seed, split);
+    if (is_known && has_replaced)
+      note_input(raw.data.name, "the test rows are rows that the model of /task/start_from was not trained on");
   }
-  if (!is_known && is_doubtful)
-    warn_of_input(raw.data.name,
-                  fmt::format("has other rows than the model of /task/start_from was trained on, or another order; if "
-                              "some are the same, the test scores are too good. To be sure, {}",
-                              kMarkTestRows));
+  if (is_known || !is_doubtful) return;
+  const char* const doubt =
+      stored->checksum
+          ? "has other rows than the model of /task/start_from was trained on, or another order; if some are the same"
+          : "the model of /task/start_from is private and knows its training rows only by their places; if rows were "
+            "added, removed or sorted";
+  warn_of_input(raw.data.name, fmt::format("{}, the test scores are too good. To be sure, {}", doubt, kMarkTestRows));
 }
 
 }  // namespace stakemine::learning

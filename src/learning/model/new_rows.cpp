@@ -67,6 +67,17 @@ void set_missing_texts(const KnownTexts& known, const std::vector<RawColumn>& co
   }
 }
 
+void add_missing_texts(const std::vector<MissingInColumn>& entries, const std::vector<RawColumn>& columns,
+                       CsvLoad& load) {
+  for (const MissingInColumn& entry : entries) {
+    const auto column = std::ranges::find(columns, entry.column, &RawColumn::name);
+    if (column == columns.end()) continue;  // no feature: the label, for example
+    const FieldColumn& field = load.columns.features[static_cast<std::size_t>(column - columns.begin())];
+    std::vector<std::string>& texts = load.missing_in_columns[field.index];
+    texts.insert(texts.end(), entry.texts.begin(), entry.texts.end());
+  }
+}
+
 // Sets the texts of the columns. Truth values get the model's spelling.
 void take_texts(const CsvRows& rows, const KnownTexts& known, std::vector<RawColumn>& columns, Matrix& fields) {
   for (std::size_t i = 0; i < columns.size(); ++i) {
@@ -167,6 +178,7 @@ Predictions predict_rows(const TrainedModel& trained, const NewRows& rows, const
                .runner = runner,
                .block_bytes = std::size_t{4} << 20};
   set_missing_texts(known, columns, load);
+  if (const auto& entries = trained.preparation.missing_in_columns) add_missing_texts(*entries, columns, load);
   load.format.date_order =
       rows.date_order ? *rows.date_order : find_date_order(table, load.columns, load.format.date_order, "--date-order");
   Matrix fields;
