@@ -36,16 +36,15 @@ bool has_unequal_work(const ExperimentConfig& config) {
     stakes.push_back(*group.stake);
     capacities.push_back(group.capacity.get().value_or(1));
   }
-  const config::Choice<stake::Weighting> weighting = config.allocation_or_default().weighting;
-  if (weighting.make()->reads_capacities() && !is_common(capacities)) return true;
-  return weighting.name() != "equal" && !is_common(stakes);
+  const auto weighting = config.allocation_or_default().weighting.make();
+  return (weighting->reads_capacities() && !is_common(capacities)) || (weighting->reads_stakes() && !is_common(stakes));
 }
 
 bool has_unequal_speeds(const ExperimentConfig& config) {
   std::vector<config::Quantity> speeds;
   for (const MinerGroup& group : config.miners) speeds.push_back(group.speed);
   return !is_common(speeds) || std::ranges::any_of(config.miners, [&](const MinerGroup& group) {
-    return group.slowdown.name() != "none" || power_of(group) != power_of(config.miners.front());
+    return !group.slowdown.make()->keeps_speed() || power_of(group) != power_of(config.miners.front());
   });
 }
 

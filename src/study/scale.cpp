@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/study/scale.hpp"
 
+#include "stakemine/config/distributions.hpp"
 #include "stakemine/config/json.hpp"
 #include "stakemine/consensus/recorded_rater.hpp"
 #include "stakemine/core/assert.hpp"
@@ -31,7 +32,8 @@ void refuse_short_columns(const experiment::ExperimentConfig& config, std::uint6
   for (std::size_t index = 0; index < config.miners.size(); ++index) {
     const experiment::MinerGroup& group = config.miners[index];
     const auto check = [&](std::string_view field, const std::optional<config::Quantity>& quantity) {
-      if (!quantity || quantity->is_constant() || quantity->distribution().name() != "csv") return;
+      if (!quantity || quantity->is_constant()) return;
+      if (quantity->distribution().options_as<config::CsvColumn::Options>() == nullptr) return;
       const std::uint64_t length = quantity->length().value_or(0);
       if (length >= group.count.value_or(0)) return;
       rows = length;

@@ -15,6 +15,8 @@ class Slowdown {
 
   /// Factor on the computing time of a round: finite, > 0. \param random the random stream of this host and round.
   [[nodiscard]] double factor(KeyedRandom& random) const;
+  /// Whether the factor is always 1.
+  [[nodiscard]] virtual bool keeps_speed() const { return false; }
 
  private:
   [[nodiscard]] virtual double do_factor(KeyedRandom& random) const = 0;

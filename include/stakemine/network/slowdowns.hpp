@@ -8,6 +8,10 @@ namespace stakemine::network {
 
 /// Always 1: the host computes at its nominal speed.
 class NoSlowdown final : public Slowdown {
+ public:
+  [[nodiscard]] bool keeps_speed() const override { return true; }
+
+ private:
   double do_factor(KeyedRandom&) const override { return 1; }
 };
 

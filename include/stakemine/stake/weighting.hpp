@@ -38,6 +38,8 @@ class Weighting {
   void weigh_miners(const WeightingInput& miners, std::span<std::uint64_t> weights) const;
   /// Whether the weights depend on the capacities.
   [[nodiscard]] virtual bool reads_capacities() const { return false; }
+  /// Whether the weights depend on the stakes.
+  [[nodiscard]] virtual bool reads_stakes() const { return true; }
 
  private:
   virtual void do_weigh(std::span<const std::uint64_t> stakes, std::span<std::uint64_t> weights) const = 0;
@@ -86,6 +88,9 @@ class CappedWeighting final : public Weighting {
 
 /// w = 1 for every miner, with or without stake.
 class EqualWeighting final : public Weighting {
+ public:
+  [[nodiscard]] bool reads_stakes() const override { return false; }
+
  private:
   void do_weigh(std::span<const std::uint64_t> stakes, std::span<std::uint64_t> weights) const override;
 };

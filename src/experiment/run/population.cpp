@@ -193,8 +193,8 @@ class Behaviors {
 };
 
 protocol::HostTraits host_of(const MinerGroup& group, const adversary::Behavior& behavior) {
-  protocol::HostTraits host{static_cast<double>(group.cores), group.background, nullptr};
-  if (group.slowdown.name() != "none") host.slowdown = group.slowdown.make();
+  protocol::HostTraits host{static_cast<double>(group.cores), group.background, group.slowdown.make()};
+  if (host.slowdown->keeps_speed()) host.slowdown = nullptr;
   host.work_share = behavior.work_share();
   return host;
 }

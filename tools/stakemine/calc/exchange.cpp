@@ -148,8 +148,7 @@ const config::ObjectDescription& ExchangeRequest::description() {
             if (request.values && gossip == nullptr) report_error("values", "are averaged only by \"gossip\"");
             if (request.values && gossip != nullptr && gossip->formation == GossipFormation::random && !request.orders)
               report_error("orders", "is required for random groups");
-            const bool needs_hub =
-                request.exchange.pattern.name() == "hub" || request.exchange.pattern.name() == "all_gather";
+            const bool needs_hub = !request.exchange.is_direct() && !request.exchange.is_tree();
             if (needs_hub && !request.hub) report_error("hub", "is required for this type of exchange");
           });
   return described;
