@@ -236,4 +236,29 @@ Value value_like(double number, const Value& example) {
   return dimension == Dimension::share ? percent_text(number) : fmt::format("{} {}", number, base_unit(dimension));
 }
 
+double number_in_base_unit(const Value& value) {
+  return measured(value).value_or(Measured{}).number;
+}
+
+std::optional<bool> is_range_of_whole_numbers(const Value& from, const Value& to,
+                                              const std::function<void(const Value&)>& read) {
+  const double low = std::min(number_in_base_unit(from), number_in_base_unit(to));
+  const double high = std::max(number_in_base_unit(from), number_in_base_unit(to));
+  const bool is_share = measured(from).value_or(Measured{}).dimension == Dimension::share;
+  if (is_share || low == high || low != std::floor(low) || high != std::floor(high)) return false;
+  const auto accepts = [&](double number) {
+    try {
+      read(value_like(number, from));
+      return true;
+    } catch (const UserError&) {
+      return false;
+    }
+  };
+  for (const double whole : {low, high - 1}) {
+    if (accepts(whole + 0.5)) return false;
+    if (accepts(whole) && accepts(whole + 1)) return true;
+  }
+  return std::nullopt;
+}
+
 }  // namespace stakemine::config

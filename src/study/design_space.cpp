@@ -13,21 +13,11 @@
 #include <fmt/core.h>
 
 namespace stakemine::study {
-namespace {
-
-double number_of_end(const config::Value& end) {
-  config::AxisConfig axis;
-  axis.pointer = "/end";
-  axis.values = {end};
-  return config::make_axis(axis, "").points.front().number.value_or(0);
-}
-
-}  // namespace
 
 SearchAxis::SearchAxis(const Sweep& sweep, std::size_t index) : axis_(&sweep.axes()[index]) {
   constexpr double kWide = 4;
   if (const std::optional<config::RangeConfig>& range = sweep.sweep_config().axes[index].range) {
-    const double from = number_of_end(range->from), to = number_of_end(range->to);
+    const double from = config::number_in_base_unit(range->from), to = config::number_in_base_unit(range->to);
     is_whole_ = sweep.has_whole_range(index);
     low_ = is_whole_ ? std::round(std::min(from, to)) : std::min(from, to);
     high_ = is_whole_ ? std::round(std::max(from, to)) : std::max(from, to);
@@ -45,7 +35,8 @@ SearchAxis::SearchAxis(const Sweep& sweep, std::size_t index) : axis_(&sweep.axe
 }
 
 double SearchAxis::value_of(std::size_t point) const {
-  return is_range() ? number_of_end(axis_->points[point].changes.front().value) : static_cast<double>(point);
+  return is_range() ? config::number_in_base_unit(axis_->points[point].changes.front().value)
+                    : static_cast<double>(point);
 }
 
 double SearchAxis::position(double value) const {

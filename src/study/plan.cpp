@@ -30,21 +30,15 @@ constexpr int kMostBisections = 64;
 // Geometric means stand in for further halvings. Instead of 0, they use this number, which as a time is one tick.
 constexpr double kSmallestPlanNumber = 1e-9;
 
-double number_of_value(const config::Value& value) {
-  config::AxisConfig axis;
-  axis.pointer = "/value";
-  axis.values = {value};
-  return config::make_axis(axis, "").points.front().number.value_or(0);
-}
-
 config::AxisConfig axis_of_plan(const PlanConfig& plan) {
   config::AxisConfig axis;
   axis.pointer = plan.pointer;
-  axis.range = {.from = plan.from,
-                .to = plan.to,
-                .count = kFirstValues,
-                .spacing = number_of_value(plan.from) > 0 ? config::Spacing::logarithmic : config::Spacing::linear,
-                .whole = plan.whole};
+  axis.range = {
+      .from = plan.from,
+      .to = plan.to,
+      .count = kFirstValues,
+      .spacing = config::number_in_base_unit(plan.from) > 0 ? config::Spacing::logarithmic : config::Spacing::linear,
+      .whole = plan.whole};
   return axis;
 }
 
@@ -118,7 +112,7 @@ class PlanSearch {
   bool attempt(const config::Value& value) {
     PlanAttempt made;
     made.value = value;
-    made.number = number_of_value(value);
+    made.number = config::number_in_base_unit(value);
     std::vector<EarlyPlanRun> known;
     for (std::uint64_t repetition = 0; repetition < plan_.seeds; ++repetition)
       if (const auto found = records_.find(plan_trial_number(value, repetition)); found != records_.end())
@@ -359,7 +353,7 @@ std::vector<config::Value> first_values(const PlanConfig& plan) {
   std::vector<config::Value> values;
   for (const config::AxisPoint& point : config::make_axis(axis_of_plan(plan), plan.pointer).points)
     if (const config::Value& value = point.changes.front().value;
-        values.empty() || number_of_value(values.back()) != number_of_value(value))
+        values.empty() || config::number_in_base_unit(values.back()) != config::number_in_base_unit(value))
       values.push_back(value);
   if (plan.goal == PlanGoal::most) std::ranges::reverse(values);
   return values;

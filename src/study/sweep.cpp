@@ -7,8 +7,9 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
+#include "config/value_like.hpp"
+
 #include <algorithm>
-#include <cmath>
 #include <set>
 
 #include <fmt/core.h>
@@ -28,6 +29,14 @@ std::uint64_t cell_at(const std::vector<config::Axis>& axes, const std::vector<s
   std::uint64_t cell = 0;
   for (std::size_t i = 0; i < axes.size(); ++i) cell = cell * axes[i].points.size() + points[i];
   return cell;
+}
+
+// Rounding makes neighbours equal if a range has more points than whole numbers.
+config::Axis without_repeated_points(config::Axis axis) {
+  const auto value_of = [](const config::AxisPoint& point) { return config::to_json(point.changes.front().value); };
+  const auto repeated = std::ranges::unique(axis.points, {}, value_of);
+  axis.points.erase(repeated.begin(), repeated.end());
+  return axis;
 }
 
 }  // namespace
@@ -57,7 +66,9 @@ Sweep::Sweep(SweepConfig config, config::Value base, CellMaker make_cell)
     config::AxisConfig axis = config_.axes[i];
     if (axis.range && !axis.range->whole && takes_only_whole_numbers(i)) {
       axis.range->whole = true;
-      axes_[i] = config::make_axis(axis, "");
+      cell_count_ /= axes_[i].points.size();
+      axes_[i] = without_repeated_points(config::make_axis(axis, ""));
+      cell_count_ *= axes_[i].points.size();
     }
     whole_ranges_.push_back(axis.range && axis.range->whole);
   }
@@ -144,27 +155,19 @@ experiment::ExperimentConfig Sweep::read_cell(const std::vector<std::size_t>& po
   return config_with(axis_changes(cell_at(axes_, points)));
 }
 
-// Asks the config whether it accepts a fraction. Other axes may decide whether the field exists at all.
+// Other axes may decide whether the field exists at all, so several cells are asked.
 bool Sweep::takes_only_whole_numbers(std::size_t axis) const {
   constexpr std::uint64_t kMostAsked = 32;
   const config::AxisConfig& given = config_.axes[axis];
-  const auto is_whole = [](const config::Value& end) {
-    return end.is_number() && end.number() == std::floor(end.number());
-  };
-  if (make_cell_ || !given.range || !is_whole(given.range->from) || !is_whole(given.range->to)) return false;
-  const double fraction = std::min(given.range->from.number(), given.range->to.number()) + 0.5;
+  if (make_cell_ || !given.range) return false;
   for (std::uint64_t index = 0; index < std::min(cell_count_, kMostAsked); ++index) {
-    std::vector<config::Override> asked = axis_changes(spread_cell(index));
-    asked.push_back({config::pointer_tokens(given.pointer), fraction});
-    try {
+    const auto read = [&](const config::Value& value) {
+      std::vector<config::Override> asked = axis_changes(spread_cell(index));
+      asked.push_back({config::pointer_tokens(given.pointer), value});
       (void)config_with(asked);
-      return false;
-    } catch (const UserError& error) {
-      for (const std::string& line : error.lines())
-        if (const std::size_t at = line.find(given.pointer + ": ");
-            at != std::string::npos && line.find("expected a whole number", at) != std::string::npos)
-          return true;
-    }
+    };
+    if (const auto is_whole = config::is_range_of_whole_numbers(given.range->from, given.range->to, read))
+      return *is_whole;
   }
   return false;
 }

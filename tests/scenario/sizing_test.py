@@ -96,6 +96,25 @@ class Figures(Case):
         self.assertEqual([one["lost_share"] for one in run["regions"]] + [run["lost_share"]], [0, 1, 0.25])
         self.assertNotIn("response_s", run["regions"][1])
 
+    def test_a_region_that_misses_the_keys_of_secure_aggregation_loses_its_shards(self):
+        regions = [{"name": "near", "share": 0.75}, {"name": "far", "share": 0.25}]
+        network = {"type": "regions", "regions": regions, "latency": [[0, 3], [3, 0]]}
+        config = {"seed": 1, "rounds": 2, "task": "synthetic", "miners": [{"count": 12}], "network": network}
+        self.write("secure.json", config | {"protocol": {"deadline": 5}})
+        run = self.run_network({"/privacy": {"secure_aggregation": {"dropout": 0.3}}}, "secure.json")
+        self.assertEqual([one.get("lost_share") for one in run["regions"]] + [run["lost_share"]], [0, 1, 0.25])
+
+    def test_an_asynchronous_run_counts_its_timeouts_as_assigned(self):
+        config = {"seed": 1, "rounds": 400, "task": {"type": "synthetic", "shard_work": 0}, "miners": [{"count": 20}]}
+        faults = {"protocol": {"mode": "asynchronous", "deadline": 0.3}, "faults": {"loss": {"rate": 0.4}}}
+        self.write("lossy.json", config | faults)
+        run = self.run_network({}, "lossy.json")
+        lost, arrived = run["faults"]["lost_shards"], run["work"]["total"]
+        self.assertAlmostEqual(run["lost_share"], lost / (lost + arrived))
+        self.assertAlmostEqual(run["lost_share"], 1 - 0.6**2, delta=0.05)  # Both messages must arrive.
+        text = self.call("scale", "lossy.json", "--nodes", "20", "--repetitions", "1", "--out", "scale")
+        self.assertRegex(text, r"With `/faults/loss/rate=0`, 20 nodes are [\d.]+ times as fast")
+
 
 class Goal(Case):
     def test_the_sweep_and_the_plan_find_the_best_cell(self):
@@ -203,6 +222,7 @@ class Goal(Case):
         mistakes = [
             ({"require": ["round <= 3"]}, '/require/0: no number of summary.json "round"'),
             ({"require": ["round_s = 3"]}, "<= or >="),
+            ({"require": ["lost_share <= 5"]}, 'a share of at most 1, such as 0.05 or "5 %"'),
             ({"require": ["test_accuracy >= 0.9"]}, "needs a task that learns"),
             ({"require": ["regions/eu/lost_share <= 0.1"]}, "needs regions"),
             ({"least": "cost/per_rund"}, 'did you mean "cost/per_round"'),
@@ -232,6 +252,24 @@ class PlainSweep(Case):
 
     def test_a_time_that_never_fell_is_not_said_to_have_fallen(self):
         self.assertIn("From deadline 100 s on, time of a round does not change clearly", self.sweep().replace("`", ""))
+
+    def test_a_range_has_each_whole_number_once(self):
+        for pointer, ends, count, expected in [
+            ("/protocol/quorum", (2, 20), 5, ["2", "7", "11", "16", "20"]),
+            ("/task/number_size", ("1 B", "4 B"), 3, ["1 B", "3 B", "4 B"]),
+            ("/network/hub/servers", (1, 2), 4, ["1", "2"]),
+            ("/task/step_time", (1, 2), 3, ["1", "1.5", "2"]),
+        ]:
+            axis = {"name": "n", "pointer": pointer, "range": {"from": ends[0], "to": ends[1], "count": count}}
+            self.study("sweep", axes=[axis], repetitions=1, require=None, least=None, metrics=["round_s"])
+            self.assertEqual([row["n"] for row in laws.read_rows(self.folder / "sweep/sweep.csv")], expected)
+
+    def test_a_repeated_value_does_not_show_that_a_figure_stays(self):
+        slow = {"/network/hub/bandwidth": 1e8}
+        axes = [{"name": "servers", "pointer": "/network/hub/servers", "values": [1, 2, 2]}]
+        plain = {"require": None, "least": None, "metrics": ["round_s"], "set": slow}
+        self.assertNotIn("no longer", self.study("sweep", axes=axes, **plain))
+        self.assertNotIn("no longer", self.study("sweep", axes=[*axes, LINK], baseline={"servers": 1}, **plain))
 
     def test_an_unfinished_sweep_says_so_in_its_answer(self):
         self.assertNotIn("This answer has only", self.sweep())

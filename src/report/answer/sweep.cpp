@@ -217,7 +217,7 @@ class SweepFindings {
     };
     std::size_t first = line.size() - 1;
     while (first > 0 && stays_from(first - 1)) --first;
-    if (first == 0 || first + 1 == line.size()) return {};
+    if (first == 0 || points[first].number == points.back().number) return {};
     has_tie_ = true;
     return say("From {} on, it no longer changes clearly.", setting(axis, line[first].cell));
   }

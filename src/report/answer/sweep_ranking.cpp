@@ -120,6 +120,7 @@ std::optional<std::size_t> find_plateau(const study::Sweep& sweep, std::size_t i
   const auto best = static_cast<std::size_t>(std::ranges::count(ranked, false, &Candidate::is_clearly_worse));
   if (best < 2 || best == axis.points.size()) return std::nullopt;
   const std::size_t first = axis.points.size() - best;
+  if (axis.points[first].number == axis.points.back().number) return std::nullopt;  // One value is repeated.
   if (std::ranges::any_of(ranked, [&](const Candidate& one) { return !one.is_clearly_worse && point_of(one) < first; }))
     return std::nullopt;
   return static_cast<std::size_t>(std::ranges::find(ranked, first, point_of) - ranked.begin());

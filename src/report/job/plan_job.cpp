@@ -15,7 +15,6 @@
 #include "report/job/study_session.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <utility>
 
 #include <fmt/core.h>
@@ -171,18 +170,9 @@ study::PlanSubject PlanJob::subject() const {
           .further_figures = further};
 }
 
-// Asks the config, which accepts both ends, whether it also accepts a fraction between them.
 bool PlanJob::takes_only_whole_numbers() const {
-  const study::PlanConfig& plan = report_.plan;
-  const config::Axis ends = axis_of_ends({plan.from, plan.to});
-  const auto is_whole = [](const config::AxisPoint& end) { return end.number == std::floor(end.number.value_or(0)); };
-  if (ends.unit == "share" || !std::ranges::all_of(ends.points, is_whole)) return false;
-  try {
-    (void)config_with(config::value_like(ends.points.front().number.value_or(0) + 0.5, plan.from));
-    return false;
-  } catch (const UserError&) {
-    return true;
-  }
+  const auto read = [this](const config::Value& value) { (void)config_with(value); };
+  return config::is_range_of_whole_numbers(report_.plan.from, report_.plan.to, read).value_or(true);
 }
 
 bool PlanJob::keep_run(const std::filesystem::path& folder, const std::optional<study::PlanAttempt>& attempt,
@@ -220,9 +210,7 @@ PlanJobResult PlanJob::run(const std::stop_token& stop) {
       {FolderKind::plan, std::filesystem::path{question_.network.file}.stem().string() + "-plan", first.files},
       {study::identity_of(plan), identity_of_network()},
       inputs_};
-  if (const std::uint64_t damaged = session.journal().damaged().count; damaged > 0 && options_.notify)
-    options_.notify(fmt::format("{}: {} damaged; the search repeats the runs that it lacks",
-                                (session.directory().path() / kJournalName).string(), plural(damaged, "line")));
+  session.check_journal_of_search();
   session.manifest().seed = plan.first_seed;
   PlanJobResult result;
   PlanReport& report = result.report = report_;

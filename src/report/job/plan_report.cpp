@@ -99,6 +99,9 @@ config::Condition read_requirement(const std::string& text, const std::string& p
     throw UserError(fmt::format(R"({}: "{}" is not legal; expected a number of summary.json, <= or >=, and a limit in )"
                                 R"(a unit of that number, such as "virtual_time_s <= 20 s")",
                                 place, text));
+  if (figure.ends_with("lost_share") && condition->limit > 1)
+    throw UserError(
+        fmt::format(R"({}: "{}" is not legal; expected a share of at most 1, such as 0.05 or "5 %")", place, text));
   condition->figure = figure;
   return *condition;
 }

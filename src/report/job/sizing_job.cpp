@@ -110,10 +110,7 @@ SizingJobResult SizingJob::run(const std::stop_token& stop) {
                        sweep_.identity(),
                        inputs_};
   study::Journal& journal = session.journal();
-  if (options_.notify && journal.damaged().count > 0)
-    options_.notify(fmt::format("{}: {} damaged; the search repeats the runs that it lacks",
-                                (session.directory().path() / kJournalName).string(),
-                                plural(journal.damaged().count, "line")));
+  session.check_journal_of_search();
   if (options_.notify && definition.keep_runs != study::KeepRuns::none)
     options_.notify(definition.file + ": /keep_runs: is for the sweep; a plan keeps only the run of its answer");
   session.manifest().seed = sweep_.first_seed();

@@ -53,6 +53,12 @@ void StudySession::check_journal(const study::Study& study) const {
   if (options_->notify && !damage.empty()) options_->notify(damage);
 }
 
+void StudySession::check_journal_of_search() const {
+  if (const std::uint64_t damaged = journal_.damaged().count; damaged > 0 && options_->notify)
+    options_->notify(fmt::format("{}: {} damaged; the search repeats the runs that it lacks",
+                                 (directory_.path() / kJournalName).string(), plural(damaged, "line")));
+}
+
 void StudySession::end_work() {
   journal_.sync();
   manifest_.finished = current_time_utc();

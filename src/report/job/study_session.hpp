@@ -37,6 +37,8 @@ class StudySession {
 
   /// Tells the user of damaged lines in the journal. \throws UserError if it has a trial that the study does not have.
   void check_journal(const study::Study& study) const;
+  /// Tells the user of damaged lines, for a search whose trials are not known in advance.
+  void check_journal_of_search() const;
   /// Syncs the journal and notes the time in the manifest. Call it before the files are written.
   void end_work();
   /// Fills `directory` and `files` of the result. Call it after the files are written.
