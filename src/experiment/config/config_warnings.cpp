@@ -124,6 +124,11 @@ void warn_of_few_clients(const ExperimentConfig& config, ConfigWarnings& warning
         "/protocol/quorum is {}, but clients_per_round is {}, and a round with fewer miners than the quorum waits for "
         "all of them; lower the quorum, or give it as a share",
         *rules.quorum, drawn));
+  if (rules.replication.copies > drawn)
+    warnings.push_back(
+        fmt::format("/protocol/replication/copies is {}, but clients_per_round is {}, and only a round's miners "
+                    "compute copies, so there are fewer; lower the copies, or draw more miners",
+                    rules.replication.copies, drawn));
   if (!rules.verification) return;
   if (const auto rule = rules.verification.make();
       rule->checkers() != protocol::Checkers::stake && rule->maximum_copies() > drawn)

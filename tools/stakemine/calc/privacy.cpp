@@ -286,7 +286,7 @@ Value calc_secure_sum(const Value& value) {
 }  // namespace
 
 config::Value calc_privacy(const config::Value& value) {
-  constexpr std::array<std::pair<std::string_view, Value (*)(const Value&)>, 5> kQueries{
+  constexpr std::array<std::pair<std::string_view, Value (*)(const Value&)>, 5> kQuestions{
       {{"epsilon", calc_epsilon},
        {"noise_multiplier", calc_noise_multiplier},
        {"miners", calc_miners},
@@ -294,7 +294,7 @@ config::Value calc_privacy(const config::Value& value) {
        {"secure_sum", calc_secure_sum}}};
   const Value* const wanted = value.find("query");
   std::string names;
-  for (const auto& [name, answer] : kQueries) {
+  for (const auto& [name, answer] : kQuestions) {
     if (wanted != nullptr && wanted->is_string() && wanted->string() == name) return answer(value);
     names += fmt::format("{}\"{}\"", names.empty() ? "" : ", ", name);
   }
