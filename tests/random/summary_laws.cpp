@@ -19,15 +19,15 @@ namespace stakemine::test {
 namespace {
 
 using Json = nlohmann::json;
-using Columns = std::map<std::string, std::vector<double>>;
+using Numbers = std::map<std::string, std::vector<double>>;
 
 constexpr double kLawRounding = 1e-6;
 
 // Random configs have no commas in their names. Empty cells are left out, and other texts count as 0.
-Columns read_columns(const std::filesystem::path& file) {
+Numbers read_numbers(const std::filesystem::path& file) {
   std::istringstream text{read_file(file)};
   std::vector<std::string> names;
-  Columns columns;
+  Numbers columns;
   for (std::string line; std::getline(text, line);) {
     std::istringstream cells{line};
     const bool is_head = names.empty();
@@ -58,7 +58,7 @@ void check_numbers(const Json& summary, const std::filesystem::path& run, std::v
       broken.push_back(fmt::format("summary.json: {} {}: {}", pointer, fault, number));
   }
   for (const char* file : {"rounds.csv", "miners.csv"})
-    for (const auto& [name, values] : read_columns(run / file))
+    for (const auto& [name, values] : read_numbers(run / file))
       for (const double value : values) {
         if (fault_of(name, value).empty()) continue;
         broken.push_back(fmt::format("{}: {} {}: {}", file, name, fault_of(name, value), value));
@@ -67,7 +67,7 @@ void check_numbers(const Json& summary, const std::filesystem::path& run, std::v
 }
 
 // Only a synthetic task states the work of a shard.
-void check_speed_up(const Json& summary, const Json& network, Columns& miners, std::vector<std::string>& broken) {
+void check_speed_up(const Json& summary, const Json& network, Numbers& miners, std::vector<std::string>& broken) {
   const Json& task = network.at("task");
   if (!summary.contains("speed_up") || task.at("type") != "synthetic") return;
   const double shard_flop =
@@ -82,7 +82,7 @@ void check_speed_up(const Json& summary, const Json& network, Columns& miners, s
     broken.push_back(fmt::format("the speed-up is {}, but the shards that arrived allow only {}", speed_up, most));
 }
 
-void check_pay(const Json& summary, Columns& miners, std::vector<std::string>& broken) {
+void check_pay(const Json& summary, Numbers& miners, std::vector<std::string>& broken) {
   if (!summary.contains("ledger")) return;
   const auto sum = [&](std::initializer_list<const char*> names) {
     double total = 0;
@@ -102,7 +102,7 @@ void check_pay(const Json& summary, Columns& miners, std::vector<std::string>& b
 
 std::vector<std::string> broken_laws(const std::filesystem::path& run) {
   const Json summary = Json::parse(read_file(run / "summary.json"));
-  Columns miners = read_columns(run / "miners.csv");
+  Numbers miners = read_numbers(run / "miners.csv");
   std::vector<std::string> broken;
   check_numbers(summary, run, broken);
   check_speed_up(summary, Json::parse(read_file(run / "config.json")), miners, broken);

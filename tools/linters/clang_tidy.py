@@ -7,6 +7,7 @@ the sources is copied into the unit, because some checks look only at the main f
 
 import hashlib
 import json
+import math
 import os
 import re
 import shlex
@@ -19,7 +20,7 @@ from pathlib import Path
 
 TIDY = "clang-tidy-16"
 BUILD = Path("build/lint")
-FILES_PER_UNIT = 20
+MOST_FILES_PER_UNIT = 120
 COMMON_FLAGS = ["-std=gnu++20", "-Iinclude", "-Iinclude/compat", "-Isrc", "-Itests"]
 KEPT_FLAGS = ("-I", "-D", "-isystem", "-march")
 DIAGNOSTIC = re.compile(r"^(?:(\S.*?):(\d+):\d+: )?(?:fatal )?(?:error|warning): ", re.MULTILINE)
@@ -64,15 +65,21 @@ def flags_of(files: list[Path], known: Flags) -> list[str]:
     return [*COMMON_FLAGS, *chosen.values()]
 
 
+def repeats_names(file: Path) -> bool:
+    """Each program defines `main`, and a source no_NAME.cpp replaces NAME.cpp where a library is missing."""
+    return file.name.startswith("no_") or bool(re.search(r"^int main\(", file.read_text(), re.MULTILINE))
+
+
 def make_units(files: list[Path]) -> list[list[Path]]:
-    """Puts the files of a module side by side. Tests are apart from the rest, and each program is alone."""
-    programs = [file for file in files if re.search(r"^int main\(", file.read_text(), re.MULTILINE)]
-    rest = sorted(set(files) - set(programs), key=lambda file: re.sub(r"^include/stakemine", "src", str(file)))
+    """Puts the files of a module side by side. Tests are apart from the rest. A file that repeats names is alone."""
+    alone = [file for file in files if repeats_names(file)]
+    rest = sorted(set(files) - set(alone), key=lambda file: re.sub(r"^include/stakemine", "src", str(file)))
     units = []
     for is_test in (True, False):
         kind = [file for file in rest if (file.parts[0] == "tests") == is_test]
-        units += [kind[start : start + FILES_PER_UNIT] for start in range(0, len(kind), FILES_PER_UNIT)]
-    return units + [[program] for program in programs]
+        count = math.ceil(len(kind) / MOST_FILES_PER_UNIT)
+        units += [kind[len(kind) * part // count : len(kind) * (part + 1) // count] for part in range(count)]
+    return units + [[file] for file in alone]
 
 
 def join(files: list[Path]) -> list[tuple[str, str]]:
