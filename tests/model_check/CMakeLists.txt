@@ -22,4 +22,6 @@ target_include_directories(model_check_test SYSTEM PRIVATE ${RELACY_INCLUDE_DIR}
 # The fortified longjmp refuses to switch stacks; Relacy replaces `operator delete`, but not the one that is told a size;
 # it knows what has been freed by a mark that a destructor leaves, which counts as a dead store.
 target_compile_options(model_check_test PRIVATE -U_FORTIFY_SOURCE -fno-sized-deallocation -fno-lifetime-dse)
-set_target_properties(model_check_test PROPERTIES UNITY_BUILD OFF)  # Relacy's macros would change later includes.
+
+add_test(NAME long.model_check_test COMMAND model_check_test CONFIGURATIONS long)
+set_tests_properties(long.model_check_test PROPERTIES LABELS long TIMEOUT 3600 ENVIRONMENT STAKEMINE_SCHEDULES=100000)

@@ -10,7 +10,7 @@
 
 #include <gtest/gtest.h>
 
-namespace stakemine::model_check {
+namespace stakemine::model_check::claim_model_test {
 namespace {
 
 using engine::MailboxPolicy;
@@ -74,9 +74,9 @@ struct Claiming : rl::test_suite<Claiming<Atomics, policy>, kProducers + kWorker
 
 template <class Suite>
 void expect_success() {
-  const Verdict verdict = check<Suite>();
+  const Verdict verdict = check<Suite>(schedules_of_large_models());
   EXPECT_EQ(verdict.result, rl::test_result_success) << testing::PrintToString(verdict);
-  EXPECT_EQ(verdict.schedules, 100'000U);
+  EXPECT_EQ(verdict.schedules, schedules_of_large_models());
 }
 
 TEST(ClaimModel, RunsAProcessOnOneThreadAtATimeAndLosesNoMessage) {
@@ -96,4 +96,4 @@ TEST(ClaimModel, NeedsEveryMemoryOrder) {
 }
 
 }  // namespace
-}  // namespace stakemine::model_check
+}  // namespace stakemine::model_check::claim_model_test

@@ -8,7 +8,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace stakemine::model_check {
+namespace stakemine::model_check::doorbell_model_test {
 namespace {
 
 constexpr unsigned kProducers = 2;
@@ -70,4 +70,4 @@ TEST(DoorbellModel, NeedsEveryMemoryOrder) {
 }
 
 }  // namespace
-}  // namespace stakemine::model_check
+}  // namespace stakemine::model_check::doorbell_model_test

@@ -11,7 +11,7 @@
 
 #include <gtest/gtest.h>
 
-namespace stakemine::model_check {
+namespace stakemine::model_check::flow_control_model_test {
 namespace {
 
 using engine::Relief;
@@ -148,9 +148,9 @@ struct Cycle : rl::test_suite<Cycle<Atomics, fault>, kProcesses> {
 
 template <class Suite>
 void expect_success() {
-  const Verdict verdict = check<Suite>();
+  const Verdict verdict = check<Suite>(schedules_of_large_models());
   EXPECT_EQ(verdict.result, rl::test_result_success) << testing::PrintToString(verdict);
-  EXPECT_EQ(verdict.schedules, 100'000U);
+  EXPECT_EQ(verdict.schedules, schedules_of_large_models());
 }
 
 TEST(FlowControlModel, KeepsTheBoundAndWakesEveryProcessThatWaits) {
@@ -173,4 +173,4 @@ TEST(FlowControlModel, FindsSendersThatDoNotWait) {
 }
 
 }  // namespace
-}  // namespace stakemine::model_check
+}  // namespace stakemine::model_check::flow_control_model_test

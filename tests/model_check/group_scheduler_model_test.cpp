@@ -14,7 +14,7 @@
 
 #include <gtest/gtest.h>
 
-namespace stakemine::model_check {
+namespace stakemine::model_check::group_scheduler_model_test {
 namespace {
 
 constexpr std::uint32_t kProcesses = 2;
@@ -132,9 +132,9 @@ struct Scheduling : rl::test_suite<Scheduling<Atomics, runner_limit, fault>, 4> 
 
 template <class Suite>
 void expect_success() {
-  const Verdict verdict = check<Suite>();
+  const Verdict verdict = check<Suite>(schedules_of_large_models());
   EXPECT_EQ(verdict.result, rl::test_result_success) << testing::PrintToString(verdict);
-  EXPECT_EQ(verdict.schedules, 100'000U);
+  EXPECT_EQ(verdict.schedules, schedules_of_large_models());
 }
 
 TEST(GroupSchedulerModel, HandlesEveryMessageOnOneThreadAtATime) {
@@ -159,4 +159,4 @@ TEST(GroupSchedulerModel, FindsAnInboxAccessAfterTheClaimIsReleased) {
 }
 
 }  // namespace
-}  // namespace stakemine::model_check
+}  // namespace stakemine::model_check::group_scheduler_model_test

@@ -7,7 +7,7 @@
 
 #include <gtest/gtest.h>
 
-namespace stakemine::model_check {
+namespace stakemine::model_check::litmus_model_test {
 namespace {
 
 using Atomics = RelacyAtomics<>;
@@ -141,4 +141,4 @@ TEST(Litmus, UnnecessaryOrdersAreFound) {
 }
 
 }  // namespace
-}  // namespace stakemine::model_check
+}  // namespace stakemine::model_check::litmus_model_test

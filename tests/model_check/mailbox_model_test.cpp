@@ -9,7 +9,7 @@
 
 #include <gtest/gtest.h>
 
-namespace stakemine::model_check {
+namespace stakemine::model_check::mailbox_model_test {
 namespace {
 
 using engine::MailboxPolicy;
@@ -158,4 +158,4 @@ TEST(MailboxModel, NeedsEveryMemoryOrderOfTheStack) {
 }
 
 }  // namespace
-}  // namespace stakemine::model_check
+}  // namespace stakemine::model_check::mailbox_model_test

@@ -9,6 +9,7 @@
 #include "model_check/relacy_atomics.hpp"
 
 #include <cstdint>
+#include <cstdlib>
 #include <ostream>
 #include <string>
 
@@ -24,6 +25,12 @@ inline void PrintTo(const Verdict& verdict, std::ostream* stream) {
   *stream << rl::test_result_str(verdict.result) << " after " << verdict.schedules << " schedules\n" << verdict.history;
 }
 
+/// For correct programs whose schedules take long. The long test sets a larger number.
+inline std::uint64_t schedules_of_large_models() {
+  const char* const given = std::getenv("STAKEMINE_SCHEDULES");
+  return given == nullptr ? 20'000 : std::stoull(given);
+}
+
 /// Checks random schedules, which are the same in every run.
 /// \param steps_at_most limit per schedule; more steps count as a livelock.
 template <class Suite>
@@ -35,7 +42,14 @@ template <class Suite>
   params.execution_depth_limit = steps_at_most;
   params.output_stream = &output;
   params.progress_stream = &progress;
-  rl::simulate<Suite>(params);
+  // rl::simulate would compile each program for two more schedulers, which no test uses.
+  using Scheduler = rl::random_scheduler<Suite::params::thread_count>;
+  rl::ostringstream failed_schedule, ignored;
+  if (rl::run_test<Suite, Scheduler>(params, failed_schedule, false) != rl::test_result_success) {
+    params.initial_state = failed_schedule.str();
+    params.collect_history = true;
+    rl::run_test<Suite, Scheduler>(params, ignored, true);
+  }
   return {params.test_result, params.stop_iteration, std::string(output.str().c_str())};
 }
 

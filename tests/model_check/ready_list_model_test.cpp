@@ -12,7 +12,7 @@
 
 #include <gtest/gtest.h>
 
-namespace stakemine::model_check {
+namespace stakemine::model_check::ready_list_model_test {
 namespace {
 
 /// Allocated separately because of its alignment, which Relacy does not guarantee for a suite.
@@ -115,4 +115,4 @@ TEST(ReadyListModel, NeedsEveryMemoryOrderExceptTwoThatTheCheckerCannotDetect) {
 }
 
 }  // namespace
-}  // namespace stakemine::model_check
+}  // namespace stakemine::model_check::ready_list_model_test

@@ -13,7 +13,7 @@
 
 #include <gtest/gtest.h>
 
-namespace stakemine::model_check {
+namespace stakemine::model_check::run_model_test {
 namespace {
 
 /// Thread 0 publishes totals whose counters are all equal. Thread 1 must never read a mixture.
@@ -94,4 +94,4 @@ TEST(RelaxedAtomics, HaveAModelOrOrderNothing) {
 }
 
 }  // namespace
-}  // namespace stakemine::model_check
+}  // namespace stakemine::model_check::run_model_test
