@@ -6,6 +6,7 @@ add_custom_target(module_tests)
 foreach(folder core config engine network learning stake aggregation adversary consensus incentive privacy statistics tasks stress)
   if(IS_DIRECTORY ${PROJECT_SOURCE_DIR}/tests/${folder} AND EXISTS ${PROJECT_SOURCE_DIR}/tests/${folder}/CMakeLists.txt)
     get_property(targets DIRECTORY ${PROJECT_SOURCE_DIR}/tests/${folder} PROPERTY BUILDSYSTEM_TARGETS)
+    list(FILTER targets INCLUDE REGEX "_test$")
     if(targets)
       add_dependencies(module_tests ${targets})
     endif()
@@ -19,6 +20,10 @@ stakemine_test(NAME source_rules_test
   DEFINITIONS STAKEMINE_MODULE_DEPENDENCIES="${STAKEMINE_MODULE_DEPENDENCIES}")
 
 stakemine_test(NAME rule_pages_test SOURCES rule_pages_test.cpp LIBRARIES stakemine::experiment)
+
+if(NOT STAKEMINE_SANITIZE)
+  add_test(NAME LastLines COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/last_lines_test.py)
+endif()
 
 # A package with sanitizers or coverage could be used only by a program with the same instrumentation.
 if(TARGET stakemine_experiment AND NOT STAKEMINE_SANITIZE AND NOT STAKEMINE_COVERAGE)

@@ -29,11 +29,11 @@ endfunction()
 
 get_filename_component(tests ${CMAKE_CURRENT_LIST_DIR} DIRECTORY)
 set(example_output "^10 miners, digest [0-9a-f]+\n$")
-check_program(${SOURCE} outside_program "${example_output}" -DCMAKE_BUILD_TYPE=Release)
 file(GLOB examples ${tests}/releases/*/example)
 set(checked "")
-foreach(example IN LISTS examples)
-  # Several releases have the same example, which is built only once.
+set(build_type Release)  # Only the first program is optimised.
+foreach(example IN LISTS SOURCE examples)
+  # Several releases have the same example as today, which is built only once.
   file(GLOB_RECURSE files ${example}/*)
   set(hashes "")
   foreach(file IN LISTS files)
@@ -42,8 +42,9 @@ foreach(example IN LISTS examples)
   endforeach()
   list(FIND checked ${hashes} place)
   if(place EQUAL -1)
-    check_program(${example} outside_program "${example_output}")
+    check_program(${example} outside_program "${example_output}" -DCMAKE_BUILD_TYPE=${build_type})
     list(APPEND checked ${hashes})
+    set(build_type "")
   endif()
 endforeach()
 string(JOIN "\n" old_output
@@ -52,7 +53,7 @@ string(JOIN "\n" old_output
   "accuracy 0.933333 after 8.31729 s, 4 lost messages, 1.68508 s in vain"
   "6 rounds, 1 without update, 84 of 84 messages, 20 lost shards, 33 results, 7.1022 s in vain"
   "3 answers\n$")
-check_program(${tests}/releases/old_program old_program "${old_output}")
+check_program(${tests}/releases/old_program old_program "${old_output}" -DCMAKE_UNITY_BUILD=ON)
 
 include(${CMAKE_CURRENT_LIST_DIR}/manual_program.cmake)
 

@@ -18,6 +18,9 @@ if(NOT STAKEMINE_NUMPY2_PYTHON)
   set_tests_properties(python.numpy2 PROPERTIES SKIP_REGULAR_EXPRESSION "skipped:")
 endif()
 
+# These are slow, and pass arrays only in ways that other scripts try. With NumPy 2, they are long tests.
+set(slow_scripts dask_test figures_test privacy_laws_test studies_test)
+
 set(environment "PYTHONPATH=$<TARGET_FILE_DIR:stakemine_python>/..;PYTHONDONTWRITEBYTECODE=1")
 file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/numpy2)  # Examples write files, and both versions may run at once.
 file(GLOB scripts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.py ${PROJECT_SOURCE_DIR}/python/examples/*.py)
@@ -28,9 +31,14 @@ foreach(script IN LISTS scripts)
   set_tests_properties(python.${name} PROPERTIES TIMEOUT 300 SKIP_REGULAR_EXPRESSION "No module named '(numpy|pandas|matplotlib|torch|cloudpickle)';skipped: "
     ENVIRONMENT "${environment}")
   if(STAKEMINE_NUMPY2_PYTHON)
-    add_test(NAME python.numpy2.${name} COMMAND ${STAKEMINE_NUMPY2_PYTHON} ${script}
+    set(label "")
+    if(name IN_LIST slow_scripts)
+      set(label long)
+    endif()
+    add_test(NAME python.numpy2.${name} COMMAND ${STAKEMINE_NUMPY2_PYTHON} ${script} CONFIGURATIONS ${label}
       WORKING_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/numpy2)
-    set_tests_properties(python.numpy2.${name} PROPERTIES TIMEOUT 300 SKIP_REGULAR_EXPRESSION "No module named '(torch|cloudpickle)';skipped: "
+    set_tests_properties(python.numpy2.${name} PROPERTIES LABELS "${label}" TIMEOUT 300
+      SKIP_REGULAR_EXPRESSION "No module named '(torch|cloudpickle)';skipped: "
       ENVIRONMENT "${environment};PYTHONNOUSERSITE=1;STAKEMINE_EXPECTED_NUMPY=2")
   endif()
 endforeach()

@@ -15,17 +15,14 @@ stakemine_test(NAME random_runs_test
   DEFINITIONS RANDOM_RUNS_PROGRAM="$<TARGET_FILE:random_runs>")
 add_dependencies(random_runs_test random_runs)
 
-add_test(NAME RandomRuns.ForSomeConfigs COMMAND random_runs --runs 150)
-# The cost makes ctest start it first, beside all other tests.
-set_tests_properties(RandomRuns.ForSomeConfigs PROPERTIES LABELS random TIMEOUT 1800 COST 1000)
+add_test(NAME RandomRuns.ForSomeConfigs COMMAND random_runs --runs 50)
+set_tests_properties(RandomRuns.ForSomeConfigs PROPERTIES LABELS random TIMEOUT 1800)
+add_test(NAME RandomRuns.ForHundredsOfConfigs COMMAND random_runs --runs 300 CONFIGURATIONS long)
 # Half an hour, of other configs: ctest -C long -L long
 add_test(NAME RandomRuns.ForHalfAnHour COMMAND random_runs --seconds 1800 --seed 2 CONFIGURATIONS long)
-set_tests_properties(RandomRuns.ForHalfAnHour PROPERTIES LABELS long TIMEOUT 3600)
+set_tests_properties(RandomRuns.ForHundredsOfConfigs RandomRuns.ForHalfAnHour PROPERTIES LABELS long TIMEOUT 3600)
 
-# The answers to random configs: advice, planted limits and the laws of summaries.
+# The answers to random configs: advice, planted limits, the laws of summaries, and the law for leaks from test rows.
 stakemine_test(NAME random_answers_test
-  SOURCES random_answers_test.cpp summary_laws.cpp
+  SOURCES random_answers_test.cpp random_leaks_test.cpp summary_laws.cpp
   LIBRARIES random_configs stakemine::config stakemine::statistics)
-
-# The law for leaks from test rows into the model.
-stakemine_test(NAME random_leaks_test SOURCES random_leaks_test.cpp LIBRARIES random_configs)

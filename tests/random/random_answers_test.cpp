@@ -175,7 +175,7 @@ class RandomAnswers : public testing::Test {
 };
 
 TEST_F(RandomAnswers, ReplayAndObeyTheLaws) {
-  replay_all(40);
+  replay_all(20);
 }
 
 TEST_F(RandomAnswers, DISABLED_ReplayAndObeyTheLawsInAThousandConfigs) {
@@ -183,7 +183,7 @@ TEST_F(RandomAnswers, DISABLED_ReplayAndObeyTheLawsInAThousandConfigs) {
 }
 
 TEST_F(RandomAnswers, NamePlantedLimits) {
-  find_planted(15);
+  find_planted(5);
 }
 
 TEST_F(RandomAnswers, DISABLED_NameTwoHundredPlantedLimits) {

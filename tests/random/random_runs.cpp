@@ -26,6 +26,7 @@ struct Options {
   double seconds = 60;
   std::optional<std::uint64_t> runs, only_case;
   std::uint64_t times = 1;
+  std::optional<std::uint64_t> smaller;
   std::string program = STAKEMINE_PROGRAM, against, keep = "random_runs.failures";
   std::vector<std::string> ignored, lifted;
   bool digests = false;
@@ -40,6 +41,7 @@ Options parse(int argc, char** argv) {
   app.add_option("--runs", options.runs, "How many cases instead");
   app.add_option("--case", options.only_case, "Only this case, to replay a failure");
   app.add_option("--times", options.times, "How often each case: signals come at other moments (default: 1)");
+  app.add_option("--smaller", options.smaller, "How many smaller configs are tried after a failure, within a minute");
   app.add_option("--program", options.program, "The stakemine program (default: the one of this build)");
   app.add_option("--against", options.against,
                  "Another build of it: only the results and the refusals of both are compared");
@@ -190,8 +192,11 @@ class RandomRuns {
   void fail(std::uint64_t number, const Json& config, std::string_view way, const std::string& wrong,
             std::optional<Variation> variation = std::nullopt) {
     const fs::path kept = report_failure(number, way, wrong);
-    const Json smaller = smaller_config(
-        config, [&](const Json& candidate) { return fails(candidate, number, variation); }, std::chrono::minutes{1});
+    std::uint64_t tried = 0;
+    const auto still_fails = [&](const Json& candidate) {
+      return (!options_.smaller || tried++ < *options_.smaller) && fails(candidate, number, variation);
+    };
+    const Json smaller = smaller_config(config, still_fails, std::chrono::minutes{1});
     std::ofstream{kept / "smaller.json"} << smaller.dump(2) << '\n';
     fmt::print("  smaller.json: {}\n", smaller.dump());
     std::fflush(stdout);

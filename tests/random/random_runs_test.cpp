@@ -12,8 +12,9 @@ using testing::HasSubstr;
 
 class RandomRuns : public testing::Test {
  protected:
-  Outcome random_runs(std::vector<std::string> arguments) const {
-    arguments.insert(arguments.end(), {"--keep", (folder_ / "kept").string()});
+  Outcome random_runs(std::vector<std::string> arguments, int smaller_configs = 0) const {
+    arguments.insert(arguments.end(),
+                     {"--keep", (folder_ / "kept").string(), "--smaller", std::to_string(smaller_configs)});
     return RunningProgram{arguments, "", RANDOM_RUNS_PROGRAM}.wait();
   }
   // A build that is wrong: where the shell pattern fits its arguments, it takes another seed than it is told.
@@ -39,7 +40,7 @@ TEST_F(RandomRuns, ADifferenceBetweenBuildsIsKeptMadeSmallerAndReplayed) {
   const std::vector<std::string> builds{"--program", wrong_build("run*"), "--against", STAKEMINE_PROGRAM};
   std::vector<std::string> arguments = builds;
   arguments.insert(arguments.end(), {"--runs", "1", "--seed", "3"});
-  Outcome outcome = random_runs(arguments);
+  Outcome outcome = random_runs(arguments, 20);
   EXPECT_EQ(outcome.status, 1) << outcome.err;
   EXPECT_THAT(outcome.out, HasSubstr("FAILURE in case 0, other_build"));
   EXPECT_THAT(outcome.out, HasSubstr("--seed 3 --case 0"));

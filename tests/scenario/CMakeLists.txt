@@ -15,11 +15,13 @@ stakemine_test(NAME commands_test
           first_steps_test.cpp hardship_test.cpp hospital_test.cpp incentives_command_test.cpp inputs_test.cpp interrupt_test.cpp
           large_config_test.cpp long_run_test.cpp researcher_test.cpp scaling_engineer_test.cpp
           stress_command_test.cpp study_commands_test.cpp saved_tables_test.cpp
+          joining_commands_test.cpp judgement_test.cpp rated_networks_test.cpp training_commands_test.cpp vectors_test.cpp
   LIBRARIES stakemine_test_program fmt::fmt nlohmann_json::nlohmann_json)
 stakemine_test(NAME whole_runs_test
   SOURCES attack_report_test.cpp byzantine_digits_test.cpp learning_scenario_test.cpp local_steps_test.cpp
           model_families_test.cpp resume_test.cpp robust_learning_test.cpp shipped_configs_test.cpp
-  LIBRARIES stakemine::report stakemine_test_program fmt::fmt nlohmann_json::nlohmann_json)
+          faults_test.cpp plan_test.cpp
+  LIBRARIES stakemine::report stakemine::stress stakemine_test_program fmt::fmt nlohmann_json::nlohmann_json)
 if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the program.
   set(incentives_laws python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/incentives_laws_test.py $<TARGET_FILE:stakemine>)
   add_test(NAME Incentives.Laws COMMAND ${incentives_laws})
@@ -27,9 +29,6 @@ if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the 
   set_tests_properties(Incentives.Laws PROPERTIES TIMEOUT 300)
   set_tests_properties(Incentives.LawsOfHundreds PROPERTIES LABELS long TIMEOUT 1800)
 endif()
-stakemine_test(NAME judgement_test
-  SOURCES judgement_test.cpp
-  LIBRARIES stakemine_test_program nlohmann_json::nlohmann_json)
 if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the program.
   set(findings_test python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/findings_test.py $<TARGET_FILE:stakemine>)
   add_test(NAME Findings COMMAND ${findings_test})
@@ -45,40 +44,14 @@ if(NOT STAKEMINE_SANITIZE)
   set_tests_properties(Sizing Sizing.AgainstTheSweep PROPERTIES TIMEOUT 300)
   set_tests_properties(Sizing.AgainstTwentySweeps PROPERTIES LABELS long TIMEOUT 1800)
 endif()
-stakemine_test(NAME plan_test
-  SOURCES plan_test.cpp
-  LIBRARIES stakemine::study stakemine_test_program nlohmann_json::nlohmann_json)
-stakemine_test(NAME training_commands_test
-  SOURCES training_commands_test.cpp
-  LIBRARIES stakemine_test_program nlohmann_json::nlohmann_json)
-stakemine_test(NAME rated_networks_test
-  SOURCES rated_networks_test.cpp
-  LIBRARIES stakemine_test_program nlohmann_json::nlohmann_json)
-stakemine_test(NAME vectors_test
-  SOURCES vectors_test.cpp
-  LIBRARIES stakemine_test_program nlohmann_json::nlohmann_json)
-stakemine_test(NAME faults_test
-  SOURCES faults_test.cpp
-  LIBRARIES stakemine::stress fmt::fmt)
-stakemine_test(NAME kill_test
-  SOURCES kill_test.cpp
-  LIBRARIES stakemine_test_program stakemine::core nlohmann_json::nlohmann_json)
-stakemine_test(NAME user_files_test
-  SOURCES user_files_test.cpp
-  LIBRARIES stakemine_test_program stakemine::core)
-stakemine_test(NAME tamper_test
-  SOURCES tamper_test.cpp
-  LIBRARIES stakemine_test_program stakemine::core fmt::fmt nlohmann_json::nlohmann_json)
-stakemine_test(NAME faulty_disk_test
-  SOURCES faulty_disk_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/disk_record.cpp
-  LIBRARIES stakemine_test_program stakemine::core)
 add_library(imitated_system MODULE ${PROJECT_SOURCE_DIR}/tests/support/imitated_system.cpp)
 target_link_libraries(imitated_system PRIVATE stakemine::options ${CMAKE_DL_LIBS})
-stakemine_test(NAME other_systems_test
-  SOURCES other_systems_test.cpp
-  LIBRARIES stakemine_test_program
+stakemine_test(NAME robustness_test
+  SOURCES faulty_disk_test.cpp kill_test.cpp other_systems_test.cpp tamper_test.cpp user_files_test.cpp
+          ${PROJECT_SOURCE_DIR}/tests/support/disk_record.cpp
+  LIBRARIES stakemine_test_program stakemine::core
   DEFINITIONS STAKEMINE_IMITATED_SYSTEM="$<TARGET_FILE:imitated_system>")
-add_dependencies(other_systems_test imitated_system)
+add_dependencies(robustness_test imitated_system)
 # Takes ten minutes, or STAKEMINE_SOAK_S seconds.
 stakemine_test(NAME soak_test
   SOURCES soak_test.cpp
@@ -88,9 +61,6 @@ stakemine_test(NAME soak_test
 add_test(NAME SlurmSweep COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/slurm_sweep.sh $<TARGET_FILE:stakemine>
   ${PROJECT_SOURCE_DIR}/tools/slurm/sweep.sbatch CONFIGURATIONS slurm)
 set_tests_properties(SlurmSweep PROPERTIES LABELS slurm SKIP_RETURN_CODE 77 TIMEOUT 600)
-stakemine_test(NAME joining_commands_test
-  SOURCES joining_commands_test.cpp
-  LIBRARIES stakemine_test_program fmt::fmt nlohmann_json::nlohmann_json)
 if(NOT STAKEMINE_SANITIZE)
   add_test(NAME TrainingFigures COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/training_figures_test.py $<TARGET_FILE:stakemine>)
   set_tests_properties(TrainingFigures PROPERTIES TIMEOUT 300)

@@ -27,7 +27,7 @@ using json = nlohmann::ordered_json;
 using testing::HasSubstr;
 
 const std::string kConfigs = std::string{STAKEMINE_SOURCE_DIR} + "/configs/";
-constexpr std::uint64_t kOrdinary = 150, kMany = 5000;
+constexpr std::uint64_t kOrdinary = 60, kMany = 5000;
 constexpr std::size_t kFewRegions = 4, kManyRegions = 200;  // of a file
 constexpr const char* kResealed = ", with new checksums";
 

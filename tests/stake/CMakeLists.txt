@@ -2,5 +2,3 @@
 stakemine_test(NAME stake_test
   SOURCES apportion_vectors_test.cpp apportionment_test.cpp stake_table_test.cpp weighting_test.cpp collateral_test.cpp
   LIBRARIES stakemine::stake nlohmann_json::nlohmann_json Boost::headers)
-# g++ 12 sees overflows in Boost 1.74's cpp_int that are not there.
-set_source_files_properties(apportionment_test.cpp PROPERTIES COMPILE_OPTIONS "-Wno-array-bounds;-Wno-stringop-overread")

@@ -1,9 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 stakemine_test(NAME study_test
   SOURCES cell_summary_test.cpp journal_test.cpp limits_test.cpp scale_test.cpp sweep_test.cpp
-  LIBRARIES stakemine::study fmt::fmt)
-stakemine_test(NAME limit_search_test SOURCES limit_search_test.cpp relief_test.cpp tree_advice_test.cpp
+          limit_search_test.cpp relief_test.cpp tree_advice_test.cpp tree_runs_test.cpp
   LIBRARIES stakemine::study fmt::fmt)
 # Whole studies on several threads, by themselves: ThreadSanitizer watches these.
 stakemine_test(NAME study_threads_test SOURCES study_test.cpp LIBRARIES stakemine::study fmt::fmt)
-stakemine_test(NAME tree_runs_test SOURCES tree_runs_test.cpp LIBRARIES stakemine::experiment fmt::fmt)
