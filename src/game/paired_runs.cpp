@@ -116,6 +116,7 @@ PairedRuns::PairedRuns(const experiment::ExperimentConfig& config, Options optio
     run_threads_ = options_.threads;
     options_.threads = 1;
   }
+  if (options_.data != nullptr) options_.data->share_losses();
   simulate_ = {.stop = options_.stop, .data = options_.data.get(), .needs_curves = false};
   if (options_.journal != nullptr) stored_ = options_.journal->records();
 }

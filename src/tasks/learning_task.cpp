@@ -10,6 +10,7 @@
 
 #include "tasks/check_fragments.hpp"
 #include "tasks/external_state.hpp"
+#include "tasks/known_losses.hpp"
 #include "tasks/task_classes.hpp"
 #include "tasks/task_settings.hpp"
 #include "tasks/test_outputs.hpp"
@@ -182,6 +183,8 @@ std::unique_ptr<protocol::Workload> LearningTask::build(const TaskRequest& reque
   summary_ = fmt::format("learning: {}, {} training and {} test rows{}, {}, {}, {}", data_->name, data_->train_count,
                          data_->rows() - data_->train_count, mended(data_->preparation), features_in(*data_), predicted,
                          holding(partition_, skew_));
+  const bool may_share_losses = request.loaded != nullptr && request.draws_test_rows && !data_->is_sparse();
+  const auto model_key = may_share_losses ? KnownLosses::key_of(options_.model) : std::nullopt;
   std::unique_ptr<LearningWorkload> workload;
   try {
     workload = std::make_unique<LearningWorkload>(LearningWorkload::Parts{
@@ -205,6 +208,8 @@ std::unique_ptr<protocol::Workload> LearningTask::build(const TaskRequest& reque
         .first_parameters = first_parameters_,
         .gossip = request.gossip,
         .download_compressor = request.download_compressor,
+        .known_losses = model_key ? request.loaded->known_losses() : nullptr,
+        .model_key = model_key.value_or(0),
     });
   } catch (const UserError& error) {  // as above
     throw UserError(fmt::format("{}: /task/model/{}", request.file, error.what()));

@@ -8,6 +8,7 @@
 #include "stakemine/protocol/work_plan.hpp"
 
 #include "tasks/external_state.hpp"
+#include "tasks/known_losses.hpp"
 #include "tasks/matched_steps.hpp"
 #include "tasks/record_reader.hpp"
 
@@ -308,11 +309,18 @@ class LearningWorkload::DrawnRows final : public protocol::HeldOutRows {
   // Updates are judged by the loss that honest miners lower, which has the weights of the classes.
   DrawnRows(const LearningWorkload& workload, const learning::LabelledRows& from,
             const std::vector<std::uint32_t>& drawn)
-      : workload_(workload), rows_(workload.weighed(block_.gather(from, drawn))) {}
+      : workload_(workload), rows_(workload.weighed(block_.gather(from, drawn))) {
+    if (workload.parts_.known_losses != nullptr)
+      key_ = KnownLosses::key_of(workload.parts_.model_key, workload.shape_.classes, rows_);
+  }
 
   double loss_after(std::span<const double> update) override {
     workload_.try_update(update, state_after_, moved_);
-    return workload_.parts_.model->evaluate(workload_.shape_, moved_, rows_, scratch_).loss_sum / rows_.total_weight();
+    const Parts& parts = workload_.parts_;
+    const auto compute = [&] {
+      return parts.model->evaluate(workload_.shape_, moved_, rows_, scratch_).loss_sum / rows_.total_weight();
+    };
+    return parts.known_losses != nullptr ? parts.known_losses->loss(key_, moved_, compute) : compute();
   }
 
  private:
@@ -321,6 +329,7 @@ class LearningWorkload::DrawnRows final : public protocol::HeldOutRows {
   learning::LabelledRows rows_;
   std::vector<double> moved_, state_after_;
   learning::ModelScratch scratch_;
+  std::uint64_t key_ = 0;  // of the model and the rows, if losses are shared
 };
 
 namespace {

@@ -5,6 +5,8 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/free_memory.hpp"
 
+#include "tasks/known_losses.hpp"
+
 #include <utility>
 
 #include <fmt/core.h>
@@ -38,6 +40,17 @@ learning::Dataset LoadedData::load(const config::Choice<learning::DataSource>& s
   }
   reading.unlock();
   return reader->prepare(*rows.kept, request);
+}
+
+void LoadedData::share_losses() {
+  const std::scoped_lock lock{mutex_};
+  shares_losses_ = true;
+}
+
+KnownLosses* LoadedData::known_losses() {
+  const std::scoped_lock lock{mutex_};
+  if (shares_losses_ && losses_ == nullptr) losses_ = std::make_shared<KnownLosses>(kShare * usable_memory_bytes());
+  return losses_.get();
 }
 
 bool LoadedData::can_keep(const learning::Dataset& data) {

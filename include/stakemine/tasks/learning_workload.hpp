@@ -23,6 +23,7 @@
 
 namespace stakemine::tasks {
 
+class KnownLosses;
 class ModelBuffers;
 class RecordReader;
 
@@ -54,6 +55,8 @@ class LearningWorkload final : public UpdateWorkload {
     std::vector<double> first_parameters{};          ///< empty: the model initializes them
     std::optional<network::GossipOptions> gossip{};  ///< as in average_in_groups(); absent: all miners share a model
     learning::UpdateCompressor download_compressor{};
+    KnownLosses* known_losses = nullptr;  ///< of other runs, on dense held-out rows; null: all are computed
+    std::uint64_t model_key = 0;          ///< identifies the model in `known_losses`
   };
   explicit LearningWorkload(Parts parts);
   ~LearningWorkload() override;
