@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "game/game_study.hpp"
+#include "game/members.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -19,7 +20,7 @@ class CoalitionSearch {
     report_.group = deviation_.group;
     report_.strategy = deviation_.strategy;
     report_.order = order == Deviators::smallest_first ? "smallest_first" : "largest_first";
-    shares_ = study.runs.joined_shares(*study.honest, deviation_.group, order, kFirstCertifyingSeed,
+    shares_ = study.runs.joined_shares(*deviation_.setting, deviation_.group, order, kFirstCertifyingSeed,
                                        kFirstCertifyingSeed + kSeedsOfMeans);
   }
 
@@ -82,8 +83,14 @@ class CoalitionSearch {
 
 }  // namespace
 
-CoalitionReport find_coalition(Study& study, const Candidate& best, Deviators order) {
-  return CoalitionSearch{study, best, order}.run(best);
+void find_coalitions(Study& study, const Candidate& best, const std::function<void(CoalitionReport)>& found) {
+  CoalitionReport report = CoalitionSearch{study, best, Deviators::smallest_first}.run(best);
+  found(report);
+  // With equal stakes, both orders give the same coalitions.
+  if (stakes_differ(study.rules, best.deviation.group))
+    report = CoalitionSearch{study, best, Deviators::largest_first}.run(best);
+  report.order = "largest_first";
+  found(std::move(report));
 }
 
 }  // namespace stakemine::game

@@ -49,8 +49,9 @@ inline constexpr std::uint64_t kSeedsOfMeans = 8;
 /// Returns what the config keeps the study from trying.
 [[nodiscard]] std::vector<Untried> untried_of(const Study& study);
 
-/// Finds out how much stake each deviation needs to be profitable. \param best the best strategies of single members.
-[[nodiscard]] CoalitionReport find_coalition(Study& study, const Candidate& best, Deviators order);
+/// Finds out how much stake a strategy needs to be profitable in its network, if the smallest members join first and if
+/// the largest do. \param best has the gain of a single member. \param found gets each of the two.
+void find_coalitions(Study& study, const Candidate& best, const std::function<void(CoalitionReport)>& found);
 
 /// Lets groups move to their best responses until nobody gains. \param best the best strategies in the honest network.
 [[nodiscard]] DynamicsReport follow_best_responses(Study& study, const std::vector<Candidate>& best,

@@ -7,7 +7,6 @@
 #include "stakemine/experiment/simulate.hpp"
 
 #include "game/game_study.hpp"
-#include "game/members.hpp"
 #include "game/run_forecast.hpp"
 
 #include <algorithm>
@@ -21,7 +20,7 @@ namespace {
 using statistics::Verdict;
 
 // The journal numbers the runs in the order in which a study asks for them. Raise this number if that order changes.
-constexpr int kOrderOfRuns = 3;
+constexpr int kOrderOfRuns = 4;
 
 Honesty honesty_of(const std::vector<Candidate>& best) {
   const auto any = [&](Verdict verdict) {
@@ -88,9 +87,8 @@ class Play {
     try {
       judge_network();
       find_deviations();
-      forecast_.learn(best_);
       forecast_.begin(RunForecast::Part::coalitions, runs_.count());
-      if (rules_.game.coalitions) find_coalitions();
+      if (rules_.game.coalitions) test_coalitions();
       forecast_.begin(RunForecast::Part::dynamics, runs_.count());
       if (rules_.game.dynamics) {
         study_.begin("following best responses");
@@ -132,6 +130,7 @@ class Play {
   }
 
   void keep_deviations(const std::vector<Candidate>& best) {
+    forecast_.learn(best);
     report_.deviations.clear();
     report_.pay_without_work.clear();
     for (const Candidate& candidate : best) {
@@ -140,7 +139,7 @@ class Play {
       const std::string& group = candidate.deviation.group;
       if (std::ranges::count(report_.pay_without_work, group, &PayWithoutWork::group) > 0) continue;
       if (const auto share = pay_without_work(candidate, rules_, runs_.rows()))
-        report_.pay_without_work.push_back({group, *share});
+        report_.pay_without_work.push_back({group, *share, candidate.deviation.strategy});
     }
   }
 
@@ -175,20 +174,15 @@ class Play {
     tell();
   }
 
-  void find_coalitions() {
+  void test_coalitions() {
     for (const Candidate& candidate : best_) {
       if (!changes_behavior(candidate)) continue;  // Such members have nothing to agree on.
       if (candidate.deviation.has_place() && is_profitable(candidate)) continue;  // The table names who gains alone.
       study_.begin("testing coalitions that play " + candidate.deviation.strategy.text());
-      report_.coalitions.push_back(find_coalition(study_, candidate, Deviators::smallest_first));
-      tell();
-      // With equal stakes, both orders give the same coalitions.
-      CoalitionReport largest = stakes_differ(rules_, candidate.deviation.group)
-                                    ? find_coalition(study_, candidate, Deviators::largest_first)
-                                    : report_.coalitions.back();
-      largest.order = "largest_first";
-      report_.coalitions.push_back(std::move(largest));
-      tell();
+      find_coalitions(study_, candidate, [&](CoalitionReport coalition) {
+        report_.coalitions.push_back(std::move(coalition));
+        tell();
+      });
     }
   }
 

@@ -78,6 +78,35 @@ std::optional<Value> RepairSearch::least_against_known() {
   return high;
 }
 
+std::vector<CoalitionReport> RepairSearch::coalitions_after(const std::vector<Candidate>& strategies) {
+  std::vector<CoalitionReport> found;
+  for (Candidate strategy : strategies) {
+    const DeviationName name{strategy.deviation.group, strategy.deviation.strategy.name};
+    if (!report_.against.empty() && std::ranges::count(report_.against, name) == 0) continue;
+    const auto deviation = under_rules(strategy, setting_at(report_.high.value()));
+    if (!deviation) continue;
+    study_.begin("testing the repair against coalitions that play " + deviation->strategy.text());
+    strategy.deviation = *deviation;
+    strategy.any_member_gains = false;
+    strategy.measured.gain.verdict = Verdict::not_profitable;
+    find_coalitions(study_, strategy, [&](CoalitionReport coalition) { found.push_back(std::move(coalition)); });
+  }
+  return found;
+}
+
+std::optional<Deviation> RepairSearch::under_rules(const Candidate& candidate,
+                                                   const std::shared_ptr<const Setting>& setting) {
+  Deviation deviation = candidate.deviation;
+  deviation.setting = setting;
+  try {
+    deviation.alternative = std::make_shared<const experiment::ExperimentConfig>(
+        with_group_changes(setting->config, deviation.group, candidate.changes));
+  } catch (const UserError&) {
+    return std::nullopt;
+  }
+  return deviation;
+}
+
 std::shared_ptr<const Setting> RepairSearch::setting_at(const Value& value) {
   RepairReport repair = report_;
   repair.high = value;
@@ -100,17 +129,11 @@ std::optional<RuleCosts> RepairSearch::costs_of(const Setting& setting) {
 // A strategy that the rules make impossible is not profitable.
 Verdict RepairSearch::judge_one(const Candidate& candidate, const std::shared_ptr<const Setting>& setting,
                                 double tolerance, Step step) {
-  Deviation deviation = candidate.deviation;
-  deviation.setting = setting;
-  const std::string key = fmt::format("{} {} {} {} {}", setting->id, tolerance, deviation.group,
-                                      deviation.strategy.text(), member_name(deviation));
+  const std::string key = fmt::format("{} {} {} {} {}", setting->id, tolerance, candidate.deviation.group,
+                                      candidate.deviation.strategy.text(), member_name(candidate.deviation));
   if (const auto known = study_.verdicts.find(key); known != study_.verdicts.end()) return known->second;
-  try {
-    deviation.alternative = std::make_shared<const experiment::ExperimentConfig>(
-        with_group_changes(setting->config, deviation.group, candidate.changes));
-  } catch (const UserError&) {
-    return Verdict::not_profitable;
-  }
+  const auto deviation = under_rules(candidate, setting);
+  if (!deviation) return Verdict::not_profitable;
   Precision precision{.looks = {16, 64, 256},
                       .comparisons = kTestComparisons,
                       .tolerance = tolerance,
@@ -123,7 +146,7 @@ Verdict RepairSearch::judge_one(const Candidate& candidate, const std::shared_pt
   } else if (step == Step::bisection) {
     precision.looks.pop_back();
   }
-  const Measured measured = measure(study_.runs, {&deviation, 1}, precision).front();
+  const Measured measured = measure(study_.runs, {&*deviation, 1}, precision).front();
   return study_.verdicts[key] = measured.failure.empty() ? measured.gain.verdict : Verdict::not_profitable;
 }
 

@@ -22,6 +22,9 @@ class RepairSearch {
   [[nodiscard]] RepairReport run();
   /// Returns the smallest change that stops the given strategies, without a search for others. \throws Interrupted
   [[nodiscard]] std::optional<config::Value> least_against_known();
+  /// Returns the coalitions that play these strategies under the rules of a repair that run() has found. \throws
+  /// Interrupted
+  [[nodiscard]] std::vector<CoalitionReport> coalitions_after(const std::vector<Candidate>& strategies);
   /// The given strategies, and those that the search has added.
   [[nodiscard]] const std::vector<Candidate>& known() const { return profitable_; }
 
@@ -31,6 +34,9 @@ class RepairSearch {
 
   /// Returns null if the value does not fit the rest of the config.
   [[nodiscard]] std::shared_ptr<const Setting> setting_at(const config::Value& value);
+  /// Returns nothing if these rules make the strategy impossible.
+  [[nodiscard]] static std::optional<Deviation> under_rules(const Candidate& candidate,
+                                                            const std::shared_ptr<const Setting>& setting);
   [[nodiscard]] std::optional<RuleCosts> costs_of(const Setting& setting);
   [[nodiscard]] statistics::Verdict judge_one(const Candidate& candidate, const std::shared_ptr<const Setting>& setting,
                                               double tolerance, Step step);

@@ -39,6 +39,12 @@ bool is_enough(const RepairReport& repair) {
   return repair.high.has_value();
 }
 
+bool gains_together(const Candidate& candidate, const Report& report) {
+  return std::ranges::any_of(report.coalitions, [&](const CoalitionReport& one) {
+    return one.high && one.group == candidate.deviation.group && one.strategy == candidate.deviation.strategy;
+  });
+}
+
 // How far a value of a rule is from the present one.
 double strictness(const config::Value& value, const config::Value& present, const config::AxisConfig& rule) {
   if (value.is_number() && present.is_number()) return std::abs(value.number() - present.number());
@@ -53,6 +59,10 @@ class Repairs {
     for (const Candidate& candidate : best)
       if (is_profitable(candidate)) profitable_.push_back(candidate);
     sort_by_gain(profitable_);
+    for (const Candidate& candidate : best)
+      if (study.rules.game.coalitions && changes_behavior(candidate) &&
+          (is_profitable(candidate) || gains_together(candidate, report)))
+        behaviors_.push_back(candidate);
     for (const Candidate& candidate : profitable_)
       if (candidate.deviation.leaves) leaving_.push_back(candidate);
     if (!leaving_.empty()) limits_.cost_per_pay = 1 + leaving_.front().measured.gain.gain;
@@ -88,6 +98,7 @@ class Repairs {
     RepairReport repair = bisection.run();
     known = bisection.known();
     if (repair.high) judge_network(repair);
+    if (repair.price) repair.coalitions = bisection.coalitions_after(behaviors_);
     return repair;
   }
 
@@ -226,6 +237,7 @@ class Repairs {
   Report& report_;
   const std::function<void()>& found_;
   std::vector<Candidate> profitable_, leaving_;  // those that gain most come first
+  std::vector<Candidate> behaviors_;             // with which coalitions are tested after a repair
   RuleLimits limits_;
   std::vector<config::AxisConfig> rules_;
 };

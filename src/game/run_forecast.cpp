@@ -1,46 +1,79 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "game/run_forecast.hpp"
 
+#include "game/certify.hpp"
+
 #include <algorithm>
-#include <numeric>
 
 namespace stakemine::game {
 
-RunForecast::RunForecast(const Study& study) : game_(study.rules.game) {
-  constexpr double kPerCandidate = 10, kPerCertification = 100;
-  for (const Option& option : study.options)
-    search_ += kPerCandidate * static_cast<double>(grid_of(option.change, "").size());
-  const auto deviations = static_cast<double>(study.options.size());
-  expected_[0] = search_ + kPerCertification * deviations;
-  expect(deviations / 3, deviations * 2 / 3);
+RunForecast::RunForecast(const Study& study)
+    : game_(study.rules.game), coalitions_(static_cast<double>(study.options.size())) {
+  constexpr double kLeastPairs = 16, kMostPerCandidate = 20, kMostMeanPairs = 400;
+  for (const Option& option : study.options) {
+    const auto candidates = static_cast<double>(grid_of(option.change, "").size());
+    first_.least += static_cast<double>(kFirstPairs) * (candidates - 1) + kLeastPairs;
+    first_.most += kMostPerCandidate * candidates + std::min(kMostMeanPairs, static_cast<double>(game_.pairs));
+  }
 }
 
 void RunForecast::learn(std::span<const Candidate> best) {
-  const auto profitable = static_cast<double>(std::ranges::count_if(best, is_profitable));
-  expect(profitable, static_cast<double>(best.size()) - profitable);
-}
-
-void RunForecast::expect(double profitable, double others) {
-  constexpr double kPerCoalition = 80, kMoves = 4, kBuiltInRules = 5, kPerRule = 100, kPerRepair = 250;
-  const double rules = game_.repairs ? static_cast<double>(game_.repairs->size()) : kBuiltInRules;
-  const bool is_exploitable = profitable > 0;
-  expected_[1] = game_.coalitions ? kPerCoalition * others : 0;
-  expected_[2] = game_.dynamics && is_exploitable ? kMoves * (search_ + kPerCoalition) : 0;
-  expected_[3] = is_exploitable && rules > 0 ? kPerRule * rules + kPerRepair * profitable + search_ : 0;
+  if (std::ranges::any_of(best, is_profitable)) is_exploitable_ = true;
+  coalitions_ = static_cast<double>(
+      std::ranges::count_if(best, [](const Candidate& one) { return changes_behavior(one) && !is_profitable(one); }));
 }
 
 void RunForecast::begin(Part part, std::uint64_t runs) {
-  part_ = static_cast<std::size_t>(part);
+  if (part_ == Part::deviations) {
+    first_.least = first_.most = static_cast<double>(runs);
+    is_exploitable_ = is_exploitable_.value_or(false);
+  }
+  part_ = part;
   part_began_ = runs;
 }
 
-std::uint64_t RunForecast::runs_left(std::uint64_t runs) const {
-  // A part that takes longer than expected will probably go on for a while.
-  constexpr double kLeastRest = 0.25;
+RunForecast::Range RunForecast::runs_of(Part part, Range first) const {
+  constexpr Range kPerCoalition{32, 500}, kDynamics{0.3, 2}, kRepairs{0.2, 3};
+  const auto if_exploitable = [&](Range times) {
+    return Range{is_exploitable_.value_or(false) ? times.least * first.least : 0,
+                 is_exploitable_.value_or(true) ? times.most * first.most : 0};
+  };
+  switch (part) {
+    case Part::deviations:
+      return first;
+    case Part::coalitions:
+      if (!game_.coalitions) return {};
+      return {part_ == Part::deviations ? 0 : kPerCoalition.least * coalitions_, kPerCoalition.most * coalitions_};
+    case Part::dynamics:
+      return game_.dynamics ? if_exploitable(kDynamics) : Range{};
+    case Part::repairs:
+      break;
+  }
+  // Gains near a threshold need many pairs, however clear the present ones are. The config's own rules get more pairs.
+  constexpr double kMostOfBuiltIn = 4000, kStepsOfRule = 16, kLeastPairsOfStep = 256;
+  Range repairs = if_exploitable(kRepairs);
+  if (repairs.most == 0 || (game_.repairs && game_.repairs->empty())) return {};
+  const double pairs = std::max(kLeastPairsOfStep, static_cast<double>(game_.pairs));
+  repairs.most = std::max(
+      repairs.most, game_.repairs ? static_cast<double>(game_.repairs->size()) * kStepsOfRule * pairs : kMostOfBuiltIn);
+  return repairs;
+}
+
+RunsLeft RunForecast::runs_left(std::uint64_t runs) const {
   const auto done = static_cast<double>(runs - std::min(runs, part_began_));
-  const std::span later = std::span{expected_}.subspan(part_ + 1);
-  return static_cast<std::uint64_t>(
-      std::accumulate(later.begin(), later.end(), std::max(expected_[part_] - done, kLeastRest * done)));
+  // A part that takes longer than expected may go on for a while.
+  const auto with_progress = [&](Range whole) {
+    return Range{std::max(whole.least, done), std::max(whole.most, 2 * done)};
+  };
+  const Range first = part_ == Part::deviations ? with_progress(first_) : first_;
+  const Range present = with_progress(runs_of(part_, first));
+  Range left{present.least - done, present.most - done};
+  for (const Part later : {Part::coalitions, Part::dynamics, Part::repairs}) {
+    if (later <= part_) continue;
+    left.least += runs_of(later, first).least;
+    left.most += runs_of(later, first).most;
+  }
+  return {static_cast<std::uint64_t>(left.least), static_cast<std::uint64_t>(left.most)};
 }
 
 }  // namespace stakemine::game

@@ -6,9 +6,12 @@
 #include "game/measure.hpp"
 #include "game/mechanisms.hpp"
 #include "support/scratch_path.hpp"
+#include "tasks/known_losses.hpp"
 
 #include <algorithm>
 #include <optional>
+#include <utility>
+#include <vector>
 
 #include <gtest/gtest.h>
 
@@ -208,6 +211,59 @@ TEST(Play, KeepsAnEarlyVerdictIfItIsInterrupted) {
   EXPECT_EQ(report.honesty, Honesty::exploitable);
   EXPECT_LE(report.deviations.at(0).pairs, 64U);
   EXPECT_TRUE(report.tried.back().is_certified);
+}
+
+TEST(Play, TheRunsThatAreLeftLieInTheEstimatedRange) {
+  nlohmann::json all_built_in = unchecked_network();
+  all_built_in["game"] = {{"pairs", 64}};
+  for (const nlohmann::json& config : {small_network(), all_built_in}) {
+    RunsLeft expected;
+    std::vector<std::pair<std::uint64_t, RunsLeft>> estimates;
+    const Report report =
+        play_mechanism(config, 1,
+                       {.progress = [&](std::uint64_t runs) { estimates.emplace_back(runs, expected); },
+                        .expects = [&](RunsLeft left) { expected = left; }});
+    const auto holds = [&](const auto& estimate) {
+      const std::uint64_t left = report.runs - estimate.first;
+      return estimate.second.least <= left && left <= estimate.second.most;
+    };
+    EXPECT_GE(std::ranges::count_if(estimates, holds), std::ssize(estimates) * 9 / 10) << config;
+    EXPECT_LT(estimates.back().second.most, estimates.front().second.most) << config;
+  }
+}
+
+TEST(KnownLosses, ComputesEachLossOnce) {
+  tasks::KnownLosses known{1e6};
+  double computed = 0;
+  const auto loss = [&](std::uint64_t key, const std::vector<double>& parameters) {
+    return known.loss(key, parameters, [&] { return ++computed; });
+  };
+  for (int turn = 0; turn < 2; ++turn) {
+    EXPECT_EQ(loss(1, {1, 2}), 1);
+    EXPECT_EQ(loss(2, {1, 2}), 2);
+    EXPECT_EQ(loss(1, {1, 3}), 3);
+  }
+}
+
+// Each change leaves the parameters of the first round as they are.
+TEST(KnownLosses, HaveNoEffectOnResults) {
+  const auto network = nlohmann::json::parse(R"({"seed": 1, "rounds": 3,
+      "task": {"type": "learning", "model": "softmax_regression",
+               "data": {"type": "make_classification", "n_samples": 100, "n_features": 4}},
+      "miners": [{"name": "miners", "count": 4}], "consensus": "yuma", "incentives": {"reward": "consensus"},
+      "validators": [{"name": "validators", "count": 3, "evaluation": "loss_improvement", "evaluation_rows": 8}]})");
+  tasks::LoadedData shared;
+  shared.share_losses();
+  for (const char* change : {"{}", "{}", R"({"seed": 2})", R"({"task": {"class_weights": {"1": 3}}})",
+                             R"({"task": {"model": "linear_svm"}})", R"({"task": {"precision": "float32"}})"}) {
+    nlohmann::json changed = network;
+    changed.merge_patch(nlohmann::json::parse(change));
+    const auto config = experiment::read_config_text(changed.dump(), "network.json");
+    const experiment::RunResult alone = experiment::simulate(config);
+    const experiment::RunResult reusing = experiment::simulate(config, {.stop = {}, .data = &shared});
+    EXPECT_EQ(reusing.summary.digest, alone.summary.digest) << change;
+    EXPECT_EQ(reusing.holders.pay, alone.holders.pay) << change;
+  }
 }
 
 // The verdict changes at 37; between 30 and 45 it is not known.

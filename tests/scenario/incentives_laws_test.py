@@ -216,6 +216,47 @@ class Cases(unittest.TestCase):
         self.assertEqual(study["advice.json"][0]["not_for"], [{"group": "miners", "name": "ride"}])
         self.assertIn("This is no repair for ride (miners).", words(study))
 
+    def test_a_repair_that_stops_single_members_names_the_coalition_that_still_gains(self):
+        checks = [None, {"type": "majority", "copies": 3}]
+        game = {"coalitions": True, "repairs": [{"pointer": "/protocol/verification", "values": checks}]}
+        config = network({"count": 8, "work_cost": 100_000}, [RIDE], game=game)
+        study = play(config)
+        self.assertRegex(words(study), r"It stops single members only: \d miners with .* still gain together with ride")
+        self.assertTrue(study["advice.json"][0]["coalition_gains"])
+        config["protocol"] = {"verification": checks[1]}
+        repaired = play(config)["summary.json"]
+        self.assertEqual(repaired["honesty"], "best_response")
+        self.assertEqual(study["summary.json"]["repairs"][0]["coalitions"], repaired["coalitions"])
+
+    def test_a_repair_that_also_stops_coalitions_is_advised_first(self):
+        checks = ({"type": "majority", "copies": 3}, {"type": "audit", "probability": 1})
+        rules = [{"pointer": "/protocol/verification", "values": [None, check]} for check in checks]
+        study = play(network({"count": 8, "work_cost": 100_000}, [RIDE], game={"coalitions": True, "repairs": rules}))
+        self.assertEqual([advice["coalition_gains"] for advice in study["advice.json"]], [False, True])
+        self.assertIn("It also stops the coalitions that were tried with ride (miners).", words(study))
+
+    def test_the_answer_has_every_verdict_the_end_and_the_repair(self):
+        wait = {"name": "wait", "group": "miners", "set": {"/speed": 0.5}}
+        study = play(network({"work_cost": 300_000}, [RIDE, SPLIT, wait], game={"dynamics": True}))
+        answer = " ".join(finding["clause"] for finding in study["findings.json"] if finding["rank"] == "answer")
+        self.assertIn("Also profitable: ride (miners). Not profitable: wait (miners).", answer)
+        self.assertIn("In the end, all miners play ride + split", answer)
+        self.assertIn("No single member gains with --set ", answer)
+
+    def test_advice_says_if_honest_members_then_lose_money(self):
+        rule = {"pointer": "/identity/registration_cost", "values": [0, 1]}
+        study = play(network({}, [SPLIT], game={"repairs": [rule]}))
+        self.assertIn("their costs are 400 % of their pay instead of 0.0 %", words(study))
+        self.assertIn("With it, honest members lose money in these rounds", words(study))
+
+    def test_a_cycle_names_its_strategies(self):
+        many, some = ({**SPLIT, "name": name, "set": {"/identities": n}} for name, n in (("many", 13), ("some", 7)))
+        config = network({"count": 12, "stake": 100}, [many, some], game={"dynamics": True, "repairs": []})
+        config["task"]["shards"] = 24_000
+        config["identity"] = {"registration_cost": 0.4583}
+        config["incentives"]["emission_per_epoch"] = 24_000_000_000
+        self.assertRegex(words(play(config)), "miners keep changing between (honest and many|many and honest)")
+
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)

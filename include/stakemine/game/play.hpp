@@ -16,6 +16,11 @@
 
 namespace stakemine::game {
 
+/// The number of runs that a study still needs will probably lie between these two.
+struct RunsLeft {
+  std::uint64_t least = 0, most = 0;
+};
+
 struct PlayOptions {
   unsigned threads = 1;  ///< ≥ 1; no effect on results
   std::stop_token stop{};
@@ -30,8 +35,8 @@ struct PlayOptions {
   std::function<void(const Report& report)> found_so_far{};
   /// Called when a part of the study begins, with a phrase such as "searching for deviations".
   std::function<void(const std::string& part)> begins{};
-  /// Called before `progress`, with a rough estimate of the runs that the whole study still needs.
-  std::function<void(std::uint64_t runs_left)> expects{};
+  /// Called before `progress`, with an estimate of the runs that the whole study still needs.
+  std::function<void(RunsLeft left)> expects{};
 };
 
 /// Applies every deviation and repair of the section "game" to the config, without running anything. \throws UserError

@@ -55,7 +55,8 @@ struct Untried {
 /// A group of miners whose pay does not depend on their work.
 struct PayWithoutWork {
   std::string group;
-  double share = 0;  ///< of its honest pay that a free rider gets
+  double share = 0;           ///< of its honest pay that a free rider gets
+  StrategyReport strategy{};  ///< of that free rider
 };
 
 /// One pair of runs. Amounts are in units of money, and include all members that share the profit.
@@ -163,6 +164,9 @@ struct RepairReport {
   std::vector<DeviationName> against{};
   /// Pointers of the numbers that deviations of the config set, for which other values were tried too.
   std::vector<std::string> varied{};
+  /// The coalitions under the changed rules, for the behaviours that gain under the present ones. Empty if none were
+  /// searched, so that the repair holds for single members only.
+  std::vector<CoalitionReport> coalitions{};
 
   /// All changes of the config that make this repair. \pre `high` is present.
   [[nodiscard]] std::vector<config::Override> changes() const;

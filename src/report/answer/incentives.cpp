@@ -47,12 +47,11 @@ Clause stake_of_coalition(const game::Report& report, const game::CoalitionRepor
 }
 
 void add_coalition_findings(const game::Report& report, Findings& findings) {
-  const auto gaining = gaining_coalitions(report);
-  for (const game::CoalitionReport* coalition : gaining)
+  for (const game::CoalitionReport* coalition : gaining_coalitions(report))
     findings.add("coalition", FindingRank::line,
                  citing(describe_coalition(*coalition), {stake_of_coalition(report, *coalition)}));
-  if (gaining.empty() || report.honesty == game::Honesty::exploitable) return;
-  const auto* const least = *std::ranges::min_element(gaining, {}, [](const auto* one) { return *one->high; });
+  const game::CoalitionReport* const least = smallest_coalition(report.coalitions);
+  if (least == nullptr || report.honesty == game::Honesty::exploitable) return;
   findings.add("coalition", FindingRank::answer,
                say("But a coalition with {} of the stake gains.", stake_of_coalition(report, *least)));
 }
@@ -66,10 +65,37 @@ void add_repair_findings(const game::Report& report, Findings& findings) {
     for (const game::RepairReport& repair : *repairs)
       findings.add("repair", FindingRank::line, describe_repair(repair));
   if (const auto advised = advised_repairs(report); !advised.empty()) {
-    findings.add("repair", FindingRank::line,
-                 "each change was checked for single members only; a coalition may still gain");
     findings.add("advice", FindingRank::line, set_arguments(advised.front()->changes()));
+    findings.add("advice", FindingRank::line, describe_limits(*advised.front(), report));
   }
+}
+
+// Gives the verdicts on the deviations other than the most profitable one.
+std::string other_deviations_text(const game::Report& report) {
+  const game::GainRow* const most = most_profitable(report);
+  if (most == nullptr) return "";
+  std::string text;
+  for (const auto& [verdict, label] : {std::pair{statistics::Verdict::profitable, "Also profitable"},
+                                       {statistics::Verdict::not_profitable, "Not profitable"},
+                                       {statistics::Verdict::undecided, "Undecided"}}) {
+    std::vector<game::DeviationName> names;
+    for (const game::GainRow& row : report.deviations)
+      if (&row != most && row.gain.verdict == verdict) names.push_back({row.group, row.strategy.name});
+    if (!names.empty()) text += fmt::format("{}{}: {}.", text.empty() ? "" : " ", label, deviation_names(names));
+  }
+  return text;
+}
+
+// Says which changes end the gains, if the study has searched for some.
+std::string remedy_text(const game::Report& report) {
+  if (!report.is_complete || report.repairs.empty()) return "";
+  const auto advised = advised_repairs(report);
+  if (advised.empty() || !advised.front()->against.empty()) return "No change that stops all gains can be advised.";
+  std::string text;
+  for (const game::RepairReport* repair : advised)
+    text += (text.empty() ? "No single member gains with " : ", or with ") + set_arguments(repair->changes()) +
+            (causes_losses(*repair) ? " (but honest members then lose money)" : "");
+  return text + ".";
 }
 
 }  // namespace
@@ -87,6 +113,10 @@ Findings findings_of(const game::Report& report) {
   for (const std::string& phrase : describe_untried(report)) findings.add("not tried", FindingRank::line, phrase);
   add_coalition_findings(report, findings);
   if (report.dynamics) findings.add("in the end", FindingRank::line, describe_end(report));
+  if (report.dynamics && report.dynamics->path.size() > 1)
+    findings.add("in the end", FindingRank::answer, fmt::format("In the end, {}.", describe_end(report)));
+  findings.add("repair", FindingRank::answer, remedy_text(report));
+  findings.add("deviations", FindingRank::answer, other_deviations_text(report));
   add_repair_findings(report, findings);
   return findings;
 }

@@ -13,6 +13,7 @@
 #include "report/text/incentives_words.hpp"
 #include "report/text/labelled_lines.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <cmath>
 #include <filesystem>
@@ -67,10 +68,8 @@ class IncentivesFindings {
     pass_on(failed_rules_text(report));
     const auto advised = advised_repairs(report);
     if (advised.empty()) return;
-    pass_on(labelled_lines("repair", "each change was checked for single members only; a coalition may still gain"));
     pass_on(advice_text(advised.front()->changes()));
-    if (const auto open = not_stopped_by(*advised.front(), report); !open.empty())
-      pass_on(labelled_lines("", "This is no repair for " + deviation_names(open) + "."));
+    pass_on(labelled_lines("", describe_limits(*advised.front(), report)));
   }
 
  private:
@@ -104,20 +103,25 @@ class IncentivesFindings {
   std::size_t coalitions_ = 0, repairs_ = 0, partial_ = 0, combined_ = 0;
 };
 
-// Turns a number of runs into time, by the speed of the latest ones: networks with more identities run much longer.
+// Turns numbers of runs into times. Networks with more identities run much longer, so the two ends take the better and
+// the worse of two speeds: that of the latest runs, and that of all.
 class TimeLeft {
  public:
-  // Returns ", about 3 min left", or nothing until the speed is known.
-  std::string text(std::uint64_t runs, std::uint64_t runs_left) {
+  // Returns ", 40 s to 3 min left", or nothing until the speed is known.
+  std::string text(std::uint64_t runs, game::RunsLeft left) {
     const Mark now{std::chrono::steady_clock::now(), runs};
-    if (!older_) older_ = newer_ = now;
+    if (!first_) first_ = older_ = newer_ = now;
     if (now.time - newer_.time > std::chrono::seconds{20}) older_ = std::exchange(newer_, now);
-    const std::chrono::duration<double> elapsed = now.time - older_->time;
-    if (runs <= older_->runs || elapsed < std::chrono::milliseconds{200}) return "";
-    const double left_s = elapsed.count() * static_cast<double>(runs_left) / static_cast<double>(runs - older_->runs);
-    if (left_s < 90) return fmt::format(", about {:.0f} s left", 5 * std::ceil(left_s / 5));
-    return left_s < 7200 ? fmt::format(", about {:.0f} min left", left_s / 60)
-                         : fmt::format(", about {:.0f} h left", left_s / 3600);
+    if (runs <= older_.runs || now.time - older_.time < std::chrono::milliseconds{200}) return "";
+    const auto run_s = [&](const Mark& since) {
+      return std::chrono::duration<double>(now.time - since.time).count() / static_cast<double>(runs - since.runs);
+    };
+    const auto [fast_s, slow_s] = std::minmax({run_s(*first_), run_s(older_)});
+    const double least_s = fast_s * static_cast<double>(left.least), most_s = slow_s * static_cast<double>(left.most);
+    const std::string most = rounded(std::max(most_s, kStepS), [](double steps) { return std::ceil(steps); });
+    if (least_s < kStepS) return fmt::format(", probably less than {} left", most);
+    return fmt::format(", probably {} to {} left", rounded(least_s, [](double steps) { return std::floor(steps); }),
+                       most);
   }
 
  private:
@@ -125,8 +129,16 @@ class TimeLeft {
     std::chrono::steady_clock::time_point time;
     std::uint64_t runs = 0;
   };
-  std::optional<Mark> older_;
-  Mark newer_;
+  static constexpr double kStepS = 5;
+
+  static std::string rounded(double time_s, double (*whole)(double)) {
+    if (time_s < 90) return fmt::format("{:.0f} s", kStepS * whole(time_s / kStepS));
+    return time_s < 7200 ? fmt::format("{:.0f} min", whole(time_s / 60))
+                         : fmt::format("{:.0f} h", whole(time_s / 3600));
+  }
+
+  std::optional<Mark> first_;
+  Mark older_, newer_;
 };
 
 game::Report report_before_first_run(const experiment::ExperimentConfig& config) {
@@ -178,8 +190,8 @@ IncentivesJobResult IncentivesJob::run(std::stop_token stop) {
   play.found_so_far = [&](const game::Report& report) { findings.found_so_far(report); };
   play.begins = [&](const std::string& begun) { part = begun; };
   TimeLeft time_left;
-  std::uint64_t runs_left = 0;
-  play.expects = [&](std::uint64_t runs) { runs_left = runs; };
+  game::RunsLeft runs_left;
+  play.expects = [&](game::RunsLeft left) { runs_left = left; };
   play.progress = [&](std::uint64_t runs) {
     show_progress(options_,
                   {.what = fmt::format("{}: {}{}", part, plural(runs, "run"), time_left.text(runs, runs_left)),

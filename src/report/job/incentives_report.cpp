@@ -81,6 +81,9 @@ void write_incentives_advice(const StudyDirectory& directory, const game::Report
                       .details = {{"largest_gain_before", gain_value(largest_stopped(*repair, report))}}});
     if (repair->largest_gain)
       advice.back().details.push_back({"largest_gain_after", gain_value(*repair->largest_gain)});
+    if (!repair->coalitions.empty())
+      advice.back().details.push_back(
+          {"coalition_gains", config::Value{smallest_coalition(repair->coalitions) != nullptr}});
     if (repair->against.empty()) continue;
     advice.back().details.push_back({"stops", names_value(repair->against)});
     advice.back().details.push_back({"not_for", names_value(not_stopped_by(*repair, report))});

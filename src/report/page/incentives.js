@@ -8,7 +8,6 @@ const valueText = (value) => value === null ? 'none' : typeof value === 'object'
 const strategyText = (row) => data.deviation_texts[deviations.indexOf(row)] ?? coalitionTests[coalitions.indexOf(row)].strategy;
 const measure = data.figures[data.measure] ?? {label: 'score'};
 const measureName = capitalised(measure.label), scoreText = writerOf(measure);
-const verdicts = {profitable: 'profitable', not_profitable: 'not profitable', undecided: 'undecided'};
 const gainersText = (row) => row.members_tried ? `${row.gaining_members.length} of ${row.members_tried}` : '–';
 const kGain = 'gain, as a share of honest pay';
 const zeroPoints = (xs) => ({name: 'honest work', colour: 'soft', dash: 'dashed', symbol: 'none', points: xs.map((x) => ({x, y: 0}))});
@@ -22,10 +21,10 @@ const zeroLine = (colours) => ({type: 'custom', silent: true, tooltip: {show: fa
 function addCards() {
   const best = deviations.filter((row) => row.verdict === 'profitable').sort((a, b) => b.gain - a.gain)[0];
   addCard('Honest work', {exploitable: 'does not pay best', best_response: 'pays best', undecided: 'undecided'}[data.honesty] || 'unknown', `${plural(deviations.length, 'deviation')} tried in ${plural(data.runs, 'run')}`);
-  if (best) addCard('Largest gain of one member', inPercent(best.gain), `of ${best.share_of === 'mean_pay' ? 'its group’s mean' : 'honest'} pay, by ${strategyText(best)}; with its 95 % interval: [${inPercent(best.low)}, ${inPercent(best.high)}]`);
+  if (best) addCard('Largest gain of one member', inPercent(best.gain), `of ${data.basis_texts[deviations.indexOf(best)]}, by ${strategyText(best)}; with its 95 % interval: [${inPercent(best.low)}, ${inPercent(best.high)}]`);
   const smallest = coalitions.filter((row) => row.high !== null).sort((a, b) => a.high - b.high)[0];
   if (smallest && !best) addCard('Stake that an attack needs', finePercent(smallest.high), `${plural(smallest.members, 'member')} of ${smallest.group}, by ${smallest.name}`);
-  if (dynamics && finite(dynamics.score) !== null) addCard(`${measureName} in the end`, scoreText(dynamics.score), finite(data.score) === null ? '' : `${scoreText(data.score)} if all are honest`);
+  if (dynamics && dynamics.status !== 'cycle' && finite(dynamics.score) !== null) addCard(`${measureName} in the end`, scoreText(dynamics.score), finite(data.score) === null ? '' : `${scoreText(data.score)} if all are honest`);
 }
 
 function addGains() {
@@ -48,7 +47,7 @@ function addGains() {
     {head: 'Deviation', cell: strategyText, by: (row) => row.name}, {head: 'Group', cell: (row) => row.group, by: (row) => row.group}, {head: 'Member', wide: true, cell: (row) => row.member, by: (row) => row.member},
     {head: 'Members that gain alone', wide: true, cell: gainersText, by: (row) => row.gaining_members.length},
     {head: 'Gain', number: true, cell: (row) => inPercent(row.gain), by: (row) => row.gain}, {head: 'Interval', number: true, wide: true, cell: (row) => `[${inPercent(row.low)}, ${inPercent(row.high)}]`, by: (row) => row.low},
-    {head: 'Pairs of runs', number: true, wide: true, cell: (row) => count(row.pairs), by: (row) => row.pairs}, {head: 'Verdict', cell: (row) => verdicts[row.verdict], by: (row) => row.verdict}]}));
+    {head: 'Pairs of runs', number: true, wide: true, cell: (row) => count(row.pairs), by: (row) => row.pairs}, {head: 'Verdict', cell: (row) => data.verdict_texts[deviations.indexOf(row)], by: (row) => row.verdict}]}));
   if (data.untried_texts.length)
     byId('gains-tables').append(table({caption: 'Not tried', rows: data.untried_texts, columns: [{head: 'What, and why not', cell: (text) => text}]}));
 }
@@ -88,7 +87,7 @@ function addDynamics() {
 
 function addRepairs() {
   if (!repairs.length) return;
-  addPart('repairs', 'What prevents it', 'The smallest change of each rule, by itself, after which none of the deviations is profitable, and what it costs if all are honest.');
+  addPart('repairs', 'What prevents it', 'The smallest change of each rule, by itself, after which no single member gains by a deviation, and what it costs if all are honest.');
   const cost = (key) => (row) => row.high === null ? '–' : `${significant(100 * row[`${key}_before`])} % → ${significant(100 * row[`${key}_after`])} %`;
   byId('repairs-tables').append(table({caption: 'Rules (repairs.csv)', rows: repairs, columns: [{head: 'Rule', cell: (row) => row.pointer}, {head: 'Now', number: true, cell: (row) => valueText(row.present)},
     {head: 'Still profitable at', number: true, cell: (row) => valueText(row.low)}, {head: 'Enough', number: true, cell: (row) => row.high === null ? 'no value in the range' : valueText(row.high)},
@@ -98,14 +97,14 @@ function addRepairs() {
   const several = [...data.partial_texts, ...data.combined_texts];
   if (several.length)
     byId('repairs-tables').append(table({caption: 'Repairs of single deviations, and of several together', rows: several, columns: [{head: 'Repair', cell: (text) => text}]}));
-  const limits = data.advice_limits.some((text) => text) ? [{head: 'No repair for', cell: (text) => data.advice_limits[data.advice_texts.indexOf(text)]}] : [];
+  const limits = {head: 'What it covers', cell: (text) => data.advice_limits[data.advice_texts.indexOf(text)]};
   if (data.advice_texts.length)
-    byId('repairs-tables').append(table({caption: 'Advice, the cheapest first (advice.json)', rows: data.advice_texts, columns: [{head: 'Add to the command', cell: (text) => text}, ...limits]}));
+    byId('repairs-tables').append(table({caption: 'Advice, the best first (advice.json)', rows: data.advice_texts, columns: [{head: 'Add to the command', cell: (text) => text}, limits]}));
 }
 
 const story = [];
 if (data.interrupted) story.push('The study was interrupted. This page shows the finished parts.');
-if (data.work_is_free) story.push('Work costs nothing in this config, so avoiding it saves no money.');
+if (data.free_work_text) story.push(data.free_work_text);
 fillHead({title: data.description || 'Incentives', kicker: ['incentives', `seed ${data.seed}`], story, notice: data.interrupted});
 addCards();
 if (deviations.length) addGains();

@@ -96,12 +96,15 @@ void write_texts(JsonTextWriter& json, const game::Report& report) {
   if (report.honest_run) measures.emplace(experiment::path_of(experiment::judge(*report.honest_run).measure));
   write_page_figures(json, measures);
   write_each(json, "deviation_texts", report.deviations, [](const auto& row) { return row.strategy.text(); });
+  write_each(json, "verdict_texts", report.deviations,
+             [](const auto& row) { return gain_verdict_text(row.gain.verdict); });
+  write_each(json, "basis_texts", report.deviations, gain_basis_text);
   write_each(json, "repair_texts", report.repairs, describe_repair);
   write_each(json, "partial_texts", report.partial_repairs, describe_repair);
   write_each(json, "combined_texts", report.combined_repairs, describe_repair);
   write_each(json, "untried_texts", describe_untried(report), [](const std::string& phrase) { return phrase; });
   write_each(json, "advice_limits", advised_repairs(report),
-             [&](const game::RepairReport* repair) { return deviation_names(not_stopped_by(*repair, report)); });
+             [&](const game::RepairReport* repair) { return describe_limits(*repair, report); });
   write_each(json, "advice_texts", advised_repairs(report),
              [](const game::RepairReport* repair) { return set_arguments(repair->changes()); });
 }
@@ -116,7 +119,7 @@ void render_incentives_page(std::ostream& out, const game::Report& report, std::
   json.begin_object();
   write_incentives_members(json, report);
   write_page_findings(json, findings_of(report));
-  members.flag("work_is_free", report.work_is_free);
+  members.text("free_work_text", describe_free_work(report));
   write_members(json, report);
   write_coalition_tests(json, report);
   write_path(json, report);

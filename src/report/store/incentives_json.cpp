@@ -32,6 +32,7 @@ class IncentivesJson {
     list("pay_without_work", report.pay_without_work, [&](const game::PayWithoutWork& pay) {
       members_.text("group", pay.group);
       members_.number("share", pay.share);
+      write_strategy(pay.strategy);
     });
     list("not_tried", report.not_tried, [&](const game::Untried& untried) {
       members_.text("group", untried.group);
@@ -124,6 +125,7 @@ class IncentivesJson {
     members_.number("extra_work_after", repair.costs_after.extra_work);
     members_.number("profit_before", repair.costs_before.profit);
     members_.number("profit_after", repair.costs_after.profit);
+    list("coalitions", repair.coalitions, [&](const game::CoalitionReport& coalition) { write_coalition(coalition); });
   }
 
   void write_dynamics(const game::DynamicsReport& dynamics) {

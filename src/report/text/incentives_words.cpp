@@ -50,34 +50,21 @@ std::string interval_text(const statistics::PairedGain& gain) {
   return fmt::format("[{}, {}]", gain_text(gain.interval.low), gain_text(gain.interval.high));
 }
 
-std::string verdict_text(Verdict verdict) {
-  switch (verdict) {
-    case Verdict::profitable:
-      return "profitable";
-    case Verdict::not_profitable:
-      return "not profitable";
-    case Verdict::undecided:
-      break;
-  }
-  return "undecided";
-}
-
 bool is_stratum(const std::string& member) {
   return member.starts_with("ranks ") || member.starts_with("members ");
 }
 
 // "profitable for 2 of 11"
 std::string row_verdict_text(const GainRow& row) {
-  if (row.gaining_members.empty() || row.member == "random") return verdict_text(row.gain.verdict);
-  return fmt::format("{} for {} of {}{}", verdict_text(row.gain.verdict), row.gaining_members.size(), row.members_tried,
-                     is_stratum(row.gaining_members.front()) ? " strata" : "");
+  if (row.gaining_members.empty() || row.member == "random") return gain_verdict_text(row.gain.verdict);
+  return fmt::format("{} for {} of {}{}", gain_verdict_text(row.gain.verdict), row.gaining_members.size(),
+                     row.members_tried, is_stratum(row.gaining_members.front()) ? " strata" : "");
 }
 
 std::string largest_gain_text(const GainRow& row) {
   const std::string gain =
-      fmt::format("gains {} % of {} [{} %, {} %]", gain_percent_text(row.gain.gain),
-                  row.is_of_mean_pay ? "its group's mean pay" : "honest pay", gain_percent_text(row.gain.interval.low),
-                  gain_percent_text(row.gain.interval.high));
+      fmt::format("gains {} % of {} [{} %, {} %]", gain_percent_text(row.gain.gain), gain_basis_text(row),
+                  gain_percent_text(row.gain.interval.low), gain_percent_text(row.gain.interval.high));
   if (row.member == "random") return fmt::format("{} {}", row.strategy.text(), gain);
   const std::string who = row.member == "largest"             ? "the largest holder"
                           : row.member.starts_with("member ") ? row.member
@@ -121,7 +108,12 @@ std::string costs_text(const game::RepairReport& repair) {
     return before == after ? "" : fmt::format("{} {} % of {} instead of {} %", name, after, unit, before);
   };
   const std::string work = change("checks add", &game::RuleCosts::extra_work, "the work");
-  const std::string profit = change("honest members keep", &game::RuleCosts::profit, "their pay");
+  const std::string profit =
+      causes_losses(repair)
+          ? fmt::format("honest members lose money: their costs are {} % of their pay instead of {} %",
+                        gain_percent_text(1 - repair.costs_after.profit),
+                        gain_percent_text(1 - repair.costs_before.profit))
+          : change("honest members keep", &game::RuleCosts::profit, "their pay");
   if (work.empty() && profit.empty()) return "it costs honest members nothing";
   return work + (work.empty() || profit.empty() ? "" : ", ") + profit;
 }
@@ -155,11 +147,55 @@ std::string varied_text(const game::RepairReport& repair) {
   return repair.varied.empty() ? "" : ", also with other values of " + listed_words(repair.varied);
 }
 
+// "; a coalition with 50.0 % of its group's stake still gains"
+std::string coalition_left_text(const game::RepairReport& repair) {
+  const game::CoalitionReport* const least = smallest_coalition(repair.coalitions);
+  if (least == nullptr) return "";
+  return fmt::format("; a coalition with {} of its group's stake still gains", format_percent(*least->high));
+}
+
+std::string coalitions_after_text(const game::RepairReport& repair) {
+  if (repair.coalitions.empty()) return "It was checked for single members only; a coalition may still gain.";
+  if (const game::CoalitionReport* const least = smallest_coalition(repair.coalitions))
+    return fmt::format(
+        "It stops single members only: {} {} with {} of their group's stake still gain together with {}.",
+        format_count(*least->members), least->group, format_percent(*least->high), least->strategy.text());
+  std::vector<game::DeviationName> names;
+  bool is_certain = true;
+  for (const game::CoalitionReport& coalition : repair.coalitions) {
+    if (const game::DeviationName name{coalition.group, coalition.strategy.name}; std::ranges::count(names, name) == 0)
+      names.push_back(name);
+    for (const game::CoalitionTest& test : coalition.tests)
+      is_certain = is_certain && test.gain.verdict == Verdict::not_profitable;
+  }
+  return fmt::format("It also stops the coalitions that were tried with {}{}.", deviation_names(names),
+                     is_certain ? "" : ", as far as these runs can tell");
+}
+
+// "miners keep changing between honest and ride". The last state of the path repeats an earlier one.
+std::string cycle_text(const std::vector<game::State>& path) {
+  const auto first =
+      std::ranges::find_if(path, [&](const game::State& one) { return one.has_same_strategies(path.back()); });
+  std::vector<std::string> changing;
+  for (const auto& entry : path.back().strategies) {
+    std::vector<std::string> played;
+    for (auto state = first; state != path.end(); ++state)
+      if (std::string text = describe_group(*state, entry.first); std::ranges::count(played, text) == 0)
+        played.push_back(std::move(text));
+    if (played.size() > 1)
+      changing.push_back(fmt::format("{} keep changing between {}", entry.first, listed_words(played)));
+  }
+  std::string text = "no equilibrium was found, because play returns to an earlier state";
+  for (const std::string& group : changing) text += "; " + group;
+  return text;
+}
+
 std::string partial_repair_text(const game::RepairReport& repair) {
   const std::string names = deviation_names(repair.against);
   if (!repair.high) return fmt::format("no rule that was tried stops {}", names);
-  return fmt::format("{} stops {}{}; {}", set_arguments(repair.changes()), names, varied_text(repair),
-                     repair.failed_run ? "it is not advised: " + failure_text(*repair.failed_run) : costs_text(repair));
+  return fmt::format("{} stops {}{}; {}{}", set_arguments(repair.changes()), names, varied_text(repair),
+                     repair.failed_run ? "it is not advised: " + failure_text(*repair.failed_run) : costs_text(repair),
+                     coalition_left_text(repair));
 }
 
 }  // namespace
@@ -167,6 +203,22 @@ std::string partial_repair_text(const game::RepairReport& repair) {
 std::string gain_percent_text(double share) {
   const double percent = 100 * share;
   return std::abs(percent) < 9.95 ? fmt::format("{:.1f}", percent) : fmt::format("{:.0f}", percent);
+}
+
+std::string gain_verdict_text(Verdict verdict) {
+  switch (verdict) {
+    case Verdict::profitable:
+      return "profitable";
+    case Verdict::not_profitable:
+      return "not profitable";
+    case Verdict::undecided:
+      break;
+  }
+  return "undecided";
+}
+
+std::string gain_basis_text(const GainRow& row) {
+  return row.is_of_mean_pay ? "its group's mean pay" : "honest pay";
 }
 
 const GainRow* most_profitable(const game::Report& report) {
@@ -179,9 +231,16 @@ const GainRow* most_profitable(const game::Report& report) {
 std::string describe_pay_without_work(const game::Report& report) {
   std::vector<std::string> groups;
   for (const game::PayWithoutWork& pay : report.pay_without_work)
-    groups.push_back(fmt::format("among {} gets {} %", pay.group, gain_percent_text(pay.share)));
+    groups.push_back(fmt::format("among {} gets {} % of its honest pay with {}", pay.group,
+                                 gain_percent_text(pay.share), pay.strategy.text()));
   if (groups.empty()) return "";
-  return fmt::format("Pay does not depend on work: a free rider {} of its honest pay.", listed_words(groups));
+  return fmt::format("Pay does not depend on work: a free rider {}.", listed_words(groups));
+}
+
+std::string describe_free_work(const game::Report& report) {
+  return report.work_is_free
+             ? "Work costs nothing in this config (/miners/.../work_cost), so avoiding it saves no money."
+             : "";
 }
 
 std::vector<std::string> describe_untried(const game::Report& report) {
@@ -214,6 +273,13 @@ std::vector<const game::CoalitionReport*> gaining_coalitions(const game::Report&
   return gaining;
 }
 
+const game::CoalitionReport* smallest_coalition(const std::vector<game::CoalitionReport>& coalitions) {
+  const game::CoalitionReport* least = nullptr;
+  for (const game::CoalitionReport& coalition : coalitions)
+    if (coalition.high && (least == nullptr || *coalition.high < *least->high)) least = &coalition;
+  return least;
+}
+
 std::string describe_group(const game::State& state, const std::string& group) {
   WordsByKey by_strategy;
   for (const game::MemberStrategy& single : state.members)
@@ -241,6 +307,19 @@ std::string deviation_names(const std::vector<game::DeviationName>& names) {
   for (const auto& [group, name] : names)
     words.push_back(fmt::format("{} ({})", name == "identities" ? "splitting" : name, group));
   return listed_words(words);
+}
+
+bool causes_losses(const game::RepairReport& repair) {
+  return repair.costs_after.profit < 0 && repair.costs_before.profit >= 0;
+}
+
+std::string describe_limits(const game::RepairReport& repair, const game::Report& report) {
+  const auto open = not_stopped_by(repair, report);
+  std::string text = open.empty() ? "" : "This is no repair for " + deviation_names(open) + ". ";
+  if (causes_losses(repair))
+    text +=
+        "With it, honest members lose money in these rounds, so they would leave unless they earn more or for longer. ";
+  return text + coalitions_after_text(repair);
 }
 
 std::string describe_failed_rules(const game::Report& report) {
@@ -300,8 +379,7 @@ std::string deviations_text(const game::Report& report) {
     text += "  If a member earns almost nothing by honest work, its gain is a share of its group's mean pay.\n";
   if (std::ranges::any_of(report.deviations, &GainRow::is_best_attack))
     text += "  An attack is the one that gains most among all other behaviours that this network accepts.\n";
-  if (report.work_is_free)
-    text += "  Work costs nothing in this config (/miners/.../work_cost), so avoiding it saves no money.\n";
+  if (report.work_is_free) text += "  " + describe_free_work(report) + "\n";
   if (!report.are_gains_final) text += "  The study was interrupted, so some intervals are wider than planned.\n";
   text += "\n";
   for (const std::string& phrase : describe_untried(report)) text += labelled_lines("not tried", phrase);
@@ -314,9 +392,9 @@ std::string describe_coalition(const game::CoalitionReport& coalition) {
       fmt::format("{}, the {} first: {}", coalition.group, coalition.order == "smallest_first" ? "smallest" : "largest",
                   coalition.strategy.text());
   if (!coalition.high) return who + " pays for no coalition";
-  return fmt::format("{} pays from {} with {} of the stake on; {} is too little", who,
-                     plural(*coalition.members, "member"), format_percent(*coalition.high),
-                     format_percent(coalition.low));
+  return fmt::format("{} pays from {} with {} of the stake on{}", who, plural(*coalition.members, "member"),
+                     format_percent(*coalition.high),
+                     coalition.low > 0 ? "; " + format_percent(coalition.low) + " is too little" : "");
 }
 
 std::string describe_end(const game::Report& report) {
@@ -332,8 +410,7 @@ std::string describe_end(const game::Report& report) {
                             dynamics.mixed_group, strategy.text());
       break;
     case incentive::DynamicsStatus::cycle:
-      text = "play returns to an earlier state, and no equilibrium was found";
-      break;
+      return cycle_text(dynamics.path);  // No state lasts, so none has the accuracy of the end.
     case incentive::DynamicsStatus::undecided:
       text = dynamics.leaving_group.empty()
                  ? "no equilibrium was found"
@@ -360,7 +437,7 @@ std::string describe_repair(const game::RepairReport& repair) {
                                         present, low == present ? "" : fmt::format("; {} is too little", low))
                           : fmt::format("together, these changes are enough: {}", set_arguments(repair.changes()));
   if (repair.failed_run) return fmt::format("{}, but is not advised: {}", enough, failure_text(*repair.failed_run));
-  return fmt::format("{}{}; {}", enough, varied_text(repair), costs_text(repair));
+  return fmt::format("{}{}; {}{}", enough, varied_text(repair), costs_text(repair), coalition_left_text(repair));
 }
 
 std::vector<const game::RepairReport*> advised_repairs(const game::Report& report) {
@@ -373,7 +450,11 @@ std::vector<const game::RepairReport*> advised_repairs(const game::Report& repor
       if (repair.price) advised.push_back(&repair);
   std::ranges::stable_sort(advised, {}, [](const game::RepairReport* repair) {
     const game::RuleCosts& costs = repair->costs_after;
-    return std::tuple{-std::ssize(repair->against), std::max(costs.pay, repair->costs_before.pay), costs.extra_work,
+    return std::tuple{-std::ssize(repair->against),
+                      causes_losses(*repair),
+                      smallest_coalition(repair->coalitions) != nullptr,
+                      std::max(costs.pay, repair->costs_before.pay),
+                      costs.extra_work,
                       -costs.profit};
   });
   return advised;
