@@ -19,6 +19,7 @@ class Latencies {
     values_.assign(all.begin(), differ || all.empty() ? all.end() : all.begin() + 1);
   }
   [[nodiscard]] Duration operator[](std::size_t node) const { return values_[values_.size() == 1 ? 0 : node]; }
+  [[nodiscard]] bool are_equal() const { return values_.size() == 1; }
   [[nodiscard]] std::size_t size() const { return size_; }
 
  private:

@@ -8,15 +8,18 @@
 
 #include "network/link_clock.hpp"
 #include "network/monotone_queue.hpp"
+#include "network/sharing_line.hpp"
 
 #include <algorithm>
+#include <array>
 #include <bit>
+#include <optional>
 #include <vector>
 
 namespace stakemine::network {
 namespace {
 
-constexpr std::size_t kTransfersPerBlock = 16'384, kStoredAtOnce = 1024;
+constexpr std::size_t kTransfersPerBlock = 16'384, kStoredAtOnce = 1024, kLineBlock = 256;
 constexpr std::size_t kFetchAhead = 64;  // transfers whose data are loaded before they are needed
 
 /// Transfers of a batch in the order in which they reach the link; the key is that time.
@@ -56,9 +59,12 @@ class SingleBatch {
         has_one_size_(std::ranges::adjacent_find(batch.bytes, std::not_equal_to<>{}) == batch.bytes.end()) {}
 
   void carry() {
+    const bool may_queue = batch_.equal_transfers == EqualTransfers::queue;
+    // In this common case, no arrival at a transfer's own rate would be kept.
+    if (!may_queue && first_block_exceeds_the_hub() && all_share_from_the_start()) return carry_together();
     if (arrive_at_own_rates() <= links_.capacity()) return;
-    if (batch_.equal_transfers == EqualTransfers::queue && are_equal()) return carry_in_order(sorted_joins());
-    if (join_together() && links_.would_all_share(batch_.node)) return carry_together();
+    if (may_queue && are_equal()) return carry_in_order(sorted_joins());
+    if (all_share_from_the_start()) return carry_together();
     const std::vector<KeyedIndex> joins = sorted_joins();
     const std::vector<std::vector<Joins>> blocks = blocks_of_periods(joins);
     const NodePositions positions{batch_.node};
@@ -66,42 +72,70 @@ class SingleBatch {
       WaterFilling solver = links_.borrow_slots();
       MonotoneQueue ends;
       for (const Joins period : blocks[block])
-        if (fills_the_hub(period, solver, ends)) share_the_hub(period, positions, solver);
+        if (may_fill_the_hub(period) && fills_the_hub(period, solver, ends)) share_the_hub(period, positions, solver);
     });
   }
 
  private:
+  // Upper bounds for transfers that no other slows down.
+  struct Extremes {
+    double rate = 0, time_ns = 0;
+
+    void include(Extremes other) { *this = {std::max(rate, other.rate), std::max(time_ns, other.time_ns)}; }
+  };
+
   VirtualTime join_time(std::size_t i) const {
     return later(batch_.start[batch_.start.size() == 1 ? 0 : i], latency_[batch_.node[i]]);
   }
   double bytes(std::size_t i) const { return static_cast<double>(batch_.bytes[has_one_size_ ? 0 : i]); }
   double own_rate(std::size_t i) const { return links_.bound(batch_.node[i]); }
+  // A transfer that joins with this key would arrive no later at its own rate.
+  VirtualTime latest_own_end(std::uint64_t key) const {
+    LinkClock clock;
+    clock.begin(LinkClock::time_of(key));
+    return clock.at(alone_.time_ns);
+  }
 
   // Loads the data of the next transfers, once for kFetchAhead of them. In short loops, the cache misses overlap.
   // It must be inlined, because g++ may remove calls of a function that only prefetches.
   [[gnu::always_inline]] void fetch_ahead(Joins joins, const WaterFilling& solver) const {
     if (joins.size() % kFetchAhead != 0) return;
-    for (const KeyedIndex join : joins.first(kFetchAhead)) {
+    for (const KeyedIndex& join : joins.first(kFetchAhead)) {
       __builtin_prefetch(&batch_.node[join.index]);
       if (!has_one_size_) __builtin_prefetch(&batch_.bytes[join.index]);
     }
-    for (const KeyedIndex join : joins.first(kFetchAhead)) solver.fetch(batch_.node[join.index]);
+    for (const KeyedIndex& join : joins.first(kFetchAhead)) solver.fetch(batch_.node[join.index]);
+  }
+
+  bool first_block_exceeds_the_hub() const {
+    double rate = 0;
+    for (std::size_t i = 0; i < std::min(arrivals_.size(), kTransfersPerBlock) && rate <= links_.capacity(); ++i)
+      rate += own_rate(i);
+    return rate > links_.capacity();
   }
 
   // Sets all arrivals as if no transfer slowed another down. Returns the sum of the rates.
   double arrive_at_own_rates() {
     std::vector<double> rates(arrivals_.size() / kTransfersPerBlock + 1);
+    std::vector<Extremes> of_blocks(rates.size());
+    if (has_one_size_ && !arrivals_.empty()) line_starts_.emplace(links_, batch_.node, bytes(0));
     run_blocks(batch_.runner, rates.size(), [&](std::size_t block) {
       const std::size_t end = std::min(arrivals_.size(), (block + 1) * kTransfersPerBlock);
       double rate = 0;
+      Extremes extremes;
       for (std::size_t i = block * kTransfersPerBlock; i < end; ++i) {
         LinkClock clock;
         clock.begin(join_time(i));
-        arrivals_[i] = clock.at(links_.time_alone(batch_.node[i], bytes(i)));
-        rate += own_rate(i);
+        const Extremes own{own_rate(i), links_.time_alone(batch_.node[i], bytes(i))};
+        arrivals_[i] = clock.at(own.time_ns);
+        rate += own.rate;
+        extremes.include(own);
+        if (line_starts_) line_starts_->note(static_cast<std::uint32_t>(i));
       }
       rates[block] = rate;
+      of_blocks[block] = extremes;
     });
+    for (const Extremes extremes : of_blocks) alone_.include(extremes);
     return tree_sum(rates);
   }
 
@@ -137,19 +171,26 @@ class SingleBatch {
     }
   }
 
-  bool join_together() const {
+  bool all_share_from_the_start() const {
     const VirtualTime first = join_time(0);
-    for (std::size_t i = 1; i < arrivals_.size(); ++i)
-      if (join_time(i) != first) return false;
-    return first != kNever;
+    if (batch_.start.size() > 1 || !latency_.are_equal())
+      for (std::size_t i = 1; i < arrivals_.size(); ++i)
+        if (join_time(i) != first) return false;
+    return first != kNever && links_.would_all_share(batch_.node);
   }
 
   void carry_together() {
     WaterFilling solver = links_.borrow_slots();
     LinkClock clock;
     clock.begin(join_time(0));
-    for (const KeyedIndex finished : solver.start_together(batch_.node, batch_.bytes, batch_.runner))
-      arrivals_[finished.index] = clock.at(std::bit_cast<double>(finished.key));
+    // Many transfers end at the same time. No time has all bits set.
+    std::uint64_t key = ~std::uint64_t{0};
+    VirtualTime arrival;
+    for (const KeyedIndex& finished : solver.start_together(batch_.node, batch_.bytes, batch_.runner)) {
+      if (finished.key != key) arrival = clock.at(std::bit_cast<double>(finished.key));
+      key = finished.key;
+      arrivals_[finished.index] = arrival;
+    }
     share_the_hub({}, NodePositions{batch_.node}, solver, clock);
   }
 
@@ -173,12 +214,16 @@ class SingleBatch {
     const double ns_per_byte = 1 / links_.capacity();
     VirtualTime own_end = VirtualTime::min();
     double delay_ns = 1;  // arrivals are rounded
-    for (std::size_t next = 1; next < joins.size(); ++next) {
+    for (std::size_t next = 1, included = 0; next < joins.size(); ++next) {
       const std::uint32_t ahead = joins[std::min(next + kFetchAhead, joins.size() - 1)].index;
-      __builtin_prefetch(&arrivals_[ahead]);
       if (!has_one_size_) __builtin_prefetch(&batch_.bytes[ahead]);
-      own_end = std::max(own_end, arrivals_[joins[next - 1].index]);
       delay_ns += bytes(joins[next - 1].index) * ns_per_byte;
+      // Each arrival costs a cache miss, so only those are read that can matter.
+      if (static_cast<double>(joins[next].key - joins[next - 1].key) <= delay_ns) continue;
+      __builtin_prefetch(&arrivals_[ahead]);
+      for (std::size_t i = next; i > included && latest_own_end(joins[i - 1].key) > own_end; --i)
+        own_end = std::max(own_end, arrivals_[joins[i - 1].index]);
+      included = next;
       const VirtualTime time = LinkClock::time_of(joins[next].key);
       if (time > own_end && static_cast<double>((time - own_end).count()) > delay_ns) return joins.first(next);
     }
@@ -196,12 +241,23 @@ class SingleBatch {
     return blocks;
   }
 
+  // Returns false if too few transfers overlap to fill the hub. It reads nothing but the joins.
+  bool may_fill_the_hub(Joins period) const {
+    const auto harmless = static_cast<std::size_t>(
+        std::clamp(links_.capacity() / alone_.rate - 1, 0.0, static_cast<double>(period.size())));
+    for (std::size_t i = harmless; i < period.size(); ++i)
+      if (latest_own_end(period[i - harmless].key) >= LinkClock::time_of(period[i].key)) return true;
+    return false;
+  }
+
   // Returns whether the transfers' own rates add up to more than the hub's at any time.
   bool fills_the_hub(Joins period, const WaterFilling& solver, MonotoneQueue& ends) const {
     ends.clear();
     DoubleDouble rate;
     for (; !period.empty(); period = period.subspan(1)) {
       interruption_point();
+      if (period.size() % kFetchAhead == 0)
+        for (const KeyedIndex& ahead : period.first(kFetchAhead)) __builtin_prefetch(&arrivals_[ahead.index]);
       fetch_ahead(period, solver);
       const KeyedIndex join = period.front();
       ends.push(LinkClock::key_of(arrivals_[join.index]), join.index);
@@ -220,14 +276,67 @@ class SingleBatch {
     finished.clear();
   }
 
+  // The end of the transfers that join together with joins[last].
+  static std::size_t end_of_instant(Joins joins, std::size_t last) {
+    std::size_t end = last + 1;
+    while (end < joins.size() && joins[end].key == joins[last].key) ++end;
+    return end;
+  }
+
+  // Cache misses overlap best in a loop that stores nothing else.
+  [[gnu::noinline, gnu::flatten]] void store(std::span<const SharingLine::Finish> finished, const LinkClock clock) {
+    interruption_point();
+    std::array<VirtualTime, kLineBlock> times;
+    for (std::size_t i = 0; i < finished.size(); ++i) times[i] = clock.at(finished[i].time);
+    for (std::size_t i = 0; i < finished.size(); ++i) arrivals_[finished[i].position] = times[i];
+  }
+
+  // Does the work of share_the_hub() for as long as a line holds. Returns the transfers that have not joined.
+  [[gnu::noinline]] Joins share_in_line(Joins period, const LineStarts& all_starts, WaterFilling& solver,
+                                        const LinkClock clock) {
+    SharingLine line{solver, batch_.node, period.size()};
+    std::vector<SharingLine::Start> starts;
+    std::span<const SharingLine::Start> ahead;  // of the first transfers of the period, up to the end of an instant
+    std::array<SharingLine::Finish, kLineBlock> finished;
+    std::size_t count = 0;
+    for (;;) {
+      const double joins = period.empty() ? WaterFilling::kNever : clock.of(LinkClock::time_of(period.front().key));
+      count += line.finish_until(joins, std::span{finished}.subspan(count));
+      if (count == finished.size()) {
+        store(finished, clock);
+        count = 0;
+        continue;
+      }
+      if (period.empty() || !line.holds()) break;
+      if (ahead.empty()) {
+        starts.resize(end_of_instant(period, std::min(kLineBlock, period.size()) - 1));
+        for (std::size_t i = 0; i < starts.size(); ++i) starts[i] = line.start_of(all_starts, period[i].index);
+        ahead = starts;
+      }
+      const std::size_t together = end_of_instant(period, 0);
+      if (!line.start(joins, ahead.first(together))) break;
+      ahead = ahead.subspan(together);
+      period = period.subspan(together);
+    }
+    store(std::span{finished}.first(count), clock);
+    line.hand_back();
+    return period;
+  }
+
   // Replaces the arrivals of a period by those of the exact solver. If it has active slots, it needs their clock.
   void share_the_hub(Joins period, const NodePositions& positions, WaterFilling& solver, LinkClock clock = {}) {
     std::vector<Arrival> finished;
     solver.reserve(period.size());
+    bool may_try_line = false;  // once in a busy period, since it takes time to begin and to end one
     for (;;) {
       interruption_point();
       const VirtualTime joins = period.empty() ? kNever : LinkClock::time_of(period.front().key);
       const WaterFilling::Finish finish = solver.next();
+      if (may_try_line && line_starts_ && solver.active() < period.size() && SharingLine::suits(solver)) {
+        may_try_line = false;
+        period = share_in_line(period, *line_starts_, solver, clock);
+        continue;
+      }
       // A finish between two whole nanoseconds may round up to the time of a join, but still comes first.
       if (period.empty() || finish.time <= clock.of(joins)) {
         const VirtualTime arrival = clock.at(finish.time);
@@ -241,6 +350,7 @@ class SingleBatch {
       if (solver.active() == 0) {
         solver.reset();
         clock.begin(joins);
+        may_try_line = true;
       }
       solver.advance(clock.of(joins));
       for (; !period.empty() && period.front().key == LinkClock::key_of(joins); period = period.subspan(1)) {
@@ -262,6 +372,9 @@ class SingleBatch {
   const FluidBatch& batch_;
   std::span<VirtualTime> arrivals_;
   bool has_one_size_;  // If all transfers have the same size, only the first is read, which saves cache misses.
+  // arrive_at_own_rates() sets these.
+  Extremes alone_;
+  std::optional<LineStarts> line_starts_;  // only for transfers of one size
 };
 
 }  // namespace

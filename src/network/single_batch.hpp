@@ -18,7 +18,7 @@ namespace stakemine::network {
 /// \param links must be idle; slot i belongs to node i. They are idle again afterwards.
 /// \param latency [nodes] \param batch strictly ascending nodes; one start for all or one each; no ids.
 /// \param arrivals [batch] receives the arrival times; kNever for transfers that never start or never arrive.
-/// Cost: O(log n) and about 30 B per transfer; O(1) and no memory if the hub can serve all nodes at once.
+/// Cost: O(log n) and about 30 B per transfer; O(1) and at most 1 B if the hub can serve all nodes at once.
 void carry_single_batch(WaterFilling& links, const Latencies& latency, const FluidBatch& batch,
                         std::span<VirtualTime> arrivals);
 

@@ -6,6 +6,7 @@
 #include "stakemine/core/time.hpp"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cmath>
 #include <numeric>
@@ -15,9 +16,7 @@ namespace stakemine::network {
 namespace {
 
 constexpr std::uint64_t kMovesPerEvent = 4, kFreeMoves = 256, kStartsPerMove = 4096;
-constexpr double kLargestService =
-    0x1p17;  // limit for V relative to λ · elapsed time: 2^-53 of V is then 2^-36 of the elapsed time
-constexpr double kIdle = std::numeric_limits<double>::quiet_NaN();
+constexpr std::size_t kFinishedAtOnce = 256;
 
 // A key with the same order as the numbers, which must be ≥ 0.
 std::uint64_t key_of(double number) {
@@ -183,6 +182,15 @@ void WaterFilling::put_waiting_in_queues() {
   waiting_ = std::vector<std::uint32_t>();
 }
 
+// Activates a sharing slot whose end is known. The caller sets the sums.
+void WaterFilling::resume_sharing(std::uint32_t index, double key, float key_low) {
+  Slot& slot = slots_[index];
+  slot.key = key;
+  slot.key_low = key_low;
+  active_.set(slot.rank);
+  services_.push(key_of(key), index);
+}
+
 void WaterFilling::start(std::uint32_t index, double work) {
   Slot& slot = slots_[index];
   STAKEMINE_ASSERT(std::isnan(slot.key) && work >= 0, "the slot must be idle, and the work ≥ 0");
@@ -205,51 +213,68 @@ void WaterFilling::start(std::uint32_t index, double work) {
 }
 
 bool WaterFilling::would_all_share(std::span<const std::uint32_t> slots) const {
-  const double enough = capacity_ / slots_[by_rank_.front()].mark;
+  const double enough = capacity_ / least_mark();
   double weight = 0;
   return std::ranges::any_of(slots, [&](std::uint32_t slot) { return (weight += slots_[slot].weight()) > enough; });
 }
 
-std::vector<KeyedIndex> WaterFilling::start_together(std::span<const std::uint32_t> slots,
-                                                     std::span<const std::uint64_t> work, const BlockRunner& runner) {
-  constexpr std::size_t kFetchedAtOnce = 64;
-  STAKEMINE_ASSERT(active() == 0 && now_ == 0 && !slots.empty() && slots.size() == work.size());
+// The two loops of start_together() are functions without calls, so that their sums stay in registers.
+[[gnu::noinline]] DoubleDouble WaterFilling::read_needs(std::span<const std::uint32_t> slots,
+                                                        std::span<const std::uint64_t> work,
+                                                        std::span<KeyedIndex> needs, std::span<double> weights) const {
   DoubleDouble weight;
-  std::vector<KeyedIndex> by_need(slots.size());
   for (std::uint32_t i = 0; i < slots.size(); ++i) {
     const Slot& slot = slots_[slots[i]];
-    by_need[i] = {key_of(slot.need_of(static_cast<double>(work[i]))), i};
-    weight += slot.weight();
+    needs[i] = {key_of(slot.need_of(static_cast<double>(work[i]))), i};
+    weight += weights[i] = slot.weight();
   }
-  radix_sort(by_need, runner);
+  return weight;
+}
 
-  const double least_mark = slots_[by_rank_.front()].mark;
+// Replaces needs by finish times while λ is below all marks, and returns their number.
+[[gnu::noinline]] std::size_t WaterFilling::finish_in_order(std::span<KeyedIndex> by_need,
+                                                            std::span<const double> weights) {
+  const double highest_level = least_mark();
+  DoubleDouble weight = sharing_weight_, service = service_;
+  double now = now_;
   std::size_t finished = 0;
-  for (; finished + 1 < slots.size(); ++finished) {
-    if (finished % kFetchedAtOnce == 0) {
-      interruption_point();
-      for (std::size_t i = finished; i < std::min(slots.size(), finished + kFetchedAtOnce); ++i)
-        __builtin_prefetch(&slots_[slots[by_need[i].index]]);
-    }
+  for (; finished < by_need.size(); ++finished) {
     const double level = capacity_ / weight.value();
-    if (level >= least_mark) break;
+    if (level >= highest_level) break;
     KeyedIndex& first = by_need[finished];
-    const double time = now_ + std::max(0.0, service_.below(std::bit_cast<double>(first.key))) / level;
-    if (time != now_) service_.add_product(level, time - std::exchange(now_, time));
-    weight -= slots_[slots[first.index]].weight();
+    const double time = now + std::max(0.0, service.below(std::bit_cast<double>(first.key))) / level;
+    if (time != now) service.add_product(level, time - std::exchange(now, time));
+    weight -= weights[finished];
     first.key = key_of(time);
   }
+  sharing_weight_ = weight;
+  service_ = service;
+  now_ = now;
+  return finished;
+}
 
-  for (const KeyedIndex rest : std::span{by_need}.subspan(finished)) {
-    Slot& slot = slots_[slots[rest.index]];
-    slot.key = std::bit_cast<double>(rest.key);
-    slot.key_low = 0;
-    active_.set(slot.rank);
-    services_.push(rest.key, slots[rest.index]);
+std::vector<KeyedIndex> WaterFilling::start_together(std::span<const std::uint32_t> slots,
+                                                     std::span<const std::uint64_t> work, const BlockRunner& runner) {
+  STAKEMINE_ASSERT(active() == 0 && now_ == 0 && !slots.empty() && slots.size() == work.size());
+  std::vector<KeyedIndex> by_need(slots.size());
+  // In the order of the needs, reading the slots themselves would cost many more cache misses.
+  const auto weights = std::make_unique_for_overwrite<double[]>(slots.size());
+  sharing_weight_ = read_needs(slots, work, by_need, {weights.get(), slots.size()});
+  radix_sort(by_need, runner);
+
+  std::array<double, kFinishedAtOnce> next_weights{};
+  std::size_t finished = 0;
+  for (std::size_t count = kFinishedAtOnce; count == kFinishedAtOnce; finished += count) {
+    interruption_point();
+    const auto next = std::span{by_need}.subspan(finished, std::min(kFinishedAtOnce, slots.size() - 1 - finished));
+    for (std::size_t i = 0; i < next.size(); ++i) next_weights[i] = weights[next[i].index];
+    count = finish_in_order(next, next_weights);
   }
+
+  for (const KeyedIndex rest : std::span{by_need}.subspan(finished))
+    resume_sharing(slots[rest.index], std::bit_cast<double>(rest.key), 0);
   boundary_ = 0;
   sharing_ = slots.size() - finished;
-  sharing_weight_ = weight;
   events_ = slots.size() + finished;
   is_settled_ = false;
   by_need.resize(finished);
@@ -308,7 +333,7 @@ void WaterFilling::move_boundary() {
   const std::uint64_t most = kMovesPerEvent * events_ + kFreeMoves;
   level_ = level();
   // Nothing moves if all slots are on one side, and λ is beyond all marks.
-  if (level_ == kNever || (bounded_ == 0 && level_ < slots_[by_rank_.front()].mark)) return;
+  if (level_ == kNever || (bounded_ == 0 && level_ < least_mark())) return;
   bool has_raised = false;
   for (std::size_t rank = active_.previous(boundary_); rank != BitIndex::kNone; rank = active_.previous(boundary_)) {
     const std::uint32_t slot = by_rank_[rank];
@@ -332,8 +357,8 @@ void WaterFilling::settle() {
   is_settled_ = true;
   if (!tree_) {
     move_boundary();
-    const bool is_coarse = sharing_ > 0 && service_.value() > kLargestService * level_ * now_;
-    if (!is_coarse && moves_ <= kMovesPerEvent * events_ + kFreeMoves) return put_waiting_in_queues();
+    const bool is_accurate = sharing_ == 0 || !is_coarse(service_, level_, now_);
+    if (is_accurate && moves_ <= kMovesPerEvent * events_ + kFreeMoves) return put_waiting_in_queues();
     switch_to_tree();
   }
   shares_ = tree_->share(capacity_);

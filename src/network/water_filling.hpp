@@ -100,6 +100,9 @@ class WaterFilling {
   [[nodiscard]] bool is_kinetic() const { return tree_ != nullptr; }
 
  private:
+  friend class LineStarts;
+  friend class SharingLine;
+
   struct alignas(32) Slot {
     double mark, bound;
     double key;  ///< end time, or V at the end; the need while it waits; NaN if idle
@@ -110,9 +113,18 @@ class WaterFilling {
     [[nodiscard]] double weight() const { return bound / mark; }  ///< 1/p
   };
   static constexpr float kWaiting = std::numeric_limits<float>::infinity();
+  static constexpr double kIdle = std::numeric_limits<double>::quiet_NaN();
+
+  /// Whether V is too large compared with its increments.
+  [[nodiscard]] static bool is_coarse(const DoubleDouble& service, double level, double now) {
+    // This limits V relative to λ · elapsed time: 2^-53 of V is then 2^-36 of the elapsed time.
+    constexpr double kLargestService = 0x1p17;
+    return service.value() > kLargestService * level * now;
+  }
 
   WaterFilling() = default;
   void rank();
+  [[nodiscard]] double least_mark() const { return slots_[by_rank_.front()].mark; }
   [[nodiscard]] bool is_bounded(const Slot& slot) const { return slot.rank < boundary_; }
   [[nodiscard]] double need(const Slot& slot) const;
   void enter(const Slot& slot);
@@ -120,6 +132,10 @@ class WaterFilling {
   void set_end(Slot& slot, double need);
   void put_in_queue(std::uint32_t slot, double need);
   void put_waiting_in_queues();
+  void resume_sharing(std::uint32_t slot, double key, float key_low);
+  [[nodiscard]] DoubleDouble read_needs(std::span<const std::uint32_t> slots, std::span<const std::uint64_t> work,
+                                        std::span<KeyedIndex> needs, std::span<double> weights) const;
+  [[nodiscard]] std::size_t finish_in_order(std::span<KeyedIndex> by_need, std::span<const double> weights);
   void settle();
   void move_boundary();
   void move(std::uint32_t slot, std::uint32_t boundary);

@@ -347,6 +347,32 @@ TEST(FluidStar, CarriesTransfersThatJoinTogetherExactlyLikeSingleOnes) {
   }
 }
 
+TEST(FluidStar, CarriesACrowdOfEqualTransfersExactlyLikeSingleOnes) {
+  for (std::uint64_t key = 0; key < 60; ++key) {
+    KeyedRandom random(key, Purpose::test);
+    Nodes nodes = random_nodes(3000, key);
+    std::ranges::fill(nodes.latency, 20ms);
+    // With different penalties, a few or many transfers overtake others.
+    for (double& penalty : nodes.penalty) penalty = 0.02 + std::array{0.0, 0.0, 1e-4, 0.02}[key % 4] * random.uniform();
+    nodes.capacity_Bps = std::ranges::min(nodes.bandwidth_Bps) * std::array{0.5, 10.0, 100.0}[key % 3];
+    // The transfers start within a part of the time that the hub needs for all: alone, or in small or large groups.
+    const double spread_s = 3000 * 1e5 / nodes.capacity_Bps * (0.01 + 0.5 * random.uniform());
+    const std::uint64_t instants = std::array{1U << 30, 1U << 30, 5000U, 500U, 20U}[key % 5];
+    Transfers transfers;
+    for (std::uint32_t node = 0; node < nodes.latency.size(); ++node) {
+      const double share = static_cast<double>(random.below(instants)) / static_cast<double>(instants);
+      if (node % 7 != 6) transfers.add(duration_from_seconds(spread_s * share), 100'000, node);
+    }
+    std::vector<VirtualTime> expected(transfers.node.size()), arrivals(expected.size());
+    for (const Arrival& arrival : run(nodes.star(), transfers)) expected[arrival.id] = arrival.time;
+    FluidStar star = nodes.star();
+    for (int batch = 0; batch < 2; ++batch) {  // The first must leave all slots idle.
+      ASSERT_TRUE(star.carry(transfers.batch(), kNever, arrivals));
+      EXPECT_TRUE(arrivals == expected) << key;
+    }
+  }
+}
+
 TEST(FluidStar, CarryRefusesTransfersThatOnlySharingMakesEndless) {
   FluidStar star = Nodes{1, {1s, 1s}, {1, 1}, {1, 1}}.star();
   Transfers transfers;

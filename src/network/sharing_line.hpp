@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+/// A faster form of WaterFilling for a crowded hub.
+#pragma once
+
+#include "network/double_double.hpp"
+#include "network/line_starts.hpp"
+#include "network/water_filling.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <utility>
+#include <vector>
+
+namespace stakemine::network {
+
+/// While λ is below all marks, no slot changes sides. Slots with equal work and penalties then end in the order of
+/// their starts, apart from rounding. So a sorted list replaces the queues. It has all data that a finish needs, which
+/// saves a cache miss for each.
+///
+/// A line takes the active slots of a solver, works in its place while it holds(), and hands them back. All results
+/// have the bits of the solver's own. A slot is named by its position in a list. Memory: 24 to 48 B per active slot.
+class SharingLine {
+ public:
+  using Start = LineStarts::Start;
+  struct Finish {
+    double time = 0;
+    std::uint32_t position = 0;
+  };
+
+  /// Whether λ is so far below all marks that a line is likely to last. Call it after WaterFilling::next().
+  [[nodiscard]] static bool suits(const WaterFilling& solver) {
+    return !solver.is_kinetic() && solver.bounded_ == 0 && solver.sharing_ > 0 &&
+           2 * solver.level_ < solver.least_mark();
+  }
+
+  /// \param solver suits() it, and is not used until hand_back(). \param slots strictly ascending; they include all
+  /// that are active or will start. \param most_starts reserves memory.
+  SharingLine(WaterFilling& solver, std::span<const std::uint32_t> slots, std::size_t most_starts)
+      : solver_(solver),
+        slots_(slots),
+        least_mark_(solver.least_mark()),
+        state_{solver.now_, solver.level_, solver.sharing_weight_, solver.service_} {
+    line_.reserve(solver.active() + most_starts);
+    for (const std::uint32_t index : solver.active_slots()) {
+      WaterFilling::Slot& slot = solver.slots_[index];
+      const auto position = static_cast<std::uint32_t>(std::ranges::lower_bound(slots, index) - slots.begin());
+      line_.push_back({slot.key, slot.weight(), slot.key_low, position});
+      slot.key = WaterFilling::kIdle;
+      slot.key_low = 0;
+      solver.active_.clear(slot.rank);
+    }
+    std::ranges::sort(line_, ends_before);
+    solver.services_.clear();
+  }
+
+  /// If this is false, only the solver can go on.
+  [[nodiscard]] bool holds() const { return is_in_order_ && first_ + 1 < line_.size() && allows(state_); }
+
+  /// Finishes the slots that end up to this time, as long as the line holds and `finished` has room.
+  /// \return their number.
+  [[nodiscard]] std::size_t finish_until(double until, std::span<Finish> finished) {
+    if (!is_in_order_) return 0;
+    const std::span<const Entry> ending = std::span{line_}.subspan(first_);
+    const std::size_t most = std::min(finished.size(), ending.size() - 1);
+    State state = state_;  // A copy can stay in registers.
+    std::size_t count = 0;
+    for (; count < most && allows(state); ++count) {
+      const Entry& entry = ending[count];
+      const double need = state.service.below(entry.key) + static_cast<double>(entry.key_low);
+      const double time = state.now + std::max(0.0, need) / state.level;
+      if (time > until) break;
+      state.advance(time);
+      state.weight -= entry.weight;
+      state.level = solver_.capacity_ / state.weight.value();
+      finished[count] = {time, entry.position};
+    }
+    if (count > 0) state_ = state;
+    first_ += count;
+    solver_.events_ += count;
+    return count;
+  }
+
+  /// Cache misses overlap if this is called for many slots in a row. The result stays valid for this line.
+  [[nodiscard, gnu::always_inline]] Start start_of(const LineStarts& starts, std::uint32_t position) const {
+    return starts.at(position, solver_.boundary_);
+  }
+
+  /// Advances to a time before the next finish, and starts all slots of that instant. If only the solver can do that,
+  /// it does nothing and returns false. \pre holds()
+  [[nodiscard]] bool start(double time, std::span<const Start> starts) {
+    if (starts.size() > kMostOvertaken) return false;
+    State state = state_;
+    state.advance(time);
+    for (const Start& one : starts) {
+      // The solver would move this slot across the boundary, and add its weight after those of the others.
+      if (one.rank < solver_.boundary_ && starts.size() > 1) return false;
+      state.weight += one.weight;
+    }
+    state.level = solver_.capacity_ / state.weight.value();
+    if (!allows(state)) return false;
+    state_ = state;
+    for (const Start& one : starts) enter(one);
+    return true;
+  }
+
+  /// Gives the solver the state that it would have after the same events.
+  void hand_back() {
+    for (const Entry& entry : std::span{line_}.subspan(first_))
+      solver_.resume_sharing(slots_[entry.position], entry.key, entry.key_low);
+    solver_.now_ = state_.now;
+    solver_.sharing_ = line_.size() - first_;
+    solver_.sharing_weight_ = state_.weight;
+    solver_.service_ = state_.service;
+    solver_.is_settled_ = false;
+  }
+
+ private:
+  static constexpr std::size_t kMostOvertaken = 64;  // by a slot that starts; with more, the queues are faster
+
+  struct State {
+    double now, level;
+    DoubleDouble weight, service;  // Σ 1/p, V
+
+    [[gnu::always_inline]] void advance(double time) {
+      if (time != now) service.add_product(level, time - std::exchange(now, time));
+    }
+  };
+  struct Entry {
+    double key, weight;  // as in the solver's slot
+    float key_low;
+    std::uint32_t position;
+  };
+
+  [[nodiscard]] static bool ends_before(const Entry& one, const Entry& other) {
+    return one.key != other.key ? one.key < other.key : one.position < other.position;
+  }
+  [[nodiscard, gnu::always_inline]] bool allows(const State& state) const {
+    return state.level < least_mark_ && !WaterFilling::is_coarse(state.service, state.level, state.now);
+  }
+
+  void enter(const Start& one) {
+    ++solver_.events_;
+    if (one.rank < solver_.boundary_) {
+      solver_.boundary_ = one.rank;
+      ++solver_.moves_;
+    }
+    if (2 * first_ > line_.size())
+      line_.erase(line_.begin(), line_.begin() + static_cast<std::ptrdiff_t>(std::exchange(first_, 0)));
+    DoubleDouble end = state_.service;
+    end += one.need;
+    const Entry entry{end.high(), one.weight, static_cast<float>(end.low()), one.position};
+    std::size_t place = line_.size();
+    line_.emplace_back();
+    for (; place > first_ && ends_before(entry, line_[place - 1]); --place) line_[place] = line_[place - 1];
+    line_[place] = entry;
+    if (line_.size() - place > kMostOvertaken) is_in_order_ = false;
+  }
+
+  WaterFilling& solver_;
+  std::span<const std::uint32_t> slots_;
+  double least_mark_;
+  State state_;
+  std::vector<Entry> line_;  // in the order of the ends
+  std::size_t first_ = 0;    // The entries before this one have finished.
+  bool is_in_order_ = true;  // whether starts have overtaken only few others
+};
+
+}  // namespace stakemine::network
