@@ -39,6 +39,11 @@ void sort_by_insertion(std::span<Entry> from, Entry* to) {
 }
 
 template <class Entry>
+void move_sorted(std::span<Entry> from, Entry* to) {
+  if (to != from.data()) std::ranges::copy(from, to);
+}
+
+template <class Entry>
 bool needs_no_digits(std::span<Entry> entries) {
   return entries.size() <= kSmall ||
          std::ranges::is_sorted(entries, {}, [](const Entry& entry) { return sort_key(entry); });
@@ -74,7 +79,8 @@ using DigitCounts = std::array<std::uint32_t, std::size_t{1} << kDigitBits>;
 // Sorts `from` with the help of as many `spare` entries. The result is in `to`, which is one of the two.
 template <class Entry>
 void sort_by_digits(std::span<Entry> from, Entry* spare, Entry* to) {
-  if (needs_no_digits(from)) return sort_by_insertion(from, to);
+  if (from.size() <= kSmall) return sort_by_insertion(from, to);
+  if (needs_no_digits(from)) return move_sorted(from, to);
   const LeadingDigit digit{key_range(from), std::min(kDigitBits, static_cast<int>(std::bit_width(from.size())) + 1)};
   DigitCounts counts;
   const std::span ends = std::span{counts}.first(digit.values);
@@ -86,6 +92,7 @@ void sort_by_digits(std::span<Entry> from, Entry* spare, Entry* to) {
     sum += std::exchange(count, sum);
   }
   for (const Entry& entry : from) spare[ends[digit.of(entry)]++] = entry;
+  if (digit.shift == 0) return move_sorted(std::span{spare, from.size()}, to);
   if (largest <= kSmall) return sort_by_insertion(std::span{spare, from.size()}, to);
   for (std::uint32_t first = 0; const std::uint32_t end : ends) {
     if (end > first) sort_by_digits(std::span{spare + first, spare + end}, from.data() + first, to + first);

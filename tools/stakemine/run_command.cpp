@@ -11,6 +11,8 @@
 #include "stakemine/report/tables.hpp"
 #include "stakemine/terminal.hpp"
 
+#include "core/platform/single_heap.hpp"
+
 #include <cstdio>
 #include <filesystem>
 #include <iostream>
@@ -136,7 +138,11 @@ int run_command(const RunArguments& arguments) {
   const double watchdog_s = parse_seconds(arguments.watchdog, "--watchdog", kShortestWatchdog_s);
   const std::stop_source interrupt;
   MessagePort* const port = open_port_if_launched();
-  if (port == nullptr) return run_and_print(arguments, config_of(arguments), interrupt, Ranks::single(), nullptr);
+  if (port == nullptr) {
+    const experiment::ExperimentConfig config = config_of(arguments);
+    if (config.runtime.threads == 1) platform::use_single_heap();
+    return run_and_print(arguments, config, interrupt, Ranks::single(), nullptr);
+  }
 
   const engine::InterruptHandler handler{interrupt};
   LaunchedRanks ranks{*port, watchdog_s, interrupt};

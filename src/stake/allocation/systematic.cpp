@@ -4,29 +4,32 @@
 #include "stake/wide.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace stakemine::stake {
 namespace {
 
-// Replaces the weights in `out` by the numbers of seats.
+// Replaces the weights by the numbers of seats, and returns the new carry.
+template <class Word>
+Word divide_all(const ProductDivider divider, Word carry, std::span<std::uint64_t> weights) {
+  for (std::uint64_t& weight : weights) {
+    const auto [quotient, remainder] = divider.divide(weight, carry);
+    weight = quotient;
+    carry = remainder;
+  }
+  return carry;
+}
+
 template <class Word>
 void divide_in_order(const ProductDivider divider, Word carry, const Draw& draw, std::span<std::uint64_t> out) {
-  const auto assign = [&](std::size_t index) {
-    const auto [quotient, remainder] = divider.divide(out[index], carry);
-    out[index] = quotient;
-    carry = remainder;
-  };
-  if (draw.order.empty()) {
-    for (std::size_t index = 0; index < out.size(); ++index) assign(index);
-  } else {
-    // A random order misses the caches at each step, so the data of a later step is fetched in advance.
-    constexpr std::size_t kAhead = 32;
-    const std::size_t count = draw.order.size();
-    for (std::size_t step = 0; step < count; ++step) {
-      const std::uint32_t later = draw.order[std::min(step + kAhead, count - 1)];
-      __builtin_prefetch(&out[later], 1);
-      assign(draw.order[step]);
-    }
+  if (draw.order.empty()) divide_all(divider, carry, out);
+  // A random order misses the caches at each step. The misses overlap in loops that do nothing else.
+  std::array<std::uint64_t, 256> block{};
+  for (std::size_t first = 0; first < draw.order.size(); first += block.size()) {
+    const auto steps = draw.order.subspan(first, std::min(block.size(), draw.order.size() - first));
+    for (std::size_t i = 0; i < steps.size(); ++i) block[i] = out[steps[i]];
+    carry = divide_all(divider, carry, std::span{block}.first(steps.size()));
+    for (std::size_t i = 0; i < steps.size(); ++i) out[steps[i]] = block[i];
   }
 }
 
