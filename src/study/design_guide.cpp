@@ -74,6 +74,8 @@ SeedCorrection::SeedCorrection(const Goal& goal, std::span<const Design> designs
     for (const auto& [first, mean] : pairs)
       squares += std::pow(scaled(i, mean[i]) - scaled(i, first[i]) - scales_[i].offset, 2);
     scales_[i].deviation = pairs.size() < kFewestPairs ? kUnknownDeviation : std::sqrt(squares / (count - 1));
+    // Designs with all seeds are often alike, and others need not get as much worse with further seeds.
+    scales_[i].deviation = std::max(scales_[i].deviation, scales_[i].offset / 2);
   }
 }
 

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cmath>
 #include <exception>
+#include <numbers>
 #include <utility>
 
 namespace stakemine::study {
@@ -27,6 +28,20 @@ std::size_t most_explored(const DesignSpace& space) {
   for (const SearchAxis& axis : space.axes())
     cells *= axis.is_range() ? kValuesOfRange : static_cast<double>(axis.choices());
   return static_cast<std::size_t>(std::clamp(kShare * cells, kFewest, kMost));
+}
+
+// Points that differ from this one on one axis, spread over its whole length. Each pass has other ones.
+std::vector<DesignPoint> points_across(const DesignSpace& space, const DesignPoint& centre, std::size_t pass) {
+  constexpr std::size_t kPerAxis = 8;
+  const double offset = std::fmod(0.5 + std::numbers::phi * static_cast<double>(pass), 1);
+  std::vector<DesignPoint> points;
+  for (std::size_t axis = 0; axis < centre.size(); ++axis)
+    for (std::size_t i = 0; i < kPerAxis; ++i) {
+      DesignPoint point = centre;
+      point[axis] = space.axes()[axis].value_at((static_cast<double>(i) + offset) / kPerAxis);
+      if (points.empty() || point != points.back()) points.push_back(std::move(point));
+    }
+  return points;
 }
 
 // The standard error of the mean of a metric.
@@ -51,6 +66,7 @@ class SizingSearch {
     try {
       explore();
       polish(goal_);
+      widen();
       if (is_met(goal_)) {
         try_other_limits();
         polish(goal_);
@@ -211,6 +227,25 @@ class SizingSearch {
     }
     for (const Goal& goal : goals) confirm(goal);
     confirm(goal_);
+  }
+
+  // Figures have steps, for example where one slow miner decides. Neither the models nor short moves see across them.
+  // To say wrongly that no design meets the goal is the worst answer, so the search then goes on for longer.
+  void widen() {
+    constexpr std::size_t kMostPasses = 8;
+    for (std::size_t pass = 0; pass < kMostPasses; ++pass) {
+      const std::optional<std::size_t> leader = best(goal_);
+      if (!leader) return;
+      std::vector<DesignPoint> points = points_across(space_, points_[*leader], pass);
+      std::erase_if(points, [&](const DesignPoint& one) { return std::ranges::find(points_, one) != points_.end(); });
+      const std::size_t most = is_met(goal_) ? 3 * most_explored(space_) / 2 : 3 * most_explored(space_);
+      if (designs_run_ + points.size() > most) return;
+      try_points(points);
+      confirm(goal_);
+      if (is_met(goal_) && best(goal_) == leader) return;
+      search_briefly({goal_});
+      if (best(goal_) != leader) polish(goal_);
+    }
   }
 
   void try_other_limits() {

@@ -5,7 +5,8 @@
 ///  1. It runs designs that are spread over all axes, and then those that promise most (design_guide.hpp). When little
 ///     is promised, it tries the neighbouring choices of the best design. A design gets the first seed, and all seeds
 ///     only if it may be the best.
-///  2. It moves the best design along each range, down to steps of 1 % or a whole number.
+///  2. It moves the best design along each range, down to steps of 1 % or a whole number. It then tries values
+///     across each axis, and goes on from a better design.
 ///  3. It searches briefly with each limit a tenth looser and tighter.
 ///  4. It checks the best design under new seeds. If that misses a condition, it steps back from the limit, as long as
 ///     this costs at most 3 % of the objective, and checks again.

@@ -92,38 +92,39 @@ def means_of_cells(table: Path, repetitions: int) -> list[dict[str, float]]:
     ]
 
 
-def compare(program: Path, seed: int, miners: int, cells: range) -> Comparison:
+def compare(program: Path, folder: Path, seed: int, miners: int, cells: range) -> Comparison:
     """Makes the problem of a seed, and solves it in both ways."""
     draw = random.Random(seed)
     axes = random_axes(draw, miners, cells)
     count = math.prod(axis["range"]["count"] if "range" in axis else len(axis["values"]) for axis in axes)
     repetitions = draw.randint(1, 2) if count < 3 * cells.start else 1
     file = {"base": "network.json", "axes": axes, "repetitions": repetitions, "metrics": FIGURES, "least": FIGURES[0]}
-    with tempfile.TemporaryDirectory() as name:
-        folder = Path(name)
+    folder.mkdir(parents=True, exist_ok=True)
 
-        def call(command: str) -> None:
-            (folder / "goal.json").write_text(json.dumps(file), encoding="utf-8")
-            words = [str(program), command, "goal.json", "--out", command, "--threads", "1", "--quiet"]
-            subprocess.run(words, cwd=folder, check=command == "sweep")
+    def call(command: str) -> None:
+        (folder / "goal.json").write_text(json.dumps(file), encoding="utf-8")
+        words = [str(program), command, "goal.json", "--out", command, "--force", "--threads", "1", "--quiet"]
+        subprocess.run(words, cwd=folder, check=command == "sweep")
 
-        (folder / "network.json").write_text(json.dumps(random_network(draw, miners)), encoding="utf-8")
+    (folder / "network.json").write_text(json.dumps(random_network(draw, miners)), encoding="utf-8")
+    if not (folder / "swept").exists():
         call("sweep")
-        means = means_of_cells(folder / "sweep" / "sweep.csv", repetitions)
-        loss = max(draw.choice([0.05, 0.1, 0.2]), min(cell["lost_share"] for cell in means) + 0.01)
-        means = [cell for cell in means if cell["lost_share"] <= loss]
-        time = sorted(cell["round_s"] for cell in means)[int(len(means) * draw.choice([0.01, 0.03, 0.1, 0.3]))] * 1.001
-        means = [cell for cell in means if cell["round_s"] <= time]
-        file["require"] = [f"round_s <= {time}", f"lost_share <= {loss}"]
-        objective, sign = FIGURES[0], 1
-        if any(axis["name"] == "nodes" for axis in axes):  # The question is then how many nodes a budget serves.
-            budget = sorted(cell[objective] for cell in means)[len(means) // 4] * 1.001
-            means = [cell for cell in means if cell[objective] <= budget]
-            file["require"] = [f"round_s <= {time}", f"lost_share <= {loss}", f"{objective} <= {budget}"]
-            del file["least"]
-            file["most"], objective, sign = "miners", "miners", -1
-        call("plan")
-        plan = json.loads((folder / "plan" / "summary.json").read_text(encoding="utf-8"))
+        (folder / "swept").touch()
+    means = means_of_cells(folder / "sweep" / "sweep.csv", repetitions)
+    loss = max(draw.choice([0.05, 0.1, 0.2]), min(cell["lost_share"] for cell in means) + 0.01)
+    means = [cell for cell in means if cell["lost_share"] <= loss]
+    time = sorted(cell["round_s"] for cell in means)[int(len(means) * draw.choice([0.01, 0.03, 0.1, 0.3]))] * 1.001
+    means = [cell for cell in means if cell["round_s"] <= time]
+    file["require"] = [f"round_s <= {time}", f"lost_share <= {loss}"]
+    objective, sign = FIGURES[0], 1
+    if any(axis["name"] == "nodes" for axis in axes):  # The question is then how many nodes a budget serves.
+        budget = sorted(cell[objective] for cell in means)[len(means) // 4] * 1.001
+        means = [cell for cell in means if cell[objective] <= budget]
+        file["require"] = [f"round_s <= {time}", f"lost_share <= {loss}", f"{objective} <= {budget}"]
+        del file["least"]
+        file["most"], objective, sign = "miners", "miners", -1
+    call("plan")
+    plan = json.loads((folder / "plan" / "summary.json").read_text(encoding="utf-8"))
     best = min(sign * cell[objective] for cell in means)
     found = math.inf if plan["outcome"] == "out_of_reach" else sign * plan["figures"][objective]
     return Comparison(count, count * repetitions, plan["runs"], (found - best) / abs(best))
@@ -136,11 +137,15 @@ def main() -> int:
     parser.add_argument("--seed", type=int, default=1, help="of the first problem")
     parser.add_argument("--miners", type=int, default=200)
     parser.add_argument("--most-cells", type=int, default=5000)
+    parser.add_argument("--keep", type=Path, help="a folder that keeps the results, so that no sweep is run again")
     arguments = parser.parse_args()
     print("seed  cells  runs of the sweep  runs of the plan  plan against the sweep's best")
     passed = 0
+    cells = range(500, arguments.most_cells + 1)
     for seed in range(arguments.seed, arguments.seed + arguments.problems):
-        one = compare(arguments.program.absolute(), seed, arguments.miners, range(500, arguments.most_cells + 1))
+        with tempfile.TemporaryDirectory() as temporary:
+            folder = (arguments.keep or Path(temporary)) / f"{seed}-{arguments.miners}-{arguments.most_cells}"
+            one = compare(arguments.program.absolute(), folder, seed, arguments.miners, cells)
         passed += one.passes()
         runs = f"{one.plan_runs} ({one.plan_runs / one.sweep_runs:.0%})"
         verdict = "" if one.passes() else "  FAILS"

@@ -175,6 +175,8 @@ class Goal(Case):
         for command in ("sweep", "plan"):
             text = self.study(command, axes=[deadline], require=None).replace("`", "")
             self.assertIn("1 design had no result: deadline = 1 s got no updates.", text)
+        failures = {(row["deadline"], row["failure"]) for row in laws.read_rows(self.folder / "plan/plan.csv")}
+        self.assertEqual(failures, {("1 s", "got no updates"), ("100 s", "")})
 
     def test_no_share_above_100_percent_is_offered_as_a_limit(self):
         text = self.study("sweep", axes=[QUORUM], require=["lost_share <= 95 %"])
@@ -199,6 +201,41 @@ class Goal(Case):
         looser = self.read("plan/summary.json")["conditions"][0]["looser"]
         self.assertLessEqual(looser["figures"]["cost/per_round"], 0.15)
         self.assertIn("of 0.165 changes nothing", text)
+
+    def random_network(self, seed, task, sigmas, upload, hub, prices):
+        """Writes a network of the kind that tests/bench/sizing_bench.py draws."""
+        speed = {"type": "lognormal", "median": 1e9, "sigma": sigmas[0]}
+        links = {"upload": speed | {"median": upload, "sigma": sigmas[1]}, "download": 3e8}
+        miners = {"count": 200, "speed": speed} | links
+        changes = {"seed": seed, "rounds": 1, "task": {"type": "timing"} | task, "miners": [miners]}
+        changes["network"] = {"type": "star", "hub": {"bandwidth": hub}}
+        changes["prices"] = dict(zip(("server_hour", "aggregator_hour", "gigabit_hour", "gigabyte"), prices))
+        self.write("network.json", HOMES | changes)
+
+    def test_the_search_looks_across_steps_before_it_gives_up(self):
+        task = {"parameters": 11421558, "step_time": 3.3088}
+        self.random_network(129, task, (0.2809, 0.45836), 41515546, 1e10, (1.23556, 0.99279, 0.76506, 0.0041725))
+        axes = [
+            AGGREGATORS | {"range": {"from": 1, "to": 66}},
+            {"pointer": "/network/hub/servers", "values": [1, 2, 4, 8, 16]},
+            QUORUM | {"values": [0.7, 0.85, 0.92]},
+            {"pointer": "/miners/0/count", "range": {"from": 100, "to": 400}},
+        ]
+        require = ["round_s <= 31.18", "lost_share <= 0.05", "cost/per_round <= 0.9556"]
+        self.study("plan", axes=axes, require=require, least=None, most="miners", repetitions=1)
+        run = self.run_network(self.read("plan/summary.json")["set"])
+        self.assertTrue(run["round_s"] <= 31.18 and run["lost_share"] <= 0.05 and run["cost"]["per_round"] <= 0.9556)
+
+    def test_the_table_says_why_a_better_design_was_not_chosen(self):
+        task = {"parameters": 20233734, "step_time": 5.61}
+        self.random_network(211, task, (0.221, 0.252), 2.67e7, 1e9, (7.76, 0.68, 0.55, 0.003))
+        link = {"pointer": "/exchange/bandwidth", "range": {"from": "100 Mbit/s", "to": "10 Gbit/s"}}
+        fixed = {"/exchange/aggregators": 2, "/exchange/compression": ["sign"]}
+        text = self.study("plan", axes=[link], set=fixed, require=["round_s <= 21.67"], repetitions=1)
+        above_the_chosen = text.rpartition(" chosen")[0].rpartition("lost_share")[2]
+        self.assertIn("too close", above_the_chosen)
+        self.assertNotIn("meets", above_the_chosen)
+        self.assertIn("too close: meets the conditions, but", text)
 
     def test_an_impossible_goal_shows_the_closest_design(self):
         text = self.study("plan", status=1, axes=[LINK], require=["round_s <= 1 s"])

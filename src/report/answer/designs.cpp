@@ -36,8 +36,20 @@ std::vector<const study::Design*> designs_worth_showing(const DesignStudy& desig
     if (auto& kind = standing.meets() ? meeting : missing; is_shown && kind.size() < kMostOfAKind)
       kind.push_back(&design);
   }
+  if (chosen.meets() && std::ranges::count(meeting, &designs.chosen_design()) == 0)
+    meeting.push_back(&designs.chosen_design());
   meeting.insert(meeting.end(), missing.begin(), missing.end());
   return meeting;
+}
+
+constexpr std::string_view kTooClose = "too close";
+
+// Only the check under new seeds makes a plan pass over a better design that meets the goal.
+std::string_view verdict_on(const DesignStudy& designs, const study::Design& design) {
+  const study::Standing standing = study::standing_of(designs.goal, design);
+  if (!standing.meets()) return "misses";
+  if (&design == &designs.chosen_design()) return "chosen";
+  return standing < study::standing_of(designs.goal, designs.chosen) ? kTooClose : "meets";
 }
 
 std::size_t letters_in(const std::string& text) {
@@ -159,8 +171,7 @@ std::string design_table(const DesignStudy& designs) {
       const study::Requirement& requirement = designs.goal.requirements[i];
       row.push_back(designs.value_text(requirement.figure.path, criteria[i + 1], requirement.condition.limit));
     }
-    const bool meets = study::standing_of(designs.goal, criteria).meets();
-    row.emplace_back(!meets ? "misses" : design == &designs.chosen_design() ? "chosen" : "meets");
+    row.emplace_back(verdict_on(designs, *design));
     rows.push_back(std::move(row));
   }
   if (rows.size() == 1) return {};
@@ -179,6 +190,9 @@ std::string design_table(const DesignStudy& designs) {
     }
     text += '\n';
   }
+  if (std::ranges::any_of(rows, [](const std::vector<std::string>& row) { return row.back() == kTooClose; }))
+    text += fmt::format("{}: meets the conditions, but with less room than the check under new seeds calls for.\n",
+                        kTooClose);
   return text;
 }
 

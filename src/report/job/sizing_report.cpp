@@ -10,6 +10,7 @@
 
 #include "report/answer/goal.hpp"
 #include "report/page_data/design_page.hpp"
+#include "report/text/judgement_words.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -32,7 +33,7 @@ void write_design_rows(CsvWriter& csv, const DesignStudy& designs, const study::
     for (std::size_t i = 0; i < designs.metrics.size(); ++i)
       csv.cell(i < run.values.size() ? run.values[i] : std::nullopt);
     csv.cell(meets ? 1U : 0U);
-    csv.cell(run.failure);
+    csv.cell(run.has_worked() || !run.failure.empty() ? std::string_view{run.failure} : outcome_words(run.outcome));
     csv.end_row();
   }
 }
