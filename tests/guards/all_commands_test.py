@@ -17,7 +17,8 @@ import warnings
 
 from program import LONGEST_S, PROGRAM, ProgramTest, main
 
-# The commands that write a folder: their arguments, and more of them that make the work last.
+# The commands that write a folder: their arguments, and more of them that make the work last. A second word
+# names another form of a command.
 FOREVER = ["--set", "/rounds=1000000"]
 MANY_WAYS = {"pointer": "/speed", "range": {"from": 1e9, "to": 2e9, "count": 200}}
 WRITERS = {
@@ -29,6 +30,7 @@ WRITERS = {
         ["network.json", "--least", "/rounds=1,4", "--require", "virtual_time_s >= 0.1 s", "--seeds", "1"],
         ["--seeds", "10000"],
     ),
+    "plan FILE": (["goal.json"], ["--set", "/repetitions=10000"]),
     "incentives": (["network.json"], ["--set", f"/game/deviations/0/axes={json.dumps([MANY_WAYS])}"]),
 }
 STUDIES = [name for name in WRITERS if name not in ("run", "stress")]
@@ -56,6 +58,10 @@ CONTROL = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\udc80-\udc9f]|^broken", re.MU
 AWKWARD = "Anna's run $(touch gone) \"x\""
 
 
+def word_of(command):
+    return command.split()[0]
+
+
 def network(name):
     idle = {"name": f"idle {name}", "group": name, "set": {"/behavior": "free_rider"}}
     data = {"type": "csv", "path": "rows.csv", "label": f"y {name}"}
@@ -80,6 +86,7 @@ class AllCommands(ProgramTest):
         axis = {"name": name, "pointer": "/rounds", "values": [1, 2], "labels": ["one", name]}
         sweep = {"base": "network.json", "repetitions": 1, "keep_runs": "all", "metrics": ["bytes"], "axes": [axis]}
         self.write("grid.json", sweep)
+        self.write("goal.json", {"base": "network.json", "repetitions": 1, "axes": [axis], "least": "bytes"})
 
     def each(self, commands, name="plain"):
         for command in commands:
@@ -87,7 +94,7 @@ class AllCommands(ProgramTest):
             yield command
 
     def make(self, command, *more, out="out", status=0):
-        return self.call(command, *WRITERS[command][0], "--out", out, *more, status=status)
+        return self.call(word_of(command), *WRITERS[command][0], "--out", out, *more, status=status)
 
     def files(self, name="out"):
         top = self.folder / name
@@ -107,7 +114,7 @@ class AllCommands(ProgramTest):
                 return checkpoints.is_dir() and len(list(checkpoints.iterdir())) > 3
             return journal.exists() and journal.read_bytes().count(b"\n") > 4
 
-        words = [PROGRAM, command, *usual, *longer, "--out", out]
+        words = [PROGRAM, word_of(command), *usual, *longer, "--out", out]
         with subprocess.Popen(words, cwd=self.folder, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as process:
             end = time.monotonic() + LONGEST_S
             while process.poll() is None and not has_worked() and time.monotonic() < end:
@@ -124,7 +131,8 @@ class AllCommands(ProgramTest):
 
     def test_the_table_has_every_command(self):
         listed = set(self.call("complete", "--", "", status=0).stdout.split())
-        self.assertEqual({word for word in listed if word[0] != "-"}, {*WRITERS, *READERS, *WITHOUT_NAMES})
+        in_table = {*map(word_of, WRITERS), *READERS, *WITHOUT_NAMES}
+        self.assertEqual({word for word in listed if word[0] != "-"}, in_table)
 
     def test_files_of_the_user_stay_in_every_folder(self):
         for command in self.each(WRITERS):
@@ -298,7 +306,7 @@ class AllCommands(ProgramTest):
                 warnings.simplefilter("always")
                 self.stop_midway(command, signal.SIGKILL)
                 study = stakemine.open(self.folder / "out")
-                self.assertEqual(type(study).__name__.lower(), command)
+                self.assertEqual(type(study).__name__.lower(), word_of(command))
                 self.assertTrue(notes)
                 self.assertTrue(study.summary["interrupted"] if command == "incentives" else len(study.runs) >= 3)
 
@@ -333,7 +341,7 @@ class AllCommands(ProgramTest):
             with self.subTest(command):
                 self.expect_printable(self.make(command, out=NAME))
                 self.expect_printable(self.make(command, out=NAME, status=2))
-                self.expect_printable(self.call(command, f"no {NAME}", *WRITERS[command][0][1:], status=2))
+                self.expect_printable(self.call(word_of(command), f"no {NAME}", *WRITERS[command][0][1:], status=2))
 
     def test_readers_print_no_control_character(self):
         self.begin(NAME)

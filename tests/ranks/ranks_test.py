@@ -194,6 +194,8 @@ class Failures(RanksTest):
 class Long(RanksTest):
     def test_every_shipped_config_in_every_way(self):
         for config in shipped_networks("**/*.json"):
+            if config == CONFIGS / "sizing/homes.json":  # Each rank repeats the network, so its size only costs time.
+                config = self.write(json.loads(config.read_text().replace('"count": 200000', '"count": 2000')))
             self.compare(config, itertools.product([2, 3, 4], [1, 2], TRANSPORTS, range(5)))
 
     def test_twenty_kills(self):
