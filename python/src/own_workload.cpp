@@ -183,7 +183,6 @@ void OwnWorkload::read_measures(const py::object& answer, protocol::Evaluation& 
       last_measures_.emplace_back(column, number);
       continue;
     }
-    if (!std::isfinite(number)) throw py::value_error(fmt::format("{} is {}; expected a finite number", name, number));
     *measure = number;
   }
 }

@@ -17,6 +17,8 @@ if TYPE_CHECKING:
 
 # The simulator has these measures itself. `evaluate` may leave out the "test_".
 OWN_MEASURES = ("train_loss", "test_loss", "test_accuracy", "test_rmse", "test_auc")
+# A run has diverged if one of these is not finite.
+_MAY_DIVERGE = ("train_loss", "test_rmse")
 
 
 class TaskCode:
@@ -93,7 +95,7 @@ class Miners:
         return answer, after
 
     def evaluate(self, parameters: NDArray[Any], round_number: int) -> Any:
-        """A model that diverges, as under an attack, loses the figures that are not finite, and the run goes on."""
+        """A model that diverges, as under an attack, loses the scores that are not finite, and the run goes on."""
         measures = self.measure(parameters, round_number)
         if not isinstance(measures, dict):
             return measures  # The caller refuses it.
@@ -102,13 +104,12 @@ class Miners:
             column = name if name in OWN_MEASURES else f"test_{name}"
             if column not in OWN_MEASURES or (number := _number_in(value)) is None:
                 continue
-            if not math.isfinite(number):
+            if not math.isfinite(number) and column not in _MAY_DIVERGE:
                 del kept[name]
                 self._code.note(f"{column} was not finite in some rounds of a run or baseline, and is left out there")
             elif column == "test_accuracy" and not 0 <= number <= 1:
                 self._code.note(
-                    "test_accuracy is not between 0 and 1, but all texts and charts read it as a share; "
-                    "if it is in per cent, divide it by 100"
+                    "test_accuracy is not between 0 and 1, as a share must be; if it is in per cent, divide it by 100"
                 )
         return kept
 

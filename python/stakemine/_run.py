@@ -117,7 +117,10 @@ class Run:
 
     def __repr__(self):
         summary = self.summary
-        accuracy = f", accuracy {float(summary['test_accuracy']):.1%}" if "test_accuracy" in summary else ""
+        accuracy = ""
+        if "test_accuracy" in summary:
+            share = float(summary["test_accuracy"])
+            accuracy = f", accuracy {share:.1%}" if share <= 1 else f", accuracy {share:.3g}"
         return (
             f"<stakemine.Run: {summary['miners']:,} miners, {summary['rounds']:,} rounds{accuracy}, "
             f"{summary['virtual_time_s']:.4g} s simulated, digest {self.digest[:8]}>"

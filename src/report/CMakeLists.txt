@@ -25,6 +25,7 @@ stakemine_module(NAME report
     answer/run_checks.cpp
     answer/run_cost.cpp
     answer/run_joining.cpp
+    answer/run_cards.cpp
     answer/run_model.cpp
     answer/run_outcome.cpp
     answer/run_pay.cpp
@@ -34,6 +35,7 @@ stakemine_module(NAME report
     answer/scale.cpp
     answer/stress.cpp
     answer/sweep.cpp
+    answer/sweep_caveats.cpp
     answer/sweep_figures.cpp
     answer/sweep_ranking.cpp
     job/incentives_report.cpp

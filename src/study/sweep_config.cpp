@@ -3,7 +3,10 @@
 
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/json.hpp"
+#include "stakemine/config/shipped_configs.hpp"
 #include "stakemine/core/error.hpp"
+
+#include "core/platform/code_file.hpp"
 
 #include <algorithm>
 
@@ -39,6 +42,21 @@ class StopAtMiners final : public config::ElementSink {
   void element(std::string_view, std::size_t, config::Value&&) override { throw NetworkFound{}; }
 };
 
+// As on the command line, a file comes before a shipped config of the same name.
+void resolve_shipped_base(config::Value& document, const std::filesystem::path& folder) {
+  config::Value* const base = document.is_object() ? document.find("base") : nullptr;
+  if (base == nullptr || !base->is_string()) return;
+  std::error_code ignored;
+  const std::filesystem::path own = folder / base->string();
+  if (std::filesystem::exists(own, ignored) && !std::filesystem::is_directory(own, ignored)) return;
+  const std::filesystem::path configs = config::shipped_folder(platform::code_file());
+  const std::filesystem::path shipped = configs / (base->string() + ".json");
+  if (configs.empty() || !std::filesystem::is_regular_file(shipped, ignored)) return;
+  const std::uint32_t line = base->line;
+  *base = shipped.string();
+  base->line = line;
+}
+
 }  // namespace
 
 std::span<const std::pair<std::string_view, KeepRuns>> enum_names(KeepRuns) {
@@ -70,7 +88,8 @@ const config::ObjectDescription& SweepConfig::description() {
           .field("$schema", &SweepConfig::schema, "Location of the JSON Schema, for editors only.")
           .field("description", &SweepConfig::description_text,
                  "A short description of the question that the sweep answers.")
-          .field("base", &SweepConfig::base, "The config that all cells are based on.", {.required = true})
+          .field("base", &SweepConfig::base, 
+                 "The config that all cells are based on: a file, or the name of a shipped config.", {.required = true})
           .field("set", &SweepConfig::set, "Changes of the base config in all cells. null removes a field.")
           .field("axes", &SweepConfig::axes,
                  "The parameters of the sweep. The grid has all combinations of their values.", {.required = true})
@@ -123,7 +142,10 @@ SweepConfig read_sweep_config(const std::filesystem::path& file, const std::vect
   SweepConfig sweep;
   sweep.file = file.string();
   config::Reader reader{sweep.file, file.parent_path()};
-  config::read_document_file(file, overrides, SweepConfig::description(), &sweep, reader);
+  config::Value document = config::parse_json_file(file);
+  for (const config::Override& change : overrides) config::apply_override(document, change);
+  resolve_shipped_base(document, file.parent_path());
+  SweepConfig::description().read(&sweep, document, reader);
   reader.throw_if_errors();
   for (const char* field : {"time_to_target_s", "bytes_to_target"})
     if (sweep.target && std::ranges::find(sweep.metrics, field, &MetricConfig::field) == sweep.metrics.end())

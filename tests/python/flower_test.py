@@ -166,6 +166,10 @@ class EqualsFlower(Case):
 
 
 class Runs(Case):
+    def test_assume_no_hostile_share_for_a_strategy(self):
+        run = sm.run(network(task_of(strategy=strategies.FedAvg()), rounds=1))
+        self.assertNotIn("hostile", run.summary["aggregation"])
+
     def test_take_time_and_measures_from_the_counts(self):
         run = sm.run(network(task_of(flops=1e9)), set={"/miners/0/speed": "1 Gflop/s", "/miners/1/speed": "2 Gflop/s"})
         np.testing.assert_allclose(run.miners.compute_s, [40, 80, 120, 160, 200])

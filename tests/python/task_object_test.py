@@ -250,12 +250,27 @@ class TaskObjects(unittest.TestCase):
         with self.assertRaisesRegex(ValueError, "expected finite numbers"):
             sm.run(network(task=task))
 
+    def test_have_diverged_if_the_training_loss_is_not_finite(self):
+        task = Steps()
+        task.evaluate = lambda p: {"train_loss": np.nan if p[0] > 4 else 0.25}
+        run = sm.run(network(task=task))
+        self.assertEqual(run.findings[0]["clause"], "The training diverged: its loss is no longer a finite number.")
+
+    def test_give_a_sweep_their_test_loss_and_auc(self):
+        task = Steps()
+        task.evaluate = lambda p: {"loss": p[0], "auc": 0.75}
+        swept = sm.sweep(network(task=task), {"/rounds": [1, 2]}, seeds=1, metrics=["test_loss", "test_auc"])
+        self.assertEqual(list(swept.tables["sweep"]["test_loss"]), [3, 5])
+        self.assertEqual(list(swept.tables["sweep"]["test_auc"]), [0.75, 0.75])
+
     def test_warn_of_an_accuracy_in_per_cent_also_in_a_sweep(self):
         task = Steps()
         task.evaluate = lambda _: {"accuracy": 87.5}
-        for start in (sm.run, lambda config: sm.sweep(config, {"/rounds": [1, 2]}, seeds=2)):
+        for start in (sm.run, lambda config: sm.sweep(config, {"/rounds": [1, 2]}, seeds=2, metrics=["test_accuracy"])):
             with self.assertWarnsRegex(RuntimeWarning, "test_accuracy is not between 0 and 1"):
-                start(network(task=task))
+                clauses = " ".join(finding["clause"] for finding in start(network(task=task)).findings)
+            self.assertRegex(clauses, r"\b87\.5(?! %)")
+            self.assertNotIn("8750", clauses)
 
     def test_must_return_one_array_or_a_pair(self):
         task = Steps()

@@ -40,6 +40,7 @@ TEST(FormatResult, GivesTheMarginOneDigit) {
   EXPECT_EQ(format_result("test_accuracy", 0.8812, 0.12), "88 % ± 12");
   EXPECT_EQ(format_result("test_accuracy", 0.8812, 0), "88.1 %") << "equal under every seed";
   EXPECT_EQ(format_result("virtual_time_s", 12.34, 0.2), "12.3 s ± 200 ms");
+  EXPECT_EQ(format_result("virtual_time_s", 3660, 2000), "1 h 1 min ± 30 min");
   EXPECT_EQ(format_result("train_loss", 0.234), "0.234");
 }
 
@@ -212,6 +213,19 @@ TEST_F(SweepAnswer, NamesTheCircumstancesInWhichAnotherOptionIsBetter) {
       EndsWith("But `rule = mean, hub = 1 Gbit/s` does better, with 80.0 %; `coordinate_median` has 70.0 % there."));
 }
 
+TEST_F(SweepAnswer, NamesCombinationsIfTheChoicesDependOnEachOther) {
+  const auto crossing = [](const std::vector<std::size_t>& points, std::uint64_t) {
+    // The second rule is better on average, but the first one with the second allocation is best.
+    constexpr double kByRuleAndAllocation[2][3] = {{0.2, 0.9, 0.1}, {0.895, 0.7, 0.8}};
+    return kByRuleAndAllocation[points[0]][points[1]];
+  };
+  constexpr const char* kAllocations =
+      R"({"name": "allocation", "pointer": "/allocation", "values": ["webster", "adams", "dean"]})";
+  EXPECT_THAT(answer(fmt::format("{}, {}", kRules, kAllocations), 3, crossing),
+              testing::AllOf(StartsWith("Choose `rule = mean, allocation = adams`: accuracy 90.0 %, compared with"),
+                             EndsWith("worse: 89.5 % for `rule = coordinate_median, allocation = webster`.")));
+}
+
 TEST_F(SweepAnswer, SeesNoDifferenceWithinTheNoise) {
   const auto noise = [](const std::vector<std::size_t>& points, std::uint64_t repetition) {
     return (repetition + points[0]) % 2 == 0 ? 0.8 : 0.81;
@@ -306,6 +320,9 @@ TEST(StressAnswer, StatesWhetherTheInvariantsHeld) {
   cell.outcomes = {{.invariant = {}, .checks = 5, .examples = {}}};
   EXPECT_EQ(answer_of(report).text,
             "The engine passed: 1 invariant held for 1,000 messages. It delivered up to 2,000 messages per second.");
+  cell.queues.emplace().dropped = 70;
+  EXPECT_THAT(answer_of(report).text, EndsWith(" Full mailboxes dropped 70 messages, as their policy allows."));
+  cell.queues.reset();
   cell.outcomes.front().broken = 1;
   EXPECT_EQ(answer_of(report).text, "The engine failed. These invariants were violated: no message lost.");
 }

@@ -63,7 +63,13 @@ TEST(Metrics, AcceptEveryElementOfEveryList) {
   for (const char* path : {"/scores/classes/0/f1", "delegation/groups/11/earned", "data/label_skew", "test_rows/count"})
     EXPECT_EQ(refusal({field(path)}), "accepted");
   EXPECT_THAT(refusal({field("scores/classes/*/f1")}), HasSubstr("write an index or a name for *"));
-  EXPECT_THAT(refusal({field("test_auc")}), HasSubstr("did you mean \"scores/auc\"?"));
+  EXPECT_THAT(refusal({field("auc")}), HasSubstr("did you mean \"scores/auc\"?"));
+}
+
+TEST(Metrics, AcceptAColumnAsAFieldOnlyIfItsLastValueIsThatOfTheRun) {
+  EXPECT_EQ(refusal({field("test_auc"), field("test_loss")}), "accepted");
+  EXPECT_EQ(figure_path_of(field("test_loss")), "rounds.csv/test_loss");
+  EXPECT_THAT(refusal({field("duration_s")}), HasSubstr("no number of summary.json"));
 }
 
 TEST(Metrics, RefuseUnknownAndRepeatedNames) {

@@ -55,6 +55,9 @@ def rows_of(folder: Path, figure: Finding) -> list[Row]:
 
 
 def stored_number(folder: Path, figure: Finding) -> float:
+    if "formula" in figure:
+        operands = {letter: stored_number(folder, place) for letter, place in figure["from"].items()}
+        return float(eval(figure["formula"], {"__builtins__": {}}, operands))
     if "column" in figure:
         return statistics.fmean(float(row[figure["column"]]) for row in rows_of(folder, figure) if row[figure["column"]])
     found = read_json(folder / figure["file"])
@@ -77,7 +80,7 @@ def own_figures(folder: Path, findings: list[Finding]) -> list[str]:
             is_near = abs(abs(value) - abs(stored) / (1e9 if is_money else 1)) <= step * (1 + 1e-9)
             if text not in clause or not is_near or not math.isclose(figure["value"], stored, abs_tol=1e-12):
                 broken.append(f"{text} is stored as {stored}: {clause}")
-            if figure["file"] == "sweep.csv" and any(label not in figure["subject"] for label in figure["where"].values()):
+            if figure.get("file") == "sweep.csv" and any(label not in figure["subject"] for label in figure["where"].values()):
                 broken.append(f"{text} is not that of {figure['subject']}: {clause}")
         if tied := re.match(r"(?:Choose|There is no clear difference in .*? between) (`.*? (?:or|and) `.*?`)", clause.split(": ")[0]):
             subjects = {figure.get("subject") for figure in finding["figures"]}

@@ -270,10 +270,117 @@ class Baselines(Commands):
         ]
         sweep = {"axes": axes, "repetitions": 2, "metrics": ["virtual_time_s"], "baseline": {"rounds": 2}}
         self.sweep(HOMES | {"miners": [{"count": 4}]}, sweep)
-        by_speed, by_rounds = (one for one in self.findings if one["rank"] == "answer")
+        by_rounds, by_speed = (one for one in self.findings if one["rank"] == "answer")
         self.assertEqual([figure["where"]["rounds"] for figure in by_speed["figures"]], ["2", "2"])
         self.assertEqual([figure["where"]["rounds"] for figure in by_rounds["figures"]], ["1", "4"])
         self.assertEqual(len({figure["where"]["speed"] for figure in by_rounds["figures"]}), 1)
+
+    def test_the_value_from_which_nothing_changes_stays_with_its_axis(self):
+        axes = [
+            {"name": "hub", "pointer": "/network/hub/bandwidth", "values": [1e7, 1e12, 1e13]},
+            {"name": "rounds", "pointer": "/rounds", "values": [1, 2]},
+        ]
+        self.sweep(HOMES, {"axes": axes, "repetitions": 2, "metrics": ["round_s"], "baseline": {"rounds": 1}})
+        self.assertRegex(self.findings_of("answer")[1], r"^With `rounds = 1`, .*\. From `hub = .*` on, it no longer")
+
+
+class Averages(Commands):
+    def test_a_mean_leaves_out_the_cells_in_which_its_option_fails_and_names_them(self):
+        axes = [
+            {"name": "rule", "pointer": "/aggregation", "values": ["mean", "trimmed_mean"]},
+            {"name": "hostile", "pointer": "/miners/1/count", "values": [0, 2, 12]},
+        ]
+        self.sweep(ATTACKED, {"axes": axes, "repetitions": 2, "metrics": ["test_accuracy"]})
+        self.assertGreater(self.findings[0]["figures"][0]["value"], 0.8)
+        self.assertIn("on average over the cells that work", self.answer)
+        self.assertRegex(self.answer, r"Even `trimmed_mean` [^.]* in 2 of 6 runs, all with `hostile = 12`\.")
+        self.assertRegex(self.answer, r"`mean` [^.]* in 4 of 6 runs, none before `hostile = 2`\.")
+
+    def test_the_cell_that_makes_the_average_is_named(self):
+        axes = [
+            {"name": "n", "pointer": "/miners/0/count", "values": [2, 3, 4, 5, 1000]},
+            {"name": "by", "pointer": "/exchange", "values": ["hub", "tree"]},
+        ]
+        base = HOMES | {"miners": [{}], "network": {"hub": {"bandwidth": "100 Mbit/s"}}}
+        self.sweep(base, {"axes": axes, "repetitions": 2, "metrics": ["round_s"]})
+        self.assertIn("The lead is largest for `n = 1000, by = tree`", self.answer)
+
+    def test_a_choice_shows_its_price_in_another_metric(self):
+        axis = {"name": "share", "pointer": "/protocol/verification/probability", "values": [0.1, 0.9]}
+        base = ATTACKED | {"protocol": {"verification": "audit"}, "aggregation": "trimmed_mean"}
+        base["task"] = base["task"] | {"placement": "coordinator"}
+        metrics = ["/verification/error_rate", "/verification/overhead"]
+        self.sweep(base, {"axes": [axis], "repetitions": 3, "metrics": metrics})
+        self.assertRegex(self.answer, r"^Choose `share 0.9`.* By [a-z ]+, `share 0.1` is better: ")
+
+    def test_an_easier_problem_is_no_choice(self):
+        honest = ATTACKED | {"miners": [{"count": 4}], "rounds": 3}
+        for base, pointer, values, metric in (
+            (honest, "/task/data/class_sep", [0.5, 3], "test_accuracy"),
+            (HOMES, "/task/parameters", [1000, 10000000], "round_s"),
+        ):
+            self.sweep(base, {"axes": [{"pointer": pointer, "values": values}], "repetitions": 3, "metrics": [metric]})
+            self.assertIn(" rises from ", self.answer)
+            self.assertEqual(self.stored("advice.json"), [])
+
+    def test_miners_do_not_seem_busy_because_their_work_is_lost(self):
+        axis = {"pointer": "/protocol/quorum", "values": [0.3, 0.95]}
+        self.sweep(HOMES, {"axes": [axis], "repetitions": 2, "metrics": ["compute_utilisation"]})
+        self.assertRegex(self.answer, "^Choose `quorum 0.95`.* `quorum 0.3` lost 70.0 % of the shards")
+
+    def test_equal_cells_of_a_shipped_base_are_called_equal(self):
+        axis = {"pointer": "/network/hub/bandwidth", "values": [1e9, 2e9]}
+        self.command("sweep", {"base": "stake-mine-demo", "axes": [axis], "repetitions": 1, "metrics": ["messages"]})
+        self.assertEqual(self.answer, "The axes make no difference to messages: it is 10 in 2 cells.")
+        self.write("stake-mine-demo", HOMES)  # A file of the same name comes first.
+        self.command("sweep", {"base": "stake-mine-demo", "axes": [axis], "repetitions": 1, "metrics": ["messages"]})
+        self.assertIn("it is 400 in 2 cells", self.answer)
+
+
+class Runs(Commands):
+    def figures(self):
+        return [figure for finding in self.findings for figure in finding["figures"]]
+
+    def test_cards_are_findings(self):
+        self.command("run", THREE_SPEEDS | {"protocol": {"deadline": "2.6 s"}})
+        cards = {one["topic"]: one["clause"] for one in self.findings if one["rank"] == "card"}
+        self.assertEqual(cards["time of a round"], "2.6 s: on average, with 5.0 % of the shards lost")
+        self.assertEqual(cards["miners"], "20: with equal stakes")
+
+    def test_derived_numbers_follow_from_their_places(self):
+        for name, formulas in (("stake-mine-demo", 1), ("networks/gonka", 1), ("private-clinics", 2)):
+            self.program("run", name, "--rounds", "5", "--out", "out", "--force", "--threads", "1")
+            self.findings = self.stored("findings.json")
+            self.assertEqual(laws.own_figures(self.out, self.findings), [])
+            derived = {figure["formula"]: figure for figure in self.figures() if "formula" in figure}
+            self.assertGreaterEqual(len(derived), formulas, name)
+        planted = self.findings[0] | {"figures": [derived["a / b - c / d"] | {"formula": "a / b"}]}
+        self.assertTrue(laws.own_figures(self.out, [planted | {"clause": planted["figures"][0]["text"]}]))
+
+    def test_only_a_rule_that_uses_a_hostile_share_assumes_it(self):
+        for rule, assumes in (("mean", False), ("geometric_median", False), ("trimmed_mean", True)):
+            aggregation = {"type": rule, "byzantine_share": 0.2}
+            self.command("run", ATTACKED | {"aggregation": aggregation, "rounds": 1})
+            self.assertEqual("assumed hostile" in self.stored()["aggregation"], assumes, rule)
+
+    def test_an_attack_is_not_called_harmless_without_a_comparison(self):
+        self.command("run", ATTACKED | {"aggregation": "trimmed_mean", "report": {"attack_baselines": False}})
+        self.assertRegex(self.answer, "^The model is right on .* under this attack")
+
+    def test_a_round_that_was_given_up_names_the_missing_hospitals(self):
+        rows = [f"{'ABCD'[i % 4]} Hospital,{i % 7},{int(i % 7 > 3)}" for i in range(200)]
+        (self.folder / "rows.csv").write_text("\n".join(["site,x,y", *rows]), encoding="utf-8")
+        data = {"type": "csv", "path": "rows.csv", "label": "y"}
+        config = {
+            "seed": 1,
+            "rounds": 1,
+            "task": {"type": "learning", "data": data, "placement": {"type": "column", "column": "site"}},
+            "miners": [{"count": 2, "speed": 1}, {"count": 2}],
+            "protocol": {"deadline": "5 s"},
+            "privacy": {"clip": 1, "secure_aggregation": {}},
+        }
+        self.command("run", config)
+        self.assertEqual(self.stored()["privacy"]["given_up"][0]["missing"], ["A Hospital", "B Hospital"])
 
 
 class Terminal(Commands):

@@ -66,6 +66,8 @@ struct NetworkRun : protocol::RunOutcome {
 [[nodiscard]] std::optional<tasks::UpdateProtection> update_protection(const ExperimentConfig& config);
 /// Reports what the run protected; nullopt without the section "privacy".
 [[nodiscard]] std::optional<PrivacyReport> report_privacy(const Network& network, const NetworkRun& run);
+/// Calls the miners of rounds that were given up by their names, once the result has those of the data.
+void name_missing_miners(const Network& network, RunResult& result);
 /// Runs the network without the section "privacy"; nullopt if there is none or the comparison is not wanted.
 [[nodiscard]] std::optional<UnprotectedRun> run_unprotected(const Network& network, const RunResult& run,
                                                             const SimulateOptions& options);

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <array>
 #include <limits>
+#include <map>
 
 namespace stakemine::experiment {
 namespace {
@@ -36,6 +37,10 @@ double mean_by_stake(const std::vector<double>& epsilons, const protocol::Popula
   return stakes.empty() ? 0 : tree_sum(weighted) / tree_sum(stakes);
 }
 
+std::string numbered_miner(const protocol::Population& population, MinerIndex miner) {
+  return population.groups[population.group[miner]].name + " " + std::to_string(miner);
+}
+
 void report_phases(const Network& network, const protocol::SecureAggregationOutcome& outcome, PrivacyReport& report) {
   static constexpr std::array<const char*, privacy::kAggregationPhases> kNames{"keys", "shares", "update", "unmasking"};
   for (std::size_t phase = 0; phase < kNames.size(); ++phase) {
@@ -43,17 +48,25 @@ void report_phases(const Network& network, const protocol::SecureAggregationOutc
     report.phases.push_back({kNames[phase], totals.bytes_to_miners, totals.bytes_to_coordinator, totals.seconds});
   }
   report.rounds_given_up = outcome.rounds_given_up;
-  const protocol::Population& population = network.population;
   for (const protocol::GivenUpRound& round : outcome.given_up) {
     report.given_up.push_back({.round = round.round, .missing = {}});
-    for (const MinerIndex miner : round.missing) {
-      const protocol::PopulationGroup& group = population.groups[population.group[miner]];
-      report.given_up.back().missing.push_back(group.name + " " + std::to_string(miner));
-    }
+    for (const MinerIndex miner : round.missing)
+      report.given_up.back().missing.push_back(numbered_miner(network.population, miner));
   }
 }
 
 }  // namespace
+
+void name_missing_miners(const Network& network, RunResult& result) {
+  if (!result.summary.privacy || result.summary.privacy->given_up.empty()) return;
+  const std::vector<std::string>& names = result.miners.names;
+  std::map<std::string, MinerIndex> named;
+  for (MinerIndex miner = 0; miner < std::min<std::size_t>(names.size(), network.population.size()); ++miner)
+    if (!names[miner].empty()) named.emplace(numbered_miner(network.population, miner), miner);
+  for (GivenUpRound& round : result.summary.privacy->given_up)
+    for (std::string& missing : round.missing)
+      if (const auto found = named.find(missing); found != named.end()) missing = names[found->second];
+}
 
 std::optional<protocol::PrivacySetup> privacy_setup(const ExperimentConfig& config) {
   if (!config.privacy) return std::nullopt;

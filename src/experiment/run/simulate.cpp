@@ -172,6 +172,7 @@ void run_and_compare(const ExperimentConfig& config, const SimulateOptions& opti
   if (shared.data == nullptr && compares_splitting(config)) shared.data = &own_data;
   result = run_once(network, shared, kMainRun);
   report_model(network, result);
+  name_missing_miners(network, result);
 
   const auto baselines_began = SteadyClock::now();
   const SimulateOptions quiet{.stop = options.stop,

@@ -144,11 +144,21 @@ std::string_view weighting_text(aggregation::WeightSource weighting) {
   STAKEMINE_ASSERT(false, "all values of WeightSource are handled");
 }
 
+// A rule of the user's own may ignore the hostile weight, so only a weight that the user has set counts there.
+bool uses_hostile_weight(const aggregation::AggregationConfig& config) {
+  if (std::ranges::any_of(config.make_steps(), [](const auto& step) { return step->uses_hostile_weight(); }))
+    return true;
+  const auto& rules = aggregation::Aggregator::family();
+  if (rules.index_of(config.rule.name()) == rules.size()) return !config.share_is_assumed;
+  return config.rule.make()->hostile_limit() < 1;
+}
+
 std::string aggregation_text(const aggregation::AggregationConfig& config, aggregation::WeightSource weighting) {
   std::string text = config.rule.name();
   for (const auto& step : config.pre)
     text += fmt::format("{}{}", &step == &config.pre.front() ? " after " : ", ", step.name());
   text += fmt::format("; updates count {}", weighting_text(weighting));
+  if (!uses_hostile_weight(config)) return text;
   if (config.byzantine_share) text += fmt::format("; {:.3g} % assumed hostile", *config.byzantine_share * 100);
   if (config.byzantine_weight) text += fmt::format("; weight {} assumed hostile", *config.byzantine_weight);
   return text;

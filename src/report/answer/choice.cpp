@@ -27,6 +27,11 @@ bool is_percentage(FigureUnit unit) {
          unit == FigureUnit::flag;
 }
 
+// A task of the user's own may report its accuracy in per cent.
+FigureUnit unit_to_write(std::string_view path, double value) {
+  return path.ends_with("test_accuracy") && value > 1 ? FigureUnit::number : figure_of(path).unit;
+}
+
 std::string with_unit(FigureUnit unit, double value) {
   constexpr double kLargestCount = 1e18;
   if (!std::isfinite(value)) return std::isnan(value) ? "not a number" : "infinite";
@@ -58,6 +63,15 @@ Clause own_values(const std::vector<Option>& options) {
   return list_clauses(values, "and");
 }
 
+// Keeps one significant digit. For a duration, it is one of the unit in which the duration is written.
+double rounded_margin(FigureUnit unit, double margin) {
+  double scale = 1;
+  for (const double seconds : {60.0, 3600.0, 86400.0})
+    if (unit == FigureUnit::seconds && margin >= seconds) scale = seconds;
+  const double digit = scale * std::pow(10, std::floor(std::log10(margin / scale)));
+  return std::round(margin / digit) * digit;
+}
+
 // Whether value ± margin, exact and as it is written, stays among the values that the figure can have.
 bool fits_range(FigureUnit unit, double value, double margin) {
   const statistics::Interval range = range_of(unit);
@@ -68,7 +82,7 @@ bool fits_range(FigureUnit unit, double value, double margin) {
   if (!std::isfinite(margin) || margin < 5e-5 * std::abs(value) || margin <= 0) return true;
   const double digit = std::pow(10, std::floor(std::log10(margin)));
   const auto rounded = [](double number, double step) { return std::round(number / step) * step; };
-  if (!is_percentage(unit)) return fits(value, margin) && fits(value, rounded(margin, digit));
+  if (!is_percentage(unit)) return fits(value, margin) && fits(value, rounded_margin(unit, margin));
   const double step = std::clamp(digit, 1e-4, 1e-2);
   return fits(value, margin) && fits(rounded(value, step), rounded(margin, step));
 }
@@ -76,18 +90,17 @@ bool fits_range(FigureUnit unit, double value, double margin) {
 }  // namespace
 
 std::string format_result(std::string_view path, double value, std::optional<double> margin) {
-  const FigureUnit unit = figure_of(path).unit;
+  const FigureUnit unit = unit_to_write(path, value);
   if (is_percentage(unit) && std::isfinite(value)) return percent_with_margin(value, margin);
   const std::string text = with_unit(unit, value);
   // A margin that rounding errors caused is left out.
   if (!margin || !std::isfinite(*margin) || *margin <= 1e-9 * std::abs(value)) return text;
-  const double digit = std::pow(10, std::floor(std::log10(*margin)));
-  return fmt::format("{} ± {}", text, with_unit(unit, std::round(*margin / digit) * digit));
+  return fmt::format("{} ± {}", text, with_unit(unit, rounded_margin(unit, *margin)));
 }
 
 std::string format_estimate(std::string_view path, double value, const std::optional<statistics::Interval>& interval) {
   const std::optional<double> margin = margin_of(value, interval);
-  const FigureUnit unit = figure_of(path).unit;
+  const FigureUnit unit = unit_to_write(path, value);
   if (!margin || fits_range(unit, value, *margin)) return format_result(path, value, margin);
   const statistics::Interval range = range_of(unit);
   const std::string low = format_result(path, std::max(interval->low, range.low));
@@ -123,6 +136,13 @@ ShownFigure figure_in_summary(std::string_view path, double value, std::string t
           .place = config::Value::make_object({{"file", "summary.json"}, {"pointer", fmt::format("/{}", path)}})};
 }
 
+ShownFigure figure_in_table(std::string file, std::string column, config::Value where, double value, std::string text) {
+  return {.text = std::move(text),
+          .value = value,
+          .place = config::Value::make_object(
+              {{"file", std::move(file)}, {"column", std::move(column)}, {"where", std::move(where)}})};
+}
+
 std::optional<double> margin_of(double value, const std::optional<statistics::Interval>& interval) {
   if (!interval) return std::nullopt;
   return std::max(interval->high - value, value - interval->low);
@@ -139,6 +159,12 @@ Clause recommend(std::string_view measure, std::string_view where, const std::ve
   if (!are_few)
     return say("Avoid `{}`, with {} {}{}. The {} best options do not clearly differ: {}.", last.name, measure,
                last.value.of(last.name), where, format_count(best.size()), own_values(best));
+  // Long names, such as those of combinations, are written only once.
+  constexpr std::size_t kMostRepeatedCharacters = 70;
+  if (best.size() > 1 && quoted_names(best, "or").text.size() > kMostRepeatedCharacters)
+    return say("Choose `{}`: {} {}{}, compared with {}. Not clearly worse: {}.", best.front().name, measure,
+               best.front().value.of(best.front().name), where, value_and_name(last),
+               own_values({best.begin() + 1, best.end()}));
   return say("Choose {}: {} {}{}, compared with {}.", quoted_names(best, "or"), measure,
              best.size() == 1 ? best.front().value.of(best.front().name) : own_values(best), where,
              value_and_name(last));

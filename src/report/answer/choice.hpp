@@ -28,6 +28,9 @@ namespace stakemine::report {
 [[nodiscard]] config::Dimension dimension_of_figure(std::string_view path);
 /// A number of summary.json.
 [[nodiscard]] ShownFigure figure_in_summary(std::string_view path, double value, std::string text);
+/// The mean of a column over the rows that match `where`.
+[[nodiscard]] ShownFigure figure_in_table(std::string file, std::string column, config::Value where, double value,
+                                          std::string text);
 /// The larger distance from the value to an end of its interval.
 [[nodiscard]] std::optional<double> margin_of(double value, const std::optional<statistics::Interval>& interval);
 

@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <ostream>
 
 namespace stakemine::report {
@@ -80,6 +81,18 @@ Clause citing(std::string text, const std::vector<Clause>& figures) {
     if (whole.text.find(part.text) != std::string::npos)
       whole.figures.insert(whole.figures.end(), part.figures.begin(), part.figures.end());
   return whole;
+}
+
+Clause derived_figure(std::string text, double value, std::string_view formula, const std::vector<Clause>& operands) {
+  config::Value from = config::Value::make_object();
+  char letter = 'a';
+  for (const Clause& operand : operands) {
+    if (operand.figures.size() != 1 || !std::isfinite(value)) return text;
+    from.set(std::string(1, letter++), operand.figures.front().place);
+  }
+  return ShownFigure{.text = std::move(text),
+                     .value = value,
+                     .place = config::Value::make_object({{"formula", std::string{formula}}, {"from", from}})};
 }
 
 void Findings::add(std::string_view topic, FindingRank rank, Clause clause) {

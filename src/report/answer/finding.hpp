@@ -29,6 +29,7 @@ struct ShownFigure {
   double value = 0;
   /// An object that says where the number stands in the folder. It has "file", and either a JSON "pointer", or the
   /// "column" whose mean it is. The rows of that mean are those that match "where", or else those listed in "rows".
+  /// A derived number has a "formula" instead, and "from" with the stored figure for each of its letters.
   config::Value place;
   std::string subject{};  ///< the name beside which it stands, if it belongs to one of several options
 };
@@ -62,6 +63,10 @@ template <class... Parts>
 [[nodiscard]] Clause list_clauses(const std::vector<Clause>& parts, std::string_view last_word);
 /// A text that was worded elsewhere, with those of the figures that it shows.
 [[nodiscard]] Clause citing(std::string text, const std::vector<Clause>& figures);
+/// A number that follows from stored ones. \param formula such as "a / b". \param operands a, b and so on, each with
+/// one figure. If one has none, the result is the text alone.
+[[nodiscard]] Clause derived_figure(std::string text, double value, std::string_view formula,
+                                    const std::vector<Clause>& operands);
 
 /// Says where a finding is shown.
 enum class FindingRank : std::uint8_t {

@@ -13,12 +13,12 @@
 namespace stakemine::report {
 namespace {
 
-// "In spite of" would be false if the attack has done harm.
+// "In spite of" needs a run without attackers which shows that the attack has done little harm.
 const char* relation_to_attack(const JudgedRun& run) {
   constexpr double kSmallDamage = 0.05;
   if (!run.summary.attack || run.judgement.attack_success) return "";
-  const bool has_harmed = run.summary.attack->accuracy_damage.value_or(0) > kSmallDamage;
-  return has_harmed ? " under this attack" : ", in spite of the attack";
+  const bool may_have_harmed = run.summary.attack->accuracy_damage.value_or(1) > kSmallDamage;
+  return may_have_harmed ? " under this attack" : ", in spite of the attack";
 }
 
 // States the measure that fits the task.
@@ -32,6 +32,7 @@ Clause quality_of_model(const JudgedRun& run) {
       if (!summary.first_train_loss) return say("The training loss is {}.", run.measure());
       return say("Training changed the loss from {} to {}.", run.at("first_train_loss"), run.measure());
     case Measure::accuracy:
+      if (summary.test_accuracy > 1.0) return say("The task reports an accuracy of {}.", run.measure());
       return say("The model is right on {} of new rows{}.", run.measure(), relation_to_attack(run));
     case Measure::auc:
       return say("The model orders new rows by their risk{} with an AUC of {} (a guess: 0.5).",
@@ -74,9 +75,10 @@ Clause scores_line(const JudgedRun& run, const learning::ClassifierScores& score
 
 Clause chosen_threshold(const JudgedRun& run, const learning::ClassifierScores& scores) {
   if (!scores.threshold || !scores.figures.auc) return {};
+  const double flagged = 1 - scores.figures.specificity;
   return say("With the threshold {}, it finds {} of the test rows with \"{}\" and flags {} of the others.",
              run.at("scores/threshold"), run.at("scores/sensitivity"), scores.positive,
-             format_percent(1 - scores.figures.specificity));
+             derived_figure(format_percent(flagged), flagged, "1 - a", {run.at("scores/specificity")}));
 }
 
 Clause wrong_risks(const JudgedRun& run, const learning::ClassifierScores& scores, const learning::TestRows& rows) {

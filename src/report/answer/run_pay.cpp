@@ -113,10 +113,11 @@ Clause pay_for_dishonesty(const JudgedRun& run) {
   }
   if (!best) return {};
   const std::string& name = groups[*best].group;
-  if (groups[*best].work <= 0)
-    return say("`{}` gets {} of the pay without computing.", name,
-               run.at(fmt::format("pay/groups/{}/pay", *best)).of(name));
-  return fmt::format("`{}` earns {:.1f} times as much as the others for the same computing.", name, most);
+  const Clause paid = run.at(fmt::format("pay/groups/{}/pay", *best));
+  if (groups[*best].work <= 0) return say("`{}` gets {} of the pay without computing.", name, paid.of(name));
+  const Clause times = derived_figure(fmt::format("{:.1f}", most), most, "a / (1 - a) * (1 - b) / b",
+                                      {paid, run.at(fmt::format("pay/groups/{}/work", *best))});
+  return say("`{}` earns {} times as much as the others for the same computing.", name, times.of(name));
 }
 
 Clause pay_by_group_line(const JudgedRun& run) {
@@ -160,6 +161,16 @@ Clause delegators_line(const JudgedRun& run, const experiment::DelegationReport&
   return line;
 }
 
+Clause vesting_line(const JudgedRun& run) {
+  const experiment::MoneyReport& money = run.summary.money;
+  if (money.ledger.vesting == 0) return {};
+  const double locked =
+      static_cast<double>(money.ledger.vesting) / static_cast<double>(money.flows.paid - money.flows.fees);
+  return say("{} of the pay is still locked",
+             derived_figure(format_percent(locked), locked, "a / (b - c)",
+                            {run.at("ledger/vesting"), run.at("ledger/paid"), run.at("ledger/fees")}));
+}
+
 void find_who_is_paid(const JudgedRun& run, Findings& findings) {
   using enum FindingRank;
   const experiment::Summary& summary = run.summary;
@@ -193,11 +204,7 @@ void find_pay(const JudgedRun& run, Findings& findings) {
   findings.add("rewards", summary.rewards.gini < kEqualAmounts ? detail : rank,
                holders_line(run, "rewards", summary.rewards));
   findings.add("pay", rank, pay_by_group_line(run));
-  if (const experiment::MoneyReport& money = summary.money; money.ledger.vesting > 0)
-    findings.add(
-        "vesting", line,
-        say("{} of the pay is still locked", format_percent(static_cast<double>(money.ledger.vesting) /
-                                                            static_cast<double>(money.flows.paid - money.flows.fees))));
+  findings.add("vesting", line, vesting_line(run));
   if (summary.delegation) findings.add("delegators", line, delegators_line(run, *summary.delegation));
 }
 

@@ -8,6 +8,31 @@
 #include <fmt/core.h>
 
 namespace stakemine::report {
+namespace {
+
+// The costs of protection as the words have them. Each compares the run with the one without protection.
+std::vector<Clause> costs_of_protection(const JudgedRun& run) {
+  const experiment::Summary& own = run.summary;
+  if (!own.privacy || !own.privacy->unprotected || own.privacy->unprotected->rounds == 0) return {};
+  const experiment::UnprotectedRun& other = *own.privacy->unprotected;
+  const auto both = [&](std::initializer_list<const char*> keys) {
+    std::vector<Clause> operands;
+    for (const char* prefix : {"", "privacy/unprotected/"})
+      for (const char* key : keys) operands.push_back(run.at(fmt::format("{}{}", prefix, key)));
+    return operands;
+  };
+  const auto rounds = static_cast<double>(own.rounds), other_rounds = static_cast<double>(other.rounds);
+  const double lost = other.test_accuracy.value_or(0) - own.test_accuracy.value_or(0);
+  const double times = (static_cast<double>(own.bytes) / rounds) / (static_cast<double>(other.bytes) / other_rounds);
+  const double longer_s = own.virtual_time_s / rounds - other.virtual_time_s / other_rounds;
+  return {say("costs {} of accuracy", derived_figure(format_points(lost), lost, "b - a", both({"test_accuracy"}))),
+          say(" {} times the bytes",
+              derived_figure(format_significant(times), times, "(a / b) / (c / d)", both({"bytes", "rounds"}))),
+          say(" {} a round", derived_figure(format_duration(longer_s), longer_s, "a / b - c / d",
+                                            both({"virtual_time_s", "rounds"})))};
+}
+
+}  // namespace
 
 void find_privacy(const JudgedRun& run, Findings& findings) {
   using enum FindingRank;
@@ -16,12 +41,14 @@ void find_privacy(const JudgedRun& run, Findings& findings) {
   const experiment::PrivacyReport& privacy = *summary.privacy;
   const std::vector<Clause> given_up{say("{} of {}", run.at("privacy/rounds_given_up"), run.count("rounds", "round"))};
   const auto epsilon = [&](std::string text) { return say("epsilon {}", run.at("privacy/epsilon", std::move(text))); };
-  findings.add("privacy", answer, citing(protection_sentence(summary), {epsilon(format_significant(privacy.epsilon))}));
+  std::vector<Clause> shown = costs_of_protection(run);
+  shown.insert(shown.end(), {epsilon(format_significant(privacy.epsilon)), given_up.front()});
+  findings.add("privacy", answer, citing(protection_sentence(summary), shown));
   findings.add("privacy", basis, citing(drop_outs_sentence(summary), given_up));
   findings.add(
       "privacy", line,
       citing(guarantee_text(privacy), {epsilon(fmt::format("{:.2f}", privacy.epsilon)), run.at("privacy/best_guess")}));
-  findings.add("protection", detail, citing(protection_text(summary), given_up));
+  findings.add("protection", detail, citing(protection_text(summary), shown));
   findings.add("caution", line,
                "a simulator protects nobody: its noise follows from the seed, so this run's model is not private");
 }

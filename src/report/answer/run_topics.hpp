@@ -56,6 +56,7 @@ void find_traffic(const JudgedRun& run, Findings& findings);
 void find_cost(const JudgedRun& run, Findings& findings);
 void find_work(const JudgedRun& run, Findings& findings);
 void find_basis(const JudgedRun& run, Findings& findings);
+void find_cards(const JudgedRun& run, Findings& findings);
 
 /// The line of the terminal with the number of rounds.
 inline constexpr std::string_view kRoundsTopic = "rounds";

@@ -2,6 +2,7 @@
 /// How the work of a run is divided.
 #include "stakemine/report/wording.hpp"
 
+#include "report/answer/choice.hpp"
 #include "report/answer/run_topics.hpp"
 
 #include <algorithm>
@@ -17,13 +18,16 @@ Clause work_of_largest_holder(const JudgedRun& run) {
     return {};
   const auto largest = static_cast<std::size_t>(std::ranges::max_element(miners.stake) - miners.stake.begin());
   const config::Value row = config::Value::make_object({{"miner", std::to_string(largest)}});
-  const ShownFigure shards{
-      .text = format_count(miners.shards[largest]),
-      .value = static_cast<double>(miners.shards[largest]),
-      .place = config::Value::make_object({{"file", "miners.csv"}, {"column", "shards"}, {"where", row}})};
+  const ShownFigure shards = figure_in_table("miners.csv", "shards", row, static_cast<double>(miners.shards[largest]),
+                                             format_count(miners.shards[largest]));
+  const double total = std::accumulate(miners.stake.begin(), miners.stake.end(), 0.0);
+  const double share = miners.stake[largest] / total, mean = total / static_cast<double>(miners.stake.size());
+  const std::vector<Clause> operands{figure_in_table("miners.csv", "stake", row, miners.stake[largest], ""),
+                                     figure_in_table("miners.csv", "stake", config::Value::make_object(), mean, ""),
+                                     run.at("miners")};
   return say("The miner with the most stake holds {} of it and gets {} of {}.",
-             format_percent(miners.stake[largest] / std::accumulate(miners.stake.begin(), miners.stake.end(), 0.0)),
-             shards, run.count("work/total", "shard"));
+             derived_figure(format_percent(share), share, "a / (b * c)", operands), shards,
+             run.count("work/total", "shard"));
 }
 
 Clause work_line(const JudgedRun& run) {

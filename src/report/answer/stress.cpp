@@ -42,6 +42,21 @@ void add_stress_verdict(const StressReport& report, Findings& findings) {
              count_of_cell(report, fastest, "messages_a_second", fastest.messages_a_second)));
 }
 
+// No invariant forbids this, so a test that has passed would otherwise seem to have delivered everything.
+void add_undelivered_findings(const StressReport& report, Findings& findings) {
+  const auto add = [&](const char* key, std::uint64_t stress::QueueFigures::*member) {
+    const auto count = [&](const stress::StressCell& cell) { return cell.queues ? (*cell.queues).*member : 0; };
+    const auto most = std::ranges::max_element(report.cells, {}, count);
+    if (most == report.cells.end() || count(*most) == 0) return;
+    findings.add("mailboxes", FindingRank::answer,
+                 say("Full mailboxes {} {}{} {}, as their policy allows.", key, report.cells.size() > 1 ? "up to " : "",
+                     count_of_cell(report, *most, fmt::format("mailboxes/{}", key), static_cast<double>(count(*most))),
+                     report.cells.size() > 1 ? "messages in a run" : "messages"));
+  };
+  add("dropped", &stress::QueueFigures::dropped);
+  add("refused", &stress::QueueFigures::refused);
+}
+
 void add_mailbox_findings(const StressReport& report, Findings& findings) {
   const stress::StressCell* const cell = fullest_cell(report);
   if (cell == nullptr) return;
@@ -64,6 +79,7 @@ void add_mailbox_findings(const StressReport& report, Findings& findings) {
 Findings findings_of(const StressReport& report) {
   Findings findings;
   add_stress_verdict(report, findings);
+  add_undelivered_findings(report, findings);
   add_mailbox_findings(report, findings);
   findings.add("left out", FindingRank::warning, describe_left_out(report));
   return findings;

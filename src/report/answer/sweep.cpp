@@ -5,6 +5,7 @@
 #include "report/answer/choice.hpp"
 #include "report/answer/designs.hpp"
 #include "report/answer/findings_of.hpp"
+#include "report/answer/sweep_caveats.hpp"
 #include "report/answer/sweep_figures.hpp"
 #include "report/text/judgement_words.hpp"
 
@@ -18,9 +19,6 @@
 
 namespace stakemine::report {
 namespace {
-
-// A single cell contradicts a choice only if it is better by this share.
-constexpr double kLeastException = 0.05;
 
 // Collects the findings of a sweep that has at least one finished run.
 class SweepFindings {
@@ -53,7 +51,8 @@ class SweepFindings {
   }
 
   [[nodiscard]] const char* averaged_over(const AxisRanking& ranking) const {
-    return sweep_.axes().size() > ranking.axes.size() ? " on average over the other axes" : "";
+    if (ranking.skips_failed_cells) return " on average over the cells that work";
+    return first_cells_of(sweep_, ranking.axes).size() > 1 ? " on average over the other axes" : "";
   }
 
   [[nodiscard]] Clause plateau_sentence(const AxisRanking& ranking) const {
@@ -91,8 +90,10 @@ class SweepFindings {
     has_tie_ = std::ranges::count(ranking.ranked, false, &Candidate::is_clearly_worse) > 1;
     answer("choice", choice_sentence(ranking));
     find_failed_options(ranking);
-    answer("exception", exception_sentence(ranking));
-    if (chosen.rows.size() < chosen.failures.runs && chosen.failures.failed > 0)
+    answer("price", price_sentence(report_, judged_, ranking));
+    answer("lead", largest_lead_sentence(report_, judged_, ranking));
+    answer("exception", exception_sentence(report_, judged_, ranking));
+    if (chosen.rows.size() < chosen.failures.runs && chosen.failures.failed > 0 && !ranking.skips_failed_cells)
       findings_.add("basis", FindingRank::basis, "The means have only the runs that can be compared for all options.");
     const std::vector<std::size_t> choices = choice_axes(sweep_);
     if (choices.size() == ranking.axes.size()) return;
@@ -107,45 +108,24 @@ class SweepFindings {
                            mean(*combined, with_chosen.front())));
   }
 
-  // An average can hide circumstances in which another option is clearly better. Names the largest such difference.
-  [[nodiscard]] Clause exception_sentence(const AxisRanking& ranking) const {
-    const auto is_of_seeds = [](const config::Axis& axis) {
-      return axis.points.front().changes.front().path.front() == "seed";
-    };
-    if (sweep_.axes().size() == ranking.axes.size() || std::ranges::any_of(sweep_.axes(), is_of_seeds)) return {};
-    const bool more_is_better = judged_.figure().better == Better::higher;
-    double largest = kLeastException;
-    Clause sentence;
-    for (const std::uint64_t first : first_cells_of(sweep_, ranking.axes)) {
-      const Candidate chosen = cell_candidate(judged_, first + ranking.chosen().cell);
-      for (const Candidate& option : ranking.ranked) {
-        const Candidate other = cell_candidate(judged_, first + option.cell);
-        if (other.failures.failed > 0 ||
-            !(more_is_better ? is_clearly_more(other, chosen) : is_clearly_more(chosen, other)))
-          continue;
-        const double gap = std::abs(other.mean - chosen.mean) / std::max(std::abs(other.mean), std::abs(chosen.mean));
-        if (gap <= largest) continue;
-        largest = gap;
-        sentence = say("But `{}` does better, with {}; `{}` has {} there.", other.name,
-                       mean_of_candidate(report_, judged_, other, all_axes(sweep_)), ranking.chosen().name,
-                       mean_of_candidate(report_, judged_, chosen, all_axes(sweep_)));
-      }
-    }
-    return sentence;
-  }
-
   void find_failed_options(const AxisRanking& ranking) {
     const std::size_t most_named = ranking.axes.size() == 1 ? 3 : 1;  // Combinations have long names.
     const Candidate& chosen = ranking.chosen();
     const std::vector<Candidate>& set_aside = ranking.set_aside;
+    const auto failures_of = [&](const Candidate& one) {
+      const std::string text = one.failures.text();
+      // The number of runs that reach a target is not that of the failed ones.
+      return say("`{}` {}{}.", one.name, text,
+                 text.starts_with("reached") ? "" : where_it_fails(judged_, ranking, one));
+    };
     if (chosen.failures.failed > 0) {
-      answer("failures", say("Even `{}` {}.", chosen.name, chosen.failures.text()));
+      answer("failures", say("Even {}", failures_of(chosen)));
     } else if (judged_.needs_target() && !set_aside.empty()) {
       answer("failures", say("`{}` reached the target in {} of {}.", chosen.name, format_count(chosen.failures.runs),
                              plural(chosen.failures.runs, "run")));
     }
     for (std::size_t i = 0; i < std::min(most_named, set_aside.size()); ++i)
-      answer("failures", say("`{}` {}.", set_aside[i].name, set_aside[i].failures.text()));
+      answer("failures", failures_of(set_aside[i]));
     if (set_aside.size() > most_named)
       answer("failures",
              say("{} failed more often than the best.", plural(set_aside.size() - most_named, "other option")));
@@ -163,14 +143,24 @@ class SweepFindings {
   // Says what each axis changes while the others keep the baseline's values. Returns whether there was anything to say.
   bool find_effects_of_axes() {
     bool has_effect = false;
-    for (std::size_t axis = 0; axis < sweep_.axes().size(); ++axis) {
+    for (const std::size_t axis : axes_in_order_of_baseline()) {
       const std::vector<Candidate> line = cells_through_baseline(axis);
       if (line.size() < 2) continue;
-      answer("range", effect_sentence(axis, line));
-      answer("range", levelling_sentence(axis, line));
+      // The second sentence has no meaning without the first, so they are one finding.
+      answer("range", join_clauses({effect_sentence(axis, line), levelling_sentence(axis, line)}, " "));
       has_effect = true;
     }
     return has_effect;
+  }
+
+  // The axes that the baseline does not name come last.
+  [[nodiscard]] std::vector<std::size_t> axes_in_order_of_baseline() const {
+    const auto& named = sweep_.sweep_config().baseline.object();
+    std::vector<std::size_t> axes = all_axes(sweep_);
+    std::ranges::stable_sort(axes, {}, [&](std::size_t axis) {
+      return std::ranges::find(named, sweep_.axes()[axis].name, &config::Entry::key) - named.begin();
+    });
+    return axes;
   }
 
   // The cells that have a value, and that differ from the baseline at most on this axis.
@@ -225,9 +215,11 @@ class SweepFindings {
   // Names the cells with the least and the largest mean.
   Clause range_sentence() {
     std::optional<Candidate> least, most;
+    std::uint64_t measured = 0;
     for (std::uint64_t cell = 0; cell < sweep_.cell_count(); ++cell) {
       const Candidate one = cell_candidate(judged_, cell);
       if (one.means.empty()) continue;
+      ++measured;
       if (!least || one.mean < least->mean) least = one;
       if (!most || one.mean > most->mean) most = one;
     }
@@ -235,7 +227,9 @@ class SweepFindings {
     if (!least || !most) return say("No run has a value for {}.", name);
     const Clause low = mean_of_candidate(report_, judged_, *least, all_axes(sweep_));
     const Clause high = mean_of_candidate(report_, judged_, *most, all_axes(sweep_));
-    if (least->cell == most->cell) return say("The mean of {} is {}.", name, high);
+    if (measured == 1) return say("The mean of {} is {}.", name, high);
+    if (least->cell == most->cell)
+      return say("The axes make no difference to {}: it is {} in {} cells.", name, high, format_count(measured));
     has_tie_ = !is_clearly_more(*most, *least);
     if (has_tie_)
       return say("The axes make no clear difference to {}: from {} with `{}` to {} with `{}`.", name, low, least->name,

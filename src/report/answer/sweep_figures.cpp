@@ -24,13 +24,10 @@ config::Value rows_with_labels(const study::Sweep& sweep, std::uint64_t cell, co
 Clause card_of_cell(const SweepReport& report, const JudgedSweep& judged, std::uint64_t cell) {
   const study::Sweep& sweep = judged.sweep();
   const double mean = report.result.summary(cell, 0).mean;
-  const ShownFigure figure{
-      .text = format_result(judged.figure().path, mean),
-      .value = mean,
-      .place = config::Value::make_object({{"file", "sweep.csv"},
-                                           {"column", report.result.measures.front()},
-                                           {"where", rows_with_labels(sweep, cell, all_axes(sweep))}}),
-      .subject = sweep.name(cell)};
+  ShownFigure figure =
+      figure_in_table("sweep.csv", report.result.measures.front(), rows_with_labels(sweep, cell, all_axes(sweep)), mean,
+                      format_result(judged.figure().path, mean));
+  figure.subject = sweep.name(cell);
   return say("{}: {}{}", figure, sweep.name(cell),
              judged.gains_from_loss() ? loss_beside(failed_runs_of(judged, cell).lost_share()) : "");
 }
@@ -38,30 +35,41 @@ Clause card_of_cell(const SweepReport& report, const JudgedSweep& judged, std::u
 }  // namespace
 
 std::string figure_name(const JudgedSweep& judged) {
-  const study::MetricConfig& metric = judged.sweep().sweep_config().metrics.front();
-  if (!judged.replacement().empty()) return judged.figure().label;
-  if (judged.figure().path.find('*') != std::string::npos)
-    return fmt::format("`{}`", metric.name.empty() ? figure_path_of(metric) : metric.name);
-  return judged.figure().label + (metric.round ? fmt::format(" in round {}", *metric.round) : "");
+  return judged.replacement().empty() ? metric_name(judged, 0) : judged.figure().label;
+}
+
+std::string metric_name(const JudgedSweep& judged, std::size_t metric) {
+  const study::MetricConfig& given = judged.sweep().sweep_config().metrics[metric];
+  const ResultFigure figure = figure_of(figure_path_of(given));
+  if (figure.path.find('*') != std::string::npos)
+    return fmt::format("`{}`", given.name.empty() ? figure_path_of(given) : given.name);
+  return figure.label + (given.round ? fmt::format(" in round {}", *given.round) : "");
 }
 
 Clause mean_of_candidate(const SweepReport& report, const JudgedSweep& judged, const Candidate& candidate,
                          const std::vector<std::size_t>& axes) {
-  const ResultFigure& figure = judged.figure();
+  return mean_of_metric(report, judged, candidate, axes, 0);
+}
+
+Clause mean_of_metric(const SweepReport& report, const JudgedSweep& judged, const Candidate& candidate,
+                      const std::vector<std::size_t>& axes, std::size_t metric) {
+  const ResultFigure figure =
+      metric == 0 ? judged.figure() : figure_of(figure_path_of(judged.sweep().sweep_config().metrics[metric]));
   std::vector<double> by_seed;
   for (const auto& [seed, value] : candidate.means) by_seed.push_back(value);
   Clause mean =
       format_estimate(figure.path, candidate.mean, statistics::student_interval(by_seed, range_of(figure.unit)));
-  if (judged.replacement().empty()) {  // Otherwise only the journal has the figure.
-    config::Value place =
-        config::Value::make_object({{"file", "sweep.csv"},
-                                    {"column", report.result.measures.front()},
-                                    {"where", rows_with_labels(judged.sweep(), candidate.cell, axes)}});
+  if (metric > 0 || judged.replacement().empty()) {  // Otherwise only the journal has the figure.
+    ShownFigure shown =
+        figure_in_table("sweep.csv", report.result.measures[metric],
+                        rows_with_labels(judged.sweep(), candidate.cell, axes), candidate.mean, mean.text);
+    shown.subject = candidate.name;
     if (candidate.rows.size() < candidate.failures.runs)
-      place.set("rows", config::Value::Array(candidate.rows.begin(), candidate.rows.end()));
-    mean.figures.push_back({mean.text, candidate.mean, std::move(place), candidate.name});
+      shown.place.set("rows", config::Value::Array(candidate.rows.begin(), candidate.rows.end()));
+    mean.figures.push_back(std::move(shown));
   }
-  return mean += judged.gains_from_loss() ? loss_beside(candidate.lost_share) : "";
+  const bool shows_loss = judged.gains_from_loss() || experiment::gains_from_loss(figure.path);
+  return mean += shows_loss ? loss_beside(candidate.lost_share) : "";
 }
 
 std::vector<std::size_t> all_axes(const study::Sweep& sweep) {

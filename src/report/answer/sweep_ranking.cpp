@@ -83,8 +83,11 @@ void take_means(const JudgedSweep& judged, const Circumstances& circumstances, C
 }
 
 // Averages over the other axes, where all candidates have a value, so that they are compared under equal circumstances.
-// The repetitions of an axis of seeds overlap, and each run counts once.
-void average(const JudgedSweep& judged, const std::vector<std::size_t>& axes, std::vector<Candidate>& candidates) {
+// The repetitions of an axis of seeds overlap, and each run counts once. Circumstances in which all candidates always
+// fail are left out: they do not tell these apart, and the mean would be far from that of any cell.
+void average(const JudgedSweep& judged, AxisRanking& ranking) {
+  const std::vector<std::size_t>& axes = ranking.axes;
+  std::vector<Candidate>& candidates = ranking.ranked;
   const study::Sweep& sweep = judged.sweep();
   std::vector<std::size_t> besides_seeds;
   for (std::size_t axis = 0; axis < sweep.axes().size(); ++axis)
@@ -94,6 +97,14 @@ void average(const JudgedSweep& judged, const std::vector<std::size_t>& axes, st
   Circumstances common;
   std::set<std::pair<std::uint64_t, std::uint64_t>> counted;
   for (const std::uint64_t first : first_cells_of(sweep, axes)) {
+    const auto always_fails = [&](const Candidate& one) {
+      return failed_runs_of(judged, first + one.cell).failed == judged.repetitions();
+    };
+    // Under an axis of seeds, a cell fails by chance.
+    if (besides_seeds.size() == sweep.axes().size() && std::ranges::all_of(candidates, always_fails)) {
+      ranking.skips_failed_cells = true;
+      continue;
+    }
     for (std::uint64_t repetition = 0; repetition < judged.repetitions(); ++repetition) {
       const auto is_comparable = [&](const Candidate& one) {
         const JudgedSweep::Trial& trial = judged.trial(first + one.cell, repetition);
@@ -124,6 +135,30 @@ std::optional<std::size_t> find_plateau(const study::Sweep& sweep, std::size_t i
   if (std::ranges::any_of(ranked, [&](const Candidate& one) { return !one.is_clearly_worse && point_of(one) < first; }))
     return std::nullopt;
   return static_cast<std::size_t>(std::ranges::find(ranked, first, point_of) - ranked.begin());
+}
+
+// Whether the value that is chosen on average is clearly worse than another with some values of the other choices.
+bool depends_on_other_choices(const JudgedSweep& judged, const AxisRanking& single, const AxisRanking& combined) {
+  const auto value_of = [&](const Candidate& one) { return cell_on_axes(judged.sweep(), one.cell, single.axes); };
+  for (const Candidate& chosen : combined.ranked) {
+    if (value_of(chosen) != single.chosen().cell) continue;
+    for (const Candidate& other : combined.ranked)
+      if (other.cell - value_of(other) == chosen.cell - value_of(chosen) &&
+          has_clear_lead(judged.figure().better, other, chosen))
+        return true;
+  }
+  return false;
+}
+
+// Easier data, a smaller model or a weaker guarantee give better figures, but they solve another problem.
+bool is_circumstance(const std::vector<std::string>& path) {
+  constexpr std::array<std::string_view, 7> kSections{"miners", "validators", "network",  "faults",
+                                                      "rounds", "seed",       "stop_when"};
+  constexpr std::array<std::string_view, 7> kFields{"task/data",      "task/placement", "task/parameters",
+                                                    "task/step_time", "privacy/budget", "privacy/noise_multiplier",
+                                                    "privacy/delta"};
+  if (std::ranges::count(kSections, path.front()) > 0) return true;
+  return path.size() > 1 && path.back() != "shards" && std::ranges::count(kFields, path[0] + "/" + path[1]) > 0;
 }
 
 }  // namespace
@@ -239,6 +274,10 @@ bool is_clearly_more(const Candidate& more, const Candidate& less) {
          (logarithms.size() == differences.size() && is_positive(logarithms));
 }
 
+bool has_clear_lead(Better better, const Candidate& first, const Candidate& second) {
+  return better == Better::higher ? is_clearly_more(first, second) : is_clearly_more(second, first);
+}
+
 std::optional<AxisRanking> rank_axes(const JudgedSweep& judged, const std::vector<std::size_t>& axes) {
   const Better better = judged.figure().better;
   std::vector<Candidate> candidates = candidates_of(judged, axes);
@@ -250,26 +289,21 @@ std::optional<AxisRanking> rank_axes(const JudgedSweep& judged, const std::vecto
   for (Candidate& one : candidates)
     (failed_share(one) > least ? ranking.set_aside : ranking.ranked).push_back(std::move(one));
   std::ranges::stable_sort(ranking.set_aside, std::greater<>{}, failed_share);
-  average(judged, axes, ranking.ranked);
+  average(judged, ranking);
   if (ranking.ranked.front().means.empty()) return std::nullopt;
   std::ranges::stable_sort(ranking.ranked, {},
                            [&](const Candidate& one) { return better == Better::higher ? -one.mean : one.mean; });
   const Candidate& best = ranking.ranked.front();
-  for (Candidate& one : ranking.ranked)
-    one.is_clearly_worse = better == Better::higher ? is_clearly_more(best, one) : is_clearly_more(one, best);
+  for (Candidate& one : ranking.ranked) one.is_clearly_worse = has_clear_lead(better, best, one);
   if (axes.size() == 1) ranking.plateau = find_plateau(judged.sweep(), axes.front(), ranking.ranked);
   return ranking;
 }
 
 std::vector<std::size_t> choice_axes(const study::Sweep& sweep) {
-  constexpr std::array<std::string_view, 6> kCircumstances{"miners", "validators", "network",
-                                                           "faults", "rounds",     "seed"};
   std::vector<std::size_t> choices;
   for (std::size_t axis = 0; axis < sweep.axes().size(); ++axis) {
     const std::vector<config::AxisPoint>& points = sweep.axes()[axis].points;
-    if (points.size() > 1 &&
-        std::ranges::find(kCircumstances, points.front().changes.front().path.front()) == kCircumstances.end())
-      choices.push_back(axis);
+    if (points.size() > 1 && !is_circumstance(points.front().changes.front().path)) choices.push_back(axis);
   }
   return choices;
 }
@@ -297,7 +331,8 @@ std::optional<AxisRanking> rank_choices(const JudgedSweep& judged) {
   constexpr std::ptrdiff_t kFewBest = 3;
   const bool is_decisive = !most->set_aside.empty() && combined->ranked.back().is_clearly_worse &&
                            std::ranges::count(combined->ranked, false, &Candidate::is_clearly_worse) <= kFewBest;
-  return fails_more || is_decisive || std::ranges::none_of(combined->ranked, agrees) ? combined : most;
+  const bool interacts = !agrees(combined->ranked.front()) && depends_on_other_choices(judged, *most, *combined);
+  return fails_more || is_decisive || interacts || std::ranges::none_of(combined->ranked, agrees) ? combined : most;
 }
 
 std::uint64_t cell_on_axes(const study::Sweep& sweep, std::uint64_t cell, const std::vector<std::size_t>& axes) {

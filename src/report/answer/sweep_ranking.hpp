@@ -85,6 +85,8 @@ struct Candidate {
 inline constexpr double kLeastDifference = 0.01;
 /// Whether the first mean is larger with 95 % confidence, judged by runs with the same seeds, and by enough to matter.
 [[nodiscard]] bool is_clearly_more(const Candidate& more, const Candidate& less);
+/// The same for the direction in which the figure is better.
+[[nodiscard]] bool has_clear_lead(Better better, const Candidate& first, const Candidate& second);
 
 struct AxisRanking {
   std::vector<std::size_t> axes;
@@ -93,6 +95,7 @@ struct AxisRanking {
   /// If the figure improves along a numeric axis and then stays: the place in `ranked` of the value from which it
   /// stays.
   std::optional<std::size_t> plateau;
+  bool skips_failed_cells = false;  ///< whether the means leave out circumstances in which all of `ranked` fail
 
   [[nodiscard]] const Candidate& chosen() const { return ranked[plateau.value_or(0)]; }
 };
@@ -100,10 +103,11 @@ struct AxisRanking {
 /// Ranks the combinations of the values of these axes. Returns nothing if the figure has no better direction, or if
 /// fewer than two can be compared.
 [[nodiscard]] std::optional<AxisRanking> rank_axes(const JudgedSweep& judged, const std::vector<std::size_t>& axes);
-/// The axes that the designer of a network chooses: those of its protocol, but not miners, network and faults.
+/// The axes that the designer of a network chooses: those of its protocol, but not miners, network, faults and the
+/// problem to be solved.
 [[nodiscard]] std::vector<std::size_t> choice_axes(const study::Sweep& sweep);
-/// The ranking of the choice that matters most. If no best combination of all choices has its chosen value, or if
-/// failures decide, it is the ranking of the combinations.
+/// The ranking of the choice that matters most. If no best combination of all choices has its chosen value, if that
+/// value depends on the other choices, or if failures decide, it is the ranking of the combinations.
 [[nodiscard]] std::optional<AxisRanking> rank_choices(const JudgedSweep& judged);
 /// The cells in which these axes have their first values. Adding the `cell` of a candidate gives the candidate's cells.
 [[nodiscard]] std::vector<std::uint64_t> first_cells_of(const study::Sweep& sweep,

@@ -25,7 +25,8 @@ std::optional<RunPair> pair_of(const JudgedSweep& judged, std::uint64_t from, st
                                std::uint64_t repetition) {
   const JudgedSweep::Trial &worse = judged.trial(from, repetition), &better = judged.trial(to, repetition);
   const study::MetricConfig& metric = judged.sweep().sweep_config().metrics.front();
-  const bool in_summary = metric.column.empty() && !judged.needs_target() && judged.replacement().empty();
+  const bool in_summary =
+      !figure_path_of(metric).starts_with("rounds.csv/") && !judged.needs_target() && judged.replacement().empty();
   const auto before = in_summary ? worse.first_metric : worse.judgement.value;
   const auto after = in_summary ? better.first_metric : better.judgement.value;
   if (!before || !after || better.is_failed || (!in_summary && worse.judgement.measure != better.judgement.measure))

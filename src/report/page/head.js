@@ -6,7 +6,7 @@ const data = JSON.parse(byId('data').textContent);
 const last = (list) => list[list.length - 1];
 
 // Text in which names stand between backticks, as nodes. Numbers stay on one line with their units and margins.
-const kJoiningSpace = /(?<=[\d%±]) (?=[%±\d])|(?<=\d) (?=([nµm]?s|min|[hd]|[kMGTP]?(B|bit\/s)|points?)\b)/g;
+const kJoiningSpace = /(?<=[\d%±]) (?=[%±\d])|(?<=\d (?:min|[hd])) (?=\d)|(?<=\d) (?=([nµm]?s|min|[hd]|[kMGTP]?(B|bit\/s)|points?)\b)/g;
 const withNames = (text) => text.replace(kJoiningSpace, '\u00a0').split('`')
     .map((part, i) => (i % 2 ? element('code', {}, part) : part));
 
@@ -32,6 +32,7 @@ function fillHead({title, kicker, story, notice = false}) {
 function addCard(name, value, note = '') {
   byId('cards').append(element('div', {}, element('dt', {}, name), element('dd', {class: 'value'}, value),
       note ? element('dd', {class: 'note'}, note) : null));
+  byId('cards').classList.toggle('by-three', [3, 5, 6].includes(byId('cards').children.length));
 }
 
 function addCardsOfFindings() {

@@ -7,6 +7,8 @@ const {judgement} = summary, measure = data.figures[judgement.measure];
 const isByAuc = judgement.measure === 'scores/auc';
 const isWall = summary.clock === 'wall';
 const hasModel = judgement.measure !== 'virtual_time_s';
+// A task of the user's own may report its accuracy in per cent.
+const writeAccuracy = summary.test_accuracy > 1 ? (x) => significant(x) : percent;
 
 function extreme(values, better) {
   let place = -1;
@@ -14,32 +16,6 @@ function extreme(values, better) {
     if (finite(x) !== null && (place < 0 || better(x, values[place]))) place = i;
   });
   return place;
-}
-
-function fillCards() {
-  if (!judgement.usable) addCard('This run', data.outcome, judgement.cause);
-  if (data.is_about_pay && summary.rewards.nakamoto)
-    addCard('Miners with half of the pay', count(summary.rewards.nakamoto), `of ${count(summary.miners)}`);
-  if (!hasModel && summary.rounds)
-    addCard('Time of a round', duration(summary.round_s), data.loss || `longest: ${duration(summary.longest_round_s)}`);
-  if (isByAuc) {
-    addCard('AUC', significant(judgement.value ?? NaN), judgement.low === undefined ? '' : `95 % interval ${judgement.low.toFixed(2)} to ${judgement.high.toFixed(2)}; a guess has 0.5`);
-  } else if (summary.test_accuracy !== undefined) {
-    const best = extreme(rounds.test_accuracy, (a, b) => a > b);
-    addCard('Accuracy', percent(summary.test_accuracy), best < 0 ? 'on test rows' : `on test rows; best ${percent(rounds.test_accuracy[best])}, round ${count(rounds.round[best])}`);
-  }
-  if (summary.test_rmse !== undefined) addCard('Root mean squared error', significant(finite(summary.test_rmse) ?? NaN), `on test rows${judgement.guess === undefined ? '' : `; a guess has ${significant(judgement.guess)}`}`);
-  if (finite(attack?.targeted_success_rate) !== null) addCard('Success of the attack', percent(attack.targeted_success_rate), 'of the targeted rows');
-  if (summary.privacy) addCard('Epsilon', epsilonText(summary.privacy.epsilon), `for a ${summary.privacy.unit}; smaller is better`);
-  if (!hasModel && !data.is_about_pay && summary.speed_up >= 1) addCard('Speed-up', significant(summary.speed_up), 'over one miner of median speed');
-  if (summary.train_loss !== undefined) addCard('Training loss', significant(finite(summary.train_loss) ?? NaN), `after ${plural(summary.rounds, 'round')}`);
-  if (attack && !isByAuc && finite(attack.accuracy_damage) !== null)
-    addCard('Cost of the attack', points(attack.accuracy_damage), attack.accuracy_damage < 0 ? 'more accuracy than without attackers' : 'of accuracy, compared with a run without attackers');
-  addCard(isWall ? 'Time' : 'Simulated time', duration(summary.virtual_time_s),
-      [summary.rounds && `${duration(summary.round_s)} per round on average`, data.loss].filter(Boolean).join('; '));
-  addCard('Miners', count(summary.miners), summary.stake.gini < 1e-9 ? 'with equal stakes' : `${count(summary.stake.nakamoto)} of them hold${summary.stake.nakamoto === 1 ? 's' : ''} more than half of the stake`);
-  addCard('Messages', count(summary.messages), `${bytes(summary.bytes)}; ${summary.lost_messages ? count(summary.lost_messages) : 'none'} lost`);
-  if ([3, 5, 6].includes(byId('cards').children.length)) byId('cards').classList.add('by-three');
 }
 
 // The curve of this run, followed by those of the baselines.
@@ -60,7 +36,7 @@ function learningSeries(column, byTime) {
 const shownByTime = () => document.querySelector('input[name="axis"]:checked').value === 'time';
 
 function addCurve(title, column, write, better, bestWord) {
-  const own = rounds[column].map(finite), isShare = column === 'test_accuracy';
+  const own = rounds[column].map(finite), isShare = write === percent;
   const best = extreme(own, better);
   const all = learningSeries(column, false).flatMap((one) => one.y);
   const log = !isShare && isWide(all, 30);
@@ -161,7 +137,7 @@ const kContents = [
   ['joining', () => summary.compare, addJoiningTable],
   ['learning', () => hasCurve('test_auc'), () => addCurve('AUC on test rows', 'test_auc', (x) => significant(x), (a, b) => a > b, 'best')],
   ['learning', () => hasCurve('test_rmse'), () => addCurve('Error on test rows', 'test_rmse', (x) => significant(x), (a, b) => a < b, 'lowest')],
-  ['learning', () => !hasCurve('test_auc') && hasCurve('test_accuracy'), () => addCurve('Accuracy on test rows', 'test_accuracy', percent, (a, b) => a > b, 'best')],
+  ['learning', () => !hasCurve('test_auc') && hasCurve('test_accuracy'), () => addCurve('Accuracy on test rows', 'test_accuracy', writeAccuracy, (a, b) => a > b, 'best')],
   ['learning', () => hasCurve('train_loss'), () => addCurve('Training loss', 'train_loss', (x) => significant(x), (a, b) => a < b, 'lowest')],
   ['learning', () => hasCurve('test_accuracy') || hasCurve('train_loss'), addAxisSwitch],
   ['privacy', () => summary.privacy, addPrivacy],
@@ -195,7 +171,7 @@ const kContents = [
 fillHead({title: summary.description, story: data.story, notice: summary.interrupted,
           kicker: [`seed ${summary.seed}`, isWall ? 'on real threads' : 'in simulated time']});
 for (const word of document.querySelectorAll('.time-word')) word.textContent = isWall ? 'real' : 'simulated';
-fillCards();
+addCardsOfFindings();
 // The sections that answer the config's question come first.
 const leading = data.is_about_pay ? ['money', 'work'] : hasModel ? [] : ['time', 'faults'];
 byId('joining').before(...leading.map(byId));

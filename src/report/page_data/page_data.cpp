@@ -11,7 +11,6 @@
 #include "report/page_data/joining_data.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/shares.hpp"
-#include "report/text/judgement_words.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -282,9 +281,7 @@ std::string page_data(const RunResult& result, std::string_view resolved_config,
   write_page_findings(json, findings);
   members.texts("story", findings.texts({FindingRank::story}));
   members.flag("is_about_pay", JudgedRun{result}.is_about_pay());
-  members.text("loss", loss_words(experiment::lost_share(result.summary)));
   const experiment::Judgement judgement = experiment::judge(result.summary);
-  members.text("outcome", outcome_words(judgement.outcome));
   write_page_figures(json, shown_figures(result.summary, judgement));
   write_rounds(json, result);
   write_metrics(json, result.summary);

@@ -42,6 +42,19 @@ std::string without_slash(const std::string& field) {
   return field.starts_with('/') ? field.substr(1) : field;
 }
 
+// The column of rounds.csv that a metric reads; empty if it reads the summary. A field may also name a column whose last
+// value is that of the run, such as test_loss.
+std::string column_of_metric(const MetricConfig& metric) {
+  if (!metric.column.empty()) return metric.column;
+  const std::string field = without_slash(metric.field);
+  const auto is_final = [&](const protocol::Metric& column) {
+    return column.name == field && column.combine == protocol::Combine::last;
+  };
+  const bool is_column =
+      std::ranges::any_of(protocol::round_metrics(), is_final) && std::ranges::count(summary_patterns(), field) == 0;
+  return is_column ? field : std::string{};
+}
+
 // Suggests a name with few other letters or, for "test_auc", the shortest path that ends with its last word.
 std::optional<std::string_view> similar_path(const std::string& name, std::span<const std::string_view> legal) {
   if (const auto near = nearest_name(pattern_of(name), legal)) return near;
@@ -73,6 +86,7 @@ void check(const MetricConfig& metric, const std::string& place) {
     if (metric.column == "round") return;
     refuse_name(metric.column, columns, place, "column of rounds.csv");
   }
+  if (!column_of_metric(metric).empty()) return;
   if (without_slash(metric.field) == "wall_time_s")
     throw UserError(fmt::format("{}: wall_time_s is no result of the simulation; see times.csv", place));
   check_summary_number(without_slash(metric.field), place);
@@ -90,7 +104,7 @@ std::optional<double> column_value(const MetricConfig& metric, const RunResult& 
   const auto round = std::ranges::lower_bound(result.rounds, wanted, {}, &experiment::RoundRecord::round);
   if (round == result.rounds.end() || round->round != wanted) return std::nullopt;
   if (metric.column == "round") return static_cast<double>(round->round);
-  return (*round)[metric.column];
+  return (*round)[column_of_metric(metric)];
 }
 
 std::optional<double> last_value(const protocol::ResultTable& table, const std::string& column) {
@@ -127,7 +141,7 @@ std::vector<std::optional<double>> Metrics::measure(const RunResult& result) con
   const config::Value summary = summary_document(result.summary);
   std::vector<std::optional<double>> values;
   for (const MetricConfig& metric : metrics_) {
-    if (!metric.column.empty()) {
+    if (!column_of_metric(metric).empty()) {
       values.push_back(is_among(own_columns_, metric) ? last_value(result.results, metric.column)
                                                       : column_value(metric, result));
       continue;
@@ -182,7 +196,8 @@ void check_summary_number(const std::string& path, const std::string& place) {
 }
 
 std::string figure_path_of(const MetricConfig& metric) {
-  return metric.column.empty() ? without_slash(metric.field) : "rounds.csv/" + metric.column;
+  const std::string column = column_of_metric(metric);
+  return column.empty() ? without_slash(metric.field) : "rounds.csv/" + column;
 }
 
 std::vector<SummaryNumber> summary_numbers(const config::Value& summary) {

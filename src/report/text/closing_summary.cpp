@@ -33,6 +33,14 @@ bool is_number_with_unit(std::string_view before, std::string_view after) {
   return !before.empty() && before.back() >= '0' && before.back() <= '9' && std::ranges::count(kUnits, word) > 0;
 }
 
+// Whether the space is within a duration such as "6 min 27 s".
+bool is_within_duration(std::string_view before, std::string_view after) {
+  const std::size_t number = after.find(' ');
+  if (number == std::string_view::npos) return false;
+  return (before.ends_with(" min") || before.ends_with(" h") || before.ends_with(" d")) &&
+         is_number_with_unit(after.substr(0, number), after.substr(number + 1));
+}
+
 // The first space at which a line may end. An option stays with its value, so that it can be copied, a number with its
 // unit and its margin, and a short name in backticks whole.
 std::size_t first_break(std::string_view text) {
@@ -42,7 +50,7 @@ std::size_t first_break(std::string_view text) {
     const std::string_view before = text.substr(0, end), after = text.substr(end + 1);
     const bool is_in_name = text.starts_with('`') && text.find('`', 1) > end && text.find('`', 1) <= kLongestName;
     const bool is_joined = before.ends_with("--set") || before.ends_with(" ±") || before.ends_with("(±") ||
-                           after.starts_with("± ") || is_number_with_unit(before, after);
+                           after.starts_with("± ") || is_number_with_unit(before, after) || is_within_duration(before, after);
     if (!is_in_name && !is_joined) break;
   }
   return end;

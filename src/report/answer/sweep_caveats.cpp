@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/answer/sweep_caveats.hpp"
+
+#include "report/answer/sweep_figures.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <cmath>
+#include <set>
+
+namespace stakemine::report {
+namespace {
+
+// A single cell or a further metric speaks against a choice only if it is better by this share.
+constexpr double kLeastException = 0.05;
+
+double relative_gap(const Candidate& first, const Candidate& second) {
+  return std::abs(first.mean - second.mean) / std::max(std::abs(first.mean), std::abs(second.mean));
+}
+
+// Under an axis of seeds, a single cell differs from the others by chance.
+bool has_cells_to_compare(const study::Sweep& sweep, const AxisRanking& ranking) {
+  const auto is_of_seeds = [](const config::Axis& axis) {
+    return axis.points.front().changes.front().path.front() == "seed";
+  };
+  return sweep.axes().size() > ranking.axes.size() && std::ranges::none_of(sweep.axes(), is_of_seeds);
+}
+
+// The candidate with the means of another metric over the same runs. Returns nothing if a run lacks that metric.
+std::optional<Candidate> by_other_metric(const SweepReport& report, Candidate one, std::size_t metric) {
+  std::map<std::uint64_t, double> runs_of_seed;
+  one.means.clear();
+  one.mean = 0;
+  for (const std::uint64_t row : one.rows) {
+    const study::TrialRecord& record = report.result.records[row];
+    const std::optional<double> value = metric < record.values.size() ? record.values[metric] : std::nullopt;
+    if (!value || !std::isfinite(*value)) return std::nullopt;
+    const std::uint64_t seed = report.sweep->trial(record.trial).seed;
+    one.means[seed] += *value;
+    ++runs_of_seed[seed];
+    one.mean += *value;
+  }
+  for (auto& [seed, sum] : one.means) sum /= runs_of_seed[seed];
+  one.mean /= static_cast<double>(one.rows.size());
+  return one;
+}
+
+Clause price_in_metric(const SweepReport& report, const JudgedSweep& judged, const AxisRanking& ranking,
+                       std::size_t metric) {
+  const std::string path = figure_path_of(judged.sweep().sweep_config().metrics[metric]);
+  const ResultFigure figure = figure_of(path);
+  const Better better = figure.better;
+  const std::optional<Candidate> chosen = by_other_metric(report, ranking.chosen(), metric);
+  // A loss stands beside the figures already.
+  if (!chosen || better == Better::neither || (path == "lost_share" && judged.gains_from_loss())) return {};
+  std::optional<Candidate> best;
+  for (const Candidate& option : ranking.ranked) {
+    std::optional<Candidate> other = by_other_metric(report, option, metric);
+    if (!other || !has_clear_lead(better, *other, *chosen)) continue;
+    if (experiment::gains_from_loss(path) && experiment::judge_loss(other->lost_share) == experiment::Loss::excessive)
+      continue;
+    if (!best || std::abs(other->mean - chosen->mean) > std::abs(best->mean - chosen->mean)) best = std::move(other);
+  }
+  // Of an accuracy or another share, a few points matter.
+  if (!best || (relative_gap(*best, *chosen) <= kLeastException && !std::isfinite(range_of(figure.unit).high)))
+    return {};
+  return say("By {}, `{}` is better: {}, compared with {} for `{}`.", metric_name(judged, metric), best->name,
+             mean_of_metric(report, judged, *best, ranking.axes, metric),
+             mean_of_metric(report, judged, *chosen, ranking.axes, metric), chosen->name);
+}
+
+// Describes the values of one axis at which runs fail. Empty if that takes too many words.
+std::string failing_values(const config::Axis& axis, const std::set<std::size_t>& points) {
+  constexpr std::size_t kMostNamed = 2;
+  const auto has_number = [](const config::AxisPoint& point) {
+    return !point.label.empty() && std::isdigit(static_cast<unsigned char>(point.label.front())) != 0;
+  };
+  std::vector<Clause> settings;
+  for (const std::size_t point : points) settings.push_back(say("`{} = {}`", axis.name, axis.points[point].label));
+  if (points.size() > 1 && *points.begin() > 0 && std::ranges::all_of(axis.points, has_number))
+    return ", none before " + settings.front().text;
+  return points.size() <= kMostNamed ? ", all with " + list_clauses(settings, "or").text : "";
+}
+
+}  // namespace
+
+Clause exception_sentence(const SweepReport& report, const JudgedSweep& judged, const AxisRanking& ranking) {
+  const study::Sweep& sweep = judged.sweep();
+  if (!has_cells_to_compare(sweep, ranking)) return {};
+  double largest = kLeastException;
+  Clause sentence;
+  for (const std::uint64_t first : first_cells_of(sweep, ranking.axes)) {
+    const Candidate chosen = cell_candidate(judged, first + ranking.chosen().cell);
+    for (const std::vector<Candidate>* options : {&ranking.ranked, &ranking.set_aside}) {
+      for (const Candidate& option : *options) {
+        const Candidate other = cell_candidate(judged, first + option.cell);
+        if (other.failures.failed > 0 || !has_clear_lead(judged.figure().better, other, chosen)) continue;
+        const double gap = relative_gap(other, chosen);
+        if (gap <= largest) continue;
+        largest = gap;
+        sentence = say("But `{}` does better, with {}; `{}` has {} there.", other.name,
+                       mean_of_candidate(report, judged, other, all_axes(sweep)), ranking.chosen().name,
+                       mean_of_candidate(report, judged, chosen, all_axes(sweep)));
+      }
+    }
+  }
+  return sentence;
+}
+
+Clause largest_lead_sentence(const SweepReport& report, const JudgedSweep& judged, const AxisRanking& ranking) {
+  constexpr double kTimesTheAverage = 3;
+  const study::Sweep& sweep = judged.sweep();
+  const Candidate& worst = ranking.ranked.back();
+  if (!has_cells_to_compare(sweep, ranking) || !worst.is_clearly_worse) return {};
+  double largest = kTimesTheAverage * std::abs(worst.mean - ranking.chosen().mean);
+  Clause sentence;
+  for (const std::uint64_t first : first_cells_of(sweep, ranking.axes)) {
+    const Candidate chosen = cell_candidate(judged, first + ranking.chosen().cell);
+    const Candidate other = cell_candidate(judged, first + worst.cell);
+    const double lead = std::abs(other.mean - chosen.mean);
+    if (chosen.failures.failed > 0 || lead <= largest || !has_clear_lead(judged.figure().better, chosen, other))
+      continue;
+    largest = lead;
+    sentence = say("The lead is largest for `{}`, with {}; `{}` has {} there.", chosen.name,
+                   mean_of_candidate(report, judged, chosen, all_axes(sweep)), worst.name,
+                   mean_of_candidate(report, judged, other, all_axes(sweep)));
+  }
+  return sentence;
+}
+
+Clause price_sentence(const SweepReport& report, const JudgedSweep& judged, const AxisRanking& ranking) {
+  // A sweep without a list of metrics has all numbers of the summary, and the user has chosen none of them.
+  constexpr std::size_t kMostChosenMetrics = 10;
+  const std::size_t metrics = std::min(judged.sweep().sweep_config().metrics.size(), report.result.measures.size());
+  if (metrics > kMostChosenMetrics) return {};
+  for (std::size_t metric = 1; metric < metrics; ++metric)
+    if (Clause sentence = price_in_metric(report, judged, ranking, metric); !sentence.empty()) return sentence;
+  return {};
+}
+
+std::string where_it_fails(const JudgedSweep& judged, const AxisRanking& ranking, const Candidate& candidate) {
+  const study::Sweep& sweep = judged.sweep();
+  if (!has_cells_to_compare(sweep, ranking)) return {};
+  std::vector<std::set<std::size_t>> failing(sweep.axes().size());
+  for (const std::uint64_t first : first_cells_of(sweep, ranking.axes)) {
+    if (failed_runs_of(judged, first + candidate.cell).failed == 0) continue;
+    const std::vector<std::size_t> points = sweep.points(first);
+    for (std::size_t axis = 0; axis < points.size(); ++axis) failing[axis].insert(points[axis]);
+  }
+  double least_share = 1;  // The axis that confines the failures most explains them best.
+  std::string words;
+  for (std::size_t axis = 0; axis < failing.size(); ++axis) {
+    const config::Axis& varied = sweep.axes()[axis];
+    const double share = static_cast<double>(failing[axis].size()) / static_cast<double>(varied.points.size());
+    if (std::ranges::count(ranking.axes, axis) > 0 || failing[axis].empty() || share >= least_share) continue;
+    if (std::string values = failing_values(varied, failing[axis]); !values.empty()) {
+      least_share = share;
+      words = std::move(values);
+    }
+  }
+  return words;
+}
+
+}  // namespace stakemine::report
