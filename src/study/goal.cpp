@@ -135,8 +135,9 @@ std::optional<std::size_t> best_design(const Goal& goal, std::span<const Design>
 std::vector<TradeOff> trade_offs_of(const Goal& goal, std::span<const Design> designs, const Criteria& chosen) {
   constexpr double kClose = 0.01;
   std::vector<TradeOff> trade_offs;
+  // A figure of 0, such as no loss, has not been pushed to its limit.
   for (std::size_t i = 0; i < goal.requirements.size(); ++i)
-    trade_offs.push_back({.binds = goal.requirements[i].distance(chosen[i + 1]) <= kClose,
+    trade_offs.push_back({.binds = chosen[i + 1] != 0 && goal.requirements[i].distance(chosen[i + 1]) <= kClose,
                           .looser = best_that_meets(goal.loosened(i, kLimitStep), designs),
                           .tighter = best_that_meets(goal.loosened(i, -kLimitStep), designs)});
   for (const Design& design : designs) {

@@ -92,6 +92,22 @@ TEST(RunAnswer, SaysThatNothingWasLearned) {
   EXPECT_THAT(answer_of(result).text, StartsWith("The training diverged"));
 }
 
+TEST(RunAnswer, DoesNotDenyAGainThatFewTestRowsCannotShow) {
+  experiment::RunResult result = honest_result(0.65);
+  result.summary.test_rows->count = 20;
+  EXPECT_THAT(answer_of(result).text, StartsWith("The model is not clearly better than a guess"));
+}
+
+TEST(RunAnswer, NamesAGuessThatIsAsOftenRight) {
+  experiment::RunResult result = honest_result(0.72);
+  result.summary.test_rows->most_frequent_class = 0.71;
+  learning::ClassifierScores& scores = result.summary.scores.emplace();
+  scores.positive = "ill";
+  scores.classes.push_back({.name = "ill", .rows = 145, .figures = {}, .predicted = {}});
+  scores.figures.auc = 0.8;
+  EXPECT_THAT(answer_of(result).text, HasSubstr("of new rows (always predicting the most frequent class: 71.0 %)"));
+}
+
 TEST(RunAnswer, JudgesARareOutcomeByItsAuc) {
   experiment::RunResult result = honest_result(0.94);
   result.summary.test_rows->most_frequent_class = 0.94;

@@ -162,6 +162,28 @@ class Goal(Case):
             self.assertIn("quorum = 1", self.study(command, axes=[QUORUM], require=None))
             self.assertIn("quorum = 0.5", self.study(command, axes=[QUORUM], require=["lost_share <= 60 %"]))
 
+    def test_no_loss_does_not_bind_unless_a_loss_would_gain(self):
+        self.assertIn("lost_share <= 0` does not bind", self.study("sweep", axes=[LINK], require=["lost_share <= 0"]))
+        self.assertIn("lost_share <= 0` binds", self.study("sweep", axes=[QUORUM], require=["lost_share <= 0"]))
+
+    def test_a_tie_is_named(self):
+        price = {"name": "price", "pointer": "/prices/server_hour", "values": [3, 1]}
+        text = self.study("sweep", axes=[price], require=None, least="round_s")
+        self.assertIn("1 other design with exactly the same time of a round: `price = 1`", text)
+        self.assertNotIn("other design", self.study("sweep", axes=[price], require=None))
+
+    def test_a_design_that_its_privacy_budget_ends_early_gets_a_warning(self):
+        task = {"type": "learning", "data": "make_blobs", "placement": "iid", "training": "federated_averaging"}
+        privacy = {"unit": "miner", "clip": 1, "noise_multiplier": 2, "budget": 100}
+        self.write("network.json", {"seed": 1, "rounds": 8, "task": task, "miners": [{"count": 5}], "privacy": privacy})
+        budget = {"name": "budget", "pointer": "/privacy/budget", "values": [5, 100]}
+        for command in ("sweep", "plan"):
+            text = self.study(command, axes=[budget], require=None, least="virtual_time_s")
+            self.assertRegex(text, "budget = 5.*its runs end after [1-7] of 8 rounds")
+            text = self.study(command, axes=[budget], require=["rounds >= 8"], least="virtual_time_s")
+            self.assertIn("Choose `budget = 100`", text)
+            self.assertNotIn("its runs end", text)
+
     def test_refused_cells_are_skipped_and_counted(self):
         axes = [{"name": "n", "pointer": "/exchange/aggregators", "values": [0, 8]}, LINK]
         for command in ("sweep", "plan"):

@@ -123,11 +123,37 @@ class DesignFindings {
       findings_.add(
           "outcome", FindingRank::warning,
           say("But a run of it {}; add a condition on the model.", outcome_words(experiment::Outcome::not_learned)));
+    find_early_end();
     find_check(criteria);
     answer("machines", say("It needs {} for {}.", machines(), plural(study_->miners, "miner")));
+    find_ties(criteria);
     for (std::size_t i = 0; has_ended && i < goal_->requirements.size(); ++i) find_trade_off(i, criteria);
     find_ends();
     find_cards(criteria);
+  }
+
+  void find_early_end() {
+    const study::Design& chosen = study_->chosen_design();
+    const std::optional<std::size_t> metric = study_->metric_of("rounds");
+    if (!metric || chosen.mean(*metric).value_or(0) >= static_cast<double>(study_->due_rounds)) return;
+    findings_.add("outcome", FindingRank::warning,
+                  say("But its runs end after {} of {}; to compare only whole runs, add the condition `rounds >= {}`.",
+                      mean(chosen, {.name = "rounds", .path = "rounds", .metric = *metric}),
+                      plural(study_->due_rounds, "round"), std::to_string(study_->due_rounds)));
+  }
+
+  void find_ties(const study::Criteria& criteria) {
+    const std::vector<study::Design>& designs = study_->result.designs;
+    const auto is_tied = [&](const study::Design& other) {
+      return &other != &study_->chosen_design() && other.has_all_seeds &&
+             study::standing_of(*goal_, other) == study::standing_of(*goal_, criteria);
+    };
+    const auto first = std::ranges::find_if(designs, is_tied);
+    if (first == designs.end()) return;
+    const auto count = static_cast<std::uint64_t>(std::ranges::count_if(designs, is_tied));
+    answer("tie",
+           say("The goal does not tell it from {} with exactly the same {}{} `{}`.", plural(count, "other design"),
+               label_of_goal_figure(goal_->objective), count > 1 ? ", such as" : ":", study_->name_of(*first)));
   }
 
   [[nodiscard]] std::string machines() const {

@@ -9,6 +9,7 @@
 #include "report/answer/goal.hpp"
 #include "report/answer/sweep_ranking.hpp"
 #include "report/text/judgement_words.hpp"
+#include "report/text/text_width.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -52,11 +53,6 @@ std::string_view verdict_on(const DesignStudy& designs, const study::Design& des
   return standing < study::standing_of(designs.goal, designs.chosen) ? kTooClose : "meets";
 }
 
-std::size_t letters_in(const std::string& text) {
-  return static_cast<std::size_t>(
-      std::ranges::count_if(text, [](char byte) { return (static_cast<unsigned char>(byte) & 0xC0U) != 0x80U; }));
-}
-
 }  // namespace
 
 std::uint64_t DesignStudy::run_count() const {
@@ -72,10 +68,14 @@ std::uint64_t DesignStudy::skipped_count() const {
 }
 
 std::uint64_t DesignStudy::aggregators() const {
+  const std::optional<std::size_t> metric = metric_of("tree/aggregators");
+  return metric ? static_cast<std::uint64_t>(std::llround(chosen_design().mean(*metric).value_or(0))) : 0;
+}
+
+std::optional<std::size_t> DesignStudy::metric_of(std::string_view path) const {
   const std::vector<study::MetricConfig>& all = sweep->sweep_config().metrics;
-  const auto metric =
-      static_cast<std::size_t>(std::ranges::find(all, "tree/aggregators", figure_path_of) - all.begin());
-  return metric < all.size() ? static_cast<std::uint64_t>(std::llround(chosen_design().mean(metric).value_or(0))) : 0;
+  const auto found = std::ranges::find(all, path, figure_path_of);
+  return found == all.end() ? std::nullopt : std::optional{static_cast<std::size_t>(found - all.begin())};
 }
 
 std::vector<config::Override> DesignStudy::changes_of(const study::Design& design) const {
@@ -126,6 +126,7 @@ void complete_study(DesignStudy& designs) {
   designs.currency = config.prices ? config.prices->currency : "";
   designs.servers = experiment::hub_of_config(config).servers.value_or(1);
   designs.miners = config.miner_count();
+  designs.due_rounds = config.stop_when ? 0 : config.rounds;
 }
 
 DesignStudy designs_of_sweep(const SweepReport& report) {
@@ -178,7 +179,7 @@ std::string design_table(const DesignStudy& designs) {
   std::vector<std::size_t> widths(rows.front().size());
   for (std::vector<std::string>& row : rows)
     for (std::size_t i = 0; i < row.size(); ++i)
-      widths[i] = std::max(widths[i], letters_in(row[i] = printable(row[i])));
+      widths[i] = std::max(widths[i], width_of_text(row[i] = printable(row[i])));
   std::string text;
   for (const std::vector<std::string>& row : rows) {
     std::size_t used = 0;
@@ -186,7 +187,7 @@ std::string design_table(const DesignStudy& designs) {
       const bool is_broken = used > 0 && used + 2 + widths[i] > kWidth;  // The row goes on in a further line.
       text += is_broken ? "\n  " : used > 0 ? "  " : "";
       used = (is_broken ? 0 : used) + (used > 0 ? 2 : 0) + widths[i];
-      text += std::string(widths[i] - letters_in(row[i]), ' ') + row[i];
+      text += std::string(widths[i] - width_of_text(row[i]), ' ') + row[i];
     }
     text += '\n';
   }

@@ -28,6 +28,7 @@ struct DesignStudy {
   std::vector<study::TradeOff> trade_offs{};  ///< [requirements] if that meets the goal; else empty
   std::string currency{};
   std::uint64_t servers = 0, miners = 0;  ///< of the chosen design
+  std::uint64_t due_rounds = 0;           ///< of its config; 0 if "stop_when" may end it earlier
 
   [[nodiscard]] const study::Design& chosen_design() const { return result.designs[result.chosen.value_or(0)]; }
   [[nodiscard]] bool is_met() const { return study::standing_of(goal, chosen).meets(); }
@@ -35,6 +36,8 @@ struct DesignStudy {
   [[nodiscard]] std::uint64_t skipped_count() const;
   /// Of the chosen design.
   [[nodiscard]] std::uint64_t aggregators() const;
+  /// The place of a figure of summary.json among the metrics, if it is one.
+  [[nodiscard]] std::optional<std::size_t> metric_of(std::string_view path) const;
   /// The changes that turn the base config into that of a design.
   [[nodiscard]] std::vector<config::Override> changes_of(const study::Design& design) const;
 

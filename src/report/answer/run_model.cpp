@@ -21,6 +21,14 @@ const char* relation_to_attack(const JudgedRun& run) {
   return may_have_harmed ? " under this attack" : ", in spite of the attack";
 }
 
+// A model that orders the rows well has learned, although its accuracy may be that of a guess.
+Clause close_guess(const JudgedRun& run) {
+  const experiment::Judgement& judgement = run.judgement;
+  if (!judgement.interval || !judgement.guess || judgement.interval->low > *judgement.guess) return {};
+  return say(" (always predicting the most frequent class: {})",
+             run.at("judgement/guess", format_percent(*judgement.guess)));
+}
+
 // States the measure that fits the task.
 Clause quality_of_model(const JudgedRun& run) {
   using experiment::Measure;
@@ -33,7 +41,7 @@ Clause quality_of_model(const JudgedRun& run) {
       return say("Training changed the loss from {} to {}.", run.at("first_train_loss"), run.measure());
     case Measure::accuracy:
       if (summary.test_accuracy > 1.0) return say("The task reports an accuracy of {}.", run.measure());
-      return say("The model is right on {} of new rows{}.", run.measure(), relation_to_attack(run));
+      return say("The model is right on {} of new rows{}{}.", run.measure(), close_guess(run), relation_to_attack(run));
     case Measure::auc:
       return say("The model orders new rows by their risk{} with an AUC of {} (a guess: 0.5).",
                  summary.scores ? say(" of \"{}\"", summary.scores->positive) : "", run.measure());

@@ -39,6 +39,14 @@ std::string against_a_guess(const experiment::Summary& summary, const Judgement&
                      format_significant(*judgement.guess));
 }
 
+// With few test rows, even a figure far above that of a guess may be chance.
+const char* lack_of_learning(const Judgement& judgement) {
+  constexpr double kFarAbove = 0.1;
+  if (!judgement.guess) return "learned nothing";
+  const bool is_far_above = judgement.interval && judgement.value > *judgement.guess + kFarAbove;
+  return is_far_above ? "is not clearly better than a guess" : "is no better than a guess";
+}
+
 std::string divergence(const experiment::Summary& summary, const Judgement& judgement) {
   const double loss = summary.train_loss.value_or(0);
   if (!std::isfinite(loss) || !judgement.value) {
@@ -115,8 +123,7 @@ std::string problem_sentence(const experiment::Summary& summary, const Judgement
       return fmt::format("The run ended after {} of {}{}.", format_count(summary.rounds),
                          plural(summary.rounds_configured, "round"), cause);
     case Outcome::not_learned:
-      return fmt::format("The model {}: {}.", judgement.guess ? "is no better than a guess" : "learned nothing",
-                         against_a_guess(summary, judgement));
+      return fmt::format("The model {}: {}.", lack_of_learning(judgement), against_a_guess(summary, judgement));
     case Outcome::learned:
     case Outcome::completed:
       break;

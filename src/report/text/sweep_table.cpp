@@ -8,6 +8,7 @@
 #include "report/answer/designs.hpp"
 #include "report/answer/sweep_ranking.hpp"
 #include "report/text/judgement_words.hpp"
+#include "report/text/text_width.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -19,15 +20,6 @@ namespace stakemine::report {
 namespace {
 
 constexpr std::size_t kTableWidth = 120, kColumnGap = 2;
-
-bool begins_character(char byte) {
-  return (static_cast<unsigned char>(byte) & 0xC0U) != 0x80U;
-}
-
-// The number of characters of a UTF-8 text, which is its width in a terminal.
-std::size_t width_of_text(const std::string& text) {
-  return static_cast<std::size_t>(std::ranges::count_if(text, begins_character));
-}
 
 // Keeps both ends, since long labels often differ only at one of them.
 std::string shortened_text(const std::string& text, std::size_t most) {
