@@ -17,7 +17,7 @@ using statistics::Verdict;
 
 // If a random member gains, the table still names the members that gain in a group of up to this size.
 constexpr std::size_t kMostNamedMembers = 16;
-// Single members and gains beside a certain one are measured with at most so many pairs.
+// Single members, and in later searches the gains beside a certain one, are measured with at most so many pairs.
 constexpr std::uint64_t kMostMinorPairs = 256;
 
 // Ranks certified candidates by verdict, then by gain, so that an undecided one is not hidden by an unprofitable one.
@@ -91,7 +91,10 @@ class Certification {
   [[nodiscard]] Precision precision_of(std::size_t gains, std::uint64_t most_pairs) const {
     Precision precision{
         .looks = {}, .tolerance = task_.tolerance, .sure_from = kSurePairs, .beside_a_gain = kMostMinorPairs};
-    if (task_.goal == SearchGoal::table) precision.width = 0.1;
+    if (task_.goal == SearchGoal::table) {
+      precision.width = 0.1;
+      precision.beside_a_gain = most_pairs;  // A designer wants a verdict on each deviation.
+    }
     if (task_.goal == SearchGoal::any_gain) precision.gives_up_from = kSurePairs;
     for (std::uint64_t look = 16; look <= most_pairs; look *= 4) precision.looks.push_back(look);
     precision.comparisons = gains * precision.looks.size() * (members_.empty() ? 1 : 2);

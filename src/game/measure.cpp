@@ -39,6 +39,8 @@ bool is_settled_beside_a_gain(const Measured& measured, std::span<const Measured
 bool is_settled(const Measured& measured, const Precision& precision) {
   const statistics::Interval& interval = measured.gain.interval;
   if (!measured.failure.empty()) return true;
+  // If pay at least doubles, its size is enough. Such strategies often have many identities, whose runs are slow.
+  if (measured.gain.verdict == statistics::Verdict::profitable && interval.low >= 1) return true;
   if (measured.gain.verdict != statistics::Verdict::undecided)
     return interval.high - interval.low <= std::max(precision.width, std::abs(measured.gain.gain) / 2);
   return measured.pairs >= precision.gives_up_from &&
