@@ -87,18 +87,17 @@ void Crew::share(std::size_t first, std::size_t count, const Task& task, const s
   task_ = &task;
   sampled_ns_.store(0, std::memory_order_relaxed);
   samples_.store(0, std::memory_order_relaxed);
-  done_.store(first, std::memory_order_relaxed);
-  begun_.fetch_add(1, std::memory_order_release);
+  parallel_part_.fork(first);
   pool_.run_all(*this, first, count, [&] {
     if (beside) beside();
   });
-  STAKEMINE_ASSERT(done_.load(std::memory_order_acquire) == count);
+  STAKEMINE_ASSERT(parallel_part_.join() == count);
   if (const std::size_t samples = samples_.load(std::memory_order_relaxed); samples > 0)
     learn(cost, static_cast<double>(sampled_ns_.load(std::memory_order_relaxed)) / static_cast<double>(samples));
 }
 
 void Crew::run(std::size_t index) {
-  (void)begun_.load(std::memory_order_acquire);
+  parallel_part_.begin_task();
   if (index % kSampleEvery == 0) {
     const auto began = SteadyClock::now();
     (*task_)(index, Pool::slot());
@@ -107,7 +106,7 @@ void Crew::run(std::size_t index) {
   } else {
     (*task_)(index, Pool::slot());
   }
-  done_.fetch_add(1, std::memory_order_release);
+  parallel_part_.end_task();
 }
 
 }  // namespace stakemine::engine

@@ -5,6 +5,7 @@
 #include "stakemine/core/blocks.hpp"
 #include "stakemine/core/time.hpp"
 
+#include "engine/fork_join.hpp"
 #include "engine/pool.hpp"
 
 #include <atomic>
@@ -48,9 +49,7 @@ class Crew final : private Pool::Job {
   const Task* task_ = nullptr;
   std::atomic<Duration::rep> sampled_ns_{0};
   std::atomic<std::size_t> samples_{0};
-  // These order the parallel part after everything before run(), and before everything after it.
-  std::atomic<std::uint64_t> begun_{0};
-  std::atomic<std::size_t> done_{0};
+  ForkJoin<> parallel_part_;
 };
 
 }  // namespace stakemine::engine

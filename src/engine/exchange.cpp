@@ -14,10 +14,8 @@ LocalExchange::LocalExchange(Transport* transport, const LpTable& table, std::ve
       table_(table),
       mailboxes_(std::move(mailboxes)),
       cache_(cache),
-      earliest_(std::make_unique<std::atomic<Duration::rep>[]>(mailboxes_.size())),
-      filling_(mailboxes_.size()) {
-  for (std::size_t lp = 0; lp < mailboxes_.size(); ++lp) LocalExchange::forget_earliest(lp);
-}
+      earliest_(mailboxes_.size()),
+      filling_(mailboxes_.size()) {}
 
 LocalExchange::~LocalExchange() {
   discard(departing_.take(), cache_);
@@ -25,12 +23,7 @@ LocalExchange::~LocalExchange() {
 
 void LocalExchange::post(std::size_t lane, Chunk* chunk) {
   Mailbox& mailbox = lane == transport_lane() ? departing_ : *mailboxes_[lane];
-  if (lane != transport_lane()) {
-    const Duration::rep time = chunk->earliest.time_since_epoch().count();
-    Duration::rep earliest = earliest_[lane].load(std::memory_order_relaxed);
-    while (time < earliest && !earliest_[lane].compare_exchange_weak(earliest, time, std::memory_order_relaxed)) {
-    }
-  }
+  if (lane != transport_lane()) earliest_[lane].report(chunk->earliest);
   mailbox.reserve_always(chunk->weight());
   mailbox.push(chunk);
 }

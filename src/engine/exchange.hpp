@@ -8,12 +8,11 @@
 #include "stakemine/engine/transport.hpp"
 
 #include "engine/chunk_depot.hpp"
+#include "engine/earliest_time.hpp"
 #include "engine/lp_table.hpp"
 #include "engine/mailbox.hpp"
 
-#include <atomic>
 #include <cstddef>
-#include <memory>
 #include <span>
 #include <vector>
 
@@ -51,14 +50,10 @@ class LocalExchange final : public Exchange {
   [[nodiscard]] std::size_t transport_lane() const noexcept { return mailboxes_.size(); }
 
   void post(std::size_t lane, Chunk* chunk) override;
-  [[nodiscard]] VirtualTime earliest_mail(std::size_t lp) const override {
-    return VirtualTime{Duration{earliest_[lp].load(std::memory_order_relaxed)}};
-  }
+  [[nodiscard]] VirtualTime earliest_mail(std::size_t lp) const override { return earliest_[lp].value(); }
   [[nodiscard]] VirtualTime next_window(VirtualTime earliest_local) override;
   void deliver(VirtualTime until) override;
-  void forget_earliest(std::size_t lp) override {
-    earliest_[lp].store(kNever.time_since_epoch().count(), std::memory_order_relaxed);
-  }
+  void forget_earliest(std::size_t lp) override { earliest_[lp].reset(); }
 
  private:
   void hand_departures_over();
@@ -67,8 +62,7 @@ class LocalExchange final : public Exchange {
   const LpTable& table_;
   std::vector<Mailbox*> mailboxes_;
   ChunkCache& cache_;
-  /// By LP. Relaxed: it is read between windows, and the window loop synchronises the threads.
-  std::unique_ptr<std::atomic<Duration::rep>[]> earliest_;
+  std::vector<EarliestTime<>> earliest_;  ///< by LP
   Mailbox departing_;
   std::vector<Message> departures_, arrivals_;
   std::vector<Chunk*> filling_;  ///< by LP; used while arrivals are distributed

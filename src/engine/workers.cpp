@@ -4,13 +4,14 @@
 #include "stakemine/engine/runtime.hpp"
 
 #include "engine/crew.hpp"
+#include "engine/job_numbers.hpp"
 #include "engine/thread_count.hpp"
 
 #include <algorithm>
-#include <atomic>
 #include <exception>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <thread>
 #include <vector>
 
@@ -19,24 +20,25 @@ namespace {
 
 class Jobs {
  public:
-  Jobs(std::uint64_t count, const std::stop_token& stop, const Job& job) : count_(count), stop_(stop), job_(job) {}
+  Jobs(std::uint64_t count, const std::stop_token& stop, const Job& job)
+      : count_(count), stop_(stop), job_(job), numbers_(count) {}
 
   void work() {
-    while (!failed_.load(std::memory_order_relaxed) && !stop_.stop_requested()) {
-      const std::uint64_t index = next_.fetch_add(1, std::memory_order_relaxed);
-      if (index >= count_) return;
+    while (!stop_.stop_requested()) {
+      const std::optional<std::uint64_t> index = numbers_.take();
+      if (!index) return;
       try {
-        const auto deliver = job_(index);
+        const auto deliver = job_(*index);
         const std::scoped_lock one_at_a_time{results_};
         deliver();
         ++done_;
       } catch (...) {
         const std::scoped_lock one_at_a_time{results_};
-        if (!failure_ || index < failed_index_) {
+        if (!failure_ || *index < failed_index_) {
           failure_ = std::current_exception();
-          failed_index_ = index;
+          failed_index_ = *index;
         }
-        failed_.store(true, std::memory_order_relaxed);
+        numbers_.close();
       }
     }
   }
@@ -50,8 +52,7 @@ class Jobs {
   std::uint64_t count_;
   const std::stop_token& stop_;
   const Job& job_;
-  std::atomic<std::uint64_t> next_{0};
-  std::atomic<bool> failed_{false};
+  JobNumbers<> numbers_;
   std::mutex results_;  ///< guards the members below, and the functions that process results
   std::uint64_t done_ = 0;
   std::exception_ptr failure_;

@@ -13,7 +13,7 @@ endif()
 
 stakemine_test(NAME model_check_test
   SOURCES claim_model_test.cpp doorbell_model_test.cpp flow_control_model_test.cpp group_scheduler_model_test.cpp
-    litmus_model_test.cpp mailbox_model_test.cpp ready_list_model_test.cpp run_model_test.cpp
+    litmus_model_test.cpp mailbox_model_test.cpp ready_list_model_test.cpp run_model_test.cpp tasks_model_test.cpp
   LIBRARIES stakemine::options
   LABELS model
   TIMEOUT 300)

@@ -4,6 +4,7 @@
 #include "model_check/model_check.hpp"
 #include "model_check/order_check.hpp"
 #include "model_check/parcel.hpp"
+#include "model_check/relaxed_lines.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -67,6 +68,10 @@ TEST(DoorbellModel, FindsAMissingAcquireAndAMissingRelease) {
 TEST(DoorbellModel, NeedsEveryMemoryOrder) {
   EXPECT_EQ(check_orders<Ringing<RelacyAtomics<Plant::one_order>>>("src/engine/doorbell.hpp"), OrderCheck{});
   EXPECT_EQ(check_orders<Ringing<RelacyAtomics<Plant::one_order>>>("src/engine/node_stack.hpp"), OrderCheck{});
+}
+
+TEST(DoorbellModel, ReachesEveryRelaxedAccess) {
+  EXPECT_EQ(unreached_relaxed_lines<Ringing<RelacyAtomics<>>>("doorbell.hpp"), Lines{});
 }
 
 }  // namespace

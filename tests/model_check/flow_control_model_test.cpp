@@ -5,6 +5,7 @@
 #include "engine/mailbox.hpp"
 #include "model_check/model_check.hpp"
 #include "model_check/parcel.hpp"
+#include "model_check/relaxed_lines.hpp"
 
 #include <array>
 #include <cstdint>
@@ -170,6 +171,10 @@ TEST(FlowControlModel, FindsALostWakeUpAndAForgottenMark) {
 TEST(FlowControlModel, FindsSendersThatDoNotWait) {
   const Verdict verdict = check<ManyToOne<RelacyAtomics<>, Fault::ignores_turns>>();
   EXPECT_EQ(verdict.result, rl::test_result_user_assert_failed) << testing::PrintToString(verdict);
+}
+
+TEST(FlowControlModel, ReachesEveryRelaxedAccess) {
+  EXPECT_EQ(unreached_relaxed_lines<ManyToOne<RelacyAtomics<>>>("flow_control.hpp"), Lines{});
 }
 
 }  // namespace

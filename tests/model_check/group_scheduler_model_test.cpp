@@ -7,6 +7,7 @@
 #include "model_check/model_check.hpp"
 #include "model_check/model_pool.hpp"
 #include "model_check/parcel.hpp"
+#include "model_check/relaxed_lines.hpp"
 
 #include <array>
 #include <cstdint>
@@ -156,6 +157,12 @@ TEST(GroupSchedulerModel, FindsADirectDeliveryDespiteWaitingMail) {
 TEST(GroupSchedulerModel, FindsAnInboxAccessAfterTheClaimIsReleased) {
   const Verdict verdict = check<Scheduling<RelacyAtomics<>, 2, Fault::reads_inbox_after_release>>();
   EXPECT_EQ(verdict.result, rl::test_result_data_race) << testing::PrintToString(verdict);
+}
+
+TEST(GroupSchedulerModel, ReachesEveryRelaxedAccess) {
+  EXPECT_EQ((unreached_relaxed_lines<Scheduling<RelacyAtomics<>, 2>>("claim.hpp")), Lines{});
+  EXPECT_EQ((unreached_relaxed_lines<Scheduling<RelacyAtomics<>, 2>>("node_stack.hpp")), Lines{});
+  EXPECT_EQ((unreached_relaxed_lines<Scheduling<RelacyAtomics<>, 2>>("ready_list.hpp")), Lines{});
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include "model_check/model_check.hpp"
 #include "model_check/order_check.hpp"
 #include "model_check/parcel.hpp"
+#include "model_check/relaxed_lines.hpp"
 
 #include <array>
 #include <cstdint>
@@ -129,6 +130,54 @@ struct Dropping : rl::test_suite<Dropping<Atomics, takes>, kProducers + (takes >
   Arrivals arrivals;
 };
 
+/// Threads 0 … kProducers − 1 push even if there is no room. The last thread exempts what it takes, as an LP does when
+/// it relieves its mailbox. The load must include a producer's own message, and must never fall below zero.
+template <class Atomics>
+struct Exempting : rl::test_suite<Exempting<Atomics>, kProducers + 1> {
+  static constexpr std::uint32_t kSent = kProducers * kParcels;
+
+  void thread(unsigned index) {
+    if (index < kProducers)
+      produce(index);
+    else
+      consume();
+  }
+
+  void produce(unsigned producer) {
+    for (std::uint32_t i = 0; i < kParcels; ++i) {
+      const std::uint64_t load = mailbox.reserve_always(1);
+      RL_ASSERT(load >= 1 && load <= kSent);
+      mailbox.push(new Parcel<Atomics>(producer, i));
+    }
+    mailbox.count_blocked();
+    mailbox.count_refused(1);
+  }
+
+  void consume() {
+    while (arrivals.count() < kSent) {
+      Parcel<Atomics>* const parcels = mailbox.take();
+      if (parcels == nullptr) Atomics::pause();
+      unpack(parcels, [&](const Parcel<Atomics>& parcel) {
+        arrivals.add(parcel);
+        mailbox.exempt(1);
+        RL_ASSERT(mailbox.load() <= kSent - arrivals.count());
+        mailbox.release(1, 1);
+      });
+    }
+    mailbox.count_direct(1);
+  }
+
+  void after() {
+    const engine::MailboxCounters counters = mailbox.counters();
+    RL_ASSERT(mailbox.load() == 0 && counters.pushed == kSent + 1 && counters.popped == kSent + 1);
+    RL_ASSERT(counters.blocked == kProducers && counters.refused == kProducers);
+  }
+
+  engine::BasicMailbox<Parcel<Atomics>, Atomics> mailbox{
+      engine::MailboxOptions{.capacity = 1, .policy = MailboxPolicy::block}};
+  Arrivals arrivals;
+};
+
 template <class Suite>
 void expect_success() {
   const Verdict verdict = check<Suite>();
@@ -145,6 +194,10 @@ TEST(MailboxModel, DropsOnlyTheOldestMessagesThatDoNotFit) {
   expect_success<Dropping<RelacyAtomics<>, 2>>();
 }
 
+TEST(MailboxModel, GivesExemptMessagesNoRoom) {
+  expect_success<Exempting<RelacyAtomics<>>>();
+}
+
 TEST(MailboxModel, FindsAMissingAcquireAndAMissingRelease) {
   for (const Verdict& verdict : {check<Bounded<RelacyAtomics<Plant::missing_acquire>>>(),
                                  check<Bounded<RelacyAtomics<Plant::missing_release>>>(),
@@ -155,6 +208,12 @@ TEST(MailboxModel, FindsAMissingAcquireAndAMissingRelease) {
 
 TEST(MailboxModel, NeedsEveryMemoryOrderOfTheStack) {
   EXPECT_EQ(check_orders<Bounded<RelacyAtomics<Plant::one_order>>>("src/engine/node_stack.hpp"), OrderCheck{});
+}
+
+TEST(MailboxModel, ReachesEveryRelaxedAccess) {
+  using Atomics = RelacyAtomics<>;
+  EXPECT_EQ((unreached_relaxed_lines<Bounded<Atomics>, Dropping<Atomics, 2>, Exempting<Atomics>>("mailbox.hpp")),
+            Lines{});
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <bitset>
 #include <cstddef>
 #include <cstdint>
 #include <ostream>
@@ -83,9 +84,28 @@ class Orders {
   static inline Weakening weakened_{};
 };
 
+/// The lines of one source file at which models have accessed an atomic.
+class ReachedLines {
+ public:
+  /// \param source the end of the file's path; empty: no file. It must stay valid until the next call.
+  static void watch(std::string_view source) {
+    source_ = source;
+    lines_.reset();
+  }
+  static void add(const Where& where) {
+    if (!source_.empty() && std::string_view{where.file_name()}.ends_with(source_)) lines_.set(where.line());
+  }
+  [[nodiscard]] static bool contains(std::size_t line) { return lines_.test(line); }
+
+ private:
+  static inline std::string_view source_;
+  static inline std::bitset<1024> lines_;
+};
+
 template <Plant plant>
 std::memory_order planted_order(std::memory_order order, std::memory_order strongest, const Where& where) {
   using enum std::memory_order;
+  ReachedLines::add(where);
   if (plant == Plant::one_order) return Orders::seen(order, strongest, where);
   if (plant == Plant::missing_acquire && order == acquire) return relaxed;
   if (plant == Plant::missing_acquire && order == acq_rel) return release;

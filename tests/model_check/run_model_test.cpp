@@ -4,10 +4,11 @@
 #include "engine/run_activity.hpp"
 #include "model_check/model_check.hpp"
 #include "model_check/order_check.hpp"
+#include "model_check/relaxed_lines.hpp"
 
+#include <algorithm>
 #include <array>
 #include <filesystem>
-#include <fstream>
 #include <set>
 #include <string>
 
@@ -65,32 +66,43 @@ TEST(PublishedTotalsModel, IsNeverReadInPartsAndNeedsEveryMemoryOrder) {
   const Verdict verdict = check<Publishing<RelacyAtomics<>>>();
   EXPECT_EQ(verdict.result, rl::test_result_success) << testing::PrintToString(verdict);
   EXPECT_EQ(check_orders<Publishing<RelacyAtomics<Plant::one_order>>>("src/engine/published_totals.hpp"), OrderCheck{});
+  EXPECT_EQ(unreached_relaxed_lines<Publishing<RelacyAtomics<>>>("published_totals.hpp"), Lines{});
 }
 
 TEST(RunActivityModel, EndsAfterAllWorkAndNeedsEveryMemoryOrder) {
   const Verdict verdict = check<Finishing<RelacyAtomics<>>>();
   EXPECT_EQ(verdict.result, rl::test_result_success) << testing::PrintToString(verdict);
   EXPECT_EQ(check_orders<Finishing<RelacyAtomics<Plant::one_order>>>("src/engine/run_activity.hpp"), OrderCheck{});
+  EXPECT_EQ(unreached_relaxed_lines<Finishing<RelacyAtomics<>>>("run_activity.hpp"), Lines{});
 }
 
-// A new file with relaxed atomics needs a model, or a reason here.
-TEST(RelaxedAtomics, HaveAModelOrOrderNothing) {
-  const std::set<std::string> known{
-      // These run under the model checker.
-      "claim.hpp",        "doorbell.hpp",         "flow_control.hpp", "mailbox.hpp",
-      "node_stack.hpp",   "published_totals.hpp", "ready_list.hpp",   "run_activity.hpp",
-      "chaos_points.hpp",                  // numbers the threads
-      "crew.cpp",                          // samples of time, and a counter that a release then publishes
-      "exchange.cpp",     "exchange.hpp",  // a minimum that is read only after the crew has joined
-      "wall_runtime.cpp",                  // an estimate of time, on which no result depends
-      "workers.cpp"};                      // numbers of jobs, whose results pass through a mutex
-  std::set<std::string> found;
-  for (const auto& file : std::filesystem::directory_iterator(STAKEMINE_SOURCE_DIR "/src/engine")) {
-    std::ifstream text(file.path());
-    for (std::string line; std::getline(text, line);)
-      if (line.find("memory_order_relaxed") != std::string::npos) found.insert(file.path().filename().string());
+/// Returns the name of the atomic that a line of source accesses, or the whole line if it finds no access.
+std::string atomic_in(const std::string& line) {
+  const std::size_t end = std::min({line.find(".load("), line.find(".store("), line.find(".fetch_add(")});
+  if (end == std::string::npos) return line;
+  const std::size_t begin = line.find_last_of(" (", end) + 1;
+  return line.substr(begin, end - begin);
+}
+
+// A new relaxed atomic needs a model, unless it only counts or measures.
+TEST(RelaxedAtomics, HaveAModelOrOnlyCount) {
+  // For each of these files, a test with unreached_relaxed_lines() shows that a model executes every relaxed access.
+  const std::set<std::string> modelled{
+      "claim.hpp",      "doorbell.hpp",         "earliest_time.hpp", "flow_control.hpp",
+      "fork_join.hpp",  "job_numbers.hpp",      "mailbox.hpp",       "node_stack.hpp",
+      "ready_list.hpp", "published_totals.hpp", "run_activity.hpp"};
+  // The first numbers the threads of a stress test. The others measure time, which only decides on which thread a task
+  // runs: any value gives the same result.
+  const std::set<std::string> counters{"chaos_points.hpp: threads", "crew.cpp: sampled_ns_", "crew.cpp: samples_",
+                                       "wall_runtime.cpp: ns_per_run_"};
+  const std::filesystem::path folder = STAKEMINE_SOURCE_DIR "/src/engine";
+  std::set<std::string> others;
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(folder)) {
+    const std::string file = entry.path().lexically_relative(folder).string();
+    if (entry.is_directory() || modelled.contains(file)) continue;
+    for (const auto& [number, line] : relaxed_lines(file)) others.insert(file + ": " + atomic_in(line));
   }
-  EXPECT_EQ(found, known);
+  EXPECT_EQ(others, counters);
 }
 
 }  // namespace
