@@ -6,6 +6,7 @@
 #include "stakemine/core/random.hpp"
 
 #include "config/packed_bytes.hpp"
+#include "config/table/file_kinds.hpp"
 #include "support/input_lines.hpp"
 
 #include <array>
@@ -82,6 +83,12 @@ TEST_F(Tables, OrdinaryFormsGiveTheSameRowsAndSayWhatWasAssumed) {
       EXPECT_EQ(read(bytes, {.column = column}), kRows) << bytes;
       EXPECT_THAT(input.notes(), HasSubstr(note)) << bytes;
     }
+}
+
+// The sign of char differs between processors.
+TEST(WideEncoding, IsGuessedFromAsciiAlone) {
+  EXPECT_EQ(wide_encoding_of({"a\0b\0", 4}), "UTF-16LE");
+  EXPECT_EQ(wide_encoding_of({"\xE9\0\xF0\0", 4}), "");
 }
 
 TEST_F(Tables, AQuoteInsideAFieldIsText) {

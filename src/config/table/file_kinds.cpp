@@ -95,7 +95,9 @@ std::string_view wide_encoding_of(std::string_view head) {
   // Without a byte order mark, most pairs of bytes are a character of ASCII and a zero.
   constexpr std::size_t kMostPairs = 256;
   const std::size_t pairs = std::min(head.size() / 2, kMostPairs);
-  const auto is_text = [](char byte) { return byte == '\n' || byte == '\r' || byte == '\t' || byte >= ' '; };
+  const auto is_text = [](unsigned char byte) {
+    return byte == '\n' || byte == '\r' || byte == '\t' || (byte >= ' ' && byte < 0x80);
+  };
   std::size_t little = 0, big = 0;
   for (std::size_t i = 0; i < pairs; ++i) {
     little += is_text(head[2 * i]) && head[2 * i + 1] == '\0' ? 1 : 0;
