@@ -8,7 +8,8 @@ channels:
   - nodefaults
 dependencies:
   - gxx
-  - sysroot_linux-64 >=2.28
+  - sysroot_linux-64 >=2.28  # The compiler uses the one for its processor. Both install on any machine.
+  - sysroot_linux-aarch64 >=2.28
   - cmake >=3.25
   - ninja
   - cli11
