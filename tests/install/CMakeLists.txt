@@ -20,3 +20,6 @@ foreach(way conda debian-13 fetch-content git sdist)
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ways_test.sh ${way} $<TARGET_FILE:stakemine>)
   set_tests_properties(install.way.${way} PROPERTIES LABELS install SKIP_RETURN_CODE 77 TIMEOUT 3600)
 endforeach()
+add_test(NAME install.arm64 CONFIGURATIONS install
+  COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/arm64_test.py $<TARGET_FILE:stakemine> ${PROJECT_BINARY_DIR}/arm64)
+set_tests_properties(install.arm64 PROPERTIES LABELS install SKIP_RETURN_CODE 77 TIMEOUT 14400)
