@@ -34,6 +34,10 @@ std::optional<Value> short_value_between(const config::AxisConfig& rule, const V
   return middle->is_unsigned_integer() ? Value{static_cast<std::uint64_t>(number)} : Value{number};
 }
 
+Value strictest_of(const config::AxisConfig& rule) {
+  return rule.range ? rule.range->to : rule.values.back();
+}
+
 }  // namespace
 
 RepairSearch::RepairSearch(Study& study, config::AxisConfig rule, std::vector<config::Override> with,
@@ -49,27 +53,50 @@ RepairSearch::RepairSearch(Study& study, config::AxisConfig rule, std::vector<co
 RepairReport RepairSearch::run() {
   for (int round = 0; round < kRepairRounds; ++round) {
     const std::optional<Value> high = least_against_known();
-    if (!high) {
-      report_.remaining = profitable_.front().deviation.strategy;
-      break;
-    }
-    const auto setting = setting_at(*high);
-    const auto costs = setting ? costs_of(*setting) : std::nullopt;
-    // A rule that stops the network is no repair.
-    if (!costs || !study_.runs.early_end(*setting, kFirstCertifyingSeed).empty()) break;
-    const Verdict verdict = judge_all(setting);
+    if (!high) report_.remaining = profitable_.front().deviation.strategy;
+    if (!high || !lets_the_network_run(*high)) return report_;
+    const Verdict verdict = accept_if_enough(*high);
     if (verdict == Verdict::profitable) report_.low = *high;
-    if (verdict != Verdict::not_profitable) continue;
-    report_.high = high;
-    report_.costs_before = costs_of(*study_.honest).value_or(RuleCosts{});
-    report_.costs_after = *costs;
-    break;
+    if (verdict == Verdict::not_profitable) return report_;
   }
+  bisect_against_all();
   return report_;
 }
 
+// Each value has let another strategy gain, as a minimum stake does with fewer and fewer identities.
+void RepairSearch::bisect_against_all() {
+  constexpr int kHalvings = 4;
+  const auto judge = [&](const Value& value) {
+    if (!lets_the_network_run(value)) return Verdict::undecided;
+    const Verdict known = judge_known(value, Step::decision);
+    return known == Verdict::not_profitable ? accept_if_enough(value) : known;
+  };
+  const auto between = [&](const Value& a, const Value& b) { return short_value_between(rule_, a, b); };
+  if (Value high = strictest_of(rule_); judge(high) == Verdict::not_profitable)
+    bisect(high, report_.low, between, judge, kHalvings);
+}
+
+bool RepairSearch::lets_the_network_run(const Value& value) {
+  const auto setting = setting_at(value);
+  return setting != nullptr && costs_of(*setting) && study_.runs.early_end(*setting, kFirstCertifyingSeed).empty();
+}
+
+Verdict RepairSearch::accept_if_enough(const Value& value) {
+  const auto setting = setting_at(value);
+  const std::optional<GainRow> at_accepted = report_.largest_gain;
+  const Verdict verdict = judge_all(setting);
+  if (verdict == Verdict::not_profitable) {
+    report_.high = value;
+    report_.costs_before = costs_of(*study_.honest).value_or(RuleCosts{});
+    report_.costs_after = costs_of(*setting).value_or(RuleCosts{});
+  } else if (report_.high) {
+    report_.largest_gain = at_accepted;
+  }
+  return verdict;
+}
+
 std::optional<Value> RepairSearch::least_against_known() {
-  Value high = rule_.range ? rule_.range->to : rule_.values.back();
+  Value high = strictest_of(rule_);
   if (judge_known(high, Step::decision) != Verdict::not_profitable) return std::nullopt;
   bisect(
       high, report_.low, [&](const Value& a, const Value& b) { return short_value_between(rule_, a, b); },

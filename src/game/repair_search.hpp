@@ -32,6 +32,11 @@ class RepairSearch {
   /// A step of the bisection tests fewer strategies in fewer pairs than one that decides whether there is a repair.
   enum class Step { bisection, decision };
 
+  void bisect_against_all();
+  /// A rule that stops the network is no repair.
+  [[nodiscard]] bool lets_the_network_run(const config::Value& value);
+  /// Searches among all strategies, and makes the value the repair if none gains.
+  [[nodiscard]] statistics::Verdict accept_if_enough(const config::Value& value);
   /// Returns null if the value does not fit the rest of the config.
   [[nodiscard]] std::shared_ptr<const Setting> setting_at(const config::Value& value);
   /// Returns nothing if these rules make the strategy impossible.

@@ -14,15 +14,22 @@
 namespace stakemine::game {
 namespace {
 
-// Whether a deviation of the config sets the field or the behaviour after which a built-in one is named.
+// Whether a deviation of the config sets the field or the behaviour after which a built-in one is named. A field counts
+// only without a behaviour: many free riders say nothing about many honest identities.
 bool covers(const experiment::DeviationConfig& own, const experiment::DeviationConfig& built_in) {
   if (own.group != built_in.group) return false;
-  for (const auto& points : grid_of(own, ""))
+  for (const auto& points : grid_of(own, "")) {
+    std::string behavior = "honest";
+    bool sets_field = false;
     for (const config::Override& change : changes_at(own, points)) {
       const config::Value* const type = change.value.is_object() ? change.value.find("type") : &change.value;
-      const bool is_named = type != nullptr && type->is_string() && type->string() == built_in.name;
-      if (change.path.front() == built_in.name || (change.path.front() == "behavior" && is_named)) return true;
+      const bool is_type = change.path.size() == 1 || change.path.back() == "type";
+      if (change.path.front() == "behavior" && is_type && type != nullptr && type->is_string())
+        behavior = type->string();
+      sets_field = sets_field || change.path.front() == built_in.name;
     }
+    if (behavior == built_in.name || (sets_field && behavior == "honest")) return true;
+  }
   return false;
 }
 

@@ -221,6 +221,15 @@ class Losses(Commands):
         self.assertNotIn("/exchange/wait", self.answer)
         self.assertAlmostEqual(self.stored()["lost_share"], 1 / 36)
 
+    def test_a_wait_that_is_too_short_is_not_advised_to_be_shorter(self):
+        miners = [{"count": 40, "upload": {"type": "uniform", "minimum": 1e6, "maximum": 1e8}}]
+        task = {"type": "timing", "parameters": 1_000_000, "step_time": "1 s"}
+        tree = {"type": "tree", "aggregators": 2, "wait": "2 s"}
+        config = {"seed": 1, "rounds": 2, "task": task, "miners": miners, "exchange": tree}
+        self.command("run", config | {"protocol": {"deadline": "1000 s"}})
+        self.assertGreater(self.stored()["lost_share"], 0.1)
+        self.assertIn("lengthen /exchange/wait", self.answer)
+
 
 class Choices(Commands):
     def test_an_axis_of_seeds_gives_the_interval_of_its_seeds(self):

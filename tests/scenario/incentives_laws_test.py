@@ -197,6 +197,21 @@ class Cases(unittest.TestCase):
         audited = play(network({}, [RIDE], protocol={"verification": {"type": "audit", "probability": 1}}))
         self.assertNotIn("Pay does not", audited["text"])
 
+    def test_free_riders_with_identities_do_not_stand_for_splitting(self):
+        many = RIDE | {"axes": [{"pointer": "/identities", "values": [1, 3]}]}
+        for deviations, is_named in (([many], True), ([many, SPLIT], False)):
+            untried = play(network({}, deviations))["summary.json"]["not_tried"]
+            self.assertEqual("identities" in [row["name"] for row in untried], is_named)
+
+    def test_a_repair_is_found_although_each_value_lets_fewer_identities_gain(self):
+        rule = {"pointer": "/identity/minimum_stake", "range": {"from": 0, "to": 20, "count": 2}}
+        split = {"name": "split", "group": "miners", "axes": [{"pointer": "/identities", "values": [*range(2, 33)]}]}
+        config = network({"stake": 20}, [split], game={"repairs": [rule]}, allocation={"weighting": "equal"})
+        config["miners"][0]["work_cost"] = 0
+        config["identity"] = {"registration_cost": 0.001}
+        (repair,) = play(config)["summary.json"]["repairs"]
+        self.assertTrue(10 < repair["high"] <= 12, repair)
+
     def test_a_repair_also_stops_other_numbers_of_identities(self):
         rule = {"pointer": "/identity/minimum_stake", "range": {"from": 0, "to": 10}}
         repair = play(network({}, [SPLIT], game={"repairs": [rule]}))["summary.json"]["repairs"][0]

@@ -113,7 +113,8 @@ void check_sections(const ExperimentConfig& config, config::Reader& reader) {
   if (total == 0) reader.error_at("miners", place, "the groups have no miners; expected at least one");
   if (config.allocation && config.task.make()->miners_hold_data())
     reader.error_at("allocation", place,
-                    "has no effect if miners hold the data; remove it, or choose the placement \"coordinator\"");
+                    R"(has no effect if miners hold the data; remove it, or choose the placement "coordinator" of )"
+                    R"(the task "learning")");
   const std::size_t errors = reader.error_count();
   check_privacy(config, total, reader);
   check_conflicts(ConflictStep::privacy, config, reader);

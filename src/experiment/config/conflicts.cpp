@@ -18,7 +18,8 @@ std::vector<Conflict> conflict_rows() {
   using Step = ConflictStep;
   constexpr std::string_view
       kHidden = "it needs single updates, which are hidden",
-      kHeld = "nobody else can compute their updates", kCentral = R"(remove it, or choose the placement "coordinator")",
+      kHeld = "nobody else can compute their updates",
+      kCentral = R"(remove it, or choose the placement "coordinator" of the task "learning")",
       kPlacement = R"(choose a "placement" in "task" in which miners hold the data, or remove it)",
       kOwnModel =
           R"(choose a placement in which miners hold the data and the training "federated_averaging", or remove it)",

@@ -8,7 +8,9 @@ const valueText = (value) => value === null ? 'none' : typeof value === 'object'
 const strategyText = (row) => data.deviation_texts[deviations.indexOf(row)] ?? coalitionTests[coalitions.indexOf(row)].strategy;
 const measure = data.figures[data.measure] ?? {label: 'score'};
 const measureName = capitalised(measure.label), scoreText = writerOf(measure);
-const gainersText = (row) => row.members_tried ? `${row.gaining_members.length} of ${row.members_tried}` : '–';
+// The single members get fewer pairs than the row itself, so they can all stay undecided beside a certain gain.
+const gainersText = (row) => !row.members_tried ? '–' :
+  `${row.gaining_members.length || (row.verdict === 'profitable' ? 'at least 1' : 0)} of ${row.members_tried}`;
 const kGain = 'gain, as a share of honest pay';
 const zeroPoints = (xs) => ({name: 'honest work', colour: 'soft', dash: 'dashed', symbol: 'none', points: xs.map((x) => ({x, y: 0}))});
 

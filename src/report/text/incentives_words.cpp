@@ -330,7 +330,7 @@ std::string describe_failed_rules(const game::Report& report) {
   if (report.repairs.size() == 1) return describe_repair(report.repairs.front());
   return fmt::format("{}: {}",
                      pointers.size() == report.repairs.size() ? "no single rule stops all gains; these were tried"
-                                                              : "these rules are not enough at any value",
+                                                              : "no value that was tried is enough for",
                      listed_words(pointers));
 }
 
