@@ -55,6 +55,9 @@ class RanksTest(unittest.TestCase):
         self.folder = Path(tempfile.mkdtemp())
         self.addCleanup(shutil.rmtree, self.folder)
         self.out = self.folder / "run"
+        # Launchers share a folder by default, and one that ends removes it under another that starts.
+        sessions = os.environ["OMPI_MCA_orte_tmpdir_base"] = tempfile.mkdtemp()
+        self.addCleanup(shutil.rmtree, sessions, ignore_errors=True)
 
     def write(self, config):
         (self.folder / "config.json").write_text(json.dumps({"seed": 1, "rounds": 3} | config))
