@@ -67,7 +67,7 @@ RepairReport RepairSearch::run() {
 void RepairSearch::bisect_against_all() {
   constexpr int kHalvings = 4;
   const auto judge = [&](const Value& value) {
-    if (!lets_the_network_run(value)) return Verdict::undecided;
+    if (!lets_the_network_run(value)) return Verdict::not_profitable;  // It is no repair, but a milder value may be.
     const Verdict known = judge_known(value, Step::decision);
     return known == Verdict::not_profitable ? accept_if_enough(value) : known;
   };

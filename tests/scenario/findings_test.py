@@ -222,11 +222,15 @@ class Losses(Commands):
         self.assertAlmostEqual(self.stored()["lost_share"], 1 / 36)
 
     def test_a_wait_that_is_too_short_is_not_advised_to_be_shorter(self):
-        miners = [{"count": 40, "upload": {"type": "uniform", "minimum": 1e6, "maximum": 1e8}}]
-        task = {"type": "timing", "parameters": 1_000_000, "step_time": "1 s"}
-        tree = {"type": "tree", "aggregators": 2, "wait": "2 s"}
-        config = {"seed": 1, "rounds": 2, "task": task, "miners": miners, "exchange": tree}
-        self.command("run", config | {"protocol": {"deadline": "1000 s"}})
+        upload = {"type": "lognormal", "median": "40 Mbit/s", "sigma": 0.5}
+        miners = [{"count": 5000, "upload": upload, "download": "200 Mbit/s"}]
+        task = {"type": "timing", "parameters": 5_000_000, "step_time": "12 s"}
+        tree = {"type": "tree", "aggregators": 4, "bandwidth": "5 Gbit/s", "wait": "40 s"}
+        regions = [{"name": "near", "share": 0.7}, {"name": "far", "share": 0.3}]
+        network = {"type": "regions", "regions": regions, "latency": [[0.005, 0.11], [0.11, 0.012]], "tcp": {}}
+        network["hub"] = {"region": "near", "bandwidth": "10 Gbit/s"}
+        config = {"seed": 101, "rounds": 5, "task": task, "miners": miners, "exchange": tree, "network": network}
+        self.command("run", config | {"protocol": {"deadline": "1000 s"}, "faults": {"loss": {"rate": 0.01}}})
         self.assertGreater(self.stored()["lost_share"], 0.1)
         self.assertIn("lengthen /exchange/wait", self.answer)
 

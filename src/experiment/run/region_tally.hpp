@@ -37,7 +37,7 @@ class RegionTally final : public protocol::WorkObserver {
   bool times_responses_;
   bool has_earlier_phases_;  // Miners can drop out before they are asked for their updates.
   std::vector<std::uint64_t> shards_, arrived_, responses_;  // [regions]
-  std::vector<double> response_s_;                        // [regions] sums, in the order of the assignments
+  std::vector<double> response_s_;                           // [regions] sums, in the order of the assignments
 };
 
 }  // namespace stakemine::experiment

@@ -21,9 +21,9 @@ std::string updates_held_in_tree(const Network& network, const NetworkRun& run) 
       total("messages") - total("participants") - 2 * static_cast<double>(run.tree->aggregators * run.totals.rounds());
   const bool holds_many = config.validators.empty() && taken - total("results") > kNotableShare * total("participants");
   if (total("results") > 0 && !holds_many) return {};
-  // The messages do not tell which of the two limits an update has missed.
+  // The messages do not tell where an update has ended.
   if (options->wait_s && *options->wait_s < *config.protocol.deadline_s)
-    return "updates missed their aggregator's wait, or its message missed the deadline; lengthen /exchange/wait and "
+    return "updates missed their aggregator's wait, or its message was late or lost; lengthen /exchange/wait and "
            "/protocol/deadline, or add aggregators";
   return std::string{"updates reached their aggregators in time, but were not passed on before the deadline; "} +
          (options->wait_s ? "shorten /exchange/wait, or lengthen /protocol/deadline"

@@ -36,7 +36,7 @@ Clause best_accuracy_note(const JudgedRun& run) {
 
 Clause auc_card(const JudgedRun& run) {
   const experiment::Judgement& judgement = run.judgement;
-  const Clause value = run.at(path_of(judgement.measure), plain_measure_text(judgement));
+  Clause value = run.at(path_of(judgement.measure), plain_measure_text(judgement));
   if (!judgement.interval) return value;
   return say("{}: 95 % interval {} to {}; a guess has 0.5", value,
              run.at("judgement/low", fmt::format("{:.2f}", judgement.interval->low)),
