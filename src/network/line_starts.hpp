@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What a SharingLine must know of the transfers of a batch, in a form that fits into the cache.
+/// Holds the values that a SharingLine needs for each transfer of a batch, in a form that fits into the cache.
 #pragma once
 
 #include "network/water_filling.hpp"

@@ -61,7 +61,7 @@ Clause price_in_metric(const SweepReport& report, const JudgedSweep& judged, con
       continue;
     if (!best || std::abs(other->mean - chosen->mean) > std::abs(best->mean - chosen->mean)) best = std::move(other);
   }
-  // Of an accuracy or another share, a few points matter.
+  // A small gap is ignored, unless the figure is a share such as an accuracy, where a few points matter.
   if (!best || (relative_gap(*best, *chosen) <= kLeastException && !std::isfinite(range_of(figure.unit).high)))
     return {};
   return say("By {}, `{}` is better: {}, compared with {} for `{}`.", metric_name(judged, metric), best->name,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What the ranking of a sweep hides: it averages over circumstances, and it knows only the first metric. Each function
-/// returns nothing if there is nothing to say.
+/// Finds what the ranking of a sweep hides, because it averages over circumstances and knows only the first metric.
+/// Each function returns nothing if there is nothing to say.
 #pragma once
 
 #include "report/answer/finding.hpp"

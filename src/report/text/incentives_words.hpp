@@ -13,7 +13,7 @@ namespace stakemine::report {
 [[nodiscard]] std::string gain_percent_text(double share);
 /// "not profitable"
 [[nodiscard]] std::string gain_verdict_text(statistics::Verdict verdict);
-/// What the gain of a row is a share of, such as "honest pay".
+/// Names the amount by which the gain of a row is divided, such as "honest pay".
 [[nodiscard]] std::string gain_basis_text(const game::GainRow& row);
 /// The profitable row with the largest gain; null if there is none.
 [[nodiscard]] const game::GainRow* most_profitable(const game::Report& report);
