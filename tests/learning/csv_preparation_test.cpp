@@ -39,7 +39,8 @@ class CsvPreparation : public ::testing::Test {
       (void)load(text, options);
     } catch (const UserError& error) {
       std::vector<std::string> lines = error.lines();
-      for (std::string& line : lines) line.erase(0, path_.size());
+      for (std::string& line : lines)
+        if (line.starts_with(path_)) line.erase(0, path_.size());
       return lines;
     }
     return {};
