@@ -224,6 +224,25 @@ class Proposals(InFolder):
             rows[0][3] = label
             self.assertEqual(self.data(rows)["label"], label)
 
+    def test_the_label_is_found_by_its_place_if_no_name_is_sure(self):
+        cells = {"id": lambda i: i, "hospital": lambda i: ROWS[i][0], "diagnosis": lambda i: "abcde"[i % 5]}
+        cells.update({name: lambda i: i * 7 % 4 for name in ("visits", "rooms")})
+        cells.update({name: lambda i, k=k: ROWS[i - k][2] for k, name in enumerate(("bmi", "strength", "total_cost"))})
+        for label, *header in (
+            ("fell", "id", "fell", "diabetic", "visits", "bmi"),
+            ("fell", "bmi", "diabetic", "visits", "fell", "hospital", "id"),
+            ("fell", "diagnosis", "bmi", "fell"),
+            ("diagnosis", "diagnosis", "bmi", "visits"),
+            ("fell", "bmi", "fell", "patient_sex"),
+            ("outcome_30d", "bmi", "outcome_30d", "diabetic"),
+            ("strength", "sex", "rooms", "bmi", "strength"),
+            ("total_cost", "rooms", "diabetic", "total_cost", "bmi"),
+        ):
+            rows = [[cells.get(name, lambda i, k=k: i // k % 2)(i) for k, name in enumerate(header, 1)] for i in range(60)]
+            config, said = self.inspect(write_csv("a.csv", [header, *rows]))
+            self.assertEqual(config["task"]["data"]["label"], label, header)
+            self.assertEqual("a guess by place is often wrong" in said, label in ("fell", "strength"), header)
+
     def test_a_number_that_is_named_like_an_outcome_is_the_label(self):
         for name, label in (("outcome", "outcome"), ("Target", "Target"), ("y", "smoker")):
             rows = [[row[1], row[2], i % 2] for i, row in enumerate(ROWS)]
@@ -234,6 +253,7 @@ class Proposals(InFolder):
         for count, cell, model in (
             (18, lambda i: 100 + 3 * i, "linear_regression"),
             (60, lambda i: 36 + i % 15 / 10, "linear_regression"),
+            (60, lambda i: 1 + i % 12 if i else 45, "linear_regression"),
             (60, lambda i: i % 15, "softmax_regression"),
         ):
             path = write_csv("a.csv", [["age", "level"], *([ROWS[i][1], cell(i)] for i in range(count))])
@@ -251,6 +271,27 @@ class Proposals(InFolder):
             self.assertIn("60 rows read, 57 used", said)
             self.assertNotRegex(said, warning)
 
+    def test_other_negative_codes_are_named_and_their_remedy_matches_every_spelling(self):
+        def table(code, number):
+            rows = [[(code, f"{code},0")[i % 20 == 3] if i % 10 == 3 else number(i), row[3]] for i, row in enumerate(ROWS)]
+            return write_csv("a.csv", [["level", "outcome"], *rows], ";")
+
+        self.assertNotIn("far from", self.inspect(table(-1, lambda i: i % 9))[1])
+        for code, least in ((-200, -3), (-1, 30)):
+            config, said = self.inspect(table(code, lambda i, least=least: least + i % 30))
+            self.assertIn(f'column "level": {code} is far from its other numbers', said)
+            config["task"]["data"].update(missing="fill", missing_in_columns=[{"column": "level", "texts": [str(code)]}])
+            self.assertNotIn("far from", self.run_config(config, "--rounds=1").stderr)
+            new = write_csv("new.csv", [["level", "x"], ["", 1], [f"{code}.00", 1]])
+            empty, coded = self.command("predict", "run", new).stdout.splitlines()[1:]
+            self.assertEqual(empty[1:], coded[1:])
+
+    def test_pooling_adds_nothing_if_the_models_differ_only_by_rounding(self):
+        config, _ = self.inspect(write_csv("a.csv", [HEADER, *patients(400)]), "--label=age")
+        Path("a.json").write_text(json.dumps(config))
+        said = self.command("run", "a.json", "--rounds=20", "--threads=1").stdout
+        self.assertIn("pooling the data would add nothing.", " ".join(said.split()))
+
     def test_blood_pressures_and_towns_are_not_called_names_of_rows(self):
         said = self.inspect(write_csv("a.csv", with_column("bp", lambda i, _: f"{120 + i}/80", ROWS[::4])))[1]
         self.assertRegex(said, "bp +text +0 +ignored: too many texts")
@@ -263,6 +304,18 @@ class Proposals(InFolder):
 
 
 class Predictions(InFolder):
+    def test_absent_columns_list_those_of_the_file_once(self):
+        names = [f"lab{k}" for k in range(13)]
+        rows = [[*((i + k) % 7 for k in range(13)), row[3]] for i, row in enumerate(ROWS)]
+        self.learn(write_csv("a.csv", [[*names, "outcome"], *rows]))
+        new = write_csv("new.csv", [["weight", "outcome"], [70, "ill"]])
+        said = self.command("predict", "run", new, status=2).stderr
+        self.assertEqual((said.count("there is no column"), said.count('"weight"')), (10, 1))
+        self.assertIn("lacks 3 more", said)
+        said = self.command("validate", "config.json", "--set", f"/task/data/path={new}",
+                            "--set", f"/task/data/ignore={json.dumps(names[:3])}", status=2).stderr
+        self.assertEqual((said.count("there is no column"), said.count('"weight"')), (3, 1))
+
     def test_only_doubtful_values_get_warnings(self):
         rows = [[row[1], int(i in (5, 200)), i % 2 == 0, row[3]] for i, row in enumerate(patients(400))]
         header = ["age", "transplant", "smoker"]

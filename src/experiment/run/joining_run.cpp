@@ -72,6 +72,9 @@ ModelGain gain_over(const MeasuredRows& model, const MeasuredRows& other, std::s
     gain.value = *other.figure - *model.figure;
     interval = measure == Measure::rmse ? statistics::paired_root_interval(other.values, model.values)
                                         : statistics::paired_mean_interval(other.values, model.values);
+    // With one step in a round, the pooled model differs from the network's only by rounding.
+    const double rounding = 1e-12 * *other.figure;
+    if (interval && interval->low >= -rounding && interval->high <= rounding) return {.value = 0, .low = 0, .high = 0};
   }
   if (interval && std::isfinite(interval->high - interval->low)) {
     gain.low = interval->low;

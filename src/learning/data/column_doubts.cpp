@@ -117,22 +117,35 @@ class PlaceholderSearch {
     if ((number <= -7 || number >= 99) && std::ranges::find(kPlaceholders, number) != kPlaceholders.end()) {
       lowest_ = std::min(lowest_, number);
       highest_ = std::max(highest_, number);
-    } else {
-      least_ = std::min(least_, number);
-      greatest_ = std::max(greatest_, number);
+      return;
     }
+    if (number < least_) {
+      second_least_ = std::exchange(least_, number);
+      rows_of_least_ = 0;
+    }
+    rows_of_least_ += number == least_ ? 1 : 0;
+    if (number > least_) second_least_ = std::min(second_least_, number);
+    greatest_ = std::max(greatest_, number);
   }
   [[nodiscard]] std::optional<double> found() const {
-    constexpr double kApart = 3;
     if (least_ >= greatest_) return std::nullopt;
-    if (lowest_ < 0 && (least_ >= 0 || (lowest_ <= -99 && kApart * least_ > lowest_))) return lowest_;
+    if (lowest_ < 0 && is_far_below(lowest_, least_)) return lowest_;
     if (highest_ > 0 && kApart * greatest_ < highest_) return highest_;
+    // Any other negative code, such as -200, or -1 among ages, must be whole and must repeat.
+    const bool is_code = (least_ == -1 || least_ <= -99) && least_ == std::floor(least_) && rows_of_least_ >= 3 &&
+                         second_least_ < greatest_ && second_least_ - least_ >= 7;
+    if (is_code && is_far_below(least_, second_least_)) return least_;
     return std::nullopt;
   }
 
  private:
+  static constexpr double kApart = 3;
+
+  static bool is_far_below(double code, double least) { return least >= 0 || (code <= -99 && kApart * least > code); }
+
+  std::size_t rows_of_least_ = 0;
   double lowest_ = 0, highest_ = 0;
-  double least_ = std::numeric_limits<double>::infinity(), greatest_ = -least_;
+  double least_ = std::numeric_limits<double>::infinity(), second_least_ = least_, greatest_ = -least_;
 };
 
 }  // namespace
@@ -179,8 +192,7 @@ std::vector<std::string> doubts_of_placeholders(const std::vector<std::string>& 
     if (const auto number = search.found())
       doubts.push_back(
           fmt::format(R"(column "{}": {} is far from its other numbers; if it stands for a missing value, )"
-                      R"(list it in "missing_in_columns" exactly as the file writes it, and set "missing" )"
-                      R"(to "fill")",
+                      R"(list it in "missing_in_columns", and set "missing" to "fill")",
                       config::shown_text(header[column]), *number));
   };
   PlaceholderSearch of_label;

@@ -24,14 +24,19 @@ constexpr std::array<std::string_view, 24> kLabelNames{
 constexpr std::array<std::string_view, 14> kFates{"death",       "died",   "storben", "mortality", "survi",
                                                   "readmit",     "expire", "deceas",  "dead",      "alive",
                                                   "vitalstatus", "fatal",  "relapse", "recurr"};
-constexpr std::array<std::string_view, 11> kLabelParts{"label", "target",   "outcome", "class",   "diagnos", "result",
-                                                       "event", "response", "status",  "disease", "malignan"};
+constexpr std::array<std::string_view, 4> kSureLabelWords{"label", "labels", "target", "outcome"};
+constexpr std::array<std::string_view, 17> kLabelParts{
+    "label",  "target",  "outcome",  "class",     "diagnos", "result",    "event", "response", "status",
+    "stroke", "disease", "malignan", "complicat", "churn",   "attrition", "fraud", "spam"};
+// Such a quantity is more often predicted than given.
+constexpr std::array<std::string_view, 7> kAmountWords{"los", "stay", "cost", "costs", "charges", "price", "wage"};
 // With one of these words, a name such as "smoking_status" describes what is known before.
 constexpr std::array<std::string_view, 11> kFeatureParts{
     "marital", "smok", "employ", "insur", "menopaus", "history", "prior", "previous", "family", "baseline", "deadline"};
-// A last column with one of these names is no label.
-constexpr std::array<std::string_view, 8> kNoLabelNames{"sex",    "gender", "geschlecht", "year",
-                                                        "source", "race",   "ethnicity",  "ancestry"};
+// A column with one of these names, or with one of the first seven as a word, describes a row and is no label.
+constexpr std::array<std::string_view, 18> kNoLabelNames{
+    "sex", "gender", "geschlecht", "male",   "female", "race", "ethnicity", "ancestry", "mf",
+    "age", "year",   "month",      "source", "region", "arm",  "treatment", "treat",    "trt"};
 // The names of columns whose 1 marks a test row, and of other columns that divide the rows for training.
 constexpr std::array<std::string_view, 11> kTestNames{"istest",  "istestset",    "istestrow", "istesting",
                                                       "testset", "testrow",      "intest",    "isholdout",
@@ -53,6 +58,10 @@ std::vector<std::string> plain_words(const ColumnProfile& column) {
   std::vector<std::string> words = config::words_of_name(column.name);
   for (std::string& word : words) word = config::spelling_key(word);
   return words;
+}
+
+bool has_word_of(const ColumnProfile& column, WordList list) {
+  return std::ranges::any_of(plain_words(column), [&](const std::string& word) { return is_listed_in(list, word); });
 }
 
 bool may_be_label(const ColumnProfile& column) {
@@ -120,20 +129,52 @@ std::vector<LabelCandidate> candidates_for_label(const CsvProfile& profile) {
     LabelCandidate& candidate = candidates.emplace_back(LabelCandidate{
         .column = i, .key = config::name_key(column.name), .has_two_classes = column.values.size() <= 2});
     candidate.is_unlikely = is_nearly_constant(column) || is_listed_in(kNoLabelNames, candidate.key) ||
-                            likeness_to_holder(column) > 0 || candidate.mentions_any(kFeatureParts);
+                            has_word_of(column, std::span{kNoLabelNames}.first(7)) || likeness_to_holder(column) > 0 ||
+                            candidate.mentions_any(kFeatureParts);
   }
   return candidates;
 }
 
 // A "y" is a coordinate, unless it is the last column.
 std::optional<std::size_t> quantity_named_like_label(const CsvProfile& profile) {
-  constexpr std::array<std::string_view, 4> kSureNames{"label", "labels", "target", "outcome"};
   for (std::size_t i = 0; i < profile.columns.size(); ++i) {
     if (!holds_quantity(profile.columns[i])) continue;
     const std::string key = config::name_key(profile.columns[i].name);
-    if (is_listed_in(kSureNames, key) || (key == "y" && i + 1 == profile.columns.size())) return i;
+    if (is_listed_in(kSureLabelWords, key) || (key == "y" && i + 1 == profile.columns.size())) return i;
   }
   return std::nullopt;
+}
+
+// The columns that say something about a row. Identifiers, holders and the like may stand before and after them.
+std::vector<std::size_t> describing_columns(const CsvProfile& profile) {
+  std::vector<std::size_t> columns;
+  for (std::size_t i = 0; i < profile.columns.size(); ++i) {
+    const ColumnProfile& column = profile.columns[i];
+    const bool is_identifier = names_rows(column, profile.rows) && (i == 0 || has_name_of_identifier(column));
+    if (!column.values.empty() && column.kind != FieldKind::date && !divides_rows(column) && !is_identifier &&
+        likeness_to_holder(column) == 0)
+      columns.push_back(i);
+  }
+  return columns;
+}
+
+// The guess if no name speaks for a column of classes, and the last column has none.
+std::size_t label_by_place(const CsvProfile& profile, std::span<const LabelCandidate> candidates,
+                           std::span<const std::size_t> describing) {
+  std::optional<std::size_t> last_pair, last_likely;
+  for (const LabelCandidate& candidate : candidates) {
+    if (candidate.is_unlikely) continue;
+    if (candidate.has_two_classes && candidate.column == describing.front()) return candidate.column;
+    (candidate.has_two_classes ? last_pair : last_likely) = candidate.column;
+  }
+  std::optional<std::size_t> amount;
+  for (const std::size_t i : describing)
+    if (holds_quantity(profile.columns[i]) && has_word_of(profile.columns[i], kAmountWords)) amount = i;
+  if (amount) return *amount;
+  if (last_pair) return *last_pair;
+  const ColumnProfile& last = profile.columns[describing.back()];
+  if (holds_quantity(last) && !is_listed_in(kNoLabelNames, config::name_key(last.name))) return describing.back();
+  return last_likely.value_or(candidates.back().column);
 }
 
 }  // namespace
@@ -142,10 +183,17 @@ bool holds_quantity(const ColumnProfile& column) {
   constexpr std::size_t kMostGrades = 10;
   const std::size_t values = column.values.size();
   if (column.kind != FieldKind::number || values <= kMostGrades) return false;
-  // A small table cannot have many different numbers. But classes would be whole numbers, and would repeat.
+  // A small table cannot have many different numbers. But classes would be whole numbers, and would repeat. Counts such
+  // as days leave gaps between their rare large values.
   std::uint64_t rows = 0;
-  for (const auto& [text, count] : column.values) rows += count;
-  return values > CsvProposal::kMostClasses || !column.has_whole_numbers || rows < 2 * values;
+  bool has_single_row = false;
+  for (const auto& [text, count] : column.values) {
+    rows += count;
+    has_single_row = has_single_row || count == 1;
+  }
+  const bool is_count =
+      has_single_row && column.least >= 0 && column.least <= 1 && column.greatest >= 2 * static_cast<double>(values);
+  return values > CsvProposal::kMostClasses || !column.has_whole_numbers || rows < 2 * values || is_count;
 }
 
 bool marks_test_rows(const ColumnProfile& column) {
@@ -171,9 +219,16 @@ std::optional<std::size_t> guess_label(const CsvProfile& profile) {
   const std::vector<LabelCandidate> candidates = candidates_for_label(profile);
   const std::optional<std::size_t> quantity = quantity_named_like_label(profile);
   if (candidates.empty()) return quantity;
-  for (const std::string_view name : kLabelNames)
-    if (const auto found = std::ranges::find(candidates, name, &LabelCandidate::key); found != candidates.end())
-      return found->column;
+  // One of several diagnoses is often known before the outcome.
+  std::optional<std::size_t> diagnosis;
+  for (const std::string_view name : kLabelNames) {
+    const auto found = std::ranges::find(candidates, name, &LabelCandidate::key);
+    if (found == candidates.end()) continue;
+    if (found->has_two_classes || !found->mentions("diagnos")) return found->column;
+    diagnosis = found->column;
+  }
+  const std::vector<std::size_t> describing = describing_columns(profile);
+  if (describing.empty()) return candidates.back().column;
   const auto first_with = [&](WordList words, auto fits) -> std::optional<std::size_t> {
     for (const std::string_view word : words)
       for (const LabelCandidate& candidate : candidates)
@@ -184,26 +239,32 @@ std::optional<std::size_t> guess_label(const CsvProfile& profile) {
   const auto is_likely_pair = [](const LabelCandidate& candidate) {
     return candidate.has_two_classes && !candidate.is_unlikely;
   };
-  const LabelCandidate& last = candidates.back();
-  const bool is_last = is_likely(last) && std::ranges::all_of(std::span{profile.columns}.subspan(last.column + 1),
-                                                              [](const ColumnProfile& column) {
-                                                                return column.values.empty() || divides_rows(column);
-                                                              });
+  const auto last = std::ranges::find(candidates, describing.back(), &LabelCandidate::column);
+  const bool is_last = last != candidates.end() && is_likely(*last);
   // A death stays the outcome even if it is rare.
   const auto is_fate_of_pair = [](const LabelCandidate& candidate) {
     return candidate.has_two_classes && !candidate.mentions_any(kFeatureParts);
   };
   if (const auto column = first_with(kFates, is_fate_of_pair)) return column;
   if (quantity) return quantity;
-  if (is_last && last.has_two_classes) return last.column;
-  if (is_last && last.mentions_any(kLabelParts) && profile.columns[last.column].kind == FieldKind::text)
-    return last.column;
+  for (const LabelCandidate& candidate : candidates)
+    if (is_likely_pair(candidate) && has_word_of(profile.columns[candidate.column], kSureLabelWords))
+      return candidate.column;
+  if (is_last && last->has_two_classes) return last->column;
+  if (diagnosis) return diagnosis;
+  if (is_last && last->mentions_any(kLabelParts) && profile.columns[last->column].kind == FieldKind::text)
+    return last->column;
   if (const auto column = first_with(kLabelParts, is_likely_pair)) return column;
   if (const auto column = first_with(kFates, is_likely)) return column;
-  if (is_last) return last.column;
+  if (is_last) return last->column;
   if (const auto column = first_with(kLabelParts, is_likely)) return column;
-  const auto likely = std::find_if(candidates.rbegin(), candidates.rend(), is_likely);
-  return likely != candidates.rend() ? likely->column : last.column;
+  return label_by_place(profile, candidates, describing);
+}
+
+bool has_name_of_label(const ColumnProfile& column) {
+  const LabelCandidate named{.key = config::name_key(column.name)};
+  return is_listed_in(kLabelNames, named.key) || named.mentions_any(kFates) || named.mentions_any(kLabelParts) ||
+         has_word_of(column, kAmountWords);
 }
 
 std::optional<std::size_t> guess_holder(const CsvProfile& profile, std::size_t label) {

@@ -21,7 +21,12 @@ namespace stakemine::learning {
 /// The column to predict, among those with few different values. A whole name such as "outcome" comes first. Columns of
 /// two classes follow, and then the others: first a name that speaks of death or survival, then the last column, then a
 /// name with a word such as "class". A quantity with a name such as "target" comes directly after a death.
+/// Without any of these, it is a first column of two classes, a quantity such as "cost", any column of two classes, or
+/// a quantity in the last column. Identifiers, dates and holders do not count as the first or last column.
 [[nodiscard]] std::optional<std::size_t> guess_label(const CsvProfile& profile);
+
+/// Whether its name has one of the words by which guess_label() finds an outcome.
+[[nodiscard]] bool has_name_of_label(const ColumnProfile& column);
 
 /// The column that says who holds a row, such as "hospital" or "site_id"; not "hospital_days".
 [[nodiscard]] std::optional<std::size_t> guess_holder(const CsvProfile& profile, std::size_t label);

@@ -310,6 +310,7 @@ CsvProposal propose_learning(const ProposalRequest& request) {
   proposal.label = *label;
   proposal.holder = request.holder.empty() ? guess_holder(profile, *label) : named(request.holder, "--miners");
   const ColumnProfile& predicted = profile.columns[*label];
+  proposal.is_label_by_place = request.label.empty() && !has_name_of_label(predicted);
   proposal.predicts_number = holds_quantity(predicted);
   proposal.split = find_split(proposal);
   settle_stray_texts(proposal);

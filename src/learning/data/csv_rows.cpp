@@ -38,22 +38,38 @@ bool is_test_row(const TableReader& reader, std::size_t column) {
   throw reader.error(column, "must be 1 or true for a test row, 0 or false for a training row; or test and train");
 }
 
-// The texts that stand for a missing value, as the reader gives them.
+// The texts that stand for a missing value, as the reader gives them. A number that is listed for one column also
+// matches its other spellings there, such as -9.0 and -9,0 for -9.
 class MissingTexts {
  public:
   explicit MissingTexts(const FieldFormat& format,
                         const std::map<std::size_t, std::vector<std::string>>& in_columns = {})
       : texts_(clean_and_sorted(format.missing_texts)) {
-    for (const auto& [column, texts] : in_columns) in_columns_.emplace(column, clean_and_sorted(texts));
+    for (const auto& [column, texts] : in_columns) {
+      OfColumn& own = in_columns_[column];
+      own.texts = clean_and_sorted(texts);
+      for (const std::string& text : own.texts)
+        if (double number = 0; config::parse_number(text, number)) own.numbers.push_back(number);
+    }
   }
-  [[nodiscard]] bool contain(std::size_t column, std::string_view text) const {
+  [[nodiscard]] bool contain(const TableReader& reader, std::size_t column) const {
+    const std::string_view text = reader.text(column);
     if (text.empty() || std::binary_search(texts_.begin(), texts_.end(), text)) return true;
     if (text.front() == '#' && config::is_spreadsheet_error(text)) return true;
     const auto own = in_columns_.find(column);
-    return own != in_columns_.end() && std::binary_search(own->second.begin(), own->second.end(), text);
+    if (own == in_columns_.end()) return false;
+    const auto& [texts, numbers] = own->second;
+    if (std::binary_search(texts.begin(), texts.end(), text)) return true;
+    const std::optional<double> number = numbers.empty() ? std::nullopt : reader.parse(column, text);
+    return number && std::ranges::find(numbers, *number) != numbers.end();
   }
 
  private:
+  struct OfColumn {
+    std::vector<std::string> texts;
+    std::vector<double> numbers;
+  };
+
   static std::vector<std::string> clean_and_sorted(std::vector<std::string> texts) {
     for (std::string& text : texts) text = config::clean_text(text);
     std::ranges::sort(texts);
@@ -61,7 +77,7 @@ class MissingTexts {
   }
 
   std::vector<std::string> texts_;
-  std::map<std::size_t, std::vector<std::string>> in_columns_;
+  std::map<std::size_t, OfColumn> in_columns_;
 };
 
 // Reads the records of a reader, one after another.
@@ -123,7 +139,7 @@ class RecordReader {
   }
 
   [[nodiscard]] bool is_missing(std::size_t column) const {
-    return column != kNoColumn && missing_texts_.contain(column, reader_.text(column));
+    return column != kNoColumn && missing_texts_.contain(reader_, column);
   }
 
   // A row without its label or its holder is of no use, whatever is done about missing features. If a column marks the
@@ -166,12 +182,12 @@ class RecordReader {
   double value_of(const FieldColumn& column, LabelIndex& texts) const {
     const bool may_miss = load_.missing != MissingValues::refuse;
     if (column.kind == FieldKind::number && !may_miss) return reader_.number(column.index);
-    const std::string_view text = reader_.text(column.index);
-    const bool misses = missing_texts_.contain(column.index, text);
+    const bool misses = missing_texts_.contain(reader_, column.index);
     if (misses && !may_miss) throw reader_.error(column.index, "the value is missing");
     if (column.kind == FieldKind::text) return code_of(column.index, misses, texts);
     if (misses) return std::numeric_limits<double>::quiet_NaN();
     if (column.kind == FieldKind::number) return reader_.number(column.index);
+    const std::string_view text = reader_.text(column.index);
     double days = 0;
     if (!parse_date(text, load_.format.date_order, days))
       throw reader_.error(column.index,
@@ -316,7 +332,7 @@ void tell_ledger(const TableReader& reader, const CsvColumns& columns, const Csv
 }  // namespace
 
 std::optional<bool> marks_test_row(std::string_view text) {
-  constexpr std::array<std::string_view, 9> kTest{"true", "yes",        "test", "testing", "val",
+  constexpr std::array<std::string_view, 9> kTest{"true",  "yes",        "test", "testing", "val",
                                                   "valid", "validation", "dev",  "holdout"};
   constexpr std::array<std::string_view, 4> kTraining{"false", "no", "train", "training"};
   if (double number = 0; config::parse_number(text, number))
@@ -332,6 +348,17 @@ config::TableFormat table_format(const FieldFormat& older, config::TableFormat g
     given.separator = static_cast<config::TableSeparator>(older.separator);
   if (!given.decimal_comma && older.decimal_comma) given.decimal_comma = true;
   return given;
+}
+
+std::size_t ColumnSearch::index_of(std::string_view name) {
+  try {
+    return table_.column_index(name);
+  } catch (const UserError& error) {
+    const std::string& line = error.lines().front();
+    const std::size_t list = line.find(R"("; its )");
+    if (list == std::string::npos || !std::exchange(has_listed_, true)) throw;
+    throw UserError(line.substr(0, list + 1));
+  }
 }
 
 void record_format(const TableReader& table, FieldFormat& format) {
@@ -367,8 +394,7 @@ void add_holders(TableReader& table, const FieldFormat& format, std::string_view
   const MissingTexts missing{format};
   const std::size_t named = table.column_index(holder), predicted = table.column_index(label);
   while (table.next())
-    if (!missing.contain(named, table.text(named)) && !missing.contain(predicted, table.text(predicted)))
-      (void)values(table.text(named));
+    if (!missing.contain(table, named) && !missing.contain(table, predicted)) (void)values(table.text(named));
 }
 
 Matrix allocate_rows(const std::string& file, std::size_t rows, std::size_t columns, double memory_bytes) {

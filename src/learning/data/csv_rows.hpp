@@ -70,6 +70,18 @@ struct CsvLoad {
 /// The format that overrides the reader's findings: `given`, completed by what differs from the defaults in `older`.
 [[nodiscard]] config::TableFormat table_format(const FieldFormat& older, config::TableFormat given = {});
 
+/// Finds columns by name. Only its first error lists the columns of the table.
+class ColumnSearch {
+ public:
+  explicit ColumnSearch(const config::TableReader& table) : table_(table) {}
+  /// \throws UserError as TableReader::column_index() does.
+  [[nodiscard]] std::size_t index_of(std::string_view name);
+
+ private:
+  const config::TableReader& table_;
+  bool has_listed_ = false;
+};
+
 /// Sets the separator and the decimal mark to those that the reader found.
 void record_format(const config::TableReader& table, FieldFormat& format);
 

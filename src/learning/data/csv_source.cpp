@@ -60,9 +60,10 @@ void check_csv_columns(const CsvSource::Options& options, std::string_view path_
   }
   constexpr int kMostErrors = 50;  // Each suggestion searches all names, and no more errors are shown.
   int errors = 0;
+  ColumnSearch search{*reader};
   const auto check = [&](std::string_view field, const std::string& column) {
     try {
-      if (errors < kMostErrors) (void)reader->column_index(column);
+      if (errors < kMostErrors) (void)search.index_of(column);
     } catch (const UserError& error) {
       ++errors;
       report_error(field, error.lines().front());

@@ -100,7 +100,7 @@ std::string difference_of_numbers(const ColumnTraits& own, const ColumnTraits& f
   if (!own.spread || !first.spread) return {};
   if (is_zero_unlike(*own.spread, *first.spread) || is_zero_unlike(*first.spread, *own.spread))
     return fmt::format(R"(has the median {:.4g}, but {:.4g} in {}; if 0 stands for a missing value, list it in )"
-                       R"("missing_in_columns" exactly as the file writes it, and set "missing" to "fill")",
+                       R"("missing_in_columns", and set "missing" to "fill")",
                        own.spread->median, first.spread->median, first_path);
   if (!is_on_larger_scale(*own.spread, *first.spread) && !is_on_larger_scale(*first.spread, *own.spread)) return {};
   return fmt::format("has the median {:.4g}, but {:.4g} in {}; if the units or scales differ, write all files alike",

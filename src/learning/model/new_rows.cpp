@@ -36,18 +36,25 @@ config::TableReader open_new_rows(const TrainedModel& trained, const NewRows& ro
 // Finds the columns of the features, and reports those that are absent. \param[out] named as the model names them.
 CsvColumns columns_of_features(const config::TableReader& table, const std::vector<Feature>& features,
                                std::vector<RawColumn>& named) {
-  constexpr std::size_t kMostProblems = 20;
+  constexpr std::size_t kMostProblems = 10;
   CsvColumns columns;
+  ColumnSearch search{table};
   std::vector<std::string> problems;
-  for (std::size_t i = 0; i < features.size() && problems.size() < kMostProblems; ++i) {
+  std::size_t unlisted = 0;
+  for (std::size_t i = 0; i < features.size(); ++i) {
     if (i > 0 && features[i].column == features[i - 1].column) continue;  // another text of the same column
+    if (problems.size() == kMostProblems) {
+      unlisted += table.find_column(features[i].column) ? 0 : 1;
+      continue;
+    }
     try {
-      columns.features.push_back({table.column_index(features[i].column), features[i].kind});
+      columns.features.push_back({search.index_of(features[i].column), features[i].kind});
       named.push_back({features[i].column, features[i].kind, {}});
     } catch (const UserError& error) {
       problems.push_back(error.lines().front());
     }
   }
+  if (unlisted > 0) problems.push_back(fmt::format("{}: lacks {} more of the model's columns", table.path(), unlisted));
   if (!problems.empty()) throw UserError(std::move(problems));
   return columns;
 }

@@ -70,6 +70,7 @@ std::string describe_doubts(const CsvProposal& proposal, const InspectOptions& o
   if (options.label.empty())
     text += fmt::format("\nIt is a guess that \"{}\" is to be predicted; --label names another column.\n",
                         printable(columns[proposal.label].name));
+  if (proposal.is_label_by_place) text += "Its name does not speak for it, and a guess by place is often wrong.\n";
   if (options.miners.empty() && proposal.holder)
     text += fmt::format("It is a guess that \"{}\" says who holds a row; --miners names another column.\n",
                         printable(columns[*proposal.holder].name));
