@@ -37,7 +37,6 @@ stakemine_module(NAME experiment
     summary/delegation_report.cpp
     summary/judgement.cpp
     summary/lost_work.cpp
-    summary/tree_losses.cpp
     summary/money.cpp
     summary/profits.cpp
     summary/summary.cpp

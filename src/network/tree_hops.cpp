@@ -2,7 +2,6 @@
 #include "network/tree_hops.hpp"
 
 #include "stakemine/core/interruption.hpp"
-#include "stakemine/network/fluid_system.hpp"
 #include "stakemine/network/star.hpp"
 
 #include "network/fluid_units.hpp"
@@ -10,6 +9,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <utility>
 
 namespace stakemine::network {
 
@@ -22,9 +22,12 @@ struct BorderFlow {
 };
 
 struct BorderTraffic {
-  std::vector<double> capacities_Bps;  ///< region r has 2 r and 2 r + 1; the links of the parents follow
+  std::vector<double> capacities_Bps;      ///< region r has 2 r and 2 r + 1; the links of the parents follow
+  std::vector<double> down_hops, up_hops;  ///< [2 · regions] how many use each border in that direction
   std::vector<BorderFlow> flows;
   Penalties penalties;
+
+  [[nodiscard]] std::vector<double>& hops(Direction way) { return way == Direction::to_node ? down_hops : up_hops; }
 };
 
 namespace {
@@ -65,6 +68,26 @@ void run_border_flows(std::span<const double> capacities, std::span<BorderFlow> 
 }
 
 }  // namespace
+
+VirtualTime keep_first_arrivals(std::span<VirtualTime> arrivals, std::size_t wanted, VirtualTime limit) {
+  std::size_t in_time = 0;
+  VirtualTime last = VirtualTime::min();
+  for (VirtualTime& arrival : arrivals) {
+    if (arrival >= limit) {
+      arrival = kNever;
+    } else {
+      ++in_time;
+      last = std::max(last, arrival);
+    }
+  }
+  if (in_time <= wanted) return in_time == wanted ? last : limit;
+  std::vector<std::pair<VirtualTime, std::size_t>> order;
+  for (std::size_t child = 0; child < arrivals.size(); ++child) order.emplace_back(arrivals[child], child);
+  const auto final_one = order.begin() + static_cast<std::ptrdiff_t>(wanted) - 1;
+  std::nth_element(order.begin(), final_one, order.end());
+  for (auto late = final_one + 1; late != order.end(); ++late) arrivals[late->second] = kNever;
+  return final_one->first;
+}
 
 TreeHops::TreeHops(const TreeSetup& setup, const TreeShape& shape, std::span<const std::uint32_t> parent_of_miner)
     : shape_(shape),
@@ -126,6 +149,13 @@ TreeHops::Hop TreeHops::hop(Direction direction, const ParentEnd& parent, std::u
   return hop;
 }
 
+std::vector<ResourceUse> TreeHops::borders_of(const Hop& way) const {
+  std::vector<ResourceUse> borders;
+  if (way.from != way.to && regions_[way.from].uplink_bps) borders.push_back({2 * way.from});
+  if (way.from != way.to && regions_[way.to].downlink_bps) borders.push_back({2 * way.to + 1});
+  return borders;
+}
+
 TcpConnections TreeHops::connections_of(const ParentEnd& parent) const {
   return {.config = miners_.tcp.config,
           .pause_s = parent.has_miners ? miners_.tcp.pause_s : pause_s_,
@@ -134,10 +164,8 @@ TcpConnections TreeHops::connections_of(const ParentEnd& parent) const {
 
 bool TreeHops::crosses_border(Direction direction, const HopTransfers& transfers) const {
   const ParentEnd parent = end_of(transfers.parent);
-  return std::any_of(transfers.children.begin(), transfers.children.end(), [&](std::uint32_t child) {
-    const Hop way = hop(direction, parent, child);
-    return way.from != way.to && (regions_[way.from].uplink_bps || regions_[way.to].downlink_bps);
-  });
+  return std::ranges::any_of(transfers.children,
+                             [&](std::uint32_t child) { return !borders_of(hop(direction, parent, child)).empty(); });
 }
 
 std::unique_ptr<TreeHops::ParentStar> TreeHops::star_of(const HopTransfers& transfers) const {
@@ -197,9 +225,11 @@ void TreeHops::add_flows(Direction direction, HopTransfers& transfers, BorderTra
   const auto path_of = [&](Direction way, std::uint32_t child) -> TcpPath {
     const Hop one = hop(way, parent, child);
     const double common_bps = way == Direction::to_node ? link.from_hub_bps() : link.to_hub_bps();
+    double part_Bps = common_bps / kBitsPerByte / static_cast<double>(transfers.children.size());
+    for (const ResourceUse& border : borders_of(one))
+      part_Bps = std::min(part_Bps, traffic.capacities_Bps[border.resource] / traffic.hops(way)[border.resource]);
     return {one.latency_s,
-            std::min(connection_rate_Bps(of_all_servers, {one.latency_s, one.bandwidth_bps / kBitsPerByte}),
-                     common_bps / kBitsPerByte / static_cast<double>(transfers.children.size()))};
+            std::min(connection_rate_Bps(of_all_servers, {one.latency_s, one.bandwidth_bps / kBitsPerByte}), part_Bps)};
   };
   transfers.arrivals.assign(transfers.children.size(), kNever);
   for (std::size_t i = 0; i < transfers.children.size(); ++i) {
@@ -221,8 +251,7 @@ void TreeHops::add_flows(Direction direction, HopTransfers& transfers, BorderTra
                     .activity = {.work = bytes, .bound = rate_Bps, .penalty = way.latency_s, .uses = {}},
                     .uses = {own_link},
                     .arrival = &transfers.arrivals[i]};
-    if (way.from != way.to && regions_[way.from].uplink_bps) flow.uses.push_back({2 * way.from});
-    if (way.from != way.to && regions_[way.to].downlink_bps) flow.uses.push_back({2 * way.to + 1});
+    for (const ResourceUse& border : borders_of(way)) flow.uses.push_back(border);
     traffic.penalties.include(way.latency_s);
     if (flow.begins < flow.cancelled) traffic.flows.push_back(std::move(flow));
   }
@@ -234,6 +263,13 @@ void TreeHops::carry_together(Direction direction, std::span<HopTransfers> paren
     for (const std::optional<double>& limit_bps :
          {region.uplink_bps, region.downlink_bps})  // No flow uses an absent one.
       traffic.capacities_Bps.push_back(share_of_common_links(miners_) * limit_bps.value_or(1) / kBitsPerByte);
+  for (const Direction way : {Direction::to_node, Direction::to_hub}) {
+    traffic.hops(way).resize(traffic.capacities_Bps.size());
+    for (const HopTransfers& transfers : parents)
+      for (const std::uint32_t child : transfers.children)
+        for (const ResourceUse& border : borders_of(hop(way, end_of(transfers.parent), child)))
+          ++traffic.hops(way)[border.resource];
+  }
   for (HopTransfers& transfers : parents) add_flows(direction, transfers, traffic);
   for (BorderFlow& flow : traffic.flows) flow.activity.penalty = traffic.penalties.of(flow.activity.penalty);
   run_border_flows(traffic.capacities_Bps, traffic.flows);

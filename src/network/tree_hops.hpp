@@ -2,6 +2,7 @@
 /// The links between the parents of a tree and their children, and the times of transfers over them.
 #pragma once
 
+#include "stakemine/network/fluid_system.hpp"
 #include "stakemine/network/tree_network.hpp"
 
 #include <cstdint>
@@ -21,6 +22,10 @@ struct HopTransfers {
   VirtualTime cancelled = kNever;     ///< from this time on, they use no links
   std::vector<VirtualTime> arrivals;  ///< the result; `cancelled` or later if a transfer does not end before
 };
+
+/// Keeps the first `wanted` arrivals before `limit`, and sets the others to kNever. Of simultaneous ones, the lower
+/// index comes first. Returns when the parent stops: at the last of them, or at `limit` if there are fewer.
+[[nodiscard]] VirtualTime keep_first_arrivals(std::span<VirtualTime> arrivals, std::size_t wanted, VirtualTime limit);
 
 struct BorderTraffic;
 
@@ -65,6 +70,8 @@ class TreeHops {
   [[nodiscard]] ParentEnd end_of(std::uint32_t parent) const;
   [[nodiscard]] std::uint32_t region_of(std::uint32_t parent) const;
   [[nodiscard]] Hop hop(Direction direction, const ParentEnd& parent, std::uint32_t child) const;
+  /// The uplink and the downlink that a hop uses, as far as they are limited.
+  [[nodiscard]] std::vector<ResourceUse> borders_of(const Hop& way) const;
   /// The TCP connections of a parent's children, by the numbers of the miners or aggregators.
   [[nodiscard]] TcpConnections connections_of(const ParentEnd& parent) const;
   [[nodiscard]] std::unique_ptr<ParentStar> star_of(const HopTransfers& transfers) const;

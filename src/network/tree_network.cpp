@@ -36,28 +36,6 @@ std::vector<std::uint32_t> homes_of_miners(const TreeSetup& setup, const TreeSha
   return homes;
 }
 
-// Keeps the first `wanted` arrivals before `limit`, and sets the others to kNever. Of simultaneous ones, the lower
-// index comes first. Returns when the parent stops: at the last of them, or at `limit` if there are fewer.
-VirtualTime keep_first_arrivals(std::span<VirtualTime> arrivals, std::size_t wanted, VirtualTime limit) {
-  std::size_t in_time = 0;
-  VirtualTime last = VirtualTime::min();
-  for (VirtualTime& arrival : arrivals) {
-    if (arrival >= limit) {
-      arrival = kNever;
-    } else {
-      ++in_time;
-      last = std::max(last, arrival);
-    }
-  }
-  if (in_time <= wanted) return in_time == wanted ? last : limit;
-  std::vector<std::pair<VirtualTime, std::size_t>> order;
-  for (std::size_t child = 0; child < arrivals.size(); ++child) order.emplace_back(arrivals[child], child);
-  const auto final_one = order.begin() + static_cast<std::ptrdiff_t>(wanted) - 1;
-  std::nth_element(order.begin(), final_one, order.end());
-  for (auto late = final_one + 1; late != order.end(); ++late) arrivals[late->second] = kNever;
-  return final_one->first;
-}
-
 }  // namespace
 
 class TreeNetwork::State {
@@ -77,7 +55,9 @@ class TreeNetwork::State {
     VirtualTime gives_up = kNever;       ///< the same, or its time to wait ends
     VirtualTime answers = kNever;        ///< its update departs
     VirtualTime arrives = kNever;        ///< its parent takes the update; in the end: the coordinator does
-    bool has_update = false;             ///< otherwise its answer, if it gives one, is an empty message
+    std::uint64_t updates = 0;           ///< of miners, in its own; if 0, it can only answer with an empty message
+    std::uint64_t missing = 0;           ///< answers that it still wanted at `gives_up`
+    bool has_lost_answer = false;
     bool needs_model = false, needs_whole_model = false;  ///< for a participant below it, as in TreeRound
     TreeTraffic traffic;
   };
@@ -109,6 +89,7 @@ class TreeNetwork::State {
   // Of the whole run:
   std::vector<std::uint64_t> bytes_to_children, bytes_from_children;  ///< [parents]
   std::uint64_t dropped = 0;
+  TreeLateness lateness;
 
  private:
   /// A batch on its way through one level.
@@ -135,6 +116,7 @@ class TreeNetwork::State {
   void deliver_messages(const Pass& pass, const HopTransfers& transfers);
   void receive(std::uint32_t aggregator, std::uint32_t level, VirtualTime time);
   void take_updates(const Pass& pass, HopTransfers& transfers);
+  void count_late_updates(std::uint32_t aggregator);
 };
 
 TreeNetwork::State::State(const TreeSetup& tree)
@@ -217,9 +199,10 @@ bool TreeNetwork::State::carry_up(const TransferBatch& batch, std::span<VirtualT
   std::fill(arrivals.begin(), arrivals.end(), kNever);
   for (std::uint32_t level = 1; level <= shape.levels() + 1; ++level)
     if (!carry_level({batch, arrivals, level})) return false;
+  for (std::uint32_t aggregator = 0; aggregator < shape.aggregators(); ++aggregator) count_late_updates(aggregator);
   const auto top = children_of(shape.coordinator());
   has_all_updates = std::all_of(top.begin(), top.end(), [&](std::uint32_t child) {
-    return parents[child].has_update && parents[child].arrives != kNever;
+    return parents[child].updates > 0 && parents[child].arrives != kNever;
   });
   if (!has_all_updates && !deadline) {
     ends_at = began;
@@ -314,7 +297,7 @@ void TreeNetwork::State::describe(const Pass& pass, std::uint32_t parent, HopTra
       transfers.bytes[i] = pass.batch.bytes[child];
     } else {
       transfers.children[i] = child;
-      const std::uint64_t answer_bytes = parents[child].has_update ? round.result_bytes : 0;
+      const std::uint64_t answer_bytes = parents[child].updates > 0 ? round.result_bytes : 0;
       const std::uint64_t model_bytes = (parents[child].needs_model ? round.model_bytes : 0) +
                                         (parents[child].needs_whole_model ? round.whole_model_bytes : 0);
       transfers.bytes[i] = is_downward ? model_bytes + parents[child].shard_bytes : answer_bytes;
@@ -367,24 +350,42 @@ std::size_t TreeNetwork::State::wanted_updates(const Pass& pass, std::size_t par
 void TreeNetwork::State::take_updates(const Pass& pass, HopTransfers& transfers) {
   Parent& parent = parents[transfers.parent];
   const std::span<const std::uint32_t> own = children_of(transfers.parent);
-  const VirtualTime stops = keep_first_arrivals(transfers.arrivals, wanted_updates(pass, own.size()), parent.gives_up);
+  const std::size_t wanted = wanted_updates(pass, own.size());
+  const VirtualTime stops = keep_first_arrivals(transfers.arrivals, wanted, parent.gives_up);
   std::uint64_t taken = 0, bytes = 0;
   for (std::size_t i = 0; i < own.size(); ++i) {
     if (transfers.arrivals[i] == kNever) {
       if (transfers.starts[i] != kNever) ++parent.traffic.cancelled;
+      if (pass.level > 1) parents[own[i]].has_lost_answer = transfers.starts[i] == kNever;
       continue;
     }
+    parent.updates += pass.level == 1 ? 1 : parents[own[i]].updates;
     (pass.level == 1 ? pass.arrivals[own[i]] : parents[own[i]].arrives) = transfers.arrivals[i];
     if (pass.level == 1 && keeps_response_times) response_times[own[i]] = transfers.arrivals[i] - parent.received;
     ++taken;
     bytes += transfers.bytes[i];
   }
-  parent.has_update = taken > 0;
+  parent.missing = wanted - taken;
   const bool is_awaited_forever = !deadline && pass.level == shape.levels();
-  if ((parent.has_update || is_awaited_forever) && stops < parent.falls_silent) parent.answers = stops;
+  if ((taken > 0 || is_awaited_forever) && stops < parent.falls_silent) parent.answers = stops;
   parent.traffic.messages += taken;
   parent.traffic.bytes += bytes;
   bytes_from_children[transfers.parent] += bytes;
+}
+
+void TreeNetwork::State::count_late_updates(std::uint32_t aggregator) {
+  const Parent &own = parents[aggregator], &above = parents[substitute[shape.parent_of(aggregator)]];
+  const auto ended_wait = [](const Parent& one) { return one.missing > 0 && one.gives_up < one.falls_silent; };
+  const auto met_deadline = [&](const Parent& one) { return one.gives_up == parents.back().gives_up; };
+  if (aggregator < shape.first_of(2) && ended_wait(own))
+    lateness.after_wait += std::min(own.missing, own.traffic.cancelled);
+  if (own.arrives != kNever) return;
+  if (own.answers == kNever) {
+    if (met_deadline(own)) lateness.held += own.updates;
+  } else if (!own.has_lost_answer) {
+    if (ended_wait(above)) lateness.after_wait += own.updates;
+    if (met_deadline(above)) lateness.on_the_way += own.updates;
+  }
 }
 
 TreeNetwork::TreeNetwork(const TreeSetup& setup)
@@ -463,6 +464,10 @@ TreeLoad TreeNetwork::load_of(std::uint32_t level) const {
   return load;
 }
 
+TreeLateness TreeNetwork::lateness() const {
+  return state_->lateness;
+}
+
 HubTraffic TreeNetwork::traffic() const {
   const std::uint64_t down = state_->bytes_to_children.back(), up = state_->bytes_from_children.back();
   return {down, up, kBitsPerByte * static_cast<double>(down) / state_->hub.from_hub_bps(),
@@ -479,6 +484,7 @@ Duration TreeNetwork::lookahead() const {
 
 void TreeNetwork::serialize(Archive& archive) {
   archive(state_->bytes_to_children, state_->bytes_from_children, state_->dropped);
+  archive(state_->lateness.after_wait, state_->lateness.held, state_->lateness.on_the_way);
 }
 
 }  // namespace stakemine::network

@@ -12,6 +12,7 @@
 #include "protocol/stages/commit_aggregate.hpp"
 #include "protocol/stages/evaluate_model.hpp"
 #include "protocol/stages/fetch_updates.hpp"
+#include "protocol/stages/keep_budget.hpp"
 #include "protocol/stages/measure_contributions.hpp"
 #include "protocol/stages/protect_aggregate.hpp"
 #include "protocol/stages/rate_miners.hpp"
@@ -64,6 +65,9 @@ bool shows_updates(const ProtocolSetup& setup) {
 bool has_differential_privacy(const ProtocolSetup& setup) {
   return setup.privacy != nullptr && setup.privacy->config.clip.has_value();
 }
+bool has_budget(const ProtocolSetup& setup) {
+  return has_differential_privacy(setup) && setup.privacy->config.budget.has_value();
+}
 bool has_own_clocks(const ProtocolSetup& setup) {
   return is_synchronous(setup) && setup.exchange.has_own_clocks();
 }
@@ -111,12 +115,13 @@ constexpr StageEntry kStages[] = {
     stage<TakeMajority>(takes_majority),                // keeps the replicated copies on which a majority agrees
     stage<VerifyUpdates>(is_verified),                  // finds wrong updates by audits and copies
     stage<AggregateUpdates>(),                          // applies the rule; streamed updates are computed only now
-    stage<ProtectAggregate>(has_differential_privacy),  // adds the coordinator's noise; keeps the budget
+    stage<ProtectAggregate>(has_differential_privacy),  // adds the coordinator's noise; records epsilon
     stage<RateMiners>(has_ratings),                     // validators rate the updates at the end of an epoch
     stage<CommitAggregate>(has_votes),                  // validators vote on the aggregate
     stage<MeasureContributions>(pays_by_contribution),  // measures what each update was worth
     stage<EvaluateModel>(),                             // applies the aggregate to the model, then evaluates it
     stage<SettlePayments>(),                            // slashes offences and pays rewards
+    stage<KeepBudget>(has_budget),                      // ends the run before it could exceed the privacy budget
     stage<StopWhen>(has_stop_condition),                // ends the run if a column of rounds.csv meets the condition
     stage<RecordRound>(),                               // completes the row of rounds.csv
     stage<SaveCheckpoint>(has_checkpoints),             // if one is due

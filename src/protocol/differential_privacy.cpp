@@ -44,7 +44,7 @@ DifferentialPrivacy::DifferentialPrivacy(const PrivacySetup& setup, std::uint64_
     throw UserError(
         fmt::format("/privacy/budget: {} does not allow a single round, which costs {:.4g}; expected a "
                     "larger budget or noise_multiplier",
-                    *budget, releases_.epsilon_after_next_round()));
+                    *budget, releases_.epsilon_after_next_round(amounts_)));
 }
 
 bool DifferentialPrivacy::hides_participants() const {
@@ -52,7 +52,8 @@ bool DifferentialPrivacy::hides_participants() const {
          setup_.config.unit == privacy::Unit::miner;
 }
 
-void DifferentialPrivacy::read_weights() {
+std::vector<double> DifferentialPrivacy::current_amounts() const {
+  std::vector<double> amounts(amounts_.size());
   const std::span<const ShardRange> owned = workload_.shards_of_miners();
   const double clip = setup_.config.clip.value();
   for (MinerIndex miner = 0; miner < amounts_.size(); ++miner) {
@@ -64,10 +65,15 @@ void DifferentialPrivacy::read_weights() {
                       "miners needs all "
                       "weights in advance; give the task its `samples`, or choose the weighting \"equal\"",
                       miner, weight, workload_.samples(owned[miner])));
-    amounts_[miner] = weight * clip;
+    amounts[miner] = weight * clip;
     if (setup_.config.unit == privacy::Unit::record)
-      amounts_[miner] /= setup_.record_rate * workload_.samples(owned[miner]);
+      amounts[miner] /= setup_.record_rate * workload_.samples(owned[miner]);
   }
+  return amounts;
+}
+
+void DifferentialPrivacy::read_weights() {
+  amounts_ = current_amounts();
   largest_amount_ = std::ranges::max(amounts_);
   if (!setup_.config.protects_single_updates()) {
     releases_.set_amounts(amounts_);
@@ -75,7 +81,8 @@ void DifferentialPrivacy::read_weights() {
   }
   // Each update has the noise that it needs, so weights do not matter.
   std::vector<double> alike(amounts_.size());
-  std::ranges::transform(owned, alike.begin(), [](const ShardRange& own) { return own.count > 0 ? 1.0 : 0.0; });
+  std::ranges::transform(workload_.shards_of_miners(), alike.begin(),
+                         [](const ShardRange& own) { return own.count > 0 ? 1.0 : 0.0; });
   releases_.set_amounts(alike);
 }
 
@@ -96,7 +103,7 @@ std::optional<double> DifferentialPrivacy::expected_weight(Round round) const {
 }
 
 bool DifferentialPrivacy::is_spent() const {
-  return setup_.config.budget && releases_.epsilon_after_next_round() > *setup_.config.budget;
+  return setup_.config.budget && releases_.epsilon_after_next_round(current_amounts()) > *setup_.config.budget;
 }
 
 PrivacyOutcome DifferentialPrivacy::outcome() const {

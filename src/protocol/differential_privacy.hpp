@@ -36,13 +36,15 @@ class DifferentialPrivacy {
 
   [[nodiscard]] Releases& releases() { return releases_; }
   [[nodiscard]] double epsilon() const { return releases_.account().largest().epsilon; }
-  /// Whether another round might exceed the budget.
+  /// Whether another round might exceed the budget, with the weights of this moment.
   [[nodiscard]] bool is_spent() const;
   [[nodiscard]] PrivacyOutcome outcome() const;
   [[nodiscard]] const privacy::PrivacyConfig& config() const { return setup_.config; }
   void serialize(Archive& archive) { archive(releases_); }
 
  private:
+  [[nodiscard]] std::vector<double> current_amounts() const;
+
   PrivacySetup setup_;
   const Assigner& assigner_;
   const Workload& workload_;

@@ -62,9 +62,9 @@ Releases::SumNoise Releases::make_sum(std::span<const MinerIndex> miners) {
   return SumNoise{*this};
 }
 
-double Releases::epsilon_after_next_round() const {
-  if (uncharged_.empty()) return account_.largest(1).epsilon;
+double Releases::epsilon_after_next_round(std::span<const double> amounts) const {
   privacy::PrivacyAccount revealed = account_;
+  if (!setup_.protects_single_updates) revealed.set_amounts(amounts);
   for (MinerIndex miner = 0; miner < uncharged_.size(); ++miner) revealed.count(miner, uncharged_[miner]);
   return revealed.largest(1).epsilon;
 }

@@ -59,8 +59,8 @@ class Releases {
   [[nodiscard]] std::uint32_t publications() const { return publications_; }
 
   [[nodiscard]] const privacy::PrivacyAccount& account() const { return account_; }
-  /// The largest epsilon after one more round, if all its updates arrive.
-  [[nodiscard]] double epsilon_after_next_round() const;
+  /// The largest epsilon after one more round, if all its updates arrive. \param amounts as for set_amounts().
+  [[nodiscard]] double epsilon_after_next_round(std::span<const double> amounts) const;
   void set_amounts(std::span<const double> amounts) { account_.set_amounts(amounts); }
   void set_noise_multiplier(double multiplier) { account_.set_noise_multiplier(multiplier); }
   void serialize(Archive& archive);

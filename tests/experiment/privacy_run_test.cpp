@@ -133,6 +133,21 @@ TEST(PrivateRun, ABudgetEndsIt) {
   EXPECT_LE(result.summary.privacy->epsilon, 3);
 }
 
+// With this seed, the last payment raises the weight of a miner that has taken part in many rounds.
+TEST(PrivateRun, ABudgetHoldsWhileStakesChange) {
+  ExperimentConfig config = read_clinics(
+      {.privacy = R"({"unit": "miner", "clip": 1, "budget": 5, "noise_multiplier": 3, "noise_by": "coordinator"})",
+       .training = R"({"type": "federated_averaging", "clients_per_round": 3})",
+       .more = R"(, "incentives": {"compound": true, "reward": "work"})",
+       .stake = R"({"type": "lognormal", "median": 1, "sigma": 1})",
+       .aggregation = R"({"weighting": "stake"})"});
+  config.seed = 28;
+  config.rounds = 60;
+  const Summary summary = simulate(config).summary;
+  EXPECT_EQ(summary.rounds, 24U);
+  EXPECT_LE(summary.privacy.value().epsilon, 5);
+}
+
 TEST(PrivateRun, IsAsAccurateAsAnIndependentImplementation) {
   struct Reference {
     double budget, accuracy, deviation;  // tests/reference/private_clinics.py printed the last two

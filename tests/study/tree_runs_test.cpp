@@ -148,6 +148,15 @@ TEST(Tree, AppliesTcpToEveryHop) {
   EXPECT_THAT(run_timed(tcp + wide_borders).summary.virtual_time_s, near(time_s));
 }
 
+// Each of two aggregators gets half of a border, and so only has to reach the window for that half.
+TEST(Tree, StartsSlowlyUpToItsPartOfABorder) {
+  const Changes two =
+      far_region() + Changes{"/network/tcp={}", "/network/latency=[[0, 0.1], [0.1, 0]]", "/exchange/aggregators=2"};
+  const Changes borders{"/network/regions/1/uplink=8 Mbit/s", "/network/regions/1/downlink=8 Mbit/s"};
+  EXPECT_NEAR(run_timed(two + borders).summary.virtual_time_s,
+              run_timed(two + Changes{"/network/bandwidth=4 Mbit/s"}).summary.virtual_time_s, 1e-3);
+}
+
 TEST(Tree, AggregatorsStopWaitingWithoutADeadline) {
   const Summary summary = run_timed(stragglers() + Changes{"/exchange/wait=9 s"}).summary;
   EXPECT_THAT(summary.virtual_time_s, near(2 * hop_s(25, 0.005) + 9));
@@ -220,6 +229,35 @@ TEST(Tree, LosesOnlyTheMessagesOfAWindowsGroups) {
   EXPECT_THAT(waiting.virtual_time_s, near(hop_s(25, 0.005) + 15 + hop_s(1, 0.005)));
   EXPECT_EQ(run_timed(one).summary.faults.value().lost_shards, 40U) << "its aggregator waits until the deadline";
   EXPECT_THAT(config_warnings(small_network::config_with(timed() + one)), ElementsAre(HasSubstr("/exchange/wait")));
+}
+
+// The warnings of a run, and the cause if no update has arrived.
+std::string complaints_with(const Changes& changes) {
+  const Summary summary = run_timed(changes).summary;
+  return testing::PrintToString(summary.warnings) + summary.last_refusal;
+}
+
+TEST(Tree, NamesTheTimeLimitThatHasCostItsUpdates) {
+  EXPECT_THAT(complaints_with({"/exchange/wait=1 s"}), HasSubstr("lengthen /exchange/wait"));
+  EXPECT_THAT(complaints_with({"/protocol/deadline=11 s"}), HasSubstr("on their way at the deadline; lengthen"));
+  const Changes slow = stragglers() + Changes{"/protocol/deadline=20 s"};
+  EXPECT_THAT(complaints_with(slow), HasSubstr("set /exchange/wait"));
+  EXPECT_THAT(complaints_with(slow + Changes{"/exchange/wait=19 s"}), HasSubstr("shorten /exchange/wait"));
+  // The lower level waits for 9 s. The upper one ends its 18 s before ten results have crossed its slow link.
+  const Changes levels{"/miners/0/count=20", "/exchange/aggregators=20", "/exchange/fan_in=10",
+                       "/exchange/bandwidth=80 Mbit/s", "/exchange/wait=9 s"};
+  EXPECT_THAT(complaints_with(levels), HasSubstr("lengthen /exchange/wait"));
+}
+
+TEST(Tree, BlamesNoTimeLimitForOtherLosses) {
+  const Changes lost_result = losing("10", "12"),
+                crash = failing("crash") + Changes{"/rounds=1", "/faults/churn/0/from=10 s"};
+  for (const Changes& fault : {lost_result, crash})
+    for (const char* limit : {"/exchange/wait=9 s", "/protocol/quorum=0.975"}) {
+      const Changes changes = stragglers() + fault + Changes{limit};
+      EXPECT_GE(run_timed(changes).summary.faults.value().lost_shards, 25U + 39);
+      EXPECT_THAT(complaints_with(changes), testing::Not(HasSubstr("/exchange/wait"))) << limit;
+    }
 }
 
 // An update needs four messages. In 20 rounds, the share that arrives has a standard deviation of about 0.007.

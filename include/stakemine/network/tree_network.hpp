@@ -75,6 +75,14 @@ struct TreeLoad {
   double busy_to_children_s = 0, busy_from_children_s = 0;  ///< time at full bandwidth, of the busiest aggregator
 };
 
+/// The updates of miners that time limits have cost in the whole run. Those that a quorum, a lost message or a failed
+/// aggregator has cost are not among them.
+struct TreeLateness {
+  std::uint64_t after_wait = 0;  ///< an aggregator's wait ended before they arrived there
+  std::uint64_t held = 0;        ///< at the deadline, an aggregator had them, and still waited for others
+  std::uint64_t on_the_way = 0;  ///< at the deadline, an aggregator had sent them on
+};
+
 /// A round is begin_round(), one batch to the nodes, and one from the same nodes to the hub. An update arrives when the
 /// message that contains it reaches the coordinator. submit() is not supported. traffic() is that of the coordinator's
 /// link. Cost and memory: those of a star, and 12 B per miner and about 120 B per aggregator.
@@ -102,6 +110,7 @@ class TreeNetwork final : public Network {
   [[nodiscard]] std::uint32_t parent_of(std::uint32_t aggregator) const;
 
   [[nodiscard]] TreeLoad load_of(std::uint32_t level) const;
+  [[nodiscard]] TreeLateness lateness() const;
   [[nodiscard]] HubTraffic traffic() const override;
   [[nodiscard]] std::uint64_t dropped() const override;
   [[nodiscard]] Duration lookahead() const override;

@@ -153,7 +153,7 @@ void warn_of_waiting_aggregators(const ExperimentConfig& config, ConfigWarnings&
       !config.exchange.may_end_early() && !config.protocol.quorum && config.protocol.over_provisioning == 0)
     warnings.emplace_back(
         "/exchange/wait is not set, so an aggregator that misses one message waits until the deadline, and the updates "
-        "of all its miners are lost; set it, /protocol/quorum or /faults/loss/retransmit");
+        "of all its miners are lost; set it, or /faults/loss/retransmit");
 }
 
 // These are warnings and no errors, so that a study can vary the weighting and the reward.

@@ -53,6 +53,7 @@ struct NetworkRun : protocol::RunOutcome {
   bool has_work = false;                       ///< whether the task's shards take any computing
   std::vector<std::string> warnings;           ///< as in the summary
   std::optional<TreeReport> tree;              ///< with the exchange "tree"
+  std::string late_in_tree;                    ///< as explain_late_updates() words it
 };
 /// Returns Summary::warnings.
 [[nodiscard]] std::vector<std::string> find_warnings(const Network& network, const NetworkRun& run,

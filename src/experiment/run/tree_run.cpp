@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/run/tree_run.hpp"
 
+#include "stakemine/experiment/judgement.hpp"
 #include "stakemine/experiment/population.hpp"
 #include "stakemine/network/star.hpp"
 
@@ -44,6 +45,23 @@ std::unique_ptr<network::TreeNetwork> build_tree(const Network& network, const n
   check_aggregators(config, tree->shape().aggregators(), reader);
   reader.throw_if_errors();
   return tree;
+}
+
+std::string explain_late_updates(const ExperimentConfig& config, const network::TreeNetwork& tree, double assignments) {
+  constexpr double kNotableShare = 0.01;
+  const auto share = [&](std::uint64_t updates) { return static_cast<double>(updates) / assignments; };
+  const network::TreeLateness late = tree.lateness();
+  const std::uint64_t at_deadline = late.held + late.on_the_way;
+  // A wait is there to cut off a few miners.
+  if (late.after_wait > at_deadline && share(late.after_wait) > kToleratedLoss)
+    return "updates missed their aggregator's wait; lengthen /exchange/wait";
+  if (at_deadline == 0 || share(at_deadline) <= kNotableShare) return {};
+  if (late.on_the_way > late.held)
+    return "updates had left their aggregators, but were still on their way at the deadline; lengthen "
+           "/protocol/deadline";
+  return std::string{"updates reached their aggregators in time, but were not passed on before the deadline; "} +
+         (config.exchange.may_end_early() ? "shorten /exchange/wait, or lengthen /protocol/deadline"
+                                          : "set /exchange/wait, so that an aggregator goes on without late messages");
 }
 
 TreeReport report_tree(const network::TreeNetwork& tree, double time_s) {

@@ -8,12 +8,17 @@
 #include "experiment/run/network_run.hpp"
 
 #include <memory>
+#include <string>
 
 namespace stakemine::experiment {
 
 /// Returns null unless the config has the exchange "tree". \param network, tcp what they refer to must outlive it.
 [[nodiscard]] std::unique_ptr<network::TreeNetwork> build_tree(const Network& network,
                                                                const network::TcpConnections& tcp);
+
+/// A clause that names the time limit which has cost most updates, and its remedy; empty if none has cost many.
+[[nodiscard]] std::string explain_late_updates(const ExperimentConfig& config, const network::TreeNetwork& tree,
+                                               double assignments);
 
 /// \param time_s the simulated time of the run.
 [[nodiscard]] TreeReport report_tree(const network::TreeNetwork& tree, double time_s);

@@ -9,7 +9,6 @@
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/summary/cost.hpp"
-#include "experiment/summary/tree_losses.hpp"
 
 #include <algorithm>
 #include <array>
@@ -226,8 +225,8 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
                          .utilisation_to_hub = std::min(1.0, run.hub->busy_to_hub_s / summary.virtual_time_s)};
   summary.tree = run.tree;
   summary.last_refusal = run.last_refusal;
-  if (std::string held = updates_held_in_tree(network, run); !held.empty())
-    (run.totals["results"].count() == 0 ? summary.last_refusal : summary.warnings.emplace_back()) = std::move(held);
+  if (!run.late_in_tree.empty())
+    (run.totals["results"].count() == 0 ? summary.last_refusal : summary.warnings.emplace_back()) = run.late_in_tree;
   summary.work_largest_deviation = run.largest_deviation;
   summary.task = network.task->summary();
   summary.skew = network.task->skew();

@@ -34,7 +34,6 @@ std::optional<Request> ProtectAggregate::begin(RoundState& round, engine::Contex
     privacy_.releases().end_publication();
   }
   round.record.metrics.set(kEpsilon, privacy_.epsilon());
-  round.ends_run = privacy_.is_spent();
   return std::nullopt;
 }
 

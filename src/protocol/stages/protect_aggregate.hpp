@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Adds the coordinator's noise to the aggregate if it is the one who adds noise, and records the privacy that has been
-/// lost. Ends the run before a round that would exceed the budget.
+/// lost.
 #pragma once
 
 #include "stakemine/protocol/round_stage.hpp"

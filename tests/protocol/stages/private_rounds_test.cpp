@@ -4,6 +4,7 @@
 
 #include "protocol/stages/aggregate_updates.hpp"
 #include "protocol/stages/assign_work.hpp"
+#include "protocol/stages/keep_budget.hpp"
 #include "protocol/stages/protect_aggregate.hpp"
 #include "protocol/stages/secure_aggregation.hpp"
 #include "protocol/stages/stage_run.hpp"
@@ -138,10 +139,12 @@ TEST_F(PrivateRounds, ABudgetEndsTheRunBeforeItIsExceeded) {
   privacy_.config.noise_multiplier = 2;
   privacy_.config.budget = privacy::epsilon_of({1, 2, 3}, privacy_.config.delta);
   ProtectAggregate protect{network_.parts()};
+  KeepBudget keep{network_.parts()};
   for (int round = 1; round <= 3; ++round) {
     EXPECT_FALSE(round_.ends_run);
     run({4, 4, 4, 4, 4});
     StageRun{}.run(protect, round_);
+    StageRun{}.run(keep, round_);
   }
   EXPECT_TRUE(round_.ends_run);
   EXPECT_DOUBLE_EQ(*round_.record["epsilon"], *privacy_.config.budget);

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Ends the run before a round that could exceed the privacy budget. It follows the payments, because they can change
+/// the stakes, and with them what the next round costs each miner.
+#pragma once
+
+#include "stakemine/protocol/round_stage.hpp"
+#include "stakemine/protocol/round_state.hpp"
+
+#include "protocol/run_parts.hpp"
+#include "protocol/stages/evaluate_model.hpp"
+
+namespace stakemine::protocol {
+
+class KeepBudget final : public RoundStage {
+ public:
+  /// \param parts must outlive this.
+  explicit KeepBudget(RunParts& parts) : privacy_(parts.differential_privacy.value()), evaluation_(parts) {}
+
+  [[nodiscard]] std::string_view name() const override { return "keep_budget"; }
+  std::optional<Request> begin(RoundState& round, engine::Context& context) override {
+    if (!privacy_.is_spent()) return std::nullopt;
+    round.ends_run = true;
+    if (!round.record["parameter_norm"]) evaluation_.evaluate(round, context);
+    return std::nullopt;
+  }
+
+ private:
+  const DifferentialPrivacy& privacy_;
+  EvaluateModel evaluation_;
+};
+
+}  // namespace stakemine::protocol
