@@ -55,6 +55,8 @@ struct NetworkRun : protocol::RunOutcome {
   std::optional<TreeReport> tree;              ///< with the exchange "tree"
   std::string late_in_tree;                    ///< as explain_late_updates() words it
 };
+/// [miners + validators] the region or place of each; empty if the network has none.
+[[nodiscard]] std::vector<std::uint32_t> places_of_nodes(const Network& network);
 /// Returns Summary::warnings.
 [[nodiscard]] std::vector<std::string> find_warnings(const Network& network, const NetworkRun& run,
                                                      const protocol::Workload& workload);

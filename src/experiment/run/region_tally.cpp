@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/run/region_tally.hpp"
 
-#include "stakemine/experiment/population.hpp"
 #include "stakemine/network/regions.hpp"
 
 #include "experiment/run/network_run.hpp"
@@ -16,13 +15,8 @@ RegionTally::RegionTally(const Network& network)
   if (network.config.network.options_as<network::Regions::Options>() == nullptr) return;
   for (const std::string& name : network.model->places()) regions_.push_back({.name = name});
   if (regions_.empty()) return;
-  const protocol::Population& population = network.population;
-  const NodeColumns nodes{population};
-  region_of_ = network.model->place_of_nodes({.latency_s = population.latency_s,
-                                              .bandwidth_bps = population.bandwidth_bps,
-                                              .group = nodes.group,
-                                              .groups = nodes.names});
-  for (MinerIndex miner = 0; miner < population.size(); ++miner) ++regions_[region_of_[miner]].miners;
+  region_of_ = places_of_nodes(network);
+  for (MinerIndex miner = 0; miner < network.population.size(); ++miner) ++regions_[region_of_[miner]].miners;
   shards_ = arrived_ = responses_ = std::vector<std::uint64_t>(regions_.size());
   response_s_.resize(regions_.size());
 }

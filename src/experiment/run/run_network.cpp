@@ -83,11 +83,7 @@ std::unique_ptr<network::Network> build_links(const Network& network, const netw
 std::optional<network::RegionHops> region_hops_of(const Network& network) {
   const auto* const regions = network.config.network.options_as<network::Regions::Options>();
   if (regions == nullptr || !network.config.exchange.is_direct()) return std::nullopt;
-  const NodeColumns nodes{network.population};
-  return network::RegionHops{*regions, network.model->place_of_nodes({.latency_s = network.population.latency_s,
-                                                                      .bandwidth_bps = network.population.bandwidth_bps,
-                                                                      .group = nodes.group,
-                                                                      .groups = nodes.names})};
+  return network::RegionHops{*regions, places_of_nodes(network)};
 }
 
 engine::RuntimeOptions runtime_options(const ExperimentConfig& config, const SimulateOptions& options) {
@@ -219,6 +215,15 @@ void check_end(NetworkRun& run, Round rounds) {
 }
 
 }  // namespace
+
+std::vector<std::uint32_t> places_of_nodes(const Network& network) {
+  if (network.model->places().empty()) return {};
+  const NodeColumns nodes{network.population};
+  return network.model->place_of_nodes({.latency_s = network.population.latency_s,
+                                        .bandwidth_bps = network.population.bandwidth_bps,
+                                        .group = nodes.group,
+                                        .groups = nodes.names});
+}
 
 std::unique_ptr<protocol::Workload> build_workload(const Network& network, const SimulateOptions& options) {
   check_conflicts(ConflictStep::model, network.config);

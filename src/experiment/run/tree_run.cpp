@@ -2,7 +2,6 @@
 #include "experiment/run/tree_run.hpp"
 
 #include "stakemine/experiment/judgement.hpp"
-#include "stakemine/experiment/population.hpp"
 #include "stakemine/network/star.hpp"
 
 #include "experiment/config/check_tree.hpp"
@@ -33,11 +32,7 @@ std::unique_ptr<network::TreeNetwork> build_tree(const Network& network, const n
     setup.hub = star->hub;
     return std::make_unique<network::TreeNetwork>(setup);
   }
-  const NodeColumns nodes{population};
-  const std::vector<std::uint32_t> regions = network.model->place_of_nodes({.latency_s = population.latency_s,
-                                                                            .bandwidth_bps = population.bandwidth_bps,
-                                                                            .group = nodes.group,
-                                                                            .groups = nodes.names});
+  const std::vector<std::uint32_t> regions = places_of_nodes(network);
   setup.miners.place = regions;
   setup.hub = static_cast<const network::HubConfig&>(setup.regions->hub);
   auto tree = std::make_unique<network::TreeNetwork>(setup);

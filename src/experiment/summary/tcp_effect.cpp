@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/tcp_effect.hpp"
 
-#include "stakemine/experiment/population.hpp"
 #include "stakemine/network/region_hops.hpp"
 #include "stakemine/network/ring.hpp"
 
@@ -48,7 +47,7 @@ class TypicalRound {
       tree_round_ = {.model_bytes = usual_assignment_bytes(workload, {}),
                      .result_bytes = workload.uncompressed_update_bytes()};
     const protocol::Population& population = network.population;
-    const std::vector<std::uint32_t> places = places_of_all();
+    const std::vector<std::uint32_t> places = places_of_nodes(network);
     const protocol::OverlapConfig& overlap = network.config.exchange.overlap;
     for (const MinerIndex miner : sample) {
       const protocol::ShardRange shards =
@@ -79,15 +78,6 @@ class TypicalRound {
   }
 
  private:
-  [[nodiscard]] std::vector<std::uint32_t> places_of_all() const {
-    if (network_.model->places().empty()) return {};
-    const NodeColumns nodes{network_.population};
-    return network_.model->place_of_nodes({.latency_s = network_.population.latency_s,
-                                           .bandwidth_bps = network_.population.bandwidth_bps,
-                                           .group = nodes.group,
-                                           .groups = nodes.names});
-  }
-
   // When each miner's transfer arrives, on an otherwise idle network.
   [[nodiscard]] std::vector<double> arrivals_s(const network::TcpConnections& tcp, network::Direction direction,
                                                std::span<const double> start_s,
