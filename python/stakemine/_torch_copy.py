@@ -7,11 +7,12 @@ import copy
 import functools
 import re
 import types
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING, Any
 
 import numpy
 import torch
+from torch.overrides import TorchFunctionMode
 
 from ._arrays import checksum
 
@@ -19,9 +20,28 @@ if TYPE_CHECKING:
     from numpy.typing import NDArray
 
 
+class Intercepted(TorchFunctionMode):  # type: ignore[misc, unused-ignore]
+    """Passes each call of a PyTorch function to `handle`, also from within a user's function."""
+
+    def __init__(self, handle: Callable[..., Any]) -> None:
+        super().__init__()  # type: ignore[no-untyped-call, unused-ignore]
+        self._handle = handle
+
+    def __torch_function__(self, func: Any, types: Any, args: Any = (), kwargs: Any = None) -> Any:
+        return self._handle(func, args, kwargs or {})
+
+
+def _copy_computed_tensors(function: Any, args: Any, options: Any) -> Any:
+    """PyTorch refuses to copy a tensor that was computed from parameters, such as a pruned weight."""
+    if function is torch.Tensor.__deepcopy__ and not args[0].is_leaf:
+        return args[0].detach().clone()
+    return function(*args, **options)
+
+
 def copy_of(module: Any) -> Any:
     """A deep copy that can be trained. In that of a scripted or traced module, parameters would get no gradients."""
-    copied = copy.deepcopy(module)
+    with Intercepted(_copy_computed_tensors):
+        copied = copy.deepcopy(module)
     for original, parameter in zip(module.parameters(), copied.parameters()):
         if not parameter.is_leaf:
             parameter.detach_()

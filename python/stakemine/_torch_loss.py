@@ -13,9 +13,8 @@ from typing import TYPE_CHECKING, Any
 import numpy
 import torch
 from torch.nn import functional
-from torch.overrides import TorchFunctionMode
 
-from ._torch_copy import copy_of, in_precision
+from ._torch_copy import Intercepted, copy_of, in_precision
 from ._torch_outputs import Path, Scores, map_tensors, tensors_in
 
 if TYPE_CHECKING:
@@ -27,17 +26,7 @@ _BINARY_LOSSES = (functional.binary_cross_entropy, functional.binary_cross_entro
 _LOSSES_WITH_WEIGHTS = (functional.cross_entropy, functional.nll_loss)
 _IGNORED_CLASS = -100  # PyTorch's default
 _SUM_TOLERANCE = 1e-4
-
-
-class _Intercepted(TorchFunctionMode):  # type: ignore[misc, unused-ignore]
-    """Passes each call of a PyTorch function to `handle`, also from within a user's function."""
-
-    def __init__(self, handle: Callable[..., Any]) -> None:
-        super().__init__()  # type: ignore[no-untyped-call, unused-ignore]
-        self._handle = handle
-
-    def __torch_function__(self, func: Any, types: Any, args: Any = (), kwargs: Any = None) -> Any:
-        return self._handle(func, args, kwargs or {})
+_TRIED_STEP = 0.1  # as a share of the targets' size
 
 
 def is_binary(loss: Measure | None) -> bool:
@@ -50,7 +39,7 @@ def is_binary(loss: Measure | None) -> bool:
 
     # The real outputs are not known yet, so the loss may well fail on these.
     for shape in ((2, 1), (2,)) if loss is not None else ():
-        with contextlib.suppress(Exception), warnings.catch_warnings(), _Intercepted(note):
+        with contextlib.suppress(Exception), warnings.catch_warnings(), Intercepted(note):
             warnings.simplefilter("ignore")
             loss(torch.full(shape, 0.5), torch.ones(shape))  # type: ignore[misc]
     return any(function in _BINARY_LOSSES for function in used)
@@ -85,7 +74,7 @@ class Loss:
         errors = []
         for self._form in forms:  # noqa: B020
             try:
-                with _Intercepted(note):
+                with Intercepted(note):
                     self.plain(outputs, targets, scores)
                 return
             except (ValueError, RuntimeError) as error:
@@ -125,6 +114,15 @@ class Loss:
             return 0 < abs(single) < math.inf and math.isclose(double, 2 * single, rel_tol=_SUM_TOLERANCE)
         return False
 
+    def wants_targets(self, outputs: Any, targets: Any) -> bool:
+        """Whether outputs that equal the targets are best. Logits or logarithms get a lower loss with a step away."""
+        exact = targets.reshape(outputs.shape).clone().requires_grad_()
+        with contextlib.suppress(Exception), torch.enable_grad():  # A user's loss need not take such outputs.
+            least = self.plain(exact, targets, None)
+            step = _TRIED_STEP * (float(targets.abs().mean()) or 1) * torch.autograd.grad(least, exact)[0].sign()
+            return not self.plain(exact - step, targets, None) < least
+        return True
+
     def for_training(
         self, outputs: Any, targets: Any, scores: Scores | None, class_weights: Any, *, is_private: bool
     ) -> Any:
@@ -140,7 +138,7 @@ class Loss:
         """PyTorch divides by the weights of the batch, which cancels them in a batch of one class. This does not."""
         if not self.divides_by_weights:
             return contextlib.nullcontext()
-        return _Intercepted(functools.partial(_divide_by_usual_weight, shares))
+        return Intercepted(functools.partial(_divide_by_usual_weight, shares))
 
     def _weighted(self, outputs: Any, targets: Any, scores: Scores | None, class_weights: Any) -> Any:
         """The sum over the rows of weight times loss, divided by the number of rows. `class_weights` may be None."""

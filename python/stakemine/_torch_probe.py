@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn
 import torch
 
 from ._errors import ConfigError
-from ._torch_copy import shaken, untrained
+from ._torch_copy import shaken, trainable, untrained
 from ._torch_outputs import Scores, look_like_probabilities, possible_scores, tensors_in
 
 if TYPE_CHECKING:
@@ -112,20 +112,30 @@ def changed_tensors(module: Any, before: dict[str, tuple[Any, int]], train: Call
         old, version = before.get(name, (None, 0))
         if old is None or old.shape != tensor.shape:
             refuse(f'training changes the shape of the buffer "{name}"; give it its final shape from the start')
-        if tensor._version != version or not _are_equal(old, tensor):
+        if tensor._version != version or not are_equal(old, tensor):
             changed.add(name)
     if len(changed) < len(now):  # A moving average of the parameters changes only after these have moved.
         moved = shaken(module, _SMALL_SHAKE, 0)
         with contextlib.suppress(RuntimeError, ValueError):
             train(moved)
-        changed.update(name for name, one in untrained(moved).items() if not _are_equal(now.get(name, one), one))
+        changed.update(name for name, one in untrained(moved).items() if not are_equal(now.get(name, one), one))
     for name in changed:
         if now[name].is_complex():
             refuse(f'training changes the complex buffer "{name}"; expected a real one, as from torch.view_as_real')
     return [name for name in now if name in changed]
 
 
-def _are_equal(left: Any, right: Any) -> bool:
+def changes_its_parameters(module: Any, train: Callable[[Any], object]) -> bool:
+    """Whether training changes a parameter by itself, or gives it new memory. A limit may act only on large ones."""
+    moved = shaken(module, _SHAKES[-1], 0)
+    before = [(one.data_ptr(), one.detach().clone()) for one in trainable(moved)]
+    with contextlib.suppress(Exception):  # Not every module can compute with any parameters.
+        train(moved)
+    pairs = zip(trainable(moved), before)
+    return any(one.data_ptr() != place or not are_equal(one, old) for one, (place, old) in pairs)
+
+
+def are_equal(left: Any, right: Any) -> bool:
     if left.shape != right.shape:
         return False
     left, right = left.detach().to_dense(), right.detach().to_dense()

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import json
 import pathlib
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from typing import Any, NoReturn
 
 import torch
@@ -28,8 +28,8 @@ def signature_of(module: Any) -> str:
     return f"{checksum(repr(shapes))}-{checksum('', *(one.contiguous().numpy() for one in frozen))}"
 
 
-def take_stored_buffers(file: str, given: Any, copied: Any) -> list[str]:
-    """Writes them into the copy of the given module, and returns warnings. The compiled half reports a damaged file."""
+def take_stored_buffers(file: str, given: Any, copies: Iterable[Any]) -> list[str]:
+    """Writes them into copies of the given module, and returns warnings. The compiled half reports a damaged file."""
     try:
         content = json.loads(pathlib.Path(file).read_bytes())
         stored, count = content["model"], len(content["parameters"])
@@ -40,14 +40,16 @@ def take_stored_buffers(file: str, given: Any, copied: Any) -> list[str]:
         return []
     if not is_module:
         _refuse("is no PyTorch module; expected a run of a TorchModel")
-    own = untrained(copied)
+    own = untrained(given)
     for name, values in buffers.items():
         if name not in own or own[name].numel() != values.numel():
             _refuse(
                 f'has the buffer "{name}" with {values.numel()} numbers, and this module has not; give the module '
                 "that was trained, or remove start_from"
             )
-        own[name].detach().copy_(values.reshape(own[name].shape))
+    for tensors in map(untrained, copies):
+        for name, values in buffers.items():
+            tensors[name].detach().copy_(values.reshape(own[name].shape))
     if count != sum(parameter.numel() for parameter in trainable(given)):
         return []  # The compiled half refuses it, and names both numbers.
     found = difference(str(stored["checksum"]), buffers, given)

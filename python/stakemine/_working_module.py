@@ -22,7 +22,9 @@ from ._torch_outputs import Scores, first_of_two, joined, map_tensors, tensors_i
 from ._torch_probe import (
     Buffer,
     Facts,
+    are_equal,
     changed_tensors,
+    changes_its_parameters,
     check_default_loss,
     find_scores,
     gives_probabilities,
@@ -56,7 +58,7 @@ _LOSSES_OF_NUMBERS = {
     "huber_loss",
     "HuberLoss",
 }
-_LOSSES_OF_SCORES = {"cross_entropy", "CrossEntropyLoss", "binary_cross_entropy_with_logits", "BCEWithLogitsLoss"}
+_LOSSES_OF_SCORES = {"cross_entropy", "CrossEntropyLoss"}
 
 
 class Given(NamedTuple):
@@ -124,10 +126,9 @@ class WorkingModule:
         self._parameters = trainable(self._module)
         self._device = self._parameters[0].device
         self.loss = Loss(model.loss, self._device, self.dtype)
-        # A contiguous parameter on the CPU is its own array.
-        views = [parameter.detach().cpu().contiguous() for parameter in self._parameters]
-        self.parameter_arrays = [view.numpy() for view in views]
-        self._copied = [pair for pair in zip(self._parameters, views) if pair[0].data_ptr() != pair[1].data_ptr()]
+        self._views = [(parameter, parameter.detach().cpu().contiguous()) for parameter in self._parameters]
+        self.parameter_arrays = [view.numpy() for _, view in self._views]
+        self._copied = self._views  # the parameters that need the values of their arrays before each call
         self.initial = flat(self._parameters)
         if not numpy.isfinite(self.initial).all():
             refuse(f"the module has parameters that are not finite in {precision}; initialise them")
@@ -146,6 +147,7 @@ class WorkingModule:
         self._needs_two_rows = False
         self._changing: list[tuple[Any, str]] = []  # the layer and the name of each buffer that training changes
         self._constant: list[tuple[str, Any, str, Any, int]] = []  # of the others also the tensor and its version
+        self._taken: list[str] = []  # the buffers to which a stored model has given other values
 
     def __reduce__(self) -> tuple[Any, ...]:
         """A worker makes its own copy, and tries it on the same rows."""
@@ -157,7 +159,11 @@ class WorkingModule:
 
     def start_from(self, file: str) -> None:
         """The compiled half reads the parameters of the stored model."""
-        self.notes += take_stored_buffers(file, self.model.module, self._module)
+        given, self.model = self.model.module, copy.copy(self.model)
+        self.model.module = copy_of(given)  # Workers and `run.model` need the stored buffers too.
+        self.notes += take_stored_buffers(file, given, (self._module, self.model.module))
+        taken = untrained(self.model.module)
+        self._taken += [name for name, tensor in untrained(given).items() if not are_equal(tensor, taken[name])]
 
     def inspect(self, x: Array, y: Array, rows: int, class_counts: Array) -> Facts:
         """Tries the module on some rows."""
@@ -331,6 +337,13 @@ class WorkingModule:
             self._training_scores = self._fit_loss(x, y, sample)
             flops = self._count_flops(x, y)
             changed = changed_tensors(self._module, before, lambda module: module(self.inputs(x)))
+            if changes_its_parameters(self._module, lambda module: module(self.inputs(x))):
+                self.notes.append(
+                    "/task/model: the module changes its own parameters, as with max_norm; that counts for its outputs, "
+                    "but the optimiser goes on from the unchanged ones, so the model differs from PyTorch's"
+                )
+            else:  # A contiguous parameter on the CPU is its own array.
+                self._copied = [pair for pair in self._views if pair[0].data_ptr() != pair[1].data_ptr()]
         with self._computing(no_buffers):
             outputs = self._module(self.inputs(x))
             targets = self.targets(y, outputs)
@@ -338,6 +351,7 @@ class WorkingModule:
             size = outputs.numel() if isinstance(outputs, torch.Tensor) else 0
             measures_error = targets.is_floating_point() and size == targets.numel()
             measures_error = measures_error and _name_of(self.model.loss) not in _LOSSES_OF_SCORES
+            measures_error = measures_error and self.loss.wants_targets(outputs, targets)
             self._check_metrics(outputs, targets, measures_error=measures_error)
             self._needs_two_rows = needs_two_rows(
                 self._module, self.inputs(x), outputs, protects_records=self.protects_records
@@ -345,6 +359,11 @@ class WorkingModule:
         numbers = max(x.size, sum(tensor.numel() for _, tensor in tensors_in(outputs)))
         evaluated_rows = min(_MOST_EVALUATED_ROWS, max(1, _MOST_EVALUATED_NUMBERS * _FIRST_BATCH // numbers))
         buffers = self._sort_buffers(before, changed)
+        if kept := [name for name in self._taken if name not in changed]:
+            self.notes.append(
+                f'/task/start_from: this run does not change the buffer "{kept[0]}", and so does not store it; to open '
+                "its model later, use the module of the earlier run"
+            )
         return Facts(buffers, list(self.model.metrics), measures_error, flops, evaluated_rows)
 
     def _find_scores(self, outputs: Any, labels: Any, sample: Sample) -> Scores | None:

@@ -158,8 +158,8 @@ std::unique_ptr<ModelBuffers> make_buffers(std::shared_ptr<const learning::Model
   auto state = std::make_unique<ExternalState>(*external, shape, data);
   if (!protection || state->facts().buffers.empty()) return state;
   throw UserError(
-      fmt::format("module: the layer {} keeps statistics of the miners' rows, which \"privacy\" cannot protect; "
-                  "replace it with a layer without statistics, such as GroupNorm",
+      fmt::format("module: training changes buffers of the layer {}, which \"privacy\" cannot protect; put it into "
+                  "evaluation mode, or replace it with a layer without buffers, such as GroupNorm for BatchNorm",
                   state->facts().buffers.front().layer));
 }
 

@@ -15,6 +15,7 @@ import numpy as np
 import torch
 from torch import nn
 from torch.nn import functional
+from torch.nn.utils import prune
 
 RANDOM = np.random.default_rng(0)
 X = RANDOM.normal(size=(132, 4))
@@ -262,6 +263,38 @@ class Modules(Case):
             self.assertEqual(run.summary["test_accuracy"], (run.model(torch.tensor(x)).argmax(1).numpy() == Y).mean())
             self.assertGreater(run.summary["test_accuracy"], 0.85)
 
+    def test_may_keep_tensors_that_they_have_computed(self):
+        def remembering(m, x):
+            m.scores = m.line(x * m.scale)
+            return m.scores
+
+        line = nn.Linear(4, 2)
+        self.assert_same(sm.run(network(wrapped(remembering, line=line, scale=torch.ones(4)))), sm.run(network(line)))
+        pruned = sm.run(network(prune.custom_from_mask(line, "weight", torch.eye(2, 4))))
+        self.assertGreater(pruned.summary["test_accuracy"], 0.85)
+
+    def test_get_their_parameters_although_they_limit_them(self):
+        def limited(m, x):
+            m.line.weight.data = m.line.weight.data.clamp(-50, 50)
+            return m.line(x)
+
+        line = nn.Linear(4, 2)
+        with self.assertWarnsRegex(RuntimeWarning, "changes its own parameters"):
+            run = sm.run(network(wrapped(limited, line=line)))
+        self.assert_same(run, sm.run(network(line)))
+        with self.assertWarnsRegex(RuntimeWarning, "changes its own parameters"):
+            sm.run(network(nn.Sequential(nn.Embedding(2, 2, max_norm=9), nn.Flatten()), Y[:, None]))
+
+    def test_have_an_error_only_if_their_outputs_estimate_the_targets(self):
+        for loss, has_error in (
+            (lambda z, y: functional.binary_cross_entropy_with_logits(z, y), False),
+            (nn.PoissonNLLLoss(), False),
+            (lambda z, y: torch.max(0.9 * (y - z), 0.1 * (z - y)).mean(), True),
+            (lambda z, y: functional.mse_loss(z, y).sqrt(), True),
+        ):
+            run = sm.run(network(nn.Linear(4, 4), X, 1.0 * (X > 0), loss=loss), rounds=1)
+            self.assertEqual("test_rmse" in run.summary, has_error)
+
     def test_count_the_work_of_fused_kernels(self):
         def work(layer, width):
             def forward(m, x):
@@ -330,6 +363,16 @@ class StoredRuns(Case):
             for other, message in ((nn.Linear(4, 2), "has the buffer"), (module[:2], "38 parameters")):
                 with self.assertRaisesRegex(sm.ConfigError, f"^/task/start_from: .*{message}"):
                     sm.run(network(other), set=start)
+
+    def test_pass_their_statistics_to_a_frozen_layer(self):
+        module = nn.Sequential(nn.Linear(4, 4), nn.BatchNorm1d(4), nn.Linear(4, 2))
+        with tempfile.TemporaryDirectory() as folder:
+            first = sm.run(network(module), out=f"{folder}/run")
+            module[1].eval()
+            with self.assertWarnsRegex(RuntimeWarning, 'does not change the buffer "1.running_mean"'):
+                second = sm.run(network(module), set={"/task/start_from": f"{folder}/run"})
+        torch.testing.assert_close(second.model[1].running_mean, first.model[1].running_mean)
+        self.assertFalse(module[1].running_mean.any())
 
     def test_notice_another_module_with_as_many_parameters(self):
         def module():

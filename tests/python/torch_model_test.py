@@ -333,7 +333,7 @@ class Errors(unittest.TestCase):
             (network(linear(), input_shape=(5, 5)), {}, "product is 36"),
             (network(linear(), X, Y + 1), {}, "a score for each class"),
             (network(linear(), X, X[:, 0, 0, :3], loss=mse_loss), {"/miners/1/behavior": "label_flip"}, "class labels"),
-            (network(normalised()), privacy, r'/task/model/module: the layer "1" \(BatchNorm2d\).*privacy.*GroupNorm'),
+            (network(normalised()), privacy, r'/task/model/module: .*layer "1" \(BatchNorm2d\).*privacy.*GroupNorm'),
             (
                 network(linear(), metrics={"nats": cross_entropy}),
                 {"/task/data": sm.Arrays(X, Y, miner=OWNER)},
