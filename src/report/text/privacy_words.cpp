@@ -13,6 +13,11 @@
 namespace stakemine::report {
 namespace {
 
+// A task without data only pays for secure aggregation. A task object shows no records, but its miners have an epsilon.
+bool protects_nothing(const experiment::PrivacyReport& privacy) {
+  return privacy.records == 0 && privacy.unit != "miner";
+}
+
 std::string unit_name(const experiment::PrivacyReport& privacy) {
   return privacy.unit == "record" ? "a record" : "a miner";
 }
@@ -60,7 +65,7 @@ std::string costs_text(const experiment::Summary& summary, const experiment::Unp
 }  // namespace
 
 std::string guarantee_text(const experiment::PrivacyReport& privacy) {
-  if (privacy.records == 0) return {};
+  if (protects_nothing(privacy)) return {};
   const std::string observer =
       privacy.trusts_coordinator ? "whoever sees the models" : "whoever sees all that the coordinator sees";
   const std::string unit = unit_name(privacy);
@@ -96,7 +101,7 @@ std::string protection_sentence(const experiment::Summary& summary) {
   const experiment::PrivacyReport& privacy = *summary.privacy;
   if (summary.rounds_without_update >= summary.rounds) return {};
   const std::string costs = privacy.unprotected ? "costs " + costs_text(summary, *privacy.unprotected) : "";
-  if (privacy.records == 0) return costs.empty() ? "" : fmt::format("Protection {}.", costs);
+  if (protects_nothing(privacy)) return costs.empty() ? "" : fmt::format("Protection {}.", costs);
   if (std::isinf(privacy.epsilon))
     return fmt::format("Nothing is guaranteed, because there is no noise{}.",
                        costs.empty() ? "" : "; protection " + costs);
