@@ -57,10 +57,11 @@ def cross_table(runs: pandas.DataFrame, summary: pandas.DataFrame, measure: str,
     if measure not in measures:
         raise ConfigError([f"measure: no run has {measure!r}; expected one of {', '.join(measures)}"])
     axes = axes if down in (None, axes[0]) else axes[::-1]
-    cells = {
-        tuple(row[axis] for axis in axes): _with_interval(row["mean"], row["high"] - row["mean"])
-        for row in summary[summary["measure"] == measure].to_dict("records")
-    }
+    seeds, cells = runs["repetition"].nunique(), {}
+    for row in summary[summary["measure"] == measure].to_dict("records"):
+        # The mean leaves out the runs that have failed, diverged or missed the target.
+        counted = f" ({row['runs']} of {seeds} runs)" if row["runs"] < seeds else ""
+        cells[tuple(row[axis] for axis in axes)] = _with_interval(row["mean"], row["high"] - row["mean"]) + counted
     values = [list(dict.fromkeys(runs[axis].tolist())) for axis in axes]
     columns: Sequence[tuple[object, ...]] = [(value,) for value in values[1]] if len(axes) == 2 else [()]
     head = [" / ".join(axes), *(str(column[0]) if column else measure for column in columns)]

@@ -7,11 +7,16 @@ import contextlib
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
+from . import _config, _core
 from ._errors import ConfigError
 from ._learning import MODEL
 
 if TYPE_CHECKING:
+    from ._arguments import Config
     from ._run import Run
+
+_LEADING_METRICS = ("test_accuracy", "test_auc", "test_rmse", "test_loss", "train_loss")
+_ONE_ROUND = {"/rounds": 1, "/report/attack_baselines": False, "/report/privacy_costs": False}
 
 
 @contextlib.contextmanager
@@ -38,6 +43,18 @@ def in_workers(functions: Mapping[str, Any], workers: object) -> Iterator[None]:
         yield
 
 
+@contextlib.contextmanager
+def with_true_remedies(functions: Mapping[str, Any]) -> Iterator[None]:
+    """The compiled half takes the strategy of a FlowerTask for a rule that the config names."""
+    try:
+        yield
+    except ConfigError as error:
+        if "/task" not in functions or functions["/task"]["code"].rule() is None:
+            raise
+        remedy = "remove the FlowerTask's strategy, which counts as such a rule; the default is FedAvg's mean"
+        raise ConfigError([line.replace('expected "mean"', remedy) for line in error.errors]) from None
+
+
 def notes_of(functions: Mapping[str, Any]) -> list[str]:
     """The warnings about the user's code. The list grows while that code runs."""
     notes: list[str] = []
@@ -46,6 +63,23 @@ def notes_of(functions: Mapping[str, Any]) -> list[str]:
     elif MODEL in functions:
         notes = functions[MODEL].notes
     return notes
+
+
+def leading_metric(config: Config, changes: Mapping[str, Any]) -> str | None:
+    """The figure by which a sweep judges a user's code, if the config cannot tell it. One round shows it."""
+    request = _config.Request(config, {**changes, **_ONE_ROUND})
+    working: Any = request.functions.get(MODEL)
+    if "/task" not in request.functions and (working is None or working.has_classes):
+        return None
+    parts = {key: getattr(request, key) for key in ("text", "file", "changes", "functions")}
+    try:
+        made = _core.run(**parts, on_round=None, show=None, out=None, start="fresh")
+    except Exception:  # The sweep reports it.
+        return None
+    if made["is_interrupt"]:
+        raise KeyboardInterrupt
+    columns = made["rounds"].partition("\n")[0].split(",")
+    return next((name for name in _LEADING_METRICS if name in columns), None)
 
 
 def finish(functions: Mapping[str, Any], run: Run, *, is_interrupted: bool) -> list[str]:

@@ -176,7 +176,8 @@ def run(config, *, seed=None, rounds=None, threads=None, set=None, out=None, for
     start = "force" if force else "resume" if resume else "fresh"
     request = _config.Request(config, changes)
     with _own_code.in_workers(request.functions, workers), Line(progress) as line:
-        return execute(request, out=out, start=start, show=line and line.show_round, on_round=on_round)
+        with _own_code.with_true_remedies(request.functions):
+            return execute(request, out=out, start=start, show=line and line.show_round, on_round=on_round)
 
 
 def execute(request, *, out=None, start="fresh", show=None, on_round=None):

@@ -48,7 +48,13 @@ def run_job(
     elif (folder / "report.html").exists():
         result = kind._read(folder)
     else:  # A part of a sweep has no tables of its own.
-        result, of_parts = kind._read_journal(folder.parents[1])
+        try:
+            result, of_parts = kind._read_journal(folder.parents[1])
+        except ConfigError as error:
+            if "was written in Python" not in str(error):
+                raise
+            joining = "repeat the call with resume=True and without `part`"
+            result, of_parts = kind({}, folder), [f"{folder}: has this part's runs; to join the parts, {joining}"]
         notes = [*notes, *of_parts]
     for note in dict.fromkeys(itertools.chain(notes, *own_notes)):
         warnings.warn(note, RuntimeWarning, stacklevel=3)

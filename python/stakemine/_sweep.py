@@ -114,7 +114,8 @@ def _job_of_axes(
         """Reports a mistake in the words of run(). Returns the columns that the user's models add."""
         columns = []
         for request in map(request_of, range(len(cells))):
-            _core.check(request.text, request.file, request.changes, request.functions)
+            with _own_code.with_true_remedies(request.functions):
+                _core.check(request.text, request.file, request.changes, request.functions)
             if working := request.functions.get(_learning.MODEL):
                 columns += [f"test_{name}" for name in working.model.metrics]
             if _task_object.PLACE in request.functions:
@@ -123,7 +124,12 @@ def _job_of_axes(
 
     def job(given: dict[str, Any]) -> Any:
         if describe.has_objects:
-            return _core.sweep_axes(given, how, request_of, check_cells())
+            columns = check_cells()
+            if not how["metrics"] and not how["least"] and not how["most"]:
+                leading = _own_code.leading_metric(config, {**changes, **dict(zip(axes, cells[0]))})
+                usual = dict.fromkeys([leading, *_core.usual_metrics()]) if leading else ()
+                how["metrics"] = [name for name in usual if name not in (*_names(axes), *columns)]
+            return _core.sweep_axes(given, how, request_of, columns)
         try:
             return _core.sweep_axes(given, how, None, [])
         except ConfigError as error:

@@ -77,6 +77,12 @@ class Sweeps(unittest.TestCase):
         with self.assertRaisesRegex(sm.ConfigError, "expected one of test_accuracy"):
             self.sweep.to_latex("accuracy")
 
+    def test_say_if_a_cell_leaves_out_runs(self):
+        target = self.sweep.runs.test_accuracy.iloc[:2].max()
+        sweep = sm.sweep(NETWORK, {RATE: AXES[RATE][:1]}, seeds=2, target=target, set={"/task/evaluation/every": 4})
+        self.assertIn("(1 of 2 runs) |", sweep.to_markdown("time_to_target_s"))
+        self.assertNotIn("runs", sweep.to_markdown())
+
     def test_have_the_learning_curve_of_each_cell_also_when_reported_again(self):
         curves = curves_of(self.sweep.page)
         self.assertEqual([[point[0] for point in curve] for curve in curves], [[1, 2, 3, 4]] * 6)
@@ -93,6 +99,16 @@ class Sweeps(unittest.TestCase):
             self.assertAlmostEqual(float(list(csv.reader(file))[-1][2]), self.last_curve[-1], 5)
         table = figures / "tables/test-accuracy-by-learning-rate-and-aggregation.tex"
         self.assertIn(r"trim 20", table.read_text(encoding="utf-8"))
+
+    def test_keep_their_page_if_they_have_functions(self):
+        rule = {"/aggregation": lambda r: r.updates[0]}
+        for name, axes, changes in (("axis", {key: [one] for key, one in rule.items()}, {}), ("set", {RATE: [1]}, rule)):
+            options = {"set": changes, "seeds": 2, "out": self.folder / name}
+            with self.assertWarnsRegex(RuntimeWarning, "resume=True and without `part`"):
+                sm.sweep(NETWORK, axes, part="1/2", **options)
+            sweep = sm.sweep(NETWORK, axes, resume=True, **options)
+            self.assertEqual(len(sweep.runs), 2)
+            self.assertEqual(sm.report(self.folder / name).read_text(encoding="utf-8"), sweep.page)
 
     def test_refuse_a_folder_for_figures_that_is_a_file(self):
         with self.assertRaisesRegex(sm.ConfigError, "not a folder"):

@@ -263,6 +263,17 @@ class TaskObjects(unittest.TestCase):
         self.assertEqual(list(swept.tables["sweep"]["test_loss"]), [3, 5])
         self.assertEqual(list(swept.tables["sweep"]["test_auc"]), [0.75, 0.75])
 
+    def test_are_judged_by_their_model_in_a_sweep(self):
+        task, rate = Steps(), "/task/training/server_learning_rate"
+        for evaluate in (lambda p: {"accuracy": p[0] / 10}, lambda p: {"loss": 1 / p[0]}):
+            task.evaluate = evaluate
+            self.assertRegex(sm.sweep(network(task=task), {rate: [1, 2]}, seeds=2).answer, "^Choose `[^`]*2`")
+
+    def test_state_their_epsilon(self):
+        run = sm.run(network(privacy={"unit": "miner", "clip": 1, "budget": 3}))
+        self.assertIn("Protection gives epsilon 3 for a miner", run.answer)
+        self.assertIn("Nothing is guaranteed", sm.run(network(privacy={**PRIVATE, "noise_multiplier": 0})).answer)
+
     def test_warn_of_an_accuracy_in_per_cent_also_in_a_sweep(self):
         task = Steps()
         task.evaluate = lambda _: {"accuracy": 87.5}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/stored_page.hpp"
 
+#include "stakemine/config/python_name.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/comparison.hpp"
 #include "stakemine/report/metrics.hpp"
@@ -35,6 +36,7 @@ class FolderPage {
   [[nodiscard]] std::filesystem::path path() const { return folder_ / "report.html"; }
 
   void write() const {
+    if (is_study_of_python_objects()) return;  // Its config cannot be read without them, so its page stays.
     if (const std::vector<std::filesystem::path> parts = part_folders(folder_); !parts.empty()) {
       join_sweep(parts);
     } else if (holds(FolderKind::sweep, "sweep.json")) {
@@ -85,6 +87,13 @@ class FolderPage {
   [[nodiscard]] bool holds(FolderKind kind, const char* definition) const {
     const FolderKind found = kind_of_folder(folder_ / "");
     return has(definition) && (found == kind || found == FolderKind::foreign);
+  }
+
+  [[nodiscard]] bool is_study_of_python_objects() const {
+    const auto names_one = [this](const char* file) {
+      return has(file) && report::text_of(folder_ / file).find(config::kPythonMark) != std::string::npos;
+    };
+    return has("report.html") && has_journal(folder_) && (names_one("config.json") || names_one("sweep.json"));
   }
 
   [[nodiscard]] std::vector<study::TrialRecord> records_of(const study::Study& study,
