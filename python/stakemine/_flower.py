@@ -228,13 +228,18 @@ class FlowerMiners(Miners):
         ]
         # The rule's memory holds four bytes in each number. Reading a pickle ignores the bytes that fill the last one.
         state = call._memory.astype(numpy.uint32).tobytes()
-        parameters, configs, state = code.strategy.aggregate(
+        parameters, state, configs, sends_other_model = code.strategy.aggregate(
             state, call.round, call.parameters, now.given, self._nodes(call.round), results
         )
         call._memory = numpy.frombuffer(state + bytes(-len(state) % 4), numpy.uint32).astype(float)
         if configs != now.configs:
             code.note(
                 "the strategy changes its config by what it has aggregated, but the clients do not get that change"
+            )
+        if sends_other_model:
+            code.note(
+                "the strategy sends other arrays than the shared model, but the clients get the shared model, so the "
+                "result is not Flower's; change the model when the strategy aggregates, or in the clients"
             )
         if code.has_tree and code.strategy.has_changed(state):
             code.note(

@@ -10,6 +10,7 @@ from typing import Any
 
 _USUAL_NAMES = {"acc": "accuracy", "logloss": "loss", "log_loss": "loss"}
 _TESTED = re.compile(r"^(eval|evaluate|evaluation|test|val|valid|validation)_")
+_TRAIN_LOSS = re.compile(r"(train_|training_)?(log_?)?loss")
 
 
 def averaged(replies: Iterable[tuple[float, Mapping[str, Any]]]) -> dict[str, Any]:
@@ -31,16 +32,17 @@ def averaged(replies: Iterable[tuple[float, Mapping[str, Any]]]) -> dict[str, An
 def measures_of(metrics: Mapping[str, Any]) -> tuple[dict[str, float], list[str]]:
     """The numbers by the names of their columns, and the names of the metrics that are no numbers."""
     measures: dict[str, float] = {}
-    # A name that needs no change has the first choice.
-    for name in sorted(filter(lambda name: _is_number(metrics[name]), metrics), key=lambda one: _short(one) != one):
+    # A name that needs no change has the first choice, and a test comes before a validation.
+    names = (name for name, value in metrics.items() if _is_number(value))
+    for name in sorted(names, key=lambda one: (_short(one) != one, not _plain(one).startswith("test_"))):
         column = f"test_{_short(name)}"
         measures[f"test_{_plain(name)}" if column in measures else column] = float(metrics[name])
     return measures, [name for name, value in metrics.items() if not _is_number(value)]
 
 
 def train_loss_of(metrics: Mapping[str, Any]) -> dict[str, float]:
-    """The measure `train_loss`, if the replies to the training have one."""
-    losses = (value for name, value in metrics.items() if _short(_plain(name).removeprefix("train_")) == "loss")
+    """The measure `train_loss`, if the replies to the training have one. A loss of their validation is none."""
+    losses = (value for name, value in metrics.items() if _TRAIN_LOSS.fullmatch(_plain(name)))
     loss = next(filter(_is_number, losses), None)
     return {} if loss is None else {"train_loss": float(loss)}
 

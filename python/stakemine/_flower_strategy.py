@@ -13,6 +13,8 @@ import types
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+import numpy
+
 from . import _generators
 from ._flower_arrays import Layout, flower, record_of, refuse
 from ._flower_clients import RecordKeys, node_of
@@ -21,6 +23,7 @@ if TYPE_CHECKING:
     from numpy.typing import NDArray
 
     Array = NDArray[Any]
+    Sent = tuple[dict[int, Any], Iterator[list[Array]]]  # the config for each chosen miner, and the different models
 
 _MOST_QUESTIONS = 3  # A strategy asks for the nodes again only while it waits for more.
 _AGGREGATING = ("aggregate_train", "aggregate_fit")
@@ -135,6 +138,13 @@ class Configured(NamedTuple):
     configs: Mapping[int, Mapping[str, Any]]  # for each miner that it would choose
 
 
+class Aggregated(NamedTuple):
+    parameters: Array | None
+    state: bytes
+    configs: Mapping[int, Mapping[str, Any]]  # that the strategy would have sent in this round
+    sends_other_model: bool  # whether a miner would have got another model than the shared one
+
+
 class Strategy(abc.ABC):
     """Its state is an argument, because a rule is also tried on other updates, and each baseline has its own."""
 
@@ -149,7 +159,7 @@ class Strategy(abc.ABC):
         """`state` is that of the round before, or empty."""
         strategy, left = self._copies.loads(state or self._first).strategy, copy.deepcopy(dict(config))
         with _quietly(nodes.key):
-            configs = self._configure(strategy, round_number, self._layout.arrays(parameters), left, nodes)
+            configs, _ = self._configure(strategy, round_number, self._layout.arrays(parameters), left, nodes)
         return Configured(round_number, self._copies.dumps(_Stored(strategy)), config, left, configs)
 
     def has_changed(self, state: bytes) -> bool:
@@ -165,19 +175,19 @@ class Strategy(abc.ABC):
         config: Mapping[str, Any],
         nodes: Nodes,
         results: Sequence[Result],
-    ) -> tuple[Array | None, dict[int, Any], bytes]:
-        """The new parameters, the configs that the strategy would have sent, and its next state."""
+    ) -> Aggregated:
         strategy, dtypes, latest = self._copies.loads(state or self._first)
         with _quietly(nodes.key):
             # It also configures the rounds in which it had nothing to aggregate.
             for number in (*range(latest + 1, round_number), round_number):
                 model, own = self._layout.arrays(parameters, dtypes), copy.deepcopy(dict(config))
-                configs = self._configure(strategy, number, model, own, copy.copy(nodes))
+                configs, sent = self._configure(strategy, number, model, own, copy.copy(nodes))
+            differs = not all(_are_alike(model, other) for other in sent)
             arrays = self._aggregate(strategy, round_number, results)
         if arrays is None:
-            return None, configs, state
+            return Aggregated(None, state, configs, differs)
         stored = _Stored(strategy, [array.dtype for array in arrays], round_number)
-        return self._layout.flat(arrays), configs, self._copies.dumps(stored)
+        return Aggregated(self._layout.flat(arrays), self._copies.dumps(stored), configs, differs)
 
     def metrics(self, replies: Sequence[tuple[float, Mapping[str, Any]]], key: int) -> Mapping[str, Any]:
         """What the user's function in the strategy makes of the counts and metrics of the clients' evaluations."""
@@ -191,11 +201,17 @@ class Strategy(abc.ABC):
     @abc.abstractmethod
     def _configure(
         self, strategy: Any, round_number: int, arrays: list[Array], config: dict[str, Any], nodes: Nodes
-    ) -> dict[int, Any]:
-        """The config for each chosen miner. What the strategy changes in `config` stays there."""
+    ) -> Sent:
+        """What the strategy changes in `config` stays there."""
 
     @abc.abstractmethod
     def _aggregate(self, strategy: Any, round_number: int, results: Sequence[Result]) -> list[Array] | None: ...
+
+
+def _are_alike(model: list[Array], other: list[Array]) -> bool:
+    """A strategy may keep its own copy of the model, which differs by rounding."""
+    has_shapes = [array.shape for array in model] == [array.shape for array in other]
+    return has_shapes and all(map(numpy.allclose, model, other))
 
 
 class _Proxy(NamedTuple):
@@ -235,16 +251,19 @@ class MessageStrategy(Strategy):
 
     def _configure(
         self, strategy: Any, round_number: int, arrays: list[Array], config: dict[str, Any], nodes: Nodes
-    ) -> dict[int, Any]:
+    ) -> Sent:
         record, settings = record_of(self._layout.names, arrays), flower().ConfigRecord(dict(config))
-        configs = {}
+        configs, models = {}, {}
         for message in strategy.configure_train(round_number, record, settings, nodes):
             if set(message.content) != {self._keys.arrays, self._keys.config}:
                 refuse(f"the strategy sends the records {list(message.content)}; expected only a model and a config")
+            if (kind := message.metadata.message_type) not in ("train", "train.default"):
+                refuse(f'the strategy sends messages of the type "{kind}"; expected "train", without an action')
             configs[message.metadata.dst_node_id - node_of(0)] = dict(message.content[self._keys.config])
+            models[id(message.content[self._keys.arrays])] = message.content[self._keys.arrays]
         config.clear()
         config.update(settings)
-        return configs
+        return configs, map(self._layout.arrays_in, models.values())
 
     def _aggregate(self, strategy: Any, round_number: int, results: Sequence[Result]) -> list[Array] | None:
         flwr, replies = flower(), []
@@ -271,9 +290,12 @@ class FitStrategy(Strategy):
 
     def _configure(
         self, strategy: Any, round_number: int, arrays: list[Array], config: dict[str, Any], nodes: Nodes
-    ) -> dict[int, Any]:
-        chosen = strategy.configure_fit(round_number, flower("common").ndarrays_to_parameters(arrays), nodes)
-        return {proxy.node_id - node_of(0): {**config, **instruction.config} for proxy, instruction in chosen}
+    ) -> Sent:
+        common = flower("common")
+        chosen = strategy.configure_fit(round_number, common.ndarrays_to_parameters(arrays), nodes)
+        configs = {proxy.node_id - node_of(0): {**config, **instruction.config} for proxy, instruction in chosen}
+        models = {id(instruction.parameters): instruction.parameters for _, instruction in chosen}
+        return configs, map(common.parameters_to_ndarrays, models.values())
 
     def _aggregate(self, strategy: Any, round_number: int, results: Sequence[Result]) -> list[Array] | None:
         common, replies = flower("common"), []

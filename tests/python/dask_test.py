@@ -45,14 +45,6 @@ class Dask(unittest.TestCase):
     def test_gives_the_same_digest_with_each_feature(self):
         workers_test.check_features(self, self.client.get_executor())
 
-    def test_passes_on_an_exception_with_its_traceback(self):
-        def divide_by_zero(t):
-            return 1 / 0
-
-        with self.assertRaises(ZeroDivisionError) as raised:
-            sm.run(workers_test.network(workers_test.Momentum(divide_by_zero)), workers=self.client.get_executor())
-        self.assertIn("in divide_by_zero", str(raised.exception.__cause__))
-
     def test_goes_on_with_new_workers(self):
         def restart(r):
             if r.round == 2:

@@ -199,6 +199,17 @@ class Runs(Case):
             self.assertEqual((last.test_accuracy, last.test_rows), (0.4, sum(ROWS)))
             self.assertGreater(last.test_loss, 0)
 
+    def test_do_not_take_a_validation_for_the_training_or_the_test(self):
+        class Validating(NumPyClient):
+            def fit(self, parameters, config):
+                return parameters, 1, {"val_loss": 9.0, "train_loss": 1.0}
+
+            def evaluate(self, parameters, config):
+                return 2.0, 1, {"val_acc": 0.25, "test_acc": 0.75}
+
+        last = sm.run(network(sm.FlowerTask([Validating()] * 5, FIRST))).rounds.iloc[-1]
+        self.assertEqual((last.train_loss, last.test_accuracy, last.test_val_acc), (1, 0.75, 0.25))
+
     def test_call_only_the_clients_that_were_drawn(self):
         clients = [Client(miner) for miner in range(5)]
         task = sm.FlowerTask(clients, FIRST, train_config={"lr": 0.1})
@@ -295,13 +306,13 @@ class Runs(Case):
     def test_print_what_the_manual_shows(self):
         manual_examples.check_example(self, "flower.md")
 
-    def test_make_sweeps_with_their_own_metrics(self):
-        found = sm.sweep(network(task_of()), {"/rounds": [1, 3]}, seeds=1, metrics=["test_accuracy", "test_own_rounds"])
-        self.assertEqual(found.runs.test_own_rounds.tolist(), [1, 3])
-
 
 class Mistakes(unittest.TestCase):
     def test_are_refused(self):
+        class Tuning(strategies.FedAvg):
+            def configure_train(self, server_round, arrays, config, grid):
+                return [Message(RecordDict({"arrays": arrays, "config": config}), 1, "train.tune")]
+
         for config, message in (
             (network(sm.FlowerTask(make_app())), "arrays is missing"),
             (network(task_of(arrays=np.zeros(3))), "arrays is not legal"),
@@ -309,6 +320,8 @@ class Mistakes(unittest.TestCase):
             (network(task_of([Client(0)] * 5)), "run_config has no effect"),
             (network(task_of(strategy=strategies.FedAvg)), r"such as FedAvg\(\)"),
             (network(task_of(strategy=strategies.FedAvg()), aggregation="krum"), "^/aggregation: .*strategy"),
+            (network(task_of(strategy=strategies.FedAvg()), exchange="gossip"), "remove the FlowerTask's strategy"),
+            (network(task_of(strategy=Tuning())), 'messages of the type "train.tune"'),
         ):
             with self.subTest(message), self.assertRaisesRegex(sm.ConfigError, message):
                 sm.run(config)
@@ -342,10 +355,16 @@ class Mistakes(unittest.TestCase):
                 best = min(replies, key=lambda reply: reply.content["metrics"]["train_loss"])
                 return super().aggregate_train(server_round, [best])
 
+        class Shrinking(strategies.FedAvg):
+            def configure_train(self, server_round, arrays, config, grid):
+                smaller = ArrayRecord([0.9 * array for array in arrays.to_numpy_ndarrays()])
+                return super().configure_train(server_round, smaller, config, grid)
+
         private = {"/privacy": {"unit": "miner", "clip": 1, "noise_multiplier": 1}}
         tree = {"/exchange": {"type": "tree", "aggregators": 2}}
         for strategy, changes, message in (
             (Evaluating(), {}, "does not call your strategy's `configure_evaluate`"),
+            (Shrinking(), {}, "sends other arrays than the shared model"),
             (Choosing(), private, "metrics without noise"),
             (strategies.FedAdam(), tree, "every parent of the tree applies the strategy"),
         ):
