@@ -7,6 +7,7 @@
 #include "stakemine/config/units.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "config/known_units.hpp"
 #include "config/value_like.hpp"
 
 #include <algorithm>
@@ -131,10 +132,6 @@ std::vector<Value> values_of(const RangeConfig& range, std::string_view pointer,
   return values;
 }
 
-std::string label_of(const Value& value) {
-  return value.is_string() ? value.string() : to_json(value);
-}
-
 }  // namespace
 
 std::span<const std::pair<std::string_view, Spacing>> enum_names(Spacing) {
@@ -234,6 +231,19 @@ Value value_like(double number, const Value& example) {
   const Dimension dimension = measured(example).value_or(Measured{}).dimension;
   if (dimension == Dimension::none) return number;
   return dimension == Dimension::share ? percent_text(number) : fmt::format("{} {}", number, base_unit(dimension));
+}
+
+Value in_large_unit(const Value& value) {
+  const auto [number, dimension] = measured(value).value_or(Measured{});
+  if (dimension == Dimension::none || dimension == Dimension::share ||
+      !value.string().ends_with(fmt::format(" {}", base_unit(dimension))))
+    return value;
+  // Some sizes must stay whole numbers of bytes.
+  return dimension == Dimension::size ? format_quantity(number, dimension) : format_rounded_quantity(number, dimension);
+}
+
+std::string label_of(const Value& value) {
+  return value.is_string() ? value.string() : to_json(value);
 }
 
 double number_in_base_unit(const Value& value) {

@@ -3,6 +3,8 @@
 
 #include "stakemine/config/csv.hpp"
 
+#include "config/upper_limit.hpp"
+
 #include <cmath>
 
 namespace stakemine::config {
@@ -18,7 +20,7 @@ std::string_view without_outer_spaces(std::string_view text) {
 
 bool Condition::holds(double value) const {
   if (value == limit) return comparison == Comparison::at_most || comparison == Comparison::at_least;
-  return comparison == Comparison::below || comparison == Comparison::at_most ? value < limit : value > limit;
+  return is_upper_limit(*this) ? value < limit : value > limit;
 }
 
 std::string_view figure_of_condition(std::string_view text) {

@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The step of parse_quantity() that tables share with configs.
+/// The parts of stakemine/config/units.hpp that only this project uses.
 #pragma once
 
 #include "stakemine/config/units.hpp"
 
 #include <optional>
+#include <string>
 #include <string_view>
 
 namespace stakemine::config {
 
 /// The number in the base unit. Absent if the unit is not legal in a config, or the result is not finite.
 [[nodiscard]] std::optional<double> scale_by_unit(double number, std::string_view unit, Dimension dimension);
+
+/// As format_quantity(), but always in the large unit, with twelve digits. The text may parse to a neighbouring double:
+/// "4.1 Gbit/s" is not exactly 4,100,000,000 bit/s.
+[[nodiscard]] std::string format_rounded_quantity(double value, Dimension dimension);
 
 }  // namespace stakemine::config

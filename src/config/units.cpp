@@ -72,6 +72,20 @@ double scaled(double number, double scale) {
   return scale >= 1 ? number * scale : number / std::round(1 / scale);
 }
 
+// The largest unit in which the number is at least 1.
+const Unit& unit_to_write(double value, Dimension dimension) {
+  const Unit* best = &units_of(dimension).front();
+  for (const Unit& unit : units_of(dimension)) {
+    const bool larger = unit.scale > best->scale || std::abs(value) < best->scale;
+    if (unit.is_written && larger && unit.scale <= std::abs(value)) best = &unit;
+  }
+  return *best;
+}
+
+double number_in_unit(double value, const Unit& unit) {
+  return unit.scale >= 1 ? value / unit.scale : value * std::round(1 / unit.scale);
+}
+
 }  // namespace
 
 std::optional<double> parse_quantity(std::string_view text, Dimension dimension) {
@@ -92,17 +106,17 @@ std::optional<double> scale_by_unit(double number, std::string_view unit, Dimens
 }
 
 std::string format_quantity(double value, Dimension dimension) {
-  const Unit* best = &units_of(dimension).front();
-  for (const Unit& unit : units_of(dimension)) {
-    const bool larger = unit.scale > best->scale || std::abs(value) < best->scale;
-    if (unit.is_written && larger && unit.scale <= std::abs(value)) best = &unit;
-  }
   const auto text = [&](const Unit& unit) {
-    const double number = unit.scale >= 1 ? value / unit.scale : value * std::round(1 / unit.scale);
+    const double number = number_in_unit(value, unit);
     return unit.name.empty() ? fmt::format("{}", number) : fmt::format("{} {}", number, unit.name);
   };
-  const std::string short_text = text(*best);
+  const std::string short_text = text(unit_to_write(value, dimension));
   return parse_quantity(short_text, dimension) == value ? short_text : text(units_of(dimension).front());
+}
+
+std::string format_rounded_quantity(double value, Dimension dimension) {
+  const Unit& unit = unit_to_write(value, dimension);
+  return fmt::format("{:.12g}{}{}", number_in_unit(value, unit), unit.name.empty() ? "" : " ", unit.name);
 }
 
 std::string_view base_unit(Dimension dimension) {

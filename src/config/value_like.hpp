@@ -6,12 +6,17 @@
 
 #include <functional>
 #include <optional>
+#include <string>
 
 namespace stakemine::config {
 
 /// \param number in base units. \return a quantity of the dimension of `example`, such as "5 s" or "20 %"; a plain
 /// number if `example` has no unit.
 [[nodiscard]] Value value_like(double number, const Value& example);
+/// Turns a quantity in its base unit into one that is easy to read, such as "4.21 Gbit/s". Other values stay.
+[[nodiscard]] Value in_large_unit(const Value& value);
+/// A string without its quotes, and any other value as JSON.
+[[nodiscard]] std::string label_of(const Value& value);
 /// The number of a quantity in base units; 0 if the value is neither that nor a number.
 [[nodiscard]] double number_in_base_unit(const Value& value);
 

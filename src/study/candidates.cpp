@@ -7,6 +7,8 @@
 #include "stakemine/statistics/statistics.hpp"
 #include "stakemine/study/limits.hpp"
 
+#include "config/known_units.hpp"
+
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -261,11 +263,14 @@ AdviceKind advice_kind_of(std::span<const Candidate> candidates) {
 
 Candidates within_factor(Candidates candidates, double factor) {
   // A product has a rounding error, which would show in the advice.
-  const auto tidy = [](double value) { return std::strtod(fmt::format("{:.12g}", value).c_str(), nullptr); };
+  const auto tidy = [](const Candidate& one, double value) {
+    const config::Dimension dimension = one.field->dimension;
+    return config::parse_quantity(config::format_rounded_quantity(value, dimension), dimension).value_or(value);
+  };
   for (Candidate& one : candidates) {
     if (one.current <= 0 || one.kind() == ReliefKind::becomes || kind_of_field(one) != AdviceKind::purchase) continue;
-    if (one.target > one.current * factor) one.target = tidy(one.current * factor);
-    if (one.target < one.current / factor) one.target = tidy(one.current / factor);
+    if (one.target > one.current * factor) one.target = tidy(one, one.current * factor);
+    if (one.target < one.current / factor) one.target = tidy(one, one.current / factor);
   }
   return candidates;
 }

@@ -125,6 +125,7 @@ bool ChangeJudge::loses_nothing(const Candidate& time_limit, std::uint64_t seed)
 std::optional<Candidate> ChangeJudge::tuned(Candidate time_limit) {
   constexpr int kMostSteps = 64;  // of round_number()
   if (is_stalled()) return lengthened(std::move(time_limit));
+  if (std::optional<Candidate> longer = ending_the_loss(time_limit)) return longer;
   const auto at = [&](int step) -> const Candidate& {
     time_limit.target = round_number(step);
     return time_limit;
@@ -140,6 +141,19 @@ std::optional<Candidate> ChangeJudge::tuned(Candidate time_limit) {
     while (!loses_nothing(at(safe), seed))
       if (++safe > first) return std::nullopt;
   return at(safe);
+}
+
+// A network may lose too much because many updates are a little late. Waiting for them then gains more than it costs.
+std::optional<Candidate> ChangeJudge::ending_the_loss(Candidate time_limit) {
+  using experiment::Loss;
+  if (experiment::judge_loss(base_.lost_share) != Loss::excessive) return std::nullopt;
+  const int now = step_at_most(time_limit.current);
+  for (const int steps : {1, 2, 3, 5, 7, 10}) {
+    time_limit.target = round_number(now + steps);
+    if (experiment::judge_loss(lost_share({time_limit})) != Loss::excessive && gain({time_limit}) >= kLeastGain)
+      return time_limit;
+  }
+  return std::nullopt;
 }
 
 // No update is in time. Finds the shortest of a few longer limits under which as many arrive as under the longest.

@@ -29,7 +29,8 @@ class ChangeJudge {
   [[nodiscard]] double lost_share(const Candidates& change) { return run(change, 0).value_or(base_).lost_share; }
   /// The share of the time that the better of the two changes saves.
   [[nodiscard]] double saved_share(const Candidates& change, const Candidates& complete);
-  /// A time limit with the shortest round value that loses nothing under any seed; absent if it does not matter.
+  /// A time limit with the shortest round value that loses nothing under any seed, or a longer one if the present
+  /// one loses too much; absent if it does not matter.
   [[nodiscard]] std::optional<Candidate> tuned(Candidate time_limit);
   /// \param change has a gain. \param complete the same fields, relieved completely.
   [[nodiscard]] Remedy remedy(const Candidates& change, const Candidates& complete);
@@ -37,6 +38,7 @@ class ChangeJudge {
  private:
   [[nodiscard]] std::optional<Probe> run(const Candidates& change, std::uint64_t seed);
   [[nodiscard]] bool loses_nothing(const Candidate& time_limit, std::uint64_t seed);
+  [[nodiscard]] std::optional<Candidate> ending_the_loss(Candidate time_limit);
   [[nodiscard]] std::optional<Candidate> lengthened(Candidate time_limit);
 
   Probes& probes_;

@@ -4,7 +4,10 @@
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/study/study.hpp"
 
+#include "study/search_trials.hpp"
+
 #include <functional>
+#include <limits>
 #include <map>
 #include <string>
 
@@ -57,6 +60,14 @@ std::vector<CellEstimate> check_cells(const Study& study, config::InputFiles* in
     lines.insert(lines.end(), messages.begin(), messages.end());
   }
   throw UserError(std::move(lines));
+}
+
+std::vector<CellEstimate> estimate_cells(const Study& study) {
+  try {
+    return check_cells(study);
+  } catch (const UserError&) {
+    return std::vector<CellEstimate>(study.cell_count(), {.memory_bytes = std::numeric_limits<double>::infinity()});
+  }
 }
 
 }  // namespace stakemine::study

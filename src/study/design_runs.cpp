@@ -3,32 +3,27 @@
 
 #include "stakemine/config/changes.hpp"
 #include "stakemine/config/json.hpp"
-#include "stakemine/core/digest.hpp"
-#include "stakemine/core/error.hpp"
 
-#include <algorithm>
-#include <limits>
+#include "study/search_trials.hpp"
+
 #include <string>
 #include <utility>
 
 namespace stakemine::study {
 namespace {
 
-// The designs are not known in advance, so the number of a run is a hash of its changes and its repetition.
 std::uint64_t number_of_design_run(const Design& design, std::uint64_t repetition) {
   std::string text = std::to_string(repetition);
   for (const config::Override& change : design.changes)
     text += " " + config::pointer_of(change.path) + "=" + config::to_json(change.value);
-  return hash_text(text) >> 2U | std::uint64_t{1} << 62U;
+  return search_trial_number(text);
 }
 
 // The last value of a record is the outcome.
 DesignRun design_run_of(const TrialRecord& record, std::uint64_t seed) {
   DesignRun run{.seed = seed, .failure = record.failure, .values = record.values};
   if (run.values.empty()) return run;
-  const double code = run.values.back().value_or(-1);
-  if (code >= 0 && code <= static_cast<double>(experiment::Outcome::completed))
-    run.outcome = static_cast<experiment::Outcome>(code);
+  run.outcome = stored_outcome(run.values.back());
   run.values.pop_back();
   return run;
 }
@@ -50,7 +45,7 @@ class DesignRuns::Batch final : public Study, public TrialObserver {
     StudyOptions options = runs_->options_;
     options.observer = this;
     Journal own = Journal::in_memory();
-    (void)run_study(*this, estimates(), own, options);
+    (void)run_study(*this, estimate_cells(*this), own, options);
   }
 
   [[nodiscard]] std::uint64_t cell_count() const override { return wanted_.size(); }
@@ -78,15 +73,6 @@ class DesignRuns::Batch final : public Study, public TrialObserver {
   }
 
  private:
-  // A run that needs too much memory fails by itself, and its record says why.
-  [[nodiscard]] std::vector<CellEstimate> estimates() const {
-    try {
-      return check_cells(*this);
-    } catch (const UserError&) {
-      return std::vector<CellEstimate>(wanted_.size(), {.memory_bytes = std::numeric_limits<double>::infinity()});
-    }
-  }
-
   DesignRuns* runs_;
   std::span<const WantedRuns> wanted_;
   std::vector<Trial> trials_;

@@ -48,7 +48,6 @@ class DesignSearch {
     if (found.empty()) return found;
     options_.erase(options_.begin() + static_cast<std::ptrdiff_t>(best_option));
     Change together = found[best];
-    together.first_part = together.moderate;
     for (int parts = 2; parts <= 3 && add_best_option(together); ++parts) found.push_back(together);
     return found;
   }
@@ -114,7 +113,7 @@ class DesignSearch {
   }
 
   void add_compression() {
-    constexpr std::string_view kLimit = "the size of messages";
+    constexpr std::string_view kLimit = "large messages";
     constexpr std::string_view kCaution = "Rounding changes what a model learns; only a task that learns shows how.";
     static const std::array kRoundings{
         config::FieldOptions{.relief = config::becomes(R"([{"type": "quantize", "bits": 16}])", kLimit, kCaution)},
@@ -139,7 +138,7 @@ class DesignSearch {
   }
 
   void add_quorum() {
-    constexpr std::string_view kLimit = "the wait for the last miners";
+    constexpr std::string_view kLimit = "the last miners";
     constexpr std::string_view kCaution =
         "The work of the slowest miners is lost, and so is what only their data tells.";
     static const std::array kQuorums{config::FieldOptions{.relief = config::becomes("0.99", kLimit, kCaution)},
@@ -167,12 +166,19 @@ class DesignSearch {
     return mildest == gains.end() ? nullptr : &option.variants[static_cast<std::size_t>(mildest - gains.begin())];
   }
 
+  // Smaller messages can gain more than the end of any one link's limit, since they relieve all links.
+  bool is_own_limit(const Candidates& change, const Candidates& relieved) {
+    if (relieved.empty()) return true;
+    return change.front().limit() != relieved.front().limit() && !judge_.is_stalled() &&
+           judge_.gain(change) >= kLeastGain * judge_.gain(relieved);
+  }
+
   std::optional<Change> try_alone(DesignOption& option) {
     constexpr std::size_t kFewVariants = 3;
     const bool may_help = option.relieves.empty() || judge_.is_stalled() || judge_.gain(option.relieves) >= kLeastGain;
     std::optional<Change> alone;
     if (const Candidates* const chosen = may_help ? choose(option, {}, 1) : nullptr) {
-      const Candidates& complete = option.relieves.empty() ? *chosen : option.relieves;
+      const Candidates& complete = is_own_limit(*chosen, option.relieves) ? *chosen : option.relieves;
       alone = Change{complete, *chosen, judge_.gain(*chosen), AdviceKind::design, complete.front().limit()};
     }
     // Beside other changes, only one of many variants is worth a run.

@@ -2,7 +2,6 @@
 #include "study/design_space.hpp"
 
 #include "stakemine/config/changes.hpp"
-#include "stakemine/config/json.hpp"
 
 #include "config/value_like.hpp"
 
@@ -86,9 +85,8 @@ void SearchAxis::describe(double value, Design& design) const {
   design.changes.insert(design.changes.end(), point.changes.begin(), point.changes.end());
   design.labels.push_back(point.label);
   if (!is_range()) return;
-  const config::Value written = config::value_like(value, range_->to);
-  design.changes.back().value = written;
-  design.labels.back() = written.is_string() ? written.string() : config::to_json(written);
+  design.changes.back().value = config::in_large_unit(config::value_like(value, range_->to));
+  design.labels.back() = config::label_of(design.changes.back().value);
 }
 
 // The multiples of the square roots of primes fill a cube evenly (Weyl 1916), so the search draws no random numbers.

@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/goal.hpp"
 
+#include "config/upper_limit.hpp"
+
 #include <algorithm>
 #include <cmath>
 
 namespace stakemine::study {
 namespace {
-
-bool limits_from_above(const config::Condition& condition) {
-  using Comparison = config::Condition::Comparison;
-  return condition.comparison == Comparison::below || condition.comparison == Comparison::at_most;
-}
 
 std::optional<std::size_t> best_that_meets(const Goal& goal, std::span<const Design> designs) {
   const std::optional<std::size_t> best = best_design(goal, designs);
@@ -20,7 +17,7 @@ std::optional<std::size_t> best_that_meets(const Goal& goal, std::span<const Des
 }  // namespace
 
 bool Requirement::is_upper_limit() const {
-  return limits_from_above(condition);
+  return config::is_upper_limit(condition);
 }
 
 bool Requirement::holds(double value) const {
@@ -56,7 +53,7 @@ double Goal::gain(double value, double other) const {
 bool needs_loss_rule(std::span<const config::Condition> conditions, std::string_view objective) {
   bool gains = experiment::gains_from_loss(objective);
   for (const config::Condition& condition : conditions) {
-    if (condition.figure == "lost_share" && limits_from_above(condition)) return false;
+    if (condition.figure == "lost_share" && config::is_upper_limit(condition)) return false;
     gains = gains || experiment::gains_from_loss(condition.figure);
   }
   return gains;

@@ -53,10 +53,10 @@ class SizeSearch {
   }
 
  private:
-  // Where no update arrives, any change that lets one through has a huge gain. It must let nearly all through.
+  // Where little arrives, many changes have a large gain. A clear one also lets nearly all updates through.
   [[nodiscard]] bool gains_clearly(const Change& change) {
-    if (!judge_.is_stalled()) return change.gain >= kClearGain;
-    return experiment::judge_loss(judge_.lost_share(change.moderate)) != experiment::Loss::excessive;
+    return (judge_.is_stalled() || change.gain >= kClearGain) &&
+           experiment::judge_loss(judge_.lost_share(change.moderate)) != experiment::Loss::excessive;
   }
   [[nodiscard]] bool has_clear_gain() {
     return std::ranges::any_of(advice_, [&](const Change& change) { return gains_clearly(change); });
@@ -98,6 +98,8 @@ class SizeSearch {
     std::ranges::stable_sort(
         advice_, [](const Change& a, const Change& b) { return a.kind != b.kind ? a.kind < b.kind : a.gain > b.gain; });
     auto first = std::ranges::find_if(advice_, [&](const Change& change) { return gains_clearly(change); });
+    if (first == advice_.end() && !judge_.is_stalled())
+      first = std::ranges::find_if(advice_, [](const Change& change) { return change.gain >= kClearGain; });
     if (first == advice_.end()) first = std::ranges::max_element(advice_, {}, &Change::gain);
     if (first != advice_.end()) std::rotate(advice_.begin(), first, first + 1);
   }
@@ -106,8 +108,9 @@ class SizeSearch {
     Remedy remedy = judge_.remedy(change.moderate, change.complete);
     remedy.kind = change.kind;
     if (!change.limit.empty()) remedy.limits = {std::string{change.limit}};
-    if (remedy.time_share && !change.first_part.empty())
-      remedy.time_share = judge_.saved_share(change.first_part, change.complete);
+    // A change of the design may also save time that belongs to other limits.
+    if (remedy.time_share && change.kind == AdviceKind::design && !change.limit.empty())
+      remedy.time_share = judge_.saved_share(change.complete, change.complete);
     return remedy;
   }
 

@@ -5,11 +5,11 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/digest.hpp"
-#include "stakemine/core/error.hpp"
 #include "stakemine/study/journal.hpp"
 
 #include "config/value_like.hpp"
 #include "study/goal.hpp"
+#include "study/search_trials.hpp"
 
 #include <algorithm>
 #include <array>
@@ -42,9 +42,8 @@ config::AxisConfig axis_of_plan(const PlanConfig& plan) {
   return axis;
 }
 
-// The values are not known in advance, so the number of a run is a hash of its value and seed (is_search_trial()).
 std::uint64_t plan_trial_number(const config::Value& value, std::uint64_t repetition) {
-  return hash_text(fmt::format("{} {}", config::to_json(value), repetition)) >> 2U | std::uint64_t{1} << 62U;
+  return search_trial_number(fmt::format("{} {}", config::to_json(value), repetition));
 }
 
 enum PlanValue : std::uint8_t { kPlanFigure, kPlanOutcome, kPlanLostShare, kPlanValues };
@@ -60,13 +59,11 @@ std::vector<std::optional<double>> plan_values(std::optional<double> figure, con
 PlanRun plan_run_of(const TrialRecord& record) {
   std::vector<std::optional<double>> values = record.values;
   values.resize(std::max<std::size_t>(kPlanValues, values.size()));
-  PlanRun run{
-      .figure = values[kPlanFigure], .failure = record.failure, .lost_share = values[kPlanLostShare].value_or(0)};
-  if (const double code = values[kPlanOutcome].value_or(-1);
-      code >= 0 && code <= static_cast<double>(experiment::Outcome::completed))
-    run.outcome = static_cast<experiment::Outcome>(code);
-  run.further_figures.assign(values.begin() + kPlanValues, values.end());
-  return run;
+  return {.figure = values[kPlanFigure],
+          .failure = record.failure,
+          .outcome = stored_outcome(values[kPlanOutcome]),
+          .lost_share = values[kPlanLostShare].value_or(0),
+          .further_figures = {values.begin() + kPlanValues, values.end()}};
 }
 
 bool rises_and_falls(std::span<const PlanAttempt> attempts) {
@@ -260,15 +257,6 @@ class PlanRuns final : public Study {
     return plan_trial_number(values_[trials_[index].cell], trials_[index].repetition);
   }
 
-  // The runs of an invalid value fail by themselves, and their records say why.
-  [[nodiscard]] std::vector<CellEstimate> estimates() const {
-    try {
-      return check_cells(*this);
-    } catch (const UserError&) {
-      return std::vector<CellEstimate>(values_.size(), {.memory_bytes = std::numeric_limits<double>::infinity()});
-    }
-  }
-
  private:
   const PlanSubject& subject_;
   std::vector<config::Value> values_;
@@ -378,7 +366,7 @@ PlanResult run_plan(const PlanConfig& plan, const config::Condition& condition, 
     const PlanRuns runs{plan, subject, result.wanted, recorder.records()};
     recorder.watch(runs);
     Journal own = Journal::in_memory();
-    goes_on = run_study(runs, runs.estimates(), own, recorded);
+    goes_on = run_study(runs, estimate_cells(runs), own, recorded);
     result = follow_plan(plan, condition, recorder.records());
   }
   journal.sync();

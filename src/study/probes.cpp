@@ -3,12 +3,12 @@
 
 #include "stakemine/config/changes.hpp"
 #include "stakemine/config/json.hpp"
-#include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/study/journal.hpp"
 
 #include "experiment/summary/lost_work.hpp"
 #include "study/candidates.hpp"
+#include "study/search_trials.hpp"
 
 #include <algorithm>
 #include <numeric>
@@ -36,7 +36,7 @@ std::uint64_t probe_number(std::uint64_t nodes, std::uint64_t repetition, const 
   std::string text = fmt::format("{} {}", nodes, repetition);
   for (const config::Override& change : set)
     text += fmt::format(" {}={}", config::pointer_of(change.path), config::to_json(change.value));
-  return hash_text(text) >> 2 | std::uint64_t{1} << 62;
+  return search_trial_number(text);
 }
 
 std::optional<Probe> probe_of(const TrialRecord& record) {
@@ -44,7 +44,7 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
   std::vector<std::optional<double>> values = record.values;
   values.resize(kProbeEnd);
   const auto value = [&](std::size_t place) { return values[place].value_or(0); };
-  return Probe{.outcome = static_cast<experiment::Outcome>(static_cast<int>(value(kProbeOutcome))),
+  return Probe{.outcome = stored_outcome(values[kProbeOutcome]),
                .time_s = value(kProbeTime),
                .speed_up = values[static_cast<std::size_t>(ScaleMeasure::speed_up)],
                .work = value(kProbeWork),
@@ -52,7 +52,7 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
                .lost_share = value(kProbeLoss),
                .round_s = values[kProbeRound],
                .cost = values[kProbeCost],
-               .measure = static_cast<experiment::Measure>(static_cast<int>(value(kProbeMeasure))),
+               .measure = stored_measure(value(kProbeMeasure)),
                .quality = values[kProbeQuality]};
 }
 

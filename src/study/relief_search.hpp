@@ -27,7 +27,6 @@ struct Change {
   double gain = 0;      ///< of `moderate`
   AdviceKind kind = AdviceKind::purchase;
   std::string_view limit{};  ///< if the fields of `moderate` do not tell it
-  Candidates first_part{};   ///< of several changes of the design, the one that relieves this limit
 };
 
 class ReliefSearch {

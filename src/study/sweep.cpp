@@ -71,6 +71,10 @@ Sweep::Sweep(SweepConfig config, config::Value base, CellMaker make_cell)
       cell_count_ *= axes_[i].points.size();
     }
     whole_ranges_.push_back(axis.range && axis.range->whole);
+    // Sweeps without a goal keep the exact labels, by which stored ones are known.
+    if (config_.has_goal() && axis.range && axis.labels.empty())
+      for (config::AxisPoint& point : axes_[i].points)
+        point.label = config::label_of(config::in_large_unit(point.changes.front().value));
   }
   if (config_.has_goal()) {
     find_valid_cell();
@@ -209,7 +213,7 @@ void Sweep::find_baseline() {
       for (const config::Axis& one : axes_) names.emplace_back(one.name);
       throw UserError(fmt::format("{}: there is no axis with this name; expected {}", place, quoted_list(names)));
     }
-    const std::string label = entry.value.is_string() ? entry.value.string() : config::to_json(entry.value);
+    const std::string label = config::label_of(entry.value);
     const auto point = std::ranges::find(axis->points, label, &config::AxisPoint::label);
     if (point == axis->points.end()) {
       std::vector<std::string_view> labels;

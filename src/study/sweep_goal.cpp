@@ -73,8 +73,10 @@ void Sweep::add_goal_metrics() {
   for (const std::string& text : config_.require.value_or(std::vector<std::string>{}))
     add(config::figure_of_condition(text));
   add("lost_share");
-  if (config(valid_cell_).privacy) add("rounds");  // A budget may end a run early.
-  bool may_have_tree = config(valid_cell_).exchange.is_tree();
+  const experiment::ExperimentConfig valid = config(valid_cell_);
+  if (valid.privacy) add("rounds");  // A budget may end a run early.
+  if (valid.stop_when) add("stop_when/reached");
+  bool may_have_tree = valid.exchange.is_tree();
   for (std::size_t i = 0; i < axes_.size(); ++i) {
     for (const config::Override& change : axes_[i].points.front().changes) {
       may_have_tree = may_have_tree ||

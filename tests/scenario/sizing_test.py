@@ -154,8 +154,36 @@ class Goal(Case):
         plan = self.read("plan/summary.json")
         self.assertLessEqual(self.run_network(plan["set"])["round_s"], 8)
         number, unit = plan["set"]["/exchange/bandwidth"].split()
+        self.assertTrue(1 <= float(number) < 1000, number)
         lower = f"{0.985 * float(number)} {unit}"
         self.assertGreater(self.run_network(plan["set"] | {"/exchange/bandwidth": lower})["round_s"], 8)
+
+    def test_values_are_written_in_a_large_unit(self):
+        # No number of Gbit/s is read as exactly 4,100,000,000 bit/s.
+        link = {"pointer": "/exchange/bandwidth", "range": {"from": "4 Gbit/s", "to": "4.2 Gbit/s", "count": 3}}
+        self.assertIn("4.1 Gbit/s", self.study("sweep", axes=[link], repetitions=1))
+        search = ("--least", "/exchange/bandwidth=4100000000 bit/s,5 Gbit/s", "--require", "round_s <= 1 h")
+        self.assertIn("= 4.1 Gbit/s gives", self.call("plan", "network.json", *search, "--seeds", "1"))
+
+    def test_a_card_does_not_hide_a_failed_check(self):
+        limit = self.run_network({"/seed": 2})["round_s"]
+        fresh = statistics.fmean(self.run_network({"/seed": seed})["round_s"] for seed in (3, 4, 5))
+        self.assertGreater(fresh, limit)
+        axes = [LINK | {"values": ["1 Gbit/s"]}]
+        self.study("plan", axes=axes, seed=2, repetitions=1, require=[f"round_s <= {limit}", "lost_share <= 0"])
+        cards = {one["topic"]: one["clause"] for one in self.read("plan/findings.json") if one["rank"] == "card"}
+        self.assertIn(f"under new seeds {fresh:.3g} s, which misses round_s", cards["time of a round"])
+        self.assertIn("meets lost_share", cards["share of lost shards"])
+
+    def test_a_design_that_never_reaches_its_stop_gets_a_warning(self):
+        rounds = {"name": "length", "pointer": "/rounds", "values": [1, 4]}
+        keys = {"axes": [rounds], "set": {"/stop_when": "round >= 3"}, "least": "cost/total"}
+        for command in ("sweep", "plan"):
+            text = self.study(command, require=None, **keys).replace("`", "")
+            self.assertRegex(text, "Choose length = 1.*does not reach stop_when in 2 of 2 runs")
+            text = self.study(command, require=["stop_when/reached >= 1"], **keys).replace("`", "")
+            self.assertIn("Choose length = 4", text)
+            self.assertNotIn("does not reach", text)
 
     def test_losing_shards_wins_only_if_a_condition_allows_it(self):
         for command in ("sweep", "plan"):
@@ -197,6 +225,8 @@ class Goal(Case):
         for command in ("sweep", "plan"):
             text = self.study(command, axes=[deadline], require=None).replace("`", "")
             self.assertIn("1 design had no result: deadline = 1 s got no updates.", text)
+        advice = self.read("sweep/advice.json")[0]
+        self.assertEqual(advice["before"], advice["after"], "a run without updates has no cost to compare with")
         failures = {(row["deadline"], row["failure"]) for row in laws.read_rows(self.folder / "plan/plan.csv")}
         self.assertEqual(failures, {("1 s", "got no updates"), ("100 s", "")})
 
@@ -281,6 +311,7 @@ class Goal(Case):
         mistakes = [
             ({"require": ["round <= 3"]}, '/require/0: no number of summary.json "round"'),
             ({"require": ["round_s = 3"]}, "<= or >="),
+            ({"require": ["cost/total <= 5 EUR"]}, "a number without a currency"),
             ({"require": ["lost_share <= 5"]}, 'a share of at most 1, such as 0.05 or "5 %"'),
             ({"require": ["test_accuracy >= 0.9"]}, "needs a task that learns"),
             ({"require": ["regions/eu/lost_share <= 0.1"]}, "needs regions"),
@@ -302,6 +333,42 @@ class Goal(Case):
         conditions = ("--require", "tree/aggregators >= 13", "--require", "tree/aggregators <= 14")
         self.call("plan", "network.json", "--most", "/exchange/aggregators=1,50", *conditions, "--seeds", "1", "--out", "p")
         self.assertEqual([self.read("p/summary.json")[end]["value"] for end in ("meets", "fails")], [14, 15])
+
+
+class Scale(Case):
+    def scale(self, **keys):
+        task = {"type": "timing", "parameters": 1_000_000, "step_time": "10 s"}
+        network = {"type": "star", "hub": {"bandwidth": "100 Gbit/s"}, "link": {"bandwidth": "1 Gbit/s"}}
+        base = {"seed": 1, "rounds": 3, "task": task, "miners": [{"count": 40}], "network": network}
+        self.write("scale.json", base | keys)
+        text = self.call("scale", "scale.json", "--nodes", "40", "--repetitions", "1", "--out", "scale", "--force")
+        return text.replace("`", ""), self.read("scale/advice.json")[0]
+
+    def test_a_deadline_that_most_updates_miss_narrowly_is_made_longer(self):
+        miners = [{"count": 40, "speed": {"type": "lognormal", "median": "1 Gflop/s", "sigma": 0.05}}]
+        text, advice = self.scale(miners=miners, protocol={"deadline": "10 s"})
+        self.assertIn("The longer round does more accepted work.", text)
+        self.assertEqual((advice["set"], advice["lost_share"]), ({"/protocol/deadline": "12.5s"}, 0))
+
+    def test_an_advice_that_ends_a_large_loss_comes_first(self):
+        text, advice = self.scale(faults={"loss": {"rate": 0.2}}, protocol={"deadline": "300 s"})
+        self.assertEqual(advice["set"], {"/faults/loss/rate": 0})
+        self.assertNotIn("with and without", text)
+
+    def test_a_loss_that_stays_is_not_the_price_of_the_advice(self):
+        miners = [{"count": 30}, {"count": 10, "speed": "1 kflop/s"}]
+        text, advice = self.scale(miners=miners, protocol={"quorum": 0.5})
+        self.assertGreater(advice["lost_share"], 0.1)
+        self.assertIn("loses over a tenth of its shards with and without this change", text)
+
+    def test_a_link_gets_no_blame_for_the_time_that_compression_saves_on_another(self):
+        # In each direction, a message takes 3.2 s on an aggregator's link and as long on the hub's.
+        tree = {"type": "tree", "aggregators": 40, "bandwidth": "10 Mbit/s"}
+        network = {"type": "star", "hub": {"bandwidth": "400 Mbit/s"}, "link": {"bandwidth": "10 Mbit/s"}}
+        task = {"type": "timing", "parameters": 1_000_000, "step_time": "1 ms"}
+        self.scale(task=task, network=network, exchange=tree)
+        limits = [one["limit"] for one in self.read("scale/advice.json") if "/exchange/compression" in one["set"]]
+        self.assertEqual(set(limits), {"large messages"})
 
 
 class PlainSweep(Case):

@@ -5,6 +5,8 @@
 #include "stakemine/experiment/judgement.hpp"
 #include "stakemine/experiment/result.hpp"
 
+#include "config/upper_limit.hpp"
+
 #include <algorithm>
 
 namespace stakemine::experiment {
@@ -32,13 +34,10 @@ double lost_share(const Summary& summary) {
 }
 
 Loss judge_loss(double share, std::span<const config::Condition> conditions) {
-  using Comparison = config::Condition::Comparison;
   constexpr double kNegligible = 0.01, kRoundingError = 1e-12;  // A mean of equal shares may exceed them.
   bool has_own_limit = false;
   for (const config::Condition& condition : conditions) {
-    const bool is_upper_limit =
-        condition.comparison == Comparison::below || condition.comparison == Comparison::at_most;
-    if (condition.figure != "lost_share" || !is_upper_limit) continue;
+    if (condition.figure != "lost_share" || !config::is_upper_limit(condition)) continue;
     if (!condition.holds(share)) return Loss::excessive;
     has_own_limit = true;
   }

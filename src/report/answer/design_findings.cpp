@@ -106,8 +106,9 @@ class DesignFindings {
 
   void find_closest(const study::Criteria& criteria) {
     const study::Design& closest = study_->chosen_design();
+    const bool has_all_cells = !study_->is_plan && study_->result.outcome != study::PlanOutcome::unfinished;
     answer("choice", say("{} meets all conditions. The closest is `{}`, which misses {}.",
-                         study_->is_plan ? "No design that was tried" : "No cell", study_->name_of(closest),
+                         has_all_cells ? "No cell" : "No design that was tried", study_->name_of(closest),
                          misses_of(closest, criteria)));
     answer("figures", say("Its figures are: {}.", figures_of(closest)));
     find_ends();
@@ -124,6 +125,7 @@ class DesignFindings {
           "outcome", FindingRank::warning,
           say("But a run of it {}; add a condition on the model.", outcome_words(experiment::Outcome::not_learned)));
     find_early_end();
+    find_missed_stop();
     find_check(criteria);
     answer("machines", say("It needs {} for {}.", machines(), plural(study_->miners, "miner")));
     find_ties(criteria);
@@ -140,6 +142,21 @@ class DesignFindings {
                   say("But its runs end after {} of {}; to compare only whole runs, add the condition `rounds >= {}`.",
                       mean(chosen, {.name = "rounds", .path = "rounds", .metric = *metric}),
                       plural(study_->due_rounds, "round"), std::to_string(study_->due_rounds)));
+  }
+
+  // A run that ends without reaching its aim may be shorter and cheaper than one that reaches it.
+  void find_missed_stop() {
+    constexpr std::string_view kReached = "stop_when/reached";
+    const std::optional<std::size_t> metric = study_->metric_of(kReached);
+    const auto is_on_stop = [&](const study::Requirement& one) { return one.figure.path == kReached; };
+    if (!metric || std::ranges::any_of(goal_->requirements, is_on_stop)) return;
+    const std::vector<study::DesignRun>& runs = study_->chosen_design().runs;
+    const auto missed = static_cast<std::uint64_t>(
+        std::ranges::count_if(runs, [&](const study::DesignRun& run) { return run.values[*metric] == 0.0; }));
+    if (missed == 0) return;
+    findings_.add("outcome", FindingRank::warning,
+                  say("But it does not reach `stop_when` in {} of {}; add the condition `{} >= 1`.",
+                      format_count(missed), plural(runs.size(), "run"), kReached));
   }
 
   void find_ties(const study::Criteria& criteria) {
@@ -230,6 +247,17 @@ class DesignFindings {
             say("`{}` is at an end of its range; nothing beyond was tried.", study_->sweep->axes()[axis].name));
   }
 
+  [[nodiscard]] Clause note_of_card(std::size_t index, const study::Criteria& criteria) const {
+    const study::Requirement& one = goal_->requirements[index];
+    if (!one.holds(criteria[index + 1])) return say("misses {}", one.text);
+    if (study_->result.checks.empty()) return say("meets {}", one.text);
+    const study::Design& fresh = study_->result.checks.back().design;
+    const std::optional<study::Criteria> checked = study::criteria_of(*goal_, fresh);
+    if (!checked) return say("under new seeds, no result for {}", one.text);
+    if (one.holds((*checked)[index + 1])) return say("meets {}", one.text);
+    return say("under new seeds {}, which misses {}", mean(fresh, one.figure, one.condition.limit), one.text);
+  }
+
   void find_cards(const study::Criteria& criteria) {
     const study::Design& chosen = study_->chosen_design();
     findings_.add(label_of_goal_figure(goal_->objective), FindingRank::card,
@@ -238,8 +266,7 @@ class DesignFindings {
       const study::Requirement& one = goal_->requirements[i];
       if (one.is_implied) continue;
       findings_.add(label_of_goal_figure(one.figure), FindingRank::card,
-                    say("{}: {} {}", mean(chosen, one.figure, one.condition.limit),
-                        one.holds(criteria[i + 1]) ? "meets" : "misses", one.text));
+                    say("{}: {}", mean(chosen, one.figure, one.condition.limit), note_of_card(i, criteria)));
     }
     findings_.add("machines", FindingRank::card,
                   say("{}: {} and {}", format_count(study_->servers + study_->aggregators()),

@@ -45,14 +45,6 @@ std::vector<const study::Design*> designs_worth_showing(const DesignStudy& desig
 
 constexpr std::string_view kTooClose = "too close";
 
-// Only the check under new seeds makes a plan pass over a better design that meets the goal.
-std::string_view verdict_on(const DesignStudy& designs, const study::Design& design) {
-  const study::Standing standing = study::standing_of(designs.goal, design);
-  if (!standing.meets()) return "misses";
-  if (&design == &designs.chosen_design()) return "chosen";
-  return standing < study::standing_of(designs.goal, designs.chosen) ? kTooClose : "meets";
-}
-
 }  // namespace
 
 std::uint64_t DesignStudy::run_count() const {
@@ -115,6 +107,15 @@ std::string DesignStudy::fault_of(const study::Design& design) const {
   return text;
 }
 
+// Only the check under new seeds makes a plan pass over a better design that has all seeds and meets the goal.
+std::string_view DesignStudy::verdict_on(const study::Design& design) const {
+  const study::Standing standing = study::standing_of(goal, design);
+  if (!standing.meets()) return "misses";
+  if (!design.has_all_seeds) return "meets, but lacks seeds";
+  if (&design == &chosen_design()) return "chosen";
+  return standing < study::standing_of(goal, chosen) ? kTooClose : "meets";
+}
+
 void complete_study(DesignStudy& designs) {
   if (!designs.result.chosen) return;
   designs.chosen = study::criteria_of(designs.goal, designs.chosen_design());
@@ -172,7 +173,7 @@ std::string design_table(const DesignStudy& designs) {
       const study::Requirement& requirement = designs.goal.requirements[i];
       row.push_back(designs.value_text(requirement.figure.path, criteria[i + 1], requirement.condition.limit));
     }
-    row.emplace_back(verdict_on(designs, *design));
+    row.emplace_back(designs.verdict_on(*design));
     rows.push_back(std::move(row));
   }
   if (rows.size() == 1) return {};

@@ -47,6 +47,8 @@ struct DesignStudy {
   [[nodiscard]] std::string value_text(const std::string& path, double value, std::optional<double> limit = {}) const;
   /// Why a design does not meet the goal, such as "misses round_s <= 60 s"; empty if it does.
   [[nodiscard]] std::string fault_of(const study::Design& design) const;
+  /// A word or a few for a table, such as "chosen".
+  [[nodiscard]] std::string_view verdict_on(const study::Design& design) const;
 };
 
 void complete_study(DesignStudy& designs);

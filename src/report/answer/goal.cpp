@@ -7,6 +7,7 @@
 #include "stakemine/network/regions.hpp"
 #include "stakemine/report/metrics.hpp"
 #include "stakemine/report/plan_report.hpp"
+#include "stakemine/tasks/task.hpp"
 
 #include <algorithm>
 #include <array>
@@ -26,8 +27,7 @@ struct FigureNeed {
 };
 
 bool may_learn(const ExperimentConfig& config) {
-  const std::string task{config.task.name()};
-  return task != "timing" && task != "synthetic" && task != "row_times_stake";
+  return config.task.make()->training() != nullptr;
 }
 
 bool simulates_links(const ExperimentConfig& config) {

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The answer and the table of a plan.
-#include "stakemine/config/json.hpp"
 #include "stakemine/report/plan_report.hpp"
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "config/value_like.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include <fmt/core.h>
 
@@ -19,7 +20,7 @@ namespace {
 using study::PlanAttempt;
 
 std::string value_of_attempt(const config::Value& value) {
-  return value.is_string() ? value.string() : config::to_json(value);
+  return config::label_of(config::in_large_unit(value));
 }
 
 Clause mean_of_attempt(const PlanReport& report, const PlanAttempt& attempt) {
@@ -115,13 +116,16 @@ Findings findings_of(const PlanReport& report) {
   if (report.plan.seeds > 1)
     findings.add("basis", basis, say("Means of the same {}.", plural(report.plan.seeds, "seed")));
   if (!result.meets) return findings;
+  const std::vector<config::Condition>& further = report.plan.further_conditions;
   const auto misses = std::ranges::count_if(result.meets->runs, [&](const study::PlanRun& run) {
-    return !run.figure || !report.condition.holds(*run.figure);
+    for (std::size_t i = 0; i < std::min(further.size(), run.further_figures.size()); ++i)
+      if (!further[i].holds(run.further_figures[i].value_or(NAN))) return true;
+    return !report.condition.holds(run.figure.value_or(NAN));
   });
   if (misses > 0)
     findings.add("basis", basis,
-                 fmt::format("With {}, the condition does not hold under {} of them.",
-                             value_of_attempt(result.meets->value), misses));
+                 fmt::format("With {}, {} condition does not hold under {} of them.",
+                             value_of_attempt(result.meets->value), further.empty() ? "the" : "a", misses));
   return findings;
 }
 

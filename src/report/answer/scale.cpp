@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/changes.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "config/value_like.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/text/judgement_words.hpp"
@@ -42,7 +42,7 @@ std::string change_text(const Remedy& remedy) {
   std::string text;
   for (const config::Override& change : remedy.set)
     text += fmt::format("{}`{}={}`", text.empty() ? "" : " and ", config::pointer_of(change.path),
-                        change.value.is_string() ? change.value.string() : config::to_json(change.value));
+                        config::label_of(change.value));
   if (text.size() <= kMostCharacters) return text;
   return fmt::format("the advised change of `{}`{}", config::pointer_of(remedy.set.front().path),
                      remedy.set.size() > 1 ? " and " + plural(remedy.set.size() - 1, "other field") : "");
@@ -64,14 +64,23 @@ std::string effect_sentence(const Remedy& remedy, std::uint64_t nodes) {
                      nodes == 1 ? "is" : "are", factor_text(remedy.factor->value), loss_beside(remedy.lost_share));
 }
 
+// The loss beside a change must not be taken for its price, nor the faster network for a sound one.
+std::string remaining_loss_sentence(const SizeLimits& size) {
+  if (size.remedies.empty() || experiment::judge_loss(size.remedies.front().lost_share) != experiment::Loss::excessive)
+    return "";
+  return "The network loses over a tenth of its shards with and without this change.";
+}
+
 // Ends with a space, unless it is empty.
 std::string round_and_cost_sentence(const Remedy& remedy) {
   if (!remedy.round_s) return "";
   const std::string cost = remedy.cost ? fmt::format(", and the run costs {} instead of {}",
                                                      cost_figure(remedy.cost->after), cost_figure(remedy.cost->before))
                                        : "";
-  return fmt::format("Under the first seed, a round then takes {} instead of {}{}. ",
-                     format_duration(remedy.round_s->after), format_duration(remedy.round_s->before), cost);
+  const bool is_longer = remedy.factor && remedy.round_s->after > remedy.round_s->before;
+  return fmt::format("Under the first seed, a round then takes {} instead of {}{}. {}",
+                     format_duration(remedy.round_s->after), format_duration(remedy.round_s->before), cost,
+                     is_longer ? "The longer round does more accepted work. " : "");
 }
 
 std::string seeds_sentence(const Remedy& remedy) {
@@ -179,6 +188,7 @@ Findings findings_of(const ScaleReport& report) {
   const Answer limit = sizes.empty() ? without_search(report) : of_largest_size(report, sizes.front());
   findings.add("limit", answer, limit.text);
   findings.add("time", answer, round_of_largest(report));
+  if (!sizes.empty()) findings.add("loss", basis, remaining_loss_sentence(sizes.front()));
   findings.add("limit", basis, limit.basis);
   if (sizes.empty()) return findings;
   if (!sizes.front().is_complete && !sizes.front().remedies.empty())

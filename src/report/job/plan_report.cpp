@@ -95,6 +95,10 @@ config::Condition read_requirement(const std::string& text, const std::string& p
     throw UserError(fmt::format("{}: wall_time_s is no result of the simulation; did you mean virtual_time_s?", place));
   if (!figure.empty()) check_summary_number(figure, place);
   std::optional<config::Condition> condition = config::parse_condition(text, dimension_of_figure(figure));
+  if (!condition && figure.starts_with("cost/"))
+    throw UserError(fmt::format(R"({}: "{}" is not legal; expected <= or >=, and a number without a currency, such as )"
+                                R"("{} <= 20")",
+                                place, text, figure));
   if (figure.empty() || !condition)
     throw UserError(fmt::format(R"({}: "{}" is not legal; expected a number of summary.json, <= or >=, and a limit in )"
                                 R"(a unit of that number, such as "virtual_time_s <= 20 s")",

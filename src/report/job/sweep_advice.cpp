@@ -120,7 +120,8 @@ std::optional<SweepAdvice> advise_by_goal(const DesignStudy& designs) {
   const study::GoalFigure& objective = designs.goal.objective;
   const std::uint64_t to = designs.result.chosen.value_or(0);
   const study::Design& baseline = designs.result.designs[sweep.baseline_cell()];
-  const std::uint64_t from = baseline.has_all_seeds && baseline.mean(objective.metric) ? sweep.baseline_cell() : to;
+  const bool has_result = baseline.has_all_seeds && study::criteria_of(designs.goal, baseline);
+  const std::uint64_t from = has_result ? sweep.baseline_cell() : to;
   SweepAdvice result{.advice = {}, .base_text = text_of_run(sweep, from, 0)};
   result.advice.base = advice_base_name(1);
   result.advice.set = changes_between(result.base_text, text_of_run(sweep, to, 0), best.changes);

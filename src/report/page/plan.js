@@ -7,14 +7,17 @@ const searched = data.figures[data.figure];
 const writeFigure = writerOf(searched);
 const attemptAt = (value) => attempts.find((one) => one.value === value);
 const meanOf = (attempt) => finite(attempt.mean ?? null);
-const meanText = (attempt) => (meanOf(attempt) !== null ? withLoss(writeFigure(attempt.mean), attempt.loss) :
+const meanText = (attempt) => (meanOf(attempt) !== null ? withLoss(attempt.mean_text, attempt.loss) :
   attempt.mean ?? (attempt.failure ? 'a run failed' : 'no such number'));
+const further = data.also_require;
+const missesOf = (attempt) => attempt.missed.map((i) => `; misses ${further[i]}`).join('');
 
 function addCards() {
   const [meets, fails] = [data.meets, data.fails].map(attemptAt);
-  if (meets) addCard('Meets it', meets.label, `${searched.label}: ${meanText(meets)}`);
-  if (fails) addCard(meets ? 'Does not' : 'Closest', fails.label, `${searched.label}: ${meanText(fails)}`);
-  addCard('Limit', writeFigure(data.limit), data.require);
+  const noteOf = (attempt) => `${searched.label}: ${meanText(attempt)}${missesOf(attempt)}`;
+  if (meets) addCard('Meets it', meets.label, noteOf(meets));
+  if (fails) addCard(meets ? 'Does not' : 'Closest', fails.label, noteOf(fails));
+  addCard('Limit', writeFigure(data.limit), [data.require, ...further].join(' and '));
   addCard('Values tried', count(attempts.length), `with ${plural(data.seeds, 'seed')} each`);
 }
 
@@ -53,7 +56,7 @@ function addAttempts() {
   byId('attempts-tables').append(table({caption: 'Attempts (plan.csv has each run)', rows: attempts, columns: [
     {head: data.pointer, number: true, cell: (one) => one.label},
     {head: capitalised(searched.label), number: true, cell: meanText},
-    {head: 'Meets the condition', cell: (one) => (one.meets ? 'yes' : one.failure || 'no')}]}));
+    {head: 'Meets the condition', cell: (one) => (one.meets ? 'yes' : one.failure || `no${missesOf(one)}`)}]}));
 }
 
 const unfinished = data.outcome === 'unfinished';

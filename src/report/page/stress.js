@@ -12,7 +12,8 @@ const broken = looked.filter((one) => one.broken > 0);
 const best = cells.reduce((a, b) => (a.messages_a_second >= b.messages_a_second ? a : b));
 
 function addCards() {
-  addCard('Invariants', broken.length ? `${broken.length} violated` : `all ${looked.length} hold`,
+  const isExceeded = cells.some((cell) => cell.mailboxes?.exceeded_by);
+  addCard('Invariants', broken.length ? `${broken.length} violated` : isExceeded ? 'none violated' : `all ${looked.length} hold`,
       `${count(looked.reduce((sum, one) => sum + one.checks, 0))} checks by code that is independent of the engine`);
   addCard('Messages', count(cells.reduce((sum, cell) => sum + cell.messages, 0)), plural(cells.length, 'run'));
   addCard('Fastest', rate(best.messages_a_second), label(best));
@@ -72,9 +73,11 @@ function addInvariants() {
     {head: 'First examples', cell: (one) => one.examples.join('; ')}]}));
 }
 
+const failedLimits = data.failed_limits ?? [];
 const chaos = data.chaos_seed === undefined ? [] : [`chaos ${data.chaos_seed}`];
 fillHead({title: data.title || `Stress: ${data.load}`, kicker: ['stress', data.load, `seed ${data.seed}`, ...chaos],
-  story: [...(chaos.length ? ['Random delays were added in the scheduler.'] : []), ...(data.interrupted ? ['The test was interrupted. This page shows the finished part.'] : [])],
+  story: [...failedLimits.slice(broken.length ? 0 : 1).map((one) => `It also failed on ${one}.`),
+    ...(chaos.length ? ['Random delays were added in the scheduler.'] : []), ...(data.interrupted ? ['The test was interrupted. This page shows the finished part.'] : [])],
   notice: broken.length > 0 || data.interrupted});
 addCards();
 addThroughput();

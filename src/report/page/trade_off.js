@@ -71,7 +71,7 @@ function designTable(goal) {
   const figureColumn = (path, place) => ({
     head: capitalised(goalLabel(path)), number: true, by: (one) => one.figures?.[place] ?? null,
     cell: (one) => (one.figures ? goalWriter(goal, path)(one.figures[place]) : '–')});
-  const verdict = (one) => one.fault || (one.chosen ? 'chosen' : 'meets');
+  const verdict = (one) => one.fault || one.verdict.replace('too close', 'too close to a limit for new seeds');
   return sortableTable({
     caption: 'Designs, the best first (plan.csv has each run)', rows: goal.designs,
     rowClass: (one) => (one.chosen ? 'own' : ''),

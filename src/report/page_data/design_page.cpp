@@ -43,6 +43,7 @@ void write_design_of_page(config::JsonWriter& json, const DesignStudy& designs, 
   members.texts("labels", design.labels);
   members.count("seeds", design.runs.size());
   members.text("fault", designs.fault_of(design));
+  members.text("verdict", designs.verdict_on(design));
   if (designs.result.chosen && &design == &designs.chosen_design()) members.flag("chosen", true);
   if (const std::optional<study::Criteria> criteria = study::criteria_of(designs.goal, design)) {
     members.numbers("figures", *criteria);

@@ -1,28 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The data of the page of a plan.
-#include "stakemine/config/json.hpp"
+#include "stakemine/config/json_writer.hpp"
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/plan_report.hpp"
 
+#include "config/value_like.hpp"
+#include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/text/judgement_words.hpp"
 
+#include <cmath>
 #include <sstream>
 
 namespace stakemine::report {
 namespace {
 
-void write_plan_attempt(config::JsonWriter& json, const study::PlanAttempt& attempt) {
+void write_plan_attempt(config::JsonWriter& json, const PlanReport& report, const study::PlanAttempt& attempt) {
   JsonMembers members{json};
   json.begin_object();
-  members.text("label", attempt.value.is_string() ? attempt.value.string() : config::to_json(attempt.value));
+  members.text("label", config::label_of(config::in_large_unit(attempt.value)));
   members.number("value", attempt.number);
   members.number("mean", attempt.mean);
+  if (attempt.mean)
+    members.text("mean_text", format_beside_limit(report.condition.figure, *attempt.mean, report.condition.limit));
   members.flag("meets", attempt.meets);
   members.text("failure", attempt.failure());
   members.text("loss", loss_words(attempt.lost_share()));
+  std::vector<std::size_t> missed;  // among the further conditions
+  for (std::size_t i = 0; i < attempt.further_means.size(); ++i)
+    if (!report.plan.further_conditions[i].holds(attempt.further_means[i].value_or(NAN))) missed.push_back(i);
+  members.counts("missed", missed);
   std::vector<double> figures;
   for (const study::PlanRun& run : attempt.runs)
     if (run.figure) figures.push_back(*run.figure);
@@ -43,6 +52,7 @@ void render_plan_page(std::ostream& out, const PlanReport& report, std::string_v
   members.text("outcome", study::name_of(result.outcome));
   members.text("pointer", report.plan.pointer);
   members.text("require", report.plan.require);
+  members.texts("also_require", report.plan.also_require.value_or(std::vector<std::string>{}));
   members.text("figure", report.condition.figure);
   members.number("limit", report.condition.limit);
   members.count("seeds", report.plan.seeds);
@@ -50,7 +60,7 @@ void render_plan_page(std::ostream& out, const PlanReport& report, std::string_v
   if (result.fails) members.number("fails", result.fails->number);
   json.key("attempts");
   json.begin_array();
-  for (const study::PlanAttempt& attempt : result.attempts) write_plan_attempt(json, attempt);
+  for (const study::PlanAttempt& attempt : result.attempts) write_plan_attempt(json, report, attempt);
   json.end_array();
   write_page_figures(json, {report.condition.figure});
   write_page_config(json, resolved_config);

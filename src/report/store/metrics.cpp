@@ -10,6 +10,7 @@
 
 #include "report/store/old_formats.hpp"
 #include "report/store/summary_pointer.hpp"
+#include "study/search_trials.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -171,14 +172,10 @@ std::vector<std::optional<double>> Metrics::record(const RunResult& result) cons
 
 TrialJudgement judgement_in(const std::vector<std::optional<double>>& values, std::size_t metrics) {
   constexpr std::size_t kValuesOfJudgement = 4;
-  const auto code = [&](std::size_t place, auto last) {
-    const double number = values[metrics + place].value_or(0);
-    return number >= 0 && number <= static_cast<double>(last) ? static_cast<decltype(last)>(number) : last;
-  };
   if (values.size() < metrics + kValuesOfJudgement)
     return {.outcome = outcome_from_metrics(values), .value = {}, .guess_accuracy = {}};
-  TrialJudgement judgement{.outcome = code(0, experiment::Outcome::completed),
-                           .measure = code(1, experiment::Measure::rmse),
+  TrialJudgement judgement{.outcome = study::stored_outcome(values[metrics]),
+                           .measure = study::stored_measure(values[metrics + 1]),
                            .value = values[metrics + 2],
                            .guess_accuracy = values[metrics + 3]};
   const auto further = values.begin() + static_cast<std::ptrdiff_t>(metrics + kValuesOfJudgement);

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+/// What the searches of `plan` and `scale` share: the numbers of their runs, and the judgements in a journal.
+#pragma once
+
+#include "stakemine/core/digest.hpp"
+#include "stakemine/experiment/judgement.hpp"
+#include "stakemine/study/study.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+namespace stakemine::study {
+
+/// The runs of a search are not known in advance, so the number of each is a hash of a text that describes it.
+/// is_search_trial() holds for it.
+[[nodiscard]] inline std::uint64_t search_trial_number(std::string_view description) {
+  return hash_text(description) >> 2U | std::uint64_t{1} << 62U;
+}
+
+/// Reads a value of a journal as an enumerator. A value that is missing or out of range gives `last`.
+template <class Enum>
+[[nodiscard]] Enum stored_enumerator(std::optional<double> code, Enum last) {
+  return code && *code >= 0 && *code <= static_cast<int>(last) ? static_cast<Enum>(static_cast<int>(*code)) : last;
+}
+[[nodiscard]] inline experiment::Outcome stored_outcome(std::optional<double> code) {
+  return stored_enumerator(code, experiment::Outcome::completed);
+}
+[[nodiscard]] inline experiment::Measure stored_measure(std::optional<double> code) {
+  return stored_enumerator(code, experiment::Measure::rmse);
+}
+
+/// As check_cells(), but it refuses nothing. If a cell is invalid or too large, the runs take place one at a time, and
+/// the records of those that fail say why.
+[[nodiscard]] std::vector<CellEstimate> estimate_cells(const Study& study);
+
+}  // namespace stakemine::study
