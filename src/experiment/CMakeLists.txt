@@ -13,6 +13,7 @@ stakemine_module(NAME experiment
     config/conflicts.cpp
     config/game_config.cpp
     config/identity_config.cpp
+    config/identity_text.cpp
     config/outside_behaviors.cpp
     config/prices.cpp
     config/validator_config.cpp

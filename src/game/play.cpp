@@ -6,6 +6,7 @@
 #include "stakemine/core/interruption.hpp"
 #include "stakemine/experiment/simulate.hpp"
 
+#include "experiment/config/identity_text.hpp"
 #include "game/game_study.hpp"
 #include "game/run_forecast.hpp"
 
@@ -240,7 +241,7 @@ std::vector<NamedHash> identity_of(const experiment::ExperimentConfig& config) {
   experiment::ExperimentConfig same = played_config(config);
   same.runtime = {};
   // If this part and the build differ, a journal's runs are set aside and computed again.
-  const std::string text = fmt::format("{}order {}", experiment::resolved_text(same), kOrderOfRuns);
+  const std::string text = fmt::format("{}order {}", experiment::identity_text(same), kOrderOfRuns);
   return {{"config", fmt::format("{:016x}", hash_text(text))}};
 }
 

@@ -9,6 +9,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/stake/apportionment.hpp"
 
+#include "experiment/config/identity_text.hpp"
 #include "study/candidates.hpp"
 #include "study/probes.hpp"
 
@@ -16,7 +17,6 @@
 #include <cmath>
 #include <functional>
 #include <map>
-#include <sstream>
 
 #include <fmt/core.h>
 
@@ -159,11 +159,8 @@ std::vector<NamedHash> ScaleStudy::identity() const {
   for (const std::uint32_t threads : options_.threads) grid += fmt::format(" {}", threads);
   for (const std::string_view name : scale_measure_names()) grid += fmt::format(" {}", name);
   for (const Limit limit : limits_) grid += fmt::format("|without {}", name_of(limit));
-  std::ostringstream config;
-  config::JsonTextWriter writer{config, config::Layout::compact};
-  experiment::write_config(base_, writer);
   const auto hash = [](std::string_view text) { return fmt::format("{:016x}", hash_text(text)); };
-  return {{"nodes, threads and repetitions", hash(grid)}, {"config", hash(config.view())}};
+  return {{"nodes, threads and repetitions", hash(grid)}, {"config", hash(experiment::identity_text(base_))}};
 }
 
 experiment::ExperimentConfig ScaleStudy::config(std::uint64_t cell) const {

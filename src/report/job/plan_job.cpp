@@ -11,6 +11,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "config/value_like.hpp"
+#include "experiment/config/identity_text.hpp"
 #include "report/answer/goal.hpp"
 #include "report/job/study_session.hpp"
 
@@ -194,7 +195,7 @@ NamedHash PlanJob::identity_of_network() const {
   for (const config::Value& end : {report_.plan.from, report_.plan.to}) {
     experiment::ExperimentConfig config = config_with(end);
     config.runtime.threads = 0;  // They change no result.
-    text += experiment::resolved_text(config);
+    text += experiment::identity_text(config);
   }
   return {"network", fmt::format("{:016x}", hash_text(text))};
 }

@@ -11,6 +11,7 @@
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/stress_report.hpp"
 
+#include "experiment/config/identity_text.hpp"
 #include "report/store/old_formats.hpp"
 #include "report/store/replacing.hpp"
 #include "report/store/unfinished_run.hpp"
@@ -157,7 +158,7 @@ fs::path place_for_old_run(const fs::path& target) {
 
 std::string run_identity(experiment::ExperimentConfig config, const Manifest& build) {
   config.runtime.threads = 0;
-  std::vector<NamedHash> parts{{"config", fmt::format("{:016x}", hash_text(experiment::resolved_text(config)))},
+  std::vector<NamedHash> parts{{"config", fmt::format("{:016x}", hash_text(experiment::identity_text(config)))},
                                hash_of(build)};
   parts.insert(parts.end(), build.inputs.begin(), build.inputs.end());
   for (NamedHash& part : results_identity()) parts.push_back(std::move(part));

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The text by which checkpoints and journals recognise a config.
+#pragma once
+
+#include <string>
+
+namespace stakemine::experiment {
+
+struct ExperimentConfig;
+
+/// Like resolved_text(), but files have the names that the config gives them instead of absolute paths. The text thus
+/// stays the same if a project's folder is moved, or if a shipped config comes from another installation. An identity
+/// must also have the hashes of the files' contents.
+[[nodiscard]] std::string identity_text(const ExperimentConfig& config);
+
+}  // namespace stakemine::experiment
