@@ -39,6 +39,8 @@ double SearchAxis::value_of(std::size_t point) const {
 }
 
 double SearchAxis::position(double value) const {
+  if (is_logarithmic_ && std::isinf(high_ / low_))
+    return (std::log(value) - std::log(low_)) / (std::log(high_) - std::log(low_));
   if (is_range())
     return is_logarithmic_ ? std::log(value / low_) / std::log(high_ / low_) : (value - low_) / (high_ - low_);
   const double place = rank_.empty() ? value : static_cast<double>(rank_[static_cast<std::size_t>(value)]);
@@ -49,6 +51,8 @@ double SearchAxis::value_at(double position) const {
   const auto count = static_cast<double>(choices());
   if (!is_range()) return std::clamp(std::floor(position * count), 0.0, count - 1);
   if (position <= 0 || position >= 1) return position <= 0 ? low_ : high_;
+  if (is_logarithmic_ && std::isinf(high_ / low_))
+    return rounded(std::pow(low_, 1 - position) * std::pow(high_, position));
   return rounded(is_logarithmic_ ? low_ * std::pow(high_ / low_, position) : low_ + (high_ - low_) * position);
 }
 

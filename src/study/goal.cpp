@@ -25,8 +25,11 @@ bool Requirement::holds(double value) const {
 }
 
 double Requirement::distance(double value) const {
-  const double larger = std::max(std::abs(value), std::abs(condition.limit));
-  return larger > 0 ? std::abs(value - condition.limit) / larger : 0;
+  const double limit = condition.limit, gap = std::abs(value - limit);
+  if (gap == 0) return 0;
+  // All values differ from a limit of 0 by 100 %, so their size must tell which is closer.
+  const bool has_same_sign = (value > 0 && limit > 0) || (value < 0 && limit < 0);
+  return has_same_sign ? gap / std::max(std::abs(value), std::abs(limit)) : 2 - 1 / (1 + gap);
 }
 
 Goal Goal::with_limit(std::size_t requirement, double limit) const {

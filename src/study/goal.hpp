@@ -33,7 +33,7 @@ struct Requirement {
 
   [[nodiscard]] bool is_upper_limit() const;
   [[nodiscard]] bool holds(double value) const;
-  /// The distance of a value from the limit, as a share of the larger of the two.
+  /// The distance of a value from the limit, as a share of the larger of the two; from 1 to 2 if the signs differ.
   [[nodiscard]] double distance(double value) const;
 };
 

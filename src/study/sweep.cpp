@@ -54,6 +54,7 @@ Sweep::Sweep(SweepConfig config, config::Value base, CellMaker make_cell)
   for (std::size_t i = 0; i < config_.axes.size(); ++i) {
     const std::string place = fmt::format("{}: /axes/{}", config_.file, i);
     axes_.push_back(config::make_axis(config_.axes[i], place));
+    if (config_.has_goal() && config_.axes[i].range) axes_.back() = without_repeated_points(axes_.back());
     if (!names.insert(axes_.back().name).second)
       throw UserError(fmt::format("{}/name: another axis also has the name \"{}\"; names must be unique", place,
                                   axes_.back().name));

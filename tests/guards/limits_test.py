@@ -20,6 +20,7 @@ FEDERATED = {
         "training": {"type": "federated_averaging"},
     },
 }
+LATENCY = "/network/link/latency"
 CLIENTS = "/task/training/clients_per_round"
 
 
@@ -45,6 +46,34 @@ class Limits(ProgramTest):
                     found = self.plan(SMALL, goal, f"{pointer}={ends}", "virtual_time_s <= 20 s")
                     self.assertAlmostEqual(found["meets"]["value"] / right, 1, delta=0.011)
                     self.assertNotIn("gave up", found["answer"])
+
+    def plan_of_file(self, axis, *words, status=0, **keys):
+        goal = {"base": self.write("network.json", SMALL), "axes": [axis], "repetitions": 1, **keys}
+        words = [self.write("goal.json", goal), *words, "--threads", "1", "--out", "p", "--force"]
+        return self.call("plan", *words, status=status)
+
+    def test_a_wide_range_of_a_sweep_file_gives_the_answer_of_a_narrow_one(self):
+        found = []
+        for low, high in ((0.001, 1000), (1e-300, 1e300)):
+            axis = {"pointer": LATENCY, "range": {"from": low, "to": high}}
+            self.plan_of_file(axis, most="round_s", require=["round_s <= 10 s"])
+            found.append(self.read("p/summary.json")["set"][LATENCY])
+        self.assertAlmostEqual(found[1] / found[0], 1, delta=0.02)
+
+    def test_a_range_with_equal_ends_is_one_design(self):
+        self.plan_of_file({"pointer": LATENCY, "range": {"from": 2, "to": 2}}, least="round_s")
+        self.assertEqual(self.read("p/summary.json")["designs"], 1)
+
+    def test_the_closest_design_is_found_for_a_limit_of_zero_or_less(self):
+        for limit in (0, -1):
+            axis = {"pointer": LATENCY, "values": [2, 1, 3]}
+            self.plan_of_file(axis, status=1, least="bytes", require=[f"round_s <= {limit}"])
+            self.assertEqual(self.read("p/summary.json")["set"], {LATENCY: 1})
+
+    def test_conditions_of_the_file_and_of_options_count_together(self):
+        goal = {"least": "bytes", "require": ["rounds <= 9"] * 32}
+        done = self.plan_of_file({"pointer": LATENCY, "values": [1]}, "--require", "rounds <= 8", status=2, **goal)
+        self.assertIn("too many conditions", done.stderr)
 
     def test_a_search_that_ends_next_to_zero_says_so(self):
         # Even a penalty of 1e-9 raises the loss.

@@ -29,11 +29,16 @@ study::SweepConfig sweep_of_plan(const PlanArguments& arguments) {
     overrides.push_back({{"most"}, arguments.most.empty() ? config::Value{} : config::Value{arguments.most}});
   }
   study::SweepConfig sweep = study::read_sweep_config(arguments.config, overrides);
+  if (arguments.require.empty()) return sweep;
+  config::Value::Array conditions;
+  for (const std::string& condition : sweep.require.value_or(std::vector<std::string>{}))
+    conditions.emplace_back(condition);
   for (const std::string& condition : arguments.require) {
     (void)report::read_requirement(condition, "--require");
-    (sweep.require ? *sweep.require : sweep.require.emplace()).push_back(condition);
+    conditions.emplace_back(condition);
   }
-  return sweep;
+  overrides.push_back({{"require"}, conditions});
+  return study::read_sweep_config(arguments.config, overrides);  // This checks all conditions together.
 }
 
 int plan_sweep_file(const PlanArguments& arguments) {
