@@ -291,12 +291,12 @@ def open_result(path: pathlib.Path) -> tuple[Any, list[str]]:
         page = read_text(path) if path.suffix == ".html" else ""
         return WhatIf({"report.html": page}) if "<title>stakemine what if</title>" in page[:1024] else None, []
     notes = _core.describe_changes(str(path))
-    if (path / "stress.csv").exists():
+    if _has_written(path, "stress.csv"):
         from ._stress import Stress
 
         stored = read_text(path / "report.html") if (path / "report.html").exists() else None
         return Stress(summary=read_text(path / "summary.json"), table=read_text(path / "stress.csv"), page=stored), notes
-    kind = next((kind for name, kind in _KINDS.items() if (path / name).exists()), None)
+    kind = next((kind for name, kind in _KINDS.items() if _has_written(path, name)), None)
     is_unfinished = kind in (Plan, Incentives) and _is_unfinished(path)
     if is_unfinished and kind is Incentives:
         notes = [*notes, f"{path}: this study is unfinished; if it is not running, repeat its command with --resume"]
@@ -306,6 +306,13 @@ def open_result(path: pathlib.Path) -> tuple[Any, list[str]]:
         return None, notes
     study, of_journal = (kind or Sweep)._read_journal(path)
     return study, [*notes, *of_journal]
+
+
+def _has_written(folder: pathlib.Path, name: str) -> bool:
+    """If a manifest lists other files and not this one, the user put it there."""
+    manifest = folder / "manifest.json"
+    listed = [entry["file"] for entry in json.loads(read_text(manifest)).get("files", ())] if manifest.exists() else []
+    return (folder / name).exists() and (not listed or name in listed)
 
 
 def _is_unfinished(folder: pathlib.Path) -> bool:

@@ -6,6 +6,7 @@ Usage: all_commands_test.py PROGRAM
 
 import importlib.util
 import json
+import pathlib
 import re
 import resource
 import shutil
@@ -34,6 +35,7 @@ WRITERS = {
     "incentives": (["network.json"], ["--set", f"/game/deviations/0/axes={json.dumps([MANY_WAYS])}"]),
 }
 STUDIES = [name for name in WRITERS if name not in ("run", "stress")]
+RELEASE = pathlib.Path(__file__).resolve().parents[1] / "releases/0.4.0/folders"
 
 RED = "\x1b[31m\x9b1m\r\x07"
 NAME = f"a{RED}\nbroken"
@@ -62,6 +64,11 @@ def word_of(command):
     return command.split()[0]
 
 
+def disk_for(size):
+    """Returns a function after which no file of a process can have more bytes."""
+    return lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (size, size))
+
+
 def network(name):
     idle = {"name": f"idle {name}", "group": name, "set": {"/behavior": "free_rider"}}
     data = {"type": "csv", "path": "rows.csv", "label": f"y {name}"}
@@ -78,6 +85,10 @@ def network(name):
 
 
 class AllCommands(ProgramTest):
+    def assertDictEqual(self, d1, d2, msg=None):
+        """Names only the keys that differ, because unittest needs many minutes to compare two pages."""
+        self.assertFalse([key for key in d1 | d2 if key not in d1 or key not in d2 or d1[key] != d2[key]], msg)
+
     def begin(self, name="plain"):
         self.enter_new_folder()
         rows = "".join(f'{row % 2 + row / 50},"{("no", name)[row % 2]}"\n' for row in range(40))
@@ -93,8 +104,8 @@ class AllCommands(ProgramTest):
             self.begin(name)
             yield command
 
-    def make(self, command, *more, out="out", status=0):
-        return self.call(word_of(command), *WRITERS[command][0], "--out", out, *more, status=status)
+    def make(self, command, *more, out="out", status=0, **options):
+        return self.call(word_of(command), *WRITERS[command][0], "--out", out, *more, status=status, **options)
 
     def files(self, name="out"):
         top = self.folder / name
@@ -151,6 +162,14 @@ class AllCommands(ProgramTest):
                     self.assertEqual({found[name] for name in mine}, {b"mine"})
                 self.call("report", "out", status=0)
 
+    def test_files_of_the_user_do_not_make_studies_differ(self):
+        self.begin()
+        self.make("plan FILE")
+        shutil.copytree(self.folder / "out", self.folder / "copy")
+        for name in ("out/sweep.json", "copy/sweep.json", "out/summary.csv"):
+            self.write(name, name)
+        self.assertEqual(self.call("diff", "out", "copy", status=0).stdout, "equal\n")
+
     def test_a_folder_of_the_user_is_refused(self):
         for command in self.each(WRITERS):
             with self.subTest(command):
@@ -174,6 +193,52 @@ class AllCommands(ProgramTest):
                     else:
                         self.make(new, "--force", out=out, status=2)
                         self.assertEqual(self.files(out), self.files(old))
+
+    def test_a_sweep_and_a_plan_of_one_file_do_not_continue_each_other(self):
+        self.begin()
+        for old, new in (("sweep", "plan"), ("plan", "sweep")):
+            self.call(old, "goal.json", "--out", old, status=0)
+            before = self.files(old)
+            self.assertIn("another command", self.call(new, "goal.json", "--out", old, "--resume", status=2).stderr)
+            self.assertEqual(self.files(old), before)
+        self.assertIn("another command", self.make("sweep", "--part", "1/2", out="plan", status=2).stderr)
+
+    def test_the_answer_to_a_goal_is_not_written_again_for_another_network(self):
+        for command in self.each(("sweep", "plan")):
+            self.call(command, "goal.json", "--out", "out", status=0)
+            before = self.files()
+            self.write("network.json", network("plain") | {"miners": [{"name": "plain", "count": 8}]})
+            self.assertIn("network.json: was changed after the runs", self.call("report", "out", status=2).stderr)
+            self.assertEqual(self.files(), before)
+
+    def test_a_plan_does_not_replace_its_base(self):
+        self.begin()
+        self.make("plan FILE")
+        before = self.files()
+        refusal = self.make("plan FILE", "--set", "/base=out/meets/config.json", "--force", status=2).stderr
+        self.assertIn("has the input", refusal)
+        self.assertEqual(self.files(), before)
+
+    def test_work_is_continued_in_a_moved_folder(self):
+        self.begin()
+        for command in STUDIES:
+            self.make(command, out=command)
+        self.make("run", "--checkpoint-every", "0", status=1, preexec_fn=disk_for(500_000))  # The page does not fit.
+        first = self.folder
+        self.enter_new_folder()
+        shutil.copytree(first, self.folder, dirs_exist_ok=True)
+        for command in STUDIES:
+            with self.subTest(command):
+                journal = self.files(command)["trials.journal"]
+                self.make(command, "--resume", out=command)
+                self.assertEqual(self.files(command)["trials.journal"], journal)
+        self.assertNotIn("computed again", self.make("run", "--resume").stderr)
+
+    def test_findings_of_the_user_stay_beside_a_study_of_an_earlier_release(self):
+        shutil.copytree(RELEASE, self.folder, dirs_exist_ok=True)
+        self.write("sweep/findings.json", "mine")
+        refusal = self.call("sweep", "grid.json", "--out", "sweep", "--force", status=2).stderr
+        self.assertIn("findings.json: is yours", refusal)
 
     def test_another_kind_does_not_take_the_name_of_a_users_file(self):
         self.begin()
@@ -203,7 +268,7 @@ class AllCommands(ProgramTest):
                 self.write(f"out/{name}", "mine")
                 before = self.files()
                 self.assertIn(f"{name}: is yours", self.make(command, "--force", status=2).stderr)
-                if name == "failures.csv":
+                if name in ("failures.csv", "meets/baselines.csv"):
                     self.assertIn(f"{name}: is yours", self.make(command, "--resume", status=2).stderr)
                 self.assertEqual(self.files(), before)
 
@@ -240,14 +305,10 @@ class AllCommands(ProgramTest):
         self.assertEqual(self.read("out/config.json"), self.read("network.json"))
 
     def test_predict_leaves_no_part_of_its_file_on_a_full_disk(self):
-        def fill_disk():
-            signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
-            resource.setrlimit(resource.RLIMIT_FSIZE, (200, 200))
-
         self.begin()
         self.make("run")
         before = self.files(".")
-        self.call("predict", "out", "rows.csv", "--out", "new.csv", status=1, preexec_fn=fill_disk)
+        self.call("predict", "out", "rows.csv", "--out", "new.csv", status=1, preexec_fn=disk_for(200))
         self.assertEqual(self.files("."), before)
         self.call("predict", "out", "rows.csv", "--out", "new.csv", status=0)
         self.assertEqual((self.folder / "new.csv").read_text().count("\n"), 41)
@@ -260,6 +321,7 @@ class AllCommands(ProgramTest):
             self.assertNotRegex(self.make(command, *more, out=out, status=2).stderr, "--force|--resume")
         self.assertIn("replace it with --force", self.make("run", "--resume", out="stress", status=2).stderr)
         self.assertIn("plan: is a study", self.call("report", "run", "plan", status=2).stderr)
+        self.assertIn("plam: does not exist", self.call("diff", "plan", "plam", status=2).stderr)
 
     def test_predict_refuses_a_file_that_it_cannot_create(self):
         self.begin()
@@ -305,6 +367,7 @@ class AllCommands(ProgramTest):
             with self.subTest(command), warnings.catch_warnings(record=True) as notes:
                 warnings.simplefilter("always")
                 self.stop_midway(command, signal.SIGKILL)
+                self.write("out/scale.json" if command == "sweep" else "out/sweep.json", "mine")
                 study = stakemine.open(self.folder / "out")
                 self.assertEqual(type(study).__name__.lower(), word_of(command))
                 self.assertTrue(notes)

@@ -10,6 +10,8 @@
 #include "stakemine/report/study_directory.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/store/replacing.hpp"
+
 #include <algorithm>
 #include <ostream>
 #include <utility>
@@ -63,12 +65,15 @@ class DifferenceSearch {
     const std::filesystem::path &left = options_.left, &right = options_.right;
     for (const std::filesystem::path& study : {left, right}) refuse_study_without_definition(study);
     compare_releases(read_manifest(left / "manifest.json"), read_manifest(right / "manifest.json"));
+    const auto has = [](const std::filesystem::path& study, const char* name) {  // The slash follows a symbolic link.
+      return exists(study / name) && is_file_of(kind_of_folder(study / ""), name);
+    };
     for (const char* name : {"sweep.json", "scale.json", "plan.json", "config.json"})
-      if (exists(left / name) && exists(right / name))
+      if (has(left, name) && has(right, name))
         compare_configs(config::parse_json_file(left / name), config::parse_json_file(right / name));
     for (const char* name : {"sweep.csv", "scale.csv", "plan.csv", "summary.csv", "fits.csv", "deviations.csv",
                              "coalitions.csv", "repairs.csv"})
-      if (exists(left / name) || exists(right / name)) compare_tables(name);
+      if (has(left, name) || has(right, name)) compare_tables(name);
     if (!found_.differs) out_ << "equal\n";
     return std::move(found_);
   }
@@ -177,9 +182,12 @@ FolderDiff diff(const DiffOptions& options, std::ostream& out, const std::stop_t
     for (const std::string& line : notes_on_folder(folder))
       if (options.notify) options.notify(line);
   const bool are_studies = exists(options.left / kJournalName);
-  if (are_studies != exists(options.right / kJournalName))
+  if (are_studies != exists(options.right / kJournalName)) {
+    if (const std::filesystem::path& other = are_studies ? options.right : options.left; !exists(other))
+      throw UserError(fmt::format("{}: does not exist; expected the folder of a study", other.string()));
     throw UserError(fmt::format("{} and {}: cannot compare a run with a study; expected two runs or two studies",
                                 options.left.string(), options.right.string()));
+  }
   DifferenceSearch search{options, out, stop};
   return are_studies ? std::move(search).of_studies() : std::move(search).of_runs();
 }

@@ -92,6 +92,7 @@ void SizingJob::collect_files() {
     inputs_.add(named);
     files_.insert(files_.end(), named.begin(), named.end());
   };
+  files_.push_back({.file = sweep_.sweep_config().base, .stamp = {}});  // The stored plan needs it, too.
   add(sweep_.valid_cell());
   const std::vector<std::size_t> valid = sweep_.points(sweep_.valid_cell());
   std::uint64_t stride = sweep_.cell_count();

@@ -172,14 +172,21 @@ void write_sizing_files(const StudyDirectory& directory, const DesignStudy& desi
   directory.write("report.html", [&](std::ostream& out) { render_sizing_page(out, designs, manifest); });
 }
 
+void check_stored_goal(const study::Sweep& sweep, const std::vector<NamedHash>& stored,
+                       const std::filesystem::path& folder) {
+  const study::SweepConfig& definition = sweep.sweep_config();
+  for (const NamedHash& part : sweep.identity())
+    if (!stored.empty() && std::ranges::count(stored, part) == 0)
+      throw UserError(fmt::format(
+          "{}: was changed after the runs in {} (changed since: {}); undo the change, or run the study again",
+          part.name == "base config" ? definition.base.path : definition.file, folder.string(), part.name));
+}
+
 void write_stored_sizing(const std::filesystem::path& folder, const StudyDirectory& directory,
                          const Manifest& manifest) {
   const study::StoredTrials stored = study::Journal::read(folder / kJournalName);  // refuses a newer format
   const study::Sweep sweep{study::read_sweep_config(folder / "plan.json")};
-  for (const NamedHash& part : sweep.identity())
-    if (!stored.identity.empty() && std::ranges::count(stored.identity, part) == 0)
-      throw UserError(fmt::format("{}: differs in its {} from the plan of the runs in {}; undo the change",
-                                  (folder / "plan.json").string(), part.name, kJournalName));
+  check_stored_goal(sweep, stored.identity, folder);
   study::DesignRuns runs{sweep, stored.records};
   write_sizing_files(directory, follow_sizing(sweep, runs), manifest);
 }

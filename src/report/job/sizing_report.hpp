@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <map>
 #include <string>
+#include <vector>
 
 namespace stakemine::report {
 
@@ -22,7 +23,12 @@ namespace stakemine::report {
 /// Writes plan.json, plan.csv, summary.json, findings.json, manifest.json and report.html.
 void write_sizing_files(const StudyDirectory& directory, const DesignStudy& designs, Manifest manifest);
 
-/// Makes these files from the definition and the journal in a folder. \throws UserError if they do not fit together.
+/// The answer to a goal takes the miners, the servers and the currency from the base config, so that must still be the
+/// one of the runs. \param stored the identity in the folder's journal. \throws UserError
+void check_stored_goal(const study::Sweep& sweep, const std::vector<NamedHash>& stored,
+                       const std::filesystem::path& folder);
+
+/// Makes the files of a plan from the definition and the journal in a folder. \throws UserError if they do not fit.
 void write_stored_sizing(const std::filesystem::path& folder, const StudyDirectory& directory,
                          const Manifest& manifest);
 

@@ -106,6 +106,10 @@ class FolderPage {
   }
 
   [[nodiscard]] SweepReport report_of(const study::Sweep& sweep) const {
+    // The identity of a sweep with objects of Python on an axis does not follow from its files.
+    if (const std::filesystem::path file = sweep.sweep_config().file;
+        sweep.sweep_config().has_goal() && report::text_of(file).find(config::kPythonMark) == std::string::npos)
+      check_stored_goal(sweep, study::Journal::read(file.parent_path() / kJournalName).identity, folder_);
     const Metrics metrics{sweep.sweep_config()};
     return make_sweep_report(sweep, metrics.names(), records_of(sweep, "sweep.json"));
   }

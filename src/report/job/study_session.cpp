@@ -27,6 +27,7 @@ StudyDirectory lock_study_folder(const StudyJobOptions& options, std::string_vie
 StudyDirectory checked_study_folder(const StudyJobOptions& options, const StudyPlace& place) {
   StudyDirectory directory = lock_study_folder(options, place.name);
   if (options.out && options.start == StudyStart::replace) check_replacement(directory.path(), place.kind, place.files);
+  if (options.out && options.start == StudyStart::resume) check_same_kind(directory.path(), place.kind);
   return directory;
 }
 

@@ -17,6 +17,8 @@
 #include <set>
 #include <utility>
 
+#include <fmt/core.h>
+
 namespace stakemine::report {
 namespace {
 
@@ -182,6 +184,9 @@ SweepJob::SweepJob(study::SweepConfig sweep, SweepOptions how, StudyJobOptions o
   if (how_.part) {
     kept_runs_ = options_.out.value_or("");
     if (kept_runs_.empty()) throw UserError("--part: expected --out too, the folder that all parts share");
+    if (const FolderKind kind = kind_of_folder(kept_runs_ / ""); is_study(kind) && kind != FolderKind::sweep)
+      throw UserError(
+          fmt::format("{}: belongs to a study of another command; name another --out", kept_runs_.string()));
     options_.out = part_folder(kept_runs_, *how_.part);
     if (options_.start == StudyStart::fresh) options_.start = StudyStart::resume;
   }

@@ -37,6 +37,11 @@ constexpr std::string_view kPlanFiles[] = {"plan.json", "plan.csv", "summary.jso
 constexpr std::string_view kIncentivesFiles[] = {"summary.json", "deviations.csv", "pairs.csv", "coalitions.csv",
                                                  "path.csv",     "repairs.csv",    kAdviceName, kFindingsName};
 constexpr std::string_view kPlanRuns[] = {"meets", "fails"};
+// Each kind of study has a file that the others lack.
+constexpr std::pair<std::string_view, FolderKind> kSignsOfStudies[] = {{"sweep.json", FolderKind::sweep},
+                                                                       {"scale.json", FolderKind::scale},
+                                                                       {"deviations.csv", FolderKind::incentives},
+                                                                       {"plan.json", FolderKind::plan}};
 
 std::span<const std::string_view> own_files_of(FolderKind kind) {
   switch (kind) {
@@ -104,17 +109,18 @@ std::vector<NamedHash> files_in_manifest(const fs::path& folder) {
   }
 }
 
-// Each kind has a file that the others lack. The manifest tells it from a file of the user that has such a name.
+// Whether the folder has this file, although its manifest lists other files and not this one.
+bool is_unlisted(const fs::path& folder, std::string_view name, const std::vector<NamedHash>& listed) {
+  return !listed.empty() && std::ranges::count(listed, name, &NamedHash::name) == 0 && path_exists(folder / name);
+}
+
+// The manifest tells the sign of a kind from a file of the user that has such a name.
 FolderKind kind_of_study(const fs::path& folder) {
-  constexpr std::pair<std::string_view, FolderKind> kSigns[] = {{"sweep.json", FolderKind::sweep},
-                                                                {"scale.json", FolderKind::scale},
-                                                                {"deviations.csv", FolderKind::incentives},
-                                                                {"plan.json", FolderKind::plan}};
   if (!has_journal(folder)) return FolderKind::sweep;  // It has only parts.
   const std::vector<NamedHash> listed = files_in_manifest(folder);
-  for (const auto& [name, kind] : kSigns)
+  for (const auto& [name, kind] : kSignsOfStudies)
     if (std::ranges::count(listed, name, &NamedHash::name) > 0) return kind;
-  for (const auto& [name, kind] : kSigns)
+  for (const auto& [name, kind] : kSignsOfStudies)
     if (path_exists(folder / name)) return kind;
   return path_exists(folder / "config.json") ? FolderKind::incentives : FolderKind::sweep;  // It writes this first.
 }
@@ -157,10 +163,8 @@ void refuse_unlisted_files(const fs::path& run) {
   constexpr std::string_view kNeverListed[] = {"manifest.json", "report.html", "trace.json"};
   if (const fs::path trace = run / "trace.json"; path_exists(trace) && !is_own_trace(trace)) refuse_file_of_user(trace);
   const std::vector<NamedHash> listed = files_in_manifest(run);
-  if (listed.empty()) return;
   for (const std::string& name : names_in_folder(run))
-    if (is_file_of(FolderKind::run, name) && !has_name(kNeverListed, name) &&
-        std::ranges::count(listed, name, &NamedHash::name) == 0)
+    if (is_file_of(FolderKind::run, name) && !has_name(kNeverListed, name) && is_unlisted(run, name, listed))
       refuse_file_of_user(run / name);
 }
 
@@ -182,9 +186,16 @@ void refuse_config_of_user(const fs::path& study, FolderKind kind) {
   const fs::path file = study / "config.json";
   if (!path_exists(file)) return;
   if (kind == FolderKind::sweep && !is_base_of_sweep(file)) refuse_file_of_user(file);
-  if (kind != FolderKind::plan) return;
-  const std::vector<NamedHash> listed = files_in_manifest(study);
-  if (!listed.empty() && std::ranges::count(listed, "config.json", &NamedHash::name) == 0) refuse_file_of_user(file);
+  if (kind == FolderKind::plan && is_unlisted(study, "config.json", files_in_manifest(study)))
+    refuse_file_of_user(file);
+}
+
+// Releases before 0.5.0 wrote no findings. A later one may have been killed before it listed them in its manifest.
+void refuse_findings_of_user(const fs::path& study) {
+  constexpr std::uint64_t kFirstResultsWithFindings = 4;
+  if (is_unlisted(study, kFindingsName, files_in_manifest(study)) &&
+      read_manifest(study / "manifest.json").results_version < kFirstResultsWithFindings)
+    refuse_file_of_user(study / kFindingsName);
 }
 
 }  // namespace
@@ -224,10 +235,24 @@ std::vector<fs::path> kept_run_folders(const fs::path& study, FolderKind kind) {
 
 void check_continuation(const fs::path& study) {
   constexpr std::size_t kLongestHeader = std::size_t{1} << 16;
+  const FolderKind kind = kind_of_folder(study);
+  if (kind == FolderKind::plan)
+    for (const fs::path& run : kept_run_folders(study, kind)) refuse_unlisted_files(run);
+  refuse_findings_of_user(study);
   const fs::path file = study / "failures.csv";
-  if (!path_exists(file) || !is_file_of(kind_of_folder(study), "failures.csv")) return;
+  if (!path_exists(file) || !is_file_of(kind, "failures.csv")) return;
   // The manifest cannot tell, because a killed study may have written this file and not yet its manifest.
   if (!has_near_beginning(file, "repetition,seed,failure\n", kLongestHeader)) refuse_file_of_user(file);
+}
+
+void check_same_kind(const fs::path& study, FolderKind wanted) {
+  // Without a manifest or parts, the kind is only a guess.
+  const bool is_known = !files_in_manifest(study).empty() || !part_folders(study).empty();
+  if (is_known && kind_of_folder(study) != wanted)
+    throw UserError(fmt::format(
+        "{}: belongs to a study of another command, which --resume cannot continue; name another --out, or start again "
+        "with --force",
+        study.string()));
 }
 
 void check_replacement(const fs::path& folder, FolderKind wanted, std::span<const config::NamedFile> inputs) {

@@ -32,9 +32,13 @@ enum class FolderKind : std::uint8_t {
 /// The folders of the runs that a study of this kind has kept in `study`.
 [[nodiscard]] std::vector<std::filesystem::path> kept_run_folders(const std::filesystem::path& study, FolderKind kind);
 
-/// Checks that the study in this folder can write its tables again without losing a file of the user. Changes nothing.
-/// \throws UserError
+/// Checks that the study in this folder can write its tables, and a plan its runs, again without losing a file of the
+/// user. Changes nothing. \throws UserError
 void check_continuation(const std::filesystem::path& study);
+
+/// Refuses to continue a study of another kind. A sweep and a plan of one file would accept each other's journal.
+/// \throws UserError
+void check_same_kind(const std::filesystem::path& study, FolderKind wanted);
 
 /// Checks that a result of the kind `wanted` may replace what is in the folder. A run replaces only a run, and a study
 /// only a study. Neither replaces a file of the user, or one of its own inputs. Changes nothing. \throws UserError
