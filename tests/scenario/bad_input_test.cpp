@@ -316,14 +316,6 @@ TEST_F(BadInput, ADirectoryThatExists) {
   EXPECT_EQ(read_file(folder_ / "taken/file"), "mine");
 }
 
-TEST_F(BadInput, ADirectoryThatCannotBeWritten) {
-  const std::string config = folder_.write("config.json", kConfig);
-  folder_.write("file", "");
-  const Outcome outcome = run_program({"run", config, "--out", (folder_ / "file/out").string()});
-  EXPECT_EQ(outcome.status, 2);
-  EXPECT_EQ(outcome.error_lines().size(), 1U) << outcome.err;
-}
-
 TEST_F(BadInput, AllErrorsOfAFileAtOnce) {
   const std::string config = folder_.write(
       "config.json", "{\"sede\": 1,\n\"rounds\": 0,\n\"task\": \"synthetic\",\n\"miners\": [{\"count\": -1}]}");

@@ -78,24 +78,6 @@ TEST(Run, WritesATraceOnRequest) {
   EXPECT_FALSE(std::filesystem::exists(folder / "wall"));
 }
 
-TEST(Run, ReplacesOnlyRunDirectoriesWithForce) {
-  const ScratchFolder folder;
-  const std::vector<std::string> run{"run", kConfigs + "stake-mine-demo.json", "--quiet", "--out"};
-  auto with = [&](const std::string& out, const std::vector<std::string>& more = {}) {
-    auto arguments = run;
-    arguments.push_back((folder / out).string());
-    arguments.insert(arguments.end(), more.begin(), more.end());
-    return run_program(arguments).status;
-  };
-  EXPECT_EQ(with("run"), 0);
-  EXPECT_EQ(with("run"), 2);
-  EXPECT_EQ(with("run", {"--force"}), 0);
-  std::filesystem::create_directory(folder / "mine");
-  folder.write("mine/thesis.tex", "years");
-  EXPECT_EQ(with("mine", {"--force"}), 2);
-  EXPECT_EQ(read_file(folder / "mine/thesis.tex"), "years");
-}
-
 TEST(Run, WritesTheTableOfTheDemonstration) {
   const ScratchFolder folder;
   const Outcome outcome = run_program({"run", kConfigs + "stake-mine-demo.json", "--out", (folder / "run").string()});

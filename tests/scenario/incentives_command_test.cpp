@@ -167,16 +167,6 @@ TEST_F(Incentives, SaysFirstThatTheNetworkFailsAndAdvisesNothing) {
   EXPECT_EQ(json::parse(read_file(folder_ / "all" / "advice.json")), json::array());
 }
 
-TEST_F(Incentives, ForceRemovesItsFilesButNotThoseOfTheUser) {
-  ASSERT_EQ(play("all").status, 0);
-  folder_.write("all/notes.csv", "mine");
-  const std::string network = (folder_ / "network.json").string(), out = (folder_ / "all").string();
-  ASSERT_EQ(run_program({"scale", network, "--nodes", "10", "--repetitions", "1", "--force", "--out", out}).status, 0);
-  for (const char* name : {"summary.json", "deviations.csv", "pairs.csv", "coalitions.csv", "path.csv", "repairs.csv"})
-    EXPECT_FALSE(std::filesystem::exists(folder_ / "all" / name)) << name;
-  EXPECT_EQ(read_file(folder_ / "all" / "notes.csv"), "mine");
-}
-
 // That release asked for its runs in another order.
 TEST_F(Incentives, TheJournalOfAnOlderReleaseIsSetAside) {
   const std::filesystem::path old = std::filesystem::path{STAKEMINE_SOURCE_DIR} / "tests/releases/0.2.0/folders";

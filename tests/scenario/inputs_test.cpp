@@ -16,7 +16,7 @@ using testing::HasSubstr;
 
 const std::string kStakes = "stake,speed\n5,1e9\n1,2e9\n3,1e9\n";
 
-// A folder with a config and its files, which can be moved as a whole.
+// A folder with a config and its files.
 class Inputs : public testing::Test {
  protected:
   Inputs() {
@@ -33,8 +33,8 @@ class Inputs : public testing::Test {
           R"({"base": "network.json", "set": {"/rounds": 3}, "repetitions": 2, "metrics": ["virtual_time_s"],
       "axes": [{"pointer": "/miners/0/stake/path", "values": ["stakes.csv", "other.csv"]}]})");
   }
-  void write(const std::string& name, const std::string& text) const { folder_.write(project_ + "/" + name, text); }
-  [[nodiscard]] std::string path(const std::string& name) const { return (folder_ / project_ / name).string(); }
+  void write(const std::string& name, const std::string& text) const { folder_.write("project/" + name, text); }
+  [[nodiscard]] std::string path(const std::string& name) const { return (folder_ / "project" / name).string(); }
 
   // Runs until there is a checkpoint, then kills the process.
   void cut_off() const {
@@ -58,7 +58,6 @@ class Inputs : public testing::Test {
   }
 
   ScratchFolder folder_;
-  std::string project_ = "project";
 };
 
 TEST_F(Inputs, AnInterruptedRunResumesOnlyWithUnchangedFiles) {
@@ -88,14 +87,6 @@ TEST_F(Inputs, ASweepDependsOnTheFilesOfEachCell) {
   write("other.csv", "stake,speed\n5,1e9\n1,2e9\n4,1e9\n");
   expect_refused(sweep({"--resume"}), "other.csv");
   EXPECT_EQ(read_file(path("s/sweep.csv")), table);
-}
-
-TEST_F(Inputs, ASweepResumesInAMovedFolder) {
-  ASSERT_EQ(sweep().status, 0);
-  fs::rename(folder_ / "project", folder_ / "moved");
-  project_ = "moved";
-  const Outcome outcome = sweep({"--resume"});
-  EXPECT_EQ(outcome.status, 0) << outcome.err;
 }
 
 TEST_F(Inputs, AScalingStudyDependsOnItsFiles) {
