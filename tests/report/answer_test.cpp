@@ -2,7 +2,9 @@
 #include "stakemine/report/answer.hpp"
 
 #include "stakemine/experiment/simulate.hpp"
+#include "stakemine/report/comparison.hpp"
 #include "stakemine/report/result_figures.hpp"
+#include "stakemine/report/whatif.hpp"
 
 #include "report/answer/choice.hpp"
 #include "report/example_result.hpp"
@@ -96,6 +98,72 @@ TEST(RunAnswer, DoesNotDenyAGainThatFewTestRowsCannotShow) {
   experiment::RunResult result = honest_result(0.65);
   result.summary.test_rows->count = 20;
   EXPECT_THAT(answer_of(result).text, StartsWith("The model is not clearly better than a guess"));
+  result.summary.test_accuracy = 0.55;
+  EXPECT_THAT(answer_of(result).text, StartsWith("The model is not clearly better than a guess"));
+  result.summary.test_accuracy = result.summary.test_rows->most_frequent_class = 1;
+  EXPECT_THAT(answer_of(result).text, HasSubstr("All test rows have one class"));
+}
+
+TEST(RunAnswer, DoesNotClearAnAttackThatMadeTheTrainingDiverge) {
+  experiment::RunResult result = tested_result();
+  std::vector<experiment::Baseline>& baselines = result.summary.attack->baselines;
+  result.summary.test_accuracy = baselines[0].test_accuracy = 0.3;
+  result.summary.train_loss = baselines[0].train_loss = 300;
+  baselines[1].test_accuracy = 0.5;
+  EXPECT_THAT(answer_of(result).text, EndsWith("Even without attackers, the model learned nothing."));
+  result.summary.test_rows->count = 6;
+  EXPECT_THAT(answer_of(result).text, HasSubstr("The test rows are too few to tell which rule withstands"));
+}
+
+TEST(RunAnswer, BeginsWithABackdoorThatNoRuleStops) {
+  experiment::RunResult result = tested_result();
+  std::vector<experiment::Baseline>& baselines = result.summary.attack->baselines;
+  baselines[2].test_accuracy = 0.95;
+  result.summary.attack->targeted_success_rate = baselines[0].targeted_success_rate = 0.98;
+  baselines[2].targeted_success_rate = 1;
+  EXPECT_THAT(
+      answer_of(result).text,
+      StartsWith("The success of the attack on the targeted rows is 98.0 % for `trimmed_mean` and 100 % for `mean`."));
+  EXPECT_THAT(answer_of(result).basis, HasSubstr("includes the model's ordinary errors"));
+  EXPECT_EQ(answer_target(result, 2).warning, "The attack succeeds on 98.0 % of the targeted rows.") << "in whatif";
+}
+
+TEST(RunAnswer, SaysThatAnAttackNeverHappened) {
+  experiment::RunResult result = tested_result();
+  experiment::Baseline& honest = result.summary.attack->baselines[1];
+  honest.aggregation = "mean";
+  honest.train_loss = result.summary.train_loss;
+  EXPECT_THAT(answer_of(result).text, EndsWith("so this run does not test the rule."));
+}
+
+TEST(RunAnswer, WarnsOfForgedCommits) {
+  experiment::RunResult result = honest_result(0.96);
+  result.summary.quorum.emplace().forged = 2;
+  EXPECT_THAT(answer_of(result).text, HasSubstr("Validators committed a forged aggregate in 2 rounds."));
+}
+
+TEST(RunAnswer, DoesNotCallPayAlikeIfAFewGetNothing) {
+  experiment::RunResult result = many_miners(100);
+  result.summary.test_accuracy = result.summary.train_loss = std::nullopt;
+  result.summary.money.stakes_moved = true;
+  result.summary.rewards = {.gini = 0.01, .hhi = 0.01, .nakamoto = 50};
+  EXPECT_THAT(answer_of(result).text, StartsWith("All 100 miners are paid alike."));
+  result.miners.reward.back() = 0;
+  EXPECT_THAT(answer_of(result).text, StartsWith("50 of 100 miners get more than half"));
+}
+
+TEST(RunAnswer, NamesThePartOfARoundThatTakesLongerThanComputing) {
+  const auto answer = [](const std::string& rest) {
+    const std::string config = R"({"seed": 1, "rounds": 2, "allocation": "largest_remainder",
+        "task": {"type": "synthetic", "shards": 10, "shard_work": "100 Gflop"}, "miners": )";
+    return answer_of(experiment::simulate(experiment::read_config_text(config + rest + "}", "net.json"), {})).text;
+  };
+  EXPECT_THAT(answer(R"([{"count": 100}])"), HasSubstr("more of it goes to rounds in which they get no work."));
+  EXPECT_THAT(answer(R"([{"count": 2}, {"count": 8, "latency": "500 s"}], "protocol": {"deadline": "200 s"})"),
+              HasSubstr("more of it goes to updates that do not arrive."));
+  // Miners compute for 110 s on average, wait for 90 s, and their messages take 80 s.
+  EXPECT_THAT(answer(R"([{"count": 9, "latency": "40 s"}, {"latency": "40 s", "speed": "500 Mflop/s"}])"),
+              HasSubstr("Miners compute 39.3 % of the time."));
 }
 
 TEST(RunAnswer, NamesAGuessThatIsAsOftenRight) {
@@ -309,10 +377,16 @@ TEST(ComparisonAnswer, JudgesAccuracyTimeAndSeeds) {
   runs[0].result.summary.digest = "0";
   runs[0].result.summary.virtual_time_s = 10;
   runs[1].result.summary.virtual_time_s = 10.0001;
-  runs[1].config = config::Value::make_object({{"seed", 1}, {"rounds", 5}});
+  runs[1].config = config::Value::make_object({{"seed", 1}, {"aggregation", "krum"}});
+  for (StoredRun& run : runs) run.directory = "run";
+  EXPECT_THAT(names_of(runs), testing::ElementsAre("no aggregation", "aggregation krum"));
   EXPECT_EQ(answer_of(runs, names).text, "All of these runs take the same simulated time, to 1 %: 10 s.");
   runs[1].result.summary.virtual_time_s = 20;
   EXPECT_THAT(answer_of(runs, names).text, StartsWith("The fastest run is `a`, with 10 s"));
+  runs[1].result.summary.rounds = 5;
+  EXPECT_THAT(answer_of(runs, names).text, StartsWith("The fastest run is `a`, with 10 s (1 round)"));
+  runs[1].result.summary.train_loss = 1;
+  EXPECT_THAT(answer_of(runs, names).text, EndsWith("Only the time is compared: the runs have no common measure."));
   for (StoredRun& run : runs) {
     run.result.summary.test_rows = learning::TestRows{.count = 1000};
     run.result.summary.test_accuracy = 0.9;
@@ -322,9 +396,27 @@ TEST(ComparisonAnswer, JudgesAccuracyTimeAndSeeds) {
   runs[1].result.summary.test_accuracy = 0.8;
   EXPECT_THAT(answer_of(runs, names).text,
               StartsWith("Choose `a`: accuracy 90 % ± 2, compared with 80 % ± 3 for `b`."));
+  runs[1].config = config::Value::make_object({{"seed", 1}, {"privacy", config::Value::make_object({{"budget", 1}})}});
+  EXPECT_THAT(answer_of(runs, names).text, EndsWith("circumstances (`/privacy/budget`), so none is recommended."));
   runs[1].config = config::Value::make_object({{"seed", 2}});
   EXPECT_THAT(answer_of(runs, names).text,
               StartsWith("These runs differ only in their seed. Their mean accuracy is 85.0 %"));
+}
+
+TEST(ComparisonAnswer, SeesABackdoor) {
+  std::vector<StoredRun> runs(2);
+  const auto answer = [&](double first, double second) {
+    for (std::size_t index = 0; index < runs.size(); ++index) {
+      runs[index].config = config::Value::make_object({{"aggregation", index == 0 ? "mean" : "krum"}});
+      runs[index].result = tested_result();
+      runs[index].result.summary.digest = std::to_string(index);
+      runs[index].result.summary.attack->targeted_success_rate = index == 0 ? first : second;
+    }
+    return answer_of(runs, {"a", "b"}).text;
+  };
+  EXPECT_EQ(answer(1, 0.1),
+            "Choose `b`: the attack succeeds on 10.0 % of the targeted rows, compared with 100 % for `a`.");
+  EXPECT_THAT(answer(0.95, 1), HasSubstr("The attack succeeds on 95.0 % to 100 % of the targeted rows."));
 }
 
 TEST(StressAnswer, StatesWhetherTheInvariantsHeld) {

@@ -53,6 +53,17 @@ TEST(PrivacyWords, SayWhatIsNotGuaranteed) {
   EXPECT_THAT(answer_of(result).text, HasSubstr("costs no accuracy"));
 }
 
+TEST(PrivacyWords, CompareOnlyWhatIsAlike) {
+  experiment::RunResult result = protected_result();
+  experiment::UnprotectedRun& other = *result.summary.privacy->unprotected;
+  other.rounds = result.summary.rounds_configured = 9;
+  other.bytes = 54'000;
+  other.virtual_time_s = 0.8999;
+  EXPECT_THAT(answer_of(result).text, HasSubstr("costs 2.0 points of accuracy. The budget lasts for 3 of 9 rounds"));
+  other.train_loss = std::numeric_limits<double>::infinity();
+  EXPECT_THAT(answer_of(result).text, HasSubstr("nor time. Without protection, the model diverged, so the cost"));
+}
+
 TEST(PrivacyWords, BlameSecureAggregationForRoundsThatItGaveUp) {
   experiment::RunResult result = protected_result();
   result.summary.rounds_without_update = result.summary.privacy->rounds_given_up = 2;

@@ -84,13 +84,19 @@ TEST(Tell, StatesInterruptionsAndIgnoredUpdates) {
 TEST(Tell, ReportsNoCostForAnAttackThatHelped) {
   auto attack = *example_result().summary.attack;
   attack.accuracy_damage = -0.02;
-  EXPECT_EQ(attack_cost(attack), "did no damage: the accuracy was 2.0 points higher than without it");
+  EXPECT_EQ(attack_cost(attack), "cost no accuracy: the model is 2.0 points better than without it");
   attack.accuracy_damage = 0.0;
   EXPECT_EQ(attack_cost(attack), "cost the network no accuracy");
   attack.accuracy_damage.reset();
   EXPECT_EQ(attack_cost(attack), "raised the training loss by 0.03");
   attack.loss_damage.reset();
   EXPECT_EQ(attack_cost(attack), "");
+}
+
+TEST(Wording, NamesTheGroupThatIsPaidWorst) {
+  experiment::MoneyReport money;
+  money.groups = {{"unpaid", 0.25, 0}, {"a", 0.25, 0.5}, {"b", 0.25, 0.3}, {"c", 0.25, 0.2}};
+  EXPECT_THAT(pay_for_work(money), testing::MatchesRegex("a got [^;]*; b got [^;]*; unpaid got 0 % [^;]*"));
 }
 
 TEST(ClosingSummary, BeginsWithTheAnswer) {
@@ -130,6 +136,8 @@ TEST(ClosingSummary, StatesTheMismatchAndLockedPayIfThereAreAny) {
   const std::string text = closing_summary(result, "");
   EXPECT_THAT(text, HasSubstr("\n  mismatch     an estimated 32"));
   EXPECT_THAT(text, HasSubstr("\n  vesting      91.9 % of the pay is still locked\n"));
+  result.summary.faults.emplace().lost_shards = 10;
+  EXPECT_THAT(closing_summary(result, ""), Not(HasSubstr("mismatch"))) << "the rounds did not wait";
 }
 
 TEST(ClosingSummary, StatesWhenTheTargetWasReachedAndHowMuchMinersComputed) {

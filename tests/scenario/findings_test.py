@@ -209,6 +209,7 @@ class Losses(Commands):
         self.program("report", "hasty", "fair", "slow")
         page = (self.folder / "comparison.html").read_text(encoding="utf-8")
         self.assertEqual(re.findall("The fastest run is `(.*?)`", page), ["deadline 2.6 s"])
+        self.assertEqual(re.findall('"loses_too_much":(true|false)', page), ["true", "false", "false"])
 
     def test_a_tree_names_the_wait_that_it_lacks(self):
         miners = [{"count": 35}, {"speed": "0.1 Gflop/s"}]

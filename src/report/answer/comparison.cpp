@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "stakemine/config/changes.hpp"
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/difference.hpp"
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
+#include "report/answer/sweep_ranking.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <numeric>
 
 #include <fmt/core.h>
@@ -44,30 +47,64 @@ std::string failed_runs(const std::vector<Judgement>& judgements, const std::vec
   if (first == judgements.end()) return {};
   const auto others = static_cast<std::uint64_t>(std::ranges::count(judgements, false, &Judgement::is_usable) - 1);
   return fmt::format("`{}` {}{}.", names[static_cast<std::size_t>(first - judgements.begin())],
-                     outcome_words(first->outcome),
+                     outcome_words(*first),
                      others > 0 ? ", and " + plural(others, "other run") + " failed" : "");
 }
 
 // Places of the runs, the best first.
-std::vector<std::size_t> ranked_runs(const std::vector<Judgement>& judgements) {
+std::vector<std::size_t> ranked_runs(const std::vector<Judgement>& judgements,
+                                     bool (*is_before)(const Judgement&, const Judgement&)) {
   std::vector<std::size_t> order(judgements.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
   std::ranges::stable_sort(order,
-                           [&](std::size_t a, std::size_t b) { return ranks_before(judgements[a], judgements[b]); });
+                           [&](std::size_t a, std::size_t b) { return is_before(judgements[a], judgements[b]); });
   return order;
 }
 
-std::string by_quality(const std::vector<Judgement>& judgements, const std::vector<std::string>& names) {
-  const std::vector<std::size_t> order = ranked_runs(judgements);
+// The first field that makes the problem of some runs easier; empty if there is none.
+std::string differing_circumstance(const std::vector<ConfigDifference>& differences) {
+  for (const ConfigDifference& one : differences)
+    if (const auto path = config::pointer_tokens(one.pointer); !path.empty() && is_circumstance(path))
+      return one.pointer;
+  return {};
+}
+
+// A model that predicts well may still be poisoned. The sentence begins with a space.
+std::string range_of_success(const std::vector<Judgement>& judgements) {
+  std::vector<double> shares;
+  for (const Judgement& one : judgements)
+    if (one.attack_success) shares.push_back(*one.attack_success);
+  if (shares.empty()) return {};
+  const std::string least = format_percent(std::ranges::min(shares)), most = format_percent(std::ranges::max(shares));
+  return fmt::format(" The attack succeeds on {} of the targeted rows.", least == most ? most : least + " to " + most);
+}
+
+std::string by_quality(const std::vector<Judgement>& judgements, const std::vector<std::string>& names,
+                       const std::string& circumstance) {
+  const auto has_success = [](const Judgement& one) { return one.attack_success.has_value(); };
+  const bool by_success = std::ranges::all_of(judgements, has_success) && success_decides(judgements);
+  const std::vector<std::size_t> order = ranked_runs(judgements, by_success ? resists_before : ranks_before);
   const Judgement& best = judgements[order.front()];
   if (!best.is_usable()) return "None of these runs can be recommended.";
   std::vector<Option> options;
-  for (const std::size_t run : order)
+  for (const std::size_t run : order) {
+    const Judgement& one = judgements[run];
     options.push_back({.name = names[run],
-                       .value = measure_text(judgements[run]),
-                       .is_clearly_worse = is_clearly_better(best, judgements[run])});
-  return recommend(measure_label(best), "", options).text +
-         (has_tie(options) ? fmt::format(" {}", tie_rule(best)) : "");
+                       .value = by_success ? format_percent(one.attack_success.value_or(0)) : measure_text(one),
+                       .is_clearly_worse =
+                           !one.is_usable() || (by_success ? resists_clearly_better : is_clearly_better)(best, one)});
+  }
+  const std::string label = by_success ? "the attack succeeds on" : measure_label(best);
+  const char* const where = by_success ? " of the targeted rows" : "";
+  if (!circumstance.empty() && options.back().is_clearly_worse)
+    return fmt::format(
+        "{}{} {}{} for `{}`, and {} for `{}`. The runs differ in their circumstances (`{}`), so none is recommended.",
+        capitalised(label), by_success ? "" : " is", options.front().value.text, where, options.front().name,
+        options.back().value.text, options.back().name, circumstance);
+  std::string text = recommend(label, where, options).text;
+  if (has_tie(options)) text += fmt::format(" {}", by_success ? kSuccessTieRule : tie_rule(best));
+  if (!by_success) text += range_of_success(judgements);
+  return text;
 }
 
 // Simulated times are exact, so any difference that is worth mentioning counts.
@@ -75,13 +112,16 @@ std::string by_time(const std::vector<StoredRun>& runs, const std::vector<Judgem
                     const std::vector<std::string>& names) {
   constexpr double kWorthMentioning = 1.01;
   const auto loss = [&](std::size_t run) { return experiment::lost_share(runs[run].result.summary); };
+  const auto rounds_of = [](const StoredRun& run) { return run.result.summary.rounds; };
+  const bool rounds_differ = std::ranges::adjacent_find(runs, std::not_equal_to{}, rounds_of) != runs.end();
   const auto time = [&](std::size_t run) {
-    return format_duration(judgements[run].value.value_or(0)) + loss_beside(loss(run));
+    return format_duration(judgements[run].value.value_or(0)) +
+           (rounds_differ ? " (" + plural(rounds_of(runs[run]), "round") + ")" : "") + loss_beside(loss(run));
   };
   const auto loses_too_much = [&](std::size_t run) {
     return experiment::judge_loss(loss(run)) == experiment::Loss::excessive;
   };
-  std::vector<std::size_t> order = ranked_runs(judgements);
+  std::vector<std::size_t> order = ranked_runs(judgements, ranks_before);
   std::erase_if(order, [&](std::size_t run) { return !judgements[run].is_usable(); });
   const auto lossy = std::ranges::find_if(order, loses_too_much);
   const std::string set_aside =
@@ -122,16 +162,21 @@ Answer answer_of(const std::vector<StoredRun>& runs, const std::vector<std::stri
   const std::vector<Judgement> judgements = common_judgements(runs);
   const std::string failed = failed_runs(judgements, names);
   const std::vector<ConfigDifference> differences = effective_differences(runs);
+  const auto has_own_measure = [&](const StoredRun& run) {
+    return experiment::judge(run.result.summary).measure == judgements.front().measure;
+  };
+  const char* const only_time =
+      std::ranges::all_of(runs, has_own_measure) ? "" : "Only the time is compared: the runs have no common measure.";
   if (differences.size() == 1 && differences.front().pointer == "/seed")
-    return fit_headline({failed, mean_over_seeds(judgements)},
+    return fit_headline({failed, mean_over_seeds(judgements), only_time},
                         fmt::format("± is the 95 % interval over {}.", plural(runs.size(), "seed")));
   const std::string several =
       differences.size() < 2 ? ""
                              : fmt::format("The configs differ in {} fields, so this does not tell which one matters.",
                                            differences.size());
   if (judgements.front().measure == experiment::Measure::time)
-    return fit_headline({failed, by_time(runs, judgements, names), several}, "");
-  return fit_headline({failed, by_quality(judgements, names), several},
+    return fit_headline({failed, by_time(runs, judgements, names), only_time, several}, "");
+  return fit_headline({failed, by_quality(judgements, names, differing_circumstance(differences)), several},
                       judgements.front().interval ? "One run of each. ± is the 95 % interval that follows from the "
                                                     "number of test rows; another seed may differ by more."
                                                   : "One run of each; another seed may give other results.");

@@ -101,10 +101,10 @@ std::string DesignStudy::fault_of(const study::Design& design) const {
       if (!design.mean(requirement.figure.metric)) lacking = requirement.figure.name;
     return "has no " + lacking;
   }
-  std::string text;
+  std::vector<std::string> texts;
   for (const std::size_t missed : study::missed_requirements(goal, *criteria))
-    text += (text.empty() ? "misses " : " and ") + goal.requirements[missed].text;
-  return text;
+    texts.push_back(goal.requirements[missed].text);
+  return texts.empty() ? "" : "misses " + listed_words(texts);
 }
 
 // Only the check under new seeds makes a plan pass over a better design that has all seeds and meets the goal.

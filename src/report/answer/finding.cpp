@@ -75,6 +75,10 @@ Clause list_clauses(const std::vector<Clause>& parts, std::string_view last_word
   return say("{} {} {}", join_clauses({parts.begin(), parts.end() - 1}, ", "), last_word, parts.back());
 }
 
+std::string listed_words(const std::vector<std::string>& words) {
+  return list_clauses({words.begin(), words.end()}, "and").text;
+}
+
 Clause citing(std::string text, const std::vector<Clause>& figures) {
   Clause whole{std::move(text)};
   for (const Clause& part : figures)

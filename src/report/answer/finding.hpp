@@ -61,6 +61,8 @@ template <class... Parts>
 [[nodiscard]] Clause join_clauses(const std::vector<Clause>& parts, std::string_view separator);
 /// "a, b and c". \param last_word such as "and".
 [[nodiscard]] Clause list_clauses(const std::vector<Clause>& parts, std::string_view last_word);
+/// The same with "and", for words without figures.
+[[nodiscard]] std::string listed_words(const std::vector<std::string>& words);
 /// A text that was worded elsewhere, with those of the figures that it shows.
 [[nodiscard]] Clause citing(std::string text, const std::vector<Clause>& figures);
 /// A number that follows from stored ones. \param formula such as "a / b". \param operands a, b and so on, each with

@@ -63,34 +63,20 @@ std::vector<AttackedRun> attacked_runs(const experiment::Summary& summary, const
   return runs;
 }
 
-bool resists_clearly_better(const experiment::Judgement& first, const experiment::Judgement& second) {
-  constexpr double kClearDifference = 0.1;
-  return first.is_usable() && first.attack_success && second.attack_success &&
-         *first.attack_success + kClearDifference < *second.attack_success;
-}
-
-// Poisoned data can leave the accuracy as it is. Rules are then compared by the success of the attack, provided that
-// the one which resists best has no clearly worse model.
-bool success_decides(const std::vector<AttackedRun>& runs) {
-  return std::ranges::any_of(runs, [&](const AttackedRun& one) {
-    const auto resists = [&](const AttackedRun& other) {
-      return resists_clearly_better(one.judgement, other.judgement);
-    };
-    const auto learns = [&](const AttackedRun& other) { return is_clearly_better(other.judgement, one.judgement); };
-    return std::ranges::any_of(runs, resists) && std::ranges::none_of(runs, learns);
-  });
+std::vector<experiment::Judgement> judgements_of_rules(const std::vector<AttackedRun>& runs) {
+  std::vector<experiment::Judgement> judgements;
+  for (const AttackedRun& run : runs) judgements.push_back(run.judgement);
+  return judgements;
 }
 
 // Ranks the attacked runs by one figure.
 class RuleRanking {
  public:
   explicit RuleRanking(std::vector<AttackedRun> runs)
-      : own_(runs.front()), by_success_(success_decides(runs)), ranked_(std::move(runs)) {
+      : own_(runs.front()), by_success_(success_decides(judgements_of_rules(runs))), ranked_(std::move(runs)) {
     std::ranges::stable_sort(ranked_, [&](const AttackedRun& a, const AttackedRun& b) {
       if (a.withstands != b.withstands) return a.withstands;
-      if (!by_success_ || !a.judgement.is_usable() || !b.judgement.is_usable())
-        return ranks_before(a.judgement, b.judgement);
-      return a.judgement.attack_success < b.judgement.attack_success;
+      return (by_success_ ? resists_before : ranks_before)(a.judgement, b.judgement);
     });
   }
 
@@ -112,13 +98,17 @@ class RuleRanking {
                measure_label(own_.judgement), list_clauses(results, "and"));
   }
 
+  [[nodiscard]] Clause successes() const {
+    std::vector<Clause> results;
+    for (const AttackedRun& run : ranked_)
+      if (run.withstands) results.push_back(say("{} for `{}`", run.success(), run.name));
+    return say("The success of the attack on the targeted rows is {}.", list_clauses(results, "and"));
+  }
+
   [[nodiscard]] std::string basis() const {
     constexpr const char* kNotTried = "No other rule was tried.";
     if (!has_tie(options())) return kNotTried;
-    return fmt::format(
-        "{} {}",
-        by_success_ ? "Rules tie if the attack's success differs by at most 10 points." : tie_rule(own_.judgement),
-        kNotTried);
+    return fmt::format("{} {}", by_success_ ? kSuccessTieRule : tie_rule(own_.judgement), kNotTried);
   }
 
   [[nodiscard]] std::vector<Advice> advice() const {
@@ -144,7 +134,7 @@ class RuleRanking {
 
   [[nodiscard]] Clause value_of(const AttackedRun& run) const {
     if (!by_success_) return run.measure();
-    return run.judgement.is_usable() ? run.success() : say("a run that {}", outcome_words(run.judgement.outcome));
+    return run.judgement.is_usable() ? run.success() : say("a run that {}", outcome_words(run.judgement));
   }
 
   [[nodiscard]] Advice advise(const AttackedRun& run) const {
@@ -175,10 +165,27 @@ class RuleRanking {
 // Empty if the attack made no difference that the reader would notice.
 Clause without_attackers(const experiment::Judgement& own, const experiment::Judgement& honest, std::size_t index) {
   if (!honest.value) return {};
-  const bool is_alike = own.interval ? own.interval->contains(*honest.value) : !is_clearly_better(honest, own);
+  const bool is_alike = own.interval ? own.interval->contains(*honest.value)
+                                     : !is_clearly_better(honest, own) && !is_clearly_better(own, honest);
   if ((is_alike || own.value == honest.value) && own.is_usable()) return {};
   return say("Without attackers, the {} is {}.", measure_label(honest),
              figure_in_summary(baseline_path(index, honest.measure), *honest.value, measure_text(honest)));
+}
+
+// Whether no rule is shown to withstand the attack, but more test rows might show it.
+bool is_undecided(const std::vector<AttackedRun>& runs, const experiment::Judgement& honest) {
+  const auto may_be_unharmed = [&](const AttackedRun& run) {
+    const auto& interval = run.judgement.interval;
+    return lacks_test_rows(run.judgement) && interval && interval->high >= honest.value;
+  };
+  return std::ranges::none_of(runs, &AttackedRun::withstands) &&
+         (lacks_test_rows(honest) || std::ranges::any_of(runs, may_be_unharmed));
+}
+
+// The attack may still be the cause of another failure than that of the honest network.
+Clause failure_without_attackers(const experiment::Judgement& own, const experiment::Judgement& honest) {
+  if (honest.outcome != own.outcome) return say("Even without attackers, the model {}.", outcome_words(honest));
+  return say("The attack is not the cause: without attackers, the model {} too.", outcome_words(honest));
 }
 
 }  // namespace
@@ -193,12 +200,13 @@ RuleComparison compare_rules(const experiment::Summary& summary) {
   const auto unattacked = std::ranges::find(baselines, false, &experiment::Baseline::attacked);
   if (unattacked == baselines.end()) return {};
   const experiment::Judgement own = experiment::judge(summary), honest = experiment::judge(summary, *unattacked);
-  if (!honest.is_usable() && !own.is_usable())
-    return {.sentences = {fmt::format("The attack is not the cause: without attackers, the model {} too.",
-                                      honest.outcome == own.outcome ? outcome_words(own.outcome) : "failed")},
-            .advice = {}};
   const std::vector<AttackedRun> runs = attacked_runs(summary, honest);
   const Clause unharmed = without_attackers(own, honest, static_cast<std::size_t>(unattacked - baselines.begin()));
+  if (is_undecided(runs, honest))
+    return {.sentences = {"The test rows are too few to tell which rule withstands this attack.", unharmed},
+            .advice = {}};
+  if (!honest.is_usable() && !own.is_usable() && !lacks_test_rows(honest))
+    return {.sentences = {failure_without_attackers(own, honest)}, .advice = {}};
   if (runs.size() < 2 || !summary.test_rows) {
     if (own.is_usable()) return {};
     return {.sentences = {unharmed}, .advice = {}};
@@ -212,10 +220,12 @@ RuleComparison compare_rules(const experiment::Summary& summary) {
   if (best.withstands && ranking.is_by_success()) {
     sentences.push_back(say("With `{}`, the {} is {}.", best.name, measure_label(own), best.measure()));
   } else if (best.withstands && best.judgement.attack_success) {
-    sentences.push_back(say("With `{}`, the attack succeeds on {} of the targeted rows.", best.name, best.success()));
+    // A good accuracy must not hide an attack that mostly succeeds. But a rare class is also missed without one.
+    const bool leads = best.judgement.attack_success > 0.5 && own.measure != experiment::Measure::auc;
+    sentences.insert(leads ? sentences.begin() : sentences.end(), ranking.successes());
   }
   for (const AttackedRun& run : runs)
-    if (run.baseline->byzantine_share && ranking.is_recommended(run) && run.name == run.baseline->aggregation)
+    if (run.baseline->byzantine_share > 0.0 && ranking.is_recommended(run) && run.name == run.baseline->aggregation)
       sentences.emplace_back(fmt::format("For this result, `{}` needs \"byzantine_share\": {:.3g}.", run.name,
                                          *run.baseline->byzantine_share));
   sentences.push_back(unharmed);

@@ -6,6 +6,8 @@
 #include "report/answer/run_topics.hpp"
 #include "report/text/judgement_words.hpp"
 
+#include <algorithm>
+
 #include <fmt/core.h>
 
 namespace stakemine::report {
@@ -60,10 +62,24 @@ Clause attack_without_work(const JudgedRun& run) {
   return {};
 }
 
+// Attackers may wait for a round that never comes, miss every deadline, or be caught each time.
+Clause untested_attack(const JudgedRun& run) {
+  if (Clause idle = attack_without_work(run); !idle.empty()) return idle;
+  if (!run.summary.attack || !run.has_model() || !run.judgement.is_usable()) return {};
+  const std::vector<experiment::Baseline>& baselines = run.summary.attack->baselines;
+  const auto is_unchanged_mean = [&](const experiment::Baseline& other) {
+    return !other.attacked && other.aggregation == "mean" && other.train_loss &&
+           other.train_loss == run.summary.train_loss;
+  };
+  if (run.result.totals["attacker_weight_share"].mean() != 0.0 && std::ranges::none_of(baselines, is_unchanged_mean))
+    return {};
+  return "No harmful update reached the aggregation rule, so this run does not test the rule.";
+}
+
 }  // namespace
 
 void find_attack(const JudgedRun& run, Findings& findings) {
-  findings.add("attack", FindingRank::warning, attack_without_work(run));
+  findings.add("attack", FindingRank::warning, untested_attack(run));
   if (!run.summary.attack) return;
   const experiment::AttackReport& attack = *run.summary.attack;
   findings.add("attackers", FindingRank::line, attackers_line(run, attack));

@@ -100,7 +100,7 @@ void find_cards(const JudgedRun& run, Findings& findings) {
   constexpr FindingRank kCard = FindingRank::card;
   const experiment::Summary& summary = run.summary;
   if (!run.judgement.is_usable())
-    findings.add("this run", kCard, card_with_note(outcome_words(run.judgement.outcome), run.judgement.cause));
+    findings.add("this run", kCard, card_with_note(outcome_words(run.judgement), run.judgement.cause));
   if (run.is_about_pay() && summary.rewards.nakamoto > 0)
     findings.add("miners with half of the pay", kCard, say("{}: of {}", run.at("rewards/nakamoto"), run.at("miners")));
   if (!run.has_model() && summary.rounds > 0) findings.add("time of a round", kCard, round_card(run));

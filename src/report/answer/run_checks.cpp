@@ -43,6 +43,9 @@ void find_checks(const JudgedRun& run, Findings& findings) {
     findings.add("commits", warning,
                  say("The votes are unsafe: honest validators committed different digests in {}.",
                      run.count("quorum/safety_violations", "round")));
+  if (quorum->forged > 0)
+    findings.add("commits", warning,
+                 say("Validators committed a forged aggregate in {}.", run.count("quorum/forged", "round")));
   findings.add("commits", answer, commits_sentence(run, *quorum));
   findings.add("commits", line,
                say("{}, {}; {} of the stake is Byzantine", run.count("quorum/attempts", "proposal"),

@@ -14,7 +14,7 @@ namespace {
 Clause problem_of_run(const JudgedRun& run) {
   // The comparison of the rules has the figures.
   if (!run.judgement.is_usable() && !compare_rules(run.summary).advice.empty())
-    return say("The model {}.", outcome_words(run.judgement.outcome));
+    return say("The model {}.", outcome_words(run.judgement));
   return citing(problem_sentence(run.summary, run.judgement), {run.count("rounds", "round"), run.measure()});
 }
 
@@ -74,6 +74,8 @@ Clause stop_of_run(const JudgedRun& run) {
 void find_outcome(const JudgedRun& run, Findings& findings) {
   using enum FindingRank;
   findings.add("outcome", answer, problem_of_run(run));
+  if (lacks_test_rows(run.judgement) && run.judgement.guess >= 1.0)
+    findings.add("outcome", answer, "All test rows have one class, so they cannot show whether it learned.");
   findings.add(kRoundsTopic, line, rounds_line(run));
   findings.add("outcome", story, size_of_run(run));
   findings.add("outcome", story, interruption_of_run(run));
@@ -100,6 +102,13 @@ void find_basis(const JudgedRun& run, Findings& findings) {
     findings.add("basis", basis,
                  say("One run. The 95 % intervals follow from {}; another seed may differ by more.",
                      run.count("test_rows/count", "test row")));
+  if (summary.test_rmse && summary.test_rows)
+    findings.add("basis", basis,
+                 say("One run. The error is that of {}; it may differ for other rows or another seed.",
+                     run.count("test_rows/count", "test row")));
+  if (run.judgement.attack_success > 0.0)
+    findings.add("basis", basis,
+                 "The attack's success includes the model's ordinary errors; it was not measured without attackers.");
   if (const auto holders = summary.stake.nakamoto;
       summary.attack && holders > 0 && holders <= kFewHolders && summary.miners >= kManyMiners)
     findings.add("basis", basis,

@@ -28,9 +28,8 @@ Clause gain_of_splitting(const JudgedRun& run, std::size_t index) {
   if (!split.pay) return {};
   const std::string path = fmt::format("splitting/{}/", index);
   const bool gains = split.pay->mean > std::max(kLeastGain, kStandardErrors * split.pay->standard_error.value_or(0));
-  return say("Splitting into {} identities {} `{}`: its pay changes by {}.", run.at(path + "identities"),
-             gains ? "pays for" : "brings no clear gain to", split.group,
-             signed_gain(run, path + "pay", *split.pay).of(split.group));
+  return say("Splitting into {} identities changes the pay of `{}` by {}{}.", run.at(path + "identities"), split.group,
+             signed_gain(run, path + "pay", *split.pay).of(split.group), gains ? "" : ", which is no clear gain");
 }
 
 Clause splitting_line(const JudgedRun& run, std::size_t index) {
@@ -46,6 +45,15 @@ Clause splitting_line(const JudgedRun& run, std::size_t index) {
       .of(split.group);
 }
 
+// A small Gini coefficient alone would hide a few miners that get nothing.
+bool are_paid_alike(const JudgedRun& run) {
+  constexpr double kLargestRatio = 1.25;
+  const std::vector<std::uint64_t>& rewards = run.result.miners.reward;
+  if (rewards.empty() || run.summary.rewards.gini >= kEqualAmounts) return false;
+  const auto [least, most] = std::ranges::minmax(rewards);
+  return static_cast<double>(most) <= kLargestRatio * static_cast<double>(least);
+}
+
 Clause who_is_paid(const JudgedRun& run) {
   const experiment::Summary& summary = run.summary;
   Clause sentence;
@@ -54,7 +62,7 @@ Clause who_is_paid(const JudgedRun& run) {
   } else if (summary.attack) {
     sentence = say("Dishonest miners hold {} of the miners' stake and get {} of their pay",
                    run.at("attack/stake_share"), run.at("attack/reward_share"));
-  } else if (summary.rewards.gini < kEqualAmounts) {
+  } else if (are_paid_alike(run)) {
     sentence = summary.miners == 1 ? "The only miner is paid" : say("All {} miners are paid alike", run.at("miners"));
   } else {
     sentence = say("{} of {} miners {} more than half of the miners' pay", run.at("rewards/nakamoto"), run.at("miners"),
@@ -199,6 +207,10 @@ void find_pay(const JudgedRun& run, Findings& findings) {
   findings.add("pay", answer, pay_for_dishonesty(run));
   for (std::size_t index = 0; index < summary.splitting.size(); ++index)
     findings.add("splitting", line, splitting_line(run, index));
+  if (!summary.splitting.empty())
+    findings.add("splitting", basis,
+                 "A gain from splitting has its standard error as ±. It leaves out any cost of registration, which "
+                 "`stakemine incentives` counts.");
   if (summary.consensus) findings.add("ratings", detail, ratings_line(run, *summary.consensus));
   findings.add("stake", summary.stake.gini < kEqualAmounts ? detail : rank, holders_line(run, "stake", summary.stake));
   findings.add("rewards", summary.rewards.gini < kEqualAmounts ? detail : rank,

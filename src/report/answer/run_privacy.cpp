@@ -3,6 +3,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/run_topics.hpp"
+#include "report/text/judgement_words.hpp"
 #include "report/text/privacy_words.hpp"
 
 #include <fmt/core.h>
@@ -32,6 +33,17 @@ std::vector<Clause> costs_of_protection(const JudgedRun& run) {
                                             both({"virtual_time_s", "rounds"})))};
 }
 
+// Says why the run without protection is not like this one.
+Clause unequal_comparison(const JudgedRun& run) {
+  const auto& other = run.summary.privacy->unprotected;
+  if (!other) return {};
+  if (const experiment::Judgement unprotected = experiment::judge(run.summary, *other); !unprotected.is_usable())
+    return say("Without protection, the model {}, so the cost in quality is not known.", outcome_words(unprotected));
+  if (run.summary.rounds >= other->rounds || run.summary.stop_when || !run.summary.failure.empty()) return {};
+  return say("The budget lasts for {} of {}; the run without protection has all.", run.at("rounds"),
+             run.count("privacy/unprotected/rounds", "round"));
+}
+
 }  // namespace
 
 void find_privacy(const JudgedRun& run, Findings& findings) {
@@ -44,6 +56,7 @@ void find_privacy(const JudgedRun& run, Findings& findings) {
   std::vector<Clause> shown = costs_of_protection(run);
   shown.insert(shown.end(), {epsilon(format_significant(privacy.epsilon)), given_up.front()});
   findings.add("privacy", answer, citing(protection_sentence(summary), shown));
+  findings.add("privacy", answer, unequal_comparison(run));
   findings.add("privacy", basis, citing(drop_outs_sentence(summary), given_up));
   findings.add(
       "privacy", line,

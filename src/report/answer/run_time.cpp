@@ -5,6 +5,8 @@
 #include "report/answer/run_topics.hpp"
 
 #include <algorithm>
+#include <string_view>
+#include <utility>
 
 #include <fmt/core.h>
 
@@ -21,6 +23,28 @@ Clause time_of_a_round(const JudgedRun& run) {
   return say("{}{}.", sentence, run.loss());
 }
 
+// Names the longest other part of the miners' time; empty if computing takes longer.
+std::string_view longer_than_computing(const JudgedRun& run) {
+  const auto& time = run.summary.round_time;
+  if (!time || time->rounds == 0) return {};
+  // These times are those of one request, and of the miners that have work.
+  const double messages_s = time->assignment_s + time->result_s;
+  const double request_s = messages_s + time->compute_s + time->waiting_s + time->lost_s;
+  const double whole_s = std::max(request_s, experiment::round_s(run.summary).value_or(0));
+  // Lost shards are reassigned by further requests, for which the other miners wait.
+  const bool reassigns = run.summary.faults && run.summary.faults->reassigned_shards > 0;
+  const double waiting_s = time->waiting_s + (reassigns ? whole_s - request_s : 0);
+  const auto miners = static_cast<double>(run.summary.miners);
+  const double with_work = std::min(1.0, run.result.totals["participants"].mean().value_or(miners) / miners);
+  const auto [share, name] = std::max<std::pair<double, std::string_view>>({
+      {with_work * messages_s / whole_s, "messages"},
+      {with_work * waiting_s / whole_s, "waiting for other miners"},
+      {with_work * time->lost_s / whole_s, "updates that do not arrive"},
+      {1 - with_work, "rounds in which they get no work"},
+  });
+  return share > run.summary.compute_utilisation ? name : "";
+}
+
 // Names the part of a round that takes longest.
 Clause use_of_a_round(const JudgedRun& run) {
   const experiment::Summary& summary = run.summary;
@@ -31,10 +55,8 @@ Clause use_of_a_round(const JudgedRun& run) {
   if (const auto& hub = summary.hub; hub && hub->utilisation_to_nodes + hub->utilisation_to_hub >= kBusy)
     return say("{}; the coordinator's link sends for {} of it and receives for {}.", computing,
                run.at("hub/utilisation_to_nodes"), run.at("hub/utilisation_to_hub"));
-  const auto& time = summary.round_time;
-  if (!time || time->rounds == 0) return say("{}.", computing);
-  const bool waits = time->waiting_s > time->assignment_s + time->result_s;
-  return say("{}; more of it goes to {}.", computing, waits ? "waiting for other miners" : "messages");
+  const std::string_view other = longer_than_computing(run);
+  return other.empty() ? say("{}.", computing) : say("{}; more of it goes to {}.", computing, other);
 }
 
 Clause traffic_line(const JudgedRun& run) {

@@ -31,7 +31,7 @@ std::string nodes_text(const ScaleReport& report) {
 
 // "Latency holds this network back", "Faults hold this network back"
 std::string holds_back(const std::vector<std::string>& limits) {
-  const std::string subject = capitalised(limits_text(limits));
+  const std::string subject = capitalised(listed_words(limits));
   if (limits.size() > 1) return subject + " together hold this network back";
   return subject + (subject.ends_with('s') ? " hold" : " holds") + " this network back";
 }
@@ -96,7 +96,7 @@ std::string seeds_sentence(const Remedy& remedy) {
 // "With 10 to 1,000 nodes, the limit is unequal stake." for each range of sizes with another limit than the largest.
 std::vector<std::string> smaller_sizes_sentences(const std::vector<SizeLimits>& sizes) {
   const auto limit_of = [](const SizeLimits& size) {
-    return size.remedies.empty() || size.only_faster_miners_help ? "" : limits_text(size.remedies.front().limits);
+    return size.remedies.empty() || size.only_faster_miners_help ? "" : listed_words(size.remedies.front().limits);
   };
   std::vector<std::string> sentences;
   for (auto first = sizes.rbegin(); first != sizes.rend();) {

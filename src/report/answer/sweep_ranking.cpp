@@ -150,6 +150,8 @@ bool depends_on_other_choices(const JudgedSweep& judged, const AxisRanking& sing
   return false;
 }
 
+}  // namespace
+
 // Easier data, a smaller model or a weaker guarantee give better figures, but they solve another problem.
 bool is_circumstance(const std::vector<std::string>& path) {
   constexpr std::array<std::string_view, 7> kSections{"miners", "validators", "network",  "faults",
@@ -160,8 +162,6 @@ bool is_circumstance(const std::vector<std::string>& path) {
   if (std::ranges::count(kSections, path.front()) > 0) return true;
   return path.size() > 1 && path.back() != "shards" && std::ranges::count(kFields, path[0] + "/" + path[1]) > 0;
 }
-
-}  // namespace
 
 JudgedSweep::JudgedSweep(const SweepReport& report)
     : sweep_(report.sweep),

@@ -103,6 +103,8 @@ struct AxisRanking {
 /// Ranks the combinations of the values of these axes. Returns nothing if the figure has no better direction, or if
 /// fewer than two can be compared.
 [[nodiscard]] std::optional<AxisRanking> rank_axes(const JudgedSweep& judged, const std::vector<std::size_t>& axes);
+/// Whether the field of a config describes the circumstances of a network, which its designer does not choose.
+[[nodiscard]] bool is_circumstance(const std::vector<std::string>& path);
 /// The axes that the designer of a network chooses: those of its protocol, but not miners, network, faults and the
 /// problem to be solved.
 [[nodiscard]] std::vector<std::size_t> choice_axes(const study::Sweep& sweep);

@@ -5,6 +5,7 @@
 #include "stakemine/report/csv_writer.hpp"
 #include "stakemine/report/scale_report.hpp"
 
+#include "report/answer/finding.hpp"
 #include "report/text/limit_words.hpp"
 
 #include <algorithm>
@@ -36,7 +37,7 @@ std::string fields_text(const study::Remedy& remedy) {
 Advice advice_for(const study::SizeLimits& size, const study::Remedy& remedy) {
   Advice advice{advice_base_name(size.nodes), remedy.set, remedy.metric, remedy.before, remedy.after};
   advice.details.push_back({"nodes", size.nodes});
-  advice.details.push_back({"limit", limits_text(remedy.limits)});
+  advice.details.push_back({"limit", listed_words(remedy.limits)});
   if (remedy.kind) {
     advice.details.push_back({"kind", study::name_of(*remedy.kind)});
     advice.details.push_back({"lost_share", remedy.lost_share});

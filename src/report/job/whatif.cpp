@@ -7,6 +7,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/report/csv_writer.hpp"
+#include "stakemine/report/wording.hpp"
 #include "stakemine/study/journal.hpp"
 
 #include "report/page_data/shares.hpp"
@@ -133,6 +134,8 @@ TargetAnswer answer_target(const experiment::RunResult& result, std::size_t poin
   if (summary.interrupted && summary.rounds == 0)
     answer.problem = "No round ended in the time that this preview has. Choose fewer miners, or run and keep it.";
   answer.lost_share = experiment::lost_share(summary);
+  if (const auto success = answer.judgement.attack_success)
+    answer.warning = fmt::format("The attack succeeds on {} of the targeted rows.", format_percent(*success));
   for (const std::string& warning : summary.warnings)
     answer.warning += (answer.warning.empty() ? "" : " ") + capitalised(warning) + ".";
   const protocol::MetricId column{column_of(answer.judgement.measure)};

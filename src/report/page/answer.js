@@ -79,7 +79,7 @@ function measureTexts(run, unchanged) {
   const {measure, values = []} = run, write = writerOf(measure), time = run.virtual_time_s;
   const ends = [...new Set([Math.min(...values), Math.max(...values)].map(write))].join(' to ');
   const range = values.length > 1 ? `${ends} over ${values.length} seeds.` : 'This is one seed. Others may give another result.';
-  const isComparable = run !== unchanged && !unchanged.problem;
+  const isComparable = run !== unchanged && !unchanged.problem && unchanged.measure.path === measure.path;
   if (measure.path === 'virtual_time_s') {
     const pace = isComparable && areComparable(run, unchanged) ? comparedWith(unchanged.virtual_time_s / unchanged.rounds, time / run.rounds) : '';
     return [`A round takes ${duration(time / run.rounds)}${pace}`, values.length > 1 ? `The whole run: ${range}` : range];

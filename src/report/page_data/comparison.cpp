@@ -12,6 +12,7 @@
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/page_data/shares.hpp"
+#include "report/text/judgement_words.hpp"
 
 #include <algorithm>
 #include <fstream>
@@ -106,6 +107,8 @@ std::vector<std::string> names_of(const std::vector<StoredRun>& runs) {
         names[i] +=
             fmt::format("{}{} {}", names[i].empty() ? "" : ", ",
                         difference.pointer.substr(difference.pointer.rfind('/') + 1), plain(difference.values[i]));
+  const std::string& first = differences.front().pointer;
+  std::ranges::replace(names, std::string{}, "no " + first.substr(first.rfind('/') + 1));
   return std::set<std::string>(names.begin(), names.end()).size() == names.size() ? names : folders;
 }
 
@@ -132,6 +135,9 @@ void render_comparison(std::ostream& out, const std::vector<StoredRun>& runs, co
     members.text("aggregation", runs[i].result.summary.aggregation);
     members.flag("interrupted", runs[i].result.summary.interrupted);
     members.flag("usable", experiment::judge(runs[i].result.summary).is_usable());
+    const double lost = experiment::lost_share(runs[i].result.summary);
+    members.flag("loses_too_much", experiment::judge_loss(lost) == experiment::Loss::excessive);
+    members.text("loss", loss_beside(lost));
     write_summary_numbers(json, runs[i]);
     write_rounds(json, runs[i], std::clamp(kRoundsOfAllRuns / runs.size(), kLeastRoundsOfARun, kMostRoundsOfARun));
     json.end_object();

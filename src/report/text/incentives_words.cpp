@@ -7,6 +7,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "core/printable.hpp"
+#include "report/answer/finding.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/labelled_lines.hpp"
 
@@ -25,14 +26,6 @@ using game::StrategyReport;
 using statistics::Verdict;
 
 constexpr std::size_t kLeastNameWidth = 20, kMostNameWidth = 64;
-
-// "a, b and c"
-std::string listed_words(const std::vector<std::string>& words) {
-  std::string text;
-  for (std::size_t i = 0; i < words.size(); ++i)
-    text += (i == 0 ? "" : i + 1 < words.size() ? ", " : " and ") + words[i];
-  return text;
-}
 
 // Collects words under their keys, in the order in which the keys first appear.
 using WordsByKey = std::vector<std::pair<std::string, std::vector<std::string>>>;

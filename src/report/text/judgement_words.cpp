@@ -20,6 +20,8 @@ using experiment::Judgement;
 using experiment::Measure;
 using experiment::Outcome;
 
+constexpr const char* kNotClearlyBetter = "is not clearly better than a guess";
+
 // Returns the advantage of the first; it is negative if the first is worse.
 double advantage(const Judgement& first, const Judgement& second) {
   const double difference = first.value.value_or(0) - second.value.value_or(0);
@@ -39,12 +41,9 @@ std::string against_a_guess(const experiment::Summary& summary, const Judgement&
                      format_significant(*judgement.guess));
 }
 
-// With few test rows, even a figure far above that of a guess may be chance.
 const char* lack_of_learning(const Judgement& judgement) {
-  constexpr double kFarAbove = 0.1;
   if (!judgement.guess) return "learned nothing";
-  const bool is_far_above = judgement.interval && judgement.value > *judgement.guess + kFarAbove;
-  return is_far_above ? "is not clearly better than a guess" : "is no better than a guess";
+  return lacks_test_rows(judgement) ? kNotClearlyBetter : "is no better than a guess";
 }
 
 std::string divergence(const experiment::Summary& summary, const Judgement& judgement) {
@@ -108,6 +107,17 @@ std::string_view outcome_words(Outcome outcome) {
   STAKEMINE_ASSERT(false, "all values of Outcome are handled");
 }
 
+bool lacks_test_rows(const Judgement& judgement) {
+  constexpr double kFarAbove = 0.1;
+  if (judgement.outcome != Outcome::not_learned || !judgement.interval || !judgement.guess) return false;
+  const double guess = *judgement.guess;
+  return judgement.value > guess + kFarAbove || judgement.interval->high > guess + 2 * kFarAbove || guess >= 1;
+}
+
+std::string_view outcome_words(const Judgement& judgement) {
+  return lacks_test_rows(judgement) ? kNotClearlyBetter : outcome_words(judgement.outcome);
+}
+
 std::string problem_sentence(const experiment::Summary& summary, const Judgement& judgement) {
   const std::string cause = judgement.cause.empty() ? "" : ": " + judgement.cause;
   switch (judgement.outcome) {
@@ -155,6 +165,24 @@ bool is_clearly_better(const Judgement& first, const Judgement& second) {
   // std::hypot would need glibc 2.35.
   const double below = *first.value - first.interval->low, above = second.interval->high - *second.value;
   return advantage(first, second) > std::sqrt(below * below + above * above);
+}
+
+bool resists_clearly_better(const Judgement& first, const Judgement& second) {
+  constexpr double kClearDifference = 0.1;
+  return first.is_usable() && first.attack_success && second.attack_success &&
+         *first.attack_success + kClearDifference < *second.attack_success;
+}
+
+bool success_decides(const std::vector<Judgement>& runs) {
+  return std::ranges::any_of(runs, [&](const Judgement& one) {
+    return std::ranges::any_of(runs, [&](const Judgement& other) { return resists_clearly_better(one, other); }) &&
+           std::ranges::none_of(runs, [&](const Judgement& other) { return is_clearly_better(other, one); });
+  });
+}
+
+bool resists_before(const Judgement& first, const Judgement& second) {
+  if (!first.is_usable() || !second.is_usable()) return ranks_before(first, second);
+  return first.attack_success < second.attack_success;
 }
 
 const char* tie_rule(const Judgement& judgement) {

@@ -6,6 +6,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace stakemine::report {
 
@@ -29,6 +30,10 @@ inline constexpr const char* kLossRule =
 [[nodiscard]] std::string plain_measure_text(const experiment::Judgement& judgement);
 /// A predicate for a run, such as "diverged".
 [[nodiscard]] std::string_view outcome_words(experiment::Outcome outcome);
+/// Whether the model may have learned, but the test rows are too few to show it, or all of one class.
+[[nodiscard]] bool lacks_test_rows(const experiment::Judgement& judgement);
+/// The predicate of its outcome. It does not say "learned nothing" if the run lacks test rows.
+[[nodiscard]] std::string_view outcome_words(const experiment::Judgement& judgement);
 /// A sentence that says why a run is not usable; empty if it is.
 [[nodiscard]] std::string problem_sentence(const experiment::Summary& summary, const experiment::Judgement& judgement);
 /// The cost of the attack by the measure that fits the task, as attack_cost() of wording.hpp.
@@ -39,6 +44,15 @@ inline constexpr const char* kLossRule =
 [[nodiscard]] const char* tie_rule(const experiment::Judgement& judgement);
 /// Orders the judgements of one task: usable ones first, then those with the better value.
 [[nodiscard]] bool ranks_before(const experiment::Judgement& first, const experiment::Judgement& second);
+
+/// Whether the runs are compared by the success of their attack, since poisoned data can leave the accuracy as it is.
+/// They are if one resists clearly better than another, and has no clearly worse model than any. The next two functions
+/// then take the place of is_clearly_better() and ranks_before().
+[[nodiscard]] bool success_decides(const std::vector<experiment::Judgement>& runs);
+[[nodiscard]] bool resists_clearly_better(const experiment::Judgement& first, const experiment::Judgement& second);
+[[nodiscard]] bool resists_before(const experiment::Judgement& first, const experiment::Judgement& second);
+inline constexpr const char* kSuccessTieRule = "Options tie if the attack's success differs by at most 10 points.";
+
 [[nodiscard]] std::string capitalised(std::string text);
 
 }  // namespace stakemine::report

@@ -5,6 +5,7 @@
 #include "stakemine/report/scale_report.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/answer/finding.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
@@ -60,15 +61,6 @@ std::string factor_text(double factor) {
   return factor < 0.995 ? format_significant(factor) : fmt::format("{:.{}f}", factor, factor < 9.95 ? 1 : 0);
 }
 
-std::string limits_text(const std::vector<std::string>& limits) {
-  std::string text;
-  for (const std::string& limit : limits) {
-    if (!text.empty()) text += &limit == &limits.back() ? " and " : ", ";
-    text += limit;
-  }
-  return text;
-}
-
 double first_seed_factor(const study::Remedy& remedy) {
   return std::max(remedy.before, remedy.after) / std::min(remedy.before, remedy.after);
 }
@@ -79,7 +71,7 @@ std::vector<AdviceRow> advice_rows(const study::LimitSearch& search) {
     if (size.remedies.empty()) rows.push_back({size.nodes, "–", size.is_complete ? "none found" : "unknown", ""});
     for (const study::Remedy& remedy : size.remedies)
       rows.push_back({size.nodes, remedy.factor ? factor_text(remedy.factor->value) : "–",
-                      limits_text(remedy.limits) + loss_beside(remedy.lost_share), printed_change(remedy),
+                      listed_words(remedy.limits) + loss_beside(remedy.lost_share), printed_change(remedy),
                       remedy.kind ? std::string{study::name_of(*remedy.kind)} : "",
                       before_and_after(remedy.round_s, format_duration), before_and_after(remedy.cost, cost_figure)});
   }

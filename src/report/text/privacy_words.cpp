@@ -3,6 +3,7 @@
 
 #include "stakemine/report/wording.hpp"
 
+#include "report/answer/finding.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <cmath>
@@ -22,18 +23,11 @@ std::string unit_name(const experiment::PrivacyReport& privacy) {
   return privacy.unit == "record" ? "a record" : "a miner";
 }
 
-std::string joined(const std::vector<std::string>& parts) {
-  std::string text;
-  for (std::size_t i = 0; i < parts.size(); ++i)
-    text += (i == 0 ? "" : i + 1 == parts.size() ? " and " : ", ") + parts[i];
-  return text;
-}
-
-// Empty if the task has no model.
+// Empty if the task has no model, or if the run without protection failed.
 std::string cost_in_quality(const experiment::Summary& summary, const experiment::UnprotectedRun& other) {
   constexpr double kLeastShown = 0.0005;
   const experiment::Judgement own = experiment::judge(summary), unprotected = experiment::judge(summary, other);
-  if (own.measure == experiment::Measure::time || !unprotected.value) return {};
+  if (own.measure == experiment::Measure::time || !unprotected.value || !unprotected.is_usable()) return {};
   if (own.measure == experiment::Measure::accuracy) {
     const double lost = *unprotected.value - own.value.value_or(0);
     return lost >= kLeastShown ? format_points(lost) + " of accuracy" : "no accuracy";
@@ -51,15 +45,16 @@ std::string costs_text(const experiment::Summary& summary, const experiment::Unp
   const auto per_round = [](double total, std::uint64_t rounds) { return total / static_cast<double>(rounds); };
   // Rounds that were given up end early, so their bytes and times are not those of protected rounds.
   const bool has_whole_rounds = summary.rounds > summary.rounds_without_update && other.rounds > 0;
-  if (has_whole_rounds && summary.bytes != other.bytes && other.bytes > 0) {
-    costs.push_back(
-        fmt::format("{:.3g} times the bytes", per_round(static_cast<double>(summary.bytes), summary.rounds) /
-                                                  per_round(static_cast<double>(other.bytes), other.rounds)));
-    const double longer_s =
-        per_round(summary.virtual_time_s, summary.rounds) - per_round(other.virtual_time_s, other.rounds);
-    if (longer_s > 0) costs.push_back(fmt::format("{} a round", format_duration(longer_s)));
+  if (has_whole_rounds && other.bytes > 0) {
+    constexpr double kLeastShare = 0.005;
+    const double times = per_round(static_cast<double>(summary.bytes), summary.rounds) /
+                         per_round(static_cast<double>(other.bytes), other.rounds);
+    if (std::abs(times - 1) > kLeastShare) costs.push_back(fmt::format("{:.3g} times the bytes", times));
+    const double before_s = per_round(other.virtual_time_s, other.rounds);
+    const double longer_s = per_round(summary.virtual_time_s, summary.rounds) - before_s;
+    if (longer_s > kLeastShare * before_s) costs.push_back(fmt::format("{} a round", format_duration(longer_s)));
   }
-  return costs.empty() ? "neither bytes nor time" : joined(costs);
+  return costs.empty() ? "neither bytes nor time" : listed_words(costs);
 }
 
 }  // namespace

@@ -3,6 +3,8 @@
 
 #include "stakemine/report/wording.hpp"
 
+#include "report/answer/finding.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -51,11 +53,8 @@ std::string describe_excess(const StressReport& report) {
 
 std::string describe_left_out(const StressReport& report) {
   if (report.cells.empty() || report.cells.front().left_out.empty()) return "";
-  const std::vector<std::string>& parts = report.cells.front().left_out;
-  std::string names;
-  for (std::size_t i = 0; i < parts.size(); ++i)
-    names += (i == 0 ? "" : i + 1 < parts.size() ? ", " : " and ") + parts[i];
-  return fmt::format("The test in real time left out what needs simulated time: {}.", names);
+  return fmt::format("The test in real time left out what needs simulated time: {}.",
+                     listed_words(report.cells.front().left_out));
 }
 
 }  // namespace stakemine::report

@@ -116,7 +116,7 @@ std::string attack_cost(const experiment::AttackReport& attack) {
     const double damage = *attack.accuracy_damage;
     if (std::abs(damage) < kNoPoints) return "cost the network no accuracy";
     if (damage < 0)
-      return fmt::format("did no damage: the accuracy was {} higher than without it", format_points(damage));
+      return fmt::format("cost no accuracy: the model is {} better than without it", format_points(damage));
     return fmt::format("cost the network {} of accuracy", format_points(damage));
   }
   if (attack.loss_damage) {
@@ -144,8 +144,9 @@ std::string pay_for_work(const experiment::MoneyReport& money) {
   if (groups.size() < 2) return {};
   // Pay for no work at all is infinitely good pay.
   std::ranges::stable_sort(groups, std::greater<>{}, [](const GroupPay& group) { return group.pay / group.work; });
+  if (groups.size() > kMostNamed) groups.erase(groups.begin() + kMostNamed - 1, groups.end() - 1);
   std::string text;
-  for (std::size_t i = 0; i < std::min(groups.size(), kMostNamed); ++i)
+  for (std::size_t i = 0; i < groups.size(); ++i)
     text += fmt::format("{}{} got {} of the pay for {} of the work", i == 0 ? "" : "; ", groups[i].group,
                         format_percent(groups[i].pay), format_percent(groups[i].work));
   return text;
