@@ -22,8 +22,8 @@ constexpr std::uint64_t kMostMinorPairs = 256;
 
 // Ranks certified candidates by verdict, then by gain, so that an undecided one is not hidden by an unprofitable one.
 std::tuple<bool, bool, bool, double> rank_of(const Candidate& candidate) {
-  const statistics::PairedGain& gain = candidate.measured.gain;
-  return {candidate.measured.failure.empty(), is_profitable(candidate), gain.verdict == Verdict::undecided, gain.gain};
+  const Measured& measured = candidate.measured;
+  return {measured.failure.empty(), is_profitable(candidate), is_undecided(candidate), measured.gain.gain};
 }
 
 Candidate* same_deviation(std::vector<Candidate>& chosen, const Candidate& candidate) {
@@ -131,8 +131,7 @@ class Certification {
     for (Members& members : members_) {
       std::vector<Candidate*> ranked;
       for (Candidate& candidate : members.candidates)
-        if (candidate.measured.failure.empty() && candidate.measured.gain.verdict != Verdict::not_profitable)
-          ranked.push_back(&candidate);
+        if (is_profitable(candidate) || is_undecided(candidate)) ranked.push_back(&candidate);
       std::ranges::stable_sort(ranked, std::greater<>{}, [](const Candidate* one) { return gain_of(*one); });
       const std::size_t quarter = members.each.size() / 4 + 1;
       for (std::size_t i = 0; i < ranked.size(); ++i)
@@ -144,8 +143,7 @@ class Certification {
     for (Members& members : members_) {
       const Candidate* const leader = &*std::ranges::max_element(members.candidates, {}, gain_of);
       for (Candidate& candidate : members.candidates)
-        if (is_profitable(candidate) || (&candidate == leader && gain_of(candidate) > task_.tolerance))
-          chosen.push_back(&candidate);
+        if (is_profitable(candidate) || (&candidate == leader && is_undecided(candidate))) chosen.push_back(&candidate);
     }
     return chosen;
   }

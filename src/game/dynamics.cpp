@@ -85,6 +85,7 @@ class Dynamics {
       for (const Deviation& one : move.gaining) singles_[{group, one.place}] = {one.strategy, one.alternative};
     } else {
       play(group, played_of(move));
+      if (!move.any_member_gains && !move.deviation.leaves) report_.has_uncertain_moves = true;
     }
     std::erase_if(singles_, [&](const auto& single) {
       return single.first.first == group && (!moves_members(move) || single.second.strategy == strategy_of(group));
@@ -126,9 +127,7 @@ class Dynamics {
   }
 
   static bool has_undecided(const std::vector<Candidate>& candidates) {
-    return std::ranges::any_of(candidates, [](const Candidate& candidate) {
-      return candidate.measured.gain.verdict == statistics::Verdict::undecided;
-    });
+    return std::ranges::any_of(candidates, is_undecided);
   }
 
   [[nodiscard]] experiment::ExperimentConfig config_of(const std::map<std::string, Alternative>& played) const {

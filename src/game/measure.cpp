@@ -3,6 +3,8 @@
 
 #include "stakemine/core/tree_sum.hpp"
 
+#include "game/members.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <numeric>
@@ -47,6 +49,23 @@ bool is_settled(const Measured& measured, const Precision& precision) {
          stays_undecided(measured, precision.looks.back(), precision.tolerance);
 }
 
+// If most updates are caught, the scatter of the pairs shows how much more can be lost.
+bool are_detections_rare(const Deviation& deviation, std::span<const Pair> pairs, std::uint64_t detections) {
+  std::uint64_t members = 0;
+  for (const Pair& pair : pairs) members += pair.members;
+  return 2 * detections / deviation.setting->config.rounds < members * identities_of(deviation);
+}
+
+// In a few pairs, a member may be caught every time, and its loss then looks certain. But an event that is expected
+// three times is missing with a probability of 5 %.
+void allow_for_escapes(statistics::PairedGain& gain, const statistics::Detections& caught, double pay,
+                       double tolerance) {
+  constexpr std::uint64_t kUnseenEscapes = 3;
+  const auto escapes = static_cast<double>(std::min(kUnseenEscapes, caught.count));
+  gain.interval.high = std::max(gain.interval.high, gain.gain + escapes * caught.cost / pay);
+  gain.verdict = statistics::judge(gain.interval, tolerance);
+}
+
 void doubt_early_verdict(statistics::PairedGain& gain, double tolerance) {
   const statistics::Interval wide{.low = std::lerp(gain.gain, gain.interval.low, 2.0),
                                   .high = std::lerp(gain.gain, gain.interval.high, 2.0)};
@@ -73,9 +92,13 @@ Measured estimate_gain(const Deviation& deviation, std::span<const Pair> pairs, 
   if (measured.failure.empty() && tree_sum(pay) <= 0) measured.failure = "honest members earn nothing";
   if (!measured.failure.empty()) return measured;
   statistics::GainOptions options{.comparisons = precision.comparisons, .tolerance = precision.tolerance};
-  if (can_be_punished(deviation))
-    options.detections = {.count = static_cast<std::uint64_t>(tree_sum(detections)), .cost = statistics::mean(costs)};
+  const statistics::Detections caught{.count = static_cast<std::uint64_t>(tree_sum(detections)),
+                                      .cost = statistics::mean(costs)};
+  const bool is_checked = can_be_punished(deviation);
+  if (is_checked && are_detections_rare(deviation, pairs, caught.count)) options.detections = caught;
   measured.gain = statistics::paired_gain({honest, deviating, pay}, options);
+  if (is_checked && pairs.size() < kSurePairs)
+    allow_for_escapes(measured.gain, caught, tree_sum(pay), precision.tolerance);
   return measured;
 }
 

@@ -27,7 +27,8 @@ bool is_drawn(const MaybeQuantity& quantity) {
 }
 
 bool has_recorded_weights(const experiment::ValidatorGroupConfig& group) {
-  return group.behavior.name() == "recorded";
+  const auto rater = group.behavior.make();
+  return rater->rates_all() && !rater->evaluates();
 }
 
 // Returns how the members of a group are told apart; nothing if they are alike.
@@ -95,6 +96,12 @@ std::uint64_t owners_of(const ExperimentConfig& config, std::string_view group) 
   for (const experiment::MinerGroup& one : config.miners) count += one.name == group ? *one.count : 0;
   for (const experiment::ValidatorGroupConfig& one : config.validators) count += one.name == group ? one.count : 0;
   return count;
+}
+
+std::uint64_t identities_of(const Deviation& deviation) {
+  const auto& miners = deviation.alternative->miners;
+  const auto group = std::ranges::find(miners, deviation.group, &experiment::MinerGroup::name);
+  return group == miners.end() ? 1 : group->identities;
 }
 
 bool stakes_differ(const ExperimentConfig& config, std::string_view group) {

@@ -19,6 +19,8 @@ namespace stakemine::game {
 inline constexpr std::uint64_t kMostSingleMembers = 64;
 
 [[nodiscard]] std::uint64_t owners_of(const experiment::ExperimentConfig& config, std::string_view group);
+/// The number of identities of each member that deviates.
+[[nodiscard]] std::uint64_t identities_of(const Deviation& deviation);
 [[nodiscard]] bool stakes_differ(const experiment::ExperimentConfig& config, std::string_view group);
 
 /// Returns the same deviation for each member or stratum of its group; nothing if the members are alike. Members keep

@@ -38,6 +38,15 @@ Value type(const char* name) {
   return Value::make_object({{"type", name}});
 }
 
+bool is_attack(const adversary::Behavior& behavior) {
+  return !behavior.is_honest();
+}
+
+bool is_attack(const consensus::Rater& rater) {
+  const bool rates_honestly = rater.evaluates() || rater.rates_all();
+  return !rates_honestly || rater.delay_s() > 0 || rater.voting() != consensus::VotingBehavior::faithful;
+}
+
 // Collects the built-in strategies of a group.
 class BuiltIn {
  public:
@@ -53,13 +62,14 @@ class BuiltIn {
   }
   // Adds one strategy that chooses among all behaviours of the family that are not honest and have no strategy of
   // their own.
-  void add_attack(const config::FamilyBase& family, const std::vector<std::string_view>& honest) {
+  template <class Base>
+  void add_attack(const config::Family<Base>& family) {
     std::vector<Value> names;
     for (const std::string_view name : family.names()) {
       const auto is_named = [&](const Option& option) {
         return option.change.group == group_ && option.change.name == name;
       };
-      if (std::ranges::count(honest, name) == 0 && std::ranges::none_of(options_, is_named)) names.emplace_back(name);
+      if (is_attack(*family.choose(name).make()) && std::ranges::none_of(options_, is_named)) names.emplace_back(name);
     }
     add("attack", {}, {values("/behavior", std::move(names))});
     options_.back().attacks = true;
@@ -83,12 +93,14 @@ void add_miners(const ExperimentConfig& config, const experiment::MinerGroup& gr
   built_in.add("lazy", {{{"behavior"}, type("lazy")}}, {range("/behavior/share", 0.05, 0.95)});
   const Value sometimes = Value::make_object({{"type", "intermittent"}, {"behavior", "free_rider"}});
   built_in.add("intermittent", {{{"behavior"}, sometimes}}, {range("/behavior/share", 0.05, 0.95)});
-  if (config.protocol.verification && config.protocol.verification.name() != "audit")
+  // A good record can save copies, or lower the rate of audits.
+  if (const auto& checks = config.protocol.verification;
+      checks && (checks.make()->maximum_copies() > 1 || config.protocol.reputation))
     built_in.add("free_rider_when_trusted", {{{"behavior"}, sometimes}},
                  {range("/behavior/after_checks", 1, 100, true)});
   if (config.protocol.reputation)
     built_in.add("whitewash", {{{"behavior"}, type("free_rider")}, {{"whitewash"}, true}});
-  built_in.add_attack(adversary::Behavior::family(), {"honest"});
+  built_in.add_attack(adversary::Behavior::family());
   built_in.add("identities", {}, {range("/identities", 2, 64, true)});
   built_in.add_leave();
 }
@@ -98,7 +110,7 @@ void add_validators(const experiment::ValidatorGroupConfig& group, std::vector<O
   built_in.add("lazy", {{{"behavior"}, "lazy"}});
   built_in.add("weight_copier", {{{"behavior"}, type("weight_copier")}}, {values("/behavior/lag", {1, 4, 16})});
   built_in.add("silent", {{{"behavior"}, "silent"}});
-  built_in.add_attack(consensus::Rater::family(), {"honest", "recorded", "ranking"});
+  built_in.add_attack(consensus::Rater::family());
   built_in.add_leave();
 }
 

@@ -31,7 +31,7 @@ std::vector<double> as_numbers(const std::vector<std::uint64_t>& values, std::si
   return numbers;
 }
 
-// What a detection takes: the pay for an update, the slashed stake, and the pay of the rounds in jail.
+// What a detection takes: the pay for an update, the slashed stake of one identity, and the pay of the rounds in jail.
 double detection_cost(const experiment::ExperimentConfig& config, double pay, double updates, double stake) {
   double cost = updates > 0 ? pay / updates : 0;
   if (const auto& slashing = config.incentives.slashing)
@@ -265,8 +265,9 @@ void PairedRuns::run_bundle(const Job& job, experiment::SeedRuns& runs, Bundle& 
       pair.pay += tree_sum(job.paying->groups.at(partner).pay);
     }
     const double count = static_cast<double>(std::max<std::size_t>(1, members[i].size()));
-    pair.detection_cost = detection_cost(config, sum_of(own.pay, members[i]) / count,
-                                         sum_of(own.updates, members[i]) / count, pair.stake / count);
+    pair.detection_cost =
+        detection_cost(config, sum_of(own.pay, members[i]) / count, sum_of(own.updates, members[i]) / count,
+                       pair.stake / count / static_cast<double>(identities_of(deviation)));
     if (!result) continue;
     const experiment::HolderTable& after = result->holders;
     pair.deviating = sum_of(experiment::sum_by_owner(config, deviation.group, after.profit), members[i]);

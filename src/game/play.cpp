@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/game/play.hpp"
 
+#include "stakemine/adversary/behavior.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/interruption.hpp"
@@ -18,19 +19,18 @@
 namespace stakemine::game {
 namespace {
 
-using statistics::Verdict;
-
 // The journal numbers the runs in the order in which a study asks for them. Raise this number if that order changes.
-constexpr int kOrderOfRuns = 4;
+constexpr int kOrderOfRuns = 5;
 
 Honesty honesty_of(const std::vector<Candidate>& best) {
-  const auto any = [&](Verdict verdict) {
-    return std::ranges::any_of(best, [&](const Candidate& one) {
-      return one.measured.failure.empty() && one.measured.gain.verdict == verdict;
-    });
-  };
-  if (any(Verdict::profitable)) return Honesty::exploitable;
-  return best.empty() || any(Verdict::undecided) ? Honesty::undecided : Honesty::best_response;
+  if (std::ranges::any_of(best, is_profitable)) return Honesty::exploitable;
+  return best.empty() || std::ranges::any_of(best, is_undecided) ? Honesty::undecided : Honesty::best_response;
+}
+
+// Whether a miner never works, and uses nobody else's work either.
+bool rides_free(const adversary::Behavior& behavior) {
+  return behavior.work_share() == 0 && behavior.intermittence() == nullptr &&
+         behavior.knowledge() == adversary::Knowledge::own_update;
 }
 
 // Returns the share of its pay that a miner keeps if it does no work, if that is all of it and nothing is taken.
@@ -42,7 +42,7 @@ std::optional<double> pay_without_work(const Candidate& candidate, const experim
     return std::ranges::find(network.miners, deviation.group, &experiment::MinerGroup::name);
   };
   const auto own = group_in(rules), changed = group_in(*deviation.alternative);
-  if (own == rules.miners.end() || changed->behavior.name() != "free_rider" || own->behavior.name() != "honest" ||
+  if (own == rules.miners.end() || !rides_free(*changed->behavior.make()) || !own->behavior.make()->is_honest() ||
       changed->identities != own->identities || !deviation.with.empty() ||
       candidate.measured.gain.interval.high < kSmallLoss)
     return std::nullopt;

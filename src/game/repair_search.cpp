@@ -22,7 +22,7 @@ using statistics::Verdict;
 constexpr int kRepairHalvings = 8, kRepairRounds = 6;
 // A repair of single deviations is a step towards one for all, and may be coarser.
 constexpr int kPartialHalvings = 6;
-// Bisection tests only so many strategies, those that gain most. The search at its end tries all others.
+// Bisection tests only so many strategies, those that gain most. All others are tested at its end.
 constexpr std::size_t kTestedStrategies = 3;
 
 // Users type the value again, so it has three digits if such a number lies between the two others.
@@ -38,6 +38,18 @@ Value strictest_of(const config::AxisConfig& rule) {
   return rule.range ? rule.range->to : rule.values.back();
 }
 
+std::string verdict_key(const Candidate& candidate, const Setting& setting, double tolerance) {
+  return fmt::format("{} {} {} {} {}", setting.id, tolerance, candidate.deviation.group,
+                     candidate.deviation.strategy.text(), member_name(candidate.deviation));
+}
+
+// Checks are drawn, so a run with few updates says little about their share.
+std::uint64_t seeds_of_costs(const experiment::ExperimentConfig& config) {
+  constexpr std::uint64_t kUpdates = 4096, kMostSeeds = 256;
+  if (!config.protocol.verification) return kSeedsOfMeans;
+  return std::clamp(kUpdates / config.rounds / config.miner_count(), kSeedsOfMeans, kMostSeeds);
+}
+
 }  // namespace
 
 RepairSearch::RepairSearch(Study& study, config::AxisConfig rule, std::vector<config::Override> with,
@@ -51,25 +63,30 @@ RepairSearch::RepairSearch(Study& study, config::AxisConfig rule, std::vector<co
 }
 
 RepairReport RepairSearch::run() {
+  find_value();
+  if (!report_.high && judge_known(strictest_of(rule_), Step::decision) == Verdict::undecided)
+    report_.undecided = profitable_.front().deviation.strategy;
+  return report_;
+}
+
+void RepairSearch::find_value() {
   for (int round = 0; round < kRepairRounds; ++round) {
     const std::optional<Value> high = least_against_known();
     if (!high) report_.remaining = profitable_.front().deviation.strategy;
-    if (!high || !lets_the_network_run(*high)) return report_;
+    if (!high || !lets_the_network_run(*high)) return;
     const Verdict verdict = accept_if_enough(*high);
     if (verdict == Verdict::profitable) report_.low = *high;
-    if (verdict == Verdict::not_profitable) return report_;
+    if (verdict == Verdict::not_profitable) return;
   }
   bisect_against_all();
-  return report_;
 }
 
 // Each value has let another strategy gain, as a minimum stake does with fewer and fewer identities.
 void RepairSearch::bisect_against_all() {
   constexpr int kHalvings = 4;
   const auto judge = [&](const Value& value) {
-    if (!lets_the_network_run(value)) return Verdict::not_profitable;  // It is no repair, but a milder value may be.
-    const Verdict known = judge_known(value, Step::decision);
-    return known == Verdict::not_profitable ? accept_if_enough(value) : known;
+    // A value that stops the network is no repair, but a milder one may be.
+    return lets_the_network_run(value) ? accept_if_enough(value) : Verdict::not_profitable;
   };
   const auto between = [&](const Value& a, const Value& b) { return short_value_between(rule_, a, b); };
   if (Value high = strictest_of(rule_); judge(high) == Verdict::not_profitable)
@@ -81,18 +98,38 @@ bool RepairSearch::lets_the_network_run(const Value& value) {
   return setting != nullptr && costs_of(*setting) && study_.runs.early_end(*setting, kFirstCertifyingSeed).empty();
 }
 
+// Tests the known strategies, then searches among all, and tests those that seem to gain. The first one that is not
+// clearly unprofitable joins the known ones.
 Verdict RepairSearch::accept_if_enough(const Value& value) {
+  if (const Verdict known = judge_known(value, Step::decision); known != Verdict::not_profitable) return known;
   const auto setting = setting_at(value);
-  const std::optional<GainRow> at_accepted = report_.largest_gain;
-  const Verdict verdict = judge_all(setting);
-  if (verdict == Verdict::not_profitable) {
-    report_.high = value;
-    report_.costs_before = costs_of(*study_.honest).value_or(RuleCosts{});
-    report_.costs_after = costs_of(*setting).value_or(RuleCosts{});
-  } else if (report_.high) {
-    report_.largest_gain = at_accepted;
+  const double tolerance = study_.rules.game.tolerance;
+  std::vector<Candidate> found = search_all(setting);
+  std::optional<StrategyReport> undecided;
+  for (Candidate& candidate : found) {
+    if (candidate.measured.gain.gain <= tolerance) {
+      if (!undecided && is_undecided(candidate) && !is_known_to_lose(candidate, *setting))
+        undecided = candidate.deviation.strategy;
+      continue;
+    }
+    const Verdict verdict =
+        is_profitable(candidate) ? Verdict::profitable : judge_one(candidate, setting, tolerance, Step::decision);
+    if (verdict == Verdict::not_profitable) continue;
+    profitable_.insert(profitable_.begin(), std::move(candidate));
+    return verdict;
   }
-  return verdict;
+  report_.high = value;
+  report_.undecided = undecided;
+  report_.largest_gain = found.empty() ? std::nullopt : std::optional{row_of(found.front())};
+  const std::uint64_t seeds = seeds_of_costs(setting->config);
+  report_.costs_before = costs_of(*study_.honest, seeds).value_or(RuleCosts{});
+  report_.costs_after = costs_of(*setting, seeds).value_or(RuleCosts{});
+  return Verdict::not_profitable;
+}
+
+bool RepairSearch::is_known_to_lose(const Candidate& candidate, const Setting& setting) const {
+  const auto known = study_.verdicts.find(verdict_key(candidate, setting, study_.rules.game.tolerance));
+  return known != study_.verdicts.end() && known->second == Verdict::not_profitable;
 }
 
 std::optional<Value> RepairSearch::least_against_known() {
@@ -149,15 +186,16 @@ std::shared_ptr<const Setting> RepairSearch::setting_at(const Value& value) {
   return known->second;
 }
 
-std::optional<RuleCosts> RepairSearch::costs_of(const Setting& setting) {
-  return study_.runs.costs(setting, kFirstCertifyingSeed, kFirstCertifyingSeed + kSeedsOfMeans);
+std::optional<RuleCosts> RepairSearch::costs_of(const Setting& setting, std::uint64_t seeds) {
+  // Rules that leave a network without pay under one of the further seeds still have costs.
+  const auto costs = study_.runs.costs(setting, kFirstCertifyingSeed, kFirstCertifyingSeed + seeds);
+  return costs || seeds == kSeedsOfMeans ? costs : costs_of(setting);
 }
 
 // A strategy that the rules make impossible is not profitable.
 Verdict RepairSearch::judge_one(const Candidate& candidate, const std::shared_ptr<const Setting>& setting,
                                 double tolerance, Step step) {
-  const std::string key = fmt::format("{} {} {} {} {}", setting->id, tolerance, candidate.deviation.group,
-                                      candidate.deviation.strategy.text(), member_name(candidate.deviation));
+  const std::string key = verdict_key(candidate, *setting, tolerance);
   if (const auto known = study_.verdicts.find(key); known != study_.verdicts.end()) return known->second;
   const auto deviation = under_rules(candidate, setting);
   if (!deviation) return Verdict::not_profitable;
@@ -170,15 +208,16 @@ Verdict RepairSearch::judge_one(const Candidate& candidate, const std::shared_pt
   if (const experiment::GameConfig& game = study_.rules.game; game.repairs) {
     precision.gives_up_from = precision.looks.back();
     if (game.pairs > precision.looks.back()) precision.looks.push_back(game.pairs);
-  } else if (step == Step::bisection) {
+  } else if (step == Step::bisection && !needs_many_pairs_) {
     precision.looks.pop_back();
   }
   const Measured measured = measure(study_.runs, {&*deviation, 1}, precision).front();
+  if (measured.pairs > kSurePairs && setting == setting_at(strictest_of(rule_))) needs_many_pairs_ = true;
   return study_.verdicts[key] = measured.failure.empty() ? measured.gain.verdict : Verdict::not_profitable;
 }
 
-// Tests whether any of the known strategies is still profitable. The first one that is not clearly unprofitable ends
-// the test, and is tested first next time.
+// Tests whether any of the known strategies is still profitable. The one that gives the verdict is tested first next
+// time. An undecided one ends a step of the bisection, but a decision looks on for a certain gain.
 Verdict RepairSearch::judge_known(const Value& value, Step step) {
   const auto setting = setting_at(value);
   if (setting == nullptr) return Verdict::not_profitable;
@@ -187,13 +226,15 @@ Verdict RepairSearch::judge_known(const Value& value, Step step) {
   if (const auto before = costs_of(*study_.honest), after = costs_of(*setting); before && after)
     tolerance *= std::min(1.0, before->pay / after->pay);
   std::size_t count = step == Step::bisection ? kTestedStrategies : profitable_.size();
+  Verdict worst = Verdict::not_profitable;
   for (auto candidate = profitable_.begin(); candidate != profitable_.end() && count > 0; ++candidate, --count) {
     const Verdict verdict = judge_one(*candidate, setting, tolerance, step);
-    if (verdict == Verdict::not_profitable) continue;
+    if (verdict == Verdict::not_profitable || verdict == worst) continue;
+    worst = verdict;
     std::rotate(profitable_.begin(), candidate, candidate + 1);
-    return verdict;
+    if (verdict == Verdict::profitable || step == Step::bisection) break;
   }
-  return Verdict::not_profitable;
+  return worst;
 }
 
 // The rules may allow built-in strategies that the present ones do not.
@@ -209,9 +250,7 @@ std::vector<Option> RepairSearch::options_in(const Setting& setting) {
   return options;
 }
 
-// Searches among all strategies, and tests those that seem to gain. The first one that is not clearly unprofitable
-// joins the known ones.
-Verdict RepairSearch::judge_all(const std::shared_ptr<const Setting>& setting) {
+std::vector<Candidate> RepairSearch::search_all(const std::shared_ptr<const Setting>& setting) {
   constexpr std::uint64_t kPairs = 64;
   const SearchTask task{.rules = &setting->config,
                         .setting = setting,
@@ -222,16 +261,7 @@ Verdict RepairSearch::judge_all(const std::shared_ptr<const Setting>& setting) {
                         .derives_options = report_.against.empty()};
   std::vector<Candidate> found = find_best_strategies(task, study_.runs, tried_);
   sort_by_gain(found);
-  report_.largest_gain = found.empty() ? std::nullopt : std::optional{row_of(found.front())};
-  for (Candidate& candidate : found) {
-    if (candidate.measured.gain.gain <= task.tolerance) break;
-    const Verdict verdict =
-        is_profitable(candidate) ? Verdict::profitable : judge_one(candidate, setting, task.tolerance, Step::decision);
-    if (verdict == Verdict::not_profitable) continue;
-    profitable_.insert(profitable_.begin(), std::move(candidate));
-    return verdict;
-  }
-  return Verdict::not_profitable;
+  return found;
 }
 
 }  // namespace stakemine::game

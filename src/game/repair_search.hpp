@@ -32,6 +32,7 @@ class RepairSearch {
   /// A step of the bisection tests fewer strategies in fewer pairs than one that decides whether there is a repair.
   enum class Step { bisection, decision };
 
+  void find_value();
   void bisect_against_all();
   /// A rule that stops the network is no repair.
   [[nodiscard]] bool lets_the_network_run(const config::Value& value);
@@ -42,18 +43,22 @@ class RepairSearch {
   /// Returns nothing if these rules make the strategy impossible.
   [[nodiscard]] static std::optional<Deviation> under_rules(const Candidate& candidate,
                                                             const std::shared_ptr<const Setting>& setting);
-  [[nodiscard]] std::optional<RuleCosts> costs_of(const Setting& setting);
+  [[nodiscard]] std::optional<RuleCosts> costs_of(const Setting& setting, std::uint64_t seeds = kSeedsOfMeans);
+  [[nodiscard]] bool is_known_to_lose(const Candidate& candidate, const Setting& setting) const;
   [[nodiscard]] statistics::Verdict judge_one(const Candidate& candidate, const std::shared_ptr<const Setting>& setting,
                                               double tolerance, Step step);
   [[nodiscard]] statistics::Verdict judge_known(const config::Value& value, Step step);
   [[nodiscard]] std::vector<Option> options_in(const Setting& setting);
-  [[nodiscard]] statistics::Verdict judge_all(const std::shared_ptr<const Setting>& setting);
+  /// Returns the best strategies under these rules, those that gain most first.
+  [[nodiscard]] std::vector<Candidate> search_all(const std::shared_ptr<const Setting>& setting);
 
   Study& study_;
   config::AxisConfig rule_;
   std::vector<Candidate> profitable_;
   std::vector<GainRow>& tried_;
   RepairReport report_;
+  /// Even the strictest value had no verdict after a few pairs, as with a large slash that is seldom taken.
+  bool needs_many_pairs_ = false;
 };
 
 }  // namespace stakemine::game

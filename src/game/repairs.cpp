@@ -111,24 +111,27 @@ class Repairs {
     }
   }
 
-  std::optional<RepairReport> first_repair(const std::vector<config::AxisConfig>& rules, const Changes& with,
-                                           std::vector<Candidate> known, const std::vector<DeviationName>& against) {
-    for (const config::AxisConfig& rule : rules)
-      if (RepairReport repair = search(rule, with, known, against); repair.high) return repair;
-    return std::nullopt;
+  // Without a repair, it returns the first search that ended undecided, or else an empty report.
+  RepairReport first_repair(const std::vector<config::AxisConfig>& rules, const Changes& with,
+                            std::vector<Candidate> known, const std::vector<DeviationName>& against) {
+    RepairReport none;
+    none.against = against;
+    none.remaining = known.front().deviation.strategy;
+    for (const config::AxisConfig& rule : rules) {
+      RepairReport repair = search(rule, with, known, against);
+      if (repair.high) return repair;
+      if (repair.undecided && !repair.failed_run && !none.undecided) none = std::move(repair);
+    }
+    return none;
   }
 
   RepairReport repair_of(const Candidate& deviation) {
     const std::vector<DeviationName> against{{deviation.deviation.group, deviation.deviation.strategy.name}};
-    std::optional<RepairReport> repair = first_repair(rules_, {}, {deviation}, against);
-    if (const Changes audits{audits_with(kFirstAudits)};
-        !repair && !study_.rules.game.repairs && needs_audits(deviation))
-      repair = first_repair(rules_after(audits), audits, {deviation}, against);
-    if (repair) return *repair;
-    RepairReport none;
-    none.against = against;
-    none.remaining = deviation.deviation.strategy;
-    return none;
+    RepairReport alone = first_repair(rules_, {}, {deviation}, against);
+    if (alone.high || study_.rules.game.repairs || !needs_audits(deviation)) return alone;
+    const Changes audits{audits_with(kFirstAudits)};
+    RepairReport audited = first_repair(rules_after(audits), audits, {deviation}, against);
+    return audited.high || !alone.undecided ? audited : alone;
   }
 
   // Adds the changes of a repair. If two repairs change the same rule, the stricter value counts.
@@ -147,8 +150,8 @@ class Repairs {
   }
 
   // Tests changes together, and makes one more if they are not enough.
-  std::optional<RepairReport> repair_together(const Changes& changes, std::vector<Candidate> known,
-                                              const std::vector<DeviationName>& against) {
+  RepairReport repair_together(const Changes& changes, std::vector<Candidate> known,
+                               const std::vector<DeviationName>& against) {
     config::AxisConfig last;
     last.pointer = config::pointer_of(changes.back().path);
     const auto single = std::ranges::find(report_.repairs, last.pointer, &RepairReport::pointer);
@@ -171,11 +174,11 @@ class Repairs {
     }
     if (stopped.size() < 2) return;
     const bool stops_all = stopped.size() == deviations.size();
-    const auto together = stops_all ? repair_together(merged, profitable_, {}) : std::nullopt;
-    if (together) {
-      report_.combined_repairs.push_back(*together);
-    } else if (const auto partial = repair_together(merged, stopped, names)) {
-      report_.partial_repairs.push_back(*partial);
+    const RepairReport together = stops_all ? repair_together(merged, profitable_, {}) : RepairReport{};
+    if (together.high) {
+      report_.combined_repairs.push_back(together);
+    } else if (const RepairReport partial = repair_together(merged, stopped, names); partial.high) {
+      report_.partial_repairs.push_back(partial);
     }
     found_();
   }

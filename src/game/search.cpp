@@ -277,6 +277,10 @@ bool is_profitable(const Candidate& candidate) {
   return candidate.measured.failure.empty() && candidate.measured.gain.verdict == statistics::Verdict::profitable;
 }
 
+bool is_undecided(const Candidate& candidate) {
+  return candidate.measured.failure.empty() && candidate.measured.gain.verdict == statistics::Verdict::undecided;
+}
+
 bool changes_behavior(const Candidate& candidate) {
   return std::ranges::any_of(candidate.changes, [](const auto& change) { return change.path.front() == "behavior"; });
 }

@@ -60,6 +60,7 @@ struct SearchTask {
                                                           std::vector<GainRow>& tried);
 
 [[nodiscard]] bool is_profitable(const Candidate& candidate);
+[[nodiscard]] bool is_undecided(const Candidate& candidate);
 
 /// Whether the strategy changes what the member does, and not only its number of identities or the like.
 [[nodiscard]] bool changes_behavior(const Candidate& candidate);

@@ -14,23 +14,27 @@
 namespace stakemine::game {
 namespace {
 
-// Whether a deviation of the config sets the field or the behaviour after which a built-in one is named. A field counts
-// only without a behaviour: many free riders say nothing about many honest identities.
-bool covers(const experiment::DeviationConfig& own, const experiment::DeviationConfig& built_in) {
-  if (own.group != built_in.group) return false;
-  for (const auto& points : grid_of(own, "")) {
-    std::string behavior = "honest";
-    bool sets_field = false;
-    for (const config::Override& change : changes_at(own, points)) {
-      const config::Value* const type = change.value.is_object() ? change.value.find("type") : &change.value;
-      const bool is_type = change.path.size() == 1 || change.path.back() == "type";
-      if (change.path.front() == "behavior" && is_type && type != nullptr && type->is_string())
-        behavior = type->string();
-      sets_field = sets_field || change.path.front() == built_in.name;
-    }
-    if (behavior == built_in.name || (sets_field && behavior == "honest")) return true;
+// Returns the name of the behaviour that a member has after these changes.
+std::string behavior_after(const std::vector<config::Override>& changes) {
+  std::string behavior = "honest";
+  for (const config::Override& change : changes) {
+    const config::Value* const type = change.value.is_object() ? change.value.find("type") : &change.value;
+    const bool is_type = change.path.size() == 1 || (change.path.size() == 2 && change.path.back() == "type");
+    if (change.path.front() == "behavior" && is_type && type != nullptr && type->is_string()) behavior = type->string();
   }
-  return false;
+  return behavior;
+}
+
+// Whether a deviation of the config sets the field or the behaviour after which a built-in one is named. A field counts
+// only with the built-in one's behaviour: many free riders say nothing about many honest identities.
+bool covers(const experiment::DeviationConfig& own, const experiment::DeviationConfig& built_in) {
+  const auto sets_field = [&](const config::Override& change) { return change.path.front() == built_in.name; };
+  return own.group == built_in.group && std::ranges::any_of(grid_of(own, ""), [&](const auto& points) {
+           const std::vector<config::Override> changes = changes_at(own, points);
+           const std::string behavior = behavior_after(changes);
+           return behavior == built_in.name ||
+                  (behavior == behavior_after(built_in.set.list) && std::ranges::any_of(changes, sets_field));
+         });
 }
 
 void add_built_in(const experiment::ExperimentConfig& config, std::vector<Untried>& untried) {

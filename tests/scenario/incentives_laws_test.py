@@ -142,6 +142,12 @@ def random_game(draw):
     return config
 
 
+def audited(probability, miners, deviations=(RIDE,), **game):
+    """Each miner has one shard, for which it earns a quarter of a token."""
+    config = network(miners, list(deviations), game=game, task={"type": "synthetic", "shards": 4})
+    return config | {"protocol": {"verification": {"type": "audit", "probability": probability}}}
+
+
 def one_costly_miner():
     """Every update is audited. Work costs miner 2 more than it earns, and the others nothing."""
     audits = {"verification": {"type": "audit", "probability": 1}}
@@ -194,14 +200,20 @@ class Cases(unittest.TestCase):
         study = play(network({}, [RIDE], game={"coalitions": True}))
         self.assertRegex(study["text"], "^Pay does not depend on work: a free rider among miners gets 100 %")
         self.assertNotIn("  coalition ", study["text"])
-        audited = play(network({}, [RIDE], protocol={"verification": {"type": "audit", "probability": 1}}))
-        self.assertNotIn("Pay does not", audited["text"])
+        self.assertNotIn("Pay does not", play(audited(1, {}))["text"])
 
     def test_free_riders_with_identities_do_not_stand_for_splitting(self):
         many = RIDE | {"axes": [{"pointer": "/identities", "values": [1, 3]}]}
         for deviations, is_named in (([many], True), ([many, SPLIT], False)):
             untried = play(network({}, deviations))["summary.json"]["not_tried"]
             self.assertEqual("identities" in [row["name"] for row in untried], is_named)
+
+    def test_a_free_rider_that_takes_new_identities_stands_for_whitewashing(self):
+        config = audited(0.5, {}, [RIDE | {"set": {"/behavior": "free_rider", "/whitewash": True}}], repairs=[])
+        config["protocol"]["reputation"] = {"rule": "beta"}
+        untried = [row["name"] for row in play(config)["summary.json"]["not_tried"]]
+        self.assertNotIn("whitewash", untried)
+        self.assertIn("free_rider_when_trusted", untried)
 
     def test_a_repair_is_found_although_each_value_lets_fewer_identities_gain(self):
         rule = {"pointer": "/identity/minimum_stake", "range": {"from": 0, "to": 20, "count": 2}}
@@ -263,6 +275,57 @@ class Cases(unittest.TestCase):
         study = play(network({}, [SPLIT], game={"repairs": [rule]}))
         self.assertIn("their costs are 400 % of their pay instead of 0.0 %", words(study))
         self.assertIn("With it, honest members lose money in these rounds", words(study))
+
+    def test_advice_of_a_registration_cost_says_that_it_is_paid_once(self):
+        rule = {"pointer": "/identity/registration_cost", "values": [0, 0.2]}
+        self.assertIn("Registration is paid once", words(play(network({}, [SPLIT], game={"repairs": [rule]}))))
+
+    def test_a_member_that_is_caught_in_its_first_pairs_is_not_cleared(self):
+        config = audited(0.6, {"work_cost": listed(50e6, 50e6, 50e6, 195e6)}, pairs=256, repairs=[])
+        config["seed"] = 12
+        row = play(config)["summary.json"]["deviations"][0]
+        self.assertEqual(row["member"], "member 3")
+        self.assertTrue(row["low"] < 0.78 - 0.6 < row["high"], row)
+
+    def test_a_gain_is_certain_if_every_update_is_caught(self):
+        row = play(audited(1, {"work_cost": 275e6}, repairs=[]))["summary.json"]["deviations"][0]
+        self.assertEqual(row["verdict"], "profitable")
+        self.assertAlmostEqual(row["low"], 0.1)
+
+    def test_a_detection_slashes_one_identity_only(self):
+        config = audited(0.1, {"work_cost": 15e6}, repairs=[])
+        config["game"]["deviations"] = [RIDE | {"set": {"/behavior": "free_rider", "/identities": 16}}]
+        config.update(task={"type": "synthetic", "shards": 64}, allocation={"weighting": "stake"})
+        config["incentives"]["slashing"] = {"wrong_result": 0.2}
+        row = play(config)["summary.json"]["deviations"][0]
+        self.assertLess(row["gain"] - row["low"], 1, row)  # With the whole stake, it would be above 3.
+
+    def test_a_rule_is_not_said_to_fail_if_the_runs_cannot_tell(self):
+        # With audits of 40 %, the gain of a free rider is at the tolerance.
+        rule = {"pointer": "/protocol/verification/probability", "values": [0.01, 0.4]}
+        config = audited(0.01, {"work_cost": 117e6}, repairs=[rule], deviations=[RIDE, SPLIT])
+        study = play(config)
+        self.assertIn("no rule certainly stops ride (miners): the runs cannot tell whether ride still", words(study))
+        self.assertIn("no rule that was tried stops split (miners)", words(study))
+
+    def test_the_share_of_checks_is_a_mean_over_enough_updates(self):
+        rule = {"pointer": "/protocol/verification/probability", "values": [0.1, 0.75]}
+        study = play(audited(0.1, {"work_cost": 100e6}, repairs=[rule]))
+        self.assertAlmostEqual(study["advice.json"][0]["mean_extra_work_after"], 0.75, delta=0.03)
+        self.assertAlmostEqual(study["summary.json"]["repairs"][0]["extra_work_before"], 0.1, delta=0.02)
+
+    def test_a_slash_that_is_seldom_taken_is_not_simply_the_largest(self):
+        config = audited(0.2, {"work_cost": 150e6}, pairs=256)
+        repairs = play(config)["summary.json"]["repairs"]
+        slash = next(repair["high"] for repair in repairs if repair["pointer"].endswith("wrong_result"))
+        self.assertTrue(0.049 < slash < 0.5, slash)  # The gain ends at 0.049.
+
+    def test_the_end_says_if_a_group_moved_for_the_gain_of_one_rank(self):
+        costs = {"type": "uniform", "minimum": 0, "maximum": 400e6}
+        study = play(audited(1, {"work_cost": costs}, dynamics=True, repairs=[]))
+        self.assertEqual(study["summary.json"]["deviations"][0]["gaining_members"], ["rank 1 by cost"])
+        self.assertIn("a whole group was moved where only some members certainly gained", words(study))
+        self.assertNotIn("a whole group", words(play(one_costly_miner())))
 
     def test_a_cycle_names_its_strategies(self):
         many, some = ({**SPLIT, "name": name, "set": {"/identities": n}} for name, n in (("many", 13), ("some", 7)))

@@ -123,6 +123,8 @@ struct DynamicsReport {
   std::vector<std::pair<StrategyReport, double>> shares;
   std::optional<double> test_accuracy;  ///< at the end
   std::optional<double> score{};        ///< at the end; see Report::score
+  /// Whether a whole group has moved although the gain was certain only for some ranks or strata of it.
+  bool has_uncertain_moves = false;
 };
 
 /// Describes what the rules cost if everybody is honest.
@@ -167,6 +169,9 @@ struct RepairReport {
   /// The coalitions under the changed rules, for the behaviours that gain under the present ones. Empty if none were
   /// searched, so that the repair holds for single members only.
   std::vector<CoalitionReport> coalitions{};
+  /// A strategy of which the runs cannot tell whether it gains, where no other certainly does: at `high`, or without
+  /// `high` at the end of the range.
+  std::optional<StrategyReport> undecided{};
 
   /// All changes of the config that make this repair. \pre `high` is present.
   [[nodiscard]] std::vector<config::Override> changes() const;

@@ -58,8 +58,7 @@ void add_coalition_findings(const game::Report& report, Findings& findings) {
 
 void add_repair_findings(const game::Report& report, Findings& findings) {
   for (const game::RepairReport& repair : report.repairs)
-    findings.add("repair", repair.high || repair.failed_run ? FindingRank::line : FindingRank::detail,
-                 describe_repair(repair));
+    findings.add("repair", has_own_line(repair) ? FindingRank::line : FindingRank::detail, describe_repair(repair));
   findings.add("repair", FindingRank::line, describe_failed_rules(report));
   for (const auto* repairs : {&report.partial_repairs, &report.combined_repairs})
     for (const game::RepairReport& repair : *repairs)
@@ -94,6 +93,7 @@ std::string remedy_text(const game::Report& report) {
   std::string text;
   for (const game::RepairReport* repair : advised)
     text += (text.empty() ? "No single member gains with " : ", or with ") + set_arguments(repair->changes()) +
+            (repair->undecided ? " (as far as these runs can tell)" : "") +
             (causes_losses(*repair) ? " (but honest members then lose money)" : "");
   return text + ".";
 }

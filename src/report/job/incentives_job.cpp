@@ -52,7 +52,7 @@ class IncentivesFindings {
     if (report.dynamics && !has_dynamics_) text += labelled_lines("in the end", describe_end(report));
     has_dynamics_ = report.dynamics.has_value();
     for (; repairs_ < report.repairs.size(); ++repairs_)
-      if (const game::RepairReport& repair = report.repairs[repairs_]; repair.high || repair.failed_run)
+      if (const game::RepairReport& repair = report.repairs[repairs_]; has_own_line(repair))
         text += labelled_lines("repair", describe_repair(repair));
     if (!report.partial_repairs.empty() || !report.combined_repairs.empty()) text += failed_rules_text(report);
     for (; partial_ < report.partial_repairs.size(); ++partial_)

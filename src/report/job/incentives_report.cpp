@@ -81,6 +81,10 @@ void write_incentives_advice(const StudyDirectory& directory, const game::Report
                       .details = {{"largest_gain_before", gain_value(largest_stopped(*repair, report))}}});
     if (repair->largest_gain)
       advice.back().details.push_back({"largest_gain_after", gain_value(*repair->largest_gain)});
+    if (repair->undecided) advice.back().details.push_back({"undecided", config::Value{repair->undecided->text()}});
+    // The metric is that of one run, in which few checks may be drawn.
+    if (const double mean = repair->costs_after.extra_work; mean > 0)
+      advice.back().details.push_back({"mean_extra_work_after", config::Value{mean}});
     if (!repair->coalitions.empty())
       advice.back().details.push_back(
           {"coalition_gains", config::Value{smallest_coalition(repair->coalitions) != nullptr}});

@@ -69,7 +69,7 @@ function addCoalitions() {
   }
   byId('coalitions-tables').append(table({caption: 'Thresholds (all tests are in coalitions.csv)', rows, columns: [
     {head: 'Deviation', cell: strategyText}, {head: 'Group', cell: (row) => row.group}, {head: 'Who joins first', cell: (row) => row.order === 'smallest_first' ? 'the smallest' : 'the largest'},
-    {head: 'Does not gain with', number: true, cell: (row) => finePercent(row.low)}, {head: 'Gains with', number: true, cell: (row) => row.high === null ? 'never' : finePercent(row.high)},
+    {head: 'Does not gain with', number: true, cell: (row) => finePercent(row.low)}, {head: 'Gains with', number: true, cell: (row) => row.high === null ? 'none that was tried' : finePercent(row.high)},
     {head: 'Members', number: true, cell: (row) => row.members === null ? '–' : count(row.members)}]}));
 }
 
@@ -92,10 +92,10 @@ function addRepairs() {
   addPart('repairs', 'What prevents it', 'The smallest change of each rule, by itself, after which no single member gains by a deviation, and what it costs if all are honest.');
   const cost = (key) => (row) => row.high === null ? '–' : `${significant(100 * row[`${key}_before`])} % → ${significant(100 * row[`${key}_after`])} %`;
   byId('repairs-tables').append(table({caption: 'Rules (repairs.csv)', rows: repairs, columns: [{head: 'Rule', cell: (row) => row.pointer}, {head: 'Now', number: true, cell: (row) => valueText(row.present)},
-    {head: 'Still profitable at', number: true, cell: (row) => valueText(row.low)}, {head: 'Enough', number: true, cell: (row) => row.high === null ? 'no value in the range' : valueText(row.high)},
+    {head: 'Still profitable at', number: true, cell: (row) => valueText(row.low)}, {head: 'Enough', number: true, cell: (row) => row.high !== null ? valueText(row.high) : row.undecided ? 'undecided' : 'no value in the range'},
     {head: 'Extra work for checks', number: true, cell: cost('extra_work')}, {head: 'Honest profit, share of pay', number: true, cell: cost('profit')}]}));
-  const failed = data.repair_texts.filter((text, i) => repairs[i].outcome);
-  byId('repairs-tables').append(...failed.map((text) => element('p', {class: 'notice'}, `${text}.`)));
+  const notices = data.repair_texts.filter((text, i) => repairs[i].outcome || repairs[i].undecided);
+  byId('repairs-tables').append(...notices.map((text) => element('p', {class: 'notice'}, `${capitalised(text)}.`)));
   const several = [...data.partial_texts, ...data.combined_texts];
   if (several.length)
     byId('repairs-tables').append(table({caption: 'Repairs of single deviations, and of several together', rows: several, columns: [{head: 'Repair', cell: (text) => text}]}));

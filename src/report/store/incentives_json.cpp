@@ -115,6 +115,7 @@ class IncentivesJson {
         members_.text("name", deviation.name);
       });
     if (!repair.varied.empty()) members_.texts("varied", repair.varied);
+    if (repair.undecided) members_.text("undecided", repair.undecided->text());
     if (repair.failed_run) members_.text("outcome", experiment::name_of(repair.failed_run->outcome));
     if (!repair.high) return;
     json_.key("set");
@@ -158,6 +159,7 @@ class IncentivesJson {
     members_.number("test_accuracy", dynamics.test_accuracy);
     members_.number("score", dynamics.score);
     members_.flag("has_small_gains", dynamics.has_small_gains);
+    members_.flag("has_uncertain_moves", dynamics.has_uncertain_moves);
     json_.end_object();
   }
 

@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <span>
 #include <tuple>
 #include <utility>
 
@@ -129,15 +130,36 @@ std::string failure_text(const experiment::Judgement& judgement) {
                      judgement.cause.empty() ? "" : " (" + judgement.cause + ")");
 }
 
+bool is_undecided_rule(const game::RepairReport& repair) {
+  return repair.undecided && !repair.high && !repair.failed_run;
+}
+
 std::string why_no_repair(const game::RepairReport& repair) {
   if (repair.failed_run) return "where the gains end, " + failure_text(*repair.failed_run);
-  if (repair.remaining) return repair.remaining->text() + " may gain even at its end";
+  if (repair.remaining) return repair.remaining->text() + " gains even at its end";
   return "none was found at which the network runs and nothing gains";
 }
 
-// ", also with other values of /identities"
-std::string varied_text(const game::RepairReport& repair) {
-  return repair.varied.empty() ? "" : ", also with other values of " + listed_words(repair.varied);
+// ", also with other values of /identities; the runs cannot tell whether lazy (share 0.95) then gains"
+std::string reach_text(const game::RepairReport& repair) {
+  return (repair.varied.empty() ? "" : ", also with other values of " + listed_words(repair.varied)) +
+         (repair.undecided ? fmt::format("; the runs cannot tell whether {} then gains", repair.undecided->text())
+                           : "");
+}
+
+// Describes a search that has found neither a repair nor a certain gain under the strictest value.
+std::string undecided_rule_text(const game::RepairReport& repair) {
+  return fmt::format("the runs cannot tell whether {} still gains with the strictest value of {}{}",
+                     repair.undecided->text(), repair.pointer,
+                     repair.with.empty() ? "" : " after " + set_arguments(repair.with));
+}
+
+// ", as far as these runs can tell"
+std::string coalition_doubt_text(std::span<const game::CoalitionReport> coalitions) {
+  for (const game::CoalitionReport& coalition : coalitions)
+    for (const game::CoalitionTest& test : coalition.tests)
+      if (test.gain.verdict == Verdict::undecided) return ", as far as these runs can tell";
+  return "";
 }
 
 // "; a coalition with 50.0 % of its group's stake still gains"
@@ -154,15 +176,11 @@ std::string coalitions_after_text(const game::RepairReport& repair) {
         "It stops single members only: {} {} with {} of their group's stake still gain together with {}.",
         format_count(*least->members), least->group, format_percent(*least->high), least->strategy.text());
   std::vector<game::DeviationName> names;
-  bool is_certain = true;
-  for (const game::CoalitionReport& coalition : repair.coalitions) {
+  for (const game::CoalitionReport& coalition : repair.coalitions)
     if (const game::DeviationName name{coalition.group, coalition.strategy.name}; std::ranges::count(names, name) == 0)
       names.push_back(name);
-    for (const game::CoalitionTest& test : coalition.tests)
-      is_certain = is_certain && test.gain.verdict == Verdict::not_profitable;
-  }
   return fmt::format("It also stops the coalitions that were tried with {}{}.", deviation_names(names),
-                     is_certain ? "" : ", as far as these runs can tell");
+                     coalition_doubt_text(repair.coalitions));
 }
 
 // "miners keep changing between honest and ride". The last state of the path repeats an earlier one.
@@ -185,8 +203,10 @@ std::string cycle_text(const std::vector<game::State>& path) {
 
 std::string partial_repair_text(const game::RepairReport& repair) {
   const std::string names = deviation_names(repair.against);
+  if (is_undecided_rule(repair))
+    return fmt::format("no rule certainly stops {}: {}", names, undecided_rule_text(repair));
   if (!repair.high) return fmt::format("no rule that was tried stops {}", names);
-  return fmt::format("{} stops {}{}; {}{}", set_arguments(repair.changes()), names, varied_text(repair),
+  return fmt::format("{} stops {}{}; {}{}", set_arguments(repair.changes()), names, reach_text(repair),
                      repair.failed_run ? "it is not advised: " + failure_text(*repair.failed_run) : costs_text(repair),
                      coalition_left_text(repair));
 }
@@ -302,6 +322,10 @@ std::string deviation_names(const std::vector<game::DeviationName>& names) {
   return listed_words(words);
 }
 
+bool has_own_line(const game::RepairReport& repair) {
+  return repair.high || repair.failed_run || repair.undecided;
+}
+
 bool causes_losses(const game::RepairReport& repair) {
   return repair.costs_after.profit < 0 && repair.costs_before.profit >= 0;
 }
@@ -312,13 +336,16 @@ std::string describe_limits(const game::RepairReport& repair, const game::Report
   if (causes_losses(repair))
     text +=
         "With it, honest members lose money in these rounds, so they would leave unless they earn more or for longer. ";
+  const auto is_registration = [](const config::Override& change) { return change.path.back() == "registration_cost"; };
+  if (std::ranges::any_of(repair.changes(), is_registration))
+    text += "Registration is paid once, so an owner that stays for more rounds may gain again. ";
   return text + coalitions_after_text(repair);
 }
 
 std::string describe_failed_rules(const game::Report& report) {
   std::vector<std::string> pointers;
   for (const game::RepairReport& repair : report.repairs)
-    if (!repair.high && !repair.failed_run) pointers.push_back(repair.pointer);
+    if (!has_own_line(repair)) pointers.push_back(repair.pointer);
   if (pointers.empty()) return "";
   if (report.repairs.size() == 1) return describe_repair(report.repairs.front());
   return fmt::format("{}: {}",
@@ -384,7 +411,7 @@ std::string describe_coalition(const game::CoalitionReport& coalition) {
   const std::string who =
       fmt::format("{}, the {} first: {}", coalition.group, coalition.order == "smallest_first" ? "smallest" : "largest",
                   coalition.strategy.text());
-  if (!coalition.high) return who + " pays for no coalition";
+  if (!coalition.high) return who + " pays for no coalition that was tried" + coalition_doubt_text({&coalition, 1});
   return fmt::format("{} pays from {} with {} of the stake on{}", who, plural(*coalition.members, "member"),
                      format_percent(*coalition.high),
                      coalition.low > 0 ? "; " + format_percent(coalition.low) + " is too little" : "");
@@ -392,6 +419,9 @@ std::string describe_coalition(const game::CoalitionReport& coalition) {
 
 std::string describe_end(const game::Report& report) {
   const game::DynamicsReport& dynamics = *report.dynamics;
+  const std::string doubt = dynamics.has_uncertain_moves
+                                ? "; but on the way, a whole group was moved where only some members certainly gained"
+                                : "";
   std::string text;
   switch (dynamics.status) {
     case incentive::DynamicsStatus::equilibrium:
@@ -403,25 +433,22 @@ std::string describe_end(const game::Report& report) {
                             dynamics.mixed_group, strategy.text());
       break;
     case incentive::DynamicsStatus::cycle:
-      return cycle_text(dynamics.path);  // No state lasts, so none has the accuracy of the end.
+      return cycle_text(dynamics.path) + doubt;  // No state lasts, so none has the accuracy of the end.
     case incentive::DynamicsStatus::undecided:
+      // Those that stay earn more, so the study does not know how many leave.
       text = dynamics.leaving_group.empty()
                  ? "no equilibrium was found"
-                 : fmt::format("{} {} leave, because they lose money",
-                               std::ranges::count(dynamics.path.back().members, dynamics.leaving_group,
-                                                  &game::MemberStrategy::group) > 0
-                                   ? "some"
-                                   : "the",
-                               dynamics.leaving_group);
+                 : fmt::format("some {} leave, because they lose money", dynamics.leaving_group);
       break;
   }
   if (dynamics.has_small_gains) text += ", as far as these runs can tell";
-  return text + learning_text(report);
+  return text + learning_text(report) + doubt;
 }
 
 std::string describe_repair(const game::RepairReport& repair) {
   if (!repair.against.empty()) return partial_repair_text(repair);
   const std::string low = rule_value_text(repair.low), present = rule_value_text(repair.present);
+  if (is_undecided_rule(repair)) return undecided_rule_text(repair);
   if (!repair.high)
     return fmt::format("{}: no value in its range is enough (now {}); {}", repair.pointer, present,
                        why_no_repair(repair));
@@ -430,7 +457,7 @@ std::string describe_repair(const game::RepairReport& repair) {
                                         present, low == present ? "" : fmt::format("; {} is too little", low))
                           : fmt::format("together, these changes are enough: {}", set_arguments(repair.changes()));
   if (repair.failed_run) return fmt::format("{}, but is not advised: {}", enough, failure_text(*repair.failed_run));
-  return fmt::format("{}{}; {}{}", enough, varied_text(repair), costs_text(repair), coalition_left_text(repair));
+  return fmt::format("{}{}; {}{}", enough, reach_text(repair), costs_text(repair), coalition_left_text(repair));
 }
 
 std::vector<const game::RepairReport*> advised_repairs(const game::Report& report) {
