@@ -27,11 +27,14 @@ endif()
 
 # A package with sanitizers or coverage could be used only by a program with the same instrumentation.
 if(TARGET stakemine_experiment AND NOT STAKEMINE_SANITIZE AND NOT STAKEMINE_COVERAGE)
-  add_test(NAME package.outside_program
-    COMMAND ${CMAKE_COMMAND} -DBUILD=${PROJECT_BINARY_DIR} -DSOURCE=${CMAKE_CURRENT_SOURCE_DIR}/outside_program
-      -DSCRATCH=${CMAKE_CURRENT_BINARY_DIR}/package -DGENERATOR=${CMAKE_GENERATOR} -DCOMPILER=${CMAKE_CXX_COMPILER}
-      -P ${CMAKE_CURRENT_SOURCE_DIR}/package_test.cmake)
-  set_tests_properties(package.outside_program PROPERTIES TIMEOUT 300)
+  set(package_test ${CMAKE_COMMAND} -DBUILD=${PROJECT_BINARY_DIR} -DSOURCE=${CMAKE_CURRENT_SOURCE_DIR}/outside_program
+    -DGENERATOR=${CMAKE_GENERATOR} -DCOMPILER=${CMAKE_CXX_COMPILER})
+  set(script -P ${CMAKE_CURRENT_SOURCE_DIR}/package_test.cmake)
+  add_test(NAME package.outside_program COMMAND ${package_test} -DSCRATCH=${CMAKE_CURRENT_BINARY_DIR}/package ${script})
+  add_test(NAME long.optimised_outside_program CONFIGURATIONS long
+    COMMAND ${package_test} -DSCRATCH=${CMAKE_CURRENT_BINARY_DIR}/optimised -DBUILD_TYPE=Release ${script})
+  set_tests_properties(package.outside_program long.optimised_outside_program PROPERTIES TIMEOUT 300)
+  set_tests_properties(long.optimised_outside_program PROPERTIES LABELS long)
 endif()
 
 # Needs root, debootstrap and lintian. Run it with: ctest -C packages -L packages

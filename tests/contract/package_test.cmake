@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Installs the build tree BUILD below SCRATCH. Then configures, builds and runs the program in SOURCE, those of earlier
-# releases and that of the manual with the installed package only.
+# releases and that of the manual with the installed package only. BUILD_TYPE is that of the releases' examples.
 
 function(step description)
   execute_process(COMMAND ${ARGN} RESULT_VARIABLE status OUTPUT_VARIABLE output ERROR_VARIABLE output)
@@ -14,12 +14,17 @@ file(REMOVE_RECURSE ${SCRATCH})
 set(prefix ${SCRATCH}/prefix)
 step("installing" ${CMAKE_COMMAND} --install ${BUILD} --prefix ${prefix})
 
-# Builds the project in `source`, runs its `program` and compares what it prints.
-function(check_program source program expected)
+# Configures the project in `source`. Sets `name`, and `build` to its build folder.
+macro(configure_program source)
   file(RELATIVE_PATH name ${tests} ${source})
   set(build ${SCRATCH}/build/${name})
   step("configuring ${name}" ${CMAKE_COMMAND} -S ${source} -B ${build} -G ${GENERATOR}
     -DCMAKE_CXX_COMPILER=${COMPILER} -DCMAKE_PREFIX_PATH=${prefix} ${ARGN})
+endmacro()
+
+# Builds the project in `source`, runs its `program` and compares what it prints.
+function(check_program source program expected)
+  configure_program(${source} ${ARGN})
   step("building ${name}" ${CMAKE_COMMAND} --build ${build})
   step("running ${name}" ${CMAKE_COMMAND} -E chdir ${build} ${build}/${program})
   if(NOT output MATCHES "${expected}")
@@ -28,23 +33,17 @@ function(check_program source program expected)
 endfunction()
 
 get_filename_component(tests ${CMAKE_CURRENT_LIST_DIR} DIRECTORY)
-set(example_output "^10 miners, digest [0-9a-f]+\n$")
 file(GLOB examples ${tests}/releases/*/example)
-set(checked "")
-set(build_type Release)  # Only the first program is optimised.
-foreach(example IN LISTS SOURCE examples)
-  # Several releases have the same example as today, which is built only once.
-  file(GLOB_RECURSE files ${example}/*)
-  set(hashes "")
-  foreach(file IN LISTS files)
-    file(SHA1 ${file} hash)
-    string(APPEND hashes ${hash})
-  endforeach()
-  list(FIND checked ${hashes} place)
+set(built "")
+foreach(example IN LISTS examples SOURCE)
+  # Several releases have the same source, which is built only once.
+  file(SHA1 ${example}/main.cpp hash)
+  list(FIND built ${hash} place)
   if(place EQUAL -1)
-    check_program(${example} outside_program "${example_output}" -DCMAKE_BUILD_TYPE=${build_type})
-    list(APPEND checked ${hashes})
-    set(build_type "")
+    check_program(${example} outside_program "^10 miners, digest [0-9a-f]+\n$" -DCMAKE_BUILD_TYPE=${BUILD_TYPE})
+    list(APPEND built ${hash})
+  else()
+    configure_program(${example})
   endif()
 endforeach()
 string(JOIN "\n" old_output

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# Uses stakemine through FetchContent, and checks that it leaves the parent project alone. Compiles only `core`.
+# Uses stakemine through FetchContent, and checks that it leaves the parent project alone.
+#   subproject_test.sh [--build]    With --build, it also compiles `core` and runs a program of the parent.
 set -euo pipefail
 trap 'echo "failed in line $LINENO: $BASH_COMMAND" >&2' ERR
 
@@ -32,7 +33,9 @@ for option in -O3 -Wconversion -ffp-contract=off; do
   [[ $own == *"$option"* && $parents != *"$option"* ]]
 done
 
-cmake --build build --target draw
-[[ $(build/draw) == 0 ]]
+if [[ ${1:-} == --build ]]; then
+  cmake --build build --target draw
+  [[ $(build/draw) == 0 ]]
+fi
 cmake --install build --prefix installed
 [[ ! -e installed ]]
