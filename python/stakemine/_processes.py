@@ -7,6 +7,7 @@ the middle of an answer.
 
 from __future__ import annotations
 
+import ctypes
 import multiprocessing
 import os
 import queue
@@ -19,6 +20,8 @@ from concurrent.futures import Executor, Future
 from multiprocessing.connection import Connection
 from multiprocessing.context import SpawnProcess
 from typing import Any
+
+_M_TRIM_THRESHOLD, _M_MMAP_THRESHOLD = -1, -3  # glibc's malloc.h
 
 _starting = threading.Lock()
 
@@ -48,10 +51,18 @@ def _end_with_the_run() -> None:
     os._exit(1)
 
 
+def _keep_freed_memory() -> None:
+    """glibc would return the tensors of each batch to the system. Getting them again makes a CNN up to a third slower."""
+    if set_option := getattr(ctypes.CDLL(None), "mallopt", None):
+        set_option(_M_MMAP_THRESHOLD, 32 * 2**20)  # the largest legal value
+        set_option(_M_TRIM_THRESHOLD, 256 * 2**20)
+
+
 def _answer_calls(run: Connection) -> None:
     """All that a worker does. The functions do not raise exceptions."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     os.environ.setdefault("OMP_WAIT_POLICY", "passive")  # A thread that spins takes a core from the other workers.
+    _keep_freed_memory()
     threading.Thread(target=_end_with_the_run, daemon=True).start()
     try:
         while True:

@@ -9,7 +9,8 @@ workers  Ten miners with 600 rows each train a CNN for one epoch in batches of 5
 flower   1,000 NumPyClients make 5 or 20 steps of a logistic regression on 100 rows, and then evaluate. The plain loop
          gives each a copy of the arrays, and averages the replies by their counts. The times are CPU time.
 
-The contenders take turns. torch_peer.py compares a TorchModel with a plain PyTorch loop.
+The contenders take turns, and each figure is the median of the turns. A ratio is that of two neighbouring runs, so
+that slow changes of the machine cancel. torch_peer.py compares a TorchModel with a plain PyTorch loop.
 """
 
 import statistics
@@ -20,12 +21,16 @@ import stakemine as sm
 
 import numpy as np
 
-TURNS = 3
-
 
 def round_s(ends):
     """The median time between two ends of rounds."""
     return statistics.median(later - earlier for earlier, later in zip(ends, ends[1:]))
+
+
+def print_turns(name, times, ratios):
+    first, second = 1000 * np.median(times, axis=0)
+    low, middle, high = np.quantile(ratios, (0.25, 0.5, 0.75))
+    print(f"{name}: {first:.0f} and {second:.0f} ms a round; ratio {middle:.2f} (quartiles {low:.2f} and {high:.2f})")
 
 
 def compare_workers():
@@ -45,18 +50,15 @@ def compare_workers():
     }
 
     def measure(workers):
-        begin, ends = time.perf_counter(), []
-        config = {"seed": 1, "rounds": 6, "miners": [{"count": 10}], "task": task}
+        ends = []
+        config = {"seed": 1, "rounds": 3, "miners": [{"count": 10}], "task": task}
         digests.add(sm.run(config, workers=workers, on_round=lambda _: ends.append(time.perf_counter())).digest)
-        return round_s(ends), ends[0] - begin
+        return round_s(ends)
 
     digests = set()
-    alone, with_two = np.min([(measure(None), measure(2)) for _ in range(TURNS)], axis=0)
+    times = np.array([(measure(None), measure(2)) for _ in range(5)])
     assert len(digests) == 1
-    for name, (each_s, first_s) in (("no workers", alone), ("two workers", with_two)):
-        print(
-            f"{name:12} {each_s:.3f} s a round, {alone[0] / each_s:.2f} times as fast; first round after {first_s:.1f} s"
-        )
+    print_turns("no workers and two", times, times[:, 0] / times[:, 1])
 
 
 class Client:
@@ -97,12 +99,9 @@ def simulated_round_s(clients, arrays, rounds):
 
 def compare_flower():
     for steps in (5, 20):
-        arguments = ([Client(seed, steps) for seed in range(1000)], [np.zeros((20, 1)), np.zeros(1)], 5)
-        plain, simulated = np.min([(plain_round_s(*arguments), simulated_round_s(*arguments)) for _ in range(TURNS)], 0)
-        print(
-            f"{steps:2} steps: plain loop {1000 * plain:.0f} ms a round, FlowerTask {1000 * simulated:.0f} ms,"
-            f" {simulated / plain:.2f} times that"
-        )
+        arguments = ([Client(seed, steps) for seed in range(1000)], [np.zeros((20, 1)), np.zeros(1)], 3)
+        times = np.array([(plain_round_s(*arguments), simulated_round_s(*arguments)) for _ in range(15)])
+        print_turns(f"{steps} steps, plain loop and FlowerTask", times, times[:, 1] / times[:, 0])
 
 
 if __name__ == "__main__":
