@@ -369,7 +369,10 @@ py::object make_call(Round round, std::optional<KeyedRandom> random, const py::d
     const std::uint64_t low = random->bits();
     fields["_key"] = py::make_tuple(low, random->bits());
   }
-  return py::module_::import("stakemine._call").attr("Call")("round"_a = round, **fields);
+  // An initialiser with the import would have a lock, for which a thread could wait while it holds the interpreter's.
+  static PyObject* type = nullptr;
+  if (type == nullptr) type = py::object{py::module_::import("stakemine._call").attr("Call")}.release().ptr();
+  return py::handle{type}("round"_a = round, **fields);
 }
 
 experiment::ExperimentConfig read_request(const std::string& text, const std::string& file,

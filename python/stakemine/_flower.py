@@ -14,7 +14,7 @@ import numpy
 
 from . import _generators
 from ._flower_arrays import Layout, flower, refuse
-from ._flower_clients import ClientFunctionApp, Clients, Instruction, MessageApp, NumPyClients, Reply
+from ._flower_clients import ClientFunctionApp, Clients, Instruction, MessageApp, NumPyClients, Reply, Scores
 from ._flower_metrics import averaged, measures_of, train_loss_of
 from ._flower_strategy import (
     Configured,
@@ -144,7 +144,7 @@ class _Round(NamedTuple):
     given: Mapping[str, Any]  # the config that the strategy gets
     configs: Mapping[int, Mapping[str, Any]]  # by miner, from the strategy
     usual: Mapping[str, Any]  # for the other miners
-    key: int
+    keys: Sequence[int]  # for the generators, by miner
     replies: dict[int, tuple[float, Mapping[str, Any]]]  # the count and the metrics, by miner
 
 
@@ -154,7 +154,7 @@ class FlowerMiners(Miners):
         self.counts_samples = code.task.samples is None
         self._flower, self._seed, self._miners = code, seed, miners
         self._samples: dict[int, float] = {}  # in each miner's latest reply
-        self._round = _Round(0, {}, {}, {}, 0, {})
+        self._round = _Round(0, {}, {}, {}, (), {})
         self._configured = Configured(0, b"", {}, {}, {})
         self._early: dict[int, Reply] = {}  # those that were computed for their counts, from `_early_parameters`
         self._early_parameters: Array = numpy.empty(0)
@@ -187,7 +187,7 @@ class FlowerMiners(Miners):
                 reply = self._flower.trainer.train(instruction, call.parameters)
             else:
                 (reply,) = self._flower.call(Clients.train_each, [instruction], call.parameters)
-        if self._flower.holds_counters and reply.update is not None:
+        if self._flower.holds_counters:
             reply.update[list(self._flower.layout.counters.values())] = 0
         return reply[:3], reply.state
 
@@ -259,8 +259,7 @@ class FlowerMiners(Miners):
         super().restore(states)
 
     def _instruction(self, miner: int, state: bytes, now: _Round) -> Instruction:
-        key = _generators.key_of(now.key + miner)
-        return Instruction(miner, self._miners, now.configs.get(miner, now.usual), state, key)
+        return Instruction(miner, self._miners, now.configs.get(miner, now.usual), state, now.keys[miner])
 
     def _nodes(self, round_number: int) -> Nodes:
         return Nodes(self._miners, _generators.key_of(self._seed, _SERVER, round_number))
@@ -285,8 +284,9 @@ class FlowerMiners(Miners):
                             f"the strategy would choose {len(configs)} of the {self._miners} clients, but the simulator "
                             "chooses them; remove that option, and set /task/training/clients_per_round"
                         )
-                usual, key = next(iter(configs.values()), given), _generators.key_of(self._seed, _TRAINING, number)
-                self._round, self._early = _Round(number, given, configs, usual, key, {}), {}
+                usual = next(iter(configs.values()), given)
+                keys = _generators.keys_from(_generators.key_of(self._seed, _TRAINING, number), self._miners)
+                self._round, self._early = _Round(number, given, configs, usual, keys, {}), {}
             return self._round
 
     def _configure_until(self, number: int, parameters: Array) -> None:
@@ -304,12 +304,12 @@ class FlowerMiners(Miners):
         task = self._flower.task
         config = self._config(task.evaluate_config or option_of(task.strategy, "on_evaluate_config_fn"), round_number)
         instructions = [
-            Instruction(miner, self._miners, config, self.states.get(miner, b""), _generators.key_of(key + miner))
-            for miner in range(self._miners)
+            Instruction(miner, self._miners, config, self.states.get(miner, b""), own_key)
+            for miner, own_key in enumerate(_generators.keys_from(key, self._miners))
         ]
-        replies: Sequence[Reply] = self._flower.call_for_each(Clients.evaluate_each, instructions, parameters)
-        self.states = {miner: reply.state for miner, reply in enumerate(replies) if reply.state}
-        counted = [(reply.samples, reply.metrics) for reply in replies if reply.samples > 0]
+        replies: Sequence[Scores] = self._flower.call_for_each(Clients.evaluate_each, instructions, parameters)
+        self.states = {miner: state for miner, (_, _, state) in enumerate(replies) if state}
+        counted = [(samples, metrics) for samples, metrics, _ in replies if samples > 0]
         strategy = self._flower.strategy
         return {**averaged(counted), **(strategy.metrics(counted, key) if strategy and counted else {})}
 

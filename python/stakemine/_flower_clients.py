@@ -8,6 +8,8 @@ import pickle
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+import numpy
+
 from . import _generators
 from ._flower_arrays import Layout, flower, record_of
 from ._miners import pickled_state
@@ -29,10 +31,13 @@ class Instruction(NamedTuple):
 
 
 class Reply(NamedTuple):
-    update: Array | None  # None after an evaluation
+    update: Array
     samples: float
     metrics: Mapping[str, Any]
     state: bytes
+
+
+Scores = tuple[float, Mapping[str, Any], bytes]  # of an evaluation: the count, the metrics and the state
 
 
 class RecordKeys(NamedTuple):
@@ -63,13 +68,13 @@ class Clients(abc.ABC):
         with _generators.restored():
             return [self.train(instruction, parameters) for instruction in instructions]
 
-    def evaluate_each(self, instructions: Sequence[Instruction], parameters: Array) -> list[Reply]:
-        replies = []
+    def evaluate_each(self, instructions: Sequence[Instruction], parameters: Array) -> list[Scores]:
+        replies, arrays = [], self.layout.arrays(parameters)
         with _generators.restored():
             for instruction in instructions:
                 _generators.seed(instruction.key)
                 try:
-                    replies.append(Reply(None, *self._evaluate(instruction, self.layout.arrays(parameters))))
+                    replies.append(self._evaluate(instruction, list(map(numpy.ndarray.copy, arrays))))
                 except Exception as error:
                     getattr(error, "add_note", str)(f"in the evaluation of miner {instruction.miner}")
                     raise
@@ -80,8 +85,7 @@ class Clients(abc.ABC):
         """The new arrays, the count, the metrics and the state."""
 
     @abc.abstractmethod
-    def _evaluate(self, instruction: Instruction, arrays: list[Array]) -> tuple[float, Mapping[str, Any], bytes]:
-        """The count, the metrics and the state."""
+    def _evaluate(self, instruction: Instruction, arrays: list[Array]) -> Scores: ...
 
 
 class NumPyClients(Clients):
@@ -93,7 +97,7 @@ class NumPyClients(Clients):
         trained, samples, metrics = self.clients[instruction.miner].fit(arrays, dict(instruction.config))
         return trained, samples, metrics, b""
 
-    def _evaluate(self, instruction: Instruction, arrays: list[Array]) -> tuple[float, Mapping[str, Any], bytes]:
+    def _evaluate(self, instruction: Instruction, arrays: list[Array]) -> Scores:
         client = self.clients[instruction.miner]
         if not hasattr(client, "evaluate"):
             return 0, {}, b""
@@ -115,7 +119,7 @@ class MessageApp(Clients):
             raise ValueError(f"the reply has {len(records)} ArrayRecords; expected one, with the trained model")
         return self.layout.arrays_in(records[0]), *self._metrics_in(content), state
 
-    def _evaluate(self, instruction: Instruction, arrays: list[Array]) -> tuple[float, Mapping[str, Any], bytes]:
+    def _evaluate(self, instruction: Instruction, arrays: list[Array]) -> Scores:
         try:
             content, state = self._send("evaluate", instruction, arrays, self._keys)
         except ValueError as error:
@@ -159,7 +163,7 @@ class ClientFunctionApp(MessageApp):
         trained = [array.numpy() for array in content["fitres.parameters"].values() if array.data]
         return trained, samples, dict(content["fitres.metrics"]), state
 
-    def _evaluate(self, instruction: Instruction, arrays: list[Array]) -> tuple[float, Mapping[str, Any], bytes]:
+    def _evaluate(self, instruction: Instruction, arrays: list[Array]) -> Scores:
         keys = RecordKeys("evaluateins.parameters", "evaluateins.config")
         content, state = self._send("evaluate", instruction, arrays, keys)
         metrics = {**content["evaluateres.metrics"], "loss": content["evaluateres.loss"]["loss"]}

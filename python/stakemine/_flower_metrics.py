@@ -15,18 +15,18 @@ _TRAIN_LOSS = re.compile(r"(train_|training_)?(log_?)?loss")
 
 def averaged(replies: Iterable[tuple[float, Mapping[str, Any]]]) -> dict[str, Any]:
     """The mean of each metric over the replies that have it, weighted by their counts. What is no number stays."""
-    terms: dict[str, tuple[list[float], list[float]]] = {}
+    sums: dict[str, list[float]] = {}  # of the weighted values, and of the counts
     others = {}
     for samples, metrics in replies:
         for name, value in metrics.items() if samples > 0 else ():
             if not isinstance(value, float) and not _is_number(value):
                 others[name] = value
-                continue
-            if name not in terms:
-                terms[name] = ([], [])
-            terms[name][0].append(float(value) * samples)
-            terms[name][1].append(samples)
-    return {**others, **{name: sum(products) / sum(counts) for name, (products, counts) in terms.items()}}
+            elif found := sums.get(name):
+                found[0] += float(value) * samples
+                found[1] += samples
+            else:
+                sums[name] = [float(value) * samples, samples]
+    return {**others, **{name: total / count for name, (total, count) in sums.items()}}
 
 
 def measures_of(metrics: Mapping[str, Any]) -> tuple[dict[str, float], list[str]]:

@@ -16,14 +16,19 @@ _ALL_BITS = 2**64 - 1
 _depth = 0
 
 
+def keys_from(first: int, count: int) -> list[int]:
+    """64 bits for each of `count` consecutive numbers. It mixes as SplitMix64 does (Steele, Lea and Flood 2014)."""
+    keys = numpy.arange(count, dtype=numpy.uint64) + numpy.uint64((first + 0x9E3779B97F4A7C15) & _ALL_BITS)
+    for shift, factor in ((30, 0xBF58476D1CE4E5B9), (27, 0x94D049BB133111EB), (31, 1)):
+        keys = (keys ^ keys >> numpy.uint64(shift)) * numpy.uint64(factor)
+    return list(keys.tolist())
+
+
 def key_of(*numbers: int) -> int:
-    """64 bits that depend on each of the numbers. It mixes as SplitMix64 does (Steele, Lea and Flood 2014)."""
+    """64 bits that depend on each of the numbers."""
     key = 0
     for number in numbers:
-        key = (key + number + 0x9E3779B97F4A7C15) & _ALL_BITS
-        key = (key ^ key >> 30) * 0xBF58476D1CE4E5B9 & _ALL_BITS
-        key = (key ^ key >> 27) * 0x94D049BB133111EB & _ALL_BITS
-        key ^= key >> 31
+        (key,) = keys_from(key + number, 1)
     return key
 
 
