@@ -31,16 +31,24 @@ from typing import NamedTuple
 
 CLONE_NEWNET, TUNSETIFF, TUN_WITHOUT_HEADER = 0x40000000, 0x400454CA, 0x1001
 HUB, MINER, PORT = "192.0.2.1", "192.0.2.2", 5000
-BURST_BYTES, COMPUTE_S, ROUNDS, PATIENCE_S, SKIPPED = 3000, 2.0, 6, 60, 77
+BURST_BYTES, ROUNDS, PATIENCE_S, SKIPPED = 3000, 6, 60, 77
 
 
 class Case(NamedTuple):
     megabits: int
     latency_ms: int
     size: int
+    work_s: float = 2.0  # between the two transfers
 
 
-CASES = (Case(5, 10, 10_000), Case(20, 40, 100_000), Case(10, 10, 500_000), Case(20, 40, 1_000_000))
+CASES = (
+    Case(5, 10, 10_000),
+    Case(20, 40, 100_000),
+    Case(20, 40, 100_000, work_s=0.3),
+    Case(10, 10, 500_000),
+    Case(20, 40, 1_000_000),
+    Case(20, 100, 2_000_000, work_s=0.1),
+)
 
 
 class NotAllowedError(Exception):
@@ -121,19 +129,19 @@ def measure_s(case: Case) -> float:
     with connection(case) as (hub, miner):
         for _ in range(ROUNDS):
             down_s = transfer_s(hub, miner, message)
-            time.sleep(COMPUTE_S)
+            time.sleep(case.work_s)
             times.append(down_s + transfer_s(miner, hub, message))
     return statistics.median(times[1:])
 
 
 def simulate_s(program: str, case: Case, network: dict[str, object]) -> float:
     link = {"bandwidth": f"{case.megabits} Mbit/s", "latency": f"{case.latency_ms} ms"}
-    task = {"type": "timing", "parameters": case.size // 4, "step_time": COMPUTE_S}
+    task = {"type": "timing", "parameters": case.size // 4, "step_time": case.work_s}
     config = {"seed": 1, "rounds": 1, "task": task, "miners": [{"count": 1}], "network": {"link": link, **network}}
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "round.json").write_text(json.dumps(config))
         subprocess.run([program, "run", f"{folder}/round.json", "--quiet", "--out", f"{folder}/run"], check=True)
-        return float(json.loads(Path(folder, "run", "summary.json").read_text())["virtual_time_s"]) - COMPUTE_S
+        return float(json.loads(Path(folder, "run", "summary.json").read_text())["virtual_time_s"]) - case.work_s
 
 
 def main(program: str) -> int:
@@ -147,7 +155,8 @@ def main(program: str) -> int:
             return SKIPPED
         tcp_s, plain_s = simulate_s(program, case, {"tcp": {}}), simulate_s(program, case, {})
         print(
-            f"{case.size // 1000:5} kB, {case.megabits:2} Mbit/s, {case.latency_ms} ms: measured {measured_s:.3f} s; "
+            f"{case.size // 1000:5} kB, {case.megabits:2} Mbit/s, {case.latency_ms} ms, {case.work_s} s of work: "
+            f"measured {measured_s:.3f} s; "
             f"with TCP {tcp_s:.3f} s ({tcp_s / measured_s - 1:+.0%}); without {plain_s:.3f} s ({plain_s / measured_s - 1:+.0%})"
         )
         # Other programs can make a transfer slower, but never faster than the plain fluid after the bucket's burst.
