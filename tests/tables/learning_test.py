@@ -303,6 +303,32 @@ class Proposals(InFolder):
         self.assertIn("1990 to 2024", self.inspect(write_csv("a.csv", with_column("born", lambda i, _: 1990 + i % 35)))[1])
 
 
+class Joining(InFolder):
+    def compare(self, rows, **task):
+        """Returns the words of the run, and its comparison."""
+        config, _ = self.inspect(write_csv("a.csv", [HEADER, *rows]))
+        config["task"].update(task)
+        Path("a.json").write_text(json.dumps(config))
+        said = self.command("run", "a.json", "--rounds=5", "--out=run", "--force", "--threads=1").stdout
+        return " ".join(said.split()), self.summary()["compare"]
+
+    def test_no_hospital_is_named_for_an_unclear_gain(self):
+        said, compare = self.compare([[f"H{i % 10}", *row[1:]] for i, row in enumerate(patients(120))])
+        self.assertEqual((compare["better"] > 0, compare["clearly_better"]), (True, 0))
+        self.assertIn("together than alone, but no gain is clear. ", said)
+
+    def test_clear_losses_come_before_fewer_clear_gains(self):
+        opposite = [["H0", *row[1:3], "well" if row[3] == "ill" else "ill"] for row in patients(100, seed=2)]
+        said, _ = self.compare([*opposite, *([f"H{1 + i % 20}", *row[1:]] for i, row in enumerate(patients(400)))])
+        self.assertRegex(said, "H0 does clearly better alone.* together than alone.*chance can give about 1 clear gain")
+
+    def test_models_with_thresholds_are_compared_by_auc(self):
+        self.assertEqual(self.compare(patients(200))[1]["measure"], "accuracy")
+        _, compare = self.compare(patients(200), threshold={"sensitivity": "95 %"})
+        self.assertEqual(compare["measure"], "auc")
+        self.assertAlmostEqual(compare["all"]["together"], self.summary()["scores"]["auc"], 12)
+
+
 class Predictions(InFolder):
     def test_absent_columns_list_those_of_the_file_once(self):
         names = [f"lab{k}" for k in range(13)]

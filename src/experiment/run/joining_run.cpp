@@ -156,6 +156,13 @@ std::optional<std::uint32_t> event_class(const Summary& summary) {
   return summary.scores->classes.front().name == summary.scores->positive ? 0 : 1;
 }
 
+// A threshold gives up accuracy to find more events, and each model may choose its own. So a model that finds fewer
+// would seem better by its accuracy.
+Measure measure_of_joining(const Summary& summary, const Judgement& judgement) {
+  const bool has_threshold = summary.scores && summary.scores->threshold && summary.scores->figures.auc;
+  return has_threshold ? Measure::auc : judgement.measure;
+}
+
 std::string name_of_measure(Measure measure) {
   if (measure == Measure::auc) return "auc";
   if (measure == Measure::accuracy) return "accuracy";
@@ -186,7 +193,7 @@ void report_joining(const Network& network, RunResult& run, const SimulateOption
   const tasks::LearningTask task =
       loaded.on_rows(loaded.data(), with_test_holders(data, loaded.partition(), config.seed));
   const Judgement judgement = judge(run.summary);
-  const Measure measure = judgement.measure;
+  const Measure measure = measure_of_joining(run.summary, judgement);
   LoneModels lone = train_alone_and_pooled({config, task, run.summary.rounds, measure}, options);
   tasks::FinalModel model = task.final_model(run.parameters, engine::block_runner(config.runtime.threads));
   std::vector<TestedModel> together = test_by_miner(task, model, measure);

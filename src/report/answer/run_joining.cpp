@@ -35,7 +35,7 @@ void find_joining(const JudgedRun& run, Findings& findings) {
     for (std::string& text : joining_sentences(*joining))
       findings.add("joining", answer, citing(std::move(text), shown));
     for (std::string& text : joining_lines(*joining)) findings.add("joining", line, citing(std::move(text), shown));
-    // Beside an AUC, the answer names the positive class already.
+    // Beside an AUC, the line "predictions" names the positive class already.
     if (const auto& scores = run.summary.scores; scores && joining->all.events && joining->measure != "auc")
       findings.add("joining", line, fmt::format("events are the test rows with \"{}\"", scores->positive));
   }

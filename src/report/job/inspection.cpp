@@ -247,9 +247,10 @@ Inspection inspect(const InspectOptions& options) {
                                                      .format = options.format,
                                                      .more_files = options.more_files});
   if (proposal.trial && !proposal.trial->beats_guess())
-    proposal.doubts.push_back(fmt::format(
-        R"(in a trial, nothing beats a guess of "{}"; the features may say little about it, or the rows may be too few)",
-        proposal.profile.columns[proposal.label].name));
+    proposal.doubts.push_back(
+        fmt::format(R"(in a trial, nothing beats a guess of "{}"; the features may say little about it, the rows may )"
+                    "be too few, or a test row may have an extreme number",
+                    proposal.profile.columns[proposal.label].name));
   std::string description = describe_columns(proposal, options);
   std::string config = proposed_config(proposal, options);
   return {std::move(proposal), std::move(description), std::move(config)};

@@ -73,16 +73,16 @@ class JoiningWriter {
 std::string who_gains(const JoiningReport& report, const JoiningWriter& writer) {
   const std::string all = plural(report.compared, holder_noun(report));
   if (report.better == 0) return fmt::format("Of {}, none does better together than alone.", all);
-  std::string clear;
-  if (report.clearly_better == 0) clear = ", but no gain is clear";
-  if (report.clearly_better > 0 && report.clearly_better < report.better)
-    clear = fmt::format(", {} of them clearly", format_count(report.clearly_better));
-  const bool is_among_clear = report.clearly_better > 0 && report.clearly_better < report.better;
+  const std::string count = fmt::format("{} of {} {} better together than alone", format_count(report.better), all,
+                                        report.better == 1 ? "does" : "do");
+  // The largest of unclear gains is mostly the luck of a miner with few rows.
+  if (report.clearly_better == 0) return count + ", but no gain is clear.";
+  const bool are_all_clear = report.clearly_better >= report.better, are_several = report.clearly_better > 1;
   const JoiningFigures& first = report.miners.front();
-  return fmt::format("{} of {} {} better together than alone{}; {}{}{}: {}.", format_count(report.better), all,
-                     report.better == 1 ? "does" : "do", clear,
-                     is_among_clear && report.clearly_better > 1 ? "of these, " : "", first.name,
-                     (is_among_clear ? report.clearly_better : report.better) > 1 ? " most" : "", writer.change(first));
+  return fmt::format("{}{}; {}{}{}: {}.", count,
+                     are_all_clear ? "" : fmt::format(", {} of them clearly", format_count(report.clearly_better)),
+                     !are_all_clear && are_several ? "of these, " : "", first.name, are_several ? " most" : "",
+                     writer.change(first));
 }
 
 std::string who_loses(const JoiningReport& report, const JoiningWriter& writer) {
@@ -118,9 +118,10 @@ std::string gain_of_all(const JoiningReport& report, const JoiningWriter& writer
 // An interval of 95 % lies on the wrong side of the truth in one of 40 cases.
 std::string chance_of_many(const JoiningReport& report) {
   constexpr std::uint64_t kOneIn = 40;
-  if (report.compared < kOneIn || report.clearly_better + report.clearly_worse == 0) return {};
+  const std::uint64_t by_chance = (report.compared + kOneIn / 2) / kOneIn;
+  if (by_chance == 0 || report.clearly_better + report.clearly_worse == 0) return {};
   return fmt::format("Among so many {}s, chance can give about {}, and as many clear losses.", holder_noun(report),
-                     plural(report.compared / kOneIn, "clear gain"));
+                     plural(by_chance, "clear gain"));
 }
 
 }  // namespace
@@ -146,6 +147,7 @@ std::vector<std::string> joining_sentences(const JoiningReport& report) {
     sentences = {fmt::format("No {} has a known {} both alone and together.", holder_noun(report), writer.label())};
   } else {
     sentences = {who_gains(report, writer), who_loses(report, writer)};
+    if (report.clearly_worse > report.clearly_better) std::ranges::reverse(sentences);
   }
   sentences.push_back(who_diverged(report));
   sentences.push_back(gain_of_all(report, writer));
