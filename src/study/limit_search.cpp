@@ -2,6 +2,7 @@
 #include "stakemine/study/limit_search.hpp"
 
 #include "stakemine/study/journal.hpp"
+#include "stakemine/study/limits.hpp"
 
 #include "study/design_search.hpp"
 #include "study/levelling.hpp"
@@ -25,6 +26,21 @@ bool adds_nothing_to(const Change& change, const Change& earlier) {
   return change.gain < kLeastGain * earlier.gain && std::ranges::all_of(earlier.moderate, [&](const Candidate& field) {
            return std::ranges::count(change.moderate, field.path, &Candidate::path) > 0;
          });
+}
+
+// The limit of the nodes' links also covers the links between regions or in a graph. An advice names those it means.
+void name_links(const Change& change, std::vector<std::string>& limits) {
+  const std::string_view of_nodes = name_of(Limit::links);
+  if (std::erase(limits, of_nodes) == 0) return;
+  for (const Candidate& field : of_limit(change.complete, of_nodes)) {
+    std::string_view name = of_nodes;
+    if (field.path[0] == "network" && field.path[1] != "link")
+      name = field.path[1] == "links" ? "the graph's links" : "the regions' links";
+    if (std::ranges::count(limits, name) == 0) limits.emplace_back(name);
+  }
+  // A change of the design relieves all links at once, so it does not show which of them matter.
+  if (change.kind == AdviceKind::design && !change.limit.empty() && limits.size() == 2)
+    limits = {limits[0] + " or " + limits[1]};
 }
 
 // The search for one size of the network.
@@ -108,6 +124,7 @@ class SizeSearch {
     Remedy remedy = judge_.remedy(change.moderate, change.complete);
     remedy.kind = change.kind;
     if (!change.limit.empty()) remedy.limits = {std::string{change.limit}};
+    name_links(change, remedy.limits);
     // A change of the design may also save time that belongs to other limits.
     if (remedy.time_share && change.kind == AdviceKind::design && !change.limit.empty())
       remedy.time_share = judge_.saved_share(change.complete, change.complete);

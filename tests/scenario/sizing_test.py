@@ -184,6 +184,11 @@ class Goal(Case):
             text = self.study(command, require=["stop_when/reached >= 1"], **keys).replace("`", "")
             self.assertIn("Choose length = 4", text)
             self.assertNotIn("does not reach", text)
+        search = ("plan", "network.json", "--set", "/stop_when=round >= 3", "--least", "/rounds=1,4", "--seeds", "2")
+        search += ("--require", "round_s <= 1 h", "--out", "one", "--force")
+        self.assertIn("But with 1, it does not reach `stop_when` in 2 of 2 runs", self.call(*search))
+        self.assertNotIn("But", self.call(*search, "--require", "stop_when/reached >= 1"))
+        self.assertEqual(self.read("one/summary.json")["meets"]["value"], 3)
 
     def test_losing_shards_wins_only_if_a_condition_allows_it(self):
         for command in ("sweep", "plan"):
@@ -211,6 +216,11 @@ class Goal(Case):
             text = self.study(command, axes=[budget], require=["rounds >= 8"], least="virtual_time_s")
             self.assertIn("Choose `budget = 100`", text)
             self.assertNotIn("its runs end", text)
+        search = ("plan", "network.json", "--least", "/privacy/budget=5,100", "--seeds", "1", "--out", "one", "--force")
+        search += ("--require", "virtual_time_s <= 1 h", "--require", "lost_share <= 0")
+        self.assertIn("ends before its last round in 1 of 1 run; add the condition `rounds >= 8`", self.call(*search))
+        self.assertNotIn("its last round", self.call(*search, "--require", "rounds >= 8"))
+        self.assertEqual(self.read("one/meets/summary.json")["rounds"], 8)
 
     def test_refused_cells_are_skipped_and_counted(self):
         axes = [{"name": "n", "pointer": "/exchange/aggregators", "values": [0, 8]}, LINK]
@@ -360,6 +370,15 @@ class Scale(Case):
         text, advice = self.scale(miners=miners, protocol={"quorum": 0.5})
         self.assertGreater(advice["lost_share"], 0.1)
         self.assertIn("loses over a tenth of its shards with and without this change", text)
+
+    def test_the_nodes_links_get_no_blame_for_the_border_of_a_region(self):
+        regions = [{"name": "a", "count": 20}, {"name": "b", "count": 20, "uplink": "10 Mbit/s"}]
+        link = {"link": {"bandwidth": "1 Gbit/s"}}
+        text, advice = self.scale(network={"type": "regions", "regions": regions, "latency": "10 ms"} | link)
+        self.assertIn("The regions' links hold this network back", text)
+        self.assertEqual(list(advice["set"]), ["/network/regions/1/uplink"])
+        designs = {one["limit"] for one in self.read("scale/advice.json") if "/exchange/compression" in one["set"]}
+        self.assertEqual(designs, {"the nodes' links or the regions' links"})
 
     def test_a_link_gets_no_blame_for_the_time_that_compression_saves_on_another(self):
         # In each direction, a message takes 3.2 s on an aggregator's link and as long on the hub's.

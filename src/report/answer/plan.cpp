@@ -7,6 +7,7 @@
 #include "config/value_like.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
+#include "report/answer/plan_endings.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
@@ -73,6 +74,26 @@ std::string defect_of_attempt(const PlanAttempt& attempt) {
                      outcome_words(worst));
 }
 
+// A warning about the runs of the answer; empty if none of them ends in this way, or if a condition is on `figure`.
+std::string ending_of_answer(const PlanReport& report, PlanEnding ending, std::string_view figure,
+                             std::string_view words) {
+  const std::vector<config::Condition>& further = report.plan.further_conditions;
+  if (report.condition.figure == figure || std::ranges::count(further, figure, &config::Condition::figure) > 0)
+    return {};
+  const std::size_t place = further.size() + ending;
+  std::uint64_t count = 0;
+  double limit = 0;
+  for (const study::PlanRun& run : report.result.meets->runs)
+    if (place < run.further_figures.size() && run.further_figures[place] > 0.0) {
+      ++count;
+      limit = *run.further_figures[place];
+    }
+  if (count == 0) return {};
+  return fmt::format("But with {}, {} in {} of {}; add the condition `{} >= {:.0f}`.",
+                     value_of_attempt(report.result.meets->value), words, format_count(count),
+                     plural(report.plan.seeds, "run"), figure, limit);
+}
+
 Clause outcome_of_plan(const PlanReport& report) {
   const study::PlanConfig& plan = report.plan;
   const study::PlanResult& result = report.result;
@@ -108,6 +129,12 @@ Findings findings_of(const PlanReport& report) {
     findings.add("plan", warning, "The search gave up there, so better values may lie between these two.");
   if (const std::string defect = result.meets ? defect_of_attempt(*result.meets) : ""; !defect.empty())
     findings.add("outcome", warning, say("But with {}, {}.", value_of_attempt(result.meets->value), defect));
+  if (result.meets) {
+    findings.add("outcome", warning,
+                 ending_of_answer(report, kMissesItsStop, "stop_when/reached", "it does not reach `stop_when`"));
+    findings.add("outcome", warning,
+                 ending_of_answer(report, kRoundsIfCutOff, "rounds", "it ends before its last round"));
+  }
   if (!result.monotonic)
     findings.add("plan", warning,
                  say("The {} both rises and falls in this range, so better values may lie between those tried.",

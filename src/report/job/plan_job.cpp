@@ -164,6 +164,10 @@ study::PlanSubject PlanJob::subject() const {
   const auto further = [this](const experiment::RunResult& result) {
     std::vector<std::optional<double>> figures = metrics_.measure(result);
     figures.erase(figures.begin());
+    const experiment::Summary& run = result.summary;  // The next two are those of PlanEnding.
+    const bool is_cut_off = !run.stop_when && run.failure.empty() && !experiment::has_all_rounds(run);
+    figures.emplace_back(run.stop_when && !run.stop_when->reached ? 1.0 : 0.0);
+    figures.emplace_back(is_cut_off ? static_cast<double>(run.rounds_configured) : 0.0);
     return figures;
   };
   return {.config = config,

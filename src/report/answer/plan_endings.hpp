@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+/// How the runs of a plan have ended. A run can meet a limit on time or cost only because it ends before its aim.
+#pragma once
+
+#include <cstdint>
+
+namespace stakemine::report {
+
+/// The numbers that PlanJob stores after a run's figures of the further conditions. Older journals lack them.
+enum PlanEnding : std::uint8_t {
+  kMissesItsStop,   ///< 1 if the config has "stop_when", and no round met it
+  kRoundsIfCutOff,  ///< the configured rounds, if the run ended before them without a failure or "stop_when"; else 0
+};
+
+}  // namespace stakemine::report
