@@ -66,7 +66,10 @@ def prepare(objects: dict[str, Any], task: Mapping[str, Any]) -> dict[str, Any]:
         if source.get("storage") == "sparse":
             raise ConfigError([f'{DATA}/storage: a TorchModel reads dense rows only; expected "dense"'])
         predicts = predicts or ("numbers" if source.get("type") == _SOURCES["numbers"] else "classes")
-        given = None if checked is None else _working_module.Given(checked.x[:0].copy(), checked.y[:0].copy())
+        given = None
+        if checked is not None:
+            has_indices = not checked.classes and checked.y.dtype.kind in "iu"  # such as a class for each token
+            given = _working_module.Given(checked.x[:0].copy(), checked.y if has_indices else checked.y[:0].copy())
         objects[MODEL] = _working_module.WorkingModule(model, given, predicts, precision)
         changes[MODEL] = _MODELS[predicts]
     return changes

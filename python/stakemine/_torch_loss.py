@@ -55,15 +55,20 @@ class Loss:
         inner = function.func if isinstance(function, functools.partial) else function
         # PyTorch's own losses take one tensor. A user's function gets all that the module returns.
         self.takes_scores = function is None or str(getattr(inner, "__module__", "")).startswith("torch.nn.")
-        self.divides_by_weights = False
-        self.class_shares: NDArray[numpy.float64] | None = None  # among all training rows
+        self.ignores_targets = False  # whether some training targets are its `ignore_index`
+        self._ignored_class: int | None = None
+        self._divides_by_weights = False
+        self._class_shares: NDArray[numpy.float64] | None = None  # among all training targets that count
         self._form: Callable[[Any, Any], Any] = _unchanged
 
     def fit(self, outputs: Any, targets: Any, scores: Scores | None, given: NDArray[Any] | None) -> None:
         """Finds the form in which the loss takes classes, and whether it weighs them. `given` is the user's y."""
 
         def note(function: Any, args: Any, options: Any) -> Any:
-            self.divides_by_weights |= _divides_by_weights(function, args, options)
+            if _is_mean_over_classes(function, args, options):
+                self._divides_by_weights |= options.get("weight") is not None
+                self._ignored_class = options.get("ignore_index", _IGNORED_CLASS)
+                self.ignores_targets |= bool((args[1] == self._ignored_class).any())
             return function(*args, **options)
 
         forms: list[Callable[[Any, Any], Any]] = [_unchanged]
@@ -80,6 +85,16 @@ class Loss:
             except (ValueError, RuntimeError) as error:
                 errors.append(error)
         raise errors[0]
+
+    def count_classes(self, targets: NDArray[Any]) -> None:
+        """Gets the targets of the training rows, after `fit`."""
+        if self._ignored_class is None:
+            return
+        counted = targets[targets != self._ignored_class]
+        self.ignores_targets |= counted.size < targets.size
+        if self._divides_by_weights:
+            counts = numpy.bincount(counted[counted >= 0].astype(int))
+            self._class_shares = counts / max(1, counts.sum())
 
     def targets(self, outputs: Any, targets: Any, scores: Scores | None) -> Any:
         """The targets as the loss and the metrics get them."""
@@ -120,23 +135,23 @@ class Loss:
         with contextlib.suppress(Exception), torch.enable_grad():  # A user's loss need not take such outputs.
             least = self.plain(exact, targets, None)
             step = _TRIED_STEP * (float(targets.abs().mean()) or 1) * torch.autograd.grad(least, exact)[0].sign()
-            return not self.plain(exact - step, targets, None) < least
+            return not (least == math.inf or self.plain(exact - step, targets, None) < least)  # exp() may overflow.
         return True
 
     def for_training(
         self, outputs: Any, targets: Any, scores: Scores | None, class_weights: Any, *, is_private: bool
     ) -> Any:
         """With privacy, no step may depend on how many rows of a class there are."""
-        with self._with_usual_weight(None if is_private else self.class_shares):
+        with self._with_usual_weight(None if is_private else self._class_shares):
             return self._weighted(outputs, targets, scores, class_weights)
 
     def for_evaluation(self, outputs: Any, targets: Any, scores: Scores | None, class_weights: Any) -> Any:
-        with self._with_usual_weight(self.class_shares):
+        with self._with_usual_weight(self._class_shares):
             return self._weighted(outputs, targets, scores, class_weights)
 
     def _with_usual_weight(self, shares: NDArray[numpy.float64] | None) -> contextlib.AbstractContextManager[Any]:
         """PyTorch divides by the weights of the batch, which cancels them in a batch of one class. This does not."""
-        if not self.divides_by_weights:
+        if not self._divides_by_weights and not self.ignores_targets:
             return contextlib.nullcontext()
         return Intercepted(functools.partial(_divide_by_usual_weight, shares))
 
@@ -163,19 +178,20 @@ class Loss:
 
 
 def _divide_by_usual_weight(shares: NDArray[numpy.float64] | None, function: Any, args: Any, options: Any) -> Any:
-    if not _divides_by_weights(function, args, options):
+    if not _is_mean_over_classes(function, args, options):
         return function(*args, **options)
+    counted = int((args[1] != options.get("ignore_index", _IGNORED_CLASS)).sum())
+    if options.get("weight") is None:  # The mean of no targets would be NaN, as if the model had diverged.
+        return function(*args, **{**options, "reduction": "mean" if counted else "sum"})
     weights, usual = options["weight"].tolist(), 1.0
     if shares is not None:
         usual = sum(weight * share for weight, share in zip(weights, shares.tolist())) or 1.0
-    counted = int((args[1] != options.get("ignore_index", _IGNORED_CLASS)).sum())
     return function(*args, **{**options, "reduction": "sum"}) / (max(1, counted) * usual)
 
 
-def _divides_by_weights(function: Any, args: Any, options: Any) -> bool:
-    if function not in _LOSSES_WITH_WEIGHTS or options.get("weight") is None:
-        return False
-    return options.get("reduction", "mean") == "mean" and not args[1].is_floating_point()
+def _is_mean_over_classes(function: Any, args: Any, options: Any) -> bool:
+    is_mean = function in _LOSSES_WITH_WEIGHTS and options.get("reduction", "mean") == "mean"
+    return is_mean and not args[1].is_floating_point()
 
 
 def _differ_in_axes_of_one(outputs: Any, targets: Any) -> bool:

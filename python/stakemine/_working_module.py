@@ -62,7 +62,7 @@ _LOSSES_OF_SCORES = {"cross_entropy", "CrossEntropyLoss"}
 
 
 class Given(NamedTuple):
-    """The types and shapes of a user's arrays, as arrays without rows."""
+    """The types and shapes of a user's arrays. They have no rows, except for a `y` of integers that the loss may count."""
 
     x: Array
     y: Array
@@ -395,9 +395,17 @@ class WorkingModule:
                 "/task/model: the loss is a sum over the batch, so steps and reported losses depend on how the "
                 'simulator cuts the rows into batches; give a mean, as with reduction="mean"'
             )
-        if self.loss.divides_by_weights:
-            counts = sample.class_counts if self.has_classes else numpy.bincount(sample.y[sample.y >= 0].astype(int))
-            self.loss.class_shares = counts / max(1, counts.sum())
+        if self.has_classes:
+            self.loss.count_classes(numpy.arange(len(sample.class_counts)).repeat(sample.class_counts.astype(int)))
+        else:
+            self.loss.count_classes(self.given.y if self.given and len(self.given.y) else sample.y)
+        if self.loss.ignores_targets:
+            self.notes.append(
+                "/task/model: the loss ignores a class, but test_accuracy counts its rows too; remove these rows"
+                if self.has_classes
+                else "/task/model: the loss ignores some targets, so train_loss and test_loss are means of the batches' "
+                "means, and not of all other targets; to get that mean for the test rows, give the loss as a metric too"
+            )
         return scores
 
     def _count_flops(self, x: Array, y: Array) -> float:

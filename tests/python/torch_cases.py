@@ -171,6 +171,29 @@ class Weights(Case):
             for column in ("train_loss", "test_loss"):
                 self.assertAlmostEqual(run.rounds[column].iloc[-1], loss(run.model(x), y).item())
 
+    def test_leave_out_ignored_targets(self):
+        x, tokens = sorted_rows(1)
+        tokens = torch.stack([tokens, 1 - tokens, tokens], 1)
+        tokens[:40, 1:] = 255
+        module = nn.Sequential(nn.Linear(4, 6), nn.Unflatten(1, (2, 3))).double()
+        loss = nn.CrossEntropyLoss(torch.tensor([1.0, 9.0]).double(), ignore_index=255)
+        with self.assertWarnsRegex(RuntimeWarning, "ignores some targets"):
+            run = sm.run(network(module, x, tokens, loss=loss, training=self.STEP))
+        self.assertAlmostEqual(run.rounds.test_loss.iloc[-1], loss(run.model(x), tokens).item())
+        with self.assertWarnsRegex(RuntimeWarning, "ignores a class"):
+            sm.run(network(nn.Linear(4, 2), loss=nn.CrossEntropyLoss(ignore_index=1)), rounds=1)
+
+    def test_of_zero_in_a_whole_batch_give_a_finite_loss(self):
+        x, tokens = (rows[:513] for rows in sorted_rows(4))
+        tokens = torch.stack([tokens, tokens], 1)
+        tokens[512] = -100
+        module = nn.Sequential(nn.Linear(4, 4), nn.Unflatten(1, (2, 2))).double()
+        with self.assertWarnsRegex(RuntimeWarning, "give the loss as a metric"):
+            run = sm.run(network(module, x, tokens, metrics={"exact": functional.cross_entropy}), rounds=1)
+        exact = functional.cross_entropy(run.model(x), tokens).item()
+        self.assertAlmostEqual(run.rounds.test_exact.iloc[-1], exact)
+        self.assertAlmostEqual(run.rounds.test_loss.iloc[-1], exact * 512 / 513)
+
 
 class Modules(Case):
     def test_keep_frozen_statistics_also_in_a_second_run(self):
@@ -294,6 +317,8 @@ class Modules(Case):
         ):
             run = sm.run(network(nn.Linear(4, 4), X, 1.0 * (X > 0), loss=loss), rounds=1)
             self.assertEqual("test_rmse" in run.summary, has_error)
+        counts = sm.run(network(nn.Linear(4, 1), X, 250 + X[:, :1], loss=nn.PoissonNLLLoss()), rounds=1)
+        self.assertNotIn("test_rmse", counts.summary)
 
     def test_count_the_work_of_fused_kernels(self):
         def work(layer, width):
