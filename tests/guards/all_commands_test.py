@@ -223,6 +223,7 @@ class AllCommands(ProgramTest):
         self.begin()
         for command in STUDIES:
             self.make(command, out=command)
+        self.make("run", out="whole")
         self.make("run", "--checkpoint-every", "0", status=1, preexec_fn=disk_for(500_000))  # The page does not fit.
         first = self.folder
         self.enter_new_folder()
@@ -233,6 +234,31 @@ class AllCommands(ProgramTest):
                 self.make(command, "--resume", out=command)
                 self.assertEqual(self.files(command)["trials.journal"], journal)
         self.assertNotIn("computed again", self.make("run", "--resume").stderr)
+        self.assertIn("already complete", self.make("run", "--resume", out="whole").stderr)
+        self.make("run", "--resume", "--seed", "2", out="whole", status=2)
+
+    def test_a_run_of_the_user_stays_where_a_study_keeps_its_own(self):
+        for command, name, own in (
+            ("plan", "fails", "run"),
+            ("plan FILE", "fails", "stress"),
+            ("sweep", "runs/cell-mine", "run"),
+        ):
+            with self.subTest(command):
+                self.begin()
+                self.make(command)
+                self.make(own, "--force", out=f"out/{name}")
+                before = self.files()
+                for option in ["--force"] if command == "sweep" else ["--force", "--resume"]:
+                    self.assertIn(f"{name}: is yours", self.make(command, option, status=2).stderr)
+                self.assertEqual(self.files(), before)
+
+    def test_a_run_from_python_is_the_users_if_it_began_after_the_plan(self):
+        self.begin()
+        for year, status in ((2000, 0), (9000, 2)):
+            self.make("plan", "--resume")
+            python = {"command_line": ["python"], "started": f"{year}-01-01T00:00:00Z"}
+            self.write("out/meets/manifest.json", self.read("out/meets/manifest.json") | python)
+            self.make("plan", "--force", status=status)
 
     def test_findings_of_the_user_stay_beside_a_study_of_an_earlier_release(self):
         shutil.copytree(RELEASE, self.folder, dirs_exist_ok=True)

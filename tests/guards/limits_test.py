@@ -64,6 +64,12 @@ class Limits(ProgramTest):
         self.plan_of_file({"pointer": LATENCY, "range": {"from": 2, "to": 2}}, least="round_s")
         self.assertEqual(self.read("p/summary.json")["designs"], 1)
 
+    def test_an_axis_does_not_repeat_a_column_of_a_plan(self):
+        for name in ("seed", "meets"):
+            self.plan_of_file({"name": name, "pointer": LATENCY, "values": [1]}, least="bytes")
+            columns = (self.folder / "p/plan.csv").read_text().splitlines()[0].split(",")
+            self.assertEqual(columns[:4], [f"{name}_axis", "step", "seed", "bytes"])
+
     def test_the_closest_design_is_found_for_a_limit_of_zero_or_less(self):
         for limit in (0, -1):
             axis = {"pointer": LATENCY, "values": [2, 1, 3]}

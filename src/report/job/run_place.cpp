@@ -16,6 +16,8 @@
 #include "report/store/replacing.hpp"
 #include "report/store/unfinished_run.hpp"
 
+#include <algorithm>
+
 #include <fmt/core.h>
 
 namespace stakemine::report {
@@ -47,12 +49,25 @@ RunPlace place_at(const fs::path& target) {
   return {.target = target, .directory = std::make_unique<RunDirectory>(target), .checkpoints = checkpoints_of(target)};
 }
 
-// The config without the number of threads, on which no result depends.
-std::string results_config(const std::string& text, const std::string& source) {
-  config::Value document = config::parse_json(text, source);
-  if (config::Value* const runtime = document.find("runtime"); runtime != nullptr && runtime->is_object())
-    std::erase_if(runtime->object(), [](const config::Entry& entry) { return entry.key == "threads"; });
-  return config::to_json(document);
+// Whether the two values are the paths of one input, before and after it was moved together with the config.
+bool is_moved_input(const ConfigDifference& field, const config::NamedFile& input) {
+  std::string name = fs::path{input.file.written}.lexically_normal().string();
+  while (name.starts_with("../")) name.erase(0, 3);
+  const std::string end = config::to_json("/" + name).substr(1);
+  return field.values[0].ends_with(end) &&
+         field.values[1] == config::to_json(fs::absolute(input.file.path).lexically_normal().string());
+}
+
+// The number of threads changes no result, nor does the place of inputs whose content is the same.
+bool is_run_of(const StoredRun& stored, const experiment::ExperimentConfig& config, std::string_view changed_input) {
+  const config::Value before =
+      config::parse_json(current_config_text(stored), (stored.directory / "config.json").string());
+  const config::Value now = config::parse_json(experiment::resolved_text(config), config.file);
+  return std::ranges::all_of(config_differences({&before, &now}), [&](const ConfigDifference& field) {
+    const auto is_moved = [&](const config::NamedFile& input) { return is_moved_input(field, input); };
+    return field.pointer == "/runtime/threads" ||
+           (changed_input.empty() && std::ranges::any_of(config.files, is_moved));
+  });
 }
 
 enum class Stored { no_run, interrupted_run, complete_run };
@@ -63,15 +78,13 @@ Stored stored_in(const fs::path& target, const experiment::ExperimentConfig& con
   if (!is_run_directory(target) || is_stress_directory(target)) return Stored::no_run;
   const StoredRun stored = read_run_directory(target);
   const bool is_complete = !stored.result.summary.interrupted;
-  if (const std::string changed = changed_part(stored.manifest.inputs, inputs);
-      is_complete && !changed.empty() && has_input_hashes(stored.manifest))
+  const std::string changed = changed_part(stored.manifest.inputs, inputs);
+  if (is_complete && !changed.empty() && has_input_hashes(stored.manifest))
     throw UserError(
         fmt::format("{}: contains a complete run, but {} has changed since; undo the change, name another --out, or "
                     "start again with --force",
                     target.string(), changed));
-  if (results_config(current_config_text(stored), (target / "config.json").string()) !=
-      results_config(experiment::resolved_text(config), config.file))
-    return Stored::no_run;
+  if (!is_run_of(stored, config, changed)) return Stored::no_run;
   return is_complete ? Stored::complete_run : Stored::interrupted_run;
 }
 

@@ -40,12 +40,11 @@ void write_design_rows(CsvWriter& csv, const DesignStudy& designs, const study::
 
 void write_designs_csv(std::ostream& out, const DesignStudy& designs) {
   CsvWriter csv{out};
-  for (const config::Axis& axis : designs.sweep->axes()) csv.cell(axis.name);
-  csv.cell("step");
-  csv.cell("seed");
-  for (const std::string& metric : designs.metrics) csv.cell(metric);
-  csv.cell("meets");
-  csv.cell("failure");
+  std::vector<std::string> others{"step", "seed", "meets", "failure"};
+  others.insert(others.begin() + 2, designs.metrics.begin(), designs.metrics.end());
+  for (const config::Axis& axis : designs.sweep->axes())
+    csv.cell(std::ranges::count(others, axis.name) > 0 ? axis.name + "_axis" : axis.name);
+  for (const std::string& name : others) csv.cell(name);
   csv.end_row();
   for (const study::Design& design : designs.result.designs) write_design_rows(csv, designs, design, "search");
   for (const study::DesignCheck& check : designs.result.checks) write_design_rows(csv, designs, check.design, "check");

@@ -100,10 +100,10 @@ bool contains_study(const fs::path& folder) {
 }
 
 // Empty if the manifest is missing or cannot be read.
-std::vector<NamedHash> files_in_manifest(const fs::path& folder) {
+Manifest manifest_in(const fs::path& folder) {
   if (!is_manifest(folder / "manifest.json")) return {};
   try {
-    return read_manifest(folder / "manifest.json").files;
+    return read_manifest(folder / "manifest.json");
   } catch (const UserError&) {
     return {};
   }
@@ -117,7 +117,7 @@ bool is_unlisted(const fs::path& folder, std::string_view name, const std::vecto
 // The manifest tells the sign of a kind from a file of the user that has such a name.
 FolderKind kind_of_study(const fs::path& folder) {
   if (!has_journal(folder)) return FolderKind::sweep;  // It has only parts.
-  const std::vector<NamedHash> listed = files_in_manifest(folder);
+  const std::vector<NamedHash> listed = manifest_in(folder).files;
   for (const auto& [name, kind] : kSignsOfStudies)
     if (std::ranges::count(listed, name, &NamedHash::name) > 0) return kind;
   for (const auto& [name, kind] : kSignsOfStudies)
@@ -162,10 +162,22 @@ bool is_removed_with(const fs::path& folder, FolderKind kind, const fs::path& fi
 void refuse_unlisted_files(const fs::path& run) {
   constexpr std::string_view kNeverListed[] = {"manifest.json", "report.html", "trace.json"};
   if (const fs::path trace = run / "trace.json"; path_exists(trace) && !is_own_trace(trace)) refuse_file_of_user(trace);
-  const std::vector<NamedHash> listed = files_in_manifest(run);
+  const std::vector<NamedHash> listed = manifest_in(run).files;
   for (const std::string& name : names_in_folder(run))
     if (is_file_of(FolderKind::run, name) && !has_name(kNeverListed, name) && is_unlisted(run, name, listed))
       refuse_file_of_user(run / name);
+}
+
+// A kept run has the command line of its study. That of Python names no command, but a plan ends after its runs begin.
+void refuse_runs_of_user(const fs::path& study, FolderKind kind) {
+  const std::string end = kind == FolderKind::plan ? manifest_in(study).finished : "";
+  for (const fs::path& run : kept_run_folders(study, kind)) {
+    const Manifest manifest = manifest_in(run);
+    const std::string command = manifest.command_line.size() > 1 ? manifest.command_line[1] : "";
+    const bool is_later = command.empty() && !end.empty() && manifest.started > end;
+    if (command == "run" || command == "stress" || is_later || contains_study(run)) refuse_file_of_user(run);
+    refuse_unlisted_files(run);
+  }
 }
 
 // A sweep writes a config.json only if its base has no other file. The folder may have been moved or copied since.
@@ -186,15 +198,15 @@ void refuse_config_of_user(const fs::path& study, FolderKind kind) {
   const fs::path file = study / "config.json";
   if (!path_exists(file)) return;
   if (kind == FolderKind::sweep && !is_base_of_sweep(file)) refuse_file_of_user(file);
-  if (kind == FolderKind::plan && is_unlisted(study, "config.json", files_in_manifest(study)))
+  if (kind == FolderKind::plan && is_unlisted(study, "config.json", manifest_in(study).files))
     refuse_file_of_user(file);
 }
 
 // Releases before 0.5.0 wrote no findings. A later one may have been killed before it listed them in its manifest.
 void refuse_findings_of_user(const fs::path& study) {
   constexpr std::uint64_t kFirstResultsWithFindings = 4;
-  if (is_unlisted(study, kFindingsName, files_in_manifest(study)) &&
-      read_manifest(study / "manifest.json").results_version < kFirstResultsWithFindings)
+  const Manifest manifest = manifest_in(study);
+  if (is_unlisted(study, kFindingsName, manifest.files) && manifest.results_version < kFirstResultsWithFindings)
     refuse_file_of_user(study / kFindingsName);
 }
 
@@ -236,8 +248,7 @@ std::vector<fs::path> kept_run_folders(const fs::path& study, FolderKind kind) {
 void check_continuation(const fs::path& study) {
   constexpr std::size_t kLongestHeader = std::size_t{1} << 16;
   const FolderKind kind = kind_of_folder(study);
-  if (kind == FolderKind::plan)
-    for (const fs::path& run : kept_run_folders(study, kind)) refuse_unlisted_files(run);
+  if (kind == FolderKind::plan) refuse_runs_of_user(study, kind);
   refuse_findings_of_user(study);
   const fs::path file = study / "failures.csv";
   if (!path_exists(file) || !is_file_of(kind, "failures.csv")) return;
@@ -247,7 +258,7 @@ void check_continuation(const fs::path& study) {
 
 void check_same_kind(const fs::path& study, FolderKind wanted) {
   // Without a manifest or parts, the kind is only a guess.
-  const bool is_known = !files_in_manifest(study).empty() || !part_folders(study).empty();
+  const bool is_known = !manifest_in(study).files.empty() || !part_folders(study).empty();
   if (is_known && kind_of_folder(study) != wanted)
     throw UserError(fmt::format(
         "{}: belongs to a study of another command, which --resume cannot continue; name another --out, or start again "
@@ -275,7 +286,7 @@ void check_replacement(const fs::path& folder, FolderKind wanted, std::span<cons
     if (is_needed && !is_ours && kind_of_folder(folder / name) != FolderKind::free) refuse_file_of_user(folder / name);
   }
   if (found == FolderKind::run) refuse_unlisted_files(folder);
-  for (const fs::path& run : kept_run_folders(folder, found)) refuse_unlisted_files(run);
+  refuse_runs_of_user(folder, found);
   if (!is_study(found)) return;
   std::vector<fs::path> studies = part_folders(folder);
   studies.push_back(folder);
