@@ -130,6 +130,7 @@ TEST(ClosingSummary, StatesTheInterruptionAndWhatIsNotModelled) {
 TEST(ClosingSummary, StatesTheMismatchAndLockedPayIfThereAreAny) {
   auto result = example_result();
   EXPECT_THAT(closing_summary(result, ""), Not(testing::AnyOf(HasSubstr("mismatch"), HasSubstr("vesting"))));
+  result.summary.virtual_time_s = 100;
   result.summary.metrics.at(protocol::MetricId{"mismatch_s"}.index()) = 32;
   result.summary.money.flows = {.paid = 1100, .fees = 100};
   result.summary.money.ledger.vesting = 919;

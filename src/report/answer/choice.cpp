@@ -183,7 +183,10 @@ Answer fit_headline(const std::vector<std::string>& sentences, const std::string
   for (const std::string& sentence : sentences) {
     const std::string longer = joined(answer.text, sentence);
     // An empty line follows the text.
-    if (answer.text.empty() || std::ranges::count(terminal_text({longer, ""}), '\n') <= kMostLines + 1) {
+    const bool fits = std::ranges::count(terminal_text({longer, ""}), '\n') <= kMostLines + 1;
+    // A sentence must not come before the one to which it refers.
+    const bool must_follow = !answer.basis.empty() && sentence.starts_with("For this result");
+    if (answer.text.empty() || (fits && !must_follow)) {
       answer.text = longer;
     } else {
       answer.basis = joined(answer.basis, sentence);

@@ -107,6 +107,17 @@ std::string by_quality(const std::vector<Judgement>& judgements, const std::vect
   return text;
 }
 
+// A round with less work is shorter, as an asynchronous one is. The sentence begins with a space.
+std::string unequal_rounds(const StoredRun& fast, const StoredRun& slow) {
+  constexpr double kNotablyMore = 1.1;
+  const auto shards = [](const StoredRun& run) {
+    return static_cast<double>(run.result.summary.work_total) / static_cast<double>(run.result.summary.rounds);
+  };
+  if (shards(slow) <= kNotablyMore * shards(fast)) return {};
+  return fmt::format(" But the fastest does less work in a round: {} shards, compared with {}.",
+                     format_result("work/total", shards(fast)), format_result("work/total", shards(slow)));
+}
+
 // Simulated times are exact, so any difference that is worth mentioning counts.
 std::string by_time(const std::vector<StoredRun>& runs, const std::vector<Judgement>& judgements,
                     const std::vector<std::string>& names) {
@@ -134,8 +145,9 @@ std::string by_time(const std::vector<StoredRun>& runs, const std::vector<Judgem
   if (judgements[slowest].value.value_or(0) < judgements[fastest].value.value_or(0) * kWorthMentioning)
     return fmt::format("All {} runs take the same simulated time, to 1 %: {}.{}",
                        order.size() == judgements.size() ? "of these" : "other", time(fastest), set_aside);
-  return fmt::format("The fastest run is `{}`, with {} of simulated time; the slowest is `{}`, with {}.{}",
-                     names[fastest], time(fastest), names[slowest], time(slowest), set_aside);
+  return fmt::format("The fastest run is `{}`, with {} of simulated time; the slowest is `{}`, with {}.{}{}",
+                     names[fastest], time(fastest), names[slowest], time(slowest),
+                     unequal_rounds(runs[fastest], runs[slowest]), set_aside);
 }
 
 // Runs of different tasks have only their time in common.

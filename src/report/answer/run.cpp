@@ -67,6 +67,11 @@ bool JudgedRun::is_about_pay() const {
                           summary.money.ledger.vesting > 0);
 }
 
+std::uint64_t JudgedRun::buffer() const {
+  if (result.totals["staleness_mean"].rounds == 0) return 0;
+  return static_cast<std::uint64_t>(result.totals["results"].maximum);
+}
+
 Findings findings_of(const experiment::RunResult& result) {
   const JudgedRun run{result};
   Findings findings;

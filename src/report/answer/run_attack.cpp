@@ -76,9 +76,20 @@ Clause untested_attack(const JudgedRun& run) {
   return "No harmful update reached the aggregation rule, so this run does not test the rule.";
 }
 
+// If the run's own rule is a robust one, the warnings of its config say this.
+Clause untested_other_rule(const JudgedRun& run) {
+  if (!run.summary.attack || run.buffer() == 0 || run.buffer() > 2) return {};
+  const auto is_trimmed = [](const experiment::Baseline& other) { return other.aggregation == "trimmed_mean"; };
+  if (!run.summary.aggregation.starts_with("mean;") || std::ranges::none_of(run.summary.attack->baselines, is_trimmed))
+    return {};
+  return "`trimmed_mean` had no majority of updates to compare with; to test it, raise /protocol/asynchronous/buffer, "
+         "for example to 5.";
+}
+
 }  // namespace
 
 void find_attack(const JudgedRun& run, Findings& findings) {
+  findings.add("attack", FindingRank::warning, untested_other_rule(run));
   findings.add("attack", FindingRank::warning, untested_attack(run));
   if (!run.summary.attack) return;
   const experiment::AttackReport& attack = *run.summary.attack;

@@ -35,6 +35,9 @@ void find_checks(const JudgedRun& run, Findings& findings) {
   using enum FindingRank;
   if (const auto& checks = run.summary.verification) {
     findings.add("verification", answer, verification_sentence(run, *checks));
+    if (constexpr std::uint64_t kOneIn = 10; kOneIn * checks->right_rejected > checks->results)
+      findings.add("verification", warning,
+                   say("Verification rejects {}.", run.count("verification/right_rejected", "correct update")));
     findings.add("verification", line, verification_line(run, *checks));
   }
   const auto& quorum = run.summary.quorum;

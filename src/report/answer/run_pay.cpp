@@ -88,9 +88,18 @@ Clause pay_of_validators(const JudgedRun& run, const experiment::ConsensusReport
   return parts.empty() ? "" : say("For the same stake, {} of an honest validator's pay.", list_clauses(parts, "and"));
 }
 
+Clause tokens_of_delegators(const JudgedRun& run, std::string_view key, incentive::Money money) {
+  return run.at(fmt::format("delegation/{}", key), format_significant(static_cast<double>(money) / 1e9));
+}
+
 Clause pay_of_delegators(const JudgedRun& run, const experiment::DelegationReport& delegation) {
   const auto& groups = delegation.groups;
   if (groups.empty()) return {};
+  // The pool that earns most may be the one that loses its stake, so the pools are not ranked.
+  if (delegation.slashed > 0)
+    return say("Delegators earn {} tokens, and lose {} by slashing.",
+               tokens_of_delegators(run, "earned", delegation.earned),
+               tokens_of_delegators(run, "slashed", delegation.slashed));
   const auto [least, most] =
       std::ranges::minmax_element(groups, {}, &experiment::DelegatorGroupReport::earned_per_stake);
   const auto earned = [&](auto group) {
@@ -159,9 +168,7 @@ Clause holders_line(const JudgedRun& run, const std::string& path, const experim
 }
 
 Clause delegators_line(const JudgedRun& run, const experiment::DelegationReport& delegation) {
-  const auto tokens = [&](const char* key, incentive::Money money) {
-    return run.at(fmt::format("delegation/{}", key), format_significant(static_cast<double>(money) / 1e9));
-  };
+  const auto tokens = [&](const char* key, incentive::Money money) { return tokens_of_delegators(run, key, money); };
   Clause line = say("{} delegated {} tokens and earned {} after a commission of {}",
                     run.count("delegation/delegators", "delegator"), run.at("delegation/stake"),
                     tokens("earned", delegation.earned), tokens("commission", delegation.commission));
@@ -179,6 +186,25 @@ Clause vesting_line(const JudgedRun& run) {
                             {run.at("ledger/vesting"), run.at("ledger/paid"), run.at("ledger/fees")}));
 }
 
+// Validators are not the cause if the unpaid miners gave them nothing to rate.
+Clause unpaid_honest_miners(const JudgedRun& run, const experiment::ConsensusReport& consensus) {
+  const std::string lottery = pay_lottery(run.summary);
+  if (lottery.empty()) return {};
+  const Clause unpaid = say("{} of {}", run.at("consensus/unpaid_honest_miners"), run.at("consensus/honest_miners"));
+  const experiment::MinerTable& miners = run.result.miners;
+  std::uint64_t absent = 0;
+  for (std::size_t i = 0; i < miners.results.size(); ++i)
+    if (miners.behavior_names[miners.group[i]] == "honest" && miners.shards[i] > 0 && miners.results[i] == 0) ++absent;
+  const Clause fact = say("{} honest miners got nothing from the consensus", unpaid);
+  if (2 * absent > consensus.unpaid_honest_miners)
+    return say("{}: {} never delivered an update in time.", fact,
+               absent < consensus.unpaid_honest_miners ? "most of them" : "they");
+  // A run does not record whose computed updates were lost, so it names no cause if the losses could be one.
+  const double lost = experiment::lost_share(run.summary) * static_cast<double>(consensus.honest_miners);
+  if (2 * lost > static_cast<double>(consensus.unpaid_honest_miners)) return say("{}{}.", fact, run.loss());
+  return citing(lottery + ".", {unpaid});
+}
+
 void find_who_is_paid(const JudgedRun& run, Findings& findings) {
   using enum FindingRank;
   const experiment::Summary& summary = run.summary;
@@ -191,10 +217,7 @@ void find_who_is_paid(const JudgedRun& run, Findings& findings) {
   if (validators.empty() && summary.attack && summary.consensus->epochs > 0)
     findings.add("pay", answer,
                  say("Honest miners and validators keep {} of all pay.", run.at("consensus/honest_share")));
-  if (const std::string lottery = pay_lottery(summary); !lottery.empty())
-    findings.add("pay", warning,
-                 citing(lottery + ".", {say("{} of {}", run.at("consensus/unpaid_honest_miners"),
-                                            run.at("consensus/honest_miners"))}));
+  findings.add("pay", warning, unpaid_honest_miners(run, *summary.consensus));
 }
 
 }  // namespace

@@ -20,7 +20,9 @@ Clause time_of_a_round(const JudgedRun& run) {
                         run.count("miners", "miner"));
   if (summary.longest_round_s > kNotablyLonger * experiment::round_s(summary).value_or(0))
     sentence += say(" (the longest: {})", run.at("longest_round_s"));
-  return say("{}{}.", sentence, run.loss());
+  sentence += run.loss();
+  if (run.buffer() > 0) sentence += say("; it is asynchronous and has {}", plural(run.buffer(), "update"));
+  return sentence += ".";
 }
 
 // Names the longest other part of the miners' time; empty if computing takes longer.

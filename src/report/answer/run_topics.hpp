@@ -7,6 +7,7 @@
 
 #include "report/answer/finding.hpp"
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -32,6 +33,8 @@ class JudgedRun {
   [[nodiscard]] bool has_model() const { return judgement.measure != experiment::Measure::time; }
   /// Whether the config is about who is paid, more than about its model or its time.
   [[nodiscard]] bool is_about_pay() const;
+  /// The number of updates that form a round of the asynchronous mode; 0 in the other mode.
+  [[nodiscard]] std::uint64_t buffer() const;
 
   const experiment::RunResult& result;
   const experiment::Summary& summary;

@@ -51,8 +51,8 @@ void find_work(const JudgedRun& run, Findings& findings) {
     findings.add("work", answer, work_of_largest_holder(run));
   findings.add("work", detail, work_line(run));
   const double mismatch_s = summary.metrics.at(protocol::MetricId{"mismatch_s"}.index()).value_or(0);
-  // The estimate assumes that a round waits for its slowest miner.
-  if (mismatch_s > kWorthShowing * summary.virtual_time_s && run.loss().empty())
+  // The estimate assumes that every miner computes its share, and that a round waits for the slowest.
+  if (mismatch_s > kWorthShowing * summary.virtual_time_s && mismatch_s < summary.virtual_time_s && run.loss().empty())
     findings.add("mismatch", mismatch_s > kMatters * summary.virtual_time_s ? line : detail,
                  say("an estimated {} more of computing, because shares of work and nominal speeds differ",
                      run.at("metrics/mismatch_s")));

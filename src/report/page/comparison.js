@@ -110,6 +110,7 @@ for (const path of new Set([data.measure, 'virtual_time_s'])) {
   const isTime = path === 'virtual_time_s';
   const known = usable.filter((run) => finite(run.numbers[path]) !== null && !(isTime && run.loses_too_much)), figure = data.figures[path];
   if (!varies(runs.map((run) => finite(run.numbers[path]))) || !known.length) continue;
+  if (isTime && varies(known.map((run) => finite(run.numbers['work/total'])), 0.1)) continue;  // Less work takes less time.
   const best = known.reduce((a, b) => (figure.sign * (b.numbers[path] - a.numbers[path]) > 0 ? b : a));
   addCard(`Best ${figure.label}`, writerOf(figure)(best.numbers[path]), best.name + (isTime ? best.loss : ''));
 }

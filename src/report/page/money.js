@@ -40,7 +40,7 @@ function inequalityCurves() {
 function addInequalityOverTime() {
   const series = inequalityCurves();
   const write = (x) => x.toFixed(2);
-  const moved = series.map((one) => `${one.name} from ${write(one.y[0])} to ${write(last(one.y))}`).join(', ');
+  const moved = series.map((one) => `${one.name} from ${write(one.y[0])} in round ${count(one.x[0])} to ${write(last(one.y))}`).join(', ');
   addChart('money-charts', {title: 'Inequality over time', quantity: 'Gini coefficient', gist: `Gini coefficient: ${moved}. 0: all miners have the same, 1: one miner has everything.`, key: series,
     option: (colours) => lineOption(colours, {series, xName: 'round', write, xTitle: roundName})});
 }

@@ -25,7 +25,7 @@ function addRoundTime(tables) {
   const marks = [['First update', time.first_s], ['Half of the updates', time.half_s], ['Nine tenths of the updates', time.nine_tenths_s], ['Last update', time.last_s]];
   const facts = marks.map(([name, at]) => [`${name} received after`, duration(at)]);
   if (time.last_s > 0) facts.push(['Share of the time until the last update that passes after half of them arrived', percent(1 - time.half_s / time.last_s)]);
-  tables.append(table({caption: 'Arrival of updates', rows: facts, columns: factColumns}));
+  tables.append(table({caption: 'Arrival of updates: lost and late ones do not count', rows: facts, columns: factColumns}));
 }
 
 function trafficFacts() {

@@ -29,11 +29,14 @@ std::string three_digits(double number) {
   return fmt::format("{:.3g}", number);
 }
 
-// Names the first cause that the figures of the validators show.
+// Names the first cause that concerns most of the validators' stake, because a minority does not decide the pay.
 std::string why_unpaid(const experiment::ConsensusReport& consensus) {
   using Group = experiment::ValidatorGroupReport;
   const std::vector<Group>& groups = consensus.groups;
   const auto first_with = [&](const auto& property) {
+    double stake = 0;
+    for (const Group& group : groups) stake += property(group) ? group.stake_share : 0;
+    if (stake <= 0.5) return groups.size();
     return static_cast<std::size_t>(std::ranges::find_if(groups, property) - groups.begin());
   };
   if (!groups.empty() && std::ranges::all_of(groups, [](const Group& group) { return group.stake_share == 0; }))
@@ -42,6 +45,9 @@ std::string why_unpaid(const experiment::ConsensusReport& consensus) {
           first_with([](const Group& group) { return group.count > 0 && group.ratings_arrived < 0.5; });
       late < groups.size())
     return fmt::format(": most ratings of /validators/{} did not arrive in time", late);
+  if (const std::size_t index = first_with([](const Group& group) { return group.behavior == "favour"; });
+      index < groups.size())
+    return fmt::format(": validators with most of the stake favour other miners; see /validators/{}/behavior", index);
   if (const std::size_t index = first_with([](const Group& group) { return group.behavior == "recorded"; });
       index < groups.size())
     return fmt::format(": /validators/{} gives recorded weights, whatever the work", index);
@@ -54,8 +60,7 @@ std::string why_unpaid(const experiment::ConsensusReport& consensus) {
                        plural(groups[sampling].sample, "update"), sampling);
   if (first_with([](const Group& group) { return group.evaluation == "loss_improvement"; }) < groups.size())
     return ": their ratings depend on luck. When a model has nearly converged, a single update rarely reduces its "
-           "loss; "
-           "choose another \"evaluation\" for the validators";
+           "loss; choose another \"evaluation\" for the validators";
   return "; the cause is unknown";
 }
 
