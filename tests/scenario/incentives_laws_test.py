@@ -229,6 +229,23 @@ class Cases(unittest.TestCase):
         repair = play(network({}, [SPLIT], game={"repairs": [rule]}))["summary.json"]["repairs"][0]
         self.assertTrue(5 < repair["high"] < 5.1, repair)
 
+    def test_a_minimum_stake_is_not_said_to_cost_small_miners_nothing(self):
+        rule = {"pointer": "/identity/minimum_stake", "values": [0, 6]}
+        text = words(play(network({"stake": listed(1, 10, 10, 10)}, [SPLIT], game={"repairs": [rule]})))
+        self.assertNotIn("costs honest members nothing", text)
+        self.assertIn("miners with less stake get no work", text)
+        self.assertIn("=6 It also shuts out any honest miner with less stake.", text)
+
+    # Of 250 million units, a miner keeps a tenth, and a quarter of the rest. Its 210 shards cost 2.1 million.
+    def test_a_gain_is_a_share_of_the_pay_that_delegators_leave(self):
+        lent = {"to": "miners", "commission": 0.25, "delegators": [{"count": 2, "stake": 45}]}
+        for more in ({}, {"compound": True}, {"vesting_epochs": 3}):
+            config = network({"work_cost": 10_000}, [RIDE], game={"repairs": []})
+            config["incentives"].update(delegation=[lent], **more)
+            summary = play(config)["summary.json"]
+            self.assertAlmostEqual(summary["deviations"][0]["gain"], 2.1 / 81.25)
+            self.assertEqual(summary["honesty"], "exploitable")
+
     def test_each_deviation_gets_a_repair_and_then_all_together(self):
         study = play(network({"work_cost": 300_000}, [RIDE, SPLIT], game={"dynamics": True}))
         summary = study["summary.json"]

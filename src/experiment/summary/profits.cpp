@@ -31,6 +31,16 @@ std::vector<double> gains_since(std::span<const std::uint64_t> stakes, const inc
   return gains;
 }
 
+// [holders] the pay that each keeps after fees and after the part of its delegators.
+std::vector<double> own_pay(const incentive::Payroll& payroll) {
+  std::vector<std::uint64_t> pay(payroll.earned().begin(), payroll.earned().end());
+  const auto pools = payroll.delegation().pools();
+  for (std::uint32_t pool = 0; pool < pools.size(); ++pool)
+    for (std::uint32_t delegator = 0; delegator < pools[pool].size(); ++delegator)
+      pay[payroll.delegation().holder_of(pool)] -= pools[pool].earned(delegator);
+  return {pay.begin(), pay.end()};
+}
+
 }  // namespace
 
 HolderTable report_holders(const protocol::Population& population, const protocol::RunOutcome& run) {
@@ -40,8 +50,7 @@ HolderTable report_holders(const protocol::Population& population, const protoco
   STAKEMINE_ASSERT(stakes.size() == holders && ledger.size() >= holders, "one account for each miner and validator");
   HolderTable table;
   table.profit = gains_since(stakes, ledger);
-  const auto earned = run.payroll->earned();
-  table.pay.assign(earned.begin(), earned.end());
+  table.pay = own_pay(*run.payroll);
   table.stake.reserve(holders);
   for (const incentive::Money stake : stakes)
     table.stake.push_back(static_cast<double>(stake * ledger.stake_unit()) / kUnitsPerToken);

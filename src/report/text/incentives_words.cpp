@@ -14,6 +14,7 @@
 #include <algorithm>
 #include <cmath>
 #include <span>
+#include <string_view>
 #include <tuple>
 #include <utility>
 
@@ -95,6 +96,10 @@ std::string row_text(const GainRow& row, bool has_groups) {
                                                : ", " + row.member);
 }
 
+bool changes_rule(const game::RepairReport& repair, std::string_view key) {
+  return std::ranges::any_of(repair.changes(), [&](const config::Override& one) { return one.path.back() == key; });
+}
+
 std::string costs_text(const game::RepairReport& repair) {
   const auto change = [&](const char* name, double game::RuleCosts::*cost, const char* unit) {
     const std::string before = gain_percent_text(repair.costs_before.*cost),
@@ -108,8 +113,11 @@ std::string costs_text(const game::RepairReport& repair) {
                         gain_percent_text(1 - repair.costs_after.profit),
                         gain_percent_text(1 - repair.costs_before.profit))
           : change("honest members keep", &game::RuleCosts::profit, "their pay");
-  if (work.empty() && profit.empty()) return "it costs honest members nothing";
-  return work + (work.empty() || profit.empty() ? "" : ", ") + profit;
+  // The share of the pay that members keep does not show who is shut out.
+  const std::string small = changes_rule(repair, "minimum_stake") ? "miners with less stake get no work" : "";
+  std::string text;
+  for (const std::string& cost : {work, profit, small}) text += (text.empty() || cost.empty() ? "" : ", ") + cost;
+  return text.empty() ? "it costs honest members nothing" : text;
 }
 
 // "; accuracy goes from 98.0 % to 63.3 %"
@@ -336,8 +344,8 @@ std::string describe_limits(const game::RepairReport& repair, const game::Report
   if (causes_losses(repair))
     text +=
         "With it, honest members lose money in these rounds, so they would leave unless they earn more or for longer. ";
-  const auto is_registration = [](const config::Override& change) { return change.path.back() == "registration_cost"; };
-  if (std::ranges::any_of(repair.changes(), is_registration))
+  if (changes_rule(repair, "minimum_stake")) text += "It also shuts out any honest miner with less stake. ";
+  if (changes_rule(repair, "registration_cost"))
     text += "Registration is paid once, so an owner that stays for more rounds may gain again. ";
   return text + coalitions_after_text(repair);
 }
