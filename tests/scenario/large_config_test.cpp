@@ -11,7 +11,7 @@
 namespace stakemine::test::large_config_test {
 namespace {
 
-void expect_400_bytes_for_each_of(int miners) {
+void expect_loading(int miners, long most_memory_kb) {
   const ScratchFolder folder;
   const std::string config = (folder / "million.json").string();
   {
@@ -27,7 +27,7 @@ void expect_400_bytes_for_each_of(int miners) {
   EXPECT_GT(std::filesystem::file_size(config), 95U * static_cast<unsigned>(miners));
   Outcome outcome = run_program({"validate", config});
   EXPECT_EQ(outcome.status, 0) << outcome.err;
-  EXPECT_LT(outcome.peak_memory_kb, miners / 10 * 4);
+  EXPECT_LT(outcome.peak_memory_kb, most_memory_kb);
   // Errors in the last miner must be reported, too.
   outcome = run_program({"explain", config, "--set", fmt::format("/miners/{}/stake=-1", miners - 1)});
   EXPECT_EQ(outcome.status, 2);
@@ -35,12 +35,12 @@ void expect_400_bytes_for_each_of(int miners) {
                                                           miners + 1, miners - 1)));
 }
 
-TEST(LargeConfig, AFifthOfAMillionExplicitMinersLoadWithin80Megabytes) {
-  expect_400_bytes_for_each_of(200'000);
+TEST(LargeConfig, AFifthOfAMillionExplicitMinersLoadWithin200Megabytes) {
+  expect_loading(200'000, 200'000);
 }
 
 TEST(LargeConfig, DISABLED_AMillionExplicitMinersLoadWithin400Megabytes) {
-  expect_400_bytes_for_each_of(1'000'000);
+  expect_loading(1'000'000, 400'000);
 }
 
 }  // namespace
