@@ -127,6 +127,16 @@ std::vector<Deviation> for_each_member(const ExperimentConfig& config, const Dev
   return each;
 }
 
+std::optional<Deviation> for_smallest_miner(const ExperimentConfig& config, const Deviation& deviation) {
+  if (!stakes_differ(config, deviation.group) ||
+      std::ranges::count(config.miners, deviation.group, &experiment::MinerGroup::name) == 0)
+    return std::nullopt;
+  std::vector<Deviation> each = for_each_member(config, deviation);
+  if (each.empty()) return std::nullopt;
+  each.back().who = Deviators::by_stake;
+  return std::move(each.back());
+}
+
 std::string member_name(const Deviation& deviation) {
   if (!deviation.has_place()) return deviation.who == Deviators::largest ? "largest" : "random";
   const std::uint64_t first = deviation.place, last = first + deviation.span - 1;

@@ -7,6 +7,7 @@
 #include "game/paired_runs.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -27,6 +28,11 @@ inline constexpr std::uint64_t kMostSingleMembers = 64;
 /// their numbers if the config lists their differences. If these are drawn anew for each seed, they are ranked.
 [[nodiscard]] std::vector<Deviation> for_each_member(const experiment::ExperimentConfig& config,
                                                      const Deviation& deviation);
+
+/// Returns the same deviation for the smallest miner of its group, or for the smallest stratum; nothing for validators
+/// and for equal stakes.
+[[nodiscard]] std::optional<Deviation> for_smallest_miner(const experiment::ExperimentConfig& config,
+                                                          const Deviation& deviation);
 
 /// "random", "largest", "member 9", "rank 3 by stake" or "ranks 9 to 16 by cost".
 [[nodiscard]] std::string member_name(const Deviation& deviation);

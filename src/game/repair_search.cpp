@@ -103,6 +103,7 @@ bool RepairSearch::lets_the_network_run(const Value& value) {
 Verdict RepairSearch::accept_if_enough(const Value& value) {
   if (const Verdict known = judge_known(value, Step::decision); known != Verdict::not_profitable) return known;
   const auto setting = setting_at(value);
+  if (smallest_miner_gains(setting)) return Verdict::profitable;
   const double tolerance = study_.rules.game.tolerance;
   std::vector<Candidate> found = search_all(setting);
   std::optional<StrategyReport> undecided;
@@ -125,6 +126,20 @@ Verdict RepairSearch::accept_if_enough(const Value& value) {
   report_.costs_before = costs_of(*study_.honest, seeds).value_or(RuleCosts{});
   report_.costs_after = costs_of(*setting, seeds).value_or(RuleCosts{});
   return Verdict::not_profitable;
+}
+
+// A slash may stop the large holders, and so a random one, while small ones still gain. The search would miss that,
+// because it tries for each member only the strategy that is best for the group.
+bool RepairSearch::smallest_miner_gains(const std::shared_ptr<const Setting>& setting) {
+  for (Candidate candidate : profitable_) {
+    const std::optional<Deviation> smallest = for_smallest_miner(study_.rules, candidate.deviation);
+    if (!smallest) continue;
+    candidate.deviation = *smallest;
+    if (judge_one(candidate, setting, study_.rules.game.tolerance, Step::decision) != Verdict::profitable) continue;
+    profitable_.insert(profitable_.begin(), std::move(candidate));
+    return true;
+  }
+  return false;
 }
 
 bool RepairSearch::is_known_to_lose(const Candidate& candidate, const Setting& setting) const {

@@ -38,6 +38,8 @@ class RepairSearch {
   [[nodiscard]] bool lets_the_network_run(const config::Value& value);
   /// Searches among all strategies, and makes the value the repair if none gains.
   [[nodiscard]] statistics::Verdict accept_if_enough(const config::Value& value);
+  /// Whether a known strategy certainly gains for the smallest miner. If so, that is the first known one afterwards.
+  [[nodiscard]] bool smallest_miner_gains(const std::shared_ptr<const Setting>& setting);
   /// Returns null if the value does not fit the rest of the config.
   [[nodiscard]] std::shared_ptr<const Setting> setting_at(const config::Value& value);
   /// Returns nothing if these rules make the strategy impossible.

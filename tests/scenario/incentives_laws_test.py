@@ -236,18 +236,17 @@ class Cases(unittest.TestCase):
         self.assertIn("miners with less stake get no work", text)
         self.assertIn("=6 It also shuts out any honest miner with less stake.", text)
 
-    # The slash stops the two large miners, and so a random one. Each small one still gains, which this seed misses.
-    def test_a_repair_that_two_small_members_survive_is_not_said_to_stop_each(self):
+    # A slash of 2 % stops the two large miners, and so a random one. Each small one still gains.
+    def test_a_repair_also_stops_the_smallest_miner(self):
         ride = {**RIDE, "set": {"/behavior": {"type": "intermittent", "behavior": "free_rider"}}}
         ride["axes"] = [{"pointer": "/behavior/share", "values": [0.05, 0.95]}]
-        game = {"coalitions": True, "repairs": [{"pointer": "/incentives/slashing/wrong_result", "values": [0, 0.02]}]}
+        game = {"repairs": [{"pointer": "/incentives/slashing/wrong_result", "values": [0, 0.02, 1]}]}
         miners = {"stake": listed(1, 1, 100, 100), "work_cost": 15_000_000}
         config = network(miners, [ride], game=game, rounds=6, seed=3)
         config["task"]["shards"] = 40
         config["protocol"] = {"verification": {"type": "audit", "probability": 0.2}}
-        study = play(config)
-        self.assertIn("It may not stop every member: 2 miners with 1.0 %", words(study))
-        self.assertIn("may not hold for members with unusual stakes", json.dumps(study["findings.json"]))
+        (repair,) = play(config)["summary.json"]["repairs"]
+        self.assertEqual((repair["low"], repair["high"]), (0.02, 1))
 
     # Of 250 million units, a miner keeps a tenth, and a quarter of the rest. Its 210 shards cost 2.1 million.
     def test_a_gain_is_a_share_of_the_pay_that_delegators_leave(self):

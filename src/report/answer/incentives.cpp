@@ -94,7 +94,6 @@ std::string remedy_text(const game::Report& report) {
   for (const game::RepairReport* repair : advised)
     text += (text.empty() ? "No single member gains with " : ", or with ") + set_arguments(repair->changes()) +
             (repair->undecided ? " (as far as these runs can tell)" : "") +
-            (may_miss_single_members(*repair) ? " (but this may not hold for members with unusual stakes)" : "") +
             (causes_losses(*repair) ? " (but honest members then lose money)" : "");
   return text + ".";
 }

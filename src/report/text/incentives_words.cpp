@@ -174,17 +174,15 @@ std::string coalition_doubt_text(std::span<const game::CoalitionReport> coalitio
 std::string coalition_left_text(const game::RepairReport& repair) {
   const game::CoalitionReport* const least = smallest_coalition(repair.coalitions);
   if (least == nullptr) return "";
-  return fmt::format("; a coalition with {} of its group's stake still gains{}", format_percent(*least->high),
-                     may_miss_single_members(repair) ? ", and its two members may gain alone" : "");
+  return fmt::format("; a coalition with {} of its group's stake still gains", format_percent(*least->high));
 }
 
 std::string coalitions_after_text(const game::RepairReport& repair) {
   if (repair.coalitions.empty()) return "It was checked for single members only; a coalition may still gain.";
   if (const game::CoalitionReport* const least = smallest_coalition(repair.coalitions))
-    return fmt::format("It {}: {} {} with {} of their group's stake still gain together with {}.",
-                       may_miss_single_members(repair) ? "may not stop every member" : "stops single members only",
-                       format_count(*least->members), least->group, format_percent(*least->high),
-                       least->strategy.text());
+    return fmt::format(
+        "It stops single members only: {} {} with {} of their group's stake still gain together with {}.",
+        format_count(*least->members), least->group, format_percent(*least->high), least->strategy.text());
   std::vector<game::DeviationName> names;
   for (const game::CoalitionReport& coalition : repair.coalitions)
     if (const game::DeviationName name{coalition.group, coalition.strategy.name}; std::ranges::count(names, name) == 0)
@@ -334,13 +332,6 @@ std::string deviation_names(const std::vector<game::DeviationName>& names) {
 
 bool has_own_line(const game::RepairReport& repair) {
   return repair.high || repair.failed_run || repair.undecided;
-}
-
-bool may_miss_single_members(const game::RepairReport& repair) {
-  const game::CoalitionReport* const least = smallest_coalition(repair.coalitions);
-  return least != nullptr && least->members == 2 && std::ranges::any_of(repair.coalitions, [&](const auto& other) {
-           return other.group == least->group && other.strategy == least->strategy && other.high != least->high;
-         });
 }
 
 bool causes_losses(const game::RepairReport& repair) {

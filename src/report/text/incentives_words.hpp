@@ -37,8 +37,6 @@ namespace stakemine::report {
 [[nodiscard]] std::string deviation_names(const std::vector<game::DeviationName>& names);
 /// Whether a rule is described by itself, and not among those that are not enough.
 [[nodiscard]] bool has_own_line(const game::RepairReport& repair);
-/// Whether two members with unusual stakes still gain together. The search may not have tried their strategy for each.
-[[nodiscard]] bool may_miss_single_members(const game::RepairReport& repair);
 /// Whether honest members lose money with a repair, but not without it.
 [[nodiscard]] bool causes_losses(const game::RepairReport& repair);
 /// Sentences that say which deviations a repair does not stop, whether it causes losses, and what is known about
