@@ -6,11 +6,12 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "core/text_stream.hpp"
+
 #include <algorithm>
 #include <charconv>
 #include <map>
 #include <set>
-#include <sstream>
 
 #include <fmt/core.h>
 
@@ -175,7 +176,7 @@ void read_document_text(std::string_view text, const std::vector<Override>& over
 
 void read_document_again(const void* original, const std::vector<Override>& overrides,
                          const ObjectDescription& description, void* object, Reader& reader) {
-  std::ostringstream text;
+  TextStream text;
   JsonTextWriter writer{text, Layout::compact};
   description.write(original, writer);
   ListReader lists{overrides, description, object, reader};

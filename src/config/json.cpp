@@ -9,6 +9,7 @@
 #include "config/pointer_token.hpp"
 #include "config/quoted.hpp"
 #include "config/table/file_kinds.hpp"
+#include "core/text_stream.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -270,7 +271,7 @@ std::string quoted(std::string_view text) {
 }
 
 std::string to_json(const Value& value, Layout layout) {
-  std::ostringstream out;
+  TextStream out;
   JsonTextWriter writer{out, layout};
   writer.value(value);
   return std::move(out).str();

@@ -3,10 +3,11 @@
 
 #include "stakemine/config/json.hpp"
 
+#include "core/text_stream.hpp"
+
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
-#include <sstream>
 #include <utility>
 
 namespace stakemine::config {
@@ -37,7 +38,7 @@ std::vector<ShippedConfig> list_shipped_configs(const std::string& folder) {
   if (folder.empty()) return configs;
   for (const fs::directory_entry& entry : fs::recursive_directory_iterator{folder}) {
     if (entry.path().extension() != ".json") continue;
-    std::ostringstream text;
+    TextStream text;
     text << std::ifstream{entry.path()}.rdbuf();
     const Value content = parse_json(text.str(), entry.path().string());
     // A network has a task, a sweep a base, and a stress file a load. Other JSON files are no configs.

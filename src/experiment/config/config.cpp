@@ -8,6 +8,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/ids.hpp"
 
+#include "core/text_stream.hpp"
 #include "experiment/config/check_config.hpp"
 #include "experiment/config/check_tree.hpp"
 #include "experiment/config/conflicts.hpp"
@@ -21,7 +22,6 @@
 #include <cmath>
 #include <filesystem>
 #include <set>
-#include <sstream>
 #include <utility>
 
 #include <fmt/core.h>
@@ -443,7 +443,7 @@ void write_config(const ExperimentConfig& config, config::JsonWriter& writer) {
 }
 
 std::string resolved_text(const ExperimentConfig& config) {
-  std::ostringstream text;
+  TextStream text;
   config::JsonTextWriter writer{text, config::Layout::indented};
   write_config(config, writer);
   text << '\n';

@@ -9,10 +9,11 @@
 #include "stakemine/stress/load.hpp"
 #include "stakemine/study/sweep.hpp"
 
+#include "core/text_stream.hpp"
+
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
-#include <sstream>
 
 #include <fmt/core.h>
 
@@ -125,7 +126,7 @@ std::vector<config::ShippedConfig> shipped_configs(const std::string& folder) {
 std::string shipped_config_text(std::string_view name, const std::string& folder) {
   const std::filesystem::path file = shipped_file(name, folder);
   refuse_missing_data({.file = file.string()});
-  std::ostringstream content;
+  TextStream content;
   content << std::ifstream{file}.rdbuf();
   std::string text = content.str();
   const config::Value document = config::parse_json(text, file.string());

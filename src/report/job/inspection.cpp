@@ -9,12 +9,12 @@
 #include "stakemine/report/wording.hpp"
 
 #include "core/printable.hpp"
+#include "core/text_stream.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
 #include <functional>
-#include <sstream>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -157,7 +157,7 @@ std::string data_section(const CsvProposal& proposal, const InspectOptions& opti
     if (proposal.is_feature(i) && column.kind == FieldKind::text) text_columns.push_back(column.name);
     if (proposal.is_feature(i) && column.kind == FieldKind::date) date_columns.push_back(column.name);
   }
-  std::ostringstream out;
+  TextStream out;
   config::JsonTextWriter json{out, config::Layout::compact};
   JsonMembers members{json};
   const auto list = [&](std::string_view key, const std::vector<std::string>& names) {
@@ -202,7 +202,7 @@ std::string data_section(const CsvProposal& proposal, const InspectOptions& opti
 }
 
 std::string quoted_json(const std::string& text) {
-  std::ostringstream out;
+  TextStream out;
   config::JsonTextWriter json{out, config::Layout::compact};
   json.string(text);
   return std::move(out).str();

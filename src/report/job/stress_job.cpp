@@ -11,6 +11,7 @@
 #include "stakemine/report/wording.hpp"
 #include "stakemine/study/scale.hpp"
 
+#include "core/text_stream.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/job/stress_limits.hpp"
 #include "report/store/replacing.hpp"
@@ -18,7 +19,6 @@
 #include "report/text/stress_words.hpp"
 
 #include <cmath>
-#include <sstream>
 #include <utility>
 
 #include <fmt/core.h>
@@ -61,7 +61,7 @@ class LoadSubject final : public StressSubject {
     return stress::run_load(config_, options);
   }
   [[nodiscard]] std::string resolved() const override {
-    std::ostringstream text;
+    TextStream text;
     config::JsonTextWriter writer{text, config::Layout::indented};
     stress::write_stress_config(config_, writer);
     text << '\n';

@@ -7,6 +7,7 @@
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "core/text_stream.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/text/stress_words.hpp"
@@ -15,7 +16,6 @@
 #include <cmath>
 #include <optional>
 #include <span>
-#include <sstream>
 
 #include <fmt/core.h>
 
@@ -255,7 +255,7 @@ void write_stress_csv(std::ostream& out, const StressReport& report) {
 
 void render_stress_page(std::ostream& out, const StressReport& report, std::string_view resolved_config,
                         const Manifest& manifest) {
-  std::ostringstream text;
+  TextStream text;
   JsonTextWriter json{text, config::Layout::compact};
   json.begin_object();
   write_report(json, report);

@@ -9,6 +9,7 @@
 #include "stakemine/report/metrics.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "core/text_stream.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/page_data/shares.hpp"
@@ -17,7 +18,6 @@
 #include <algorithm>
 #include <fstream>
 #include <set>
-#include <sstream>
 #include <system_error>
 
 #include <fmt/core.h>
@@ -116,7 +116,7 @@ void render_comparison(std::ostream& out, const std::vector<StoredRun>& runs, co
                        const Manifest& manifest) {
   const std::vector<std::string> names = names_of(runs);
   const auto folder = std::filesystem::absolute(page).lexically_normal().parent_path();
-  std::ostringstream text;
+  TextStream text;
   JsonTextWriter json{text, config::Layout::compact};
   JsonMembers members{json};
   json.begin_object();

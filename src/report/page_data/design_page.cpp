@@ -4,11 +4,11 @@
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/metrics.hpp"
 
+#include "core/text_stream.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 
 #include <algorithm>
-#include <sstream>
 #include <tuple>
 #include <utility>
 
@@ -92,7 +92,7 @@ void write_trade_off(config::JsonWriter& json, const DesignStudy& designs) {
 
 void render_sizing_page(std::ostream& out, const DesignStudy& designs, const Manifest& manifest) {
   const study::SweepConfig& definition = designs.sweep->sweep_config();
-  std::ostringstream text;
+  TextStream text;
   config::JsonTextWriter json{text, config::Layout::compact};
   JsonMembers members{json};
   json.begin_object();
@@ -104,7 +104,7 @@ void render_sizing_page(std::ostream& out, const DesignStudy& designs, const Man
   std::set<std::string> paths;
   for (const study::MetricConfig& metric : definition.metrics) paths.insert(figure_path_of(metric));
   write_page_figures(json, paths);
-  std::ostringstream file;
+  TextStream file;
   config::JsonTextWriter file_json{file, config::Layout::indented};
   study::write_sweep_config(definition, file_json);
   write_page_config(json, file.str());

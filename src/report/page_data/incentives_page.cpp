@@ -6,6 +6,7 @@
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "core/text_stream.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
@@ -14,7 +15,6 @@
 
 #include <algorithm>
 #include <set>
-#include <sstream>
 #include <string>
 
 namespace stakemine::report {
@@ -113,7 +113,7 @@ void write_texts(JsonTextWriter& json, const game::Report& report) {
 
 void render_incentives_page(std::ostream& out, const game::Report& report, std::string_view resolved_config,
                             const Manifest& manifest) {
-  std::ostringstream text;
+  TextStream text;
   JsonTextWriter json{text, config::Layout::compact};
   JsonMembers members{json};
   json.begin_object();

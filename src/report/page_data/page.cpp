@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/page.hpp"
 
+#include "core/text_stream.hpp"
 #include "report/page_data/page_data.hpp"
 #include "report/page_data/page_parts.hpp"
 
-#include <sstream>
 #include <utility>
 
 namespace stakemine::report {
@@ -16,7 +16,7 @@ void render_report(std::ostream& out, const experiment::RunResult& result, std::
 
 std::string render_report(const experiment::RunResult& result, std::string_view resolved_config,
                           const Manifest& manifest) {
-  std::ostringstream out;
+  TextStream out;
   render_report(out, result, resolved_config, manifest);
   return std::move(out).str();
 }

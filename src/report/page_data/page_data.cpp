@@ -6,6 +6,7 @@
 #include "stakemine/report/tables.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "core/text_stream.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/run_topics.hpp"
 #include "report/page_data/joining_data.hpp"
@@ -17,7 +18,6 @@
 #include <map>
 #include <numeric>
 #include <set>
-#include <sstream>
 #include <vector>
 
 namespace stakemine::report {
@@ -271,7 +271,7 @@ std::string page_data(const RunResult& result, std::string_view resolved_config,
                       .done = shares_of(result.miners.shards_done),
                       .rewards = shares_of(result.miners.reward),
                       .contribution = shares_of(contribution)};
-  std::ostringstream text;
+  TextStream text;
   JsonTextWriter json{text, config::Layout::compact};
   JsonMembers members{json};
   json.begin_object();

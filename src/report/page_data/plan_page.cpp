@@ -5,6 +5,7 @@
 #include "stakemine/report/plan_report.hpp"
 
 #include "config/value_like.hpp"
+#include "core/text_stream.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/page_data/page_json.hpp"
@@ -12,7 +13,6 @@
 #include "report/text/judgement_words.hpp"
 
 #include <cmath>
-#include <sstream>
 
 namespace stakemine::report {
 namespace {
@@ -44,7 +44,7 @@ void write_plan_attempt(config::JsonWriter& json, const PlanReport& report, cons
 void render_plan_page(std::ostream& out, const PlanReport& report, std::string_view resolved_config,
                       const Manifest& manifest) {
   const study::PlanResult& result = report.result;
-  std::ostringstream text;
+  TextStream text;
   config::JsonTextWriter json{text, config::Layout::compact};
   JsonMembers members{json};
   json.begin_object();

@@ -6,13 +6,12 @@
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "core/text_stream.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/limit_words.hpp"
-
-#include <sstream>
 
 #include <fmt/core.h>
 
@@ -150,7 +149,7 @@ void write_sentences(JsonTextWriter& json, const ScaleReport& report) {
 
 void render_scale_page(std::ostream& out, const ScaleReport& report, std::string_view resolved_config,
                        const Manifest& manifest) {
-  std::ostringstream text;
+  TextStream text;
   JsonTextWriter json{text, config::Layout::compact};
   JsonMembers members{json};
   json.begin_object();

@@ -6,11 +6,11 @@
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/stress_report.hpp"
 
+#include "core/text_stream.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/store/stored_summary.hpp"
 
-#include <sstream>
 #include <utility>
 
 #include <fmt/core.h>
@@ -45,7 +45,7 @@ void render_stored_stress_page(std::ostream& out, const fs::path& directory) {
   const fs::path file = directory / "summary.json";
   const config::Value summary = config::parse_json_file(file);
   check(summary, file);
-  std::ostringstream text;
+  TextStream text;
   config::JsonTextWriter json{text, config::Layout::compact};
   json.begin_object();
   for (const auto& [key, value] : summary.object()) {

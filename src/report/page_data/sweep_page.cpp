@@ -5,6 +5,7 @@
 #include "stakemine/report/sweep_report.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "core/text_stream.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/sweep_ranking.hpp"
 #include "report/page_data/learning_curves.hpp"
@@ -17,7 +18,6 @@
 #include <algorithm>
 #include <cstdlib>
 #include <functional>
-#include <sstream>
 
 #include <fmt/core.h>
 
@@ -224,7 +224,7 @@ void render_sweep_page(std::ostream& out, const SweepReport& report, const Manif
   const Sweep& sweep = *report.sweep;
   const StudyResult& result = report.result;
   const Shown shown = choose(sweep, std::max<std::size_t>(1, kMostFigures / result.measures.size()));
-  std::ostringstream text;
+  TextStream text;
   JsonTextWriter json{text, config::Layout::compact};
   JsonMembers members{json};
   json.begin_object();
@@ -253,7 +253,7 @@ void render_sweep_page(std::ostream& out, const SweepReport& report, const Manif
   write_page_figures(json, paths);
   write_failures(json, report, shown);
   write_commands(json, report, shown);
-  std::ostringstream config;
+  TextStream config;
   JsonTextWriter config_json{config, config::Layout::indented};
   study::write_sweep_config(sweep.sweep_config(), config_json);
   write_page_config(json, config.str());

@@ -4,13 +4,13 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/whatif.hpp"
 
+#include "core/text_stream.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <cstdlib>
 #include <filesystem>
-#include <sstream>
 
 #include <fmt/core.h>
 
@@ -60,7 +60,7 @@ void write_answer(config::JsonWriter& json, const TargetAnswer& answer) {
 
 void WhatIf::write_page(std::ostream& out, const Manifest& manifest) const {
   constexpr std::size_t kMostConfigBytes = 64'000;
-  std::ostringstream text;
+  TextStream text;
   config::JsonTextWriter json{text, config::Layout::compact};
   JsonMembers members{json};
   json.begin_object();

@@ -10,6 +10,7 @@
 #include "stakemine/report/run_directory.hpp"
 #include "stakemine/report/stored_run.hpp"
 
+#include "core/text_stream.hpp"
 #include "report/store/create_parents.hpp"
 #include "report/store/replacing.hpp"
 
@@ -17,7 +18,6 @@
 #include <array>
 #include <fstream>
 #include <map>
-#include <sstream>
 #include <stdexcept>
 #include <string>
 #include <system_error>
@@ -294,7 +294,7 @@ void StudyDirectory::set_aside_other_results(const std::string& identity) {
 
 NamedHash StudyDirectory::write(const fs::path& name, const std::function<void(std::ostream&)>& content) const {
   if (!memory_) return write_file_atomically(path() / name, content);
-  std::ostringstream text;
+  TextStream text;
   content(text);
   ContentHash hash;
   hash.add((*memory_)[name.string()] = std::move(text).str());

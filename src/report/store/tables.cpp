@@ -4,11 +4,11 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/report/csv_writer.hpp"
 
+#include "core/text_stream.hpp"
 #include "report/store/joining_columns.hpp"
 
 #include <algorithm>
 #include <optional>
-#include <sstream>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -31,11 +31,11 @@ void write_holder(CsvWriter& csv, const learning::HolderScores& holder) {
 // Formats blocks of rows in parallel. Meanwhile, one thread writes the blocks before them.
 void write_rows(std::ostream& out, std::size_t count, const BlockRunner& runner, const auto& write_row) {
   constexpr std::size_t kRows = 4096, kBlocks = 16;
-  std::vector<std::ostringstream> texts(std::min(kBlocks, count / kRows + 1)), formatted(texts.size());
+  std::vector<TextStream> texts(std::min(kBlocks, count / kRows + 1)), formatted(texts.size());
   const auto write_formatted = [&] {
-    for (const std::ostringstream& text : formatted) out << text.view();
+    for (const TextStream& text : formatted) out << text.view();
   };
-  const auto format = [&](std::size_t first, std::ostringstream& text) {
+  const auto format = [&](std::size_t first, TextStream& text) {
     text.exceptions(std::ios::badbit);
     text.str("");
     CsvWriter csv{text};
