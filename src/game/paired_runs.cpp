@@ -31,7 +31,8 @@ std::vector<double> as_numbers(const std::vector<std::uint64_t>& values, std::si
   return numbers;
 }
 
-// What a detection takes: the pay for an update, the slashed stake of one identity, and the pay of the rounds in jail.
+// Returns what a miner loses if one wrong update is detected. It loses the pay for that update, the slashed stake of
+// one identity, and the pay of the rounds in jail.
 double detection_cost(const experiment::ExperimentConfig& config, double pay, double updates, double stake) {
   double cost = updates > 0 ? pay / updates : 0;
   if (const auto& slashing = config.incentives.slashing)

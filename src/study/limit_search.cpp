@@ -69,7 +69,8 @@ class SizeSearch {
   }
 
  private:
-  // Where little arrives, many changes have a large gain. A clear one also lets nearly all updates through.
+  // If few updates arrive, many changes have a large gain. So a gain counts as clear only if the changed network also
+  // delivers nearly all updates.
   [[nodiscard]] bool gains_clearly(const Change& change) {
     return (judge_.is_stalled() || change.gain >= kClearGain) &&
            experiment::judge_loss(judge_.lost_share(change.moderate)) != experiment::Loss::excessive;

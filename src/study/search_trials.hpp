@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What the searches of `plan` and `scale` share: the numbers of their runs, and the judgements in a journal.
+/// Numbers the runs of a search, and keeps their judgements in a journal. `plan` and `scale` both use it.
 #pragma once
 
 #include "stakemine/core/digest.hpp"

@@ -72,7 +72,7 @@ struct ValidatorRow {
 /// What the run brought each miner and, after them, each validator. Amounts are in units of money.
 struct HolderTable {
   std::vector<double> stake;  ///< [holders] its own stake at the beginning, in tokens
-  std::vector<double> pay;    ///< [holders] after fees
+  std::vector<double> pay;    ///< [holders] after fees, and without the part of its delegators
   /// [holders] change of its balance, locked pay, stake and unbonding stake, minus its registration costs, work_cost
   /// for each shard that it really worked on, and evaluation_cost for each update that it evaluated. Excludes delegated
   /// stake.

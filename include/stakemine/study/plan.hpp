@@ -52,7 +52,7 @@ struct PlanRun {
   // The next two keep their defaults if a line of the journal has only the figure.
   experiment::Outcome outcome = experiment::Outcome::completed;
   double lost_share = 0;                                 ///< of the assigned shards: those without an accepted update
-  std::vector<std::optional<double>> further_figures{};  ///< [further conditions]
+  std::vector<std::optional<double>> further_figures{};  ///< begins with those of the further conditions
 };
 
 /// One value of the field, under all seeds.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// How the runs of a plan have ended. A run can meet a limit on time or cost only because it ends before its aim.
+/// Records how the runs of a plan have ended. A run that stops early may meet a limit on time or cost without reaching
+/// its aim.
 #pragma once
 
 #include <cstdint>
