@@ -15,14 +15,7 @@ endif()
 set(CMAKE_CXX_FLAGS_RELEASE "-O3")
 
 if(PROJECT_IS_TOP_LEVEL)
-  find_program(CCACHE_PROGRAM ccache)
-endif()
-if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-  set(CMAKE_CXX_COMPILER_LAUNCHER "${CCACHE_PROGRAM}")
-  if(CMAKE_UNITY_BUILD)  # ccache needs this setting to cache objects that use precompiled headers.
-    set(CMAKE_CXX_COMPILER_LAUNCHER
-      ${CMAKE_COMMAND} -E env CCACHE_SLOPPINESS=pch_defines,time_macros "${CCACHE_PROGRAM}")
-  endif()
+  include(StakemineCompilerCache)
 endif()
 
 # With CMAKE_UNITY_BUILD, the sources of a module are compiled as one. tools/run and tools/test use it for new build folders.
