@@ -3,7 +3,8 @@ include(GoogleTest)
 # Tests call optimised modules, but their own code runs for a moment only. With -Og, it compiles much faster. -O0 would
 # save only a tenth more, and makes the objects much larger.
 add_library(stakemine_test_options INTERFACE)
-target_compile_options(stakemine_test_options INTERFACE $<$<CONFIG:Release,RelWithDebInfo>:-Og -Wno-maybe-uninitialized>)
+target_compile_options(stakemine_test_options INTERFACE $<$<CONFIG:Release,RelWithDebInfo>:-Og -Wno-maybe-uninitialized>
+  ${STAKEMINE_FEWER_STEPS})
 target_link_libraries(stakemine_test_options INTERFACE fmt::fmt nlohmann_json::nlohmann_json)
 # There are many test programs, and gold links them faster than the default linker.
 include(CheckLinkerFlag)
@@ -24,6 +25,24 @@ if(CMAKE_UNITY_BUILD)
   endforeach()
   target_precompile_headers(stakemine_run_test_headers PRIVATE <stakemine/experiment/simulate.hpp>)
 endif()
+
+# stakemine_use_test_headers(target headers): the target uses these precompiled headers, if the build has them.
+function(stakemine_use_test_headers target headers)
+  set_target_properties(${target} PROPERTIES PCH_WARN_INVALID OFF)
+  if(TARGET ${headers})
+    target_precompile_headers(${target} REUSE_FROM ${headers})
+  endif()
+endfunction()
+
+# Slow tests try a fixed part of their cases, unless STAKEMINE_ALL_CASES is 1 (support/few_cases.hpp).
+add_test(NAME long.all_cases CONFIGURATIONS long
+  COMMAND ${CMAKE_CTEST_COMMAND} --test-dir ${CMAKE_CURRENT_BINARY_DIR} --output-on-failure)
+set_tests_properties(long.all_cases PROPERTIES LABELS long TIMEOUT 7200 RUN_SERIAL TRUE ENVIRONMENT STAKEMINE_ALL_CASES=1)
+# Declares a test whose command gets one more argument: the number of cases, which is `few` or `all`.
+function(stakemine_add_counted_test name few all)
+  add_test(NAME ${name} COMMAND sh -c "exec \"$@\" $((STAKEMINE_ALL_CASES == 1 ? ${all} : ${few}))" - ${ARGN})
+endfunction()
+
 foreach(folder core config engine network learning stake aggregation adversary consensus incentive privacy protocol statistics tasks experiment study game stress report
         hub contract guards manual scenario tables random random/laws reference model_check fuzz tsan validation python lint ranks releases install)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)

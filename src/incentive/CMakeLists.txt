@@ -8,4 +8,4 @@ stakemine_module(NAME incentive
     value/contribution.cpp value/gradient_similarity.cpp value/sampled_shapley.cpp value/table_game.cpp value/weighted_voting.cpp
     vesting.cpp reward/weight.cpp
   DEPENDS core config
-  PRIVATE_LIBRARIES fmt::fmt Boost::headers)
+  PRIVATE_LIBRARIES fmt::fmt)

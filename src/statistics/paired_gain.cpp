@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/statistics/paired_gain.hpp"
 
+#include "core/special_functions.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/tree_sum.hpp"
 
@@ -9,8 +10,6 @@
 #include <cmath>
 #include <vector>
 
-#include <boost/math/special_functions/beta.hpp>
-#include <boost/math/special_functions/gamma.hpp>
 #include <fmt/core.h>
 
 namespace stakemine::statistics {
@@ -44,13 +43,13 @@ void check_pairs(const PairedProfits& pairs, const GainOptions& options) {
 // t²).
 double student_upper_quantile(double degrees_of_freedom, double tail) {
   double rest = 0;
-  const double x = boost::math::ibeta_inv(degrees_of_freedom / 2, 0.5, 2 * tail, &rest);
+  const double x = beta_quantile(degrees_of_freedom / 2, 0.5, 2 * tail, &rest);
   return std::sqrt(degrees_of_freedom * rest / x);
 }
 
 // The mean of a Poisson distribution under which at most `count` events have the probability `tail`.
 double poisson_upper_limit(std::uint64_t count, double tail) {
-  return boost::math::gamma_q_inv(static_cast<double>(count) + 1, tail);
+  return gamma_upper_quantile(static_cast<double>(count) + 1, tail);
 }
 
 }  // namespace

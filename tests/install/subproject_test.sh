@@ -29,7 +29,7 @@ commands=$(ninja -C build -t commands all)
 [[ $(ninja -C build -t commands whole | tail -n 1) == *libstakemine_report.a*libstakemine_core.a* ]]
 own=$(grep -m 1 'stakemine_core\.dir.* -c' <<<"$commands")
 parents=$(grep 'draw\.cpp\.o -c' <<<"$commands")
-for option in -O3 -Wconversion -ffp-contract=off; do
+for option in -O3 -fno-semantic-interposition -ffp-contract=off; do
   [[ $own == *"$option"* && $parents != *"$option"* ]]
 done
 

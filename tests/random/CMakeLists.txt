@@ -8,6 +8,8 @@ target_compile_definitions(random_configs PUBLIC STAKEMINE_SOURCE_DIR="${PROJECT
 
 add_executable(random_runs random_runs.cpp)
 target_link_libraries(random_runs PRIVATE random_configs CLI11::CLI11)
+stakemine_use_test_headers(random_configs stakemine_test_headers)
+stakemine_use_test_headers(random_runs stakemine_test_headers)
 
 stakemine_test(NAME random_runs_test
   SOURCES random_runs_test.cpp
@@ -15,7 +17,7 @@ stakemine_test(NAME random_runs_test
   DEFINITIONS RANDOM_RUNS_PROGRAM="$<TARGET_FILE:random_runs>")
 add_dependencies(random_runs_test random_runs)
 
-add_test(NAME RandomRuns.ForSomeConfigs COMMAND random_runs --runs 50)
+stakemine_add_counted_test(RandomRuns.ForSomeConfigs 12 50 $<TARGET_FILE:random_runs> --runs)
 set_tests_properties(RandomRuns.ForSomeConfigs PROPERTIES LABELS random TIMEOUT 1800)
 add_test(NAME RandomRuns.ForHundredsOfConfigs COMMAND random_runs --runs 300 CONFIGURATIONS long)
 # Half an hour, of other configs: ctest -C long -L long

@@ -7,4 +7,5 @@ stakemine_test(NAME stress_test
 # Prints the table of planted bugs in docs/validation.md.
 add_executable(planted_bugs planted_bugs.cpp)
 target_include_directories(planted_bugs PRIVATE ${PROJECT_SOURCE_DIR}/tests ${PROJECT_SOURCE_DIR}/src)
-target_link_libraries(planted_bugs PRIVATE stakemine_test_options stakemine::stress fmt::fmt)
+target_link_libraries(planted_bugs PRIVATE stakemine_test_options stakemine::stress GTest::gmock)
+stakemine_use_test_headers(planted_bugs stakemine_run_test_headers)

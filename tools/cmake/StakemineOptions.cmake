@@ -7,7 +7,7 @@ set(STAKEMINE_ARCH "${default_arch}" CACHE STRING "Value of -march, such as 'nat
 set(STAKEMINE_SANITIZE "" CACHE STRING "Value of -fsanitize= (address,undefined or thread), empty for none")
 option(STAKEMINE_COVERAGE "Instrument for line coverage" OFF)
 option(STAKEMINE_BENCHMARKS "Build the benchmarks of tests/bench (needs Google Benchmark)" OFF)
-option(STAKEMINE_WERROR "Treat the warnings of g++ as errors" ${BUILD_TESTING})
+option(STAKEMINE_WERROR "Ask for many warnings, and treat those of g++ as errors" ${BUILD_TESTING})
 
 if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "Build type" FORCE)
@@ -41,9 +41,11 @@ target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:-ffp-contra
 if(STAKEMINE_ARCH)
   target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:-march=${STAKEMINE_ARCH}>)
 endif()
-target_compile_options(stakemine_options INTERFACE
-  $<BUILD_INTERFACE:-Wall> $<BUILD_INTERFACE:-Wextra> $<BUILD_INTERFACE:-Wpedantic> $<BUILD_INTERFACE:-Wshadow>
-  $<BUILD_INTERFACE:-Wconversion> $<BUILD_INTERFACE:-Wnon-virtual-dtor>)
+if(STAKEMINE_WERROR)  # Only developers read these warnings, and looking for them takes time.
+  target_compile_options(stakemine_options INTERFACE
+    $<BUILD_INTERFACE:-Wall> $<BUILD_INTERFACE:-Wextra> $<BUILD_INTERFACE:-Wpedantic> $<BUILD_INTERFACE:-Wshadow>
+    $<BUILD_INTERFACE:-Wconversion> $<BUILD_INTERFACE:-Wnon-virtual-dtor>)
+endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # Other compilers have different warnings, which must not stop the build.
   if(STAKEMINE_WERROR)

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "core/special_functions.hpp"
 #include "stakemine/config/description.hpp"
 #include "stakemine/incentive/reputation.hpp"
-
-#include <boost/math/special_functions/beta.hpp>
 
 namespace stakemine::incentive {
 
@@ -25,7 +24,7 @@ void BetaReputation::do_observe(Record& record, Outcome outcome) const {
 }
 
 double BetaReputation::do_score(const Record& record) const {
-  return boost::math::ibeta_inv(record.good + 1, record.bad + 1, options_.quantile);
+  return beta_quantile(record.good + 1, record.bad + 1, options_.quantile);
 }
 
 }  // namespace stakemine::incentive

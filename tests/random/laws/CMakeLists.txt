@@ -2,8 +2,9 @@
 # Laws between the runs of random configs (CONTRIBUTING.md).
 add_executable(random_laws random_laws.cpp law_runner.cpp laws.cpp)
 target_link_libraries(random_laws PRIVATE random_configs CLI11::CLI11)
+stakemine_use_test_headers(random_laws stakemine_test_headers)
 
-add_test(NAME RandomLaws.ForSomeConfigs COMMAND random_laws --runs 20)
+stakemine_add_counted_test(RandomLaws.ForSomeConfigs 5 20 $<TARGET_FILE:random_laws> --runs)
 set_tests_properties(RandomLaws.ForSomeConfigs PROPERTIES LABELS random TIMEOUT 900)
 # Twenty minutes, of other configs: ctest -C long -L long
 add_test(NAME RandomLaws.ForTwentyMinutes COMMAND random_laws --seconds 1200 --seed 2 CONFIGURATIONS long)

@@ -125,7 +125,7 @@ class Follower : public std::enable_shared_from_this<Follower> {
     });
   }
 
-  websocket::stream<beast::tcp_stream, false> stream_;  ///< without compression
+  websocket::stream<tcp::socket, false> stream_;  ///< without compression; it has its own time limits
   std::shared_ptr<void> place_;
   beast::flat_buffer incoming_;
   std::map<std::string, std::string> waiting_;  ///< the latest message of each topic
