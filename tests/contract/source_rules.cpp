@@ -42,6 +42,7 @@ std::vector<Include> includes_of(const SourceFile& file) {
   const auto lines = lines_of(file.text);
   for (std::size_t i = 0; i < lines.size(); ++i) {
     std::smatch match;
+    if (lines[i].find("include") == std::string::npos) continue;
     if (std::regex_match(lines[i], match, pattern)) found.push_back({i + 1, match[1]});
   }
   return found;
@@ -300,12 +301,17 @@ Violations habit_violations(const SourceFile& file) {
     found.push_back(at(file, 1) + "a header without #pragma once");
   }
   for (std::size_t i = 0; i < lines.size(); ++i) {
-    if (std::regex_search(lines[i], unfinished)) found.push_back(at(file, i + 1) + "a note of unfinished work");
+    // Only lines with a part of the pattern are searched, since std::regex is slow.
+    const auto has = [&](std::initializer_list<std::string_view> parts) {
+      return std::ranges::any_of(parts, [&](auto part) { return lines[i].find(part) != std::string::npos; });
+    };
+    if (has({"ODO", "IXME", "XX"}) && std::regex_search(lines[i], unfinished))
+      found.push_back(at(file, i + 1) + "a note of unfinished work");
     const std::string code(without_comment(lines[i]));
-    if (is_product && std::regex_search(code, unkeyed)) {
+    if (is_product && has({"_distribution", "shuffle", "::sample", "rand"}) && std::regex_search(code, unkeyed)) {
       found.push_back(at(file, i + 1) + "a draw that is not keyed (use KeyedRandom)");
     }
-    if (!may_tell_time && std::regex_search(code, time_of_day)) {
+    if (!may_tell_time && has({"_clock", "time", "TIME"}) && std::regex_search(code, time_of_day)) {
       found.push_back(at(file, i + 1) + "the time of day, which may jump (use steady_clock)");
     }
   }

@@ -5,6 +5,7 @@
 #include "experiment/config/conflicts.hpp"
 #include "experiment/feature_examples.hpp"
 #include "experiment/small_network.hpp"
+#include "support/few_cases.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -221,16 +222,18 @@ TEST(Pairs, EachRowOfTheTableRefusesItsPairsAtTheirPlace) {
 TEST(Pairs, AllOtherPairsRun) {
   std::map<Changes, std::string> examples;  // Some features have the same one.
   for (const auto& [name, changes] : feature_examples()) examples.emplace(changes, name);
-  std::size_t finished = 0;
+  std::size_t pairs = 0, tried = 0, finished = 0;
   for (auto first = examples.begin(); first != examples.end(); ++first)
     for (auto second = std::next(first); second != examples.end(); ++second) {
+      if (test::is_left_out(pairs++, 5)) continue;
+      ++tried;
       SCOPED_TRACE(first->second + " with " + second->second);
       const std::vector<std::string> refusal = try_to_run(first->first + second->first);
       finished += refusal.empty() ? 1 : 0;
       if (std::ranges::any_of(refusal, names_a_conflict)) continue;
       EXPECT_THAT(refusal, testing::Each(testing::ContainsRegex(kNoConflict)));
     }
-  EXPECT_GT(finished, examples.size() * examples.size() / 4);
+  EXPECT_GT(finished, tried / 2);
 }
 
 std::string table_of_conflicts() {

@@ -5,6 +5,7 @@
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
+#include "support/few_cases.hpp"
 #include "support/scratch_path.hpp"
 
 #include <algorithm>
@@ -18,7 +19,7 @@ namespace stakemine::experiment::privacy_audit_test {
 namespace {
 
 constexpr double kDelta = 1e-5;
-constexpr int kRunsOfEachKind = 500;
+const int kRunsOfEachKind = test::few_or_all(200, 500);
 
 struct Audited {
   int miners = 12;

@@ -4,6 +4,8 @@
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/privacy/accounting.hpp"
 
+#include "support/few_cases.hpp"
+
 #include <cmath>
 
 #include <fmt/core.h>
@@ -156,10 +158,10 @@ TEST(PrivateRun, IsAsAccurateAsAnIndependentImplementation) {
     ExperimentConfig config = read_config(std::string{STAKEMINE_SOURCE_DIR} + "/configs/private-clinics.json",
                                           {{{"privacy", "budget"}, reference.budget}});
     config.report.privacy_costs = false;
-    constexpr int kSeeds = 20;
+    const unsigned seeds = test::few_or_all(5U, 20U);
     double sum = 0;
-    for (config.seed = 1; config.seed <= kSeeds; ++config.seed) sum += simulate(config).summary.test_accuracy.value();
-    EXPECT_NEAR(sum / kSeeds, reference.accuracy, 2.5 * reference.deviation / std::sqrt(kSeeds));
+    for (config.seed = 1; config.seed <= seeds; ++config.seed) sum += simulate(config).summary.test_accuracy.value();
+    EXPECT_NEAR(sum / seeds, reference.accuracy, 2.5 * reference.deviation / std::sqrt(seeds));
   }
 }
 

@@ -16,7 +16,7 @@ import time
 import unittest
 import warnings
 
-from program import LONGEST_S, PROGRAM, ProgramTest, main
+from program import LONGEST_S, PROGRAM, ProgramTest, main, some_of
 
 # The commands that write a folder: their arguments, and more of them that make the work last. A second word
 # names another form of a command.
@@ -100,7 +100,7 @@ class AllCommands(ProgramTest):
         self.write("goal.json", {"base": "network.json", "repetitions": 1, "axes": [axis], "least": "bytes"})
 
     def each(self, commands, name="plain"):
-        for command in commands:
+        for command in some_of(commands, 2):
             self.begin(name)
             yield command
 
@@ -183,7 +183,7 @@ class AllCommands(ProgramTest):
         for command in WRITERS:
             self.make(command, out=command)
         for old in WRITERS:
-            for new in (name for name in WRITERS if name != old):
+            for new in some_of((name for name in WRITERS if name != old), 3):
                 with self.subTest(old=old, new=new):
                     out = f"{old}-{new}"
                     shutil.copytree(self.folder / old, self.folder / out)

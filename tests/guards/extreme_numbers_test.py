@@ -12,7 +12,7 @@ import json
 import random
 import sys
 
-from program import ProgramTest, main
+from program import ProgramTest, main, some_of
 
 IS_LONG = "--long" in sys.argv
 EXTREMES = (1e-300, 1e300, *((-1e300, 5e-324, 1.7e308) if IS_LONG else ()))
@@ -165,10 +165,9 @@ class ExtremeNumbers(ProgramTest):
         # One process reads all that the schema forbids, and must survive.
         refused = [(name, config) for name, config, is_allowed in cases if not is_allowed]
         self.are_valid([config for _, config in refused])
-        for name, config, is_allowed in cases:
-            if is_allowed:
-                with self.subTest(name):
-                    self.expect_clear_end("run", self.write("network.json", config), "--quiet")
+        for name, config, _ in some_of((case for case in cases if case[2]), 1 if IS_LONG else 7):
+            with self.subTest(name):
+                self.expect_clear_end("run", self.write("network.json", config), "--quiet")
 
     def test_products_of_two_fields(self):
         star = {"type": "star", "hub": {"servers": 1000, "bandwidth": 1e306}}

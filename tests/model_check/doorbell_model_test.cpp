@@ -50,7 +50,7 @@ struct Ringing : rl::test_suite<Ringing<Atomics>, kProducers + 1> {
 TEST(DoorbellModel, LosesNoWakeUp) {
   const Verdict verdict = check<Ringing<RelacyAtomics<>>>();
   EXPECT_EQ(verdict.result, rl::test_result_success) << testing::PrintToString(verdict);
-  EXPECT_EQ(verdict.schedules, 100'000U);
+  EXPECT_EQ(verdict.schedules, usual_schedules());
 }
 
 TEST(DoorbellModel, FindsALostWakeUp) {

@@ -182,7 +182,7 @@ template <class Suite>
 void expect_success() {
   const Verdict verdict = check<Suite>();
   EXPECT_EQ(verdict.result, rl::test_result_success) << testing::PrintToString(verdict);
-  EXPECT_EQ(verdict.schedules, 100'000U);
+  EXPECT_EQ(verdict.schedules, usual_schedules());
 }
 
 TEST(MailboxModel, LosesNothingAndKeepsOrderAndCapacity) {

@@ -7,6 +7,7 @@
 #pragma once
 
 #include "model_check/relacy_atomics.hpp"
+#include "support/few_cases.hpp"
 
 #include <cstdint>
 #include <cstdlib>
@@ -25,16 +26,20 @@ inline void PrintTo(const Verdict& verdict, std::ostream* stream) {
   *stream << rl::test_result_str(verdict.result) << " after " << verdict.schedules << " schedules\n" << verdict.history;
 }
 
+inline std::uint64_t usual_schedules() {
+  return test::few_or_all(20'000U, 100'000U);
+}
+
 /// For correct programs whose schedules take long. The long test sets a larger number.
 inline std::uint64_t schedules_of_large_models() {
   const char* const given = std::getenv("STAKEMINE_SCHEDULES");
-  return given == nullptr ? 20'000 : std::stoull(given);
+  return given == nullptr ? usual_schedules() / 5 : std::stoull(given);
 }
 
 /// Checks random schedules, which are the same in every run.
 /// \param steps_at_most limit per schedule; more steps count as a livelock.
 template <class Suite>
-[[nodiscard]] Verdict check(std::uint64_t schedules = 100'000, unsigned steps_at_most = 5'000) {
+[[nodiscard]] Verdict check(std::uint64_t schedules = usual_schedules(), unsigned steps_at_most = 5'000) {
   rl::test_params params;
   // std::ostringstream cannot be used: its allocations during a schedule would count as the program's.
   rl::ostringstream output, progress;

@@ -43,7 +43,7 @@ inline bool has_stronger_order(std::string_view line) {
 /// time and by the smallest step. At least one program must then fail. The programs must use
 /// RelacyAtomics<Plant::one_order>.
 template <class... Suites>
-[[nodiscard]] OrderCheck check_orders(const std::string& source, std::uint64_t schedules = 100'000) {
+[[nodiscard]] OrderCheck check_orders(const std::string& source, std::uint64_t schedules = usual_schedules()) {
   OrderCheck result;
   Orders::forget();
   Orders::restore();

@@ -88,13 +88,13 @@ struct Leaving : rl::test_suite<Leaving<Atomics>, 2> {
 TEST(ReadyListModel, GivesEachProcessToOneThreadAtATime) {
   const Verdict verdict = check<PassingAround<RelacyAtomics<>>>();
   EXPECT_EQ(verdict.result, rl::test_result_success) << testing::PrintToString(verdict);
-  EXPECT_EQ(verdict.schedules, 100'000U);
+  EXPECT_EQ(verdict.schedules, usual_schedules());
 }
 
 TEST(ReadyListModel, NoRunnerLeavesAProcessBehind) {
   const Verdict verdict = check<Leaving<RelacyAtomics<>>>();
   EXPECT_EQ(verdict.result, rl::test_result_success) << testing::PrintToString(verdict);
-  EXPECT_EQ(verdict.schedules, 100'000U);
+  EXPECT_EQ(verdict.schedules, usual_schedules());
 }
 
 TEST(ReadyListModel, FindsAMissingAcquireAndAMissingRelease) {

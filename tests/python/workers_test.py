@@ -21,6 +21,10 @@ import cloudpickle  # noqa: F401  Without it, the test is skipped.
 import manual_examples
 import numpy as np
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import some_of  # noqa: E402
+
 
 class Momentum:
     """Each miner keeps a velocity. Workers get this class by value, as they would get one of a notebook."""
@@ -82,7 +86,7 @@ def start_after_the_first(folder):
 
 
 def check_features(case, executor):
-    for name, changes in FEATURES.items():
+    for name, changes in some_of(FEATURES.items(), 4):
         with case.subTest(name):
             alone = sm.run(network(), set=changes)
             case.assertEqual(sm.run(network(), set=changes, workers=executor).digest, alone.digest)

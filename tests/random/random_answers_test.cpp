@@ -6,6 +6,7 @@
 #include "random/input_files.hpp"
 #include "random/random_config.hpp"
 #include "random/summary_laws.hpp"
+#include "support/few_cases.hpp"
 #include "support/program.hpp"
 
 #include <algorithm>
@@ -175,7 +176,7 @@ class RandomAnswers : public testing::Test {
 };
 
 TEST_F(RandomAnswers, ReplayAndObeyTheLaws) {
-  replay_all(20);
+  replay_all(few_or_all(6U, 20U));
 }
 
 TEST_F(RandomAnswers, DISABLED_ReplayAndObeyTheLawsInAThousandConfigs) {

@@ -3,6 +3,7 @@
 // configs of all features, unless a config steers the training by the test rows. A failure prints its config.
 #include "random/input_files.hpp"
 #include "random/random_config.hpp"
+#include "support/few_cases.hpp"
 #include "support/program.hpp"
 
 #include <array>
@@ -116,7 +117,7 @@ class RandomLeaks : public testing::Test {
 };
 
 TEST_F(RandomLeaks, TestRowsChangeNothingInTheModel) {
-  check(25);
+  check(few_or_all(8U, 25U));
 }
 
 TEST_F(RandomLeaks, DISABLED_TestRowsChangeNothingInAThousandModels) {

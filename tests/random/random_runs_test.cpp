@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The test program random_runs itself: it finds what is wrong, and replays it.
+#include "support/few_cases.hpp"
 #include "support/program.hpp"
 
 #include <gmock/gmock.h>
@@ -77,7 +78,8 @@ TEST_F(RandomRuns, AResultThatDependsOnThreadsIsFound) {
 }
 
 TEST_F(RandomRuns, AResumedRunThatDiffersIsFound) {
-  const Outcome outcome = random_runs({"--case", "0", "--times", "20", "--program", wrong_build("*--resume*")});
+  const Outcome outcome =
+      random_runs({"--case", "0", "--times", few_or_all("8", "20"), "--program", wrong_build("*--resume*")});
   EXPECT_EQ(outcome.status, 1) << outcome.err;
   EXPECT_THAT(outcome.out, HasSubstr("FAILURE in case 0, kills"));
 }

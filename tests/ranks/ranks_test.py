@@ -14,6 +14,10 @@ import time
 import unittest
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import few_or_all, some_of  # noqa: E402
+
 PROGRAM, CONTROL = sys.argv[1:3]
 CONFIGS = Path(__file__).resolve().parents[2] / "configs"
 TRANSPORTS = {"shared memory": ["--mca", "btl", "self,vader"],
@@ -102,7 +106,7 @@ class RanksTest(unittest.TestCase):
         return launcher.returncode, [line for line in lines if line.startswith(("stakemine", "Interrupted"))]
 
     def kill_and_resume(self, times):
-        rounds = ("--rounds", 1000)
+        rounds = ("--rounds", few_or_all(400, 1000))
         expected = self.result([], self.write(WITH_STATE), *rounds)
         draw = random.Random(1)
         for _ in range(times):
@@ -117,13 +121,13 @@ class RanksTest(unittest.TestCase):
 class EqualResults(RanksTest):
     def test_shipped_configs(self):
         ways = itertools.cycle(itertools.product([2, 3, 4], [1, 2], TRANSPORTS, [1]))
-        for config in shipped_networks("*.json"):
+        for config in some_of(shipped_networks("*.json"), 7):
             self.compare(config, [next(ways)])
 
     def test_features_that_read_rows_or_state_of_other_ranks(self):
         data = {"type": "make_classification", "n_samples": 6000}
         plain = {"task": WITH_STATE["task"] | {"data": data}, "miners": [{"count": 21}]}
-        for features in [
+        for features in some_of([
             {"exchange": {"type": "gossip", "size": 3}},
             {"faults": {"loss": {"rate": 0.3}}, "protocol": {"deadline": "1 s"}},
             {"validators": [{"count": 4}], "consensus": "yuma", "incentives": {"reward": "consensus"}},
@@ -138,7 +142,7 @@ class EqualResults(RanksTest):
                 "miners": [{"count": 9}, {"count": 2, "behavior": "label_flip"}],
                 "stop_when": "test_auc > 0.6",
             },
-        ]:
+        ], 3):
             with self.subTest(features):
                 self.compare(self.write(plain | features), [(3, 1, "TCP", 1)])
 

@@ -14,6 +14,10 @@ import unittest
 import urllib.parse
 import urllib.request
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import some_of  # noqa: E402
+
 PROGRAM = sys.argv.pop(1)
 RELEASES = sorted(pathlib.Path(__file__).resolve().parent.glob("*/folders"))
 RUNS = ["run", "validators", "model", "interrupted-run"]
@@ -200,7 +204,7 @@ class Release:
         self.assertEqual(contents(".", "killed-*/*.[cj]*[tl]"), stored)
 
 
-for release in RELEASES:
+for release in some_of(RELEASES, 3):
     class_name = "Release_" + release.parent.name.replace(".", "_")
     globals()[class_name] = type(class_name, (Release, unittest.TestCase), {"folders": release})
 

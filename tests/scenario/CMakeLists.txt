@@ -35,7 +35,7 @@ if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the 
   set_tests_properties(Findings.OfHundreds PROPERTIES LABELS long TIMEOUT 1800)
   add_test(NAME Sizing COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/sizing_test.py $<TARGET_FILE:stakemine>)
   set(sizing_bench python3 -B ${PROJECT_SOURCE_DIR}/tests/bench/sizing_bench.py $<TARGET_FILE:stakemine>)
-  add_test(NAME Sizing.AgainstTheSweep COMMAND ${sizing_bench} --problems 3 --miners 60 --most-cells 800)
+  stakemine_add_counted_test(Sizing.AgainstTheSweep 1 3 ${sizing_bench} --miners 60 --most-cells 800 --problems)
   add_test(NAME Sizing.AgainstTwentySweeps COMMAND ${sizing_bench} CONFIGURATIONS long)
   set_tests_properties(Sizing Sizing.AgainstTheSweep PROPERTIES TIMEOUT 300)
   set_tests_properties(Sizing.AgainstTwentySweeps PROPERTIES LABELS long TIMEOUT 1800)

@@ -275,8 +275,9 @@ TEST_F(BadInput, MoreRepetitionsThanLegal) {
 }
 
 TEST_F(BadInput, AHundredThousandUnknownKeys) {
-  std::string text = kConfig;
-  for (int key = 0; key < 100'000; ++key) text.insert(1, "\"key" + std::to_string(key) + "\": 1,");
+  std::string keys;
+  for (int key = 0; key < 100'000; ++key) keys += "\"key" + std::to_string(key) + "\": 1,";
+  const std::string text = std::string{kConfig}.insert(1, keys);
   const Outcome outcome = run_program({"validate", folder_.write("config.json", text)});
   EXPECT_EQ(outcome.status, 2);
   EXPECT_THAT(outcome.err, HasSubstr("and 99950 more"));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs the subcommands like a user.
+#include "support/few_cases.hpp"
 #include "support/program.hpp"
 
 #include <fstream>
@@ -138,7 +139,7 @@ TEST(Run, KeepsFinishedRoundsAfterCtrlC) {
 TEST(Run, StopsAWallClockRunAfterCtrlC) {
   const ScratchFolder folder;
   RunningProgram program{{"run", kConfigs + "star-scaling.json", "--rounds", "1000000", "--clock", "wall", "--json",
-                          "--out", (folder / "run").string()}};
+                          "--threads", few_or_all("1", "2"), "--out", (folder / "run").string()}};
   while (std::filesystem::is_empty(folder.path())) ASSERT_FALSE(program.ends_within(std::chrono::milliseconds{5}));
   ASSERT_FALSE(program.ends_within(std::chrono::milliseconds{1500}));
   program.send(SIGINT);

@@ -6,6 +6,7 @@
 #include "stakemine/protocol/messages.hpp"
 
 #include "stress/delivery_record.hpp"
+#include "support/few_cases.hpp"
 
 #include <chrono>
 #include <functional>
@@ -63,7 +64,7 @@ TEST(Faults, EveryShardIsCountedOnceOrReportedLostWhateverHappens) {
                                   R"({"deadline": "1 s", "quorum": 0.6})",
                                   R"({"deadline": "900 ms", "over_provisioning": 0.3, "reassign": 1})"};
   std::uint64_t lost = 0, reassigned = 0, late = 0, whole = 0, faults = 0;
-  for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
+  for (std::uint64_t seed = 1; seed <= test::few_or_all(400U, 2000U); ++seed) {
     DeliveryRecord witness{1000};
     const RunResult result = run(faulty(seed, kProtocols[seed % kProtocols.size()]), {.stop = {}, .events = &witness});
     ASSERT_THAT(complaints_about(result, witness), testing::IsEmpty()) << "seed " << seed;

@@ -17,6 +17,10 @@ from pathlib import Path
 
 import finding_laws as laws
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import few_or_all  # noqa: E402
+
 SOURCES = Path(__file__).resolve().parents[2] / "src" / "report"
 TIMING = {"type": "timing", "parameters": 100000, "step_time": "1 s"}
 HOMES = {
@@ -418,6 +422,6 @@ class Terminal(Commands):
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", type=lambda path: Path(path).absolute(), help="the program stakemine")
-    parser.add_argument("--cases", type=int, default=12, help="number of random sweeps; there are twice as many runs")
+    parser.add_argument("--cases", type=int, default=few_or_all(4, 12), help="number of random sweeps; there are twice as many runs")
     ARGUMENTS, rest = parser.parse_known_args()
     unittest.main(argv=[sys.argv[0], *rest])

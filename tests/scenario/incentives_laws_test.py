@@ -17,6 +17,10 @@ import tempfile
 import unittest
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import few_or_all, some_of  # noqa: E402
+
 OPTIONS = argparse.Namespace()
 TABLES = ("deviations", "pairs", "coalitions", "path")
 RIDE = {"name": "ride", "group": "miners", "set": {"/behavior": "free_rider"}}
@@ -365,9 +369,13 @@ class Cases(unittest.TestCase):
         self.assertRegex(words(play(config)), "miners keep changing between (honest and many|many and honest)")
 
 
+def load_tests(loader, *_):
+    return unittest.TestSuite([*loader.loadTestsFromTestCase(Laws), *some_of(loader.loadTestsFromTestCase(Cases), 3)])
+
+
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", type=lambda name: Path(name).absolute())
-    parser.add_argument("--cases", type=int, default=6)
+    parser.add_argument("--cases", type=int, default=few_or_all(2, 6))
     rest = parser.parse_known_args(namespace=OPTIONS)[1]
     unittest.main(argv=[sys.argv[0], *rest])

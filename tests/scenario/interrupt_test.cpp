@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Ctrl-C during rounds that take minutes.
+#include "support/few_cases.hpp"
 #include "support/program.hpp"
 
 #include <algorithm>
@@ -64,7 +65,7 @@ class Interrupt : public testing::Test {
 
 TEST_F(Interrupt, StopsTheFirstRoundWithoutLeavingFiles) {
   for (const int signal : {SIGINT, SIGTERM}) {
-    const Outcome outcome = interrupt(run("1000000", {"--resume"}), std::chrono::milliseconds{1500}, signal);
+    const Outcome outcome = interrupt(run("1000000", {"--resume"}), std::chrono::milliseconds{300}, signal);
     EXPECT_EQ(outcome.status, 130);
     EXPECT_THAT(outcome.err, HasSubstr("The same command starts again"));
     EXPECT_TRUE(std::filesystem::is_empty(folder_.path()));
@@ -74,7 +75,7 @@ TEST_F(Interrupt, StopsTheFirstRoundWithoutLeavingFiles) {
 TEST_F(Interrupt, KeepsFinishedRoundsAndResumesToTheSameResult) {
   // The number of epochs makes a round longer than the program may take to stop, and shorter than the time limit of a
   // test.
-  const std::vector<std::string> arguments = run("600");
+  const std::vector<std::string> arguments = run(few_or_all("200", "600"));
   ASSERT_EQ(run_program(arguments).status, 0);
   std::filesystem::rename(path("run"), path("whole"));
   std::vector<std::string> resumed = arguments;

@@ -4,6 +4,7 @@
 #include "stakemine/core/owned_folder.hpp"
 #include "stakemine/core/random.hpp"
 
+#include "support/few_cases.hpp"
 #include "support/program.hpp"
 
 #include <cstdio>
@@ -67,7 +68,7 @@ class Kill : public testing::Test {
 };
 
 TEST_F(Kill, OfTwoDozen) {
-  survive(24);
+  survive(few_or_all(6, 24));
 }
 
 TEST_F(Kill, DISABLED_OfTwoHundred) {
@@ -148,7 +149,7 @@ class KillStudy : public testing::TestWithParam<StudyCase> {
 };
 
 TEST_P(KillStudy, OfTen) {
-  survive(10);
+  survive(few_or_all(3, 10));
 }
 
 TEST_P(KillStudy, DISABLED_OfTwoHundred) {

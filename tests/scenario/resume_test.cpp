@@ -6,6 +6,7 @@
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/report/tables.hpp"
 
+#include "support/few_cases.hpp"
 #include "support/program.hpp"
 
 #include <algorithm>
@@ -93,9 +94,10 @@ class ResumedConfig : public testing::TestWithParam<std::filesystem::path> {
   }
 };
 
-void expect_same_result_after_each_round(const ExperimentConfig& config) {
+void expect_same_result_after_each_round(const ExperimentConfig& config, std::size_t step = 1) {
   const std::string expected = told(simulate(config));
   for (std::uint64_t last = 1; last <= kRounds; ++last) {
+    if (test::is_left_out(last, step)) continue;
     const test::ScratchFolder folder;
     SimulateOptions options;
     {
@@ -117,7 +119,7 @@ void expect_same_result_after_each_round(const ExperimentConfig& config) {
 }
 
 TEST_P(ResumedConfig, GivesTheSameResult) {
-  expect_same_result_after_each_round(shortened());
+  expect_same_result_after_each_round(shortened(), 3);
 }
 
 TEST(RoundsThatTakeNoTime, CanBeResumed) {

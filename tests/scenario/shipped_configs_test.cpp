@@ -8,6 +8,8 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/tables.hpp"
 
+#include "support/few_cases.hpp"
+
 #include <algorithm>
 #include <filesystem>
 
@@ -53,8 +55,8 @@ TEST_P(ShippedConfig, HasTheSameDigestForAnyNumberOfThreads) {
     std::uint64_t threads;
     std::uint32_t lp_size;
   };
-  for (const auto& [threads, lp_size] :
-       std::initializer_list<Setting>{{2, 0}, {3, 0}, {8, 0}, {2, 1}, {3, 7}, {2, 100'000}}) {
+  for (const auto& [threads, lp_size] : test::few_or_all<std::vector<Setting>>(
+           {{2, 0}, {3, 7}}, {{2, 0}, {3, 0}, {8, 0}, {2, 1}, {3, 7}, {2, 100'000}})) {
     const Observed other = observe(GetParam(), threads, lp_size);
     const auto difference = engine::first_difference(reference.log.events(), other.log.events());
     EXPECT_FALSE(difference) << threads << " threads, LPs of " << lp_size << ": " << difference->text();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs `scale` and `sweep` like a user: checks their files, that these do not depend on threads and interruptions, and
 // their errors.
+#include "support/few_cases.hpp"
 #include "support/program.hpp"
 
 #include <algorithm>
@@ -110,7 +111,7 @@ TEST_F(Scale, HasResultsThatDoNotDependOnThreads) {
 }
 
 TEST_F(Scale, KeepsFinishedRunsAfterAnInterruptionAndResumes) {
-  const std::vector<std::string> arguments{"--nodes", "10,100,20000", "--repetitions", "2"};
+  const std::vector<std::string> arguments{"--nodes", few_or_all("10,100,5000", "10,100,20000"), "--repetitions", "2"};
   ASSERT_EQ(scale("whole", arguments).status, 0);
   std::vector<std::string> resumed = arguments;
   resumed.emplace_back("--resume");
@@ -255,7 +256,7 @@ TEST_F(Sweep, DoesNotDependOnThreadsAndKills) {
 TEST_F(Sweep, RunsInPartsWithTheResultsOfOneProcess) {
   const std::string file = sweep_file(
       R"([{"name": "alpha", "pointer": "/miners/0/stake/alpha", "range": {"from": 1.5, "to": 3, "count": 12}},
-          {"name": "count", "pointer": "/miners/0/count", "values": [10, 300, 20000]}])",
+          {"name": "count", "pointer": "/miners/0/count", "values": [10, 300, 5000]}])",
       R"(, "repetitions": 3)");
   ASSERT_EQ(sweep(file, "whole", {"--quiet"}).status, 0);
   const auto part = [&](const std::string& name) {

@@ -4,6 +4,7 @@
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/random.hpp"
 
+#include "support/few_cases.hpp"
 #include "support/program.hpp"
 
 #include <algorithm>
@@ -332,7 +333,7 @@ class Tampering : public testing::TestWithParam<Subject> {
 };
 
 TEST_P(Tampering, NoFlippedBitIsBelieved) {
-  notice_flips(kFewRegions);
+  notice_flips(few_or_all<std::size_t>(1, kFewRegions));
 }
 
 TEST_P(Tampering, DISABLED_NoFlippedBitIsBelievedInAnyRegion) {
@@ -340,7 +341,7 @@ TEST_P(Tampering, DISABLED_NoFlippedBitIsBelievedInAnyRegion) {
 }
 
 TEST_P(Tampering, EndsWithAClearStatus) {
-  survive(0, kOrdinary);
+  survive(0, few_or_all(kOrdinary / 4, kOrdinary));
 }
 
 TEST_P(Tampering, DISABLED_EndsWithAClearStatusOfThousands) {

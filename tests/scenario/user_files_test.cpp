@@ -3,6 +3,7 @@
 // same place. No command may remove or change a file that the program did not write.
 #include "stakemine/core/random.hpp"
 
+#include "support/few_cases.hpp"
 #include "support/program.hpp"
 
 #include <algorithm>
@@ -335,7 +336,7 @@ class AnyCommand : public UserFiles {
 };
 
 TEST_F(AnyCommand, OfFifty) {
-  survive(50);
+  survive(few_or_all(16, 50));
 }
 
 TEST_F(AnyCommand, DISABLED_OfTwoThousand) {
