@@ -74,6 +74,11 @@ void Codec<Quantity>::read(Quantity& out, const Value& value, const FieldOptions
                                     config::quoted(value.string())));
     return;
   }
+  if (value.is_array()) {
+    reader.error(value, R"(a list is not legal; expected a number or a distribution, such as {"type": "explicit", )"
+                        R"("values": […]} for the nodes of a group)");
+    return;
+  }
   if (!value.is_object() && !is_name) {
     double constant = 0;
     const std::size_t errors_before = reader.error_count();

@@ -89,6 +89,12 @@ TEST(Quantity, ParametersMustBeInTheFieldsRange) {
   EXPECT_NE(error.find("did you mean \"exponential\"?"), std::string::npos) << error;
 }
 
+TEST(Quantity, TheErrorForAListNamesTheExplicitDistribution) {
+  std::string error;
+  read("[1, 4]", &error);
+  EXPECT_NE(error.find(R"({"type": "explicit", "values": )"), std::string::npos) << error;
+}
+
 class CsvQuantity : public testing::Test {
  protected:
   void SetUp() override {

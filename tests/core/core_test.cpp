@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "core/text_stream.hpp"
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/assertion_context.hpp"
 #include "stakemine/core/digest.hpp"
@@ -16,6 +17,15 @@
 
 namespace stakemine::core_test {
 namespace {
+
+TEST(TextStream, DoesNotSwallowALackOfMemory) {
+  struct FullMemory final : std::streambuf {
+    int_type overflow(int_type) override { throw std::bad_alloc{}; }
+  } buffer;
+  TextStream stream;
+  stream.std::ios::rdbuf(&buffer);
+  EXPECT_THROW(stream << "text", std::bad_alloc);
+}
 
 TEST(KeyedRandom, DependsOnItsKeyAlone) {
   KeyedRandom a(7, Purpose::test, 3, 2), b(7, Purpose::test, 3, 2), c(7, Purpose::test, 3, 3);

@@ -411,6 +411,18 @@ class Terminal(Commands):
         self.assertLessEqual(labels[0] | {"accuracy", "traffic", "stake"}, labels[1])
         self.assertNotIn("mismatch", labels[1])
 
+    def test_the_answer_names_what_slashing_takes_from_honest_miners(self):
+        away = {"name": "away", "count": 1, "stake": 8, "speed": "1 flop/s"}
+        config = HOMES | {"miners": [{"count": 3}, away], "protocol": {"deadline": "5 s"}}
+        self.command("run", config)
+        self.assertNotIn("slash", self.text)
+        self.command("run", config | {"incentives": {"slashing": {"downtime": 0.5}}})
+        self.assertIn("Slashing takes 6 tokens of stake for 2 offences; all pay is 2 tokens.", self.answer)
+
+    def test_the_page_of_one_size_names_no_range(self):
+        self.command("scale", HOMES, "--nodes", "30")
+        self.assertIn("The network with 30 nodes.", (self.out / "report.html").read_text(encoding="utf-8"))
+
     def test_validate_warns_of_a_link_that_every_group_overrides(self):
         config = HOMES | {"miners": [{"count": 3, "latency": "5 ms"}], "network": {"link": {"latency": "1 s"}}}
         done = self.program("validate", self.write("a.json", config))

@@ -88,8 +88,20 @@ Clause pay_of_validators(const JudgedRun& run, const experiment::ConsensusReport
   return parts.empty() ? "" : say("For the same stake, {} of an honest validator's pay.", list_clauses(parts, "and"));
 }
 
+Clause in_tokens(const JudgedRun& run, const std::string& path, incentive::Money money) {
+  return run.at(path, format_significant(static_cast<double>(money) / 1e9));
+}
+
 Clause tokens_of_delegators(const JudgedRun& run, std::string_view key, incentive::Money money) {
-  return run.at(fmt::format("delegation/{}", key), format_significant(static_cast<double>(money) / 1e9));
+  return in_tokens(run, fmt::format("delegation/{}", key), money);
+}
+
+// Shares of pay alone would hide that offences cost more than all work brings.
+Clause slashed_stake(const JudgedRun& run) {
+  const incentive::PayrollTotals& flows = run.summary.money.flows;
+  if (flows.slashed == 0) return {};
+  return say("{} tokens of stake for {}; all pay is {} tokens", in_tokens(run, "ledger/slashed", flows.slashed),
+             run.count("ledger/offences", "offence"), in_tokens(run, "ledger/paid", flows.paid));
 }
 
 Clause pay_of_delegators(const JudgedRun& run, const experiment::DelegationReport& delegation) {
@@ -228,6 +240,9 @@ void find_pay(const JudgedRun& run, Findings& findings) {
   const FindingRank rank = run.is_about_pay() ? line : detail;
   if (run.is_about_pay()) find_who_is_paid(run, findings);
   findings.add("pay", answer, pay_for_dishonesty(run));
+  // Slashing is expected after an attack. Without one, it is a surprise.
+  const Clause slashed = slashed_stake(run);
+  if (!summary.attack && !slashed.empty()) findings.add("pay", answer, say("Slashing takes {}.", slashed));
   for (std::size_t index = 0; index < summary.splitting.size(); ++index)
     findings.add("splitting", line, splitting_line(run, index));
   if (!summary.splitting.empty())
@@ -239,6 +254,7 @@ void find_pay(const JudgedRun& run, Findings& findings) {
   findings.add("rewards", summary.rewards.gini < kEqualAmounts ? detail : rank,
                holders_line(run, "rewards", summary.rewards));
   findings.add("pay", rank, pay_by_group_line(run));
+  if (summary.attack) findings.add("slashed", line, slashed);
   findings.add("vesting", line, vesting_line(run));
   if (summary.delegation) findings.add("delegators", line, delegators_line(run, *summary.delegation));
 }

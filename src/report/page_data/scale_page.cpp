@@ -130,9 +130,11 @@ void write_limits(JsonTextWriter& json, const ScaleReport& report) {
 void write_sentences(JsonTextWriter& json, const ScaleReport& report) {
   const std::vector<std::string> sentences = describe(report);
   const std::uint64_t failures = failure_count(report.simulator);
-  std::vector<std::string> story{fmt::format("The same network with {} to {} nodes.",
-                                             format_count(std::stoull(report.network.cells.front()[0])),
-                                             format_count(std::stoull(report.network.cells.back()[0])))};
+  const std::uint64_t first = std::stoull(report.network.cells.front()[0]);
+  const std::uint64_t last = std::stoull(report.network.cells.back()[0]);
+  std::vector<std::string> story{
+      first == last ? fmt::format("The network with {}.", plural(last, "node"))
+                    : fmt::format("The same network with {} to {} nodes.", format_count(first), format_count(last))};
   if (!report.is_complete) story.emplace_back("The study was interrupted. This page shows the finished part.");
   if (failures > 0) story.push_back(fmt::format("{} failed (failures.csv).", plural(failures, "run")));
   for (const std::uint64_t nodes : report.diverged)
