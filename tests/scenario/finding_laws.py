@@ -76,7 +76,7 @@ def own_figures(folder: Path, findings: list[Finding]) -> list[str]:
         for figure in finding["figures"]:
             text, stored = figure["text"], stored_number(folder, figure)
             value, step = written_number(text)
-            is_money = figure.get("pointer", "").startswith("/delegation/") and stored > 1e6 * value
+            is_money = figure.get("pointer", "").startswith(("/delegation/", "/ledger/")) and stored > 1e6 * value
             is_near = abs(abs(value) - abs(stored) / (1e9 if is_money else 1)) <= step * (1 + 1e-9)
             if text not in clause or not is_near or not math.isclose(figure["value"], stored, abs_tol=1e-12):
                 broken.append(f"{text} is stored as {stored}: {clause}")

@@ -89,7 +89,9 @@ Clause pay_of_validators(const JudgedRun& run, const experiment::ConsensusReport
 }
 
 Clause in_tokens(const JudgedRun& run, const std::string& path, incentive::Money money) {
-  return run.at(path, format_significant(static_cast<double>(money) / 1e9));
+  const double tokens = static_cast<double>(money) / 1e9;
+  return run.at(
+      path, tokens < 100 ? format_significant(tokens) : format_count(static_cast<std::uint64_t>(std::llround(tokens))));
 }
 
 Clause tokens_of_delegators(const JudgedRun& run, std::string_view key, incentive::Money money) {
