@@ -42,7 +42,7 @@ foreach(example IN LISTS examples SOURCE)
   # Several releases have the same source, which is built only once.
   file(SHA1 ${example}/main.cpp hash)
   list(FIND built ${hash} place)
-  if(NOT all_cases)  # The two programs below use the same functions.
+  if(NOT all_cases)  # The program below uses the same functions.
     configure_program(${example})
     break()
   elseif(place EQUAL -1)
@@ -60,7 +60,9 @@ string(JOIN "\n" old_output
   "3 answers\n$")
 check_program(${tests}/releases/old_program old_program "${old_output}" -DCMAKE_UNITY_BUILD=ON)
 
-include(${CMAKE_CURRENT_LIST_DIR}/manual_program.cmake)
+if(all_cases)
+  include(${CMAKE_CURRENT_LIST_DIR}/manual_program.cmake)
+endif()
 
 # The installed package must not contain paths of the build tree or its compiler options.
 file(GLOB_RECURSE package_files ${prefix}/lib*/cmake/stakemine/*.cmake)

@@ -5,6 +5,7 @@
 
 #include "game/measure.hpp"
 #include "game/mechanisms.hpp"
+#include "support/few_cases.hpp"
 #include "support/scratch_path.hpp"
 #include "tasks/known_losses.hpp"
 
@@ -225,7 +226,8 @@ TEST(Play, KeepsAnEarlyVerdictIfItIsInterrupted) {
 TEST(Play, TheRunsThatAreLeftLieInTheEstimatedRange) {
   nlohmann::json all_built_in = unchecked_network();
   all_built_in["game"] = {{"pairs", 64}};
-  for (const nlohmann::json& config : {small_network(), all_built_in}) {
+  for (const nlohmann::json& config :
+       test::few_or_all<std::vector<nlohmann::json>>({small_network()}, {small_network(), all_built_in})) {
     RunsLeft expected;
     std::vector<std::pair<std::uint64_t, RunsLeft>> estimates;
     const Report report =

@@ -14,6 +14,10 @@ import unittest
 import zipfile
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import some_tests  # noqa: E402
+
 ROOT = Path(__file__).resolve().parents[2]
 BUILD = Path(sys.argv.pop(1)).resolve()
 NUMPY_2 = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "stakemine/python/bin/python"
@@ -94,6 +98,8 @@ class BackendTest(unittest.TestCase):
             used = [line for line in self.output("ldd", file).splitlines() if re.search("lib(tbb|fmt|expat)", line)]
             self.assertTrue(used and all(str(package) in line for line in used), used)
 
+
+load_tests = some_tests(3)
 
 if __name__ == "__main__":
     unittest.main()

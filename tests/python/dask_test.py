@@ -3,11 +3,16 @@
 
 import importlib.util
 import os
+import pathlib
 import socket
 import subprocess
 import sys
 import tempfile
 import unittest
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import some_tests  # noqa: E402
 
 ISOLATE = [
     "unshare",
@@ -53,6 +58,8 @@ class Dask(unittest.TestCase):
         run = sm.run(workers_test.network(), workers=self.client.get_executor(), on_round=restart)
         self.assertEqual(run.digest, sm.run(workers_test.network()).digest)
 
+
+load_tests = some_tests(2)
 
 if __name__ == "__main__":
     if "--isolated" not in sys.argv:

@@ -7,12 +7,17 @@ import pathlib
 import re
 import shutil
 import statistics
+import sys
 import tempfile
 import unittest
 
 import stakemine as sm
 
 import manual_examples
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import some_tests  # noqa: E402
 
 DATA = {"type": "make_blobs", "n_samples": 90, "n_features": 2, "centers": 3, "cluster_std": 6}
 NETWORK = {"seed": 1, "rounds": 4, "miners": [{"count": 5}], "task": {"type": "learning", "data": DATA}}
@@ -117,6 +122,8 @@ class Sweeps(unittest.TestCase):
     def test_print_what_the_manual_shows(self):
         manual_examples.check_example(self, "python.md")
 
+
+load_tests = some_tests(2)
 
 if __name__ == "__main__":
     unittest.main()

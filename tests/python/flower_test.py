@@ -19,6 +19,10 @@ import stakemine as sm
 import manual_examples
 import numpy as np
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import some_tests  # noqa: E402
+
 os.environ["FLWR_TELEMETRY_ENABLED"] = "0"
 HAS_FLOWER = importlib.util.find_spec("flwr") is not None
 sys.path.append(str(pathlib.Path(__file__).with_name("stand_ins")))
@@ -384,6 +388,8 @@ class Mistakes(unittest.TestCase):
             "pip install flwr", subprocess.run([sys.executable, "-c", script], capture_output=True).stderr.decode()
         )
 
+
+load_tests = some_tests(2)
 
 if __name__ == "__main__":
     unittest.main()

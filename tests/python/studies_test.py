@@ -20,6 +20,10 @@ import pandas as pd
 
 import stakemine as sm
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import some_tests  # noqa: E402
+
 PROGRAM = pathlib.Path(sm.__path__[0]).absolute().parents[1] / "tools" / "stakemine" / "stakemine"
 NETWORK = {
     "seed": 3,
@@ -355,6 +359,8 @@ class AllStudies(InFolder):
         loaded = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True).stdout.split()
         self.assertEqual({"stakemine", "stakemine._results", "pandas", "numpy"} & set(loaded), {"stakemine"})
 
+
+load_tests = some_tests(2)
 
 if __name__ == "__main__":
     unittest.main()

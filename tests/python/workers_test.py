@@ -23,7 +23,7 @@ import numpy as np
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
-from few_cases import some_of  # noqa: E402
+from few_cases import some_of, some_tests  # noqa: E402
 
 
 class Momentum:
@@ -228,6 +228,8 @@ class Executors(unittest.TestCase):
             with self.assertRaisesRegex(sm.ConfigError, "pip install cloudpickle"):
                 sm.run(network(), workers=2)
 
+
+load_tests = some_tests(2)
 
 if __name__ == "__main__":
     unittest.main()

@@ -11,3 +11,12 @@ def few_or_all(few, every):
 def some_of(cases, step):
     """Returns every step-th case, or all of them."""
     return list(cases)[:: few_or_all(step, 1)]
+
+
+def some_tests(step):
+    """Returns a `load_tests` for unittest, which runs every step-th test of each class. Named tests always run."""
+
+    def load_tests(loader, classes, _):
+        return loader.suiteClass(test for tests in classes for test in some_of(tests, step))
+
+    return load_tests
