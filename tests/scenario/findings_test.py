@@ -416,8 +416,9 @@ class Terminal(Commands):
         config = HOMES | {"miners": [{"count": 3}, away], "protocol": {"deadline": "5 s"}}
         self.command("run", config)
         self.assertNotIn("slash", self.text)
-        self.command("run", config | {"incentives": {"slashing": {"downtime": 0.5}}})
-        self.assertIn("Slashing takes 6 tokens of stake for 2 offences; all pay is 2 tokens.", self.answer)
+        self.command("run", config | {"incentives": {"slashing": {"downtime": 0.5}, "fee": {"share": 0.25}}})
+        self.assertIn("Slashing takes 6 tokens for 2 offences, from all members together", self.answer)
+        self.assertIn("their pay after fees is 1.5 tokens.", self.answer)
 
     def test_the_page_of_one_size_names_no_range(self):
         self.command("scale", HOMES, "--nodes", "30")

@@ -88,22 +88,26 @@ Clause pay_of_validators(const JudgedRun& run, const experiment::ConsensusReport
   return parts.empty() ? "" : say("For the same stake, {} of an honest validator's pay.", list_clauses(parts, "and"));
 }
 
-Clause in_tokens(const JudgedRun& run, const std::string& path, incentive::Money money) {
-  const double tokens = static_cast<double>(money) / 1e9;
-  return run.at(
-      path, tokens < 100 ? format_significant(tokens) : format_count(static_cast<std::uint64_t>(std::llround(tokens))));
+constexpr double kUnitsPerToken = 1e9;
+
+std::string format_tokens(incentive::Money money) {
+  const double tokens = static_cast<double>(money) / kUnitsPerToken;
+  return tokens < 100 ? format_significant(tokens) : format_count(static_cast<std::uint64_t>(std::llround(tokens)));
 }
 
 Clause tokens_of_delegators(const JudgedRun& run, std::string_view key, incentive::Money money) {
-  return in_tokens(run, fmt::format("delegation/{}", key), money);
+  return run.at(fmt::format("delegation/{}", key), format_tokens(money));
 }
 
-// Shares of pay alone would hide that offences cost more than all work brings.
+// Shares of pay alone would hide that offences cost more than all work brings. The totals do not tell who has lost.
 Clause slashed_stake(const JudgedRun& run) {
   const incentive::PayrollTotals& flows = run.summary.money.flows;
   if (flows.slashed == 0) return {};
-  return say("{} tokens of stake for {}; all pay is {} tokens", in_tokens(run, "ledger/slashed", flows.slashed),
-             run.count("ledger/offences", "offence"), in_tokens(run, "ledger/paid", flows.paid));
+  const incentive::Money pay = flows.paid - flows.fees;
+  return say("{} tokens for {}, from all members together, honest or not; their pay after fees is {} tokens",
+             run.at("ledger/slashed", format_tokens(flows.slashed)), run.count("ledger/offences", "offence"),
+             derived_figure(format_tokens(pay), static_cast<double>(pay) / kUnitsPerToken, "(a - b) / 1e9",
+                            {run.at("ledger/paid"), run.at("ledger/fees")}));
 }
 
 Clause pay_of_delegators(const JudgedRun& run, const experiment::DelegationReport& delegation) {
