@@ -26,6 +26,7 @@ from small_configs import FASHION_MNIST, small_configs
 ROOT = Path(__file__).resolve().parents[2]
 X86 = Path(sys.argv.pop(1)).resolve()
 FOLDER = Path(sys.argv.pop(1)).resolve()
+QUICKSTART = ROOT / "configs/quickstart.json"  # A program outside the repository would not find it by name.
 MODULES = sorted(module.name for module in (ROOT / "src").iterdir() if (ROOT / "tests" / module.name).is_dir())
 SLOW_CASE_S = float(os.environ.get("STAKEMINE_SLOW_CASE_S", "60"))
 # These describe the machine, or change with the last bit of any number.
@@ -120,7 +121,7 @@ class Program(unittest.TestCase):
                 self.assertFalse(found[:10], f"{len(found)} figures differ")
 
     def test_a_small_difference_is_found(self):
-        self.call(X86, "run", "quickstart", "--rounds", "2", "--out", "a")
+        self.call(X86, "run", QUICKSTART, "--rounds", "2", "--out", "a")
         shutil.copytree(self.scratch / "a", self.scratch / "b")
         summary = json.loads((self.scratch / "a/summary.json").read_text())
         summary["train_loss"] *= 1 + 2e-9
@@ -131,7 +132,7 @@ class Program(unittest.TestCase):
         table = ROOT / "configs/data/wdbc.csv"
         for name, writer, reader in self.both_ways():
             with self.subTest(name):
-                self.call(writer, "run", "quickstart", "--rounds", "3", "--out", name)
+                self.call(writer, "run", QUICKSTART, "--rounds", "3", "--out", name)
                 self.assertNotIn("math library", self.call(writer, "report", name).stderr)
                 (self.scratch / name / "report.html").unlink()
                 self.assertIn("another math library", self.call(reader, "report", name).stderr)
@@ -147,7 +148,7 @@ class Program(unittest.TestCase):
             self.assertIn("another math library", compared.stderr)
 
     def test_resume_keeps_rounds_of_the_other_processor_and_computes_them_again(self):
-        run = ["run", ROOT / "configs/quickstart.json", "--rounds", "4", "--checkpoint-every", "0", "--out"]
+        run = ["run", QUICKSTART, "--rounds", "4", "--checkpoint-every", "0", "--out"]
         for name, writer, reader in self.both_ways():
             with self.subTest(name):
                 # The checkpoints fit into this limit, but the page does not. The run therefore stops before its end.
