@@ -12,6 +12,7 @@
 #include "stakemine/experiment/population.hpp"
 
 #include "game/members.hpp"
+#include "incentive/token.hpp"
 
 #include <algorithm>
 
@@ -21,7 +22,6 @@ namespace {
 // In networks with at least this many members of a group, several members deviate in the same run, but at most one in
 // kMembersPerDeviator.
 constexpr std::uint64_t kManyMembers = 2000, kMembersPerDeviator = 1000;
-constexpr double kUnitsPerToken = 1e9;
 // Keys of Purpose::bootstrap that no bootstrap uses.
 constexpr std::uint64_t kSeedsNode = std::uint64_t{1} << 41, kMembersNode = std::uint64_t{1} << 42;
 
@@ -36,7 +36,7 @@ std::vector<double> as_numbers(const std::vector<std::uint64_t>& values, std::si
 double detection_cost(const experiment::ExperimentConfig& config, double pay, double updates, double stake) {
   double cost = updates > 0 ? pay / updates : 0;
   if (const auto& slashing = config.incentives.slashing)
-    cost += slashing->wrong_result * stake * kUnitsPerToken +
+    cost += slashing->wrong_result * stake * incentive::kUnitsPerToken +
             static_cast<double>(slashing->jail_rounds) * pay / static_cast<double>(config.rounds);
   return cost;
 }

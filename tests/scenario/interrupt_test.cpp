@@ -65,7 +65,8 @@ class Interrupt : public testing::Test {
 
 TEST_F(Interrupt, StopsTheFirstRoundWithoutLeavingFiles) {
   for (const int signal : {SIGINT, SIGTERM}) {
-    const Outcome outcome = interrupt(run("1000000", {"--resume"}), std::chrono::milliseconds{300}, signal);
+    const std::chrono::milliseconds after{few_or_all(300, 1500)};
+    const Outcome outcome = interrupt(run("1000000", {"--resume"}), after, signal);
     EXPECT_EQ(outcome.status, 130);
     EXPECT_THAT(outcome.err, HasSubstr("The same command starts again"));
     EXPECT_TRUE(std::filesystem::is_empty(folder_.path()));

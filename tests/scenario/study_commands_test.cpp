@@ -256,7 +256,8 @@ TEST_F(Sweep, DoesNotDependOnThreadsAndKills) {
 TEST_F(Sweep, RunsInPartsWithTheResultsOfOneProcess) {
   const std::string file = sweep_file(
       R"([{"name": "alpha", "pointer": "/miners/0/stake/alpha", "range": {"from": 1.5, "to": 3, "count": 12}},
-          {"name": "count", "pointer": "/miners/0/count", "values": [10, 300, 5000]}])",
+          {"name": "count", "pointer": "/miners/0/count", "values": [10, 300, )" +
+          few_or_all<std::string>("5000", "20000") + "]}]",
       R"(, "repetitions": 3)");
   ASSERT_EQ(sweep(file, "whole", {"--quiet"}).status, 0);
   const auto part = [&](const std::string& name) {

@@ -42,8 +42,8 @@ function(stakemine_compile_group)
   endforeach()
 endfunction()
 
-# These steps of g++'s optimiser take time, and hardly change the speed of runs (tests/bench/whole_runs_bench). The
-# second list is for code with -O1 or -Og. Without those steps, g++ warns falsely about std::optional.
+# These steps of g++'s optimiser take time, and change the speed of runs little, except for writing very large tables.
+# The second list is for code with -O1 or -Og. Without those steps, g++ warns falsely about std::optional.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   set(fewer_steps_for_work $<$<CONFIG:Release>:
     -fno-devirtualize-speculatively -fno-gcse-after-reload -fno-ipa-icf -fno-tree-partial-pre>)

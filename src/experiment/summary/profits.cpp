@@ -2,13 +2,12 @@
 #include "stakemine/core/assert.hpp"
 
 #include "experiment/run/network_run.hpp"
+#include "incentive/token.hpp"
 
 #include <numeric>
 
 namespace stakemine::experiment {
 namespace {
-
-constexpr double kUnitsPerToken = 1e9;
 
 // [holders] own stake at the beginning, in units of stake.
 std::vector<std::uint64_t> opening_stakes(const protocol::Population& population) {
@@ -53,9 +52,9 @@ HolderTable report_holders(const protocol::Population& population, const protoco
   table.pay = own_pay(*run.payroll);
   table.stake.reserve(holders);
   for (const incentive::Money stake : stakes)
-    table.stake.push_back(static_cast<double>(stake * ledger.stake_unit()) / kUnitsPerToken);
+    table.stake.push_back(static_cast<double>(stake * ledger.stake_unit()) / incentive::kUnitsPerToken);
   for (std::size_t miner = 0; miner < population.registration_paid.size(); ++miner)
-    table.profit[miner] -= kUnitsPerToken * population.registration_paid[miner];
+    table.profit[miner] -= incentive::kUnitsPerToken * population.registration_paid[miner];
   for (std::size_t miner = 0; miner < population.work_cost.size(); ++miner)
     table.profit[miner] -= population.work_cost[miner] * run.shards_done[miner];
   for (std::uint32_t validator = 0; validator < run.validator_totals.evaluated.size(); ++validator)

@@ -2,6 +2,7 @@
 /// Who is paid, and for what.
 #include "stakemine/report/wording.hpp"
 
+#include "incentive/token.hpp"
 #include "report/answer/run_topics.hpp"
 
 #include <algorithm>
@@ -88,10 +89,8 @@ Clause pay_of_validators(const JudgedRun& run, const experiment::ConsensusReport
   return parts.empty() ? "" : say("For the same stake, {} of an honest validator's pay.", list_clauses(parts, "and"));
 }
 
-constexpr double kUnitsPerToken = 1e9;
-
 std::string format_tokens(incentive::Money money) {
-  const double tokens = static_cast<double>(money) / kUnitsPerToken;
+  const double tokens = static_cast<double>(money) / incentive::kUnitsPerToken;
   return tokens < 100 ? format_significant(tokens) : format_count(static_cast<std::uint64_t>(std::llround(tokens)));
 }
 
@@ -106,7 +105,7 @@ Clause slashed_stake(const JudgedRun& run) {
   const incentive::Money pay = flows.paid - flows.fees;
   return say("{} tokens for {}, from all members together, honest or not; their pay after fees is {} tokens",
              run.at("ledger/slashed", format_tokens(flows.slashed)), run.count("ledger/offences", "offence"),
-             derived_figure(format_tokens(pay), static_cast<double>(pay) / kUnitsPerToken, "(a - b) / 1e9",
+             derived_figure(format_tokens(pay), static_cast<double>(pay) / incentive::kUnitsPerToken, "(a - b) / 1e9",
                             {run.at("ledger/paid"), run.at("ledger/fees")}));
 }
 
