@@ -58,7 +58,11 @@ void Ledger::pay(std::span<const std::uint64_t> amounts, const Undistributed& un
                    "cannot pay out more recycled money than exists or is paid");
   bool fits = sum - recycled <= UINT64_MAX - emitted_;
   for (std::size_t i = 0; fits && i < amounts.size(); ++i) fits = !overflows(balances_[i], amounts[i]);
-  if (!fits) throw RunError("ledger: a balance or the sum of all emissions exceeds 2^64 - 1 units");
+  if (!fits) {
+    throw RunError(
+        "ledger: a balance or the sum of all emissions exceeds 2^64 - 1 units; lower /incentives/emission_per_epoch, "
+        "or run fewer rounds");
+  }
   for (std::size_t i = 0; i < amounts.size(); ++i) balances_[i] += amounts[i];
   emitted_ += static_cast<std::uint64_t>(sum - recycled);
   recycled_ -= recycled;

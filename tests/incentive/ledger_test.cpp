@@ -35,6 +35,13 @@ TEST(Ledger, ThrowsOnOverflowWithoutChanges) {
   EXPECT_EQ(ledger.emitted(), ~std::uint64_t{0} - 1);
 }
 
+TEST(Ledger, NamesTheFieldThatPreventsAnOverflow) {
+  Ledger ledger(Numbers(1));
+  ledger.pay(Numbers{~std::uint64_t{0}}, {});
+  EXPECT_THAT([&] { ledger.pay(Numbers{1}, {}); },
+              testing::ThrowsMessage<RunError>(testing::HasSubstr("lower /incentives/emission_per_epoch")));
+}
+
 TEST(Ledger, BondsWholeUnitsOfStake) {
   Ledger ledger(Numbers{1, 1}, 100);
   ledger.pay(Numbers{250, 99}, {});
