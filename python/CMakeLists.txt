@@ -45,6 +45,7 @@ foreach(file IN LISTS files)
   get_filename_component(name ${file} NAME)
   file(CREATE_LINK ${file} ${package}/${name} SYMBOLIC)
 endforeach()
+execute_process(COMMAND ${Python_EXECUTABLE} -m compileall -q ${package})  # The tests start Python often, and write no cache.
 
 set(Python_EXECUTABLE ${Python_EXECUTABLE} PARENT_SCOPE)  # for the tests
 set(STAKEMINE_PYTHON_VERSION ${Python_VERSION_MAJOR}.${Python_VERSION_MINOR} PARENT_SCOPE)

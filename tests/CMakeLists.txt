@@ -5,6 +5,12 @@ include(GoogleTest)
 add_library(stakemine_test_options INTERFACE)
 target_compile_options(stakemine_test_options INTERFACE $<$<CONFIG:Release,RelWithDebInfo>:-Og -Wno-maybe-uninitialized>
   ${STAKEMINE_FEWER_STEPS})
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT STAKEMINE_SANITIZE)
+  # The first two are for the model checks, which cannot use precompiled headers with other options.
+  target_compile_options(stakemine_test_options INTERFACE -fno-sized-deallocation -fno-lifetime-dse
+    -fno-guess-branch-probability -fno-ipa-profile -fno-ipa-pure-const -fno-lra-remat -fno-reorder-blocks
+    -fno-split-wide-types -fno-tree-ter)
+endif()
 target_link_libraries(stakemine_test_options INTERFACE fmt::fmt nlohmann_json::nlohmann_json)
 # There are many test programs, and gold links them faster than the default linker.
 include(CheckLinkerFlag)
@@ -15,13 +21,14 @@ endif()
 
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)  # More tests in one unit need too much memory.
 if(CMAKE_UNITY_BUILD)
-  # A clean build parses the usual headers once for tests of whole runs, and once for all others.
+  # A clean build parses the usual headers once for tests of whole runs, and once for all others. nlohmann/json is not
+  # among them: each unit would instantiate its parser, and most do not use it.
   foreach(headers stakemine_test_headers stakemine_run_test_headers)
     add_library(${headers} OBJECT EXCLUDE_FROM_ALL support/headers.cpp)
     target_include_directories(${headers} PRIVATE ${PROJECT_SOURCE_DIR}/include)
     target_link_libraries(${headers} PRIVATE stakemine::options stakemine_test_options GTest::gtest GTest::gmock)
-    target_precompile_headers(${headers} PRIVATE <gmock/gmock.h> <gtest/gtest.h> <fmt/format.h> <nlohmann/json.hpp>
-      <chrono> <filesystem> <fstream> <numeric> <span> <stop_token> <thread>)
+    target_precompile_headers(${headers} PRIVATE <gmock/gmock.h> <gtest/gtest.h> <fmt/format.h> <chrono>
+      <filesystem> <fstream> <numeric> <span> <stop_token> <thread>)
   endforeach()
   target_precompile_headers(stakemine_run_test_headers PRIVATE <stakemine/experiment/simulate.hpp>)
 endif()

@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 # Random configs of all features, run in several ways that must not change the result (CONTRIBUTING.md).
 add_library(random_configs STATIC
-  config_schema.cpp drawing_rules.cpp input_files.cpp matching_sections.cpp random_config.cpp result_comparison.cpp
-  trial.cpp)
-target_link_libraries(random_configs PUBLIC stakemine_test_program stakemine_test_options stakemine::core)
+  config_schema.cpp drawing_rules.cpp input_files.cpp matching_sections.cpp options.cpp random_config.cpp
+  result_comparison.cpp trial.cpp)
+target_link_libraries(random_configs PUBLIC stakemine_test_program stakemine_test_options stakemine::core
+  PRIVATE CLI11::CLI11)
 target_compile_definitions(random_configs PUBLIC STAKEMINE_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 add_executable(random_runs random_runs.cpp)
-target_link_libraries(random_runs PRIVATE random_configs CLI11::CLI11)
+target_link_libraries(random_runs PRIVATE random_configs)
 stakemine_use_test_headers(random_configs stakemine_test_headers)
 stakemine_use_test_headers(random_runs stakemine_test_headers)
 

@@ -3,6 +3,7 @@
 // of threads, killed or interrupted and resumed, with a trace, for fewer rounds, by another build of the program.
 // CONTRIBUTING.md says how to use it.
 #include "random/input_files.hpp"
+#include "random/options.hpp"
 #include "random/random_config.hpp"
 #include "random/result_comparison.hpp"
 #include "random/trial.hpp"
@@ -12,7 +13,6 @@
 #include <cstdio>
 #include <optional>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -20,43 +20,6 @@ namespace stakemine::test {
 namespace {
 
 namespace fs = std::filesystem;
-
-struct Options {
-  std::uint64_t seed = 1;
-  double seconds = 60;
-  std::optional<std::uint64_t> runs, only_case;
-  std::uint64_t times = 1;
-  std::optional<std::uint64_t> smaller;
-  std::string program = STAKEMINE_PROGRAM, against, keep = "random_runs.failures";
-  std::vector<std::string> ignored, lifted;
-  bool digests = false;
-};
-
-Options parse(int argc, char** argv) {
-  Options options;
-  CLI::App app{"Runs random configs in several ways that must not change the result. Status 1 if one does.",
-               "random_runs"};
-  app.add_option("--seed", options.seed, "All configs follow from it (default: 1)");
-  app.add_option("--seconds", options.seconds, "For how long new cases are begun (default: 60)");
-  app.add_option("--runs", options.runs, "How many cases instead");
-  app.add_option("--case", options.only_case, "Only this case, to replay a failure");
-  app.add_option("--times", options.times, "How often each case: signals come at other moments (default: 1)");
-  app.add_option("--smaller", options.smaller, "How many smaller configs are tried after a failure, within a minute");
-  app.add_option("--program", options.program, "The stakemine program (default: the one of this build)");
-  app.add_option("--against", options.against,
-                 "Another build of it: only the results and the refusals of both are compared");
-  app.add_flag("--digests", options.digests, "With --against: the digests of events must be equal too");
-  app.add_option("--ignore", options.ignored, "With --against: columns, members or files that may differ")
-      ->delimiter(',');
-  app.add_option("--lifted", options.lifted, "With --against: words of a refusal that only the other build gives");
-  app.add_option("--keep", options.keep, "Where failures are kept (default: random_runs.failures)");
-  try {
-    app.parse(argc, argv);
-  } catch (const CLI::ParseError& error) {
-    std::exit(app.exit(error) == 0 ? 0 : 2);
-  }
-  return options;
-}
 
 Builds builds_of(const Options& options) {
   Builds builds{options.program, options.program, names_of_what_may_differ()};
@@ -240,7 +203,7 @@ class RandomRuns {
 }  // namespace stakemine::test
 
 int main(int argc, char** argv) {
-  const auto options = stakemine::test::parse(argc, argv);
+  const auto options = stakemine::test::parse_run_options(argc, argv);
   stakemine::test::RandomRuns runs{options};
   runs.run();
   runs.print();

@@ -4,8 +4,8 @@ stakemine_test(NAME stress_test
           planted_faults_test.cpp result_checks_test.cpp run_test.cpp load_state_test.cpp watchdog_test.cpp
   LIBRARIES stakemine::stress fmt::fmt)
 
-# Prints the table of planted bugs in docs/validation.md.
-add_executable(planted_bugs planted_bugs.cpp)
+# Prints the table of planted bugs in docs/validation.md. tools/robustness builds it.
+add_executable(planted_bugs EXCLUDE_FROM_ALL planted_bugs.cpp)
 target_include_directories(planted_bugs PRIVATE ${PROJECT_SOURCE_DIR}/tests ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(planted_bugs PRIVATE stakemine_test_options stakemine::stress GTest::gmock)
 stakemine_use_test_headers(planted_bugs stakemine_run_test_headers)

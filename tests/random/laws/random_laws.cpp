@@ -3,6 +3,7 @@
 // itself; this program finds numbers that are wrong in the same way each time. CONTRIBUTING.md says how to use it.
 #include "random/input_files.hpp"
 #include "random/laws/laws.hpp"
+#include "random/options.hpp"
 #include "random/random_config.hpp"
 #include "random/trial.hpp"
 
@@ -12,20 +13,12 @@
 #include <map>
 #include <optional>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
 namespace stakemine::test {
 namespace {
 
 namespace fs = std::filesystem;
-
-struct LawOptions {
-  std::uint64_t seed = 1, first = 0;
-  double seconds = 60;
-  std::optional<std::uint64_t> runs;
-  std::string program = STAKEMINE_PROGRAM, keep = "random_laws.failures";
-};
 
 class RandomLaws {
  public:
@@ -103,29 +96,13 @@ class RandomLaws {
   int failures_ = 0;
 };
 
-int check_laws(int argc, char** argv) {
-  LawOptions options;
-  CLI::App app{"Checks laws between runs on random configs. Status 1 if one is broken.", "random_laws"};
-  app.add_option("--seed", options.seed, "All configs follow from it (default: 1)");
-  app.add_option("--seconds", options.seconds, "For how long new cases are begun (default: 60)");
-  app.add_option("--runs", options.runs, "How many cases instead");
-  app.add_option("--first", options.first, "The number of the first case (default: 0)");
-  app.add_option("--program", options.program, "The stakemine program (default: the one of this build)");
-  app.add_option("--keep", options.keep, "Where failures are kept (default: random_laws.failures)");
-  try {
-    app.parse(argc, argv);
-  } catch (const CLI::ParseError& error) {
-    return app.exit(error) == 0 ? 0 : 2;
-  }
-  return RandomLaws{options}.run() ? 0 : 1;
-}
-
 }  // namespace
 }  // namespace stakemine::test
 
 int main(int argc, char** argv) {
   try {
-    return stakemine::test::check_laws(argc, argv);
+    const auto options = stakemine::test::parse_law_options(argc, argv);
+    return stakemine::test::RandomLaws{options}.run() ? 0 : 1;
   } catch (const std::exception& error) {
     static_cast<void>(std::fprintf(stderr, "random_laws: %s\n", error.what()));
     return 2;
