@@ -57,6 +57,9 @@ std::string hash_math_samples() {
   add_few(-20, 5, [](double x) { return last_digits(std::exp(static_cast<long double>(x))); });
   add_few(0, 2, [](double x) { return last_digits(std::log(static_cast<long double>(x))); });
   add_few(0, 2, [](double x) { return last_digits(std::pow(static_cast<long double>(x), x - 0.7L)); });
+#if defined(__x86_64__) && !defined(__FMA__)
+  hash.add("unfused products");  // The kernels of such a build round differently, also on a newer processor.
+#endif
   return hash.text();
 }
 

@@ -13,6 +13,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+namespace stakemine {
+const std::string& hash_without_fma();  // CMakeLists.txt
+}
+
 namespace stakemine::platform_test {
 namespace {
 
@@ -88,6 +92,12 @@ TEST(MathLibrary, NumbersAreContinuedUnlessTheirHashDiffers) {
   EXPECT_EQ(match_identity(identity("1", other), now).kind, Kind::other_results);
   EXPECT_EQ(match_identity(identity("2", other), now).kind, Kind::other_input);
 }
+
+#ifdef STAKEMINE_HAS_HASH_WITHOUT_FMA
+TEST(MathLibrary, ABuildForOlderProcessorsHasAnotherHashOnTheSameMachine) {
+  EXPECT_NE(hash_without_fma(), math_library_hash());
+}
+#endif
 
 // Random123 gives these numbers for the counters (0 or 1, node, round, 0) and the key (seed, 1).
 TEST(Philox, EqualsItsReferenceLibrary) {

@@ -8,7 +8,8 @@
 namespace stakemine {
 
 /// A hash of 16 digits over sample results of these functions in this process. Different hashes prove that the
-/// functions differ; equal hashes make it likely that they agree. Thread-safe.
+/// functions differ, or that only one build fuses multiplications and additions. Equal hashes make it likely that they
+/// agree. Thread-safe.
 [[nodiscard]] const std::string& math_library_hash();
 
 }  // namespace stakemine
