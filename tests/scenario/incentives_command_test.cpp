@@ -38,6 +38,14 @@ class Incentives : public testing::Test {
   json config_;
 };
 
+TEST_F(Incentives, NamesTheCauseIfAnEarlyLineCouldNotBeWritten) {
+  std::vector<std::string> arguments = command("full", {});
+  arguments.insert(arguments.begin(), {"-c", R"(exec "$0" "$@" >/dev/full)", STAKEMINE_PROGRAM});
+  const Outcome outcome = RunningProgram{arguments, "", "/bin/sh"}.wait();
+  EXPECT_EQ(outcome.status, 1);
+  EXPECT_THAT(outcome.err, HasSubstr("cannot write to standard output: No space left on device"));
+}
+
 TEST_F(Incentives, WritesTablesPageAndSummary) {
   const Outcome outcome = play("all", {"--json"});
   ASSERT_EQ(outcome.status, 0) << outcome.err;

@@ -443,7 +443,7 @@ int dispatch(int argc, char** argv) {
 /// Checks that the whole output was written. Returns `status`, or kFailed if it was kDone and writing failed.
 int check_output(int status) {
   if (std::fflush(stdout) == 0 && std::ferror(stdout) == 0) return status;
-  std::fprintf(stderr, "stakemine: cannot write to standard output: %s\n", std::strerror(errno));
+  std::fprintf(stderr, "stakemine: cannot write to standard output: %s\n", std::strerror(output_error()));
   return status == kDone ? static_cast<int>(kFailed) : status;
 }
 

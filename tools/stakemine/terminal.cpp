@@ -41,6 +41,7 @@ class FilteredStream final : public std::streambuf {
   }
 
   [[nodiscard]] std::FILE* file() const { return file_; }
+  [[nodiscard]] int error() const { return error_; }
   void stop_filtering() {
     (void)std::fflush(file_);
     is_filtering_ = false;
@@ -59,7 +60,10 @@ class FilteredStream final : public std::streambuf {
  private:
   // Returns 0 after an error, as fopencookie(3) demands.
   static ssize_t write_text(void* stream, const char* text, std::size_t size) {
-    return static_cast<FilteredStream*>(stream)->pass_on({text, size}) ? static_cast<ssize_t>(size) : 0;
+    auto& self = *static_cast<FilteredStream*>(stream);
+    if (self.pass_on({text, size})) return static_cast<ssize_t>(size);
+    self.error_ = errno;
+    return 0;
   }
 
   bool pass_on(std::string_view text) {
@@ -76,6 +80,7 @@ class FilteredStream final : public std::streambuf {
   std::FILE* file_;
   ControlFilter filter_;
   bool is_filtering_ = true;
+  int error_ = 0;
 };
 
 // The streams are never destroyed, because they are flushed after the destructors of static objects have run.
@@ -121,6 +126,10 @@ void print_json(const std::function<void(std::ostream&)>& write) {
 std::ostream& data_output() {
   if (::isatty(STDOUT_FILENO) != 1) filtered_output().stop_filtering();
   return std::cout;
+}
+
+int output_error() {
+  return filtered_output().error();
 }
 
 void clear_terminal_line() {

@@ -22,6 +22,9 @@ void print_json(const std::function<void(std::ostream&)>& write);
 /// Standard output for a table that must keep the user's texts as they are. It is filtered only if it is a terminal.
 [[nodiscard]] std::ostream& data_output();
 
+/// The `errno` of the last write to standard output that failed, or 0.
+[[nodiscard]] int output_error();
+
 /// Clears the current line of standard error, which must be a terminal.
 void clear_terminal_line();
 
