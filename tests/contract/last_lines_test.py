@@ -28,6 +28,9 @@ class LastLines(unittest.TestCase):
     def test_a_module_that_both_lack_has_a_remedy(self):
         self.assertRegex(last_lines(WITHOUT_TORCH, WITHOUT_TORCH), "Skipped python.model and 1 more: .*--torch")
 
+    def test_no_test_is_no_pass(self):
+        self.assertIn("No test ran", last_lines("", ""))
+
     def test_a_failure_with_the_second_python_is_no_pass(self):
         lines = last_lines(WITHOUT_TORCH, FAILED)
         self.assertNotIn("passed with", lines)

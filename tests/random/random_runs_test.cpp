@@ -37,6 +37,12 @@ TEST_F(RandomRuns, ABuildAgreesWithItself) {
   EXPECT_THAT(outcome.out, HasSubstr("3 runs compared"));
 }
 
+TEST_F(RandomRuns, AMissingBuildIsAnError) {
+  const Outcome outcome = random_runs({"--runs", "1", "--against", (folder_ / "missing").string()});
+  EXPECT_EQ(outcome.status, 2);
+  EXPECT_THAT(outcome.err, HasSubstr("--against"));
+}
+
 TEST_F(RandomRuns, ADifferenceBetweenBuildsIsKeptMadeSmallerAndReplayed) {
   const std::vector<std::string> builds{"--program", wrong_build("run*"), "--against", STAKEMINE_PROGRAM};
   std::vector<std::string> arguments = builds;
