@@ -3,13 +3,10 @@ include(GoogleTest)
 # Tests call optimised modules, but their own code runs for a moment only. With -Og, it compiles much faster. -O0 would
 # save only a tenth more, and makes the objects much larger.
 add_library(stakemine_test_options INTERFACE)
-target_compile_options(stakemine_test_options INTERFACE $<$<CONFIG:Release,RelWithDebInfo>:-Og -Wno-maybe-uninitialized>
-  ${STAKEMINE_FEWER_STEPS})
+target_compile_options(stakemine_test_options INTERFACE $<$<CONFIG:Release,RelWithDebInfo>:-Og -Wno-maybe-uninitialized>)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT STAKEMINE_SANITIZE)
-  # The first two are for the model checks, which cannot use precompiled headers with other options.
-  target_compile_options(stakemine_test_options INTERFACE -fno-sized-deallocation -fno-lifetime-dse
-    -fno-guess-branch-probability -fno-ipa-profile -fno-ipa-pure-const -fno-lra-remat -fno-reorder-blocks
-    -fno-split-wide-types -fno-tree-ter)
+  # The model checks need these, and cannot use precompiled headers with other options.
+  target_compile_options(stakemine_test_options INTERFACE -fno-sized-deallocation -fno-lifetime-dse)
 endif()
 target_link_libraries(stakemine_test_options INTERFACE fmt::fmt nlohmann_json::nlohmann_json)
 # There are many test programs, and gold links them faster than the default linker.

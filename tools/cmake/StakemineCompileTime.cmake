@@ -42,18 +42,6 @@ function(stakemine_compile_group)
   endforeach()
 endfunction()
 
-# These steps of g++'s optimiser take time, and change the speed of runs little, except for writing very large tables.
-# The second list is for code with -O1 or -Og. Without those steps, g++ warns falsely about std::optional.
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  set(fewer_steps_for_work $<$<CONFIG:Release>:
-    -fno-devirtualize-speculatively -fno-gcse-after-reload -fno-ipa-icf -fno-tree-partial-pre>)
-  set(STAKEMINE_FEWER_STEPS $<$<CONFIG:Release>:
-    -fira-region=one -flifetime-dse=0 -fstack-reuse=none -fno-cprop-registers -fno-dse -fno-forward-propagate
-    -fno-if-conversion -fno-if-conversion2 -fno-inline-functions-called-once -fno-ipa-modref -fno-ipa-reference
-    -fno-move-loop-invariants -fno-shrink-wrap -fno-thread-jumps -fno-tree-dominator-opts -fno-tree-dse -fno-tree-fre
-    -fno-tree-loop-optimize -fno-tree-pta -fno-tree-reassoc -fno-tree-sink -fno-tree-slsr -Wno-maybe-uninitialized>)
-endif()
-
 set(usual_headers
   <algorithm> <chrono> <cmath> <filesystem> <functional> <map> <numeric> <set> <stop_token> <fmt/core.h>
   <stakemine/core/archive.hpp> <stakemine/config/description.hpp> <stakemine/config/quantity.hpp>)
@@ -64,7 +52,7 @@ stakemine_compile_group(NAME working
   TARGETS stakemine_core stakemine_config stakemine_engine stakemine_network stakemine_learning stakemine_stake
           stakemine_aggregation stakemine_adversary stakemine_consensus stakemine_incentive stakemine_privacy
           stakemine_protocol stakemine_statistics stakemine_tasks stakemine_stress
-  OPTIONS -fno-semantic-interposition ${fewer_steps_for_work}
+  OPTIONS -fno-semantic-interposition
   HEADERS ${usual_headers})
 
 # This code prepares the work and reports on it. With -O1, it compiles in 70 % of the time. -Og would slow runs down,
@@ -72,6 +60,6 @@ stakemine_compile_group(NAME working
 stakemine_compile_group(NAME directing
   TARGETS stakemine_config_setup stakemine_network_setup stakemine_learning_setup stakemine_experiment stakemine_study
           stakemine_game stakemine_report stakemine_calc stakemine_figures stakemine_hub stakemine
-  OPTIONS $<$<CONFIG:Release>:-O1> ${STAKEMINE_FEWER_STEPS} -fPIC
+  OPTIONS $<$<CONFIG:Release>:-O1> -fPIC
   HEADERS ${usual_headers} <fstream> <sstream> <fmt/format.h> <stakemine/experiment/simulate.hpp>
           <stakemine/game/report.hpp> <stakemine/report/answer.hpp>)
