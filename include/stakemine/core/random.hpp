@@ -36,6 +36,8 @@ enum class Purpose : std::uint64_t {
   delegation = 44,
   privacy_noise = 45,
   aggregation_ring = 46,
+  ties = 47,
+  range_order = 48,
   bootstrap = 64,  // used by studies, not by runs
 };
 
