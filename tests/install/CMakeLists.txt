@@ -10,6 +10,7 @@ set_tests_properties(install.subproject long.subproject PROPERTIES TIMEOUT 600 E
 set_tests_properties(long.subproject PROPERTIES LABELS long)
 add_test(NAME install.compiler_cache COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/compiler_cache_test.sh)
 set_tests_properties(install.compiler_cache PROPERTIES SKIP_RETURN_CODE 77 ENVIRONMENT CXX=${CMAKE_CXX_COMPILER})
+add_test(NAME install.bootstrap COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/bootstrap_test.py)
 add_test(NAME install.processor COMMAND ${CMAKE_COMMAND} -P ${CMAKE_CURRENT_SOURCE_DIR}/processor_test.cmake)
 if(TARGET stakemine_python)
   add_test(NAME install.older_systems
