@@ -7,6 +7,10 @@
 namespace stakemine {
 
 double beta_quantile(double a, double b, double share, double* complement) {
+  if (a == b && share == 0.5) {  // The search of Boost 1.74 throws for the median of Beta(5, 5).
+    if (complement != nullptr) *complement = 0.5;
+    return 0.5;
+  }
   return boost::math::ibeta_inv(a, b, share, complement);
 }
 

@@ -61,6 +61,11 @@ TEST(BetaReputation, EqualsTheQuantileOfTheBetaDistribution) {
   EXPECT_NEAR(score_after(forgetful, {kValid, kValid}), std::pow(0.5, 1 / 2.5), 1e-12);
 }
 
+TEST(BetaReputation, TheMedianOfABalancedRecordIsOneHalf) {
+  const BetaReputation rule({.quantile = 0.5, .memory = 1});
+  EXPECT_EQ(score_after(rule, {kValid, kValid, kValid, kValid, kInvalid, kInvalid, kInvalid, kInvalid}), 0.5);
+}
+
 TEST(ConsecutiveReputation, RestartsAfterAFault) {
   const ConsecutiveReputation rule({.needed = 4});
   EXPECT_EQ(score_after(rule, {}), 0);
