@@ -54,6 +54,7 @@ std::string hash_math_samples() {
     int sign = 0;
     return ::lgamma_r(x, &sign);
   });
+  // Boost.Math computes the quantiles of special_functions.cpp in long double.
   add_few(-20, 5, [](double x) { return last_digits(std::exp(static_cast<long double>(x))); });
   add_few(0, 2, [](double x) { return last_digits(std::log(static_cast<long double>(x))); });
   add_few(0, 2, [](double x) { return last_digits(std::pow(static_cast<long double>(x), x - 0.7L)); });

@@ -13,7 +13,7 @@ if(NOT Python_EXECUTABLE)
   return()
 endif()
 
-set(environment PYTHONDONTWRITEBYTECODE=1 CXX=${CMAKE_CXX_COMPILER})
+set(environment PYTHONDONTWRITEBYTECODE=1 CXX=${CMAKE_CXX_COMPILER} STAKEMINE_IMITATED_SYSTEM=$<TARGET_FILE:imitated_system>)
 if(TARGET stakemine_python)
   list(APPEND environment "PYTHONPATH=$<TARGET_FILE_DIR:stakemine_python>/..")
 endif()

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Fails if a name that a release offered has disappeared. The argument is the program, in its build folder."""
 
+import json
 import pathlib
 import shutil
 import sys
@@ -48,6 +49,10 @@ class Names(unittest.TestCase):
                 for file in (release / "folders").iterdir():
                     if file.is_file():
                         shutil.copy(file, scratch)
+                if any("/course/" in name for name in listed(release, "columns")):
+                    # A load of 20 ms has a speed over time only if the machine happens to be busy.
+                    load = pathlib.Path(scratch, "load.json")
+                    load.write_text(json.dumps(json.loads(load.read_text()) | {"duration": "2 s"}))
                 for folder in sorted({name.partition("/")[0] for name in listed(release, "columns")}):
                     write_folders.write_folder(PROGRAM, pathlib.Path(scratch), folder)
                 self.check("columns", names.columns(pathlib.Path(scratch)), [release])

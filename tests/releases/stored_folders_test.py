@@ -3,6 +3,7 @@
 
 import csv
 import json
+import math
 import os
 import pathlib
 import re
@@ -11,16 +12,14 @@ import subprocess
 import sys
 import tempfile
 import unittest
+import unittest.mock
 import urllib.parse
 import urllib.request
-
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
-
-from few_cases import some_of  # noqa: E402
 
 PROGRAM = sys.argv.pop(1)
 RELEASES = sorted(pathlib.Path(__file__).resolve().parent.glob("*/folders"))
 RUNS = ["run", "validators", "model", "interrupted-run"]
+OTHER_MATH = "was computed with another math library"
 
 
 def stakemine(*arguments, status=0):
@@ -48,6 +47,13 @@ def replace_in(path, pattern, text):
     file.write_bytes(re.sub(pattern, text, file.read_bytes(), count=1))
 
 
+def are_close(first, second):
+    try:
+        return math.isclose(float(first), float(second), rel_tol=1e-9, abs_tol=1e-12)
+    except ValueError:
+        return False
+
+
 class Release:
     folders = None
 
@@ -59,13 +65,31 @@ class Release:
         stakemine("run", "long.json", "--out", "fresh")
         manifest = read_json("run/manifest.json")
         stored = manifest.get("results_version", 1 if manifest["version"] == "0.1.0" else 2)
-        self.has_same_results = stored == read_json("fresh/manifest.json")["results_version"]
+        fresh = read_json("fresh/manifest.json")
+        self.has_same_version = stored == fresh["results_version"]
+        self.stored_math, self.own_math = manifest.get("math_library"), fresh["math_library"]
+        self.has_other_math = self.stored_math not in (None, self.own_math)
+        self.has_same_results = self.has_same_version and not self.has_other_math
+
+    def assert_opens(self, name):
+        """The only message is that of another math library, if this machine has another one than the folder."""
+        lines = stakemine("report", name).stderr.splitlines()
+        self.assertEqual([OTHER_MATH in line for line in lines], [True] if self.has_other_math else [], lines)
+
+    def assert_same_cells(self, stored, now):
+        """Last digits may differ, unless the folder is known to have this machine's math library."""
+        self.assertEqual(len(stored), len(now))
+        for old_row, new_row in zip(stored, now):
+            for column, old in old_row.items():
+                new = new_row[column]
+                if self.stored_math == self.own_math or not (column == "digest" or are_close(old, new)):
+                    self.assertEqual(old, new, column)
 
     def test_report_opens_every_folder_unchanged(self):
         for name in [*RUNS, "sweep", "scale", "stress"]:
             with self.subTest(name):
                 stored = contents(name, "*.csv")
-                self.assertEqual(stakemine("report", name).stderr, "")
+                self.assert_opens(name)
                 self.assertIn("<script", pathlib.Path(name, "report.html").read_text())
                 self.assertEqual(contents(name, "*.csv"), stored)
         if os.path.exists("incentives"):
@@ -84,11 +108,11 @@ class Release:
             with self.subTest(name):
                 stakemine("run", f"{name}/config.json", "--out", f"{name}-again")
                 before, now = read_rows(f"{name}/rounds.csv"), read_rows(f"{name}-again/rounds.csv")
-                self.assertEqual(before, [{column: row[column] for column in before[0]} for row in now])
+                self.assert_same_cells(before, now)
                 difference = stakemine("diff", name, f"{name}-again", status=None)
                 self.assertIn(difference.returncode, (0, 1))
                 self.assertNotIn("(absent)", difference.stdout)
-                self.assertEqual("these releases may give" in difference.stdout, not self.has_same_results)
+                self.assertEqual("these releases may give" in difference.stdout, not self.has_same_version)
 
     def test_diff_opens_studies(self):
         for name in ["sweep", "scale"]:
@@ -100,7 +124,8 @@ class Release:
         stakemine("run", "model.json", "--out", "again")
         stored = stakemine("predict", "model", "rows.csv").stdout
         self.assertEqual(len(stored.splitlines()), 41)
-        self.assertEqual(stored, stakemine("predict", "again", "rows.csv").stdout)
+        again = stakemine("predict", "again", "rows.csv").stdout
+        self.assert_same_cells(*(list(csv.DictReader(text.splitlines())) for text in (stored, again)))
 
     def test_python_opens_runs(self):
         try:
@@ -178,7 +203,7 @@ class Release:
         stored = contents("sweep", "*.csv")
         stakemine("sweep", "grid.json", "--out", "sweep", "--resume")
         kept = "sweep" if self.has_same_results else "sweep/old-1"
-        self.assertEqual(stakemine("report", kept).stderr, "")
+        self.assert_opens(kept)
         self.assertEqual(contents(kept, "sweep.csv")["sweep.csv"], stored["sweep.csv"])
 
     def test_newer_files_are_refused_as_newer(self):
@@ -204,9 +229,28 @@ class Release:
         self.assertEqual(contents(".", "killed-*/*.[cj]*[tl]"), stored)
 
 
-for release in some_of(RELEASES, 3):
+for release in RELEASES:
     class_name = "Release_" + release.parent.name.replace(".", "_")
     globals()[class_name] = type(class_name, (Release, unittest.TestCase), {"folders": release})
+
+
+@unittest.skipUnless("STAKEMINE_IMITATED_SYSTEM" in os.environ, "ctest names the library that imitates other math")
+class LatestReleaseOnAnotherMachine(Release, unittest.TestCase):
+    folders = RELEASES[-1]
+
+    def setUp(self):
+        library = os.environ["STAKEMINE_IMITATED_SYSTEM"]
+        imitation = unittest.mock.patch.dict(os.environ, LD_PRELOAD=library, IMITATED="other_math")
+        imitation.start()
+        self.addCleanup(imitation.stop)
+        super().setUp()
+        self.assertTrue(self.has_other_math)
+
+    def test_a_folder_with_the_hash_of_this_machine_gets_no_warning_about_math(self):
+        self.assertIn(OTHER_MATH, stakemine("report", "run").stderr)
+        replace_in("run/manifest.json", self.stored_math.encode(), self.own_math.encode())
+        self.assertNotIn(OTHER_MATH, stakemine("report", "run").stderr)
+
 
 if __name__ == "__main__":
     unittest.main()
