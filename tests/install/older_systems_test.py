@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The archive and the wheel must start on Red Hat 9 and on a bare system. Usage: older_systems_test.py BUILD"""
 
+import ctypes
 import platform
 import re
 import subprocess
@@ -45,9 +46,18 @@ class OlderSystems(unittest.TestCase):
     def test_no_symbol_needs_a_newer_system(self):
         for file in self.files:
             with self.subTest(file=file.name):
-                # docs/install.md says what to do about Debian's Expat.
-                known = {"arc4random_buf"} if file.name.startswith("libexpat") else set()
-                self.assertEqual(set(too_new(file)) - known, set())
+                self.assertEqual(too_new(file), [])
+
+    def test_the_shipped_expat_parses(self):
+        files = [file for file in self.shipped if "expat" in file.name]
+        if not files:
+            self.skipTest("built without Expat")
+        expat = ctypes.CDLL(str(files[0]))
+        expat.XML_ParserCreate.restype = ctypes.c_void_p
+        for text, status in [(b'<row n="1"/>', 1), (b"<row></cell>", 0)]:
+            parser = ctypes.c_void_p(expat.XML_ParserCreate(None))
+            self.assertEqual(expat.XML_Parse(parser, text, len(text), True), status)
+            expat.XML_ParserFree(parser)
 
     def test_each_library_is_shipped_or_on_every_system(self):
         for file in self.files:

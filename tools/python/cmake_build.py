@@ -2,11 +2,13 @@
 """Compiles the program and the Python module for the build backend."""
 
 import os
+import platform
 import re
 import shlex
 import shutil
 import subprocess
 import sys
+import tempfile
 from pathlib import Path
 from typing import Optional, Union
 
@@ -47,11 +49,28 @@ def reset_interpreter(folder: Path) -> None:
 def libraries_to_ship(folder: Path) -> list[Path]:
     """The shared libraries that another machine may lack. The module needs no others than the program."""
     found = re.findall(r"(\S+) => (/.*) \(0x", _output("ldd", folder / PROGRAM))
-    return [Path(file) for name, file in found if not SYSTEM_LIBRARIES.fullmatch(name)]
+    libraries = [Path(file) for name, file in found if not SYSTEM_LIBRARIES.fullmatch(name)]
+    return [_portable_expat(file, folder) if file.name.startswith("libexpat.") else file for file in libraries]
 
 
 def third_party_notices(folder: Path) -> bytes:
     return _output("bash", ROOT / "tools/packaging/third_party", folder).encode()
+
+
+def _portable_expat(shared: Path, folder: Path) -> Path:
+    """Debian 12's Expat needs one function of glibc 2.36. Links its objects again, with a replacement for that one."""
+    static = Path("/usr/lib") / shared.parent.name / "libexpat.a"
+    if platform.libc_ver()[1] != "2.36" or not static.exists():
+        return shared
+    portable = folder / "shipped" / shared.name
+    portable.parent.mkdir(exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=portable.parent) as scratch:  # Another process may be reading the last copy.
+        linked = Path(scratch) / shared.name
+        options = ["-O2", "-s", "-shared", "-fPIC", "-fvisibility=hidden", f"-Wl,-soname,{shared.name},-z,now"]
+        objects = ["-Wl,--whole-archive", str(static), "-Wl,--no-whole-archive"]
+        _run("cc", *options, ROOT / "tools/packaging/arc4random_buf.c", *objects, "-o", linked)
+        linked.replace(portable)
+    return portable
 
 
 def _check_tools() -> None:
