@@ -46,6 +46,8 @@ set_tests_properties(long.all_cases PROPERTIES LABELS long TIMEOUT 7200 RUN_SERI
 function(stakemine_add_counted_test name few all)
   add_test(NAME ${name} COMMAND sh -c "exec \"$@\" $((STAKEMINE_ALL_CASES == 1 ? ${all} : ${few}))" - ${ARGN})
 endfunction()
+# The scheduled workflow passes a new seed each time.
+set(STAKEMINE_LONG_SEED 2 CACHE STRING "Seed of the random configs of the long tests")
 
 foreach(folder core config engine network learning stake aggregation adversary consensus incentive privacy protocol statistics tasks experiment study game stress report
         hub contract guards manual scenario tables random random/laws reference model_check fuzz tsan validation python lint ranks releases install)

@@ -1,17 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
 # Tests of the source tree as a whole: layers, links and the installed package.
 
-# `module_tests` builds the tests of the modules, which are fast enough to run under a sanitizer for every change.
-add_custom_target(module_tests)
-foreach(folder core config engine network learning stake aggregation adversary consensus incentive privacy statistics tasks stress)
-  if(IS_DIRECTORY ${PROJECT_SOURCE_DIR}/tests/${folder} AND EXISTS ${PROJECT_SOURCE_DIR}/tests/${folder}/CMakeLists.txt)
+# stakemine_collect_tests(name folder…): a target that builds the test programs of these folders.
+function(stakemine_collect_tests name)
+  add_custom_target(${name})
+  foreach(folder IN LISTS ARGN)
     get_property(targets DIRECTORY ${PROJECT_SOURCE_DIR}/tests/${folder} PROPERTY BUILDSYSTEM_TARGETS)
     list(FILTER targets INCLUDE REGEX "_test$")
-    if(targets)
-      add_dependencies(module_tests ${targets})
-    endif()
-  endif()
-endforeach()
+    add_dependencies(${name} ${targets})
+  endforeach()
+endfunction()
+# The address sanitizer checks `module_tests` for every change, and `all_module_tests` before a release.
+stakemine_collect_tests(module_tests core config engine network learning stake aggregation adversary consensus incentive
+  privacy protocol statistics tasks experiment stress)
+stakemine_collect_tests(all_module_tests study game report)
+add_dependencies(all_module_tests module_tests)
 
 include(${CMAKE_CURRENT_SOURCE_DIR}/link_tests.cmake)
 stakemine_test(NAME source_rules_test

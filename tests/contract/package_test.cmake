@@ -44,6 +44,7 @@ foreach(example IN LISTS examples SOURCE)
   list(FIND built ${hash} place)
   if(NOT all_cases)  # The program below uses the same functions.
     configure_program(${example})
+    message("slow test skipped - the example programs of the releases")
     break()
   elseif(place EQUAL -1)
     check_program(${example} outside_program "^10 miners, digest [0-9a-f]+\n$" -DCMAKE_BUILD_TYPE=${BUILD_TYPE})
@@ -62,6 +63,8 @@ check_program(${tests}/releases/old_program old_program "${old_output}" -DCMAKE_
 
 if(all_cases)
   include(${CMAKE_CURRENT_LIST_DIR}/manual_program.cmake)
+else()
+  message("slow test skipped - the program of the manual")
 endif()
 
 # The installed package must not contain paths of the build tree or its compiler options.

@@ -52,10 +52,9 @@ export async function downloaded(name) {
   return readFileSync(file);
 }
 
-// Only every step-th test runs, unless STAKEMINE_ALL_CASES is 1 or tests are selected by name.
-export async function runTests(tests, step = 1) {
-  if (process.env.STAKEMINE_ALL_CASES === '1' || process.argv[3]) step = 1;
-  for (const [name, test] of Object.entries(tests).filter(([name], i) => i % step === 0 && name.includes(process.argv[3] ?? ''))) {
+// A second argument on the command line selects tests by their names.
+export async function runTests(tests) {
+  for (const [name, test] of Object.entries(tests).filter(([name]) => name.includes(process.argv[3] ?? ''))) {
     try {
       await test();
       assert.deepEqual(problems, []);

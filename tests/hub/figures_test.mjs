@@ -70,4 +70,4 @@ await runTests({
     assert.match(text, /Miners: 48 everywhere/);
     assert.match(text, /wherever it was measured|Not measured/);
   },
-}, 2);
+});

@@ -180,4 +180,4 @@ await runTests({
     writeFileSync(join(folder, 'notes.html'), 'mine');
     for (const out of ['notes.html', 'nowhere/page.html']) assert.throws(() => stakemine('whatif', config, '--vary', '/rounds=1', '--out', out), {status: 2});
   },
-}, 3);
+});

@@ -16,7 +16,7 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
 
-from few_cases import some_tests  # noqa: E402
+from few_cases import slow  # noqa: E402
 
 ROOT = Path(__file__).resolve().parents[2]
 BUILD = Path(sys.argv.pop(1)).resolve()
@@ -49,6 +49,7 @@ class BackendTest(unittest.TestCase):
         self.assertEqual(metadata.get_payload(), (ROOT / "README.md").read_text(encoding="utf-8"))
         self.assertIn("Apache License", (info / "licenses/LICENSE").read_text())
 
+    @slow
     def test_an_sdist_can_be_configured_and_needs_no_npm(self):
         name = backend.build_sdist(str(self.folder))
         with tarfile.open(self.folder / name) as archive:
@@ -62,6 +63,7 @@ class BackendTest(unittest.TestCase):
         for component in ("configs", "license"):
             self.output("cmake", "--install", "build", "--component", component, "--prefix", "installed")
 
+    @slow
     def test_errors_name_missing_packages(self):
         code = f"import build_wheel_with_cmake as b; b.build_wheel('.', {{'build-dir': {str(self.folder / 'b')!r}}})"
         build, path = (sys.executable, "-B", "-c", code), str(ROOT / "tools/python")
@@ -98,8 +100,6 @@ class BackendTest(unittest.TestCase):
             used = [line for line in self.output("ldd", file).splitlines() if re.search("lib(tbb|fmt|expat)", line)]
             self.assertTrue(used and all(str(package) in line for line in used), used)
 
-
-load_tests = some_tests(3)
 
 if __name__ == "__main__":
     unittest.main()

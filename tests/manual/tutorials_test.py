@@ -16,10 +16,6 @@ import sys
 import tempfile
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
-
-from few_cases import few_or_all  # noqa: E402
-
 ROOT = Path(__file__).resolve().parents[2]
 FILE = r"Save\sthis\sas\s`(?P<file>[^`]+)`:\n\n```\w+\n(?P<content>.*?)```\n"
 EXAMPLE = r"```sh\n(?P<commands>(?:(?!```).)*)```\n\n```text\n(?P<shown>.*?)```\n"
@@ -118,7 +114,7 @@ def main() -> int:
     arguments = parser.parse_intermixed_args()
     status = 0
     pages = [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]
-    for path in arguments.pages or pages[:: 1 if arguments.update else few_or_all(3, 1)]:
+    for path in arguments.pages or pages:
         page = path.read_text(encoding="utf-8")
         if path.stem not in WITHOUT_EXAMPLE and not re.search(EXAMPLE, page, re.DOTALL):
             print(f"{path} has no example: a block `sh`, and directly after it a block `text`.")

@@ -47,4 +47,4 @@ endforeach()
 add_test(NAME Privacy.ManyConfigs COMMAND ${Python_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/privacy_laws_test.py CONFIGURATIONS long)
 add_test(NAME Privacy.Attacks COMMAND ${Python_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/privacy_attacks.py CONFIGURATIONS long)
 set_tests_properties(Privacy.ManyConfigs Privacy.Attacks PROPERTIES LABELS long TIMEOUT 3600
-  SKIP_REGULAR_EXPRESSION "No module named 'numpy'" ENVIRONMENT "${environment};PRIVACY_CASES=3000;PRIVACY_SEED=2")
+  SKIP_REGULAR_EXPRESSION "No module named 'numpy'" ENVIRONMENT "${environment};PRIVACY_CASES=3000;PRIVACY_SEED=${STAKEMINE_LONG_SEED}")

@@ -12,7 +12,7 @@ import unittest
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
-from few_cases import some_tests  # noqa: E402
+from few_cases import slow  # noqa: E402
 
 ISOLATE = [
     "unshare",
@@ -50,6 +50,7 @@ class Dask(unittest.TestCase):
     def test_gives_the_same_digest_with_each_feature(self):
         workers_test.check_features(self, self.client.get_executor())
 
+    @slow
     def test_goes_on_with_new_workers(self):
         def restart(r):
             if r.round == 2:
@@ -58,8 +59,6 @@ class Dask(unittest.TestCase):
         run = sm.run(workers_test.network(), workers=self.client.get_executor(), on_round=restart)
         self.assertEqual(run.digest, sm.run(workers_test.network()).digest)
 
-
-load_tests = some_tests(2)
 
 if __name__ == "__main__":
     if "--isolated" not in sys.argv:

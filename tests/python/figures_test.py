@@ -17,7 +17,7 @@ import manual_examples
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
-from few_cases import some_tests  # noqa: E402
+from few_cases import slow  # noqa: E402
 
 DATA = {"type": "make_blobs", "n_samples": 90, "n_features": 2, "centers": 3, "cluster_std": 6}
 NETWORK = {"seed": 1, "rounds": 4, "miners": [{"count": 5}], "task": {"type": "learning", "data": DATA}}
@@ -96,6 +96,7 @@ class Sweeps(unittest.TestCase):
         self.assertEqual(curves_of(sm.report(self.folder / "sweep").read_text(encoding="utf-8")), curves)
 
     @unittest.skipUnless(shutil.which("chromium"), "needs Chromium")
+    @slow
     def test_are_saved_as_figures(self):
         figures = self.folder / "figures"
         sm.report(self.folder / "sweep", figures=figures)
@@ -122,8 +123,6 @@ class Sweeps(unittest.TestCase):
     def test_print_what_the_manual_shows(self):
         manual_examples.check_example(self, "python.md")
 
-
-load_tests = some_tests(2)
 
 if __name__ == "__main__":
     unittest.main()

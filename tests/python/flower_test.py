@@ -21,7 +21,7 @@ import numpy as np
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
-from few_cases import some_tests  # noqa: E402
+from few_cases import slow  # noqa: E402
 
 os.environ["FLWR_TELEMETRY_ENABLED"] = "0"
 HAS_FLOWER = importlib.util.find_spec("flwr") is not None
@@ -303,6 +303,7 @@ class Runs(Case):
         self.assertEqual({number - done for number, done in rounds}, {1})
 
     @unittest.skipUnless(importlib.util.find_spec("cloudpickle"), "needs cloudpickle")
+    @slow
     def test_have_the_same_digest_with_workers(self):
         config = network(task_of(make_app(draws=True), strategy=strategies.FedAdam()))
         self.assertEqual(sm.run(config, workers=2).digest, sm.run(config).digest)
@@ -388,8 +389,6 @@ class Mistakes(unittest.TestCase):
             "pip install flwr", subprocess.run([sys.executable, "-c", script], capture_output=True).stderr.decode()
         )
 
-
-load_tests = some_tests(2)
 
 if __name__ == "__main__":
     unittest.main()

@@ -22,7 +22,7 @@ import stakemine as sm
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
-from few_cases import some_tests  # noqa: E402
+from few_cases import slow  # noqa: E402
 
 PROGRAM = pathlib.Path(sm.__path__[0]).absolute().parents[1] / "tools" / "stakemine" / "stakemine"
 NETWORK = {
@@ -156,6 +156,7 @@ class BothFrontEnds(InFolder):
         self.assertEqual(opened.runs["nodes"].unique().tolist(), [4, 8, 100])
         self.assertEqual(opened.advice, json.loads(pathlib.Path("whole/advice.json").read_text()))
 
+    @slow
     def test_incentives(self):
         opened = self.check("incentives")
         self.assertEqual(opened.deviations["name"].unique().tolist(), ["idle"])
@@ -168,6 +169,7 @@ class BothFrontEnds(InFolder):
         self.assertEqual(sm.open("whole/meets").summary["bytes"], sizes[0])
         self.assertEqual(opened.runs.query("value == @opened.value")["figure"].iloc[0], sizes[0])
 
+    @slow
     def test_goals(self):
         goal = {"require": ["miners <= 5", "lost_share <= 0"], "most": "messages"}
         axes = [{"name": "count", "pointer": "/miners/0/count", "range": {"from": 2, "to": 9, "count": 8}}]
@@ -359,8 +361,6 @@ class AllStudies(InFolder):
         loaded = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True).stdout.split()
         self.assertEqual({"stakemine", "stakemine._results", "pandas", "numpy"} & set(loaded), {"stakemine"})
 
-
-load_tests = some_tests(2)
 
 if __name__ == "__main__":
     unittest.main()

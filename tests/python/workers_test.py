@@ -23,7 +23,7 @@ import numpy as np
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
-from few_cases import some_of, some_tests  # noqa: E402
+from few_cases import slow, some_of  # noqa: E402
 
 
 class Momentum:
@@ -171,6 +171,7 @@ class Processes(unittest.TestCase):
         with self.assertRaisesRegex(sm.RunError, "a worker has ended"):
             sm.run(network(Momentum(die_while_answering)), workers=2)
 
+    @slow
     def test_end_with_ctrl_c_and_with_a_killed_run(self):
         script = """
 import os, signal, time, stakemine as sm
@@ -228,8 +229,6 @@ class Executors(unittest.TestCase):
             with self.assertRaisesRegex(sm.ConfigError, "pip install cloudpickle"):
                 sm.run(network(), workers=2)
 
-
-load_tests = some_tests(2)
 
 if __name__ == "__main__":
     unittest.main()

@@ -22,7 +22,7 @@ stakemine_add_counted_test(RandomRuns.ForSomeConfigs 12 50 $<TARGET_FILE:random_
 set_tests_properties(RandomRuns.ForSomeConfigs PROPERTIES LABELS random TIMEOUT 1800)
 add_test(NAME RandomRuns.ForHundredsOfConfigs COMMAND random_runs --runs 300 CONFIGURATIONS long)
 # Half an hour, of other configs: ctest -C long -L long
-add_test(NAME RandomRuns.ForHalfAnHour COMMAND random_runs --seconds 1800 --seed 2 CONFIGURATIONS long)
+add_test(NAME RandomRuns.ForHalfAnHour COMMAND random_runs --seconds 1800 --seed ${STAKEMINE_LONG_SEED} CONFIGURATIONS long)
 set_tests_properties(RandomRuns.ForHundredsOfConfigs RandomRuns.ForHalfAnHour PROPERTIES LABELS long TIMEOUT 3600)
 
 # The answers to random configs: advice, planted limits, the laws of summaries, and the law for leaks from test rows.

@@ -2,6 +2,8 @@
 # Runs on several ranks, under Open MPI's mpirun.
 if(NOT TARGET stakemine_mpi)
   message(STATUS "MPI not found (Debian: libopenmpi-dev): the tests of several ranks are left out")
+  add_test(NAME Ranks COMMAND ${CMAKE_COMMAND} -E echo "skipped: the program was built without MPI (Debian: libopenmpi-dev)")
+  set_tests_properties(Ranks PROPERTIES SKIP_REGULAR_EXPRESSION "skipped:")
   return()
 endif()
 add_executable(allreduce_control allreduce_control.cpp)

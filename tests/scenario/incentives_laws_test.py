@@ -19,7 +19,7 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
 
-from few_cases import few_or_all, some_of  # noqa: E402
+from few_cases import few_or_all  # noqa: E402
 
 OPTIONS = argparse.Namespace()
 TABLES = ("deviations", "pairs", "coalitions", "path")
@@ -367,10 +367,6 @@ class Cases(unittest.TestCase):
         config["identity"] = {"registration_cost": 0.4583}
         config["incentives"]["emission_per_epoch"] = 24_000_000_000
         self.assertRegex(words(play(config)), "miners keep changing between (honest and many|many and honest)")
-
-
-def load_tests(loader, *_):
-    return unittest.TestSuite([*loader.loadTestsFromTestCase(Laws), *some_of(loader.loadTestsFromTestCase(Cases), 3)])
 
 
 if __name__ == "__main__":

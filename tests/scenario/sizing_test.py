@@ -12,10 +12,6 @@ from pathlib import Path
 
 import finding_laws as laws
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
-
-from few_cases import some_tests  # noqa: E402
-
 PRICES = {"server_hour": 2, "aggregator_hour": 0.5, "miner_hour": 0.01, "gigabit_hour": 0.1, "gigabyte": 3}
 HOMES = {
     "seed": 1,
@@ -427,8 +423,6 @@ class PlainSweep(Case):
         self.call("report", "sweep")
         self.assertIn("This answer has only 5 of 6 runs", (self.folder / "sweep/report.html").read_text())
 
-
-load_tests = some_tests(3)
 
 if __name__ == "__main__":
     PROGRAM = Path(sys.argv.pop(1)).absolute()

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Slow tests try a fixed part of their cases, unless STAKEMINE_ALL_CASES is 1. few_cases.hpp does the same in C++."""
 
+import functools
 import os
+import sys
 
 
 def few_or_all(few, every):
@@ -13,10 +15,14 @@ def some_of(cases, step):
     return list(cases)[:: few_or_all(step, 1)]
 
 
-def some_tests(step):
-    """Returns a `load_tests` for unittest, which runs every step-th test of each class. Named tests always run."""
+def slow(test):
+    """Marks a test method that is skipped unless all cases are tried, or the command line names it."""
 
-    def load_tests(loader, classes, _):
-        return loader.suiteClass(test for tests in classes for test in some_of(tests, step))
+    @functools.wraps(test)
+    def run_or_skip(self):
+        if few_or_all(not any(test.__name__ in argument for argument in sys.argv), False):
+            print(f"slow test skipped - {test.__qualname__}", flush=True)  # tools/test_summary reads this line.
+            self.skipTest("slow")
+        test(self)
 
-    return load_tests
+    return run_or_skip

@@ -7,5 +7,5 @@ stakemine_use_test_headers(random_laws stakemine_test_headers)
 stakemine_add_counted_test(RandomLaws.ForSomeConfigs 5 20 $<TARGET_FILE:random_laws> --runs)
 set_tests_properties(RandomLaws.ForSomeConfigs PROPERTIES LABELS random TIMEOUT 900)
 # Twenty minutes, of other configs: ctest -C long -L long
-add_test(NAME RandomLaws.ForTwentyMinutes COMMAND random_laws --seconds 1200 --seed 2 CONFIGURATIONS long)
+add_test(NAME RandomLaws.ForTwentyMinutes COMMAND random_laws --seconds 1200 --seed ${STAKEMINE_LONG_SEED} CONFIGURATIONS long)
 set_tests_properties(RandomLaws.ForTwentyMinutes PROPERTIES LABELS long TIMEOUT 3600)
