@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stress/checker/checked_run.hpp"
+
+#include <tuple>
+
+#include <fmt/core.h>
+
+namespace stakemine::stress::checker {
+namespace {
+
+RunTraits traits_of(const experiment::ExperimentConfig& config) {
+  const auto& exchange = config.exchange;
+  return {.is_simulated = config.runtime.clock == experiment::Clock::simulated,
+          .is_asynchronous = config.protocol.is_asynchronous(),
+          .is_tree = exchange.is_tree(),
+          .is_ring = exchange.is_direct(),
+          .has_own_clocks = exchange.has_own_clocks(),
+          .overlaps = exchange.overlap.steps > 0 || exchange.overlap.backward > 0,
+          .is_secure = config.privacy && config.privacy->secure_aggregation,
+          .deadline_s = config.protocol.deadline_s.value_or(kNoTime)};
+}
+
+auto message_key(const HistoryRow& row) {
+  return std::tuple{row.round, row.sent_s, row.miner, row.began_s, row.done_s, row.arrived_s};
+}
+
+// Lets the span also cover the row that follows it.
+void extend(std::span<const HistoryRow>& rows, const HistoryRow& next) {
+  rows = {rows.empty() ? &next : rows.data(), rows.size() + 1};
+}
+
+std::vector<Assignment> assignments_of(std::span<const HistoryRow> rows) {
+  std::vector<Assignment> assignments;
+  for (const HistoryRow& row : rows) {
+    if (assignments.empty() || message_key(assignments.back()) != message_key(row)) {
+      assignments.push_back({row, {}});
+    } else {
+      assignments.back().shards += row.shards;
+    }
+    extend(assignments.back().ranges, row);
+  }
+  return assignments;
+}
+
+std::vector<CheckedRound> rounds_of(const CheckedRun& run) {
+  std::vector<CheckedRound> rounds;
+  rounds.reserve(run.tables.rounds.size());
+  for (const RoundRow& row : run.tables.rounds)
+    rounds.push_back({row, rounds.size() + 1, rounds.empty() ? 0 : rounds.back().virtual_time_s});
+  for (const HistoryRow& row : run.rows) extend(rounds[row.round - 1].rows, row);
+  const bool begin_together = run.is_simulated && !run.is_asynchronous && !run.has_own_clocks && !run.is_tree;
+  for (const Assignment& work : run.assignments) {
+    std::vector<Wait>& waits = rounds[work.round - 1].waits;
+    if (waits.empty() || (begin_together && waits.back().sent_s != work.sent_s))
+      waits.emplace_back().sent_s = work.sent_s;
+    waits.back().assignments.push_back(&work);
+    waits.back().ended_s = std::max(waits.back().ended_s, work.ended_s);
+  }
+  for (CheckedRound& round : rounds)
+    for (Wait& wait : round.waits) std::ranges::stable_sort(wait.assignments, {}, &Assignment::arrived_s);
+  return rounds;
+}
+
+std::string time_text(double time_s) {
+  return time_s == kNoTime ? "never" : fmt::format("{} s", time_s);
+}
+
+}  // namespace
+
+CheckedRun::CheckedRun(const experiment::ExperimentConfig& its_config, const RunTables& its_tables)
+    : RunTraits(traits_of(its_config)),
+      config(its_config),
+      tables(its_tables),
+      population(experiment::build_population(config, config.network.make()->link())),
+      outages(list_outages(config, end_s())),
+      rows(tables.history) {
+  std::ranges::stable_sort(rows, {}, message_key);
+  assignments = assignments_of(rows);
+  rounds = rounds_of(*this);
+}
+
+void LawCheck::expect(bool holds, std::string_view rule, const HistoryRow& row, double limit) const {
+  ++report_.exercised[law_];
+  if (holds || !has_room()) return;
+  std::string figures =
+      fmt::format("{} shards, {}: sent {}, began {}, done {}, arrived {}, ended {}", row.shards,
+                  kOutcomeNames.at(static_cast<std::size_t>(row.outcome)), time_text(row.sent_s),
+                  time_text(row.began_s), time_text(row.done_s), time_text(row.arrived_s), time_text(row.ended_s));
+  if (limit != kNoTime) figures += fmt::format("; compared with {:.12g}", limit);
+  report_.violations.push_back({law_, rule, row.round, row.miner, std::move(figures)});
+}
+
+void LawCheck::expect_between(double found, double least, double most, std::string_view rule,
+                              const Place& place) const {
+  ++report_.exercised[law_];
+  if ((not_after(least, found) && not_after(found, most)) || !has_room()) return;
+  report_.violations.push_back({law_, rule, place.round, place.miner,
+                                fmt::format("found {:.12g}, expected {:.12g}{}", found, least,
+                                            least == most ? "" : fmt::format(" to {:.12g}", most))});
+}
+
+}  // namespace stakemine::stress::checker

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+/// What the laws know about a run, and how they report.
+#pragma once
+
+#include "stress/checker/outage_table.hpp"
+#include "stress/checker/round_checker.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <span>
+
+namespace stakemine::stress::checker {
+
+/// Times are rounded to nanoseconds in several steps, and then to doubles.
+[[nodiscard]] inline double slack_s(double time_s) {
+  return 1e-8 + 1e-14 * std::abs(time_s);
+}
+[[nodiscard]] inline bool not_after(double first_s, double second_s) {
+  return first_s <= second_s + slack_s(second_s);
+}
+[[nodiscard]] inline bool same_time(double first_s, double second_s) {
+  return not_after(first_s, second_s) && not_after(second_s, first_s);
+}
+/// Whether the update arrived while the coordinator waited for it.
+[[nodiscard]] inline bool was_taken(const HistoryRow& row) {
+  return row.outcome == Outcome::counted || row.outcome == Outcome::rejected;
+}
+
+/// The rows of one message to a miner. The base is the first of them, with the shards of all.
+struct Assignment : HistoryRow {
+  std::span<const HistoryRow> ranges;
+};
+
+/// The assignments for which the coordinator waits together, in the order of their arrival.
+struct Wait {
+  std::vector<const Assignment*> assignments;
+  double sent_s = kNoTime, ended_s = 0;
+};
+
+struct CheckedRound : RoundRow {
+  std::uint64_t number = 0;
+  double began_s = 0;
+  std::span<const HistoryRow> rows{};
+  std::vector<Wait> waits{};  ///< in the order of time; at most one if miners do not begin together
+};
+
+/// The properties of a config that decide which rules apply.
+struct RunTraits {
+  bool is_simulated = true, is_asynchronous = false, is_tree = false, is_ring = false;
+  bool has_own_clocks = false;  ///< miners begin without a message of the coordinator
+  bool overlaps = false;        ///< miners compute while updates travel
+  bool is_secure = false;       ///< the history shows only one of the phases of secure aggregation
+  double deadline_s = kNoTime;
+};
+
+/// The tables must name only miners and rounds that exist. It cannot be copied, because its parts refer to each other.
+struct CheckedRun : RunTraits {
+  CheckedRun(const experiment::ExperimentConfig& its_config, const RunTables& its_tables);
+  CheckedRun(const CheckedRun&) = delete;
+  CheckedRun& operator=(const CheckedRun&) = delete;
+
+  [[nodiscard]] double end_s() const { return tables.rounds.empty() ? 0 : tables.rounds.back().virtual_time_s; }
+
+  const experiment::ExperimentConfig& config;
+  const RunTables& tables;
+  protocol::Population population;    ///< only its columns are read
+  std::vector<MinerOutages> outages;  ///< [miners]; empty: not known
+  std::vector<HistoryRow> rows;       ///< by round, time of sending, and miner
+  std::vector<Assignment> assignments;
+  std::vector<CheckedRound> rounds;
+};
+
+/// Enters the rules of one law into a report.
+class LawCheck {
+ public:
+  LawCheck(CheckReport& report, Law law) : report_(report), law_(law) {}
+
+  struct Place {
+    std::optional<std::uint64_t> round{};
+    std::optional<std::uint32_t> miner{};
+  };
+  /// \param limit is the figure with which the row was compared, if there is one.
+  void expect(bool holds, std::string_view rule, const HistoryRow& row, double limit = kNoTime) const;
+  void expect_between(double found, double least, double most, std::string_view rule, const Place& place) const;
+
+ private:
+  [[nodiscard]] bool has_room() const { return report_.violations.size() < CheckReport::kMostViolations; }
+
+  CheckReport& report_;
+  Law law_;
+};
+
+void check_causes(const CheckedRun& run, const LawCheck& law);
+void check_capacity(const CheckedRun& run, const LawCheck& law);
+void check_outages(const CheckedRun& run, const LawCheck& law);
+void check_waits(const CheckedRun& run, const LawCheck& law);
+void check_shards(const CheckedRun& run, const LawCheck& law);
+void check_blame(const CheckedRun& run, const LawCheck& law);
+void check_books(const CheckedRun& run, const LawCheck& law);
+
+}  // namespace stakemine::stress::checker

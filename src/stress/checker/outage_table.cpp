@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stress/checker/outage_table.hpp"
+
+#include "stakemine/network/availability.hpp"
+
+#include "stress/checker/round_checker.hpp"
+
+#include <algorithm>
+#include <initializer_list>
+
+namespace stakemine::stress::checker {
+namespace {
+
+double outages_per_second(const std::vector<network::ChurnConfig>& churn) {
+  double rate = 0;
+  for (const network::ChurnConfig& entry : churn) {
+    if (const auto* const means = entry.process.options_as<network::ExponentialOutages::Options>())
+      rate += 1 / (means->up_s + means->down_s);
+    if (const auto* const means = entry.process.options_as<network::WeibullOutages::Options>())
+      rate += 1 / (means->up_s + means->down_s);
+  }
+  return rate;
+}
+
+// Outages are drawn by an entry's place in the list. So the other entries stay, but concern no miner.
+std::vector<network::ChurnConfig> only_effects(std::vector<network::ChurnConfig> churn,
+                                               std::initializer_list<network::WhenDown> effects) {
+  for (network::ChurnConfig& entry : churn)
+    if (std::ranges::find(effects, entry.effect) == effects.end()) entry.aggregators.emplace();
+  return churn;
+}
+
+Periods periods_of(network::Availability& schedule, std::uint32_t miner, double end_s) {
+  std::vector<Periods::Period> periods;
+  for (const network::Outage& outage : schedule.outages(miner, {}, VirtualTime{duration_from_seconds(end_s + 1e-6)}))
+    periods.push_back({seconds(outage.from), seconds(outage.until)});
+  return Periods{std::move(periods)};
+}
+
+}  // namespace
+
+Periods::Periods(std::vector<Period> periods) {
+  std::ranges::sort(periods, {}, &Period::from_s);
+  for (const Period& period : periods) {
+    if (periods_.empty() || period.from_s > periods_.back().until_s) periods_.push_back(period);
+    periods_.back().until_s = std::max(periods_.back().until_s, period.until_s);
+  }
+}
+
+double Periods::first_s(double from_s) const {
+  const auto period = std::ranges::upper_bound(periods_, from_s, {}, &Period::until_s);
+  if (period == periods_.end()) return kNoTime;
+  return std::max(from_s, period->from_s);
+}
+
+double Periods::length_s(double from_s, double until_s) const {
+  double sum_s = 0;
+  auto period = std::ranges::upper_bound(periods_, from_s, {}, &Period::until_s);
+  for (; period != periods_.end() && period->from_s < until_s; ++period)
+    sum_s += std::min(until_s, period->until_s) - std::max(from_s, period->from_s);
+  return sum_s;
+}
+
+std::vector<MinerOutages> list_outages(const experiment::ExperimentConfig& config, double end_s) {
+  using network::WhenDown;
+  constexpr double kMostOutages = 5e6;
+  const auto& churn = config.faults.churn;
+  const std::uint64_t miners = config.miner_count();
+  if (outages_per_second(churn) * end_s * static_cast<double>(miners) > kMostOutages) return {};
+  const experiment::NodeColumns columns{config};
+  const std::vector<std::string> names(columns.names.begin(), columns.names.end());
+  const network::FaultyNodes nodes{.seed = config.seed, .group = columns.group, .names = names};
+  network::Availability failed{only_effects(churn, {WhenDown::crash, WhenDown::leave}), nodes};
+  network::Availability away{only_effects(churn, {WhenDown::leave}), nodes};
+  network::Availability paused{only_effects(churn, {WhenDown::pause}), nodes};
+  std::vector<MinerOutages> table;
+  table.reserve(miners);
+  for (std::uint32_t miner = 0; miner < miners; ++miner)
+    table.push_back(
+        {periods_of(failed, miner, end_s), periods_of(away, miner, end_s), periods_of(paused, miner, end_s)});
+  return table;
+}
+
+}  // namespace stakemine::stress::checker

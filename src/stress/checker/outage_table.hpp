@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The periods in which each miner was down during a run.
+#pragma once
+
+#include "stakemine/experiment/population.hpp"
+
+#include <cstdint>
+#include <vector>
+
+namespace stakemine::stress::checker {
+
+/// A set of times.
+class Periods {
+ public:
+  struct Period {
+    double from_s = 0, until_s = 0;
+  };
+  /// The periods may overlap, and have any order.
+  explicit Periods(std::vector<Period> periods);
+
+  /// The first time of the set at or after `from_s`, or kNoTime.
+  [[nodiscard]] double first_s(double from_s) const;
+  /// The length of the set between two finite times.
+  [[nodiscard]] double length_s(double from_s, double until_s) const;
+
+ private:
+  std::vector<Period> periods_;  // ascending and disjoint
+};
+
+struct MinerOutages {
+  Periods failed;  ///< crashed or away
+  Periods away;
+  Periods paused;
+};
+
+/// \return [miners] the outages until `end_s`. It is empty if more than five million are to be expected.
+[[nodiscard]] std::vector<MinerOutages> list_outages(const experiment::ExperimentConfig& config, double end_s);
+
+}  // namespace stakemine::stress::checker

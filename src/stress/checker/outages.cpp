@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+// Law 3: a node that is down does nothing.
+#include "stress/checker/checked_run.hpp"
+
+namespace stakemine::stress::checker {
+namespace {
+
+void check_work_while_down(const CheckedRun& run, const Assignment& work, const LawCheck& law) {
+  const MinerOutages& outages = run.outages[work.miner];
+  // Of a miner's own hops in a tree, only the latency is certain.
+  const double latency_s = run.population.latency_s[work.miner];
+  const double first_s = run.is_tree ? work.began_s - latency_s : work.sent_s;
+  const double fails_s = outages.failed.first_s(first_s + slack_s(first_s));
+  if (work.began_s != kNoTime && !run.has_own_clocks)
+    law.expect(not_after(work.began_s, fails_s), "a miner that is down receives nothing", work, fails_s);
+  if (work.done_s != kNoTime) {
+    law.expect(not_after(work.done_s, fails_s), "a miner that is down computes nothing", work, fails_s);
+    const double slack = slack_s(work.done_s);
+    law.expect(outages.paused.length_s(work.done_s - slack, work.done_s + slack) < 1.5 * slack,
+               "a miner does not finish during a pause", work);
+  }
+  if (work.arrived_s != kNoTime)
+    law.expect(not_after(run.is_tree ? work.done_s + latency_s : work.arrived_s, fails_s),
+               "a miner that is down delivers nothing", work, fails_s);
+}
+
+void check_named_cause(const CheckedRun& run, const Assignment& work, const LawCheck& law) {
+  const Periods& failed = run.outages[work.miner].failed;
+  if (work.outcome == Outcome::down) {
+    const double from_s = run.is_secure ? run.rounds[work.round - 1].began_s : work.sent_s;
+    return law.expect(not_after(failed.first_s(from_s - slack_s(from_s)), work.ended_s),
+                      "only a miner that crashed or left is called down", work);
+  }
+  const bool ends_with_run = run.is_asynchronous && same_time(work.ended_s, run.end_s());
+  if (work.arrived_s != kNoTime || run.is_tree || ends_with_run) return;
+  // A lost message might have arrived before the miner failed.
+  const bool was_computing = work.began_s != kNoTime && work.done_s == kNoTime;
+  if (work.outcome == Outcome::lost && !was_computing) return;
+  const double fails_s = failed.first_s(work.sent_s + slack_s(work.sent_s));
+  law.expect(not_after(work.ended_s, fails_s), "a miner that failed during its work is called down", work, fails_s);
+}
+
+void check_absent_get_no_work(const CheckedRun& run, const Wait& wait, const LawCheck& law) {
+  const auto is_away = [&](const Assignment* work) {
+    return run.outages[work->miner].away.first_s(work->sent_s) == work->sent_s;
+  };
+  // If all have left, a synchronous round assigns its work as if none had.
+  if (!run.is_asynchronous && std::ranges::all_of(wait.assignments, is_away)) return;
+  for (const Assignment* work : wait.assignments)
+    law.expect(!is_away(work), "a miner that has left gets no work", *work);
+}
+
+}  // namespace
+
+void check_outages(const CheckedRun& run, const LawCheck& law) {
+  if (run.outages.empty()) return;
+  const bool has_churn = !run.config.faults.churn.empty();
+  for (const Assignment& work : run.assignments) {
+    if (has_churn) check_work_while_down(run, work, law);
+    if (has_churn || work.outcome == Outcome::down) check_named_cause(run, work, law);
+  }
+  if (!has_churn || run.has_own_clocks || run.is_secure) return;
+  for (const CheckedRound& round : run.rounds)
+    for (const Wait& wait : round.waits) check_absent_get_no_work(run, wait, law);
+}
+
+}  // namespace stakemine::stress::checker

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Tests the history and the tables of a run against the laws of a round (docs/internals/checks.md). The checker
+/// shares no code with the protocol. It takes only inputs from there: the config, the drawn miners and their outages.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <limits>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace stakemine::experiment {
+struct ExperimentConfig;
+}
+
+namespace stakemine::stress::checker {
+
+/// A time that had not come when the assignment ended.
+inline constexpr double kNoTime = std::numeric_limits<double>::infinity();
+
+enum class Outcome { counted, not_needed, late, down, lost, rejected };
+inline constexpr std::array<std::string_view, 6> kOutcomeNames{"counted", "not_needed", "late",
+                                                               "down",    "lost",       "rejected"};
+
+/// A row of history.csv.
+struct HistoryRow {
+  std::uint64_t round = 1;
+  std::uint32_t miner = 0;
+  std::uint64_t first_shard = 0, shards = 0;
+  double sent_s = 0, began_s = kNoTime, done_s = kNoTime, arrived_s = kNoTime, ended_s = 0;
+  Outcome outcome = Outcome::counted;
+};
+
+/// A row of rounds.csv.
+struct RoundRow {
+  double virtual_time_s = 0;
+  std::uint64_t shards = 0, lost_shards = 0;
+};
+
+/// A row of miners.csv.
+struct MinerRow {
+  double compute_s = 0;
+  double reward = 0;                     ///< units of money
+  std::optional<double> stake_at_end{};  ///< tokens; absent: no stake has changed
+};
+
+struct RunTables {
+  std::vector<HistoryRow> history{};                       ///< in any order
+  std::vector<RoundRow> rounds{};                          ///< all finished rounds, from the first
+  std::vector<MinerRow> miners{};                          ///< all miners
+  std::optional<std::array<std::uint64_t, 6>> outcomes{};  ///< of the summary, by Outcome; absent: not compared
+};
+
+/// The values are the numbers of the laws. `books` says that the tables follow from the history.
+enum class Law { books = 0, cause = 1, capacity = 2, outages = 3, waits = 4, shards = 5, blame = 7 };
+[[nodiscard]] std::string_view law_name(Law law);
+
+struct Violation {
+  Law law = Law::books;
+  std::string_view rule{};               ///< what should hold; a literal, which identifies the kind of violation
+  std::optional<std::uint64_t> round{};  ///< absent: the whole run
+  std::optional<std::uint32_t> miner{};  ///< absent: no single miner
+  std::string figures{};
+
+  /// One line with all of the above.
+  [[nodiscard]] std::string text() const;
+};
+
+struct CheckReport {
+  static constexpr std::size_t kMostViolations = 1000;
+  std::vector<Violation> violations;       ///< the first kMostViolations
+  std::map<Law, std::uint64_t> exercised;  ///< how often a rule of each law applied
+};
+
+/// With the wall clock, no time is compared with a speed. Takes O(n log n) time and about 200 bytes for each row.
+[[nodiscard]] CheckReport check_rounds(const experiment::ExperimentConfig& config, const RunTables& tables);
+
+}  // namespace stakemine::stress::checker

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+// Law 4: a wait ends when its purpose is served, or at its deadline, and nothing later counts.
+#include "stakemine/network/tree.hpp"
+
+#include "stress/checker/checked_run.hpp"
+
+#include <set>
+
+namespace stakemine::stress::checker {
+namespace {
+
+/// What a synchronous round still needs: a quorum of responses, or one copy of every range.
+class Need {
+ public:
+  Need(const protocol::ProtocolConfig& rules, const Wait& first)
+      : takes_first_copy_(rules.replication.copies > 1 && rules.replication.take == protocol::Take::first) {
+    const auto asked = static_cast<double>(first.assignments.size());
+    const double quorum = rules.quorum.value_or(1 / (1 + rules.over_provisioning));
+    responses_ = std::clamp(quorum > 1 ? quorum : std::ceil(quorum * asked - 1e-9), 1.0, asked);
+    for (const Assignment* work : first.assignments)
+      for (const HistoryRow& range : work->ranges) ranges_.insert(range.first_shard);
+  }
+
+  void take(const Assignment& work) {
+    --responses_;
+    for (const HistoryRow& range : work.ranges) ranges_.erase(range.first_shard);
+  }
+  [[nodiscard]] bool has_quorum() const { return responses_ <= 0; }
+  [[nodiscard]] bool is_served() const { return has_quorum() || (takes_first_copy_ && ranges_.empty()); }
+  [[nodiscard]] bool lacks(const Assignment& work) const { return ranges_.contains(work.first_shard); }
+
+ private:
+  bool takes_first_copy_;
+  double responses_ = 0;
+  std::set<std::uint64_t> ranges_;
+};
+
+// Returns when the wait had served its purpose, or kNoTime.
+double follow_arrivals(const CheckedRun& run, const Wait& wait, Need& need, const LawCheck& law) {
+  const Assignment& first = *wait.assignments.front();
+  double served_s = kNoTime;
+  if (std::ranges::all_of(wait.assignments, [](const Assignment* work) { return was_taken(*work); }))
+    served_s = wait.ended_s;
+  if (run.config.protocol.verification && !need.lacks(first)) return served_s;  // It waits for all checking copies.
+  law.expect(!need.is_served() && need.lacks(first), "only work that is needed is reassigned", first);
+  for (const Assignment* work : wait.assignments) {
+    if (!was_taken(*work)) continue;
+    law.expect(!need.has_quorum(), "no update counts after the quorum", *work);
+    need.take(*work);
+    if (need.is_served()) served_s = std::min(served_s, work->arrived_s);
+  }
+  return served_s;
+}
+
+void check_wait_at_hub(const CheckedRun& run, const Wait& wait, double served_s, const LawCheck& law) {
+  // If miners have their own clocks, the history does not show when the coordinator began to wait.
+  const double deadline_s = run.has_own_clocks ? wait.ended_s : wait.sent_s + run.deadline_s;
+  const double end_s = std::min(served_s, deadline_s);
+  for (const Assignment* work : wait.assignments) {
+    if (was_taken(*work)) {
+      law.expect(not_after(work->arrived_s, end_s), "nothing counts after the purpose or the deadline", *work, end_s);
+      continue;
+    }
+    law.expect(same_time(work->ended_s, end_s), "a wait ends at its purpose or its deadline", *work, end_s);
+    law.expect(not_after(end_s, work->arrived_s), "an update that arrives in time is taken", *work, end_s);
+    law.expect(work->outcome != (served_s == kNoTime ? Outcome::not_needed : Outcome::late),
+               "work is late at a deadline, and not needed before it", *work, served_s);
+  }
+}
+
+void check_wait_in_tree(const CheckedRun& run, const HistoryRow& row, double deadline_s, const LawCheck& law) {
+  const auto& rules = run.config.protocol;
+  law.expect(not_after(row.ended_s, deadline_s), "the deadline ends a tree's round", row, deadline_s);
+  if (row.outcome == Outcome::not_needed)
+    law.expect(rules.quorum || rules.over_provisioning > 0, "a tree without a quorum needs all updates", row);
+  if (row.outcome == Outcome::late && !run.config.exchange.pattern.options_as<network::TreeOptions>()->wait_s)
+    law.expect(same_time(row.ended_s, deadline_s), "work in a tree is late only at a time limit", row, deadline_s);
+}
+
+void check_wait_for_ring(const CheckedRun& run, const HistoryRow& row, double deadline_s, const LawCheck& law) {
+  law.expect(row.outcome != Outcome::not_needed, "a ring needs all updates", row);
+  if (was_taken(row) && run.config.exchange.overlap.backward == 0)
+    law.expect(not_after(row.done_s, deadline_s), "a ring's members are ready by the deadline", row, deadline_s);
+  if (row.outcome == Outcome::late)
+    law.expect(same_time(row.ended_s, deadline_s) && not_after(deadline_s, row.done_s),
+               "a miner is late for a ring if it computes at the deadline", row, deadline_s);
+}
+
+void check_synchronous_waits(const CheckedRun& run, const CheckedRound& round, const LawCheck& law) {
+  if (run.is_tree || run.is_ring) {
+    const auto check = run.is_tree ? check_wait_in_tree : check_wait_for_ring;
+    for (const HistoryRow& row : round.rows) check(run, row, round.began_s + run.deadline_s, law);
+    return;
+  }
+  Need need{run.config.protocol, round.waits.front()};
+  for (const Wait& wait : round.waits) check_wait_at_hub(run, wait, follow_arrivals(run, wait, need, law), law);
+}
+
+void check_buffer(const CheckedRun& run, const CheckedRound& round, const LawCheck& law) {
+  const auto buffer = run.config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{}).buffer;
+  // A rejected update takes a place in the buffer, unless its miner was no longer admitted.
+  law.expect_between(static_cast<double>(buffer),
+                     static_cast<double>(std::ranges::count(round.rows, Outcome::counted, &HistoryRow::outcome)),
+                     static_cast<double>(std::ranges::count_if(round.rows, was_taken)),
+                     "the buffer is the number of a round's updates", {.round = round.number});
+}
+
+void check_timeouts(const CheckedRun& run, const LawCheck& law) {
+  std::vector<double> limits_s(run.population.size(), run.deadline_s);
+  for (const Assignment& work : run.assignments) {
+    double& limit_s = limits_s[work.miner];
+    law.expect(not_after(work.ended_s, work.sent_s + limit_s), "an assignment ends by its time limit", work, limit_s);
+    limit_s = work.outcome == Outcome::counted ? run.deadline_s : 2 * limit_s;
+    if (work.outcome == Outcome::late)
+      law.expect(not_after(work.sent_s + run.deadline_s, work.ended_s), "no work is late before its deadline", work);
+    if (work.outcome == Outcome::not_needed && work.arrived_s == kNoTime)
+      law.expect(same_time(work.ended_s, run.end_s()), "asynchronous work is needed until the run ends", work);
+  }
+}
+
+// Whether nothing that takes time follows the updates.
+bool ends_with_updates(const CheckedRun& run) {
+  return run.is_simulated && run.config.validators.empty() && !run.config.protocol.coordinator_speed_flops &&
+         !run.overlaps && (run.is_ring || !run.has_own_clocks);
+}
+
+}  // namespace
+
+void check_waits(const CheckedRun& run, const LawCheck& law) {
+  if (run.is_secure) return;
+  if (run.is_asynchronous) check_timeouts(run, law);
+  for (const CheckedRound& round : run.rounds) {
+    if (run.is_asynchronous) check_buffer(run, round, law);
+    if (round.waits.empty()) continue;
+    if (!run.is_asynchronous) check_synchronous_waits(run, round, law);
+    const double last_s = round.waits.back().ended_s;
+    if (ends_with_updates(run))
+      law.expect_between(round.virtual_time_s, last_s, last_s, "a round ends with its last wait",
+                         {.round = round.number});
+  }
+}
+
+}  // namespace stakemine::stress::checker

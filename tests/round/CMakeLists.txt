@@ -1,0 +1,31 @@
+# SPDX-License-Identifier: Apache-2.0
+# The independent checks of whole rounds (docs/internals/checks.md).
+add_executable(random_rounds random_rounds.cpp round_cases.cpp stored_tables.cpp)
+target_include_directories(random_rounds PRIVATE ${PROJECT_SOURCE_DIR}/src)
+target_link_libraries(random_rounds PRIVATE stakemine_test_program stakemine_test_options stakemine::stress)
+target_compile_definitions(random_rounds PRIVATE STAKEMINE_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+stakemine_use_test_headers(random_rounds stakemine_run_test_headers)
+# 2,700 cases try each pair of features once. Sanitizers make that too slow.
+stakemine_add_counted_test(Round.RandomConfigsObeyTheLaws 100 $<IF:$<BOOL:${STAKEMINE_SANITIZE}>,100,2700>
+  $<TARGET_FILE:random_rounds> --cases)
+
+set(round_python python3 -B ${CMAKE_CURRENT_SOURCE_DIR})
+add_test(NAME Round.ComparedRunsObeyTheLaws COMMAND ${round_python}/compared_runs_test.py $<TARGET_FILE:stakemine>)
+
+find_path(SIMGRID_INCLUDE_DIR simgrid/s4u.hpp)
+find_library(SIMGRID_LIBRARY simgrid)
+# Sanitizers cannot follow the stacks of SimGrid's actors.
+if(SIMGRID_INCLUDE_DIR AND SIMGRID_LIBRARY AND NOT STAKEMINE_SANITIZE)
+  add_executable(round_reference
+    reference/calls.cpp reference/hub.cpp reference/main.cpp reference/ring.cpp reference/tree.cpp)
+  target_include_directories(round_reference PRIVATE ${PROJECT_SOURCE_DIR}/tests)
+  target_include_directories(round_reference SYSTEM PRIVATE ${SIMGRID_INCLUDE_DIR})
+  target_link_libraries(round_reference PRIVATE stakemine::options stakemine_test_options ${SIMGRID_LIBRARY})
+  stakemine_add_counted_test(Round.AgreesWithSimGrid 40 300
+    ${round_python}/reference_test.py $<TARGET_FILE:stakemine> $<TARGET_FILE:round_reference> --cases)
+else()
+  add_test(NAME Round.AgreesWithSimGrid COMMAND sh -c "echo 'It needs libsimgrid-dev and no sanitizer.' && exit 77")
+endif()
+set_tests_properties(Round.AgreesWithSimGrid PROPERTIES SKIP_RETURN_CODE 77)
+set_tests_properties(Round.RandomConfigsObeyTheLaws Round.ComparedRunsObeyTheLaws Round.AgreesWithSimGrid
+  PROPERTIES LABELS random TIMEOUT 1800)

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "round/reference/reference.hpp"
+
+#include <simgrid/Exception.hpp>
+
+namespace reference {
+namespace {
+
+std::uint64_t shards_in(const std::vector<Range>& ranges) {
+  std::uint64_t shards = 0;
+  for (const Range& range : ranges) shards += range.count;
+  return shards;
+}
+
+bool has_failed(const Call& call) {
+  return call.node->fails_s(call.sent_s) <= now_s();
+}
+
+}  // namespace
+
+sg::Mailbox* new_mailbox() {
+  static std::uint64_t made = 0;
+  return sg::Mailbox::by_name(std::to_string(++made));
+}
+
+std::shared_ptr<Call> Caller::call(const Node& node, const std::vector<Range>& ranges, const Work& work) {
+  auto made = std::make_shared<Call>();
+  made->node = &node;
+  made->ranges = ranges;
+  made->sent_s = now_s();
+  if (!node.host->is_on()) return made;
+  sg::Mailbox *const requests = new_mailbox(), *const answers = new_mailbox();
+  const auto answer = [=] {
+    requests->get<Call>();
+    if (has_failed(*made)) return;
+    made->began_s = now_s();
+    if (!work(*made) || has_failed(*made)) return;
+    made->done_s = now_s();
+    answers->put(made.get(), made->response_bytes);
+  };
+  const auto ask = [=, bytes = shards_in(ranges) * network_.shard_bytes, responses = responses_] {
+    requests->put(made.get(), bytes);
+    answers->get<Call>();
+    if (has_failed(*made)) return;
+    made->arrived_s = made->ended_s = now_s();
+    made->outcome = "counted";
+    responses->release();
+  };
+  const auto start = [&](sg::Host* host, const std::function<void()>& code) {
+    made->actors.push_back(sg::Actor::create("call", host, [code] {
+      try {
+        code();
+      } catch (const simgrid::NetworkFailureException&) {
+        return;  // The other end is gone, and nobody is told.
+      }
+    }));
+  };
+  start(node.host, answer);
+  start(sg::this_actor::get_host(), ask);
+  return made;
+}
+
+std::shared_ptr<Call> Caller::call_miner(const Node& miner, const std::vector<Range>& ranges) {
+  return call(miner, ranges, [&network = network_](Call& work) {
+    sg::this_actor::execute(static_cast<double>(shards_in(work.ranges)) * network.shard_flop);
+    work.response_bytes = work.ranges.size() * network.update_bytes;
+    return true;
+  });
+}
+
+bool Caller::next_response(double until_s) {
+  if (until_s != kNever) return until_s > now_s() && !responses_->acquire_timeout(until_s - now_s());
+  responses_->acquire();
+  return true;
+}
+
+void end_calls(const Calls& calls, const std::string& outcome) {
+  for (const auto& call : calls) {
+    if (!call->outcome.empty()) continue;
+    call->ended_s = now_s();
+    call->outcome = has_failed(*call) ? "down" : outcome;
+    for (const sg::ActorPtr& actor : call->actors) actor->kill();
+    end_calls(call->below, outcome);
+  }
+}
+
+}  // namespace reference

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+// The coordinator talks to each miner itself, in rounds or asynchronously (docs/faults.md).
+#include "round/reference/reference.hpp"
+
+#include <map>
+#include <set>
+
+namespace reference {
+namespace {
+
+void print_calls(const Network& network, std::size_t round, const Calls& calls) {
+  for (const auto& call : calls)
+    for (const Range& range : call->ranges) print_row(network, round, *call->node, range, *call);
+}
+
+class HubRound {
+ public:
+  explicit HubRound(const Network& network) : network_(network), caller_(network) {
+    for (const Node& miner : network.miners) by_stake_.push_back(&miner);
+    std::ranges::sort(by_stake_, std::greater{}, [](const Node* miner) { return miner->shards.count; });
+  }
+
+  Calls run() {
+    const std::size_t miners = by_stake_.size();
+    std::map<const Node*, std::vector<Range>> work;
+    for (std::size_t rank = 0; rank < miners; ++rank)
+      for (std::size_t copy = 0; copy < std::min(network_.copies, miners); ++copy)
+        work[by_stake_[(rank + copy) % miners]].push_back(by_stake_[rank]->shards);
+    for (std::size_t attempt = 0; attempt <= network_.reassign && !is_served(); ++attempt)
+      collect(attempt == 0 ? work : reassigned());
+    return calls_;
+  }
+
+ private:
+  [[nodiscard]] Calls answered() const {
+    Calls calls = calls_;
+    std::erase_if(calls, [](const auto& call) { return call->arrived_s == kNever; });
+    return calls;
+  }
+
+  // The ranges of which no copy has arrived, each with the miner that got it last.
+  [[nodiscard]] std::map<std::uint64_t, std::pair<const Node*, Range>> missing() const {
+    std::map<std::uint64_t, std::pair<const Node*, Range>> ranges;
+    for (const auto& call : calls_)
+      for (const Range& range : call->ranges) ranges[range.first] = {call->node, range};
+    for (const auto& call : answered())
+      for (const Range& range : call->ranges) ranges.erase(range.first);
+    return ranges;
+  }
+
+  [[nodiscard]] bool is_served() const {
+    return !calls_.empty() && (missing().empty() || answered().size() >= quorum_of(network_, by_stake_.size()));
+  }
+
+  // Lost shards go to the next miners by stake that have responded, one range each.
+  [[nodiscard]] std::map<const Node*, std::vector<Range>> reassigned() const {
+    std::set<const Node*> free;
+    for (const auto& call : answered()) free.insert(call->node);
+    std::map<const Node*, std::vector<Range>> work;
+    const auto lost = missing();
+    for (std::size_t rank = 0; rank < by_stake_.size(); ++rank)
+      for (const auto& [first, held] : lost) {
+        if (held.first != by_stake_[rank] || free.empty()) continue;
+        std::size_t next = (rank + 1) % by_stake_.size();
+        while (free.erase(by_stake_[next]) == 0) next = (next + 1) % by_stake_.size();
+        work[by_stake_[next]] = {held.second};
+      }
+    return work;
+  }
+
+  void collect(const std::map<const Node*, std::vector<Range>>& work) {
+    const double deadline_s = now_s() + network_.deadline_s;
+    for (const auto& [miner, ranges] : work) calls_.push_back(caller_.call_miner(*miner, ranges));
+    std::size_t open = work.size();
+    while (open > 0 && !is_served() && caller_.next_response(deadline_s)) --open;
+    end_calls(calls_, is_served() ? "not_needed" : "late");
+  }
+
+  const Network& network_;
+  Caller caller_;
+  std::vector<const Node*> by_stake_;
+  Calls calls_;
+};
+
+}  // namespace
+
+void run_hub(const Network& network) {
+  for (std::size_t round = 1; round <= network.rounds; ++round) print_calls(network, round, HubRound{network}.run());
+}
+
+void run_asynchronously(const Network& network) {
+  Caller caller{network};
+  Calls calls;
+  for (const Node& miner : network.miners) calls.push_back(caller.call_miner(miner, {miner.shards}));
+  std::vector<double> limits_s(calls.size(), network.deadline_s);
+  const auto timeout_s = [&](std::size_t miner) { return calls[miner]->sent_s + limits_s[miner]; };
+  for (std::size_t updates = 0; updates < network.rounds * network.buffer;) {
+    std::size_t next = 0;
+    for (std::size_t miner = 0; miner < calls.size(); ++miner)
+      if (timeout_s(miner) < timeout_s(next)) next = miner;
+    const std::size_t round = updates / network.buffer + 1;
+    if (caller.next_response(timeout_s(next))) {
+      next = static_cast<std::size_t>(std::ranges::min_element(calls, {}, &Call::arrived_s) - calls.begin());
+      limits_s[next] = network.deadline_s;
+      if (++updates == network.rounds * network.buffer) break;
+    } else {
+      end_calls({calls[next]}, "late");
+      limits_s[next] *= 2;
+    }
+    print_calls(network, round, {calls[next]});
+    calls[next] = caller.call_miner(network.miners[next], calls[next]->ranges);
+  }
+  end_calls(calls, "not_needed");
+  for (const auto& call : calls)
+    if (call->outcome == "down") call->outcome = "not_needed";  // The run has ended before the coordinator missed it.
+  print_calls(network, network.rounds, calls);
+}
+
+}  // namespace reference

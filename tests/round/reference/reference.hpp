@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The round of the manual, written plainly for SimGrid. It includes nothing of stakemine.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <limits>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <simgrid/s4u.hpp>
+
+namespace reference {
+
+namespace sg = simgrid::s4u;
+
+inline constexpr double kNever = std::numeric_limits<double>::infinity();
+
+struct Range {
+  std::uint64_t first = 0, count = 0;
+};
+
+struct Node {
+  double speed_flops = 1, latency_s = 0, bandwidth_bps = 0;
+  double down_s = kNever, up_s = kNever;  ///< its one crash
+  Range shards;                           ///< of a miner; their number is also its stake
+  sg::Host* host = nullptr;
+
+  /// The first time from `from_s` on at which it is down.
+  [[nodiscard]] double fails_s(double from_s) const { return from_s < up_s ? std::max(from_s, down_s) : kNever; }
+};
+
+struct Network {
+  std::string way;  ///< hub, tree, ring or asynchronous
+  /// If it is false, the transfers of a miner that is down keep their share of the links, and fail when they end.
+  bool switches_off = false;
+  std::size_t rounds = 1, copies = 1, reassign = 0, buffer = 1;
+  double shard_flop = 0, quorum = 1, deadline_s = kNever, wait_s = kNever;
+  std::uint64_t shard_bytes = 0, update_bytes = 0;
+  Node hub;
+  std::vector<Node> miners;
+  std::vector<std::vector<Node>> levels;  ///< of aggregators, from the lowest
+};
+
+struct Times {
+  double sent_s = kNever, began_s = kNever, done_s = kNever, arrived_s = kNever, ended_s = kNever;
+  std::string outcome;  ///< empty until it has ended
+};
+
+struct Call;
+using Calls = std::vector<std::shared_ptr<Call>>;
+
+/// A request to a node, its work, and its response. An actor at each end sends and receives the two messages.
+struct Call : Times {
+  const Node* node = nullptr;
+  std::vector<Range> ranges;
+  std::uint64_t response_bytes = 0;
+  std::vector<sg::ActorPtr> actors;
+  Calls below;  ///< those that an aggregator has made for it
+};
+
+/// Makes calls from the current actor, and waits for their responses.
+class Caller {
+ public:
+  /// It runs on the called node, and returns whether that responds.
+  using Work = std::function<bool(Call&)>;
+
+  explicit Caller(const Network& network) : network_(network) {}
+  std::shared_ptr<Call> call(const Node& node, const std::vector<Range>& ranges, const Work& work);
+  std::shared_ptr<Call> call_miner(const Node& miner, const std::vector<Range>& ranges);
+  /// Waits for one more response. Returns false if none comes before that time.
+  bool next_response(double until_s);
+
+ private:
+  const Network& network_;
+  sg::SemaphorePtr responses_ = sg::Semaphore::create(0);
+};
+
+/// Stops the transfers and the work of the calls that are still open. They get this outcome unless their node failed.
+void end_calls(const Calls& calls, const std::string& outcome);
+
+[[nodiscard]] inline double now_s() {
+  return sg::Engine::get_clock();
+}
+[[nodiscard]] sg::Mailbox* new_mailbox();
+[[nodiscard]] std::size_t quorum_of(const Network& network, std::size_t asked);
+void print_row(const Network& network, std::size_t round, const Node& miner, const Range& range, const Times& times);
+
+/// The coordinators. Each prints the history of its run.
+void run_hub(const Network& network);
+void run_asynchronously(const Network& network);
+void run_tree(const Network& network);
+void run_ring(const Network& network);
+
+}  // namespace reference

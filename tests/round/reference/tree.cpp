@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+// Aggregators stand between the coordinator and the miners (docs/network.md). The miners are level 0.
+#include "round/reference/reference.hpp"
+
+namespace reference {
+namespace {
+
+struct Position {
+  std::size_t level = 0, index = 0;
+};
+
+const std::vector<Node>& nodes_of(const Network& network, std::size_t level) {
+  return level == 0 ? network.miners : network.levels[level - 1];
+}
+
+std::vector<Position> children_of(const Network& network, Position parent) {
+  const std::size_t nodes = nodes_of(network, parent.level - 1).size();
+  const std::size_t parents = parent.level > network.levels.size() ? 1 : nodes_of(network, parent.level).size();
+  std::vector<Position> children;
+  for (std::size_t child = 0; child < nodes; ++child)
+    if (child * parents / nodes == parent.index) children.push_back({parent.level - 1, child});
+  return children;
+}
+
+std::vector<Range> shards_below(const Network& network, Position node) {
+  if (node.level == 0) return {network.miners[node.index].shards};
+  std::vector<Range> ranges;
+  for (const Position child : children_of(network, node))
+    for (const Range& range : shards_below(network, child)) ranges.push_back(range);
+  return ranges;
+}
+
+// The work of an aggregator or of the coordinator. Returns whether it responds.
+bool aggregate(const Network& network, Position parent, Call& own) {
+  Caller caller{network};
+  for (const Position child : children_of(network, parent)) {
+    const Node& node = nodes_of(network, child.level)[child.index];
+    const auto work = [&network, child](Call& call) { return aggregate(network, child, call); };
+    own.below.push_back(child.level == 0 ? caller.call_miner(node, {node.shards})
+                                         : caller.call(node, shards_below(network, child), work));
+  }
+  const bool is_coordinator = parent.level > network.levels.size();
+  const double limit_s =
+      now_s() + (is_coordinator ? network.deadline_s : static_cast<double>(parent.level) * network.wait_s);
+  const double fails_s = own.node->fails_s(now_s());
+  const std::size_t needed = parent.level == 1 ? quorum_of(network, own.below.size()) : own.below.size();
+  std::size_t updates = 0;
+  while (updates < needed && caller.next_response(std::min(limit_s, fails_s))) ++updates;
+  if (updates < needed && fails_s < limit_s) {
+    end_calls(own.below, "lost");
+    return false;
+  }
+  end_calls(own.below, updates == needed ? "not_needed" : "late");
+  own.response_bytes = updates > 0 ? network.update_bytes : 0;
+  return updates > 0 || (parent.level == network.levels.size() && network.deadline_s == kNever);
+}
+
+// An update has the outcome of the lowest hop that it did not pass. \param own is null if the node was never called.
+void print_below(const Network& network, std::size_t round, Position node, const Call* own, Times times) {
+  if (own != nullptr && node.level == network.levels.size()) times.arrived_s = own->arrived_s;
+  if (own != nullptr && own->outcome != "counted")
+    times.outcome = node.level > 0 && own->outcome == "down" ? "lost" : own->outcome;
+  if (node.level > 0) {
+    const std::vector<Position> children = children_of(network, node);
+    const bool has_called = own != nullptr && !own->below.empty();
+    for (std::size_t child = 0; child < children.size(); ++child)
+      print_below(network, round, children[child], has_called ? own->below[child].get() : nullptr, times);
+    return;
+  }
+  const Node& miner = network.miners[node.index];
+  if (own != nullptr) {
+    times.began_s = own->began_s;
+    times.done_s = own->done_s;
+  } else if (miner.fails_s(times.sent_s) <= now_s()) {
+    times.outcome = "down";
+  }
+  if (times.outcome != "counted") times.arrived_s = kNever;
+  times.ended_s = std::min(times.arrived_s, now_s());
+  print_row(network, round, miner, miner.shards, times);
+}
+
+}  // namespace
+
+void run_tree(const Network& network) {
+  const Position top{network.levels.size() + 1, 0};
+  for (std::size_t round = 1; round <= network.rounds; ++round) {
+    Call all;
+    all.node = &network.hub;
+    all.sent_s = now_s();
+    all.outcome = "counted";
+    aggregate(network, top, all);
+    print_below(network, round, top, &all, static_cast<const Times&>(all));
+  }
+}
+
+}  // namespace reference

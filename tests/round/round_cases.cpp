@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "round/round_cases.hpp"
+
+#include "stakemine/core/error.hpp"
+#include "stakemine/core/random.hpp"
+
+#include "experiment/feature_examples.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include <fmt/core.h>
+
+namespace stakemine::test {
+namespace {
+
+namespace small = experiment::small_network;
+using small::operator+;  // NOLINT(misc-unused-using-decls)
+
+const std::vector<std::vector<Changes>>& example_pairs() {
+  static const auto pairs = [] {
+    std::set<Changes> examples;
+    for (const auto& example : small::feature_examples()) examples.insert(example.second);
+    std::vector<std::vector<Changes>> all;
+    for (auto first = examples.begin(); first != examples.end(); ++first)
+      for (auto second = std::next(first); second != examples.end(); ++second) all.push_back({*first, *second});
+    return all;
+  }();
+  return pairs;
+}
+
+/// Miners compute for some seconds, so that the examples' deadline of 10 s is met by some and missed by others.
+class CaseDrawer {
+ public:
+  CaseDrawer(std::uint64_t seed, std::uint64_t number) : random_(seed, Purpose::speed, number, 0) {}
+
+  RoundCase draw(const std::vector<Changes>& pair) {
+    case_.base = small::tiny() + Changes{"/report/split_pairs=2", "/seed=" + whole(1, 1'000'000),
+                                         "/rounds=" + whole(3, 6), "/miners/0/speed=500"};
+    case_.parts = pair;
+    case_.has_pair = case_.config().has_value();
+    if (!case_.has_pair) case_.parts.clear();
+    draw_task();
+    draw_way();
+    draw_machines();
+    draw_rules();
+    draw_faults();
+    return case_;
+  }
+
+ private:
+  bool chance(double probability) { return random_.uniform() < probability; }
+  std::string whole(int least, int most) {
+    return std::to_string(least + static_cast<int>(random_.uniform() * (most - least + 1)));
+  }
+  std::string one_of(const std::vector<std::string>& choices) {
+    return choices[static_cast<std::size_t>(random_.uniform() * static_cast<double>(choices.size()))];
+  }
+  [[nodiscard]] bool sets(std::string_view prefix) const {
+    for (const Changes& part : case_.parts)
+      for (const std::string& change : part)
+        if (change.starts_with(prefix)) return true;
+    return false;
+  }
+
+  // Adds the part if the config accepts it.
+  void add(double probability, const Changes& part) {
+    if (!chance(probability)) return;
+    case_.parts.push_back(part);
+    if (!case_.config()) case_.parts.pop_back();
+  }
+  // The same, unless its first change would replace a feature of the pair.
+  void add_new(double probability, const Changes& part) {
+    if (!sets(part.front().substr(0, part.front().find('=')))) add(probability, part);
+  }
+
+  // The checker knows the work of these tasks, so they replace learning where the pair allows it.
+  void draw_task() {
+    if (sets("/task/training") || sets("/task/class_weights") || sets("/task/data")) return;
+    const bool is_central = sets("/task/placement=coordinator");
+    if (is_central || (!sets("/task") && !sets("/exchange") && chance(0.6))) {
+      add(0.8, {R"(/task={"type": "synthetic", "shard_work": 500, "shard_size": 60, "result_size": 200})",
+                "/task/shards=" + whole(4, 30)});
+    } else {
+      add(0.8, {R"(/task={"type": "timing", "parameters": 50, "step_work": 1000, "local_steps": 2})"});
+    }
+  }
+
+  void draw_way() {
+    add_new(0.2, {"/protocol/mode=asynchronous", "/protocol/asynchronous/buffer=" + whole(1, 5), "/rounds=10"});
+    add_new(0.4, {"/exchange/type=" + one_of({"tree", "tree", "all_reduce", "all_reduce", "all_gather", "gossip"})});
+    if (!sets("/exchange/type=tree")) return;
+    add(0.8, {one_of({"/exchange/aggregators=2", "/exchange/aggregators=3", "/exchange/fan_in=2"})});
+    add(0.5, {"/exchange/wait=" + whole(4, 9)});
+    add(0.5, {"/exchange/bandwidth=8000"});
+  }
+
+  void draw_machines() {
+    add(0.7, {R"(/miners/0/speed={"type": "uniform", "minimum": 150, "maximum": 1200})"});
+    add(0.5, {R"(/miners/0/stake={"type": "uniform", "minimum": 1, "maximum": 5})"});
+    add(0.3, {"/miners/0/slowdown=" + one_of({"lognormal", "exponential", "share_of_rounds"})});
+    add(0.3, {"/miners/0/cores=" + whole(2, 4), "/miners/0/background=" + one_of({"0", "0.3"})});
+    add(0.7, {"/miners/0/bandwidth=" + whole(1000, 8000), "/miners/0/latency=" + one_of({"0.01", "0.2"})});
+    add(0.2, {"/network/hub/bandwidth=8000"});
+    add(0.2, {R"(/miners/1={"name": "b", "count": 2, "speed": 600})",
+              "/miners/1/behavior=" + one_of({"sign_flip", "infinite", "free_rider"})});
+  }
+
+  void draw_rules() {
+    add(0.8, {"/protocol/deadline=" + whole(5, 14)});
+    add_new(0.25, {"/protocol/quorum=" + one_of({"0.5", "0.8", "3"})});
+    add_new(0.25, {"/protocol/replication/copies=" + whole(2, 3)});
+    add_new(0.3, {"/protocol/reassign=" + whole(1, 2)});
+    add_new(0.2, {"/protocol/verification=" + one_of({"audit", "majority", "adaptive"})});
+    add_new(0.1, {R"(/validators=[{"count": 4}])", "/consensus/type=quorum"});
+    add(0.4, {"/incentives/slashing/downtime=0.1", "/incentives/slashing/jail_rounds=" + one_of({"0", "0", "1"})});
+    if (sets("/protocol/verification")) add(0.5, {"/incentives/slashing/wrong_result=0.2"});
+  }
+
+  void draw_faults() {
+    int entries = sets("/faults/churn") ? 1 : 0;
+    const auto add_churn = [&](double probability, const std::string& fields) {
+      const std::string when =
+          one_of({R"("type": "exponential", "up": 25, "down": 4)", R"("type": "exponential", "up": 15, "down": 0.3)",
+                  R"("type": "lifetime", "mean": 30, "share": 0.5)",
+                  R"("share": 0.4, "until": 17.3, "from": )" + whole(0, 16)});
+      const std::size_t parts = case_.parts.size();
+      add(probability, {entries == 0 ? fmt::format("/faults/churn=[{{{}, {}}}]", fields, when)
+                                     : fmt::format("/faults/churn/{}={{{}, {}}}", entries, fields, when)});
+      if (case_.parts.size() > parts) ++entries;
+    };
+    for (const char* effect : {"crash", "leave", "pause"}) add_churn(0.35, fmt::format(R"("effect": "{}")", effect));
+    if (sets("/exchange/type=tree"))
+      add_churn(0.4, fmt::format(R"("aggregators": [0], "effect": "{}")", one_of({"crash", "leave"})));
+    add(0.2, {"/faults/loss/rate=0.1", "/faults/loss/retransmit=" + one_of({"null", "null", "{}"})});
+    add(sets("/faults/hub_outage") ? 1 : 0.1, {R"(/faults/hub_outage=[{"from": 7.1, "until": 13.2}])"});
+    if (sets("/faults/partitions")) add(1, {"/faults/partitions/0/from=6.1", "/faults/partitions/0/until=12.2"});
+  }
+
+  KeyedRandom random_;
+  RoundCase case_;
+};
+
+}  // namespace
+
+Changes RoundCase::changes() const {
+  Changes all = base;
+  for (const Changes& part : parts) all.insert(all.end(), part.begin(), part.end());
+  return all;
+}
+
+std::optional<experiment::ExperimentConfig> RoundCase::config() const {
+  try {
+    return small::config_with(changes());
+  } catch (const UserError&) {
+    return std::nullopt;
+  }
+}
+
+std::uint64_t feature_pairs() {
+  return example_pairs().size();
+}
+
+RoundCase draw_round_case(std::uint64_t seed, std::uint64_t number) {
+  constexpr std::uint64_t kStride = 1'000'003;  // This prime lets few cases meet many features.
+  return CaseDrawer{seed, number}.draw(example_pairs()[(seed + number * kStride) % feature_pairs()]);
+}
+
+}  // namespace stakemine::test

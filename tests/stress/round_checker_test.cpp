@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+// Sound histories, worked out from the manual, and a planted bug for each law.
+#include "stress/checker/round_checker.hpp"
+
+#include "stakemine/experiment/config.hpp"
+
+#include <gmock/gmock.h>
+
+namespace stakemine::stress::checker::round_checker_test {
+namespace {
+
+using enum Outcome;
+
+// A shard takes 1 s, and 10 s for miner 1. A message takes 0.5 s. Miner 2 crashes after 1 s.
+class RoundChecker : public testing::Test {
+ protected:
+  [[nodiscard]] CheckReport check() const {
+    std::vector<config::Override> overrides;
+    overrides.reserve(changes_.size());
+    for (const std::string& change : changes_) overrides.push_back(config::Override::parse(change));
+    return check_rounds(experiment::read_config_text(R"({"seed": 1, "rounds": 1,
+        "task": {"type": "synthetic", "shards": 9, "shard_work": 1e9, "shard_size": 1, "result_size": 1},
+        "miners": [{"cores": 2}, {"speed": 1e8}, {"name": "crashing"}], "network": {"link": {"latency": 0.49}},
+        "faults": {"churn": [{"groups": ["crashing"], "from": 1}]}, "protocol": {"deadline": 5},
+        "incentives": {"slashing": {"downtime": 0.5}}})",
+                                                     "round.json", ".", overrides),
+                        tables_);
+  }
+  [[nodiscard]] std::vector<std::string> violations() const {
+    std::vector<std::string> lines;
+    for (const Violation& violation : check().violations) lines.push_back(violation.text());
+    return lines;
+  }
+  void expect_sound() const { EXPECT_THAT(violations(), testing::IsEmpty()); }
+  void expect_caught(const std::string& place, const std::string& rule) const {
+    EXPECT_THAT(violations(), testing::Contains(testing::AllOf(testing::StartsWith(place), testing::HasSubstr(rule))));
+  }
+  HistoryRow& row(std::size_t index) { return tables_.history[index]; }
+
+  void end_at_first_update() {
+    row(1).outcome = not_needed;
+    row(1).ended_s = row(2).ended_s = tables_.rounds[0].virtual_time_s = 3;
+    tables_.miners[1] = {2.5, 0, 1};
+    tables_.outcomes.reset();
+  }
+
+  std::vector<std::string> changes_;
+  RunTables tables_{.history = {{1, 0, 0, 3, 0, 0.5, 2.5, 3, 3, counted},
+                                {1, 1, 3, 3, 0, 0.5, kNoTime, kNoTime, 5, late},
+                                {1, 2, 6, 3, 0, 0.5, kNoTime, kNoTime, 5, down}},
+                    .rounds = {{5, 9, 6}},
+                    .miners = {{2, 1e9, 1}, {4.5, 0, 0.5}, {0.5, 0, 0.5}},
+                    .outcomes = std::array<std::uint64_t, 6>{3, 0, 3, 3, 0, 0}};
+};
+
+TEST_F(RoundChecker, ASoundHistoryExercisesEveryLaw) {
+  expect_sound();
+  EXPECT_THAT(check().exercised, testing::SizeIs(7));
+}
+
+TEST_F(RoundChecker, CatchesAnUpdateThatArrivesBeforeItIsDone) {
+  row(0).arrived_s = row(0).ended_s = 2;
+  expect_caught("law 1 (cause), round 1, miner 0", "in order");
+}
+
+TEST_F(RoundChecker, CatchesARingThatStartsBeforeItsMembersAreKnown) {
+  changes_ = {R"(/task={"type": "timing", "parameters": 1, "step_time": 1})", "/exchange=all_reduce"};
+  tables_ = {.history = {{1, 0, 0, 1, 0, 0, 1, 5, 5, counted},
+                         {1, 1, 1, 1, 0, 0, kNoTime, kNoTime, 5, late},
+                         {1, 2, 2, 1, 0, 0, kNoTime, kNoTime, 5, down}},
+             .rounds = {{5, 3, 2}},
+             .miners = {{1, 1e9}, {5, 0}, {1, 0}}};
+  expect_sound();
+  row(0).arrived_s = row(0).ended_s = 1;
+  expect_caught("law 1 (cause), round 1, miner 0", "members are known");
+}
+
+TEST_F(RoundChecker, CatchesAShardThatIsDividedAmongCores) {
+  row(0).done_s = 2;
+  expect_caught("law 2 (capacity), round 1, miner 0", "one shard at a time");
+}
+
+TEST_F(RoundChecker, CatchesInterruptedWorkThatCountsInFullOrNotAtAll) {
+  tables_.miners[1].compute_s = 30;
+  tables_.miners[2].compute_s = 0;
+  expect_caught("law 2 (capacity), miner 1", "no longer than the run");
+  expect_caught("law 2 (capacity), miner 2", "compute_s");
+}
+
+TEST_F(RoundChecker, APauseIsNoComputing) {
+  changes_ = {R"(/faults/churn/1={"effect": "pause", "groups": ["group1"], "from": 1, "until": 2})"};
+  expect_caught("law 2 (capacity), miner 1", "compute_s");
+  tables_.miners[1].compute_s = 3.5;
+  expect_sound();
+}
+
+TEST_F(RoundChecker, CatchesAnUpdateOfAMinerThatCrashedWhileSending) {
+  changes_ = {R"(/faults/churn/1={"groups": ["group0"], "from": 2.7, "until": 2.8})"};
+  expect_caught("law 3 (outages), round 1, miner 0", "delivers nothing");
+}
+
+TEST_F(RoundChecker, TellsLateFromDown) {
+  std::swap(row(1).outcome, row(2).outcome);
+  expect_caught("law 3 (outages), round 1, miner 1", "called down");
+  expect_caught("law 3 (outages), round 1, miner 2", "called down");
+}
+
+TEST_F(RoundChecker, CatchesAnUpdateThatCountsAfterTheDeadline) {
+  changes_ = {"/protocol/deadline=2.9"};
+  expect_caught("law 4 (waits), round 1, miner 0", "nothing counts after");
+}
+
+TEST_F(RoundChecker, CatchesAWaitForCopiesThatNobodyNeeds) {
+  changes_ = {"/protocol/replication/copies=3"};
+  row(1).first_shard = row(2).first_shard = 0;
+  tables_.rounds[0] = {5, 3, 0};
+  expect_caught("law 4 (waits), round 1, miner 1", "ends at its purpose");
+  end_at_first_update();
+  expect_sound();
+}
+
+TEST_F(RoundChecker, CatchesAnAsynchronousRoundWithTooFewUpdates) {
+  changes_ = {"/protocol/mode=asynchronous"};
+  end_at_first_update();
+  row(2).outcome = not_needed;
+  tables_.miners[2].stake_at_end = 1;
+  tables_.rounds[0] = {3, 3, 0};
+  expect_sound();
+  changes_.emplace_back("/protocol/asynchronous/buffer=2");
+  expect_caught("law 4 (waits), round 1", "buffer");
+}
+
+TEST_F(RoundChecker, CatchesShardsThatAreLostInSilenceOrCountTwice) {
+  tables_.rounds[0].lost_shards = 3;
+  expect_caught("law 5 (shards), round 1", "lost_shards");
+  row(1) = row(0);
+  expect_caught("law 5 (shards), round 1", "more often");
+  expect_caught("law 5 (shards), round 1", "is in the history");
+}
+
+TEST_F(RoundChecker, CatchesAPenaltyForWorkThatWasNotNeeded) {
+  changes_ = {"/protocol/quorum=0.3"};
+  end_at_first_update();
+  expect_sound();
+  tables_.miners[1].stake_at_end = 0.5;
+  expect_caught("law 7 (blame), miner 1", "its own faults");
+}
+
+TEST_F(RoundChecker, CatchesTablesThatDoNotFollowFromTheHistory) {
+  tables_.miners[0].reward = tables_.miners[2].reward = 5e8;
+  tables_.outcomes = {3, 0, 0, 0, 6, 0};
+  expect_caught("the books, miner 0", "pay follows");
+  expect_caught("the books, miner 2", "only counted work");
+  expect_caught("the books", "outcomes");
+  row(0).miner = 3;
+  expect_caught("the books, round 1, miner 3", "names a miner");
+}
+
+TEST_F(RoundChecker, TheWallClockHasNoSpeeds) {
+  changes_ = {"/runtime/clock=wall", "/faults=null", "/protocol=null", "/incentives=null"};
+  tables_ = {.history = {{1, 0, 0, 4, 0.001, 0.002, 0.003, 0.004, 0.004, counted},
+                         {1, 1, 4, 4, 0.002, 0.003, 0.004, 0.005, 0.005, counted}},
+             .rounds = {{0.006, 8, 0}},
+             .miners = {{2, 5e8}, {40, 5e8}, {0, 0}}};
+  expect_sound();
+  row(1).began_s = 0.001;
+  expect_caught("law 1 (cause), round 1, miner 1", "in order");
+}
+
+}  // namespace
+}  // namespace stakemine::stress::checker::round_checker_test
