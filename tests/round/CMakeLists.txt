@@ -5,8 +5,8 @@ target_include_directories(random_rounds PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(random_rounds PRIVATE stakemine_test_program stakemine_test_options stakemine::stress)
 target_compile_definitions(random_rounds PRIVATE STAKEMINE_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 stakemine_use_test_headers(random_rounds stakemine_run_test_headers)
-# 2,700 cases try each pair of features once. Sanitizers make that too slow.
-stakemine_add_counted_test(Round.RandomConfigsObeyTheLaws 100 $<IF:$<BOOL:${STAKEMINE_SANITIZE}>,100,2700>
+# 2,850 cases try each pair of features once. Sanitizers make that too slow.
+stakemine_add_counted_test(Round.RandomConfigsObeyTheLaws 100 $<IF:$<BOOL:${STAKEMINE_SANITIZE}>,100,2850>
   $<TARGET_FILE:random_rounds> --cases)
 
 set(round_python python3 -B ${CMAKE_CURRENT_SOURCE_DIR})

@@ -91,8 +91,7 @@ std::string keep(const RoundCase& drawn, const Flags& flags, const std::string& 
 void show_smallest(const RoundCase& drawn, const std::string& kind, const Flags& flags, const std::string& name) {
   const RoundCase smallest = shrink(drawn, kind, flags.at("--program"));
   fmt::print("{}\n  {}\n ", keep(smallest, flags, name), run_case(smallest, flags.at("--program")).failures[kind]);
-  for (const Changes& part : smallest.parts)
-    for (const std::string& change : part) fmt::print(" {}", change);
+  for (const std::string& change : smallest.changes()) fmt::print(" {}", change);
   fmt::print("\n");
   (void)std::fflush(stdout);
 }

@@ -37,6 +37,10 @@ class CaseDrawer {
   RoundCase draw(const std::vector<Changes>& pair) {
     case_.base = small::tiny() + Changes{"/report/split_pairs=2", "/seed=" + whole(1, 1'000'000),
                                          "/rounds=" + whole(3, 6), "/miners/0/speed=500"};
+    if (chance(0.25))
+      case_.base =
+          case_.base + Changes{R"(/miners=[{"name": "a", "count": 7, "speed": 500}, {"count": 2, "speed": 600}])",
+                               "/miners/1/behavior=" + one_of({"honest", "sign_flip", "infinite", "free_rider"})};
     case_.parts = pair;
     case_.has_pair = case_.config().has_value();
     if (!case_.has_pair) case_.parts.clear();
@@ -77,6 +81,7 @@ class CaseDrawer {
   // The checker knows the work of these tasks, so they replace learning where the pair allows it.
   void draw_task() {
     if (sets("/task/training") || sets("/task/class_weights") || sets("/task/data")) return;
+    if (sets("/incentives/reward") || sets("/validators/0/behavior")) return;
     const bool is_central = sets("/task/placement=coordinator");
     if (is_central || (!sets("/task") && !sets("/exchange") && chance(0.6))) {
       add(0.8, {R"(/task={"type": "synthetic", "shard_work": 500, "shard_size": 60, "result_size": 200})",
@@ -88,7 +93,7 @@ class CaseDrawer {
 
   void draw_way() {
     add_new(0.2, {"/protocol/mode=asynchronous", "/protocol/asynchronous/buffer=" + whole(1, 5), "/rounds=10"});
-    add_new(0.4, {"/exchange/type=" + one_of({"tree", "tree", "all_reduce", "all_reduce", "all_gather", "gossip"})});
+    add_new(0.6, {"/exchange/type=" + one_of({"tree", "tree", "all_reduce", "all_reduce", "all_gather", "gossip"})});
     if (!sets("/exchange/type=tree")) return;
     add(0.8, {one_of({"/exchange/aggregators=2", "/exchange/aggregators=3", "/exchange/fan_in=2"})});
     add(0.5, {"/exchange/wait=" + whole(4, 9)});
@@ -102,8 +107,6 @@ class CaseDrawer {
     add(0.3, {"/miners/0/cores=" + whole(2, 4), "/miners/0/background=" + one_of({"0", "0.3"})});
     add(0.7, {"/miners/0/bandwidth=" + whole(1000, 8000), "/miners/0/latency=" + one_of({"0.01", "0.2"})});
     add(0.2, {"/network/hub/bandwidth=8000"});
-    add(0.2, {R"(/miners/1={"name": "b", "count": 2, "speed": 600})",
-              "/miners/1/behavior=" + one_of({"sign_flip", "infinite", "free_rider"})});
   }
 
   void draw_rules() {
@@ -118,16 +121,16 @@ class CaseDrawer {
   }
 
   void draw_faults() {
-    int entries = sets("/faults/churn") ? 1 : 0;
+    std::string entries;  // A change cannot append to a list, so each repeats the earlier entries.
     const auto add_churn = [&](double probability, const std::string& fields) {
       const std::string when =
           one_of({R"("type": "exponential", "up": 25, "down": 4)", R"("type": "exponential", "up": 15, "down": 0.3)",
                   R"("type": "lifetime", "mean": 30, "share": 0.5)",
                   R"("share": 0.4, "until": 17.3, "from": )" + whole(0, 16)});
       const std::size_t parts = case_.parts.size();
-      add(probability, {entries == 0 ? fmt::format("/faults/churn=[{{{}, {}}}]", fields, when)
-                                     : fmt::format("/faults/churn/{}={{{}, {}}}", entries, fields, when)});
-      if (case_.parts.size() > parts) ++entries;
+      const std::string more = fmt::format("{}{{{}, {}}}", entries, fields, when);
+      add(probability, {"/faults/churn=[" + more + "]"});
+      if (case_.parts.size() > parts) entries = more + ", ";
     };
     for (const char* effect : {"crash", "leave", "pause"}) add_churn(0.35, fmt::format(R"("effect": "{}")", effect));
     if (sets("/exchange/type=tree"))

@@ -88,14 +88,15 @@ TEST_F(RoundChecker, CatchesInterruptedWorkThatCountsInFullOrNotAtAll) {
 }
 
 TEST_F(RoundChecker, APauseIsNoComputing) {
-  changes_ = {R"(/faults/churn/1={"effect": "pause", "groups": ["group1"], "from": 1, "until": 2})"};
+  changes_ = {R"(/faults/churn=[{"groups": ["crashing"], "from": 1},
+      {"effect": "pause", "groups": ["group1"], "from": 1, "until": 2}])"};
   expect_caught("law 2 (capacity), miner 1", "compute_s");
   tables_.miners[1].compute_s = 3.5;
   expect_sound();
 }
 
 TEST_F(RoundChecker, CatchesAnUpdateOfAMinerThatCrashedWhileSending) {
-  changes_ = {R"(/faults/churn/1={"groups": ["group0"], "from": 2.7, "until": 2.8})"};
+  changes_ = {R"(/faults/churn/0={"groups": ["group0"], "from": 2.7, "until": 2.8})"};
   expect_caught("law 3 (outages), round 1, miner 0", "delivers nothing");
 }
 

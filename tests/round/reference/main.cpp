@@ -96,9 +96,11 @@ void print_row(const Network& network, std::size_t round, const Node& miner, con
 int main() {
   namespace sg = simgrid::s4u;
   const sg::Engine engine{"round"};
-  // Transfers are plain fluids, without SimGrid's corrections for TCP.
-  for (const char* setting : {"network/model:CM02", "network/TCP-gamma:0", "network/crosstraffic:0",
-                              "contexts/stack-size:128", "surf/precision:1e-12", "maxmin/precision:1e-8"})
+  // Transfers are plain fluids, without SimGrid's corrections for TCP. With its lazy updates, release 3.32 ends
+  // some transfers on equal links too early.
+  for (const char* setting :
+       {"network/model:CM02", "network/optim:Full", "network/TCP-gamma:0", "network/crosstraffic:0",
+        "contexts/stack-size:128", "surf/precision:1e-12", "maxmin/precision:1e-8"})
     sg::Engine::set_config(setting);
   const reference::Network network = reference::read_network();
   sg::Actor::create("coordinator", network.hub.host, [&] { reference::coordinate(network); });

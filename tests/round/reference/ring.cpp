@@ -24,7 +24,9 @@ void pass_pieces(Member& member, const Steps& in, const Steps& out, std::uint64_
     out[step]->put(&member, bytes);
     receiving[step]->wait();
   }
-  if (now_s() < member.fails_s()) member.arrived_s = now_s();
+  // It has the result with the last piece that it receives, while its own may still travel.
+  const double result_s = in.empty() ? now_s() : receiving.back()->get_finish_time();
+  if (result_s < member.fails_s()) member.arrived_s = result_s;
 }
 
 /// One attempt at the exchange. Each member begins when it has computed.
