@@ -18,8 +18,8 @@ namespace stakemine::stress::checker {
 [[nodiscard]] inline bool not_after(double first_s, double second_s) {
   return first_s <= second_s + slack_s(second_s);
 }
-[[nodiscard]] inline bool same_time(double first_s, double second_s) {
-  return not_after(first_s, second_s) && not_after(second_s, first_s);
+[[nodiscard]] inline bool same_time(double a, double b) {
+  return not_after(a, b) && not_after(b, a);
 }
 /// Whether the update arrived while the coordinator waited for it.
 [[nodiscard]] inline bool was_taken(const HistoryRow& row) {
