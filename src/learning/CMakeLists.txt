@@ -34,6 +34,7 @@ stakemine_module(NAME learning
     training/local_descent.cpp
     training/local_optimizer.cpp
     training/scaffold.cpp
+    model/panel_product.cpp
   SETUP_SOURCES
     config.cpp
     data/column_guesses.cpp
@@ -78,6 +79,7 @@ stakemine_module(NAME learning
   LIBRARIES fmt::fmt
   PRIVATE_LIBRARIES ZLIB::ZLIB)
 # Allows fused multiply-adds. The order of every sum is explicit in the code and stays the same.
-set_source_files_properties(model/dense_kernels.cpp model/sparse_kernels.cpp PROPERTIES COMPILE_OPTIONS "${STAKEMINE_FUSE_PRODUCTS}")
+set_source_files_properties(model/dense_kernels.cpp model/panel_product.cpp model/sparse_kernels.cpp
+  PROPERTIES COMPILE_OPTIONS "${STAKEMINE_FUSE_PRODUCTS}")
 # Square roots of non-negative numbers need no errno; without it, the compiler vectorises the loop.
 set_source_files_properties(training/local_optimizer.cpp PROPERTIES COMPILE_OPTIONS -fno-math-errno)

@@ -12,6 +12,11 @@ add_executable(learning_bench learning_bench.cpp)
 target_link_libraries(learning_bench PRIVATE stakemine::engine stakemine::learning benchmark::benchmark)
 target_compile_definitions(learning_bench PRIVATE STAKEMINE_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
+add_executable(kernels_bench kernels_bench.cpp)
+target_include_directories(kernels_bench PRIVATE ${PROJECT_SOURCE_DIR}/src)
+target_link_libraries(kernels_bench PRIVATE stakemine::learning)
+set_source_files_properties(kernels_bench.cpp PROPERTIES COMPILE_OPTIONS "${STAKEMINE_FUSE_PRODUCTS}")
+
 add_executable(loading_bench loading_bench.cpp)
 target_link_libraries(loading_bench PRIVATE stakemine::engine stakemine::learning benchmark::benchmark)
 

@@ -2,6 +2,8 @@
 #include "learning/model/dense_kernels.hpp"
 
 #include "learning/model/compiled_outputs.hpp"
+#include "learning/model/panel_product.hpp"
+#include "learning/model/registers.hpp"
 
 #include <algorithm>
 #include <array>
@@ -12,30 +14,7 @@
 namespace stakemine::learning {
 namespace {
 
-template <class T>
-constexpr std::size_t kLanes = 32 / sizeof(T);  // numbers in a vector register
-
-// Several numbers as one explicit vector: without it, the compiler vectorises these loops badly.
-template <class T, std::size_t kCount>
-struct VectorOf {
-  typedef T Type __attribute__((vector_size(kCount * sizeof(T))));
-};
-template <class T>
-using Four = typename VectorOf<T, 4>::Type;
-template <class T>
-using Register = typename VectorOf<T, kLanes<T>>::Type;
-
-template <class Vector, class T>
-Vector load(const T* numbers) {
-  Vector vector;
-  std::memcpy(&vector, numbers, sizeof vector);
-  return vector;
-}
-
-template <class Vector, class T>
-void store(Vector vector, T* numbers) {
-  std::memcpy(numbers, &vector, sizeof vector);
-}
+using namespace registers;
 
 template <class T>
 Four<T> load_four(const double* numbers) {
@@ -52,25 +31,50 @@ void keep_in_register([[maybe_unused]] Vector& vector) {
 #endif
 }
 
+// The first step of adding the lanes in halves.
+Four<float> four_sums(Register<float> lanes) {
+  return __builtin_shufflevector(lanes, lanes, 0, 1, 2, 3) + __builtin_shufflevector(lanes, lanes, 4, 5, 6, 7);
+}
+Four<double> four_sums(Register<double> lanes) {
+  return lanes;
+}
+
 // Processing several rows and outputs at once shares loads and hides the latency of additions.
 template <std::size_t kRows, std::size_t kOutputs>
 void dots(const float* __restrict x, const float* __restrict weights, std::size_t columns, float* __restrict sums,
           std::size_t stride) {
-  float partial[kRows][kOutputs][kLanes<float>] = {};
+  constexpr std::size_t kSums = kRows * kOutputs;
+  Register<float> partial[kSums];
+#pragma GCC unroll 8
+  for (Register<float>& lanes : partial) lanes = Register<float>{};
   std::size_t j = 0;
-  for (; j + kLanes<float> <= columns; j += kLanes<float>)
-    for (std::size_t r = 0; r < kRows; ++r)
-      for (std::size_t c = 0; c < kOutputs; ++c)
-        for (std::size_t lane = 0; lane < kLanes<float>; ++lane)
-          partial[r][c][lane] += x[r * columns + j + lane] * weights[c * columns + j + lane];
-  for (std::size_t r = 0; r < kRows; ++r)
-    for (std::size_t c = 0; c < kOutputs; ++c) {
-      for (std::size_t half = kLanes<float> / 2; half > 0; half /= 2)
-        for (std::size_t lane = 0; lane < half; ++lane) partial[r][c][lane] += partial[r][c][lane + half];
-      float sum = partial[r][c][0];
-      for (std::size_t k = j; k < columns; ++k) sum += x[r * columns + k] * weights[c * columns + k];
-      sums[r * stride + c] += sum;
+  const auto products = [&](std::size_t i) {
+    return load<Register<float>>(x + i / kOutputs * columns + j) *
+           load<Register<float>>(weights + i % kOutputs * columns + j);
+  };
+  // Adding 0 rounds a product before it joins the sum. The digests of stored runs depend on where that happens.
+  if constexpr (kRows == 1 && kOutputs < 4)
+    for (; j < columns / 32 * 32; j += 8)
+#pragma GCC unroll 8
+      for (std::size_t i = 0; i < kSums; ++i) partial[i] += products(i) + 0.0F;
+  for (; j + 8 <= columns; j += 8)
+#pragma GCC unroll 8
+    for (std::size_t i = 0; i < kSums; ++i) partial[i] += products(i);
+#pragma GCC unroll 8
+  for (std::size_t i = 0; i < kSums; ++i) {
+    const float *const row = x + i / kOutputs * columns, *const weight = weights + i % kOutputs * columns;
+    const Four<float> four = four_sums(partial[i]);
+    float sum = (four[0] + four[2]) + (four[1] + four[3]);
+    if (j + 4 <= columns) {
+      const Four<float> rounded = load<Four<float>>(row + j) * load<Four<float>>(weight + j) + 0.0F;
+      sum = sum + rounded[0] + rounded[1] + rounded[2] + rounded[3];
     }
+    for (std::size_t k = columns / 4 * 4; k < columns; ++k) {
+      sum += row[k] * weight[k];
+      keep_in_register(sum);
+    }
+    sums[i / kOutputs * stride + i % kOutputs] += sum;
+  }
 }
 
 // The same for doubles, whose sums stay in registers only with explicit vectors and unrolled loops.
@@ -111,14 +115,6 @@ void score_rows(const T* x, const T* weights, std::size_t columns, std::size_t c
   for (; c < outputs; ++c) dots<kRows, 1>(x, weights + c * columns, columns, scores + c, outputs);
 }
 
-// The first step of adding the lanes in halves.
-Four<float> four_sums(Register<float> lanes) {
-  return __builtin_shufflevector(lanes, lanes, 0, 1, 2, 3) + __builtin_shufflevector(lanes, lanes, 4, 5, 6, 7);
-}
-Four<double> four_sums(Register<double> lanes) {
-  return lanes;
-}
-
 // The other steps, for four sums at once: number c of the result is (v[0] + v[2]) + (v[1] + v[3]) of vector c.
 template <class Vector>
 Vector add_lanes(Vector a, Vector b, Vector c, Vector d) {
@@ -127,11 +123,15 @@ Vector add_lanes(Vector a, Vector b, Vector c, Vector d) {
   return __builtin_shufflevector(ab, cd, 0, 2, 4, 6) + __builtin_shufflevector(ab, cd, 1, 3, 5, 7);
 }
 
+// Without code for remaining columns, the sums of a tile never leave the registers.
+enum class Columns { whole_registers, any };
+
 // The sums of dots() for kRows rows and four outputs. Three rows fill the sixteen registers of AVX2: twelve sums, the
 // rows, and one weight.
-template <std::size_t kRows, class T>
-void score_tile(const T* __restrict x, const T* __restrict weights, std::size_t columns, T* __restrict sums,
-                std::size_t stride) {
+template <std::size_t kRows, Columns kColumns, class T>
+[[gnu::always_inline]] inline void score_tile(const T* __restrict x, const T* __restrict weights, std::size_t columns,
+                                              const T* offsets, T* __restrict sums, std::size_t stride) {
+  if (kColumns == Columns::whole_registers && columns < kLanes<T>) __builtin_unreachable();
   Register<T> partial[kRows][4];
 #pragma GCC unroll 12
   for (std::size_t i = 0; i < 4 * kRows; ++i) partial[i / 4][i % 4] = Register<T>{};
@@ -152,13 +152,27 @@ void score_tile(const T* __restrict x, const T* __restrict weights, std::size_t 
       return x[r * columns + k] *
              Four<T>{weights[k], weights[columns + k], weights[2 * columns + k], weights[3 * columns + k]};
     };
-    std::size_t k = j;
-    // As in dots(), the products of half a register of remaining columns are rounded before they are added.
-    if (columns - j >= kLanes<T> / 2)
-      for (; k < j + kLanes<T> / 2; ++k) sum += products(k) + T{0};
-    for (; k < columns; ++k) sum += products(k);
-    store(load<Four<T>>(sums + r * stride) + sum, sums + r * stride);
+    if constexpr (kColumns == Columns::any) {
+      std::size_t k = j;
+      // As in dots(), the products of half a register of remaining columns are rounded before they are added.
+      if (columns - j >= kLanes<T> / 2)
+        for (; k < j + kLanes<T> / 2; ++k) sum += products(k) + T{0};
+      for (; k < columns; ++k) sum += products(k);
+    }
+    store(load<Four<T>>(offsets) + sum, sums + r * stride);
   }
+}
+
+// The scores of an even number of rows for four outputs.
+template <Columns kColumns, class T>
+[[gnu::noinline]] void score_tiles(MatrixView<const T> x, const T* weights, const T* offsets, std::size_t outputs,
+                                   T* scores) {
+  const std::size_t d = x.columns;
+  std::size_t r = 0;
+  for (; r + 3 <= x.rows && r + 4 != x.rows; r += 3)
+    score_tile<3, kColumns>(x.data + r * d, weights, d, offsets, scores + r * outputs, outputs);
+  for (; r < x.rows; r += 2)
+    score_tile<2, kColumns>(x.data + r * d, weights, d, offsets, scores + r * outputs, outputs);
 }
 
 // Scores of one row for the four outputs from each of `places` on, with the same partial sums as dots(). `outputs` is a
@@ -263,6 +277,7 @@ struct Product {
   std::size_t row_step, term_step;
   MatrixView<const T> terms;
   T* out;
+  SumStart start = SumStart::numbers;
 };
 
 // Computes kRows rows from row i on, and kVectors vectors of each from column j on. A Vector may be a single number.
@@ -272,9 +287,13 @@ void add_tile(const Product<T>& product, std::size_t i, std::size_t j) {
   const std::size_t columns = product.terms.columns;
   T* const out = product.out + i * columns + j;
   const auto place = [&](std::size_t sum) { return out + sum / kVectors * columns + sum % kVectors * kWidth; };
+  if (product.terms.rows == 0) __builtin_unreachable();  // Knowing this, g++ keeps the sums off the stack.
   Vector sums[kSums];
 #pragma GCC unroll 12
-  for (std::size_t sum = 0; sum < kSums; ++sum) sums[sum] = load<Vector>(place(sum));
+  for (Vector& sum : sums) sum = Vector{};
+  if (product.start == SumStart::numbers)
+#pragma GCC unroll 12
+    for (std::size_t sum = 0; sum < kSums; ++sum) sums[sum] = load<Vector>(place(sum));
   for (std::size_t k = 0; k < product.terms.rows; ++k) {
     const T* const factors = product.factors + i * product.row_step + k * product.term_step;
     const T* const terms = product.terms.data + k * columns + j;
@@ -304,6 +323,10 @@ void add_tiles(const Product<T>& product, std::size_t i, std::size_t j = 0) {
 
 template <class T>
 void add_product(const Product<T>& product, std::size_t rows) {
+  if (product.terms.rows == 0) {
+    if (product.start == SumStart::zero) std::fill_n(product.out, rows * product.terms.columns, T{0});
+    return;
+  }
   std::size_t i = 0;
   for (; i + 6 <= rows; i += 6) add_tiles<6, 2>(product, i);
   if (i + 4 <= rows) add_tiles<4, 3>(product, std::exchange(i, i + 4));
@@ -316,14 +339,14 @@ void add_product(const Product<T>& product, std::size_t rows) {
 // Four outputs meet all rows before the next four do, so that their weights stay in the first cache.
 template <class T>
 void dense_scores(MatrixView<const T> x, const T* weights, const T* offsets, std::size_t outputs, T* scores) {
-  for (std::size_t r = 0; r < x.rows; ++r) std::copy_n(offsets, outputs, scores + r * outputs);
   const std::size_t d = x.columns, paired = x.rows / 2 * 2, tiled = outputs / 4 * 4;
-  for (std::size_t c = 0; c < tiled; c += 4) {
-    std::size_t r = 0;
-    for (; r + 3 <= paired && r + 4 != paired; r += 3)
-      score_tile<3>(x.data + r * d, weights + c * d, d, scores + r * outputs + c, outputs);
-    for (; r < paired; r += 2) score_tile<2>(x.data + r * d, weights + c * d, d, scores + r * outputs + c, outputs);
-  }
+  const auto tiles =
+      d > 0 && d % kLanes<T> == 0 ? score_tiles<Columns::whole_registers, T> : score_tiles<Columns::any, T>;
+  for (std::size_t c = 0; c < tiled && paired > 0; c += 4)
+    tiles({x.data, paired, d}, weights + c * d, offsets + c, outputs, scores + c);
+  for (std::size_t c = tiled; c < outputs; ++c)
+    for (std::size_t r = 0; r < paired; ++r) scores[r * outputs + c] = offsets[c];
+  if (paired < x.rows) std::copy_n(offsets, outputs, scores + paired * outputs);
   for (std::size_t r = 0; r < paired; r += 2)
     score_rows<2>(x.data + r * d, weights, d, tiled, outputs, scores + r * outputs);
   if (paired < x.rows) score_rows<1>(x.data + paired * d, weights, d, 0, outputs, scores + paired * outputs);
@@ -332,6 +355,14 @@ void dense_scores(MatrixView<const T> x, const T* weights, const T* offsets, std
 template <class T>
 void add_outer_products(MatrixView<const T> x, const T* factors, std::size_t outputs, T* gradient) {
   add_product<T>({.factors = factors, .row_step = 1, .term_step = outputs, .terms = x, .out = gradient}, outputs);
+}
+
+template <class T>
+void outer_products(MatrixView<const T> x, const T* factors, std::size_t outputs, const SumTarget<T>& gradient) {
+  if (x.rows <= kMostPanelTerms && x.rows > 0 && is_worth_panels<T>(outputs, x, {factors, outputs}))
+    return panel_product<T>({.data = factors, .rows = outputs, .row_step = 1, .term_step = outputs}, x, gradient);
+  add_product<T>({factors, 1, outputs, x, gradient.numbers, gradient.start}, outputs);
+  if (gradient.end != SumEnd::numbers) gradient.finish(gradient.numbers, outputs * x.columns);
 }
 
 template <class T>
@@ -354,12 +385,18 @@ void outer_products_by_column(MatrixView<const T> x, const T* factors, std::size
 
 template <class T>
 void back_products(const T* factors, const T* weights, std::size_t outputs, MatrixView<T> back) {
-  std::fill_n(back.data, back.rows * back.columns, T{0});
+  if (back.rows > 0 && is_worth_panels<T>(back.rows, {weights, outputs, back.columns}, {factors, outputs})) {
+    for (std::size_t c = 0; c < outputs; c += kMostPanelTerms)
+      panel_product<T>({.data = factors + c, .rows = back.rows, .row_step = outputs, .term_step = 1},
+                       {weights + c * back.columns, std::min(kMostPanelTerms, outputs - c), back.columns},
+                       {.numbers = back.data, .start = c == 0 ? SumStart::zero : SumStart::numbers});
+    return;
+  }
+  if (outputs == 0) std::fill_n(back.data, back.rows * back.columns, T{0});
   constexpr std::size_t kOutputsInCache = 32;
   for (std::size_t c = 0; c < outputs; c += kOutputsInCache) {
     const MatrixView<const T> terms{weights + c * back.columns, std::min(kOutputsInCache, outputs - c), back.columns};
-    add_product<T>({.factors = factors + c, .row_step = outputs, .term_step = 1, .terms = terms, .out = back.data},
-                   back.rows);
+    add_product<T>({factors + c, outputs, 1, terms, back.data, c == 0 ? SumStart::zero : SumStart::numbers}, back.rows);
   }
 }
 
@@ -369,6 +406,8 @@ template void scores_by_column(MatrixView<const double>, const double*, const do
 template void scores_by_column(MatrixView<const float>, const double*, const double*, std::size_t, float*);
 template void add_outer_products(MatrixView<const double>, const double*, std::size_t, double*);
 template void add_outer_products(MatrixView<const float>, const float*, std::size_t, float*);
+template void outer_products(MatrixView<const double>, const double*, std::size_t, const SumTarget<double>&);
+template void outer_products(MatrixView<const float>, const float*, std::size_t, const SumTarget<float>&);
 template void outer_products_by_column(MatrixView<const double>, const double*, std::size_t, double*);
 template void outer_products_by_column(MatrixView<const float>, const float*, std::size_t, double*);
 template void back_products(const double*, const double*, std::size_t, MatrixView<double>);

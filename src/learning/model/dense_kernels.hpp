@@ -6,6 +6,8 @@
 
 #include "stakemine/core/matrix.hpp"
 
+#include "learning/model/sum_target.hpp"
+
 #include <cstddef>
 
 namespace stakemine::learning {
@@ -26,6 +28,10 @@ void scores_by_column(MatrixView<const T> x, const double* weights, const double
 template <class T>
 void add_outer_products(MatrixView<const T> x, const T* factors, std::size_t outputs, T* gradient);
 
+/// The same sums, which begin and end where `gradient` says. This is faster for large layers.
+template <class T>
+void outer_products(MatrixView<const T> x, const T* factors, std::size_t outputs, const SumTarget<T>& gradient);
+
 /// out[j·C + c] = Σ_r factors[r·C + c] · x[r, j], row by row: the same in the layout of the parameters, for a few rows.
 /// At least one row.
 template <class T>
@@ -41,6 +47,8 @@ extern template void scores_by_column(MatrixView<const double>, const double*, c
 extern template void scores_by_column(MatrixView<const float>, const double*, const double*, std::size_t, float*);
 extern template void add_outer_products(MatrixView<const double>, const double*, std::size_t, double*);
 extern template void add_outer_products(MatrixView<const float>, const float*, std::size_t, float*);
+extern template void outer_products(MatrixView<const double>, const double*, std::size_t, const SumTarget<double>&);
+extern template void outer_products(MatrixView<const float>, const float*, std::size_t, const SumTarget<float>&);
 extern template void outer_products_by_column(MatrixView<const double>, const double*, std::size_t, double*);
 extern template void outer_products_by_column(MatrixView<const float>, const float*, std::size_t, double*);
 extern template void back_products(const double*, const double*, std::size_t, MatrixView<double>);

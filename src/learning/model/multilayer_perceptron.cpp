@@ -9,6 +9,7 @@
 #include "learning/model/describe_initial.hpp"
 #include "learning/model/l2_penalty.hpp"
 #include "learning/model/losses.hpp"
+#include "learning/model/registers.hpp"
 
 #include <algorithm>
 #include <array>
@@ -69,9 +70,12 @@ class Passes {
     }
     constexpr bool kIsNarrow = !std::is_same_v<T, double>;
     const std::size_t copied = kIsNarrow ? parameters.size() : 0;
-    scratch.resize(2 * copied + kBlockRows * (outputs + 2 * widest));
+    const std::size_t inputs = is_worth_aligning(layers.front()) ? layers.front().inputs : 0;
+    const std::size_t padding = 3 * registers::kLanes<T>;  // before the parameters, the gradient and the blocks
+    scratch.resize(2 * copied + kBlockRows * (inputs + outputs + 2 * widest) + padding);
     std::span<T> rest{scratch};
     const auto take = [&](std::size_t size) {
+      rest = rest.subspan(registers::numbers_before_aligned(rest.data()));
       const std::span<T> part = rest.first(size);
       rest = rest.subspan(size);
       return part;
@@ -86,6 +90,7 @@ class Passes {
     }
     outputs_.reserve(layers.size());
     for (const Layer& layer : layers) outputs_.push_back(take(kBlockRows * layer.outputs));
+    inputs_ = take(kBlockRows * inputs);
     deltas_ = take(kBlockRows * widest);
     below_ = take(kBlockRows * widest);
   }
@@ -98,8 +103,13 @@ class Passes {
     return outputs_.back().subspan(row * classes, classes);
   }
 
-  void forward(MatrixView<const T> rows) const {
+  /// \return the rows, or a copy of them that is faster to read.
+  MatrixView<const T> forward(MatrixView<const T> rows) const {
     interruption_point();
+    if (!inputs_.empty() && registers::numbers_before_aligned(rows.data) > 0) {
+      std::copy_n(rows.data, rows.rows * rows.columns, inputs_.begin());
+      rows.data = inputs_.data();
+    }
     MatrixView<const T> below = rows;
     for (std::size_t k = 0; k < layers_.size(); ++k) {
       const Layer& layer = layers_[k];
@@ -109,20 +119,21 @@ class Passes {
       if (k + 1 < layers_.size()) activate(activation_, out);
       below = {out.data(), rows.rows, layer.outputs};
     }
+    return rows;
   }
 
   /// Adds the gradient of these rows. Call after forward() and after replacing the scores by ∂loss/∂scores.
-  void backward(MatrixView<const T> rows, std::span<T> gradient) {
+  void backward(MatrixView<const T> rows, const SumTarget<T>& gradient) {
     std::ranges::copy(outputs_.back().first(rows.rows * layers_.back().outputs), deltas_.begin());
     for (std::size_t k = layers_.size(); k-- > 0;) {
       const Layer& layer = layers_[k];
       const MatrixView<const T> inputs =
           k == 0 ? rows : MatrixView<const T>{outputs_[k - 1].data(), rows.rows, layer.inputs};
-      T* const weights = gradient.data() + layer.begin;
-      add_outer_products(inputs, deltas_.data(), layer.outputs, weights);
-      for (std::size_t row = 0; row < rows.rows; ++row)
-        for (std::size_t c = 0; c < layer.outputs; ++c)
-          weights[layer.weights() + c] += deltas_[row * layer.outputs + c];
+      outer_products(inputs, deltas_.data(), layer.outputs, gradient.from(layer.begin));
+      gradient.from(layer.begin + layer.weights()).add_with(layer.outputs, [&](T* biases) {
+        for (std::size_t row = 0; row < rows.rows; ++row)
+          for (std::size_t c = 0; c < layer.outputs; ++c) biases[c] += deltas_[row * layer.outputs + c];
+      });
       if (k == 0) break;
       const MatrixView<T> below{below_.data(), rows.rows, layer.inputs};
       back_products(deltas_.data(), parameters_.data() + layer.begin, layer.outputs, below);
@@ -133,10 +144,15 @@ class Passes {
   }
 
  private:
+  // Loads that cross cache lines are slower. A copy of the rows avoids them, and pays if many outputs read it.
+  static bool is_worth_aligning(const Layer& first) {
+    return first.outputs >= 128 && first.inputs <= 1024 && first.inputs % registers::kLanes<T> == 0;
+  }
+
   const std::vector<Layer>& layers_;
   Activation activation_;
   std::span<const T> parameters_;
-  std::span<T> gradient_, deltas_, below_;
+  std::span<T> gradient_, inputs_, deltas_, below_;
   std::vector<std::span<T>> outputs_;  // of each layer, [kBlockRows, outputs]
 };
 
@@ -205,14 +221,12 @@ void MultilayerPerceptron::do_gradient_sum(const ModelShape& shape, std::span<co
     Passes<T> passes{layers, options_.activation, parameters, numbers_of<T>(scratch)};
     std::span<T> sum = passes.gradient();
     if constexpr (std::is_same_v<T, double>) sum = out;
-    sum_blocks(block_count(x.rows), sum, [&](std::size_t index, std::span<T> gradient) {
-      const MatrixView<const T> block = block_of(x, index);
-      passes.forward(block);
+    sum_blocks_into(block_count(x.rows), sum.data(), out, [&](std::size_t index, const SumTarget<T>& gradient) {
+      const MatrixView<const T> block = passes.forward(block_of(x, index));
       for (std::size_t row = 0; row < block.rows; ++row)
         SoftmaxLoss{}.replace_by_gradient(passes.scores_of(row), rows, index * kBlockRows + row);
       passes.backward(block, gradient);
     });
-    std::ranges::transform(passes.gradient(), out.begin(), [](T number) { return static_cast<double>(number); });
   });
 }
 
