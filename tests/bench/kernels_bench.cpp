@@ -14,11 +14,8 @@
 
 #include <fmt/core.h>
 
+namespace stakemine::learning::registers {
 namespace {
-
-using namespace stakemine;
-using namespace stakemine::learning;
-using namespace stakemine::learning::registers;
 
 constexpr std::size_t kRows = 64, kInputs = 784, kOutputs = 200, kProducts = kRows * kInputs * kOutputs;
 
@@ -30,9 +27,10 @@ void multiply_in_registers(const float* in, float* out) {
   Register<float> sums[kSums];
 #pragma GCC unroll 12
   for (std::size_t i = 0; i < kSums; ++i) sums[i] = load<Register<float>>(in + i);
-  for (std::size_t done = 0; done < kProducts; done += kSums * kLanes<float>)
+  for (std::size_t done = 0; done < kProducts; done += kSums * kLanes<float>) {
 #pragma GCC unroll 12
     for (auto& sum : sums) sum = 0.5F * sum + term;
+  }
 #pragma GCC unroll 12
   for (std::size_t i = 0; i < kSums; ++i) store(sums[i], out + i * kLanes<float>);
 }
@@ -50,9 +48,7 @@ struct Case {
   double gflops = 0;
 };
 
-}  // namespace
-
-int main() {
+void print_speeds() {
   static Numbers inputs, dense, half_zero, out;
   KeyedRandom random{1, Purpose::test};
   for (std::size_t i = 0; i < dense.size(); ++i) {
@@ -70,4 +66,11 @@ int main() {
     for (Case& one : cases) one.gflops = std::max(one.gflops, measure_gflops(one.work));
   for (const Case& one : cases)
     fmt::print("{:4.0f} GFLOP/s {:4.0f} %  {}\n", one.gflops, 100 * one.gflops / cases.front().gflops, one.name);
+}
+
+}  // namespace
+}  // namespace stakemine::learning::registers
+
+int main() {
+  stakemine::learning::registers::print_speeds();
 }

@@ -166,9 +166,13 @@ TYPED_TEST(OrderOfSums, BlocksAreAddedByTheFixedTree) {
     sum_blocks(count, std::span{sum}, [&](std::size_t index, std::span<T> sums) { add(index, sums.data()); });
     const std::vector<double> expected(sum.begin(), sum.end());
     std::vector<double> out(kLength, 7);
-    std::span<T> memory{sum};
-    if constexpr (std::is_same_v<T, double>) memory = out;
-    sum_blocks_into(count, memory.data(), out, [&](std::size_t index, const SumTarget<T>& target) {
+    T* memory = nullptr;
+    if constexpr (std::is_same_v<T, double>) {
+      memory = out.data();
+    } else {
+      memory = sum.data();
+    }
+    sum_blocks_into(count, memory, out, [&](std::size_t index, const SumTarget<T>& target) {
       target.add_with(kLength, [&](T* sums) { add(index, sums); });
     });
     ASSERT_TRUE(have_equal_bits(out, expected)) << count << " blocks";
