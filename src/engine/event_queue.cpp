@@ -41,4 +41,9 @@ void EventQueue::remove_cancelled() {
   for (std::size_t at = keys_.size(); at-- > 0;) sift_down(at);
 }
 
+void EventQueue::list(std::vector<Message>& events) const {
+  for (const Key& key : keys_)
+    if (!cancels_ || !is_cancelled(events_[key.slot])) events.push_back(events_[key.slot]);
+}
+
 }  // namespace stakemine::engine

@@ -53,6 +53,8 @@ class EventQueue {
 
   /// Cancels a timer of `owner`. Returns whether it was pending.
   bool cancel(ActorId owner, TimerId timer);
+  /// Appends the pending events, in any order.
+  void list(std::vector<Message>& events) const;
 
  private:
   struct Key {

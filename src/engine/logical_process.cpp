@@ -69,6 +69,8 @@ bool LogicalProcess::absorb(const Message& response) {
     const auto index = open->awaits(response);
     if (!index) continue;
     open->arrivals[*index] = response.time;
+    if (WaitCondition* const condition = open->request.condition; condition != nullptr && condition->is_met_by(*index))
+      open->request.quorum = open->count + 1;
     count_responses(*open, 1);
     return true;
   }
@@ -94,7 +96,7 @@ void LogicalProcess::close(const OpenRequest& request) {
   requests_.erase(place);
   self_ = open->requester;
   if (open->deadline) cancel(*open->deadline);
-  slice_.group->on_gathered({open->request.tag, open->count, open->arrivals, open->cancelled}, *this);
+  slice_.group->on_gathered({open->request.tag, open->count, open->arrivals, open->cancelled, open->cut}, *this);
 }
 
 Message start_event(const LpSlice& slice) {

@@ -20,9 +20,15 @@ struct OpenRequest {
   std::vector<VirtualTime> arrivals;  ///< of the responses, by target; kNever: none yet; see await_responses
   std::uint64_t count = 0;            ///< responses that have arrived
   std::uint64_t cancelled = 0;        ///< cancelled messages and responses
+  CutTransfers cut;
 
   /// Number of responses that end the request.
   [[nodiscard]] std::uint64_t quorum() const { return request.quorum == 0 ? request.targets.size() : request.quorum; }
+
+  /// Whether some responses can end the request without the others.
+  [[nodiscard]] bool needs_only_some() const {
+    return quorum() < request.targets.size() || request.condition != nullptr;
+  }
 
   /// Returns message i as it departs.
   [[nodiscard]] Message message(std::uint64_t index) const {

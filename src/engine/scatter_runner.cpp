@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/scatter_runner.hpp"
 
+#include "engine/request_end.hpp"
+
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -50,11 +52,17 @@ bool ScatterRunner::run(OpenRequest& open, VirtualTime limit, PhaseClock& clock)
   if (in_transit() != open.request.targets.size()) return false;
   if (cancels_late(open)) {
     if (transport_ == nullptr || limit != (open.deadline ? open.deadline->due : kNever)) return false;
-  } else if (open.quorum() < open.request.targets.size()) {
+  } else if (open.needs_only_some()) {
     return false;
   }
   if (!find_target_lps(open) || !delays_below(open, limit)) return false;
   round_.begin(open, limit);
+  if (cancels_late(open)) transport_->begin_request(open.request.tie_seed);
+  if (cancels_late(open) && transport_->couples_directions()) {
+    run_message_by_message();
+    round_ = {};
+    return true;
+  }
   if (!requests_travel(open.request.travelling)) {
     std::ranges::fill(round_.arrivals, open.sent_at);
   } else if (transport_ != nullptr && !transport_->carry({.way = Batch::Way::to_nodes,
@@ -84,6 +92,48 @@ bool ScatterRunner::run(OpenRequest& open, VirtualTime limit, PhaseClock& clock)
   if (!failed) gather(limit);
   round_ = {};
   return true;
+}
+
+// Later transfers cannot change earlier arrivals. So the transport runs until everything has arrived, and the end of
+// the request is found afterwards, as for a batch.
+void ScatterRunner::run_message_by_message() {
+  const OpenRequest& open = *round_.open;
+  std::ranges::fill(round_.arrivals, kNever);
+  round_.await_responses();
+  std::vector<Message> departing, arriving;
+  for (std::uint64_t index = 0; index < round_.arrivals.size(); ++index)
+    (requests_travel(open.request.travelling) ? departing : arriving).push_back(open.message(index));
+  while (true) {
+    for (const Message& message : arriving)
+      if (!deliver(message, departing)) return;
+    std::sort(departing.begin(), departing.end(), CommitOrder{});
+    transport_->send(departing);
+    departing.clear();
+    arriving.clear();
+    const VirtualTime next = transport_->next_event();
+    if (next == kNever) return conclude(round_.limit);
+    transport_->advance(later(next, transport_->lookahead()), arriving);
+  }
+}
+
+bool ScatterRunner::deliver(const Message& message, std::vector<Message>& departing) {
+  const OpenRequest& open = *round_.open;
+  const std::uint64_t index = message.body.as<ScatterItem>().index;
+  const bool is_response = message.target == open.requester;
+  if (!is_response && message.time >= round_.limit) {
+    cancel(Batch::Way::to_nodes, round_.limit, 1, message.bytes);
+    return true;
+  }
+  round_.arrivals[index] = message.time;
+  if (is_response) return true;
+  VirtualLp& lp = *lps_[run_.table->lp_of(message.target)];
+  lp.run_message(round_, index, *outboxes_.back());
+  if (!responses_travel(open.request.travelling)) {
+    round_.arrivals[index] = round_.departures[index];
+  } else if (round_.departures[index] != kNever) {
+    departing.push_back(round_.response(index, round_.departures[index]));
+  }
+  return lp.failure() == nullptr;
 }
 
 std::uint64_t ScatterRunner::in_transit() const {
@@ -146,6 +196,11 @@ void ScatterRunner::gather(VirtualTime limit) {
         run_.depart(round_.response(index, round_.departures[index]), *outboxes_.back());
     return;
   }
+  conclude(limit);
+}
+
+void ScatterRunner::conclude(VirtualTime limit) {
+  OpenRequest& open = *round_.open;
   if (cancels_late(open)) cancel_late_responses(limit);
   // The last response in commit order: targets ascend, so the later index wins if times are equal.
   std::uint64_t arrived = 0;
@@ -159,6 +214,8 @@ void ScatterRunner::gather(VirtualTime limit) {
   if (cancels_late(open) && arrived > 0 && transport_->completes_request()) open.request.quorum = arrived;
   if (cancels_late(open) && transport_->request_ends_at() != kNever)
     lps_[run_.table->lp_of(open.requester)]->end_request_at(open, transport_->request_ends_at());
+  if (cancels_late(open))
+    open.cut = transport_->end_request(arrived == open.quorum() ? round_.arrivals[round_.last] : limit);
   // If too few responses arrive, all of them are committed here, and the deadline ends the request.
   const std::uint64_t last = round_.last;
   if (arrived < open.quorum()) round_.last = open.request.targets.size();
@@ -195,35 +252,26 @@ void ScatterRunner::cancel_late_messages(VirtualTime end) {
   cancel(Batch::Way::to_nodes, end, count, bytes);
 }
 
-// The request ends with the last response that it needs, or at its deadline.
 void ScatterRunner::cancel_late_responses(VirtualTime deadline) {
-  const std::uint64_t quorum = round_.open->quorum();
-  VirtualTime end = deadline;
-  std::uint64_t at_the_end = 0;  // number of needed responses that arrive exactly at `end`
-  in_order_.clear();
-  if (quorum < round_.arrivals.size())
-    std::ranges::copy_if(round_.arrivals, std::back_inserter(in_order_),
-                         [deadline](VirtualTime at) { return at < deadline; });
-  if (in_order_.size() > quorum) {
-    const auto last = in_order_.begin() + static_cast<std::ptrdiff_t>(quorum) - 1;
-    std::ranges::nth_element(in_order_, last);
-    end = *last;
-    at_the_end = quorum - static_cast<std::uint64_t>(
-                              std::ranges::count_if(in_order_, [end](VirtualTime at) { return at < end; }));
-  }
-  std::uint64_t count = 0, bytes = 0;
+  ScatterRequest& request = round_.open->request;
+  const RequestEnd end = find_request_end(*round_.open, round_.arrivals, deadline);
+  auto at_end = end.at_end.begin();
+  std::uint64_t earlier = 0, count = 0, bytes = 0;
   for (std::uint64_t index = 0; index < round_.arrivals.size(); ++index) {
     VirtualTime& arrival = round_.arrivals[index];
-    if (arrival == kNever || arrival < end) continue;
-    if (arrival == end && at_the_end > 0) {
-      --at_the_end;
-      continue;
+    if (arrival < end.time) {
+      ++earlier;
+    } else if (at_end != end.at_end.end() && *at_end == index) {
+      ++at_end;
+    } else if (std::exchange(arrival, kNever) != kNever) {
+      ++count;
+      bytes += round_.bytes[index];
     }
-    arrival = kNever;
-    ++count;
-    bytes += round_.bytes[index];
   }
-  cancel(Batch::Way::to_hub, end, count, responses_travel(round_.open->request.travelling) ? bytes : 0);
+  // From here on, the requester only counts the responses.
+  request.condition = nullptr;
+  if (end.time < deadline) request.quorum = earlier + end.at_end.size();
+  cancel(Batch::Way::to_hub, end.time, count, responses_travel(request.travelling) ? bytes : 0);
 }
 
 void ScatterRunner::cancel(Batch::Way way, VirtualTime at, std::uint64_t count, std::uint64_t bytes) {

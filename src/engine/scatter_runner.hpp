@@ -40,7 +40,11 @@ class ScatterRunner {
   [[nodiscard]] bool find_target_lps(const OpenRequest& open);
   [[nodiscard]] bool delays_below(const OpenRequest& open, VirtualTime limit) const;
   void push_slices(const OpenRequest& open);
+  void run_message_by_message();
+  /// Hands a message to its target, and appends the response if that has to travel. \return false if the target failed.
+  [[nodiscard]] bool deliver(const Message& message, std::vector<Message>& departing);
   void gather(VirtualTime limit);
+  void conclude(VirtualTime limit);
   [[nodiscard]] bool arrivals_known(VirtualTime limit);
   void cancel_late_messages(VirtualTime end);
   void cancel_late_responses(VirtualTime deadline);
@@ -55,7 +59,6 @@ class ScatterRunner {
   bool responds_only_;
   ScatterRound round_;
   std::vector<std::size_t> target_lps_;
-  std::vector<VirtualTime> in_order_;  // arrivals of the responses, if only some are needed
   std::uint64_t cancelled_ = 0;
   bool exceeds_virtual_time_ = false;  // why run() last refused a request
   Crew::Cost request_cost_, commit_cost_;

@@ -30,6 +30,11 @@ void VirtualRun::depart(OpenRequest& open, Outbox& outbox) const {
 VirtualLp::VirtualLp(const LpSlice& slice, const VirtualRun& run) : LogicalProcess(slice, run.seed), run_(run) {
   if (run.begin != nullptr)
     std::copy_n(run.begin->sequences.begin() + slice.actors.first, slice.actors.count, sequences().begin());
+  if (run.begin != nullptr && run.begin->is_under_way) {
+    for (const Message& timer : run.begin->timers)
+      if (slice.actors.contains(timer.target)) queue_.push(timer);
+    return;
+  }
   if (!slice.starts_group) return;
   Message start = start_event(slice);
   if (run.begin != nullptr) start.time = run.begin->time;
@@ -76,29 +81,35 @@ void VirtualLp::run_next() {
 
 void VirtualLp::run_request(ScatterRound& round, Outbox& outbox) {
   outbox_ = &outbox;
+  // The slice arrived as a single entry; its messages are computed here.
+  Chunk* const chunk = mailbox().take();
+  STAKEMINE_ASSERT(chunk != nullptr && chunk->next == nullptr && chunk->size() == 1);
+  mailbox().release(chunk->weight());
+  outbox_->cache().put(chunk);
+  run_messages(round, round.open->range(slice().actors.first, slice().actors.first + slice().actors.count));
+}
+
+void VirtualLp::run_message(ScatterRound& round, std::uint64_t index, Outbox& outbox) {
+  outbox_ = &outbox;
+  mailbox().reserve_always(1);
+  mailbox().release(1);
+  run_messages(round, {index, index + 1});
+}
+
+void VirtualLp::run_messages(ScatterRound& round, OpenRequest::Range indices) {
   round_ = &round;
   try {
     const Running running(*this);
-    receive_slice();
+    const auto [first, last] = indices;
+    for (std::uint64_t index = first; run_.delay != nullptr && index < last; ++index)
+      round.arrivals[index] = run_.delay->arrival(round.open->message(index));
+    if (!receive_at_once(first, last)) receive_one_by_one(first, last);
     while (missing_responses_ > 0 && queue_.head() < round.limit) run_next();
   } catch (...) {
     fail();
   }
   round_ = nullptr;
   missing_responses_ = 0;
-}
-
-void VirtualLp::receive_slice() {
-  // The slice arrived as a single entry; its messages are computed here.
-  Chunk* const chunk = mailbox().take();
-  STAKEMINE_ASSERT(chunk != nullptr && chunk->next == nullptr && chunk->size() == 1);
-  mailbox().release(chunk->weight());
-  outbox_->cache().put(chunk);
-  const OpenRequest& open = *round_->open;
-  const auto [first, last] = open.range(slice().actors.first, slice().actors.first + slice().actors.count);
-  for (std::uint64_t index = first; run_.delay != nullptr && index < last; ++index)
-    round_->arrivals[index] = run_.delay->arrival(open.message(index));
-  if (!receive_at_once(first, last)) receive_one_by_one(first, last);
 }
 
 // With the hash inlined, the messages stay in registers.
@@ -251,6 +262,11 @@ void VirtualLp::note(std::uint64_t value) {
 void VirtualLp::stop() {
   STAKEMINE_ASSERT(round_ == nullptr, "a responds_only group must not stop the run");
   stop_requested_ = std::min(stop_requested_, now());
+}
+
+void VirtualLp::after_window(const std::function<void(const RunState&)>& save) {
+  STAKEMINE_ASSERT(slice().placement == Placement::coordinator_thread, "only the coordinator's thread saves a state");
+  run_.services->after_window(save);
 }
 
 }  // namespace stakemine::engine

@@ -23,6 +23,7 @@ class RunServices {
   virtual ~RunServices() = default;
   /// \param caller the LP that is running.
   [[nodiscard]] virtual std::optional<RunState> at_rest(const VirtualLp& caller) const = 0;
+  virtual void after_window(const std::function<void(const RunState&)>& save) = 0;
   /// Implements Context::run_blocks.
   virtual void run_blocks(const VirtualLp& caller, std::size_t count, const BlockWork& work) = 0;
 };
@@ -55,6 +56,8 @@ class VirtualLp final : public LogicalProcess {
   /// Runs this LP's part of a batched scatter request (scatter_round.hpp): handles its messages and other events in
   /// commit order until all responses are sent. Responses go to the outbox, as in run_window.
   void run_request(ScatterRound& round, Outbox& outbox);
+  /// Does the same for one message of the request.
+  void run_message(ScatterRound& round, std::uint64_t index, Outbox& outbox);
   /// Commits the responses of this LP's actors, except the one that ends the request.
   void commit_responses(const ScatterRound& round);
 
@@ -89,10 +92,13 @@ class VirtualLp final : public LogicalProcess {
   void stop() override;
   [[nodiscard]] Totals totals() const override { return run_.totals; }
   [[nodiscard]] std::optional<RunState> at_rest() const override { return run_.services->at_rest(*this); }
+  void after_window(const std::function<void(const RunState&)>& save) override;
   void run_blocks(std::size_t count, const BlockWork& work) override { run_.services->run_blocks(*this, count, work); }
   /// Counters of the current window, and whether events or requests of its own actors are pending.
   [[nodiscard]] const Totals& tally() const noexcept { return tally_; }
   [[nodiscard]] bool waits() const noexcept { return !queue_.empty() || !requests_.empty(); }
+  [[nodiscard]] bool has_open_request() const noexcept { return !requests_.empty(); }
+  [[nodiscard]] const EventQueue& queue() const noexcept { return queue_; }
 
  private:
   void dispatch(OpenRequest& open) override;
@@ -102,7 +108,7 @@ class VirtualLp final : public LogicalProcess {
   void absorb_mail();
   void run_before(VirtualTime until);
   void run_next();
-  void receive_slice();
+  void run_messages(ScatterRound& round, OpenRequest::Range indices);
   void receive_one_by_one(std::uint64_t first, std::uint64_t last);
   [[nodiscard]] bool receive_at_once(std::uint64_t first, std::uint64_t last);
   void respond(std::uint32_t kind, const Body& body, std::uint64_t bytes, Duration after);

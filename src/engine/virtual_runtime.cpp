@@ -28,6 +28,7 @@ class WindowLoop final : public RunServices {
   /// Runs the program to its end. Also returns a report if the run was interrupted.
   RunReport run_program();
   [[nodiscard]] std::optional<RunState> at_rest(const VirtualLp& caller) const override;
+  void after_window(const std::function<void(const RunState&)>& save) override { save_ = save; }
   void run_blocks(const VirtualLp& caller, std::size_t count, const BlockWork& work) override;
 
  private:
@@ -52,6 +53,8 @@ class WindowLoop final : public RunServices {
   void commit(const Lps& lps);
   void observe(VirtualTime before);
   void send_requests();
+  [[nodiscard]] std::vector<std::uint64_t> sequences() const;
+  void save_state();
   [[nodiscard]] RunReport report(Ending ending);
 
   RuntimeOptions options_;
@@ -77,6 +80,7 @@ class WindowLoop final : public RunServices {
   VirtualTime stop_at_ = kNever;
   unsigned threads_;
   PhaseClock clock_;
+  std::function<void(const RunState&)> save_;  ///< wants the state at the end of this window; may be null
 };
 
 WindowLoop::WindowLoop(const RuntimeOptions& options, Transport* transport, const Delay* delay, const Program& program)
@@ -102,6 +106,8 @@ WindowLoop::WindowLoop(const RuntimeOptions& options, Transport* transport, cons
     STAKEMINE_ASSERT(options.begin->sequences.size() == program.actor_count(), "the state belongs to another program");
     run_.begin = options.begin;
     run_.totals = options.begin->totals;
+    end_time_ = options.begin->time;
+    stop_at_ = options.begin->stop_at;
   }
   exchange_ = std::make_unique<LocalExchange>(transport, table_, make_lps(), outboxes_.back()->cache());
   run_.exchange = exchange_.get();
@@ -151,6 +157,7 @@ RunReport WindowLoop::run_windows() {
     commit(active_.all);
     observe(until_);
     send_requests();
+    if (save_) save_state();
   }
 }
 
@@ -223,10 +230,31 @@ std::optional<RunState> WindowLoop::at_rest(const VirtualLp& caller) const {
   state.totals.add(caller.tally());
   const std::uint64_t dropped = transport_ != nullptr ? transport_->dropped() : 0;
   if (state.totals.sent != state.totals.delivered + dropped + state.cancelled) return std::nullopt;
-  state.sequences.reserve(lps_.back()->slice().actors.first + lps_.back()->sequences().size());
-  for (const auto& lp : lps_)
-    state.sequences.insert(state.sequences.end(), lp->sequences().begin(), lp->sequences().end());
+  state.sequences = sequences();
   return state;
+}
+
+std::vector<std::uint64_t> WindowLoop::sequences() const {
+  std::vector<std::uint64_t> all;
+  all.reserve(lps_.back()->slice().actors.first + lps_.back()->sequences().size());
+  for (const auto& lp : lps_) all.insert(all.end(), lp->sequences().begin(), lp->sequences().end());
+  return all;
+}
+
+// Between two windows, the mailboxes are empty: the transport has all messages, and the queues have only timers.
+void WindowLoop::save_state() {
+  const auto save = std::exchange(save_, nullptr);
+  if (transport_ == nullptr || std::ranges::any_of(lps_, [](const auto& lp) { return lp->has_open_request(); })) return;
+  (void)exchange_->next_window(kNever);  // This hands the last departures to the transport.
+  RunState state{.time = end_time_,
+                 .totals = run_.totals,
+                 .cancelled = scatter_runner_->cancelled(),
+                 .sequences = sequences(),
+                 .is_under_way = true,
+                 .stop_at = stop_at_};
+  for (const auto& lp : lps_) lp->queue().list(state.timers);
+  std::sort(state.timers.begin(), state.timers.end(), CommitOrder{});
+  save(state);
 }
 
 // The crew is idle only while the coordinator's thread works alone, and its own threads must not call it.

@@ -261,8 +261,9 @@ void WallLp::hand_over(std::size_t lp, Chunk* chunk, Urgency urgency, std::uint6
 
 void WallLp::dispatch(OpenRequest& open) {
   open.await_responses();
-  const bool in_slices =
-      !open.request.deadline && run_.delay == nullptr && run_.mailbox.policy != MailboxPolicy::drop_oldest;
+  // A slice points to its request, so the request must not be able to end before all slices have been handled.
+  const bool in_slices = !open.request.deadline && !open.needs_only_some() && run_.delay == nullptr &&
+                         run_.mailbox.policy != MailboxPolicy::drop_oldest;
   if (!in_slices) {
     tally_.sent -= open.request.targets.size();  // send() counts them again
     for (std::uint64_t index = 0; index < open.request.targets.size(); ++index) {

@@ -11,6 +11,7 @@
 #include "stakemine/engine/totals.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 
 namespace stakemine::engine {
@@ -68,6 +69,10 @@ class Context {
   /// State from which a later run can resume (RuntimeOptions::begin); that run calls start() of every group at this
   /// time. Empty if a message or a timer is pending anywhere, and always empty in the wall-clock runtime. O(actors).
   [[nodiscard]] virtual std::optional<RunState> at_rest() const { return std::nullopt; }
+  /// The same for programs that are never at rest: calls `save` with the state when the current window has ended. The
+  /// transport must save its messages in transit. Only for actors on the coordinator's thread. There is no call if a
+  /// scatter request is open then, or if the run has no Transport.
+  virtual void after_window(const std::function<void(const RunState&)>& /*save*/) {}
   /// A BlockRunner. In virtual time it uses the run's threads if the caller is on the coordinator's thread and no other
   /// logical process is active; otherwise it uses the calling thread only.
   virtual void run_blocks(std::size_t count, const BlockWork& work) { stakemine::run_blocks({}, count, work); }

@@ -25,8 +25,8 @@ struct ScatterItem {
 enum class LateResponses {
   delivered,  ///< they arrive like any other message
   /// They never arrive, and the network capacity that they would have used is released. Virtual runtime: allowed only
-  /// if the batched path applies (asserted): a Transport carries the messages, the sender is the only active actor on
-  /// the coordinator's thread and has no timer pending, nothing else is in transit, and all targets are
+  /// if the request is alone (asserted): a Transport carries the messages, the sender is the only active actor on the
+  /// coordinator's thread and has no timer pending, nothing else is in transit, and all targets are
   /// Guarantee::responds_only. Wall-clock runtime: treated as `delivered`.
   cancelled,
   received [[deprecated("use delivered")]] = delivered,
@@ -43,6 +43,14 @@ enum class Travelling { both, requests, responses, none };
 [[nodiscard]] constexpr bool responses_travel(Travelling travelling) {
   return travelling == Travelling::both || travelling == Travelling::responses;
 }
+
+/// Ends a request by who has responded, and not by how many have.
+class WaitCondition {
+ public:
+  virtual ~WaitCondition() = default;
+  /// Called for the responses in the order of their arrival, until it returns true. \param index of the target.
+  [[nodiscard]] virtual bool is_met_by(std::uint64_t index) = 0;
+};
 
 /// Describes one scatter–gather. Message i goes from the sender to targets[i], with kind `kind`, body ScatterItem{tag,
 /// i} and size bytes[i]; all depart at now(), in the order of i. A response is a message from targets[i] to the sender
@@ -63,6 +71,20 @@ struct ScatterRequest {
   std::uint64_t quorum = 0;
   LateResponses late = LateResponses::delivered;
   Travelling travelling = Travelling::both;
+  /// Ends the request as soon as it is met; may be null. If late responses are cancelled in virtual time, those that
+  /// arrive at that very moment still count.
+  WaitCondition* condition = nullptr;
+  /// If late responses are cancelled in virtual time: draws which of several simultaneous responses complete the
+  /// quorum. 0: those of the lowest targets.
+  std::uint64_t tie_seed = 0;
+};
+
+/// How far the transfers of a request had come when its end cancelled them.
+struct CutTransfers {
+  double unsent_bytes = 0;   ///< of the messages to the targets
+  double partial_bytes = 0;  ///< of responses that were still on their way
+  /// [targets] when each message passed the links, or would have; empty if the transport does not tell.
+  std::span<const VirtualTime> message_ends{};
 };
 
 /// The outcome of a scatter request.
@@ -71,6 +93,7 @@ struct Responses {
   std::uint64_t count = 0;                ///< number of responses that arrived in time
   std::span<const VirtualTime> arrivals;  ///< arrival time by target, [targets]; kNever: no response in time
   std::uint64_t cancelled = 0;            ///< messages and responses that were cancelled (LateResponses)
+  CutTransfers cut{};
 };
 
 /// The part of a scatter request whose targets belong to one logical process. A group can handle it in one call

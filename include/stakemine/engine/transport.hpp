@@ -9,6 +9,7 @@
 #include "stakemine/core/blocks.hpp"
 #include "stakemine/core/time.hpp"
 #include "stakemine/engine/message.hpp"
+#include "stakemine/engine/scatter_gather.hpp"
 
 #include <cstdint>
 #include <span>
@@ -71,6 +72,14 @@ class Transport {
   /// When the hub learns from nodes on the way that the missing responses of that batch will not come. This ends a
   /// request that has no deadline. Not before the last response; kNever if the hub does not learn it.
   [[nodiscard]] virtual VirtualTime request_ends_at() const { return kNever; }
+
+  /// The next messages belong to a request whose late responses are cancelled. \param tie_seed as in the request.
+  virtual void begin_request(std::uint64_t /*tie_seed*/) {}
+  /// If true, the two directions slow each other down. Such a request then passes send() and advance() until all its
+  /// messages have arrived, and end_request() sets the transport's time back.
+  [[nodiscard]] virtual bool couples_directions() const { return false; }
+  /// That request ends at this time. The result is valid until the next request begins.
+  virtual CutTransfers end_request(VirtualTime /*end*/) { return {}; }
 };
 
 /// A network in which messages do not affect each other. Each arrival depends only on the message itself, so every

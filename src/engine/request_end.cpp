@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/request_end.hpp"
+
+#include "core/tie_rank.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+namespace stakemine::engine {
+namespace {
+
+VirtualTime time_of_quorum(std::uint64_t quorum, std::span<const VirtualTime> arrivals) {
+  std::vector<VirtualTime> times(arrivals.begin(), arrivals.end());
+  const auto last = times.begin() + static_cast<std::ptrdiff_t>(quorum) - 1;
+  std::nth_element(times.begin(), last, times.end());
+  return *last;
+}
+
+VirtualTime time_of_condition(WaitCondition& condition, std::span<const VirtualTime> arrivals, VirtualTime latest) {
+  std::vector<std::pair<VirtualTime, std::uint64_t>> order;
+  for (std::uint64_t index = 0; index < arrivals.size(); ++index)
+    if (arrivals[index] < latest) order.emplace_back(arrivals[index], index);
+  std::sort(order.begin(), order.end());
+  for (const auto& [time, index] : order)
+    if (condition.is_met_by(index)) return time;
+  return latest;
+}
+
+}  // namespace
+
+RequestEnd find_request_end(const OpenRequest& open, std::span<const VirtualTime> arrivals, VirtualTime deadline) {
+  const ScatterRequest& request = open.request;
+  RequestEnd end{.time = deadline};
+  if (open.quorum() < arrivals.size()) end.time = std::min(end.time, time_of_quorum(open.quorum(), arrivals));
+  if (request.condition != nullptr) end.time = time_of_condition(*request.condition, arrivals, end.time);
+  if (end.time == deadline) return end;
+  std::uint64_t wanted = open.quorum();
+  for (std::uint64_t index = 0; index < arrivals.size(); ++index) {
+    if (arrivals[index] < end.time) --wanted;
+    if (arrivals[index] == end.time) end.at_end.push_back(index);
+  }
+  if (end.at_end.size() <= wanted) return end;
+  std::ranges::nth_element(end.at_end, end.at_end.begin() + static_cast<std::ptrdiff_t>(wanted), {},
+                           [&](std::uint64_t index) { return tie_rank(request.tie_seed, request.targets[index]); });
+  end.at_end.resize(wanted);
+  std::sort(end.at_end.begin(), end.at_end.end());
+  return end;
+}
+
+}  // namespace stakemine::engine
