@@ -132,6 +132,7 @@ py::dict describe(report::RunJobResult&& job, const experiment::ExperimentConfig
                 "validators"_a = text_of([&](auto& out) { report::write_validators_csv(out, kept->validators); }),
                 "parameters"_a = view_of(std::span<const double>{kept->parameters}, owner)};
   made["parameters"].attr("setflags")("write"_a = false);
+  if (kept->history) made["history"] = text_of(std::exchange(kept->history, nullptr));
   made["results"] = is_table_of_rounds(kept->results)
                         ? text_of([&](auto& out) { report::write_results_csv(out, kept->results); })
                         : "";
@@ -161,7 +162,7 @@ std::vector<Round> all_rounds(Round rounds) {
 
 py::dict run(const std::string& text, const std::string& file, const std::vector<std::string>& changes,
              const py::dict& functions, const py::object& on_round, const py::object& show,
-             const std::optional<std::string>& out, const std::string& start) {
+             const std::optional<std::string>& out, const std::string& start, bool writes_history) {
   Calls calls;
   std::vector<std::string> input_notes;  // The listener fills it on any thread, so it is read after the listener ends.
   std::optional<InputListener> listener{std::in_place, [&](const std::string& line) { input_notes.push_back(line); }};
@@ -177,7 +178,8 @@ py::dict run(const std::string& text, const std::string& file, const std::vector
                       .wanted_rounds = all_rounds(config.rounds),
                       .command_line = {"python"},
                       .progress = &watcher,
-                      .notify = [&](const std::string& line) { notes.push_back(printable(line)); }}};
+                      .notify = [&](const std::string& line) { notes.push_back(printable(line)); },
+                      .writes_history = writes_history}};
   report::RunJobResult result;
   calls.serve([&] { result = job.run(calls.stop_token()); }, [&] { watcher.show(); });
   const bool is_interrupt = calls.error() != nullptr && calls.error()->matches(PyExc_KeyboardInterrupt);
@@ -264,7 +266,7 @@ PYBIND11_MODULE(_core, module) {
   });
   module.attr("version") = STAKEMINE_VERSION;
   module.def("run", &run, py::kw_only(), "text"_a, "file"_a, "changes"_a, "functions"_a, "on_round"_a, "show"_a,
-             "out"_a, "start"_a);
+             "out"_a, "start"_a, "history"_a = false);
   module.def("check", &check, "text"_a, "file"_a, "changes"_a, "functions"_a = py::dict());
   module.def("describe_changes", [](const std::string& folder) { return report::describe_changes(folder); });
   module.attr("most_runs") = study::kMostTrials;

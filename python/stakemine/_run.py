@@ -31,6 +31,7 @@ class Run:
     rounds      a DataFrame with the columns of rounds.csv, and the metrics of a TorchModel
     miners      a DataFrame with the columns of miners.csv
     validators  a DataFrame with the columns of validators.csv; without rows if the network has no validators
+    history     a DataFrame with the columns of history.csv; None unless the run was asked for it
     parameters  of the final model; empty if nothing is learned
     buffers     by name, the buffers of a TorchModel that training has changed
     model       a trained copy of the module of a TorchModel, or the arrays of a FlowerTask; None for other models, and
@@ -40,6 +41,7 @@ class Run:
     # Runs that earlier releases pickled have none of these.
     model, buffers, _metrics = None, types.MappingProxyType({}), ""
     _validators = ""
+    _history = None  # the text of history.csv, or its path
     _page = None  # a function that returns the text of the page; it is not pickled
 
     def __init__(self, *, summary, config, rounds, miners, parameters, buffers=None, results="", validators=""):
@@ -92,6 +94,16 @@ class Run:
         return frame.astype({"group": "category", "behavior": "category", "stake": float, "reward": "int64"})
 
     @functools.cached_property
+    def history(self):
+        if self._history is None:
+            return None
+        import pandas
+
+        source = io.StringIO(self._history) if isinstance(self._history, str) else self._history
+        times = dict.fromkeys(("sent_s", "began_s", "done_s", "arrived_s", "ended_s"), float)
+        return pandas.read_csv(source, float_precision="round_trip", dtype={**times, "outcome": "category"})
+
+    @functools.cached_property
     def _page_data(self) -> "dict[str, Any]":
         from ._page import data_of
 
@@ -112,7 +124,7 @@ class Run:
         return frame(self._page and self._page())
 
     def __getstate__(self):
-        left_out = ("config", "rounds", "miners", "validators", "_page", "_page_data")
+        left_out = ("config", "rounds", "miners", "validators", "history", "_page", "_page_data")
         return {key: value for key, value in self.__dict__.items() if key not in left_out}
 
     def __repr__(self):
@@ -144,6 +156,11 @@ def text_of_cell(cell: str) -> str:
     return re.sub(r"^'(?='*[-+=@\t\r].)", "", cell) if cell.startswith("'") else cell
 
 
+def _history_in(folder: "str | pathlib.Path") -> "pathlib.Path | None":
+    file = pathlib.Path(folder, "history.csv").absolute()
+    return file if file.is_file() else None
+
+
 def _read_csv(text, index):
     import pandas
 
@@ -151,7 +168,7 @@ def _read_csv(text, index):
     return pandas.read_csv(io.StringIO(text), index_col=index, float_precision="round_trip", converters=texts)
 
 
-def run(config, *, seed=None, rounds=None, threads=None, set=None, out=None, force=False, resume=False, progress=None, on_round=None, workers=None):
+def run(config, *, seed=None, rounds=None, threads=None, set=None, out=None, force=False, resume=False, progress=None, on_round=None, workers=None, history=False):
     """Simulates a network and returns a Run.
 
     config    a dict, a file, or the name of a shipped config such as "quickstart"
@@ -164,6 +181,7 @@ def run(config, *, seed=None, rounds=None, threads=None, set=None, out=None, for
               StopIteration, the run ends
     workers   the number of processes that compute the miners of a TorchModel, a task object or a FlowerTask, or a
               concurrent.futures.Executor that does. The digest stays. Default: this process computes them
+    history   whether to record the times and the outcome of every assignment
 
     Ctrl-C raises Interrupted, whose `result` has the completed rounds.
     """
@@ -177,10 +195,10 @@ def run(config, *, seed=None, rounds=None, threads=None, set=None, out=None, for
     request = _config.Request(config, changes)
     with _own_code.in_workers(request.functions, workers), Line(progress) as line:
         with _own_code.with_true_remedies(request.functions):
-            return execute(request, out=out, start=start, show=line and line.show_round, on_round=on_round)
+            return execute(request, out=out, start=start, show=line and line.show_round, on_round=on_round, history=history)
 
 
-def execute(request, *, out=None, start="fresh", show=None, on_round=None):
+def execute(request, *, out=None, start="fresh", show=None, on_round=None, history=False):
     """Runs a request."""
     made = _core.run(
         text=request.text,
@@ -191,6 +209,7 @@ def execute(request, *, out=None, start="fresh", show=None, on_round=None):
         show=show,
         out=None if out is None else os.fspath(out),
         start=start,
+        history=bool(history),
     )
     working = request.functions.get(_learning.MODEL)
     if made["was_complete"]:
@@ -201,6 +220,7 @@ def execute(request, *, out=None, start="fresh", show=None, on_round=None):
         parts = ("summary", "config", "rounds", "miners", "validators", "parameters", "results")
         result = Run(**{key: made[key] for key in parts})
         result._page = made["page"]
+        result._history = _history_in(made["directory"]) if made["directory"] else made.get("history")
         if working:
             result.parameters, result.buffers = working.split(result.parameters)
     for note in [*made["notes"], *_own_code.finish(request.functions, result, is_interrupted=made["is_interrupt"])]:
@@ -259,6 +279,7 @@ def open(directory):
         validators=read("validators.csv") if (folder / "validators.csv").exists() else "",
         parameters=numpy.array(model.get("parameters", []), dtype=float),
     )
+    run._history = _history_in(folder)
     page = folder.absolute() / "report.html"
     run._page = lambda: page.read_text(encoding="utf-8", errors="replace") if page.is_file() else None
     return run

@@ -29,10 +29,14 @@ const config::ObjectDescription& QuorumOptions::description() {
   using Self = QuorumOptions;
   static const auto described =
       config::Description<Self>("quorum",
-                                "Validators vote on each round's aggregate; two thirds of their stake commit it.")
+                                "Validators vote on each round's aggregate; over two thirds of their stake commit it.")
           .field("timeout", &Self::timeout_s, "Time limit for the proposal and for each phase of votes.",
                  {.dimension = config::Dimension::duration,
                   .range = config::above(0),
+                  .relief = config::shortens("time limits")})
+          .field("timeout_step", &Self::timeout_step_s, "Added to the timeout with each further attempt of a round.",
+                 {.dimension = config::Dimension::duration,
+                  .range = config::at_least(0),
                   .relief = config::shortens("time limits")})
           .field("attempts", &Self::attempts,
                  "Maximum number of proposers in a round. If none succeeds, the round is not committed and the model "

@@ -15,7 +15,7 @@ QuorumTally::QuorumTally(std::span<const std::uint64_t> stake)
 
 bool QuorumTally::is_quorum(std::uint64_t held) const {
   __extension__ using Wide = unsigned __int128;
-  return total_ > 0 && 3 * static_cast<Wide>(held) >= 2 * static_cast<Wide>(total_);
+  return 3 * static_cast<Wide>(held) > 2 * static_cast<Wide>(total_);
 }
 
 VoteOutcome QuorumTally::add(std::uint32_t voter, Ballot ballot) {

@@ -66,13 +66,14 @@ Availability::Availability(const std::vector<ChurnConfig>& churn, const FaultyNo
     const auto outages = std::make_shared<const PeriodicOutages>(config.process);
     Part part{outages, config.effect, nodes.seed, stream, {}, {}};
     const auto* const trace = dynamic_cast<const TraceOutages*>(&outages->process());
-    if (trace != nullptr && trace->node_count() > nodes.group.size())
+    const std::size_t miners = nodes.group.size() - nodes.validators;
+    if (trace != nullptr && trace->node_count() > miners)
       throw UserError(fmt::format("{}: contains miner {}; expected indices below {}",
                                   config.process.options_as<TraceOutages::Options>()->path.path,
-                                  trace->node_count() - 1, nodes.group.size()));
+                                  trace->node_count() - 1, miners));
     const std::vector<bool> groups = groups_named(config.groups, nodes.names);
     part.concerns.resize(nodes.group.size());
-    for (std::uint32_t node = 0; node < nodes.group.size(); ++node)
+    for (std::uint32_t node = 0; node < (config.groups.empty() ? miners : nodes.group.size()); ++node)
       part.concerns[node] = groups[nodes.group[node]] && is_in_share(config, {nodes.seed, stream, node});
     part.cursors.resize(nodes.group.size());
     parts_.push_back(std::move(part));
@@ -101,6 +102,7 @@ void Availability::Part::step(std::uint32_t node, Cursor& cursor) const {
   VirtualTime up_since = cursor.begun ? cursor.outage.until : periodic.begin_of(period);
   if (cursor.begun) ++cursor.index;
   cursor.begun = true;
+  cursor.since = up_since;
   while (true) {
     cursor.outage = periodic.next({.seed = seed, .stream = stream, .node = node}, cursor.index, up_since);
     const VirtualTime end = periodic.begin_of(++period);
@@ -110,43 +112,80 @@ void Availability::Part::step(std::uint32_t node, Cursor& cursor) const {
   }
 }
 
-const Outage& Availability::Part::at(std::uint32_t node, VirtualTime time) {
-  Cursor& cursor = cursors[node];
-  if (!concerns[node]) return cursor.outage;
+Availability::Cursor Availability::Part::find(std::uint32_t node, VirtualTime time) const {
+  Cursor cursor = cursors[node];
+  if (!concerns[node] || (cursor.begun && cursor.since <= time && time < cursor.outage.until)) return cursor;
   const std::uint64_t period = static_cast<const PeriodicOutages&>(*process).period_at(time);
-  if (period > cursor.index >> kIndexBits) cursor = {.outage = {}, .index = period << kIndexBits, .begun = false};
+  if (period > cursor.index >> kIndexBits || time < cursor.since)
+    cursor = {.outage = {}, .index = period << kIndexBits};
   while (!cursor.begun || (cursor.outage.from != kNever && cursor.outage.until <= time)) step(node, cursor);
-  return cursor.outage;
+  return cursor;
+}
+
+const Outage& Availability::Part::at(std::uint32_t node, VirtualTime time) {
+  return (cursors[node] = find(node, time)).outage;
+}
+
+template <class Visit>
+void Availability::walk(std::uint32_t node, WhenDown effect, VirtualTime from, Visit visit) const {
+  std::vector<std::pair<const Part*, Cursor>> ahead;
+  for (const Part& part : parts_)
+    if (part.effect == effect && part.concerns[node]) ahead.emplace_back(&part, part.find(node, from));
+  while (!ahead.empty() && from != kNever) {
+    auto& [part, cursor] = *std::ranges::min_element(ahead, {}, [](const auto& one) { return one.second.outage.from; });
+    const Outage next{std::max(from, cursor.outage.from), cursor.outage.until};
+    if (next.from == kNever || (next.from < next.until && !visit(next))) return;
+    from = std::max(from, next.until);
+    if (from != kNever) part->step(node, cursor);
+  }
+}
+
+void Availability::forget_before(std::uint32_t node, VirtualTime time) {
+  for (Part& part : parts_) part.at(node, time);
+}
+
+VirtualTime Availability::down_at(std::uint32_t node, WhenDown effect, VirtualTime from) const {
+  VirtualTime first = kNever;
+  for (const Part& part : parts_)
+    if (part.effect == effect && from != kNever) first = std::min(first, part.find(node, from).outage.from);
+  return std::max(first, from);
+}
+
+VirtualTime Availability::fails_at(std::uint32_t node, VirtualTime from) const {
+  return std::min(down_at(node, WhenDown::crash, from), down_at(node, WhenDown::leave, from));
+}
+
+VirtualTime Availability::after_pauses(std::uint32_t node, VirtualTime begins, Duration takes) const {
+  if (down_at(node, WhenDown::pause, begins) > later(begins, takes)) return later(begins, takes);
+  walk(node, WhenDown::pause, begins, [&](const Outage& pause) {
+    if (pause.from > begins && pause.from >= later(begins, takes)) return false;
+    takes -= pause.from - begins;
+    begins = pause.until;
+    return true;
+  });
+  return later(begins, takes);
+}
+
+Duration Availability::time_down(std::uint32_t node, WhenDown effect, const Outage& period) const {
+  Duration total{};
+  walk(node, effect, period.from, [&](const Outage& outage) {
+    if (outage.from < period.until) total += std::min(outage.until, period.until) - outage.from;
+    return outage.until < period.until;
+  });
+  return total;
+}
+
+VirtualTime Availability::down_until(std::uint32_t node, VirtualTime time) const {
+  VirtualTime until = time;
+  for (const Part& part : parts_)
+    if (const Outage outage = part.find(node, time).outage; outage.from <= time) until = std::max(until, outage.until);
+  return until;
 }
 
 VirtualTime Availability::done(std::uint32_t node, VirtualTime begins, Duration takes) {
-  // Works on copies of the cursors, because the next call may ask about a time before this task ends.
-  constexpr std::size_t kFewParts = 8;
-  std::array<Cursor, kFewParts> few;
-  std::vector<Cursor> many(parts_.size() > kFewParts ? parts_.size() : 0);
-  const std::span<Cursor> ahead = many.empty() ? std::span{few}.first(parts_.size()) : std::span{many};
-  for (std::size_t i = 0; i < parts_.size(); ++i) {
-    parts_[i].at(node, begins);
-    ahead[i] = parts_[i].cursors[node];
-  }
-  VirtualTime now = begins;
-  while (true) {
-    std::size_t first = parts_.size();
-    for (std::size_t i = 0; i < parts_.size(); ++i) {
-      while (ahead[i].outage.from != kNever && ahead[i].outage.until <= now) parts_[i].step(node, ahead[i]);
-      if (ahead[i].outage.from == kNever) continue;
-      if (first == parts_.size() || ahead[i].outage.from < ahead[first].outage.from) first = i;
-    }
-    const VirtualTime done = later(now, takes);
-    if (first == parts_.size() || ahead[first].outage.from >= done) {
-      // A node that is down exactly when a task of length 0 starts does not do it.
-      if (first == parts_.size() || ahead[first].outage.from > now || takes.count() > 0) return done;
-    }
-    if (parts_[first].effect != WhenDown::pause) return kNever;
-    takes -= std::max(Duration{0}, ahead[first].outage.from - now);
-    now = ahead[first].outage.until;
-    if (now == kNever) return kNever;
-  }
+  forget_before(node, begins);
+  const VirtualTime fails = fails_at(node, begins), ends = after_pauses(node, begins, takes);
+  return fails < ends || fails == begins ? kNever : ends;
 }
 
 bool Availability::has_left(std::uint32_t node, VirtualTime time) {

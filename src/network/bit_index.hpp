@@ -2,6 +2,8 @@
 /// A set of small integers with fast search for neighbours.
 #pragma once
 
+#include "stakemine/core/archive.hpp"
+
 #include <bit>
 #include <cstddef>
 #include <cstdint>
@@ -63,6 +65,8 @@ class BitIndex {
     }
     return kNone;
   }
+
+  void serialize(Archive& archive) { archive(levels_); }
 
  private:
   struct First {

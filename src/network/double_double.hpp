@@ -2,6 +2,8 @@
 /// A number stored as the unevaluated sum of two doubles, with about 32 digits, for sums without accumulating errors.
 #pragma once
 
+#include "stakemine/core/archive.hpp"
+
 namespace stakemine::network {
 
 /// The error of each operation is below 2^-100 of the largest magnitude involved (Dekker 1971, "A floating-point
@@ -36,6 +38,8 @@ class DoubleDouble {
     const double rest = from - high_;
     return rest + (error_of(rest, from, -high_) - low_);
   }
+
+  void serialize(Archive& archive) { archive(high_, low_); }
 
  private:
   /// Returns a + b − sum exactly, where `sum` is their rounded sum.

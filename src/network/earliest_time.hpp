@@ -2,6 +2,8 @@
 /// Finds the earliest of many events whose times change often.
 #pragma once
 
+#include "stakemine/core/archive.hpp"
+
 #include <cstddef>
 #include <cstdint>
 #include <limits>
@@ -46,6 +48,8 @@ class EarliestTime {
     while (node < leaves_) node = nodes_[2 * node] == nodes_[1] ? 2 * node : 2 * node + 1;
     return static_cast<std::uint32_t>(node - leaves_);
   }
+
+  void serialize(Archive& archive) { archive(leaves_, nodes_); }
 
  private:
   static constexpr double kNone = std::numeric_limits<double>::infinity();

@@ -3,6 +3,8 @@
 
 #include "stakemine/config/description.hpp"
 
+#include <algorithm>
+
 namespace stakemine::network {
 namespace {
 
@@ -95,7 +97,7 @@ const config::ObjectDescription& ReorderingConfig::description() {
 
 const config::ObjectDescription& ChurnConfig::description() {
   static const auto described =
-      Description<ChurnConfig>("churn", "Miners or aggregators that are temporarily down.")
+      Description<ChurnConfig>("churn", "Miners, validators or aggregators that are temporarily down.")
           .choice(&ChurnConfig::process)
           .field(
               "effect", &ChurnConfig::effect,
@@ -103,7 +105,7 @@ const config::ObjectDescription& ChurnConfig::description() {
               "it continues when it is up again. leave: like crash, but the coordinator knows and gives it no work.")
           .field("share", &ChurnConfig::share, "Share of these miners that is affected.",
                  {.dimension = Dimension::share, .range = {.minimum = 0, .maximum = 1, .open_minimum = true}})
-          .field("groups", &ChurnConfig::groups, "Names of groups of miners; all if empty.")
+          .field("groups", &ChurnConfig::groups, "Names of groups of miners or validators; all miners if empty.")
           .field("aggregators", &ChurnConfig::aggregators,
                  "Numbers of aggregators of the exchange \"tree\", from 0. They are down instead of miners.")
           .check([](const ChurnConfig& churn, const ReportError& report_error) {
@@ -164,6 +166,23 @@ bool FaultsConfig::concern_messages() const {
 
 bool FaultsConfig::can_lose_messages() const {
   return loss.rate > 0 || !loss.windows.empty() || !partitions.empty() || !hub_outage.empty();
+}
+
+bool ChurnConfig::can_lose() const {
+  if (effect == WhenDown::crash || aggregators) return true;
+  const auto loses = [&](const Outage& outage) {
+    return effect == WhenDown::pause ? outage.until == kNever : outage.from > VirtualTime{};
+  };
+  if (process.options_as<WindowOutage::Options>() != nullptr) return loses(process.make()->next({}, 0, {}));
+  if (const auto* const trace = process.options_as<TraceOutages::Options>())
+    return std::ranges::any_of(TraceOutages{*trace}.outages(), loses);
+  const bool always_ends = process.options_as<ExponentialOutages::Options>() != nullptr ||
+                           process.options_as<WeibullOutages::Options>() != nullptr;
+  return effect == WhenDown::leave || !always_ends;
+}
+
+bool FaultsConfig::can_lose() const {
+  return can_lose_messages() || std::ranges::any_of(churn, &ChurnConfig::can_lose);
 }
 
 }  // namespace stakemine::network

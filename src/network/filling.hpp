@@ -2,6 +2,7 @@
 /// Progressive filling that recomputes only what has changed (fluid_system.hpp).
 #pragma once
 
+#include "stakemine/core/archive.hpp"
 #include "stakemine/network/fluid_system.hpp"
 
 #include "network/double_double.hpp"
@@ -30,6 +31,8 @@ class Filling {
   [[nodiscard]] double rate(Id activity) const { return activities_[activity].rate; }
   [[nodiscard]] std::size_t slots() const { return activities_.size(); }
 
+  void serialize(Archive& archive) { archive(activities_, rests_, unused_, added_, resources_, relieved_, solution_); }
+
  private:
   static constexpr std::uint32_t kNone = ~std::uint32_t{0};
   static constexpr double kNever = std::numeric_limits<double>::infinity();
@@ -38,6 +41,7 @@ class Filling {
     std::uint32_t resource;
     std::uint32_t position;  ///< in the resource's list of members
     double load;
+    void serialize(Archive& archive) { archive(resource, position, load); }
   };
   /// The data needed to sum over a resource's members.
   struct State {
@@ -45,17 +49,20 @@ class Filling {
     double weight = 1;                 ///< 1 / penalty
     std::uint32_t bottleneck = kNone;  ///< the resource that limits it; kNone: its own bound
     bool is_free = false;              ///< whether its rate is still rising
+    void serialize(Archive& archive) { archive(rate, level, weight, bottleneck, is_free); }
   };
   static_assert(sizeof(State) == 32);
   struct Rest {
     double bound = 0;
     std::uint32_t unfrozen_in = 0;  ///< the last solution that included it
     std::vector<Use> uses;
+    void serialize(Archive& archive) { archive(bound, unfrozen_in, uses); }
   };
   struct Member {
     Id activity;
     std::uint32_t use;
     double load;
+    void serialize(Archive& archive) { archive(activity, use, load); }
   };
   struct Resource {
     double capacity = 0;
@@ -72,6 +79,10 @@ class Filling {
     double held_level = kNever, settled_level = kNever;
 
     void merge_settled();
+    void serialize(Archive& archive) {
+      archive(capacity, members, rest, free_weight, queued_level, touched_in, is_to_check, free_count, held_count,
+              settled_count, held_level, settled_level);
+    }
   };
   /// An event that may happen when the filling reaches its level.
   struct Event {

@@ -3,6 +3,7 @@
 
 #include "stakemine/core/assert.hpp"
 
+#include "network/carried_bytes.hpp"
 #include "network/fluid_units.hpp"
 #include "network/tcp_network.hpp"
 
@@ -124,7 +125,7 @@ void FluidNetwork::do_submit(std::span<const Transfer> transfers) {
     }
     made.handle = free_.back();
     free_.pop_back();
-    in_transit_[made.handle] = {transfer.id, transfer.bytes, transfer.direction};
+    in_transit_[made.handle] = {transfer.id, transfer.bytes, transfer.direction, transfer.node};
     made.source = transfer.source;
     made.sequence = transfer.sequence;
     singles_.add(made);
@@ -141,7 +142,7 @@ void FluidNetwork::do_advance(VirtualTime until, std::vector<Arrival>& arrivals)
     const InTransit& transfer = in_transit_[arrived->handle];
     arrivals.push_back({arrived->time, transfer.id});
     DirectionState& state = state_of(transfer.direction);
-    state.bytes += transfer.bytes;
+    state.bytes += static_cast<double>(transfer.bytes);
     --state.in_transit;
     free_.push_back(arrived->handle);
   }
@@ -159,7 +160,7 @@ bool FluidNetwork::carry(const TransferBatch& batch, VirtualTime before, std::sp
   DirectionState& state = state_of(batch.direction);
   if (!directions_independent_ || state.in_transit > 0) return false;
   FluidTraffic traffic{capacities_};
-  std::uint64_t bytes = 0;
+  double bytes = 0;
   std::size_t departed = 0;
   for (std::uint32_t i = 0; i < batch.nodes.size(); ++i) {
     arrivals[i] = kNever;
@@ -167,7 +168,7 @@ bool FluidNetwork::carry(const TransferBatch& batch, VirtualTime before, std::sp
     if (start == kNever) continue;
     Flow made = flow(state, batch.nodes[i], start, batch.bytes[i]);
     ++departed;
-    bytes += batch.bytes[i];
+    bytes += static_cast<double>(batch.bytes[i]);
     if (made.begins == kNever) continue;
     made.source = made.handle = i;
     traffic.add(made);
@@ -182,8 +183,22 @@ bool FluidNetwork::carry(const TransferBatch& batch, VirtualTime before, std::sp
 }
 
 HubTraffic FluidNetwork::traffic() const {
-  return {down_.bytes, up_.bytes, static_cast<double>(down_.bytes) / (hub_link_.from_hub_bps() / kBitsPerByte),
-          static_cast<double>(up_.bytes) / (hub_link_.to_hub_bps() / kBitsPerByte)};
+  return hub_traffic(down_.bytes, up_.bytes, hub_link_);
+}
+
+void FluidNetwork::do_rewind() {
+  singles_ = FluidTraffic{capacities_};
+  until_ = VirtualTime::min();
+  note_next();
+}
+
+void FluidNetwork::serialize(Archive& archive) {
+  archive(down_.bytes, up_.bytes, down_.in_transit, up_.in_transit, in_transit_, free_, ended_, until_, next_);
+  if (in_transit_.empty()) return;  // There have been only batches.
+  singles_.serialize(archive, [&](std::uint32_t handle) {
+    const InTransit& transfer = in_transit_.at(handle);
+    return flow(state_of(transfer.direction), transfer.node, {}, transfer.bytes).activity;
+  });
 }
 
 }  // namespace stakemine::network

@@ -33,10 +33,10 @@ class FluidNetwork final : public Network {
   [[nodiscard]] bool carries_batches() const override { return directions_independent_; }
   [[nodiscard]] bool carry(const TransferBatch& batch, VirtualTime before, std::span<VirtualTime> arrivals) override;
   void cancel_late(Direction direction, VirtualTime, std::uint64_t bytes) override {
-    state_of(direction).bytes -= bytes;
+    state_of(direction).bytes -= static_cast<double>(bytes);
   }
   [[nodiscard]] HubTraffic traffic() const override;
-  void serialize(Archive& archive) override { archive(down_.bytes, up_.bytes); }
+  void serialize(Archive& archive) override;
 
  private:
   /// Properties of a node's transfers in one direction.
@@ -49,11 +49,13 @@ class FluidNetwork final : public Network {
     std::vector<Route> routes;  ///< [nodes]
     std::vector<ResourceUse> uses;
     std::uint64_t in_transit = 0;  ///< submitted and not yet arrived
-    std::uint64_t bytes = 0;       ///< arrived so far
+    double bytes = 0;              ///< arrived so far
   };
   struct InTransit {
     std::uint64_t id = 0, bytes = 0;
     Direction direction = Direction::to_node;
+    std::uint32_t node = 0;
+    void serialize(Archive& archive) { archive(id, bytes, direction, node); }
   };
 
   [[nodiscard]] DirectionState& state_of(Direction direction) { return direction == Direction::to_node ? down_ : up_; }
@@ -65,6 +67,7 @@ class FluidNetwork final : public Network {
                           std::uint64_t bytes) const;
   void do_submit(std::span<const Transfer> transfers) override;
   void do_advance(VirtualTime until, std::vector<Arrival>& arrivals) override;
+  void do_rewind() override;
   void note_next();
 
   std::vector<double> capacities_;

@@ -80,6 +80,7 @@ class FluidStar::State {
   Duration lookahead() const { return lookahead_; }
   std::uint64_t total_bytes() const { return total_bytes_; }
   double busy_s() const { return static_cast<double>(total_bytes_) / capacity_Bps_; }
+  void serialize(Archive& archive) { archive(shares_, clock_, until_, transfers_, joining_, submitted_, total_bytes_); }
 
  private:
   void run(VirtualTime until, std::vector<Arrival>& arrivals) {
@@ -161,6 +162,7 @@ class FluidStar::State {
   struct Transfer {
     std::uint64_t id, bytes;
     std::uint32_t node;
+    void serialize(Archive& archive) { archive(id, bytes, node); }
   };
   /// Transfers that have not arrived. Entries are reused.
   class Transfers {
@@ -178,6 +180,7 @@ class FluidStar::State {
     void remove(std::uint32_t handle) { free_.push_back(handle); }
     const Transfer& operator[](std::uint32_t handle) const { return all_[handle]; }
     void fetch(std::uint32_t handle) const { __builtin_prefetch(&all_[handle]); }
+    void serialize(Archive& archive) { archive(all_, free_); }
 
    private:
     std::vector<Transfer> all_;
@@ -220,6 +223,10 @@ std::uint64_t FluidStar::total_bytes() const {
 }
 double FluidStar::busy_s() const {
   return state_->busy_s();
+}
+
+void FluidStar::serialize(Archive& archive) {
+  state_->serialize(archive);
 }
 
 }  // namespace stakemine::network

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/network/fluid_system.hpp"
 
+#include "stakemine/core/archive.hpp"
 #include "stakemine/core/assert.hpp"
 
 #include "network/earliest_time.hpp"
@@ -63,10 +64,13 @@ class FluidSystem::State {
     return filling_.rate(activity);
   }
 
+  void serialize(Archive& archive) { archive(filling_, finish_, left_, now_s_, running_); }
+
  private:
   /// Remaining work of an activity when its rate last changed.
   struct Left {
     double work, since_s;
+    void serialize(Archive& archive) { archive(work, since_s); }
   };
 
   Filling filling_;
@@ -102,6 +106,10 @@ std::size_t FluidSystem::running() const {
 }
 double FluidSystem::rate(Id activity) {
   return state_->rate(activity);
+}
+
+void FluidSystem::serialize(Archive& archive) {
+  state_->serialize(archive);
 }
 
 }  // namespace stakemine::network

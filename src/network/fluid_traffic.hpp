@@ -6,6 +6,7 @@
 #include "stakemine/network/fluid_system.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <vector>
 
@@ -18,6 +19,8 @@ struct Flow {
   std::uint64_t sequence = 0;
   std::uint32_t handle = 0;  ///< chosen by the caller
   Activity activity;         ///< its uses must not change or move until it has ended
+
+  void serialize(Archive& archive) { archive(begins, source, sequence, handle); }
 };
 
 struct FlowEnd {
@@ -25,6 +28,8 @@ struct FlowEnd {
   std::uint32_t source = 0;
   std::uint64_t sequence = 0;
   std::uint32_t handle = 0;
+
+  void serialize(Archive& archive) { archive(time, source, sequence, handle); }
 };
 
 /// The results are a function of the flows alone. They do not depend on the order of add() or on the steps of
@@ -40,6 +45,11 @@ class FluidTraffic {
   /// Lower bound on the next end; kNever if no flow ends before the end of virtual time.
   [[nodiscard]] VirtualTime next();
   [[nodiscard]] std::size_t in_transit() const { return waiting_.size() + system_.running(); }
+  /// Saves or restores all flows. \param activity_of returns the activity of the flow with a handle.
+  void serialize(Archive& archive, const std::function<Activity(std::uint32_t)>& activity_of) {
+    archive(system_, waiting_, running_);
+    for (Flow& flow : waiting_) flow.activity = activity_of(flow.handle);
+  }
 
  private:
   struct Running {

@@ -2,6 +2,8 @@
 /// Finds the next flow to finish when the fair-share level may change arbitrarily. Used in WaterFilling's worst case.
 #pragma once
 
+#include "stakemine/core/archive.hpp"
+
 #include "network/double_double.hpp"
 
 #include <cstdint>
@@ -44,8 +46,11 @@ class KineticTree {
     std::uint32_t boundary = 0;
     double next_s = kNone;  ///< seconds from now; kNone: no slot is active
     std::uint32_t next_slot = 0;
+    void serialize(Archive& archive) { archive(level, boundary, next_s, next_slot); }
   };
   [[nodiscard]] Shares share(double capacity);
+
+  void serialize(Archive& archive) { archive(blocks_, q_, b_, need_, nodes_); }
 
  private:
   static constexpr std::uint32_t kBlock = 16;
@@ -54,6 +59,7 @@ class KineticTree {
     double value = kNone;  ///< smallest D/q if all lose q, or smallest D if all lose λ
     double slope = 0;      ///< its decrease per unit of v (1/q), or per second (q)
     std::uint32_t slot = 0;
+    void serialize(Archive& archive) { archive(value, slope, slot); }
   };
   struct Node {
     Winner own, level;
@@ -61,6 +67,9 @@ class KineticTree {
            level_valid_for_tau = kNone;  ///< how much v and τ may pass before a winner in this subtree may change
     double tau = 0, v = 0;               ///< applied to this node but not yet to its children
     DoubleDouble rate, weight;           ///< Σ b and Σ b/q of the active slots
+    void serialize(Archive& archive) {
+      archive(own, level, own_valid_for_v, level_valid_for_tau, tau, v, rate, weight);
+    }
   };
 
   [[nodiscard]] bool is_leaf(std::uint32_t node) const { return node >= blocks_; }

@@ -5,6 +5,7 @@
 #include "stakemine/core/random.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -63,6 +64,7 @@ MessageFaults::MessageFaults(const FaultsConfig& config, const FaultyNodes& node
   };
   for (const HubOutageConfig& outage : config.hub_outage)
     add(outage.process, "hub outage", std::vector<bool>(nodes.names.size(), true), {});
+  hub_cuts_ = cuts_.size();
   for (const PartitionConfig& partition : config.partitions) {
     std::vector<std::string> all = partition.groups;
     all.insert(all.end(), partition.regions.begin(), partition.regions.end());
@@ -94,18 +96,54 @@ void MessageFaults::Cut::extend_to(VirtualTime time) {
     known.push_back(process->next(key, known.size(), known.empty() ? VirtualTime{} : known.back().until));
 }
 
-bool MessageFaults::Cut::is_active_at(VirtualTime time) {
+Outage MessageFaults::Cut::at(VirtualTime time) {
+  if (time == kNever) return {};
   extend_to(time);
-  const auto next = std::ranges::upper_bound(known, time, {}, &Outage::from);
-  return next != known.begin() && time < std::prev(next)->until;
+  return *std::ranges::upper_bound(known, time, {}, &Outage::until);
+}
+
+bool MessageFaults::concerns(const Cut& cut, std::uint32_t node) const {
+  return cut.groups[nodes_.group[node]] ||
+         (!nodes_.place.empty() && !cut.places.empty() && cut.places[nodes_.place[node]]);
 }
 
 bool MessageFaults::is_cut(VirtualTime time, std::uint32_t node) {
-  return std::ranges::any_of(cuts_, [&](Cut& cut) {
-    const bool concerns = cut.groups[nodes_.group[node]] ||
-                          (!nodes_.place.empty() && !cut.places.empty() && cut.places[nodes_.place[node]]);
-    return concerns && cut.is_active_at(time);
-  });
+  return std::ranges::any_of(cuts_, [&](Cut& cut) { return concerns(cut, node) && cut.at(time).from <= time; });
+}
+
+VirtualTime MessageFaults::cut_until(std::uint32_t node, VirtualTime time) {
+  VirtualTime until = time;
+  const auto include = [&](const Outage& outage) {
+    if (outage.from <= time) until = std::max(until, outage.until);
+  };
+  for (Cut& cut : cuts_)
+    if (concerns(cut, node)) include(cut.at(time));
+  for (const Window& window : loss_.windows)
+    if (window.rate >= 1 && window.groups[nodes_.group[node]]) include(window.open);
+  return until;
+}
+
+VirtualTime MessageFaults::hub_fails_at(VirtualTime from) {
+  VirtualTime first = kNever;
+  for (Cut& cut : std::span{cuts_}.first(hub_cuts_)) first = std::min(first, cut.at(from).from);
+  return std::max(first, from);
+}
+
+VirtualTime MessageFaults::arrival(MessageFate& fate, VirtualTime departure, Duration takes) {
+  while (!fate.lost) {
+    const VirtualTime sent = later(departure, fate.retransmission_delay), fails = hub_fails_at(sent);
+    const VirtualTime arrives = later(later(sent, takes), fate.reordering_delay + fate.jitter);
+    if (fails >= arrives) return arrives;
+    VirtualTime again = kNever;
+    if (retransmit_ && fate.retransmissions + 1 < retransmit_->attempts)
+      again = later(
+          fails, duration_from_seconds(retransmit_->timeout_s * std::pow(retransmit_->backoff, fate.retransmissions)));
+    fate.lost = again == kNever;
+    if (fate.lost) break;
+    fate.retransmission_delay = again - departure;
+    ++fate.retransmissions;
+  }
+  return kNever;
 }
 
 std::vector<CutWindow> MessageFaults::cuts(VirtualTime begins, VirtualTime ends) {

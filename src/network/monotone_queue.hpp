@@ -2,6 +2,8 @@
 /// A priority queue for times, which are mostly removed in increasing order.
 #pragma once
 
+#include "stakemine/core/archive.hpp"
+
 #include <algorithm>
 #include <array>
 #include <bit>
@@ -113,6 +115,10 @@ class MonotoneQueue {
         buckets_[64 * word + static_cast<std::size_t>(std::countr_zero(bits))] = std::vector<Entry>();
     for (std::vector<Entry>* list : {&in_order_, &near_, &below_limit_}) list->clear();
     limit_ = size_ = popped_ = 0;
+  }
+
+  void serialize(Archive& archive) {
+    archive(in_order_, popped_, near_, below_limit_, buckets_, occupied_, limit_, size_);
   }
 
  private:

@@ -2,6 +2,8 @@
 /// Nodes behind one shared link. The transfers of a node share the node's own link first.
 #pragma once
 
+#include "stakemine/core/archive.hpp"
+
 #include "network/water_filling.hpp"
 
 #include <cstdint>
@@ -38,6 +40,8 @@ class NodeShares {
   [[nodiscard]] bool is_idle() const { return filling_.active() == 0; }
   void reset() { filling_.reset(); }
 
+  void serialize(Archive& archive) { archive(filling_, nodes_, node_of_, has_second_slots_, overlaps_); }
+
  private:
   explicit NodeShares(WaterFilling filling)
       : filling_(std::move(filling)), node_count_(static_cast<std::uint32_t>(filling_.slots())) {}
@@ -46,11 +50,22 @@ class NodeShares {
     std::uint32_t active = 0;
     std::uint32_t transfer = 0;  ///< the transfer that finishes first
     double mark = 0;             ///< of that transfer
+    void serialize(Archive& archive) { archive(active, transfer, mark); }
   };
   /// Data of a node that has had two or more transfers at once; kept for reuse.
   struct Overlap {
     std::vector<std::pair<double, std::uint32_t>> others;  ///< a heap of (mark, transfer)
     std::vector<std::uint32_t> slots;                      ///< for k = 3, 4, …
+    void serialize(Archive& archive) {
+      std::vector<double> marks;
+      for (const auto& other : others) marks.push_back(other.first);
+      archive(slots, marks);
+      others.resize(marks.size());
+      for (std::size_t i = 0; i < marks.size(); ++i) {
+        others[i].first = marks[i];
+        archive(others[i].second);
+      }
+    }
   };
   [[nodiscard]] std::uint32_t slot(std::uint32_t node, std::uint32_t active);
   void add_second_slots();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "network/star_network.hpp"
 
+#include "network/carried_bytes.hpp"
 #include "network/fluid_units.hpp"
 #include "network/tcp_network.hpp"
 
@@ -117,7 +118,9 @@ void StarNetwork::do_advance(VirtualTime until, std::vector<Arrival>& arrivals) 
   for (DirectionState* each : {&down_, &up_}) {
     if (!each->fluid) continue;
     const std::size_t before = arrived_.size();
+    const std::uint64_t bytes_before = each->fluid->total_bytes();
     each->fluid->advance(until, arrived_);
+    each->carried_bytes += static_cast<double>(each->fluid->total_bytes() - bytes_before);
     each->in_transit -= arrived_.size() - before;
   }
   in_order_.clear();
@@ -133,7 +136,6 @@ bool StarNetwork::carry(const TransferBatch& batch, VirtualTime before, std::spa
   DirectionState& state = state_of(batch.direction);
   if (state.in_transit > 0) return false;
   FluidStar& batches = batches_of(batch.direction);
-  const std::uint64_t bytes_before = batches.total_bytes();
   if (!batches.carry({.start = batch.starts,
                       .bytes = batch.bytes,
                       .node = batch.nodes,
@@ -142,24 +144,27 @@ bool StarNetwork::carry(const TransferBatch& batch, VirtualTime before, std::spa
                       .equal_transfers = equal_transfers_},
                      before, arrivals))
     return false;
-  state.carried_bytes += batches.total_bytes() - bytes_before;
+  double bytes = 0;
+  for (std::size_t i = 0; i < arrivals.size(); ++i)
+    if (arrivals[i] != kNever) bytes += static_cast<double>(batch.bytes[i]);
+  state.carried_bytes += bytes;
   return true;
 }
 
 void StarNetwork::serialize(Archive& archive) {
-  std::uint64_t down = bytes_of(down_), up = bytes_of(up_);
-  archive(down, up);
-  if (!archive.reads()) return;
-  down_.carried_bytes += down - bytes_of(down_);
-  up_.carried_bytes += up - bytes_of(up_);
+  archive(in_transit_, free_);
+  for (const Direction direction : {Direction::to_node, Direction::to_hub}) {
+    DirectionState& state = state_of(direction);
+    bool has_singles = state.fluid.has_value();
+    archive(state.carried_bytes, state.in_transit, has_singles);
+    if (archive.reads()) state.fluid.reset();
+    if (archive.reads() && has_singles) state.fluid = batches_of(direction).make_idle_copy();
+    if (has_singles) archive(*state.fluid);
+  }
 }
 
 HubTraffic StarNetwork::traffic() const {
-  const std::uint64_t down = bytes_of(down_), up = bytes_of(up_);
-  const auto busy_s = [](std::uint64_t bytes, double hub_bps) {
-    return kBitsPerByte * static_cast<double>(bytes) / hub_bps;
-  };
-  return {down, up, busy_s(down, hub_.from_hub_bps()), busy_s(up, hub_.to_hub_bps())};
+  return hub_traffic(down_.carried_bytes, up_.carried_bytes, hub_);
 }
 
 }  // namespace stakemine::network

@@ -23,7 +23,7 @@ class StarNetwork final : public Network {
   [[nodiscard]] VirtualTime next_event() const override;
   [[nodiscard]] bool carry(const TransferBatch& batch, VirtualTime before, std::span<VirtualTime> arrivals) override;
   void cancel_late(Direction direction, VirtualTime, std::uint64_t bytes) override {
-    state_of(direction).carried_bytes -= bytes;
+    state_of(direction).carried_bytes -= static_cast<double>(bytes);
   }
   [[nodiscard]] HubTraffic traffic() const override;
   void serialize(Archive& archive) override;
@@ -33,6 +33,7 @@ class StarNetwork final : public Network {
   struct InTransit {
     std::uint64_t sequence, id;
     std::uint32_t source;
+    void serialize(Archive& archive) { archive(sequence, id, source); }
   };
   struct Arriving {
     VirtualTime time;
@@ -54,17 +55,14 @@ class StarNetwork final : public Network {
 
   struct DirectionState {
     std::optional<FluidStar> fluid;
-    std::uint64_t in_transit = 0;     ///< transfers submitted and not yet arrived
-    std::uint64_t carried_bytes = 0;  ///< in batches
+    std::uint64_t in_transit = 0;  ///< transfers submitted and not yet arrived
+    double carried_bytes = 0;
   };
 
   [[nodiscard]] FluidStar& batches_of(Direction direction) {
     return direction == Direction::to_hub && uploads_ ? *uploads_ : batches_;
   }
   [[nodiscard]] DirectionState& state_of(Direction direction) { return direction == Direction::to_node ? down_ : up_; }
-  [[nodiscard]] static std::uint64_t bytes_of(const DirectionState& state) {
-    return state.carried_bytes + (state.fluid ? state.fluid->total_bytes() : 0);
-  }
   void do_submit(std::span<const Transfer> transfers) override;
   void do_advance(VirtualTime until, std::vector<Arrival>& arrivals) override;
   void submit(Direction direction, std::span<const Transfer> transfers);

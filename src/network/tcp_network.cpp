@@ -66,7 +66,7 @@ void TcpNetwork::do_submit(std::span<const Transfer> transfers) {
   const double part = equal_part(batch.nodes.size());
   FirstWindows queue{tcp_, routes_.from_hub_Bps};
   starts_.resize(batch.nodes.size());
-  for (std::size_t i = 0; i < starts_.size(); ++i)
+  for (std::size_t left = starts_.size(), i = batch.first; left > 0; --left, i = i + 1 == starts_.size() ? 0 : i + 1)
     starts_[i] = delayed_start({.start = batch.starts[batch.starts.size() == 1 ? 0 : i],
                                 .bytes = batch.bytes[i],
                                 .node = batch.nodes[i],

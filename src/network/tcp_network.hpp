@@ -47,12 +47,15 @@ class TcpNetwork final : public Network {
     fluid_->cancel_late(direction, at, bytes);
   }
   [[nodiscard]] HubTraffic traffic() const override { return fluid_->traffic(); }
-  /// While nothing is in transit, no first window waits, so this class has no state of its own.
-  void serialize(Archive& archive) override { fluid_->serialize(archive); }
+  void serialize(Archive& archive) override { archive(*fluid_, singles_); }
 
  private:
   void do_submit(std::span<const Transfer> transfers) override;
   void do_advance(VirtualTime until, std::vector<Arrival>& arrivals) override { fluid_->advance(until, arrivals); }
+  void do_rewind() override {
+    fluid_->rewind();
+    singles_ = {tcp_, routes_.from_hub_Bps};
+  }
   /// The path of a node's transfer. \param part of the common links that it gets.
   [[nodiscard]] TcpPath path_of(std::size_t node, Direction direction, double part) const;
   /// When a transfer starts to flow. \param part of the common links that it gets.

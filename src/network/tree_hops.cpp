@@ -4,6 +4,7 @@
 #include "stakemine/core/interruption.hpp"
 #include "stakemine/network/star.hpp"
 
+#include "core/tie_rank.hpp"
 #include "network/fluid_units.hpp"
 #include "network/tcp_network.hpp"
 
@@ -69,7 +70,8 @@ void run_border_flows(std::span<const double> capacities, std::span<BorderFlow> 
 
 }  // namespace
 
-VirtualTime keep_first_arrivals(std::span<VirtualTime> arrivals, std::size_t wanted, VirtualTime limit) {
+VirtualTime keep_first_arrivals(std::span<VirtualTime> arrivals, std::size_t wanted, VirtualTime limit,
+                                std::uint64_t tie_seed) {
   std::size_t in_time = 0;
   VirtualTime last = VirtualTime::min();
   for (VirtualTime& arrival : arrivals) {
@@ -84,7 +86,9 @@ VirtualTime keep_first_arrivals(std::span<VirtualTime> arrivals, std::size_t wan
   std::vector<std::pair<VirtualTime, std::size_t>> order;
   for (std::size_t child = 0; child < arrivals.size(); ++child) order.emplace_back(arrivals[child], child);
   const auto final_one = order.begin() + static_cast<std::ptrdiff_t>(wanted) - 1;
-  std::nth_element(order.begin(), final_one, order.end());
+  std::ranges::nth_element(order, final_one, {}, [&](const auto& one) {
+    return std::pair{one.first, tie_rank(tie_seed, one.second)};
+  });
   for (auto late = final_one + 1; late != order.end(); ++late) arrivals[late->second] = kNever;
   return final_one->first;
 }

@@ -23,9 +23,10 @@ struct HopTransfers {
   std::vector<VirtualTime> arrivals;  ///< the result; `cancelled` or later if a transfer does not end before
 };
 
-/// Keeps the first `wanted` arrivals before `limit`, and sets the others to kNever. Of simultaneous ones, the lower
-/// index comes first. Returns when the parent stops: at the last of them, or at `limit` if there are fewer.
-[[nodiscard]] VirtualTime keep_first_arrivals(std::span<VirtualTime> arrivals, std::size_t wanted, VirtualTime limit);
+/// Keeps the first `wanted` arrivals before `limit`, and sets the others to kNever. The seed orders simultaneous
+/// ones (tie_rank). Returns when the parent stops: at the last of them, or at `limit` if there are fewer.
+[[nodiscard]] VirtualTime keep_first_arrivals(std::span<VirtualTime> arrivals, std::size_t wanted, VirtualTime limit,
+                                              std::uint64_t tie_seed);
 
 struct BorderTraffic;
 

@@ -440,4 +440,16 @@ std::vector<std::uint32_t> WaterFilling::active_slots() const {
   return slots;
 }
 
+void WaterFilling::serialize(Archive& archive) {
+  bool has_tree = tree_ != nullptr;
+  archive(now_, level_, is_settled_, own_slots_, own_by_rank_, active_, boundary_, bounded_, sharing_, bounded_rate_);
+  archive(sharing_weight_, service_, ends_, services_, waiting_, events_, moves_, shares_, has_tree);
+  if (archive.reads()) {
+    slots_ = own_slots_;
+    by_rank_ = own_by_rank_;
+    tree_ = has_tree ? std::make_unique<KineticTree>(std::vector{1.0}, std::vector{1.0}) : nullptr;
+  }
+  if (has_tree) archive(*tree_);
+}
+
 }  // namespace stakemine::network

@@ -98,6 +98,8 @@ class WaterFilling {
   [[nodiscard]] std::size_t active() const { return bounded_ + sharing_; }
   /// Whether the slots are in the tree.
   [[nodiscard]] bool is_kinetic() const { return tree_ != nullptr; }
+  /// Saves or restores the whole state. The slots must not be borrowed.
+  void serialize(Archive& archive);
 
  private:
   friend class LineStarts;
@@ -111,6 +113,7 @@ class WaterFilling {
 
     [[nodiscard]] double need_of(double work) const { return work * mark / bound; }
     [[nodiscard]] double weight() const { return bound / mark; }  ///< 1/p
+    void serialize(Archive& archive) { archive(mark, bound, key, rank, key_low); }
   };
   static constexpr float kWaiting = std::numeric_limits<float>::infinity();
   static constexpr double kIdle = std::numeric_limits<double>::quiet_NaN();

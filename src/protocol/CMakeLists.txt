@@ -14,4 +14,5 @@ stakemine_module(NAME protocol
           downtime.cpp miner_speeds.cpp old_round_members.cpp
           tree_rule.cpp
           matches.cpp overlap_verification.cpp
+          node_faults.cpp stage_driver.cpp stages/close_collection.cpp work_book.cpp work_turns.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy)

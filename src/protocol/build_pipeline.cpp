@@ -8,6 +8,7 @@
 #include "protocol/stages/aggregate_updates.hpp"
 #include "protocol/stages/assign_work.hpp"
 #include "protocol/stages/await_results.hpp"
+#include "protocol/stages/close_collection.hpp"
 #include "protocol/stages/collect_updates.hpp"
 #include "protocol/stages/commit_aggregate.hpp"
 #include "protocol/stages/evaluate_model.hpp"
@@ -99,7 +100,7 @@ bool has_stop_condition(const ProtocolSetup& setup) {
   return setup.stop_when.has_value();
 }
 bool has_checkpoints(const ProtocolSetup& setup) {
-  return setup.checkpoints != nullptr;
+  return is_synchronous(setup) && setup.checkpoints != nullptr;
 }
 
 // The stages of a round in order, each with the condition under which a run has it. Each has its file in stages/.
@@ -107,10 +108,11 @@ bool has_checkpoints(const ProtocolSetup& setup) {
 constexpr StageEntry kStages[] = {
     stage<AssignWork>(is_synchronous),                  // divides the shards among the miners, by stake
     stage<SendModel>(sends_model_separately),           // sends the model to miners that are already computing
-    stage<CollectUpdates>(shows_updates),               // miners train and respond; attackers replace their updates
+    stage<CollectUpdates>(shows_updates),               // miners train and respond
     stage<SecureAggregation>(hides_updates),            // the same, but the coordinator sees only the sum
-    stage<FetchUpdates>(gathers_all),                   // simulates how each miner downloads all updates
     stage<ReduceUpdates>(reduces_in_rings),             // simulates how updates travel around rings of miners
+    stage<CloseCollection>(is_synchronous),             // attackers replace their updates; the first copies are kept
+    stage<FetchUpdates>(gathers_all),                   // simulates how each miner downloads all updates
     stage<AwaitResults>(has_own_clocks),                // waits for the exchange as far as miners need its result
     stage<TakeMajority>(takes_majority),                // keeps the replicated copies on which a majority agrees
     stage<VerifyUpdates>(is_verified),                  // finds wrong updates by audits and copies

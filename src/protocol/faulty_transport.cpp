@@ -54,9 +54,27 @@ void note(const RequestFaults& tallies, RoundRecord& round) {
   round.metrics.set(kDuplicates, tally.duplicates);
 }
 
-network::MessageFate FaultyTransport::fate(Way way, engine::ActorId node, std::uint64_t tag, VirtualTime departure) {
-  return faults_.fate(miner_of(node), way == Way::to_nodes ? network::Direction::to_node : network::Direction::to_hub,
-                      tag, departure);
+FaultyTransport::Changed FaultyTransport::depart(Way way, engine::ActorId node, std::uint64_t tag,
+                                                 VirtualTime departure) {
+  const bool outward = way == Way::to_nodes;
+  return {.fate = faults_.fate(miner_of(node), outward ? network::Direction::to_node : network::Direction::to_hub, tag,
+                               departure),
+          .departure = departure,
+          .sender_fails = outward || nodes_ == nullptr ? kNever : nodes_->fails_at(miner_of(node), departure)};
+}
+
+VirtualTime FaultyTransport::arrive(Way way, const Changed& sent, std::uint64_t tag, VirtualTime carried) {
+  if (sent.fate.lost || carried == kNever) return kNever;
+  network::MessageFate fate = sent.fate;
+  const VirtualTime on_links = way == Way::to_hub ? sent.departure + fate.retransmission_delay : sent.departure;
+  const VirtualTime arrival = faults_.arrival(fate, sent.departure, carried - on_links);
+  note({.lost = fate.lost,
+        .retransmissions = fate.retransmissions - sent.fate.retransmissions,
+        .retransmission_delay = fate.retransmission_delay - sent.fate.retransmission_delay},
+       tag);
+  if (fate.lost || arrival <= sent.sender_fails) return arrival;
+  ++broken_;
+  return kNever;
 }
 
 void FaultyTransport::note(const network::MessageFate& fate, std::uint64_t tag) {
@@ -70,11 +88,13 @@ void FaultyTransport::send(std::span<const engine::Message> departures) {
   for (engine::Message message : departures) {
     const Way way = way_of(message);
     const std::uint64_t tag = message.body.as<engine::ScatterItem>().tag;
-    const network::MessageFate fate =
-        this->fate(way, way == Way::to_nodes ? message.target : message.source, tag, message.time);
+    Changed sent = depart(way, way == Way::to_nodes ? message.target : message.source, tag, message.time);
+    sent.bytes = message.bytes;
+    const network::MessageFate& fate = sent.fate;
     note(fate, tag);
     if (fate.lost && way == Way::to_hub) continue;
-    if (!fate.plain()) changed_[{message.source, message.sequence}] = {message.bytes, fate};
+    if (!fate.plain() || sent.sender_fails != kNever || faults_.hub_fails_at(message.time) != kNever)
+      changed_[{message.source, message.sequence}] = sent;
     if (fate.duplicated) message.bytes *= kCopies;
     if (way == Way::to_hub) message.time = later(message.time, fate.retransmission_delay);
     departing_.push_back(message);
@@ -94,12 +114,10 @@ void FaultyTransport::advance(VirtualTime until, std::vector<engine::Message>& a
   const std::size_t before = arrivals.size();
   for (engine::Message message : arriving_) {
     if (const auto found = changed_.find({message.source, message.sequence}); found != changed_.end()) {
-      const auto [bytes, fate] = found->second;
+      message.bytes = found->second.bytes;
+      message.time = arrive(way_of(message), found->second, message.body.as<engine::ScatterItem>().tag, message.time);
       changed_.erase(found);
-      if (fate.lost) continue;
-      message.bytes = bytes;
-      message.time = later(message.time, fate.reordering_delay + fate.jitter);
-      if (way_of(message) == Way::to_nodes) message.time = later(message.time, fate.retransmission_delay);
+      if (message.time == kNever) continue;
     }
     held_.push_back(message);
     std::ranges::push_heap(held_, comes_later);
@@ -120,24 +138,21 @@ bool FaultyTransport::carry(const engine::Batch& batch, VirtualTime before, std:
   const std::size_t count = batch.nodes.size();
   departures_.assign(batch.departures.begin(), batch.departures.end());
   bytes_.assign(batch.bytes.begin(), batch.bytes.end());
-  fates_.assign(count, {});
+  sent_.resize(count);
   for (std::size_t i = 0; i < count; ++i) {
     const VirtualTime departure = departures_[outward ? 0 : i];
-    if (departure == kNever) continue;
-    fates_[i] = fate(batch.way, batch.nodes[i], batch.tag, departure);
-    if (fates_[i].duplicated) bytes_[i] *= kCopies;
-    if (!outward) departures_[i] = fates_[i].lost ? kNever : later(departure, fates_[i].retransmission_delay);
+    sent_[i] = departure == kNever ? Changed{} : depart(batch.way, batch.nodes[i], batch.tag, departure);
+    const network::MessageFate& fate = sent_[i].fate;
+    if (fate.duplicated) bytes_[i] *= kCopies;
+    if (!outward) departures_[i] = fate.lost ? kNever : later(departure, fate.retransmission_delay);
   }
   engine::Batch sent = batch;
   sent.departures = departures_;
   sent.bytes = bytes_;
   if (!inner_.carry(sent, before, arrivals)) return false;
   for (std::size_t i = 0; i < count; ++i) {
-    note(fates_[i], batch.tag);
-    if (fates_[i].lost) arrivals[i] = kNever;
-    if (arrivals[i] == kNever) continue;
-    if (outward) arrivals[i] = later(arrivals[i], fates_[i].retransmission_delay);
-    arrivals[i] = later(arrivals[i], fates_[i].reordering_delay + fates_[i].jitter);
+    note(sent_[i].fate, batch.tag);
+    arrivals[i] = arrive(batch.way, sent_[i], batch.tag, arrivals[i]);
   }
   return true;
 }

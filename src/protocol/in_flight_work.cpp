@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/in_flight_work.hpp"
 
-#include "stakemine/core/assert.hpp"
-
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>
@@ -21,124 +19,142 @@ constexpr std::uint64_t kMaxTimeouts = 30;
 // All timeouts of a miner together must fit into the 292 years of simulated time.
 constexpr double kLongestLimit_s = 1e8;
 
-std::optional<std::size_t> index_in(const WorkPlan& plan, MinerIndex miner) {
-  const auto found = std::ranges::lower_bound(plan.miner, miner);
-  if (found == plan.miner.end() || *found != miner) return std::nullopt;
-  return static_cast<std::size_t>(found - plan.miner.begin());
-}
-
 }  // namespace
 
 InFlightWork::InFlightWork(RunParts& parts)
     : parts_(parts),
       config_(parts.setup.protocol.asynchronous.value_or(AsynchronousConfig{})),
       staleness_(config_.staleness.make()),
-      own_miners_(parts.workload.miners_of_ranks().own()) {}
+      ranks_(parts.workload.miners_of_ranks()),
+      miners_(parts.population.size()) {}
 
-void InFlightWork::begin(WorkPlan plan) {
-  first_plan_ = std::move(plan);
-  slots_.reserve(first_plan_.size());
-  for (const MinerIndex miner : first_plan_.miner) slots_.push_back({.miner = miner});
-  updates_ = Matrix{slots_.size(), parts_.workload.update_size()};
+Duration InFlightWork::time_limit(MinerIndex miner, Duration deadline) const {
+  const double doubled_s = std::ldexp(seconds(deadline), miners_[miner].timeouts);
+  const double longest_s = std::max(seconds(deadline), config_.longest_retry_s.value_or(kLongestLimit_s));
+  return duration_from_seconds(std::min(doubled_s, longest_s));
 }
 
-std::vector<std::size_t> InFlightWork::change_plan(WorkPlan plan) {
-  std::vector<std::size_t> idle;
-  for (const MinerIndex miner : plan.miner) {
-    const std::size_t slot = find_slot(miner).value_or(slots_.size());
-    if (slot == slots_.size()) {
-      later_slots_[miner] = slot;
-      slots_.push_back({.miner = miner});
-    }
-    if (slots_[slot].is_idle) idle.push_back(slot);
+void InFlightWork::send(MinerIndex miner, const Assignment& assignment) {
+  Miner& own = miners_[miner];
+  own.assignment = assignment;
+  if (std::exchange(own.is_idle, false)) ++busy_;
+  Workload& workload = parts_.workload;
+  if (workload.update_size() == 0) return;
+  own.update.values.resize(workload.update_size());
+  if (ranks_.own().contains(miner)) workload.compute(miner, assignment.shards, own.update.values);
+  own.update.reported_samples = workload.reported_samples(miner);
+  if (parts_.setup.verification == nullptr || parts_.population.behavior(miner).is_honest()) return;
+  if (!workload.can_recompute()) return;
+  own.update.true_values.resize(workload.update_size());
+  workload.recompute(miner, assignment.shards, own.update.true_values);
+}
+
+VirtualTime InFlightWork::work(MinerIndex miner, VirtualTime now) {
+  Assignment& own = miners_[miner].assignment;
+  own.effort = parts_.exchange.effort_of({.miner = miner,
+                                          .flops = parts_.workload.flops(miner, own.shards),
+                                          .shards = own.shards.count,
+                                          .share = parts_.population.work_share(miner)},
+                                         miners_[miner].computed + 1);
+  own.times = parts_.faults.work(miner, own.sent, now - own.head_start, duration_from_seconds(own.effort.compute_s));
+  if (own.times.done != kNever) ++miners_[miner].computed;
+  const VirtualTime departure = std::max(now, own.times.done);
+  return own.times.done >= own.due || parts_.faults.fails_at(miner, own.sent) < departure ? kNever : departure;
+}
+
+AssignmentRecord& InFlightWork::end_assignment(Wait wait) {
+  Assignment& own = miners_[wait.node].assignment;
+  wait.tag = std::exchange(own.tag, 0U);
+  wait.sent = own.sent;
+  wait.times = own.times;
+  AssignmentRecord record = parts_.faults.judge(wait);
+  record.shards = own.shards;
+  ended_.push_back({record, own.effort, parts_.faults.share_done(record, own.effort.compute_s)});
+  return ended_.back().record;
+}
+
+bool InFlightWork::take(MinerIndex miner, std::uint64_t finished_rounds, VirtualTime now) {
+  AssignmentRecord& record = end_assignment({.node = miner, .arrived = now, .ended = now});
+  if (!parts_.presence.is_admitted(miner)) {  // It was admitted when it got the assignment.
+    record.outcome = WorkOutcome::rejected;
+    return false;
   }
-  updates_.rows = slots_.size();
-  updates_.data.resize(updates_.rows * updates_.columns);
-  changed_plan_ = std::move(plan);
-  return idle;
-}
-
-std::optional<std::size_t> InFlightWork::find_slot(MinerIndex miner) const {
-  if (const auto found = later_slots_.find(miner); found != later_slots_.end()) return found->second;
-  return index_in(first_plan_, miner);
-}
-
-std::size_t InFlightWork::slot_of(MinerIndex miner) const {
-  const auto slot = find_slot(miner);
-  STAKEMINE_ASSERT(slot.has_value(), "every response comes from a miner with an assignment");
-  return *slot;
-}
-
-std::optional<ShardRange> InFlightWork::planned_shards(std::size_t slot) const {
-  if (!changed_plan_) return first_plan_.shards[slot];
-  const auto index = index_in(*changed_plan_, miner(slot));
-  return index ? std::optional{changed_plan_->shards[*index]} : std::nullopt;
-}
-
-void InFlightWork::compute_update(const engine::ScatterItem& item, std::uint64_t finished_rounds, VirtualTime now) {
-  Slot& slot = slots_[item.index];
-  slot.tag = item.tag;
-  slot.finished_rounds = finished_rounds;
-  slot.sent_at = now;
-  slot.shards = planned_shards(item.index).value();
-  if (std::exchange(slot.is_idle, false)) ++busy_;
-  if (updates_.columns == 0) return;
-  if (own_miners_.contains(slot.miner)) parts_.workload.compute(slot.miner, slot.shards, updates_.row(item.index));
-  if (parts_.setup.verification == nullptr || parts_.population.behavior(slot.miner).is_honest()) return;
-  if (!parts_.workload.can_recompute()) return;
-  std::vector<double>& true_update = true_updates_[item.index];
-  true_update.resize(updates_.columns);
-  parts_.workload.recompute(slot.miner, slot.shards, true_update);
-}
-
-void InFlightWork::make_idle(std::size_t slot) {
-  slots_[slot].tag = 0;
-  if (!std::exchange(slots_[slot].is_idle, true)) --busy_;
-}
-
-Duration InFlightWork::time_limit(std::size_t slot, Duration deadline) const {
-  const double doubled_s = std::ldexp(seconds(deadline), slots_[slot].timeouts);
-  return duration_from_seconds(std::min(doubled_s, std::max(seconds(deadline), kLongestLimit_s)));
-}
-
-std::string InFlightWork::count_timeout(std::size_t slot) {
-  constexpr std::uint16_t kMostCounted = 64;  // Even a nanosecond has then doubled beyond the longest limit.
-  std::uint16_t& timeouts = slots_[slot].timeouts;
-  if (timeouts < kMostCounted) ++timeouts;
-  if (++consecutive_timeouts_ < kMaxTimeouts * busy_ || timeouts < kMaxTimeouts) return {};
-  return fmt::format(
-      "the last {} assignments have all timed out: either no miner can work any more, or /protocol/deadline is too "
-      "short",
-      consecutive_timeouts_);
-}
-
-void InFlightWork::take(std::size_t slot, std::uint64_t finished_rounds) {
+  Miner& own = miners_[miner];
   consecutive_timeouts_ = 0;
-  Arrived& arrived = arrived_.emplace_back();
-  arrived.miner = miner(slot);
-  arrived.shards = shards(slot);
-  arrived.staleness = finished_rounds - slots_[slot].finished_rounds;
-  arrived.reported_samples = parts_.workload.reported_samples(arrived.miner);
-  const auto update = updates_.row(slot);
-  arrived.update.assign(update.begin(), update.end());
-  if (const auto found = true_updates_.find(slot); found != true_updates_.end()) arrived.true_update = found->second;
-  const double factor = config_.mixing * staleness_->weight(arrived.staleness);
-  for (double& number : arrived.update) number *= factor;
-  for (double& number : arrived.true_update) number *= factor;
-  slots_[slot].tag = 0;
-  slots_[slot].timeouts = 0;
+  own.timeouts = own.unexplained_timeouts = 0;
+  const std::uint64_t staleness = finished_rounds - own.assignment.finished_rounds;
+  const double factor = config_.mixing * staleness_->weight(staleness);
+  for (double& number : own.update.values) number *= factor;
+  for (double& number : own.update.true_values) number *= factor;
+  arrived_.push_back({miner, own.assignment.shards, staleness, std::exchange(own.update, {})});
+  return true;
+}
+
+std::string InFlightWork::time_out(MinerIndex miner, VirtualTime now) {
+  constexpr std::uint8_t kMostCounted = 64;  // Even a nanosecond has then doubled beyond the longest limit.
+  const VirtualTime sent = end_assignment({.node = miner, .ended = now}).sent;
+  Miner& own = miners_[miner];
+  const VirtualTime back = parts_.faults.blocked_until(miner, sent);
+  const bool is_explained = back > sent && back != kNever;
+  if (is_explained) idle_retry_ = std::max(idle_retry_, now - back);
+  if (own.timeouts < kMostCounted) ++own.timeouts;
+  if (!is_explained && own.unexplained_timeouts < kMostCounted) ++own.unexplained_timeouts;
+  if (++consecutive_timeouts_ < kMaxTimeouts * busy_ || own.timeouts < kMaxTimeouts) return {};
+  // With a bound on the retries, their number alone does not show that they have outlasted every outage.
+  const auto has_hope = [](const Miner& one) { return !one.is_idle && one.unexplained_timeouts < kMaxTimeouts; };
+  if (config_.longest_retry_s && std::ranges::any_of(miners_, has_hope)) {
+    consecutive_timeouts_ = 0;
+    return {};
+  }
+  return fmt::format(
+      "the last {} assignments have all timed out: either no miner can work any more, or {} is too short",
+      consecutive_timeouts_, config_.longest_retry_s ? "/protocol/asynchronous/longest_retry" : "/protocol/deadline");
+}
+
+void InFlightWork::make_idle(MinerIndex miner) {
+  miners_[miner].update = {};
+  if (!std::exchange(miners_[miner].is_idle, true)) --busy_;
+}
+
+void InFlightWork::enter_ended(RoundState& round) {
+  for (const Ended& ended : ended_) {
+    parts_.book.count_effort(ended.record.miner, ended.effort, ended.share_done);
+    parts_.book.enter(round, ended.record);
+  }
+  ended_.clear();
+}
+
+void InFlightWork::end_run(RoundState& round, VirtualTime now) {
+  for (MinerIndex miner = 0; miner < miners_.size(); ++miner) {
+    if (of(miner).tag == 0) continue;
+    end_assignment({.node = miner, .ended = now, .otherwise = WorkOutcome::not_needed});
+    enter_ended(round);
+  }
+  parts_.book.close(round.finished);
+}
+
+void InFlightWork::gather_state() {
+  ranks_.ranks().share(
+      [&](std::size_t rank, Archive& archive) {
+        for (MinerIndex miner = 0; miner < miners_.size(); ++miner)
+          if (ranks_.of(rank).contains(miner)) archive(miners_[miner].update.values);
+        for (Arrived& arrived : arrived_)
+          if (ranks_.of(rank).contains(arrived.miner)) archive(arrived.update.values);
+      },
+      ShareWith::first_rank);
 }
 
 void InFlightWork::fill(RoundState& round) {
+  enter_ended(round);
   std::ranges::stable_sort(arrived_, {}, &Arrived::miner);
   round.plan.clear();
   round.updates.resize(arrived_.size());
   double mean = 0, most = 0;
   for (const Arrived& arrived : arrived_) {
     if (round.plan.size() > 0 && round.plan.miner.back() == arrived.miner) round.one_update_per_miner = false;
-    round.updates.set(round.plan.size(), arrived.update);
+    round.updates.set(round.plan.size(), arrived.update.values);
     round.plan.add(arrived.miner, arrived.shards,
-                   parts_.assigner.weight_of(arrived.miner, arrived.shards, arrived.reported_samples));
+                   parts_.assigner.weight_of(arrived.miner, arrived.shards, arrived.update.reported_samples));
     mean += static_cast<double>(arrived.staleness) / static_cast<double>(arrived_.size());
     most = std::max(most, static_cast<double>(arrived.staleness));
   }
@@ -151,9 +167,9 @@ void InFlightWork::fill(RoundState& round) {
 }
 
 void InFlightWork::fill_true_updates(RoundState& round) const {
-  round.true_updates = Matrix{arrived_.size(), updates_.columns};
+  round.true_updates = Matrix{arrived_.size(), parts_.workload.update_size()};
   for (std::size_t update = 0; update < arrived_.size(); ++update) {
-    const std::span<const double> of_attacker = arrived_[update].true_update;
+    const std::span<const double> of_attacker = arrived_[update].update.true_values;
     std::ranges::copy(of_attacker.empty() ? std::as_const(round.updates).row(update) : of_attacker,
                       round.true_updates.row(update).begin());
   }

@@ -47,7 +47,8 @@ void Matches::add(const RoundState& round) {
   if (!parts_.setup.protocol.is_asynchronous()) {
     const std::span<const std::uint64_t> assigned = parts_.assigner.shards();
     for (std::size_t miner = 0; miner < assigned.size(); ++miner)
-      if (assigned[miner] > 0 && round.accepted_work[miner] == 0)
+      if (assigned[miner] > 0 && round.accepted_work[miner] == 0 &&
+          !parts_.book.is_excused(static_cast<MinerIndex>(miner)))
         failures_[miner] = std::max(failures_[miner], Failure::missing);
   }
   for (const RoundOffence& offence : round.offences)

@@ -12,22 +12,33 @@ Duration share_of(Duration whole, double share) {
   return duration_from_seconds(share * seconds(whole));
 }
 
+VirtualTime end_of_download(const engine::Responses& responses, std::size_t target, VirtualTime sent, VirtualTime now) {
+  if (responses.arrivals[target] != kNever) return responses.arrivals[target];
+  const VirtualTime end = target < responses.cut.message_ends.size() ? responses.cut.message_ends[target] : now;
+  return end >= now ? end : later(now, end - sent);
+}
+
 }  // namespace
 
-std::optional<VirtualTime> MinerClocks::work(const MinerSteps& steps, VirtualTime now) {
+WorkTimes MinerClocks::work(const MinerSteps& steps, VirtualTime now) {
   VirtualTime& ended = ended_[steps.miner];
-  VirtualTime time = ended == kNever ? now : ended;
   // The result that is needed in this round belongs to an earlier one, by more rounds the more steps overlap.
   const Round rounds_later = 1 + options_.overlap_steps / steps.count;
+  const VirtualTime result =
+      steps.round >= rounds_later ? arrival(steps.round - rounds_later, steps.miner) : VirtualTime{};
   const auto count = static_cast<double>(steps.count);
   const Duration before = share_of(steps.takes, static_cast<double>(options_.overlap_steps % steps.count) / count);
-  if (before.count() > 0) time = done(steps.miner, time, before);
-  if (time != kNever && steps.round >= rounds_later)
-    time = std::max(time, arrival(steps.round - rounds_later, steps.miner));
-  ended = time == kNever ? kNever : done(steps.miner, time, steps.takes - before);
-  if (ended == kNever) return std::nullopt;
+  // A miner that has failed since its last step has lost what it did ahead, and begins with everybody.
+  const VirtualTime free = ended == kNever || faults_.fails_at(steps.miner, ended) < now ? now : ended;
+  WorkTimes first{.done = free};
+  if (before.count() > 0) first = faults_.work(steps.miner, std::min(free, now), free, before);
+  ended = kNever;
+  if (first.done == kNever) return first;
+  const WorkTimes rest =
+      faults_.work(steps.miner, std::min(free, now), std::max(first.done, result), steps.takes - before);
+  ended = rest.done;
   departed_[steps.miner] = std::max(now, ended - share_of(steps.takes, options_.backward / count));
-  return departed_[steps.miner];
+  return {std::min(first.began, rest.began), ended};
 }
 
 VirtualTime MinerClocks::arrival(Round round, MinerIndex miner) const {
@@ -45,21 +56,21 @@ void MinerClocks::receive(Round round, MinerIndex miner, VirtualTime arrival) {
   arrivals[miner] = arrival;
 }
 
-void MinerClocks::receive(Round round, std::span<const engine::ActorId> actors, std::span<const VirtualTime> arrivals,
-                          VirtualTime now) {
+void MinerClocks::receive(Round round, std::span<const engine::ActorId> actors, const engine::Responses& responses,
+                          VirtualTime sent, VirtualTime now) {
   for (std::size_t i = 0; i < actors.size(); ++i)
-    receive(round, miner_of(actors[i]), arrivals[i] == kNever ? now : arrivals[i]);
+    receive(round, miner_of(actors[i]), end_of_download(responses, i, sent, now));
 }
 
 void MinerClocks::receive_model(Round round, std::span<const engine::ActorId> actors,
-                                std::span<const VirtualTime> arrivals, VirtualTime now) {
+                                const engine::Responses& responses, VirtualTime sent, VirtualTime now) {
   for (std::size_t i = 0; i < actors.size(); ++i)
-    receive(round, miner_of(actors[i]), (arrivals[i] == kNever ? now : arrivals[i]) - waited_);
+    receive(round, miner_of(actors[i]), end_of_download(responses, i, sent, now) - waited_);
 }
 
 VirtualTime MinerClocks::finish(Round round, std::span<const MinerIndex> miners, VirtualTime now) {
   std::vector<VirtualTime> ended(ended_.size(), kNever);
-  VirtualTime first = kNever, last = now;
+  VirtualTime first = kNever, last = std::max(now, earliest_end_);
   for (const MinerIndex miner : miners) {
     ended[miner] = ended_[miner];
     first = std::min(first, ended_[miner]);

@@ -8,7 +8,8 @@
 #include "stakemine/core/ids.hpp"
 #include "stakemine/core/time.hpp"
 #include "stakemine/engine/message.hpp"
-#include "stakemine/network/availability.hpp"
+
+#include "protocol/node_faults.hpp"
 
 #include <cstdint>
 #include <map>
@@ -35,27 +36,28 @@ class MinerClocks {
     std::uint64_t overlap_steps = 0;
     double backward = 0;  ///< in [0, 1): share of the last step during which the update is already being sent
   };
-  /// \param availability when miners are down; null: never. Must outlive this.
-  MinerClocks(std::size_t miners, const Options& options, network::Availability* availability)
-      : options_(options), availability_(availability), ended_(miners, kNever), departed_(miners, kNever) {}
+  MinerClocks(std::size_t miners, const Options& options, const NodeFaults& faults)
+      : options_(options), faults_(faults), ended_(miners, kNever), departed_(miners, kNever) {}
 
-  /// The miner's side, called in parallel for different miners: computes when the steps end, and returns when the
-  /// update departs, ≥ now. Nothing: the miner fails before it is done.
-  [[nodiscard]] std::optional<VirtualTime> work(const MinerSteps& steps, VirtualTime now);
+  /// The miner's side, called in parallel for different miners: computes when the steps begin and end.
+  [[nodiscard]] WorkTimes work(const MinerSteps& steps, VirtualTime now);
 
   // The coordinator's side:
-  /// When the miner's update of this round departed.
+  /// When the miner's update of this round departed, ≥ now.
   [[nodiscard]] VirtualTime departure(MinerIndex miner) const { return departed_[miner]; }
   /// The miner has the result of this round's exchange. The result of round 0 is the initial model, which it needs for
   /// its first step.
   void receive(Round round, MinerIndex miner, VirtualTime arrival);
-  /// The same for all targets of a request that has ended. Those that it did not reach in time get the result now.
-  void receive(Round round, std::span<const engine::ActorId> actors, std::span<const VirtualTime> arrivals,
-               VirtualTime now);
+  /// The same for all targets of a request that has ended. A download that it has cut off goes on, and a lost one is
+  /// repeated.
+  void receive(Round round, std::span<const engine::ActorId> actors, const engine::Responses& responses,
+               VirtualTime sent, VirtualTime now);
   /// The same for the model of the round before, which the hub has sent as soon as all updates were in. If miners were
   /// still computing then, the request began later by that time, so its messages arrive earlier.
-  void receive_model(Round round, std::span<const engine::ActorId> actors, std::span<const VirtualTime> arrivals,
-                     VirtualTime now);
+  void receive_model(Round round, std::span<const engine::ActorId> actors, const engine::Responses& responses,
+                     VirtualTime sent, VirtualTime now);
+  /// The round does not end before this time.
+  void last_until(VirtualTime time) { earliest_end_ = std::max(earliest_end_, time); }
   /// Ends a round in which the updates of these miners counted; the others begin the next one with everybody. \return
   /// when all steps are done and all results have arrived, ≥ now.
   [[nodiscard]] VirtualTime finish(Round round, std::span<const MinerIndex> miners, VirtualTime now);
@@ -63,17 +65,15 @@ class MinerClocks {
   void serialize(Archive& archive) { archive(ended_, results_, waited_); }
 
  private:
-  [[nodiscard]] VirtualTime done(MinerIndex miner, VirtualTime begins, Duration takes) const {
-    return availability_ != nullptr ? availability_->done(miner, begins, takes) : later(begins, takes);
-  }
   [[nodiscard]] VirtualTime arrival(Round round, MinerIndex miner) const;
 
   Options options_;
-  network::Availability* availability_;
+  NodeFaults faults_;
   std::vector<VirtualTime> ended_;     // [miners] end of the last step; kNever: the miner begins with the next request
   std::vector<VirtualTime> departed_;  // [miners] departure of the latest update
   /// [miners] when each miner had the result of a round. Rounds whose results nobody can still wait for have no entry.
   std::map<Round, std::vector<VirtualTime>> results_;
+  VirtualTime earliest_end_{};
   Duration waited_{};  // between the last update of the last round and its end
 };
 

@@ -6,9 +6,14 @@
 
 namespace stakemine::protocol {
 
-void ModelHolders::begin_round() {
-  for (std::size_t miner = 0; miner < lacks_model_.size(); ++miner)
-    lacks_model_[miner] = std::exchange(received_at_[miner], kNever) == kNever ? 1 : 0;
+void ModelHolders::begin_round(const Workload& workload) {
+  const std::uint64_t whole_bytes = workload.assignment_bytes({});
+  const std::uint64_t change_bytes = workload.model_change_bytes().value_or(whole_bytes);
+  for (std::size_t miner = 0; miner < lacks_model_.size(); ++miner) {
+    const std::uint64_t left = std::min(whole_bytes, std::exchange(left_bytes_[miner], kAll));
+    lacks_model_[miner] = left > 0 ? 1 : 0;
+    needed_bytes_[miner] = left > 0 ? std::min(whole_bytes, left + change_bytes) : change_bytes;
+  }
 }
 
 // An assignment contains the model once for each update that it asks for.
@@ -18,18 +23,13 @@ void ModelHolders::send_changes(const Workload& workload, const WorkPlan& plan, 
   for (std::size_t i = 0; i < assignments.size(); ++i) {
     const std::size_t first = assignments.first_update_of(i), updates = assignments.end_of(i) - first;
     const MinerIndex miner = plan.miner[first];
-    if (lacks_model_[miner] != 0 && received_at_[miner] == kNever) continue;
-    assignments.bytes[i] = assignments.bytes[i] - updates * whole_bytes + updates * change_bytes;
+    const std::uint64_t model_bytes = left_bytes_[miner] == 0 ? change_bytes : needed_bytes_[miner];
+    assignments.bytes[i] = assignments.bytes[i] - updates * whole_bytes + updates * model_bytes;
   }
 }
 
-void ModelHolders::receive(MinerIndex miner, VirtualTime now) {
-  received_at_[miner] = std::min(received_at_[miner], now);
-}
-
-void ModelHolders::end_request(VirtualTime now) {
-  std::ranges::replace_if(
-      received_at_, [now](VirtualTime time) { return time > now; }, kNever);
+void ModelHolders::receive(MinerIndex miner, std::uint64_t bytes) {
+  left_bytes_[miner] = std::min(left_bytes_[miner], needed_bytes_[miner] - std::min(bytes, needed_bytes_[miner]));
 }
 
 }  // namespace stakemine::protocol

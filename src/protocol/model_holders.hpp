@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Knows which miners have the model of the round before. Only these can use its change in place of the whole model.
+/// Knows how much each miner lacks of the model. One that has the model of the round before needs only its change. One
+/// whose download was cut off needs the rest of it, and the change. All others need the whole model.
 #pragma once
 
 #include "stakemine/core/archive.hpp"
 #include "stakemine/core/ids.hpp"
-#include "stakemine/core/time.hpp"
 #include "stakemine/protocol/work_plan.hpp"
 
-#include <cstddef>
 #include <cstdint>
 #include <span>
 #include <vector>
@@ -16,23 +15,24 @@ namespace stakemine::protocol {
 
 class ModelHolders {
  public:
-  explicit ModelHolders(std::size_t miners) : lacks_model_(miners), received_at_(miners, kNever) {}
+  explicit ModelHolders(std::size_t miners) : lacks_model_(miners), needed_bytes_(miners), left_bytes_(miners, kAll) {}
 
-  void begin_round();
+  void begin_round(const Workload& workload);
   /// [miners] 1 for each miner that did not receive the model of the round before.
   [[nodiscard]] std::span<const std::uint8_t> lacks_model() const { return lacks_model_; }
-  /// Gives the assignments of all other miners the size of the model's change.
+  /// Replaces the size of the whole model in the assignments by what each miner needs.
   void send_changes(const Workload& workload, const WorkPlan& plan, Assignments& assignments) const;
-  /// The miner has the model of this round. May run in parallel for different miners.
-  void receive(MinerIndex miner, VirtualTime now);
-  /// The end of a request cancels the messages that would arrive after it.
-  void end_request(VirtualTime now);
+  /// So many bytes of an assignment have reached the miner. The model comes first in it.
+  void receive(MinerIndex miner, std::uint64_t bytes);
 
-  void serialize(Archive& archive) { archive(received_at_); }
+  void serialize(Archive& archive) { archive(left_bytes_); }
 
  private:
+  static constexpr std::uint64_t kAll = ~std::uint64_t{0};
+
   std::vector<std::uint8_t> lacks_model_;
-  std::vector<VirtualTime> received_at_;  // [miners] the model of this round; kNever: not yet
+  std::vector<std::uint64_t> needed_bytes_;  // [miners] for the model of this round
+  std::vector<std::uint64_t> left_bytes_;    // [miners] those that have not arrived; kAll if nothing has
 };
 
 }  // namespace stakemine::protocol

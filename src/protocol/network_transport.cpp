@@ -3,6 +3,8 @@
 
 #include "stakemine/protocol/messages.hpp"
 
+#include "network/carried_bytes.hpp"
+
 #include <algorithm>
 
 namespace stakemine::protocol {
@@ -34,12 +36,14 @@ void NetworkTransport::advance(VirtualTime until, std::vector<engine::Message>& 
   network_.advance(until, arrived_);
   for (const network::Arrival& arrival : arrived_) {
     engine::Message& message = arrivals.emplace_back(in_transit_[arrival.id]);
+    if (is_in_request_) remember(message, arrival.time);
     message.time = arrival.time;
     free_.push_back(static_cast<std::uint32_t>(arrival.id));
   }
 }
 
 void NetworkTransport::cancel_late(engine::Batch::Way way, VirtualTime at, std::uint64_t bytes) {
+  if (is_in_request_) return;  // end_request() knows how far each transfer has come.
   network_.cancel_late(way == engine::Batch::Way::to_nodes ? network::Direction::to_node : network::Direction::to_hub,
                        at, bytes);
 }
@@ -48,13 +52,59 @@ bool NetworkTransport::carry(const engine::Batch& batch, VirtualTime before, std
   if (batch.hub != kCoordinator) return false;
   nodes_.resize(batch.nodes.size());
   std::ranges::transform(batch.nodes, nodes_.begin(), miner_of);
-  return network_.carry({.direction = batch.way == engine::Batch::Way::to_nodes ? network::Direction::to_node
-                                                                                : network::Direction::to_hub,
-                         .nodes = nodes_,
-                         .starts = batch.departures,
-                         .bytes = batch.bytes,
-                         .runner = batch.runner},
-                        before, arrivals);
+  const bool outward = batch.way == engine::Batch::Way::to_nodes;
+  if (!network_.carry({.direction = outward ? network::Direction::to_node : network::Direction::to_hub,
+                       .nodes = nodes_,
+                       .starts = batch.departures,
+                       .bytes = batch.bytes,
+                       .runner = batch.runner,
+                       .first = is_in_request_ ? tie_seed_ % nodes_.size() : 0},
+                      before, arrivals))
+    return false;
+  if (!is_in_request_) return true;
+  RequestTransfers& transfers = outward ? to_nodes_ : to_hub_;
+  transfers.starts.assign(batch.departures.begin(), batch.departures.end());
+  transfers.ends.assign(arrivals.begin(), arrivals.end());
+  transfers.bytes.assign(batch.bytes.begin(), batch.bytes.end());
+  return true;
+}
+
+void NetworkTransport::begin_request(std::uint64_t tie_seed) {
+  is_in_request_ = true;
+  tie_seed_ = tie_seed;
+  to_nodes_.ends.clear();
+  to_hub_.ends.clear();
+}
+
+void NetworkTransport::remember(const engine::Message& message, VirtualTime end) {
+  RequestTransfers& transfers = message.source == kCoordinator ? to_nodes_ : to_hub_;
+  const std::uint64_t target = message.body.as<engine::ScatterItem>().index;
+  const std::size_t count = std::max(transfers.ends.size(), target + 1);
+  transfers.starts.resize(count);
+  transfers.ends.resize(count, kNever);
+  transfers.bytes.resize(count);
+  transfers.starts[target] = message.time;
+  transfers.ends[target] = end;
+  transfers.bytes[target] = message.bytes;
+}
+
+engine::CutTransfers NetworkTransport::end_request(VirtualTime end) {
+  is_in_request_ = false;
+  if (couples_directions()) network_.rewind();
+  const network::HubTraffic hub = network_.traffic();
+  engine::CutTransfers cut{.message_ends = to_nodes_.ends};
+  for (const bool outward : {true, false}) {
+    const RequestTransfers& transfers = outward ? to_nodes_ : to_hub_;
+    network::CarriedBytes carried{end};
+    for (std::size_t i = 0; i < transfers.ends.size(); ++i)
+      carried.add(transfers.starts[transfers.starts.size() == 1 ? 0 : i], transfers.ends[i], transfers.bytes[i]);
+    if (carried.unfinished() == 0) continue;
+    const double hub_Bps = outward ? hub.sent_bytes / hub.busy_to_nodes_s : hub.received_bytes / hub.busy_to_hub_s;
+    const double partial = carried.partial(network::kBitsPerByte * hub_Bps), unsent = carried.unfinished() - partial;
+    network_.cancel_late(outward ? network::Direction::to_node : network::Direction::to_hub, end, byte_count(unsent));
+    (outward ? cut.unsent_bytes : cut.partial_bytes) = outward ? unsent : partial;
+  }
+  return cut;
 }
 
 }  // namespace stakemine::protocol

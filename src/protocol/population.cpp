@@ -2,12 +2,14 @@
 #include "stakemine/protocol/population.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 namespace stakemine::protocol {
 
 double Population::host_compute_s(const Computing& work) const {
   const HostTraits& host = groups[group[work.miner]].host;
-  const double parallel = std::min(host.cores, std::max(1.0, static_cast<double>(work.shards)));
+  const double shards = std::max(1.0, static_cast<double>(work.shards));
+  const double parallel = shards / std::ceil(shards / host.cores);
   return work.flops / (speed_flops[work.miner] * parallel * (1 - host.background));
 }
 

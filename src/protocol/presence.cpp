@@ -70,4 +70,11 @@ void Presence::count_quotas(Round round) const {
   if (const auto weights = changed_weights(); !weights.empty()) setup_.assigner->count_quotas(round, weights);
 }
 
+void Presence::serialize(Archive& archive) {
+  std::vector<std::uint64_t> weights(changed_weights().begin(), changed_weights().end());
+  archive(weights, absent_);
+  weights_ = std::move(weights);
+  setup_.assigner->leave_out(absent_);
+}
+
 }  // namespace stakemine::protocol

@@ -77,6 +77,8 @@ class Presence {
   void count_quotas(Round round) const;
   /// As the last call of assign() found it.
   [[nodiscard]] const Attendance& attendance() const { return attendance_; }
+  /// Saves or restores the last call of assign(), which an asynchronous run uses for several rounds.
+  void serialize(Archive& archive);
 
  private:
   void take_attendance(VirtualTime now);

@@ -59,6 +59,12 @@ const config::ObjectDescription& AsynchronousConfig::description() {
                  {.dimension = Dimension::duration,
                   .range = config::between(0, 1e9),
                   .relief = config::falls("the time of grace")})
+          .field("longest_retry", &AsynchronousConfig::longest_retry_s,
+                 "An assignment that is sent again has twice the time of the one before, but at most this, and never "
+                 "less than the deadline. Default: 10^8 s.",
+                 {.dimension = Dimension::duration,
+                  .range = {.minimum = 0, .maximum = 1e8, .open_minimum = true},
+                  .relief = config::shortens("time limits")})
           .field("buffer", &AsynchronousConfig::buffer,
                  "Number of updates that change the model together; they form a round.",
                  {.range = config::between(1, 1e9)});
@@ -101,8 +107,8 @@ const config::ObjectDescription& ProtocolConfig::description() {
               "Default: all.",
               {.dimension = Dimension::share, .range = config::above(0)})
           .field("over_provisioning", &ProtocolConfig::over_provisioning,
-                 "Share of additional work that a round assigns but does not wait for: with the value x, it ends when "
-                 "1/(1 + x) of the updates have arrived (Bonawitz et al. 2019, arXiv:1902.01046).",
+                 "With the value x, a round ends when 1/(1 + x) of the updates have arrived (Bonawitz et al. 2019, "
+                 "arXiv:1902.01046). No further miners are asked: for k updates, let k · (1 + x) take part.",
                  {.dimension = Dimension::share, .range = config::between(0, 10)})
           .field("replication", &ProtocolConfig::replication, "Sends each shard to several miners.")
           .field(
@@ -125,6 +131,8 @@ const config::ObjectDescription& ProtocolConfig::description() {
               "next miners by stake among those that have responded, with a new deadline each time.",
               {.range = config::between(0, 16)})
           .check([](const ProtocolConfig& config, const ReportError& report_error) {
+            if (config.asynchronous && config.asynchronous->longest_retry_s && !config.deadline_s)
+              report_error("deadline", "is missing, so \"longest_retry\" has no effect; expected a duration");
             if (config.is_asynchronous()) return;
             if (config.asynchronous)
               report_error("asynchronous", "has no effect in this mode; set \"mode\" to \"asynchronous\" or remove it");

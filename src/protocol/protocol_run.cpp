@@ -54,8 +54,7 @@ void ProtocolRun::add_actors(engine::Program& program) {
   State& run = *state_;
   const ProtocolSetup& setup = run.parts.setup;
   if (run.asynchronous) {
-    program.add(1, *run.asynchronous, engine::Placement::coordinator_thread);
-    program.add(setup.population->size(), run.asynchronous->miners(), engine::Placement::arena);
+    program.add(1 + setup.population->size(), *run.asynchronous, engine::Placement::coordinator_thread);
     return;
   }
   program.add(1, run.coordinator, engine::Placement::coordinator_thread);
@@ -67,13 +66,14 @@ void ProtocolRun::add_actors(engine::Program& program) {
 void ProtocolRun::serialize(Archive& archive) {
   State& run = *state_;
   archive.section("round");
-  archive(run.round, run.coordinator, run.parts.exchange);
+  archive(run.round, run.coordinator, run.parts.exchange, run.parts.book);
   if (run.parts.reputations) archive(*run.parts.reputations);
   if (run.parts.clocks) archive(*run.parts.clocks);
   for (const auto& stage : run.stages) {
     archive.section(stage->name());
     stage->serialize(archive);
   }
+  if (run.asynchronous) archive(*run.asynchronous);
 }
 
 RunOutcome ProtocolRun::outcome() const {
@@ -81,6 +81,7 @@ RunOutcome ProtocolRun::outcome() const {
   RunOutcome outcome;
   outcome.failure = run.round.failure;
   run.parts.exchange.report(outcome);
+  run.parts.book.report(outcome);
   for (std::size_t stage = 0; stage < run.stages.size(); ++stage) {
     run.stages[stage]->report(run.round, outcome);
     outcome.stage_times.push_back({run.stages[stage]->name(), run.round.stage_s[stage]});

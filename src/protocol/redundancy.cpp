@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/protocol/redundancy.hpp"
 
+#include "core/tie_rank.hpp"
+
 #include <algorithm>
 #include <numeric>
 #include <utility>
@@ -12,7 +14,10 @@ namespace {
 struct ByStake {
   std::span<const std::uint64_t> units;
 
-  bool operator()(MinerIndex a, MinerIndex b) const { return units[a] != units[b] ? units[a] > units[b] : a < b; }
+  std::uint64_t tie_seed = 0;
+  bool operator()(MinerIndex a, MinerIndex b) const {
+    return units[a] != units[b] ? units[a] > units[b] : tie_rank(tie_seed, a) < tie_rank(tie_seed, b);
+  }
 };
 
 // Finds the first free position at or after a given one, cyclically. A union-find forest whose roots are the free
@@ -36,13 +41,13 @@ class FreePositions {
 }  // namespace
 
 void replicate(std::size_t copies, const Population&, const Workload& workload, const Assigner& assigner,
-               WorkPlan& plan, Assignments& assignments) {
+               WorkPlan& plan, Assignments& assignments, std::uint64_t tie_seed) {
   const std::size_t participants = plan.size();
   copies = std::min(copies, participants);
   if (copies <= 1) return;
   std::vector<std::size_t> by_stake(participants), rank(participants);
   std::iota(by_stake.begin(), by_stake.end(), std::size_t{0});
-  std::ranges::sort(by_stake, ByStake{assigner.stakes()},
+  std::ranges::sort(by_stake, ByStake{assigner.stakes(), tie_seed},
                     [&](std::size_t participant) { return plan.miner[participant]; });
   for (std::size_t i = 0; i < participants; ++i) rank[by_stake[i]] = i;
   const WorkPlan once = std::exchange(plan, {});
@@ -58,8 +63,9 @@ void replicate(std::size_t copies, const Population&, const Workload& workload, 
 }
 
 void reassign(std::vector<LostWork> lost, std::span<const MinerIndex> available, const Population&,
-              const Workload& workload, const Assigner& assigner, WorkPlan& plan, Assignments& assignments) {
-  const ByStake larger_stake_first{assigner.stakes()};
+              const Workload& workload, const Assigner& assigner, WorkPlan& plan, Assignments& assignments,
+              std::uint64_t tie_seed) {
+  const ByStake larger_stake_first{assigner.stakes(), tie_seed};
   std::ranges::sort(lost, larger_stake_first, &LostWork::miner);
   if (lost.size() > available.size()) lost.resize(available.size());
   std::vector<MinerIndex> by_stake(available.begin(), available.end());

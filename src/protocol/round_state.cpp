@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/protocol/round_state.hpp"
 
+#include "protocol/request_gate.hpp"
+
 namespace stakemine::protocol {
 
 std::uint64_t response_bytes(const Request& request, const engine::Responses& responses) {
@@ -10,6 +12,9 @@ std::uint64_t response_bytes(const Request& request, const engine::Responses& re
     if (responses.arrivals[target] != kNever) bytes += request.response_bytes[target];
   return bytes;
 }
+
+RoundState::RoundState(Workload& workload, UpdateStorage storage)
+    : gate(std::make_shared<RequestGate>()), updates(workload, storage) {}
 
 void RoundState::begin_next(VirtualTime now) {
   number = finished + 1;

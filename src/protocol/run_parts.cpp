@@ -25,11 +25,10 @@ std::vector<std::uint64_t> own_stakes(const Population& population) {
   return stakes;
 }
 
-std::optional<MinerClocks> make_clocks(const ProtocolSetup& setup) {
+std::optional<MinerClocks> make_clocks(const ProtocolSetup& setup, const NodeFaults& faults) {
   if (!setup.exchange.has_own_clocks() || setup.protocol.is_asynchronous()) return std::nullopt;
   const OverlapConfig& overlap = setup.exchange.overlap;
-  return MinerClocks{
-      setup.population->size(), {.overlap_steps = overlap.steps, .backward = overlap.backward}, setup.availability};
+  return MinerClocks{setup.population->size(), {.overlap_steps = overlap.steps, .backward = overlap.backward}, faults};
 }
 
 std::optional<MinerSpeeds> make_speeds(const ProtocolSetup& setup) {
@@ -64,10 +63,14 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                 .stake_weighting = setup.stake_weighting,
                 .aggregation_weight_source = setup.aggregation_weight_source},
                run_workload),
-      clocks(make_clocks(setup)),
+      faults(setup.availability, setup.messages),
+      downtime(make_downtime(setup)),
+      book(population.size(), downtime ? &*downtime : nullptr, setup.history),
+      clocks(make_clocks(setup, faults)),
       exchange({.population = &population,
                 .workload = &run_workload,
-                .availability = setup.availability,
+                .faults = &faults,
+                .book = &book,
                 .clocks = clocks ? &*clocks : nullptr,
                 .travelling = travelling_messages(setup.exchange),
                 .observers = &setup.work_observers,
@@ -82,7 +85,6 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                   .workload = &run_workload}),
       payroll(setup.payroll, own_stakes(population), stake_unit(population.stake)),
       speeds(make_speeds(setup)),
-      downtime(make_downtime(setup)),
       presence({.population = &population,
                 .assigner = &assigner,
                 .payroll = &payroll,
@@ -91,7 +93,6 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                                            setup.aggregation_weight_source == aggregation::WeightSource::stake,
                 .speeds = speeds ? &*speeds : nullptr}) {
   if (speeds) setup.work_observers.push_back(&*speeds);
-  if (downtime) setup.work_observers.push_back(&*downtime);
   if (setup.protocol.reputation) reputations.emplace(*setup.protocol.reputation, population);
   if (setup.privacy != nullptr && setup.privacy->config.clip) {
     differential_privacy.emplace(*setup.privacy, setup.seed, setup.rounds, assigner, workload);
@@ -105,6 +106,11 @@ std::uint64_t RunParts::lost_shards(const WorkPlan& plan) const {
   if (workload.shards_of_miners().empty()) return workload.shards() - plan.shard_count();
   const auto assigned = assigner.shards();
   return std::reduce(assigned.begin(), assigned.end(), std::uint64_t{0}) - plan.shard_count();
+}
+
+std::uint64_t RunParts::tie_seed(Tie tie, std::uint64_t number) const {
+  return std::max<std::uint64_t>(
+      1, KeyedRandom{setup.seed, Purpose::ties, static_cast<std::uint64_t>(tie), number}.bits());
 }
 
 }  // namespace stakemine::protocol

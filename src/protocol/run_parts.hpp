@@ -28,18 +28,24 @@ struct RunParts {
   const Population& population;
   Workload& workload;
   Assigner assigner;
+  NodeFaults faults;
+  std::optional<Downtime> downtime;  ///< absent unless downtime costs stake or pay
+  WorkBook book;
   std::optional<MinerClocks> clocks;  ///< absent if the coordinator's messages begin and end each miner's work
   WorkExchange exchange;
   RoundAggregator aggregator;
   incentive::Payroll payroll;              ///< accounts of the miners, followed by those of the validators
   std::optional<MinerSpeeds> speeds;       ///< absent unless work follows speed
-  std::optional<Downtime> downtime;        ///< absent unless downtime costs stake or pay
   Presence presence;
   std::optional<Reputations> reputations;  ///< absent unless configured
   std::optional<DifferentialPrivacy> differential_privacy;  ///< absent unless updates are clipped
 
   /// The shards that the round has assigned, and on which the plan has no update.
   [[nodiscard]] std::uint64_t lost_shards(const WorkPlan& plan) const;
+  /// What a tie is about.
+  enum class Tie : std::uint8_t { stake, arrival, copy, turn };
+  /// The seed that orders equal miners (core/tie_rank.hpp); never 0. \param number of the round, request or draw.
+  [[nodiscard]] std::uint64_t tie_seed(Tie tie, std::uint64_t number) const;
   /// The reputations if they affect this, else null.
   [[nodiscard]] const Reputations* reputations_for(AppliesTo what) const {
     return reputations && reputations->applies_to(what) ? &*reputations : nullptr;

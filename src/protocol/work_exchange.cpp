@@ -4,8 +4,10 @@
 #include "stakemine/core/tree_sum.hpp"
 #include "stakemine/network/tree_network.hpp"
 #include "stakemine/protocol/link_delay.hpp"
+#include "stakemine/protocol/messages.hpp"
 #include "stakemine/protocol/run_outcome.hpp"
 
+#include "network/carried_bytes.hpp"
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>
@@ -44,28 +46,41 @@ void count_hops(const network::TreeTraffic& traffic, MetricRow& metrics) {
   metrics.set(kLateMessages, traffic.cancelled);
 }
 
+// A miner answers only for the hop to its own aggregator. \param passed_on when that sent the assignment.
+AssignmentRecord judge_in_tree(const NodeFaults& faults, Wait wait, const network::TreePassage& passage,
+                               VirtualTime passed_on) {
+  using Fate = network::TreePassage::Fate;
+  const VirtualTime sent = wait.sent;
+  const bool is_own_hop =
+      (passage.fate == Fate::missed || passage.fate == Fate::not_needed) && passage.stopped <= wait.ended;
+  if (passed_on < wait.ended) wait.sent = passed_on;
+  if (is_own_hop) wait.ended = passage.stopped;
+  wait.otherwise = passage.fate == Fate::not_needed ? WorkOutcome::not_needed : WorkOutcome::late;
+  AssignmentRecord record = faults.judge(wait);
+  record.sent = sent;
+  if (is_own_hop || (record.outcome == WorkOutcome::down && !passage.was_taken)) return record;
+  record.outcome = passage.fate == Fate::failed ? WorkOutcome::lost : WorkOutcome::late;
+  record.is_missed = false;
+  return record;
+}
+
 }  // namespace
 
 WorkExchange::WorkExchange(const Setup& setup)
-    : setup_(setup),
-      shards_assigned_(setup.population->size()),
-      updates_computed_(setup.population->size()),
-      compute_s_(setup.population->size()),
-      work_flops_(setup.population->size()),
-      shards_done_(setup.population->size()) {
+    : setup_(setup), shards_assigned_(setup.population->size()), work_flops_(setup.population->size()) {
   if (setup.workload->model_change_bytes()) holders_.emplace(setup.population->size());
 }
 
 void WorkExchange::begin_round(RoundState& round) {
   if (releases_ != nullptr) releases_->begin_round(round.number);
-  if (holders_) holders_->begin_round();
+  if (holders_) holders_->begin_round(*setup_.workload);
   round.record.first_request = tag_ + 1;
   observers_ = observers_of(*setup_.observers, round.number);
   round.assignments.began.clear();
   round.assignments.done.clear();
 }
 
-Request WorkExchange::request(RoundState& round, Reason reason, std::optional<Duration> timeout, VirtualTime now) {
+Request WorkExchange::request(RoundState& round, Reason reason, const Request& wait, VirtualTime now) {
   Assignments& assignments = round.assignments;
   reason_ = reason;
   sent_at_ = now;
@@ -80,15 +95,19 @@ Request WorkExchange::request(RoundState& round, Reason reason, std::optional<Du
     assignments.began.assign(assignments.size(), kNever);
     assignments.done.assign(assignments.size(), kNever);
   }
-  if (setup_.tree != nullptr) begin_round_of_tree();
-  return {.targets = assignments.actor,
-          .bytes = assignments.bytes,
-          .response_bytes = response_bytes_,
-          .timeout = timeout,
-          // A tree applies the quorum itself. A number here lets the request end without all responses.
-          .required = setup_.tree != nullptr ? assignments.size() : 0,
-          .tag = next_tag(),
-          .travelling = setup_.travelling};
+  request_ = wait;
+  request_.targets = assignments.actor;
+  request_.bytes = assignments.bytes;
+  request_.response_bytes = response_bytes_;
+  request_.tag = next_tag();
+  request_.travelling = setup_.travelling;
+  if (setup_.tree != nullptr) {
+    // A tree applies the quorum itself. A number here lets the request end without all responses.
+    request_.required = assignments.size();
+    begin_round_of_tree();
+  }
+  work_.assign(request_.may_end_early() || holders_ || setup_.book->keeps_history() ? assignments.size() : 0, {});
+  return request_;
 }
 
 void WorkExchange::begin_round_of_tree() const {
@@ -96,29 +115,16 @@ void WorkExchange::begin_round_of_tree() const {
   const std::uint64_t whole_bytes = workload.assignment_bytes({});
   setup_.tree->begin_round({.model_bytes = workload.model_change_bytes().value_or(whole_bytes),
                             .result_bytes = workload.uncompressed_update_bytes(),
-                            .request = tag_ + 1,
+                            .request = request_.tag,
                             .whole_model_bytes = whole_bytes,
-                            .lacks_model = holders_ ? holders_->lacks_model() : std::span<const std::uint8_t>{}});
+                            .lacks_model = holders_ ? holders_->lacks_model() : std::span<const std::uint8_t>{},
+                            .tie_seed = request_.tie_seed});
 }
 
-std::optional<Duration> WorkExchange::work(const AssignedWork& work, Round round, VirtualTime now) {
-  const double compute_s = setup_.population->compute_s(
-      {.miner = work.miner, .round = round, .flops = work.share * work.flops, .shards = work.shards});
-  Duration busy = duration_from_seconds(compute_s);
-  if (setup_.clocks != nullptr) {
-    const auto departure =
-        setup_.clocks->work({.miner = work.miner, .round = round, .count = work.steps, .takes = busy}, now);
-    if (!departure) return std::nullopt;
-    busy = *departure - now;
-  } else if (setup_.availability != nullptr) {
-    const VirtualTime done = setup_.availability->done(work.miner, now, busy);
-    if (done == kNever) return std::nullopt;
-    busy = done - now;
-  }
-  compute_s_[work.miner] += compute_s;
-  ++updates_computed_[work.miner];
-  shards_done_[work.miner] += work.share * static_cast<double>(work.shards);
-  return busy;
+Effort WorkExchange::effort_of(const AssignedWork& work, Round round) const {
+  return {.compute_s = setup_.population->compute_s(
+              {.miner = work.miner, .round = round, .flops = work.share * work.flops, .shards = work.shards}),
+          .shards = work.share * static_cast<double>(work.shards)};
 }
 
 void WorkExchange::count_accepted(const RoundState& round) {
@@ -146,22 +152,81 @@ AssignedWork WorkExchange::work_of(const RoundState& round, std::size_t assignme
                                                                VirtualTime now) {
   Assignments& assignments = round.assignments;
   const AssignedWork assigned = work_of(round, assignment);
+  const MinerIndex miner = assigned.miner;
+  const Effort effort = effort_of(assigned, round.number);
+  const Duration takes = duration_from_seconds(effort.compute_s);
+  const WorkTimes times =
+      setup_.clocks != nullptr
+          ? setup_.clocks->work({.miner = miner, .round = round.number, .count = assigned.steps, .takes = takes}, now)
+          : setup_.faults->work(miner, setup_.tree != nullptr ? setup_.tree->sent_to(miner) : sent_at_, now, takes);
   if (!assignments.began.empty()) assignments.began[assignment] = now;
-  const std::optional<Duration> busy = work(assigned, round.number, now);
-  if (!busy) return std::nullopt;
-  if (holders_) holders_->receive(assigned.miner, now);
-  if (!assignments.done.empty()) assignments.done[assignment] = later(now, *busy);
-  for (std::size_t update = assignments.first_update_of(assignment); update < assignments.end_of(assignment);
-       ++update) {
-    if (releases_ != nullptr) releases_->make_update(assigned.miner);
-    round.updates.compute(update, assigned.miner, round.plan.shards[update]);
-  }
-  return busy;
+  if (!work_.empty()) work_[assignment] = {times, effort};
+  if (times.done == kNever) return std::nullopt;
+  const VirtualTime departure = setup_.clocks != nullptr ? setup_.clocks->departure(miner) : times.done;
+  if (!assignments.done.empty()) assignments.done[assignment] = departure;
+  if (work_.empty()) setup_.book->count_effort(miner, effort, 1);
+  if (!request_.may_end_early()) compute(round, assignment);
+  return departure - now;
 }
 
-void WorkExchange::on_responses(RoundState& round, const engine::Responses& responses, VirtualTime now) {
+void WorkExchange::compute(RoundState& round, std::size_t assignment) const {
+  const std::size_t end = round.assignments.end_of(assignment);
+  for (std::size_t update = round.assignments.first_update_of(assignment); update < end; ++update) {
+    if (releases_ != nullptr) releases_->make_update(round.plan.miner[update]);
+    round.updates.compute(update, round.plan.miner[update], round.plan.shards[update]);
+  }
+}
+
+void WorkExchange::compute_finished(RoundState& round, engine::Context& context) const {
+  constexpr std::size_t kMostBlocks = 256;
+  const std::size_t count = work_.size(), blocks = std::min(count, kMostBlocks);
+  context.run_blocks(blocks, [&](std::size_t block) {
+    for (std::size_t assignment = block * count / blocks; assignment < (block + 1) * count / blocks; ++assignment)
+      if (work_[assignment].times.done != kNever) compute(round, assignment);
+  });
+}
+
+void WorkExchange::enter_assignment(RoundState& round, std::size_t assignment, Wait wait,
+                                    const engine::Responses& responses) {
+  const Assignments& assignments = round.assignments;
+  Work& work = work_[assignment];
+  wait.node = miner_of(assignments.actor[assignment]);
+  wait.times = work.times;
+  wait.arrived = responses.arrivals[assignment];
+  AssignmentRecord record;
+  double received_share = 0;  // of an assignment whose work has not begun
+  if (setup_.tree != nullptr && wait.arrived == kNever) {
+    const network::TreePassage passage = setup_.tree->passage_of(wait.node, assignment);
+    record = judge_in_tree(*setup_.faults, wait, passage, setup_.tree->sent_to(wait.node));
+    received_share = passage.received_share;
+  } else {
+    record = setup_.faults->judge(wait);
+    if (holders_ && assignment < responses.cut.message_ends.size())
+      received_share = network::carried_share(wait.sent, responses.cut.message_ends[assignment], wait.ended);
+  }
+  work.times.done = record.done;
+  setup_.book->count_effort(wait.node, work.effort, setup_.faults->share_done(record, work.effort.compute_s));
+  const std::size_t end = assignments.end_of(assignment);
+  for (std::size_t update = assignments.first_update_of(assignment); update < end; ++update) {
+    record.shards = round.plan.shards[update];
+    setup_.book->enter(round, record);
+  }
+  if (!holders_ || record.outcome == WorkOutcome::down) return;
+  if (record.began != kNever) {
+    holders_->receive(wait.node, assignments.bytes[assignment]);
+  } else if (record.outcome != WorkOutcome::lost && received_share > 0) {
+    holders_->receive(wait.node, byte_count(received_share * static_cast<double>(assignments.bytes[assignment])));
+  }
+}
+
+void WorkExchange::on_responses(RoundState& round, const engine::Responses& responses, engine::Context& context) {
+  const VirtualTime now = context.now();
+  if (work_.empty()) setup_.book->enter_all(round);
+  const Wait wait = Wait::of(request_, sent_at_, now);
+  for (std::size_t assignment = 0; assignment < work_.size(); ++assignment)
+    enter_assignment(round, assignment, wait, responses);
+  if (request_.may_end_early()) compute_finished(round, context);
   round.updates.complete(round.plan);
-  if (holders_) holders_->end_request(now);
   if (releases_ != nullptr) deliver_releases(round, responses);
   MetricRow& metrics = round.record.metrics;
   metrics.add(kResults, reason_ == Reason::verification ? copies_in(round.assignments, responses) : responses.count);
@@ -179,10 +244,14 @@ void WorkExchange::on_responses(RoundState& round, const engine::Responses& resp
                              .responses = responses});
 }
 
+// An update costs privacy as soon as any server has read it.
 void WorkExchange::deliver_releases(const RoundState& round, const engine::Responses& responses) {
-  for (std::size_t assignment = 0; assignment < responses.arrivals.size(); ++assignment)
-    if (responses.arrivals[assignment] != kNever)
-      releases_->deliver_update(round.plan.miner[round.assignments.first_update_of(assignment)]);
+  for (std::size_t assignment = 0; assignment < responses.arrivals.size(); ++assignment) {
+    const MinerIndex miner = miner_of(round.assignments.actor[assignment]);
+    if (responses.arrivals[assignment] != kNever || (setup_.tree != nullptr && work_[assignment].times.done != kNever &&
+                                                     setup_.tree->passage_of(miner, assignment).was_taken))
+      releases_->deliver_update(miner);
+  }
 }
 
 // Records how long the miner that responded last computed, and how long its messages took on its own link.
@@ -190,10 +259,7 @@ void WorkExchange::record_last_response(RoundState& round, const engine::Respons
   const std::size_t last = last_of(responses.arrivals);
   const AssignedWork work = work_of(round, last);
   const Population& population = *setup_.population;
-  round.record.metrics.set(
-      kLastComputeS,
-      population.compute_s(
-          {.miner = work.miner, .round = round.number, .flops = work.share * work.flops, .shards = work.shards}));
+  round.record.metrics.set(kLastComputeS, effort_of(work, round.number).compute_s);
   round.record.metrics.set(
       kLastTransferS,
       2 * population.latency_s[work.miner] +
@@ -211,10 +277,7 @@ void WorkExchange::record_waiting_time(MetricRow& metrics, const engine::Respons
 
 void WorkExchange::report(RunOutcome& outcome) const {
   outcome.shards = shards_assigned_;
-  outcome.results = updates_computed_;
-  outcome.compute_s = compute_s_;
   outcome.work_flops = tree_sum(work_flops_);
-  outcome.shards_done = shards_done_;
 }
 
 }  // namespace stakemine::protocol

@@ -5,7 +5,6 @@
 
 #include "stakemine/core/archive.hpp"
 #include "stakemine/engine/scatter_gather.hpp"
-#include "stakemine/network/availability.hpp"
 #include "stakemine/network/tcp_config.hpp"
 #include "stakemine/protocol/population.hpp"
 #include "stakemine/protocol/round_stage.hpp"
@@ -14,7 +13,9 @@
 
 #include "protocol/miner_clocks.hpp"
 #include "protocol/model_holders.hpp"
+#include "protocol/node_faults.hpp"
 #include "protocol/releases.hpp"
+#include "protocol/work_book.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -32,8 +33,9 @@ class WorkExchange {
   struct Setup {
     const Population* population = nullptr;
     Workload* workload = nullptr;
-    network::Availability* availability = nullptr;  ///< when miners are down; null: never
-    MinerClocks* clocks = nullptr;                  ///< null: a request begins and ends each miner's work
+    const NodeFaults* faults = nullptr;
+    WorkBook* book = nullptr;
+    MinerClocks* clocks = nullptr;  ///< null: a request begins and ends each miner's work
     engine::Travelling travelling = engine::Travelling::both;
     const WorkObservers* observers = nullptr;
     network::TreeNetwork* tree = nullptr;  ///< null: messages travel between the coordinator and each miner
@@ -49,16 +51,17 @@ class WorkExchange {
 
   // The coordinator's side, called on its thread.
   void begin_round(RoundState& round);
-  /// Returns the request that sends the round's assignments.
-  [[nodiscard]] Request request(RoundState& round, Reason reason, std::optional<Duration> timeout, VirtualTime now);
-  /// Writes the metrics of a request that has ended.
-  void on_responses(RoundState& round, const engine::Responses& responses, VirtualTime now);
+  /// Returns the request that sends the round's assignments. \param wait has the members that say when it ends.
+  [[nodiscard]] Request request(RoundState& round, Reason reason, const Request& wait, VirtualTime now);
+  /// Enters the assignments of a request that has ended in the book, and writes its metrics.
+  void on_responses(RoundState& round, const engine::Responses& responses, engine::Context& context);
 
   // The miners' side, called in parallel for different miners.
-  /// Computes the updates of an assignment. Returns how long the miner works, or nothing if it fails before it is done.
+  /// Returns how long the miner works on an assignment, or nothing if it fails before it is done. Also computes the
+  /// updates, unless the end of the request could interrupt the miner: on_responses() then computes the finished ones.
   [[nodiscard]] std::optional<Duration> respond(RoundState& round, std::size_t assignment, VirtualTime now);
-  /// Does the same without computing the updates.
-  [[nodiscard]] std::optional<Duration> work(const AssignedWork& work, Round round, VirtualTime now);
+  /// \param round keys the miner's slowdown.
+  [[nodiscard]] Effort effort_of(const AssignedWork& work, Round round) const;
 
   /// Counts these shards as assigned to the miner.
   void count_assigned(MinerIndex miner, std::uint64_t shards) { shards_assigned_[miner] += shards; }
@@ -70,7 +73,7 @@ class WorkExchange {
   [[nodiscard]] std::uint64_t last_tag() const { return tag_; }
 
   void serialize(Archive& archive) {
-    archive(tag_, shards_assigned_, updates_computed_, compute_s_, work_flops_, shards_done_);
+    archive(tag_, shards_assigned_, work_flops_);
     if (holders_) archive(*holders_);
   }
   void report(RunOutcome& outcome) const;
@@ -79,6 +82,9 @@ class WorkExchange {
   /// The total work of an assignment, and the share of it that the miner does.
   [[nodiscard]] AssignedWork work_of(const RoundState& round, std::size_t assignment) const;
   void begin_round_of_tree() const;
+  void compute(RoundState& round, std::size_t assignment) const;
+  void compute_finished(RoundState& round, engine::Context& context) const;
+  void enter_assignment(RoundState& round, std::size_t assignment, Wait wait, const engine::Responses& responses);
   void deliver_releases(const RoundState& round, const engine::Responses& responses);
   void record_last_response(RoundState& round, const engine::Responses& responses) const;
   void record_waiting_time(MetricRow& metrics, const engine::Responses& responses, VirtualTime now) const;
@@ -93,9 +99,14 @@ class WorkExchange {
   VirtualTime sent_at_{};                        // when the current request was sent
   WorkObservers observers_;                      // of this round
   std::vector<std::uint64_t> shards_assigned_;   // [miners] over all rounds
-  std::vector<std::uint64_t> updates_computed_;  // [miners] over all rounds
-  std::vector<double> compute_s_, work_flops_;   // [miners] simulated computing time, and accepted work in flop
-  std::vector<double> shards_done_;              // [miners] shards that each really worked on
+  std::vector<double> work_flops_;               // [miners] accepted work
+  Request request_;                              // the current one
+  struct Work {
+    WorkTimes times;
+    Effort effort;
+  };
+  std::vector<Work>
+      work_;  // [assignments] of the current request; empty if all will count and nobody wants their times
 };
 
 }  // namespace stakemine::protocol

@@ -183,7 +183,7 @@ std::vector<std::optional<double>> ScaleStudy::measure(const Trial&, const exper
   set(ScaleMeasure::round_time_s, round_time_s);
   set(ScaleMeasure::shards, static_cast<double>(summary.work_total) / rounds);
   set(ScaleMeasure::messages, static_cast<double>(summary.messages) / rounds);
-  set(ScaleMeasure::bytes, static_cast<double>(summary.bytes) / rounds);
+  set(ScaleMeasure::bytes, summary.huge_bytes.value_or(static_cast<double>(summary.bytes)) / rounds);
   const protocol::RoundTotals& totals = result.totals;
   set(ScaleMeasure::participants, totals["participants"].sum.value() / rounds);
   const double compute_s = totals["last_compute_s"].sum.value() / rounds;

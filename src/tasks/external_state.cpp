@@ -146,7 +146,7 @@ protocol::ResultTable ExternalState::metrics() const {
 
 void ExternalState::serialize(Archive& archive) {
   archive.numbers(std::span{buffers_});
-  archive(metrics_);
+  archive(metrics_, received_);
   if (own_buffers_.rows > 0) archive.numbers(std::span{own_buffers_.data});
 }
 

@@ -8,6 +8,7 @@
 #include "tasks/group_models.hpp"
 #include "tasks/model_buffers.hpp"
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -71,8 +72,8 @@ class ExternalState final : public ModelBuffers {
   std::vector<double> metrics_;          // [evaluated rounds, 1 + metrics]
   learning::ModelContext context_;
   std::shared_ptr<const learning::ExternalModel> model_;
-  std::mutex mutex_;                                                              // guards received_
-  std::map<std::pair<MinerIndex, std::uint64_t>, std::vector<double>> received_;  // by miner and first shard
+  std::mutex mutex_;                                                      // guards received_
+  std::map<std::array<std::uint64_t, 2>, std::vector<double>> received_;  // by miner and first shard
 };
 
 /// An ExternalState if another library computes the model. \param data must outlive the result. \throws UserError also

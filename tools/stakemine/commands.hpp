@@ -21,6 +21,7 @@ struct RunArguments {
   std::optional<double> target;
   std::string out, checkpoint_every, watchdog = "10 s";
   bool trace = false, resume = false, force = false, quiet = false, json = false, verbose = false;
+  bool history = false;
   std::vector<std::string> command_line;
 };
 int run_command(const RunArguments& arguments);

@@ -82,6 +82,8 @@ void add_run(CLI::App& app, RunArguments& arguments) {
   run.add_option("--watchdog", arguments.watchdog,
                  "Under mpirun or srun: end the run if a rank is silent for this time (default: 10 s)")
       ->type_name("SECONDS");
+  run.add_flag("--history", arguments.history,
+               "Also write history.csv, the times and the outcome of every assignment (virtual clock only)");
   run.add_flag("--trace", arguments.trace,
                "Also write trace.json, a timeline of the miners for Perfetto (virtual clock only)");
   run.add_flag("--force", arguments.force, "Replace the folder if it exists");

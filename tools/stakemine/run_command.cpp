@@ -65,14 +65,8 @@ std::string interruption_note(const experiment::ExperimentConfig& config, const 
     return "Interrupted before a round had ended: nothing was kept. The same command starts again.\n";
   if (config.runtime.clock == experiment::Clock::wall)
     return "Interrupted: the finished rounds were kept. A run on the wall clock can't be resumed.\n";
-  if (!config.protocol.is_asynchronous())
-    return fmt::format(
-        "Interrupted: the finished rounds were kept, but no checkpoint; the same command with {} starts "
-        "the run again.\n",
-        resume_options(job.target));
   return fmt::format(
-      "Interrupted: the finished rounds were kept. An asynchronous run always has messages in flight and can't be "
-      "resumed; the same command with {} starts it again.\n",
+      "Interrupted: the finished rounds were kept, but no checkpoint; the same command with {} starts the run again.\n",
       resume_options(job.target));
 }
 
@@ -104,7 +98,8 @@ int run_and_print(const RunArguments& arguments, const experiment::ExperimentCon
                             print_note(line);
                           },
                       .observers = std::vector<protocol::RoundObserver*>(cost != nullptr ? 1 : 0, cost),
-                      .ranks = &ranks}};
+                      .ranks = &ranks,
+                      .writes_history = arguments.history}};
   const engine::InterruptHandler handler{interrupt};
   const report::RunJobResult done = job.run(interrupt.get_token());
   progress.finish();

@@ -31,6 +31,7 @@ struct RatingOptions {
 struct QuorumOptions {
   double timeout_s = 1;         ///< > 0; time limit of each phase of votes
   std::uint64_t attempts = 10;  ///< ≥ 1; maximum number of proposers in a round
+  double timeout_step_s = 0;    ///< ≥ 0; added to the time limit with each further proposer
   static const config::ObjectDescription& description();
 };
 

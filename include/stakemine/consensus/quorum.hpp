@@ -29,8 +29,8 @@ enum class VoteOutcome {
   equivocated  ///< different from the voter's first vote, which alone counts
 };
 
-/// A ballot has a quorum if 3 · held ≥ 2 · total stake, exactly. Two quorums for different ballots share at least a
-/// third of the stake, so if less than a third votes twice, no two observers find different quorums. Not thread-safe.
+/// A ballot has a quorum if 3 · held > 2 · total stake, exactly. Two quorums for different ballots share more than a
+/// third of the stake, so if at most a third votes twice, no two observers find different quorums. Not thread-safe.
 class QuorumTally {
  public:
   /// \param stake [voters], in units.

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Decides the votes of an honest validator in one round of agreement: propose, prevote, precommit, commit; if an
 /// attempt fails, the phases are repeated with another proposer. This is the voter of Tendermint (Buchman, Kwon and
-/// Milosevic 2018, "The latest gossip on BFT consensus", algorithm 1) without proofs of validity: a voter gives up a
-/// lock only if it sees a newer quorum of prevotes for a different digest. An unlucky lock can prevent agreement in a
-/// round, but never violates safety.
+/// Milosevic 2018, "The latest gossip on BFT consensus", algorithm 1).
 #pragma once
 
 #include "stakemine/consensus/quorum.hpp"
@@ -12,6 +10,11 @@
 #include <optional>
 
 namespace stakemine::consensus {
+
+/// A digest, and the attempt (from 1) in which it had a quorum of prevotes; 0 if it has had none.
+struct ProvenDigest {
+  std::uint64_t digest = 0, attempt = 0;
+};
 
 /// Not thread-safe; copyable. It does not check the content of proposals: that is up to the holder of the aggregate.
 class Voter {
@@ -25,6 +28,22 @@ class Voter {
     if (!prevotes || !*prevotes) return std::nullopt;
     return locked_ = *prevotes;
   }
+
+  // These forms know the attempts, so that a proposal can lift an outdated lock (lines 22 to 43 of the algorithm).
+  /// \param known the aggregate's digest, or the latest one for which others have shown a quorum of prevotes.
+  [[nodiscard]] ProvenDigest propose_proven(const ProvenDigest& known) const {
+    return locked_ && locked_in_ >= known.attempt ? ProvenDigest{*locked_, locked_in_} : known;
+  }
+  /// Votes nil if it is locked on another digest, and the proposal's proof is older than that lock.
+  [[nodiscard]] Ballot prevote_proven(const ProvenDigest& proposal) const {
+    const bool accepts = !locked_ || locked_ == proposal.digest || proposal.attempt >= locked_in_;
+    return accepts ? Ballot{proposal.digest} : std::nullopt;
+  }
+  Ballot precommit_in(std::uint64_t attempt, const std::optional<Ballot>& prevotes) {
+    if (prevotes && *prevotes) locked_in_ = attempt;
+    return precommit(prevotes);
+  }
+
   /// Commits the first digest with a quorum; later calls change nothing. \param precommits the ballot with a quorum of
   /// precommits; nullopt: none.
   void commit(const std::optional<Ballot>& precommits) {
@@ -36,6 +55,7 @@ class Voter {
 
  private:
   Ballot locked_, committed_;
+  std::uint64_t locked_in_ = 1;
 };
 
 }  // namespace stakemine::consensus

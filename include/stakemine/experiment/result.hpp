@@ -21,6 +21,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <iosfwd>
 #include <optional>
 #include <string>
 #include <vector>
@@ -258,6 +259,7 @@ struct AttackReport {
 struct HubUse {
   std::uint64_t bytes_to_nodes = 0, bytes_to_hub = 0;
   double utilisation_to_nodes = 0, utilisation_to_hub = 0;  ///< used share of its bandwidth over the whole run
+  std::optional<double> huge_to_nodes{}, huge_to_hub{};     ///< the bytes, if they exceed 2^63
 };
 
 /// How the time of a round is spent. For a sample of rounds, these are means over the miners of each request, in
@@ -442,6 +444,8 @@ struct Summary {
   std::vector<RegionReport> regions{};      ///< with the network "regions", in the order of the config
   std::optional<CostReport> cost{};         ///< with prices and the virtual clock
   std::string currency{};                   ///< of the cost; may be empty
+  std::optional<protocol::OutcomeShards> outcomes{};  ///< absent in runs of releases before 0.6.0
+  std::optional<double> huge_bytes{};                 ///< `bytes`, if it exceeds 2^63
 };
 
 /// The simulator's real time in one phase of the run.
@@ -467,6 +471,7 @@ struct RunResult {
   std::optional<protocol::Leakage> leakage;     ///< if it was measured
   protocol::ResultTable results;                ///< results.csv; no columns if the task has no table
   std::vector<ValidatorRow> validators{};       ///< in the order of their indices
+  std::function<void(std::ostream&)> history{};  ///< writes history.csv; null unless a RunJob was asked for it
 };
 
 }  // namespace stakemine::experiment

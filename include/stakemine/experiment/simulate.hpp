@@ -52,6 +52,7 @@ struct SimulateOptions {
   protocol::UpdateStorage storage = protocol::UpdateStorage::streamed;
   /// For runs that are compared with one that "stop_when" has ended: replaces the condition by this number of rounds.
   std::optional<Round> last_round = {};
+  protocol::HistoryObserver* history = nullptr;  ///< main run only, virtual clock only; may be null
 };
 
 /// Runs the config. With the virtual clock, the result depends only on the config, except for measured real times. Uses

@@ -11,8 +11,8 @@
 
 namespace stakemine::network {
 
-/// Stores the current or next outage for each node and churn entry, 32 bytes each. The times in calls about one node
-/// must not decrease. Different threads may ask about different nodes at the same time.
+/// Stores the current or next outage for each node and churn entry, 40 bytes each. Calls are fast if their times for
+/// one node do not decrease. Different threads may ask about different nodes at the same time.
 class Availability {
  public:
   /// \throws UserError for an unknown group, an invalid trace, or a trace that names a node that does not exist.
@@ -34,12 +34,26 @@ class Availability {
   /// The outages of a node that overlap [begins, ends), for charts; ordered within a churn entry.
   [[nodiscard]] std::vector<Outage> outages(std::uint32_t node, VirtualTime begins, VirtualTime ends);
 
+  /// Only for speed: the functions below search the node's outages from this time on.
+  void forget_before(std::uint32_t node, VirtualTime time);
+  /// The first time at or after `from` at which the node has crashed or left; kNever if there is none.
+  [[nodiscard]] VirtualTime fails_at(std::uint32_t node, VirtualTime from) const;
+  /// The same for one effect.
+  [[nodiscard]] VirtualTime down_at(std::uint32_t node, WhenDown effect, VirtualTime from) const;
+  /// When a task ends that only pauses interrupt; kNever if a pause never ends.
+  [[nodiscard]] VirtualTime after_pauses(std::uint32_t node, VirtualTime begins, Duration takes) const;
+  /// How long the node is down with this effect within a period.
+  [[nodiscard]] Duration time_down(std::uint32_t node, WhenDown effect, const Outage& period) const;
+  /// The latest end of the outages that contain `time`, or `time` if there is none.
+  [[nodiscard]] VirtualTime down_until(std::uint32_t node, VirtualTime time) const;
+
  private:
   /// Position in a node's sequence of outages; earlier ones are no longer needed.
   struct Cursor {
     Outage outage;
     std::uint64_t index = 0;
     bool begun = false;
+    VirtualTime since{};  ///< no earlier outage ends after this time
   };
   struct Part {
     std::shared_ptr<const OutageProcess> process;
@@ -52,9 +66,14 @@ class Availability {
     void step(std::uint32_t node, Cursor& cursor) const;
     /// The node's outage at `time`, or the next one after it.
     const Outage& at(std::uint32_t node, VirtualTime time);
+    /// The same, without changing the stored cursor.
+    [[nodiscard]] Cursor find(std::uint32_t node, VirtualTime time) const;
   };
 
   Availability() = default;
+  /// Calls `visit` for the node's outages with this effect from `from` on, without overlaps, while it returns true.
+  template <class Visit>
+  void walk(std::uint32_t node, WhenDown effect, VirtualTime from, Visit visit) const;
 
   std::vector<Part> parts_;
 };

@@ -67,6 +67,9 @@ struct ChurnConfig {
   std::vector<std::string> groups;  ///< empty: all
   /// Numbers of aggregators of the exchange "tree". If present, they are down, and no miner is.
   std::optional<std::vector<std::uint32_t>> aggregators{};
+
+  /// Whether work can get lost. It cannot in a pause that ends, or before a miner has joined.
+  [[nodiscard]] bool can_lose() const;
   static const config::ObjectDescription& description();
 };
 
@@ -97,7 +100,7 @@ struct FaultsConfig {
   /// Whether a message may never arrive.
   [[nodiscard]] bool can_lose_messages() const;
   /// Whether a response may never arrive, so that waiting for it requires a deadline.
-  [[nodiscard]] bool can_lose() const { return can_lose_messages() || !churn.empty(); }
+  [[nodiscard]] bool can_lose() const;
 };
 
 }  // namespace stakemine::network

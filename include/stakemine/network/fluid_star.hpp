@@ -79,6 +79,9 @@ class FluidStar {
   [[nodiscard]] std::uint64_t total_bytes() const;
   [[nodiscard]] double busy_s() const;
 
+  /// Saves or restores the transfers in transit. The links must be the same.
+  void serialize(Archive& archive);
+
  private:
   class State;
   explicit FluidStar(std::unique_ptr<State> state);

@@ -3,6 +3,8 @@
 /// or an execution on a host.
 #pragma once
 
+#include "stakemine/core/archive.hpp"
+
 #include <cstddef>
 #include <cstdint>
 #include <limits>
@@ -68,6 +70,9 @@ class FluidSystem {
   [[nodiscard]] std::size_t running() const;
   /// Current rate of a running activity. Computes the rates first.
   [[nodiscard]] double rate(Id activity);
+
+  /// Saves or restores the time and the running activities.
+  void serialize(Archive& archive);
 
  private:
   class State;

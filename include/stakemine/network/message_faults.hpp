@@ -21,6 +21,7 @@ struct FaultyNodes {
   std::span<const std::string> names;          ///< names of the groups
   std::span<const std::uint32_t> place{};      ///< [nodes] index into place_names; empty: the model has no places
   std::span<const std::string> place_names{};  ///< of the network model
+  std::size_t validators = 0;  ///< so many of the last nodes; churn concerns them only if it names their group
 };
 
 /// Returns for each group whether it is in `wanted`; all are if `wanted` is empty. \throws UserError for an unknown
@@ -42,6 +43,9 @@ struct MessageFate {
   Duration reordering_delay{};      ///< extra delay that lets later messages overtake this one
   Duration jitter{};                ///< random extra latency, as for every message
 
+  void serialize(Archive& archive) {
+    archive(lost, duplicated, retransmissions, retransmission_delay, reordering_delay, jitter);
+  }
   [[nodiscard]] bool plain() const {
     return !lost && !duplicated && retransmission_delay.count() == 0 && reordering_delay.count() == 0 &&
            jitter.count() == 0;
@@ -60,6 +64,13 @@ class MessageFaults {
 
   /// \param message number of the message among those of this node and direction. One thread at a time.
   [[nodiscard]] MessageFate fate(std::uint32_t node, Direction direction, std::uint64_t message, VirtualTime departure);
+  /// When a message with this fate arrives; kNever if it is lost. If the hub fails during the transfer, the message is
+  /// lost or sent again, and `fate` says so afterwards. \param takes the time of the transfer on the links.
+  [[nodiscard]] VirtualTime arrival(MessageFate& fate, VirtualTime departure, Duration takes);
+  /// The first time at or after `from` at which the hub is out of service; kNever if there is none.
+  [[nodiscard]] VirtualTime hub_fails_at(VirtualTime from);
+  /// The latest end of the periods around `time` in which all of the node's messages are lost; else `time`.
+  [[nodiscard]] VirtualTime cut_until(std::uint32_t node, VirtualTime time);
   /// Partitions and hub outages that overlap [begins, ends), for charts; ordered within each process.
   [[nodiscard]] std::vector<CutWindow> cuts(VirtualTime begins, VirtualTime ends);
 
@@ -85,9 +96,11 @@ class MessageFaults {
     std::vector<Outage> known;
 
     void extend_to(VirtualTime time);
-    [[nodiscard]] bool is_active_at(VirtualTime time);
+    /// The outage at `time`, or the next one after it.
+    [[nodiscard]] Outage at(VirtualTime time);
   };
   [[nodiscard]] static Rate rate_of(double usual, const std::vector<FaultWindow>& windows, const FaultyNodes& nodes);
+  [[nodiscard]] bool concerns(const Cut& cut, std::uint32_t node) const;
   [[nodiscard]] bool is_cut(VirtualTime time, std::uint32_t node);
 
   FaultyNodes nodes_;
@@ -96,6 +109,7 @@ class MessageFaults {
   double reordering_delay_s_;
   std::shared_ptr<const config::Distribution> jitter_s_;
   std::vector<Cut> cuts_;
+  std::size_t hub_cuts_ = 0;  // so many of the first cuts are outages of the hub
 };
 
 }  // namespace stakemine::network

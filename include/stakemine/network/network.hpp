@@ -45,6 +45,8 @@ struct TransferBatch {
   std::span<const VirtualTime> starts;   ///< one each, kNever: no transfer; to_node: or one value for all
   std::span<const std::uint64_t> bytes;
   BlockRunner runner{};  ///< threads that the network may use
+  /// If the hub sends one transfer after another, it begins with this index and goes around.
+  std::size_t first = 0;
 };
 
 /// Total traffic on the hub's link, by direction.
@@ -52,6 +54,7 @@ struct HubTraffic {
   std::uint64_t bytes_to_nodes = 0, bytes_to_hub = 0;
   double busy_to_nodes_s = 0,
          busy_to_hub_s = 0;  ///< time at full bandwidth; divided by the elapsed time, this is the utilisation
+  double sent_bytes = 0, received_bytes = 0;  ///< the same as the first two, which stop at 2^63
 };
 
 /// The state of a network during a run. One thread at a time. Results are a function of the transfers alone and do not
@@ -78,10 +81,15 @@ class Network {
   /// there is no transfer. False: nothing was done, because something is in transit in this direction, or a transfer
   /// would arrive at `before` or later.
   [[nodiscard]] virtual bool carry(const TransferBatch& batch, VirtualTime before, std::span<VirtualTime> arrivals) = 0;
-  /// Cancels those transfers of the last batch in this direction that would arrive at `at` or later; `bytes` is their
-  /// total size. From then on they use no link capacity, and traffic() does not count them. Models whose batches leave
-  /// nothing on the links need not do anything.
+  /// Cancels those transfers of the last batch in this direction that would arrive at `at` or later; `bytes` is
+  /// what they have not carried by then, and traffic() does not count it. Models whose batches leave nothing on the
+  /// links need not do anything.
   virtual void cancel_late(Direction, VirtualTime, std::uint64_t) {}
+  /// For networks that carry no batches: sets the time back, after all transfers have arrived.
+  void rewind() {
+    until_ = VirtualTime::min();
+    do_rewind();
+  }
   /// Number of transfers of batches that have started, and that the network has given up: their arrival is kNever.
   [[nodiscard]] virtual std::uint64_t dropped() const { return 0; }
   /// Whether the hub knows after the last batch to it that no further transfer will come, even if some are missing.
@@ -90,7 +98,7 @@ class Network {
   [[nodiscard]] virtual VirtualTime request_ends_at() const { return kNever; }
   [[nodiscard]] virtual HubTraffic traffic() const = 0;
   /// Saves or restores everything that influences later results, including traffic(), so that another instance can
-  /// continue. Only while nothing is in transit.
+  /// continue. This includes the transfers in transit.
   virtual void serialize(Archive& archive) = 0;
 
  protected:
@@ -100,6 +108,7 @@ class Network {
  private:
   virtual void do_submit(std::span<const Transfer> transfers) = 0;
   virtual void do_advance(VirtualTime until, std::vector<Arrival>& arrivals) = 0;
+  virtual void do_rewind() {}
 
   std::uint32_t node_count_;
   VirtualTime until_ = VirtualTime::min();

@@ -118,6 +118,8 @@ class TraceOutages final : public OutageProcess {
   [[nodiscard]] std::uint64_t node_count() const { return nodes_.empty() ? 0 : nodes_.back() + 1; }
   /// When the earliest outage begins; kNever if there is none.
   [[nodiscard]] VirtualTime first_begin() const;
+  /// The outages of all nodes.
+  [[nodiscard]] const std::vector<Outage>& outages() const { return outages_; }
 
  private:
   [[nodiscard]] Outage do_next(const OutageKey& key, std::uint64_t index, VirtualTime up_since) const override;

@@ -9,6 +9,7 @@
 /// 5. Each parameter server has a connection of its own to each node.
 #pragma once
 
+#include "stakemine/core/archive.hpp"
 #include "stakemine/core/time.hpp"
 #include "stakemine/network/tcp_config.hpp"
 
@@ -61,6 +62,8 @@ class FirstWindows {
 
   /// Returns when a message starts that is sent at this time, after all earlier ones.
   [[nodiscard]] VirtualTime start(VirtualTime sent, double bytes);
+
+  void serialize(Archive& archive) { archive(busy_since_, queued_bytes_); }
 
  private:
   double window_bytes_, hub_rate_;

@@ -5,7 +5,7 @@
 ///     aggregator does so when its own message has arrived.
 ///  2. An aggregator stops when all children have answered, when its time to wait is over or, at the lowest level, when
 ///     enough updates have arrived. It cancels the rest, and sends one update if it has received any.
-///  3. An aggregator that is down at any time between receiving and answering cancels its transfers and stays silent.
+///  3. An aggregator that is down during its transfers or between them cancels them all and stays silent.
 ///     The children of one that has left when the round begins move to the next one of its level that has not.
 ///  4. If the coordinator has no deadline, a child of it that has received no update says so in an empty message.
 ///  5. A message can be lost on any hop. One to a child uses the links once, and retransmissions only delay its
@@ -52,6 +52,7 @@ struct TreeRound {
   /// with a 1 in `lacks_model`. An aggregator receives each of the two once, if a miner below it needs it.
   std::uint64_t whole_model_bytes = 0;
   std::span<const std::uint8_t> lacks_model{};  ///< [miners], valid during the round; empty: all have the model
+  std::uint64_t tie_seed = 0;  ///< draws which of simultaneous updates complete a quorum; 0: those of the first miners
 };
 
 /// A message between a parent and one of its children.
@@ -64,6 +65,7 @@ struct TreeMessage {
 };
 
 /// The messages of a round, on all hops. Those to children count when they are sent, and updates when they are taken.
+/// Bytes count as far as they were carried.
 struct TreeTraffic {
   std::uint64_t messages = 0, bytes = 0;
   std::uint64_t cancelled = 0;  ///< messages in either direction that their parent no longer waited for
@@ -83,9 +85,22 @@ struct TreeLateness {
   std::uint64_t on_the_way = 0;  ///< at the deadline, an aggregator had sent them on
 };
 
+/// What became of one miner's messages in a round.
+struct TreePassage {
+  enum class Fate : std::uint8_t {
+    missed,      ///< its aggregator waited for it until a time limit
+    not_needed,  ///< its aggregator had enough other updates
+    held_up,     ///< it depended on the aggregators alone whether the update was in time
+    failed,      ///< an aggregator failed, or a message between aggregators was lost
+  } fate = Fate::missed;
+  bool was_taken = false;        ///< its aggregator has read the update
+  VirtualTime stopped = kNever;  ///< when its aggregator ended the wait
+  double received_share = 0;     ///< of the assignment, at that time
+};
+
 /// A round is begin_round(), one batch to the nodes, and one from the same nodes to the hub. An update arrives when the
 /// message that contains it reaches the coordinator. submit() is not supported. traffic() is that of the coordinator's
-/// link. Cost and memory: those of a star, and 12 B per miner and about 120 B per aggregator.
+/// link. Cost and memory: those of a star, and 29 B per miner and about 150 B per aggregator.
 class TreeNetwork final : public Network {
  public:
   explicit TreeNetwork(const TreeSetup& setup);
@@ -94,6 +109,13 @@ class TreeNetwork final : public Network {
   /// From now on, asks `fate` once for each message whether it is lost or retransmitted, one call at a time.
   void lose_messages(std::function<MessageFate(const TreeMessage&)> fate);
 
+  /// From now on, an update fails if its miner does before it has arrived. \param fails_at returns the miner's first
+  /// failure from a time on, and is called in parallel for different miners.
+  void fail_with_miners(std::function<VirtualTime(std::uint32_t miner, VirtualTime from)> fails_at);
+  /// When the miner's aggregator sent the assignment of this round; kNever if it did not. Thread-safe.
+  [[nodiscard]] VirtualTime sent_to(std::uint32_t miner) const;
+  /// \param index of the miner in the last batch.
+  [[nodiscard]] TreePassage passage_of(std::uint32_t miner, std::size_t index) const;
   void begin_round(const TreeRound& round);
   [[nodiscard]] bool carry(const TransferBatch& batch, VirtualTime before, std::span<VirtualTime> arrivals) override;
   [[nodiscard]] bool completes_request() const override;

@@ -19,7 +19,10 @@ struct RunParts;
 class InFlightWork;
 class IntermittentAttackers;
 class Reputations;
+class WorkTurns;
 
+/// The group has the coordinator and, after it, the miners. An update is computed when its assignment is sent, so the
+/// miners only simulate its time.
 class AsynchronousCoordinator final : public engine::ActorGroup {
  public:
   static constexpr Metric kMetrics[] = {
@@ -32,46 +35,59 @@ class AsynchronousCoordinator final : public engine::ActorGroup {
   ~AsynchronousCoordinator() override;
 
   void start(engine::Context& context) override;
-  /// Handles an update that arrives, the timeout of an assignment, or the return of a miner.
+  /// Handles an assignment or an update that arrives, the timeout of an assignment, or the return of a miner.
   void receive(const engine::Message& message, engine::Context& context) override;
 
   /// The actors of the miners.
   [[nodiscard]] engine::ActorGroup& miners();
   void report(RunOutcome& outcome) const;
+  /// Saves or restores the state between two events.
+  void serialize(Archive& archive);
 
  private:
-  class Miners;
-
+  void match_speeds();
   void begin_round(VirtualTime now);
-  /// Divides the work anew among the miners that may work now, and sends it to those that have none. O(n).
+  /// Divides the work anew among the miners that may work now. O(n). \return false if that has ended the run.
+  [[nodiscard]] bool plan(engine::Context& context);
+  /// Makes the next plan, and sends its work to idle miners.
   void allocate(engine::Context& context);
-  /// Sends a miner its next assignment, if it may work and the plan has one. \param head_start as for dispatch().
-  void offer_work(std::size_t slot, engine::Context& context, Duration head_start = {});
-  /// Sends an assignment. \param head_start time for which the miner has already worked on it.
-  void dispatch(std::size_t slot, engine::Context& context, Duration head_start = {});
+  /// Sends the work of a new plan to idle miners.
+  void hand_out(engine::Context& context);
+  /// \return false if a turn is still free, and the plan has no miner for it.
+  bool fill_turns(engine::Context& context);
+  /// A miner's assignment has ended. \param head_start as for dispatch().
+  void offer_work(MinerIndex miner, engine::Context& context, Duration head_start = {});
+  /// Sends an assignment, if the miner is idle and the plan has one for it. \param head_start time for which the miner
+  /// has already worked on it.
+  void dispatch(MinerIndex miner, engine::Context& context, Duration head_start = {});
   /// Sends the next assignment of a miner whose update has arrived, or lets it wait for others that arrive soon.
-  void begin_again(std::size_t slot, engine::Context& context);
+  void begin_again(MinerIndex miner, engine::Context& context);
   void end_grace(engine::Context& context);
+  void work(const engine::Message& message, engine::Context& context);
   void take_update(const engine::Message& message, engine::Context& context);
   void time_out(const engine::ScatterItem& item, engine::Context& context);
   void finish_round(engine::Context& context);
-  /// Runs a stage without delaying the miners. Its messages take only the time of the nodes' own links.
-  void run_stage(RoundStage& stage, engine::Context& context);
+  /// Carries the request of a stage without delaying the miners, over the nodes' own links. \return the arrivals.
+  [[nodiscard]] std::vector<VirtualTime> ask_validators();
+  void save_checkpoint(engine::Context& context);
   /// The reputations if they change the allocation, else null.
   [[nodiscard]] const Reputations* allocating_reputations() const;
   void end_if_deserted(engine::Context& context);
   void end_run(std::string reason, engine::Context& context);
-  void show_work(std::size_t slot, EndedWork work);
+  void show_work(MinerIndex miner, EndedWork ended);
 
   RunParts& parts_;
   RoundPipeline& stages_;
   RoundState& round_;
   std::unique_ptr<InFlightWork> work_;
   std::unique_ptr<IntermittentAttackers> intermittent_;
-  std::unique_ptr<Miners> miners_;
+  std::unique_ptr<WorkTurns> turns_;
+  // Messages and timers name a miner by its slot. The slots of the first plan have the indices of its updates.
+  WorkPlan first_plan_;
+  std::vector<MinerIndex> miner_of_slot_, slot_of_miner_;
   WorkObservers observers_;           // of this round
   std::uint64_t shards_counted_ = 0;  // over all rounds
-  std::vector<std::size_t> waiting_;  // slots of miners that begin again together
+  std::vector<MinerIndex> waiting_;   // miners that begin again together
   VirtualTime last_arrival_{};        // of their updates
   VirtualTime next_return_ = kNever;  // of a miner that has left; a timer is set for it
   Round draw_ = 1;                    // the round whose random numbers decide who works

@@ -33,11 +33,9 @@ class Coordinator final : public engine::ActorGroup {
   void serialize(Archive& archive) { archive(requests_); }
 
  private:
-  /// Sends the request. Without one, the current stage is complete: begins the next stages until one has a request.
-  void advance(std::optional<Request> next, engine::Context& context);
-  void send(const Request& request, engine::Context& context);
-  [[nodiscard]] std::optional<Request> begin_stage(engine::Context& context);
-  [[nodiscard]] std::optional<Request> pass_responses(const engine::Responses& responses, engine::Context& context);
+  /// Runs further rounds until a stage has a request, and sends that.
+  void begin_rounds(engine::Context& context);
+  void send(engine::Context& context);
 
   RoundPipeline& stages_;
   RoundState& round_;

@@ -8,6 +8,7 @@
 #include "stakemine/network/message_faults.hpp"
 #include "stakemine/protocol/round_record.hpp"
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <utility>
@@ -37,49 +38,62 @@ void note(const RequestFaults& tallies, RoundRecord& round);
 /// The faults of a message depend on its miner, its direction and its request's tag, which is in every body
 /// (engine::ScatterItem). A message to the hub that is lost does not use the hub's link, and neither do lost attempts
 /// of a message that is sent again. A message to a miner uses the hub's link once, lost or not; retransmissions only
-/// delay it. A duplicated message uses the links twice, but its receiver sees it once.
+/// delay it. A duplicated message uses the links twice, but its receiver sees it once. A transfer that fails with
+/// one of its ends keeps its share of the links.
 class FaultyTransport final : public engine::Transport {
  public:
   /// \param inner, \param faults, \param by_tag must outlive this. \param by_tag receives the counts of each request.
   FaultyTransport(engine::Transport& inner, network::MessageFaults& faults, RequestFaults& by_tag)
       : inner_(inner), faults_(faults), by_tag_(by_tag) {}
+  /// From now on, a message to the hub fails if its sender crashes or leaves before it has arrived. (The nodes
+  /// themselves ignore messages that have failed on the way to them.) \param nodes must outlive this.
+  void fail_with(const network::Availability& nodes) { nodes_ = &nodes; }
 
   [[nodiscard]] Duration lookahead() const override { return inner_.lookahead(); }
   void send(std::span<const engine::Message> departures) override;
   [[nodiscard]] VirtualTime next_event() const override;
   void advance(VirtualTime until, std::vector<engine::Message>& arrivals) override;
-  [[nodiscard]] std::uint64_t dropped() const override { return inner_.dropped() + total_.lost; }
+  [[nodiscard]] std::uint64_t dropped() const override { return inner_.dropped() + total_.lost + broken_; }
   bool carry(const engine::Batch& batch, VirtualTime before, std::span<VirtualTime> arrivals) override;
   void cancel_late(engine::Batch::Way way, VirtualTime at, std::uint64_t bytes) override {
     inner_.cancel_late(way, at, bytes);
   }
+  void begin_request(std::uint64_t tie_seed) override { inner_.begin_request(tie_seed); }
+  [[nodiscard]] bool couples_directions() const override { return inner_.couples_directions(); }
+  engine::CutTransfers end_request(VirtualTime end) override { return inner_.end_request(end); }
 
-  /// Saves or restores the state. Only while no message is in transit.
-  void serialize(Archive& archive) { archive(total_, by_tag_); }
+  /// Saves or restores the state.
+  void serialize(Archive& archive) { archive(total_, by_tag_, broken_, changed_, held_); }
 
   [[nodiscard]] const MessageTally& total() const { return total_; }
 
  private:
-  using Key = std::pair<engine::ActorId, std::uint64_t>;  // source and sequence number, unique for each message
+  using Key = std::array<std::uint64_t, 2>;  // source and sequence number, unique for each message
   /// The original size of a message in the inner transport, and the faults to apply when it arrives.
   struct Changed {
     std::uint64_t bytes = 0;
     network::MessageFate fate;
+    VirtualTime departure{}, sender_fails = kNever;
+    void serialize(Archive& archive) { archive(bytes, fate, departure, sender_fails); }
   };
 
-  network::MessageFate fate(engine::Batch::Way way, engine::ActorId node, std::uint64_t tag, VirtualTime departure);
+  [[nodiscard]] Changed depart(engine::Batch::Way way, engine::ActorId node, std::uint64_t tag, VirtualTime departure);
+  /// When a message arrives that the inner transport has delivered at `carried`; kNever if it does not.
+  [[nodiscard]] VirtualTime arrive(engine::Batch::Way way, const Changed& sent, std::uint64_t tag, VirtualTime carried);
   void note(const network::MessageFate& fate, std::uint64_t tag);
 
   engine::Transport& inner_;
   network::MessageFaults& faults_;
   RequestFaults& by_tag_;
   MessageTally total_;
+  const network::Availability* nodes_ = nullptr;
+  std::uint64_t broken_ = 0;           // messages that have failed with their senders
   std::map<Key, Changed> changed_;     // messages with faults that are in transit
   std::vector<engine::Message> held_;  // heap: messages that the inner transport has delivered and faults still delay
   std::vector<engine::Message> departing_, arriving_;
   std::vector<VirtualTime> departures_;  // [batch], like the next two
   std::vector<std::uint64_t> bytes_;
-  std::vector<network::MessageFate> fates_;
+  std::vector<Changed> sent_;
 };
 
 }  // namespace stakemine::protocol

@@ -25,14 +25,30 @@ class NetworkTransport final : public engine::Transport {
   [[nodiscard]] std::uint64_t dropped() const override { return network_.dropped(); }
   [[nodiscard]] bool completes_request() const override { return network_.completes_request(); }
   [[nodiscard]] VirtualTime request_ends_at() const override { return network_.request_ends_at(); }
+  void begin_request(std::uint64_t tie_seed) override;
+  [[nodiscard]] bool couples_directions() const override { return !network_.carries_batches(); }
+  engine::CutTransfers end_request(VirtualTime end) override;
+
+  /// Saves or restores the messages in transit.
+  void serialize(Archive& archive) { archive(in_transit_, free_); }
 
  private:
+  /// The transfers of a request in one direction, by target.
+  struct RequestTransfers {
+    std::vector<VirtualTime> starts, ends;  ///< `starts` may have one value for all
+    std::vector<std::uint64_t> bytes;
+  };
+  void remember(const engine::Message& message, VirtualTime end);
+
   network::Network& network_;
   std::vector<engine::Message> in_transit_;
   std::vector<std::uint32_t> free_;
   std::vector<network::Transfer> transfers_;
   std::vector<network::Arrival> arrived_;
   std::vector<std::uint32_t> nodes_;
+  bool is_in_request_ = false;  // between begin_request() and end_request()
+  std::uint64_t tie_seed_ = 0;
+  RequestTransfers to_nodes_, to_hub_;
 };
 
 }  // namespace stakemine::protocol

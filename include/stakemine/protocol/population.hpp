@@ -103,8 +103,8 @@ struct Population {
     const HostTraits& host = groups[group[miner]].host;
     return speed_flops[miner] * host.cores * (1 - host.background);
   }
-  /// Computing time in simulated seconds: flops / (speed · min(cores, shards) · (1 − background)), times the slowdown
-  /// factor drawn for (seed, miner, round). Each core works on one shard at a time. Thread-safe.
+  /// Computing time in simulated seconds: ⌈shards / cores⌉ · (flops / shards) / (speed · (1 − background)), times the
+  /// slowdown factor drawn for (seed, miner, round). Each core works on one shard at a time. Thread-safe.
   [[nodiscard]] double compute_s(const Computing& work) const {
     return has_plain_hosts ? work.flops / speed_flops[work.miner] : host_compute_s(work) * slowdown(work);
   }

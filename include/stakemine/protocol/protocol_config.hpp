@@ -40,6 +40,7 @@ struct AsynchronousConfig {
   std::uint64_t buffer = 1;  ///< K ≥ 1: number of updates that form a round
   config::Choice<Staleness> staleness = Staleness::family().choose("constant");
   double grace_s = 0;  ///< ≥ 0: miners whose updates arrive within this time of the first one begin again together
+  std::optional<double> longest_retry_s{};  ///< the time limit of a repeated assignment doubles only up to this
   static const config::ObjectDescription& description();
 };
 

@@ -64,7 +64,7 @@ struct ProtocolSetup {
   AttackMeter attack_meter = AttackMeter::off;
   UpdateStorage storage = UpdateStorage::stored;
 
-  network::Availability* availability = nullptr;  ///< when miners are down, for the miners' side; null: never
+  network::Availability* availability = nullptr;  ///< when nodes are down, for the nodes' side; null: never
   /// The same schedule for the coordinator's thread, which does not assign work to miners that have left; null: never.
   network::Availability* known_availability = nullptr;
   /// RequestFaults of the transport (faulty_transport.hpp), which counts them during the run; null: none.
@@ -79,6 +79,9 @@ struct ProtocolSetup {
   network::TreeNetwork* tree = nullptr;              ///< carries the messages of the exchange "tree"; else null
   stake::SpeedSource allocation_speed = stake::SpeedSource::none;  ///< multiplies the allocation weights
   network::TcpConnections tcp{};                                   ///< of the miners, and then the validators
+  network::MessageFaults* messages =
+      nullptr;                         ///< those of the transport, to tell why a response is missing; may be null
+  HistoryObserver* history = nullptr;  ///< may be null
 };
 
 /// Whether a stage of the run needs individual updates (it declares kReadsUpdates), so that they must be stored. Does

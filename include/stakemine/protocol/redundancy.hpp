@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Replication of shards at the beginning of a round, and reassignment of lost ones. "Next by stake" refers to the
 /// order from the largest stake that counts now to the smallest, and then from the beginning again; with equal stakes,
-/// the lower index is first.
+/// `tie_seed` draws the order, and if that is 0, the lower index is first.
 #pragma once
 
 #include "stakemine/protocol/assigner.hpp"
@@ -22,12 +22,13 @@ struct LostWork {
 /// Assigns the shards of each participant also to the next ones by stake, so that `copies` miners (or all, if there are
 /// fewer) work on each shard. \param plan with one update per participant. O(n log n).
 void replicate(std::size_t copies, const Population& population, const Workload& workload, const Assigner& assigner,
-               WorkPlan& plan, Assignments& assignments);
+               WorkPlan& plan, Assignments& assignments, std::uint64_t tie_seed = 0);
 
 /// Assigns lost work to available miners: each range of shards goes to the next one by stake after the miner that had
 /// it, and each miner gets at most one. If there are more ranges than available miners, the rest stays lost. Appends
 /// the new updates to the plan and replaces the assignments. \param available ascending. O(n log n).
 void reassign(std::vector<LostWork> lost, std::span<const MinerIndex> available, const Population& population,
-              const Workload& workload, const Assigner& assigner, WorkPlan& plan, Assignments& assignments);
+              const Workload& workload, const Assigner& assigner, WorkPlan& plan, Assignments& assignments,
+              std::uint64_t tie_seed = 0);
 
 }  // namespace stakemine::protocol

@@ -11,6 +11,7 @@
 #include "stakemine/protocol/round_metrics.hpp"
 #include "stakemine/protocol/work_plan.hpp"
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -30,6 +31,51 @@ struct RoundRecord {
   [[nodiscard]] std::optional<double> operator[](std::string_view metric) const { return metrics[metric]; }
   void set(std::string_view metric, double value) { metrics.set(MetricId{metric}, value); }
   void serialize(Archive& archive) { archive(round, metrics, digest, first_request, requests); }
+};
+
+/// How an assignment has ended. Only `counted` work is paid as work.
+enum class WorkOutcome : std::uint8_t {
+  counted,     ///< it was accepted: for the aggregate, or as a copy that arrived in time
+  not_needed,  ///< a quorum or another copy ended the wait first, or the run ended
+  late,        ///< a time limit came first
+  down,        ///< its miner crashed or left
+  lost,        ///< a message was lost, or an aggregator, the hub or secure aggregation failed
+  rejected,    ///< verification or screening refused it
+};
+inline constexpr std::array<std::string_view, 6> kWorkOutcomeNames{"counted", "not_needed", "late",
+                                                                   "down",    "lost",       "rejected"};
+
+/// A number of shards for each outcome.
+struct OutcomeShards {
+  std::array<std::uint64_t, kWorkOutcomeNames.size()> shards{};
+
+  [[nodiscard]] std::uint64_t& operator[](WorkOutcome outcome) { return shards[static_cast<std::size_t>(outcome)]; }
+  [[nodiscard]] std::uint64_t operator[](WorkOutcome outcome) const {
+    return shards[static_cast<std::size_t>(outcome)];
+  }
+};
+
+/// A range of shards that a miner was asked for: a row of history.csv.
+struct AssignmentRecord {
+  MinerIndex miner = 0;
+  ShardRange shards{};
+  /// `began` and `done` enclose the computing, and `ended` is the time of the outcome. A time that had not come by then
+  /// is kNever.
+  VirtualTime sent{}, began = kNever, done = kNever, arrived = kNever, ended{};
+  WorkOutcome outcome = WorkOutcome::counted;
+  bool is_missed = false;  ///< the miner or its own connection has failed, which counts as its downtime
+
+  void serialize(Archive& archive) { archive(miner, shards, sent, began, done, arrived, ended, outcome, is_missed); }
+};
+
+/// Receives the record of every assignment. Called on the coordinator's thread.
+class HistoryObserver {
+ public:
+  virtual ~HistoryObserver() = default;
+  /// These assignments have ended in the round. There may be several calls for one round.
+  virtual void assignments_ended(Round round, std::span<const AssignmentRecord> records) = 0;
+  /// Saves or restores the state between rounds.
+  virtual void serialize(Archive&) {}
 };
 
 /// A request for updates that has just ended.

@@ -39,6 +39,11 @@ struct Request {
   /// Identifies the request in the run, and determines its network faults. 0: the coordinator chooses a tag.
   std::uint64_t tag = 0;
   engine::Travelling travelling = engine::Travelling::both;  ///< which messages take time, and are counted
+  engine::WaitCondition* condition = nullptr;                ///< ends the request as soon as it is met; may be null
+  std::uint64_t tie_seed = 0;                                ///< as in engine::ScatterRequest
+
+  /// Whether the coordinator may go on without all responses.
+  [[nodiscard]] bool may_end_early() const { return timeout || required > 0 || condition != nullptr; }
 };
 
 /// Total size of the responses that arrived.

@@ -13,11 +13,14 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace stakemine::protocol {
+
+class RequestGate;
 
 /// An offence for which settle_payments slashes stake.
 struct RoundOffence {
@@ -29,13 +32,15 @@ struct RoundOffence {
 /// The comments name the stages that write each part; src/protocol/build_pipeline.cpp has their order. Asynchronous
 /// runs have no assign_work and no collect_updates: AsynchronousCoordinator writes their parts.
 struct RoundState {
-  RoundState(Workload& workload, UpdateStorage storage) : updates(workload, storage) {}
+  RoundState(Workload& workload, UpdateStorage storage);
 
   // Written by the coordinator:
   Round number = 0;  ///< counts from 1; 0 before the first round
   VirtualTime began{};
   std::size_t stage = 0;  ///< index of the current stage
   Request request;        ///< the last request of the current stage
+  VirtualTime request_sent{};
+  std::shared_ptr<RequestGate> gate;  ///< lets nodes use this state only while their request is open
 
   // Written by assign_work. collect_updates and verify_updates append reassigned work and copies, and remove updates
   // that are missing or wrong.
@@ -46,6 +51,9 @@ struct RoundState {
   // Written by assign_work:
   /// [miners] 1: an intermittent attacker that behaves honestly in this round. Empty if there are no such attackers.
   std::vector<std::uint8_t> paused_attackers;
+
+  // Written by collect_updates:
+  std::vector<VirtualTime> copy_arrivals;  ///< [updates] with replication, when each has arrived
 
   // Written by collect_updates or secure_aggregation, and again by verify_updates:
   bool one_update_per_miner = true;          ///< if false, aggregate_updates first merges the updates of each miner

@@ -74,6 +74,8 @@ struct RunOutcome {
   std::vector<std::uint64_t> selected{};  ///< [miners] rounds in which its rating got its update selected; may be empty
   std::optional<double> stop_value{};  ///< of the column that met ProtocolSetup::stop_when; absent if it was never met
   std::vector<std::uint64_t> vesting{};  ///< [miners] the part of `rewards` that is locked; empty without vesting
+  OutcomeShards outcomes{};
+  double idle_retry_s = 0;  ///< asynchronous: the longest time from the end of an outage to the retry after it
 };
 
 }  // namespace stakemine::protocol

@@ -23,6 +23,7 @@ struct WorkPlan {
   [[nodiscard]] std::size_t size() const { return miner.size(); }
   [[nodiscard]] std::uint64_t shard_count() const;
   void clear();
+  void serialize(Archive& archive) { archive(miner, shards, weight); }
   void add(MinerIndex who, ShardRange range, double aggregation_weight) {
     miner.push_back(who);
     shards.push_back(range);

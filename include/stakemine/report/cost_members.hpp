@@ -4,6 +4,8 @@
 
 #include "stakemine/experiment/result.hpp"
 
+#include <type_traits>
+
 namespace stakemine::report {
 
 template <class Io>
@@ -30,6 +32,30 @@ void regions_and_cost_of(Io& io, typename Io::template Of<experiment::Summary>& 
   io.unless_empty("regions", summary.regions);
   io("cost", summary.cost);
   io.unless_empty("currency", summary.currency);
+}
+
+/// A sum of bytes is a count, or a real number if it exceeds 2^63.
+template <class Io, class Count, class Huge>
+void bytes_of(Io& io, std::string_view key, Count& count, Huge& huge) {
+  if constexpr (!std::is_const_v<Huge>) {
+    io(key, huge);
+    if (!(huge >= 0x1p63)) huge.reset();
+    if (huge) count = INT64_MAX;
+  }
+  huge ? io(key, huge) : io(key, count);
+}
+
+template <class Io>
+void members_of(Io& io, typename Io::template Of<experiment::HubUse>& hub) {
+  bytes_of(io, "bytes_to_nodes", hub.bytes_to_nodes, hub.huge_to_nodes);
+  bytes_of(io, "bytes_to_hub", hub.bytes_to_hub, hub.huge_to_hub);
+  io("utilisation_to_nodes", hub.utilisation_to_nodes);
+  io("utilisation_to_hub", hub.utilisation_to_hub);
+}
+
+template <class Io>
+void members_of(Io& io, typename Io::template Of<protocol::OutcomeShards>& outcomes) {
+  for (std::size_t i = 0; i < outcomes.shards.size(); ++i) io(protocol::kWorkOutcomeNames[i], outcomes.shards[i]);
 }
 
 }  // namespace stakemine::report

@@ -273,14 +273,6 @@ void members_of(Io& io, typename Io::template Of<experiment::SplitGain>& split) 
 }
 
 template <class Io>
-void members_of(Io& io, typename Io::template Of<experiment::HubUse>& hub) {
-  io("bytes_to_nodes", hub.bytes_to_nodes);
-  io("bytes_to_hub", hub.bytes_to_hub);
-  io("utilisation_to_nodes", hub.utilisation_to_nodes);
-  io("utilisation_to_hub", hub.utilisation_to_hub);
-}
-
-template <class Io>
 void members_of(Io& io, typename Io::template Of<experiment::GroupPay>& group) {
   io("group", group.group);
   io("work", group.work);
@@ -400,7 +392,7 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
   io("virtual_time_s", summary.virtual_time_s);
   io("wall_time_s", summary.wall_time_s);
   io("messages", summary.messages);
-  io("bytes", summary.bytes);
+  bytes_of(io, "bytes", summary.bytes, summary.huge_bytes);
   io("lost_messages", summary.lost_messages);
   io("time_to_target_s", summary.time_to_target_s);
   io("bytes_to_target", summary.bytes_to_target);
@@ -438,6 +430,7 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
   regions_and_cost_of(io, summary);
   io("round_time", summary.round_time);
   io("faults", summary.faults);
+  io("outcomes", summary.outcomes);
   io("attack", summary.attack);
   io.unless_empty("warnings", summary.warnings);
   io("not_modelled", summary.not_modelled);

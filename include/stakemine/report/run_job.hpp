@@ -39,6 +39,8 @@ struct RunJobOptions {
   std::vector<protocol::RoundObserver*> observers = {};  ///< observe the rounds of the main run
   /// All of these run a job with the same config. Only the first may have `out` and may be stopped.
   Ranks* ranks = &Ranks::single();
+  /// Writes history.csv, with a row for each assignment; virtual clock only. Without `out`, RunResult::history has it.
+  bool writes_history = false;
 };
 
 struct RunJobResult {

@@ -15,6 +15,21 @@ namespace {
 
 const config::Value kPlace;
 
+bool names_one(const network::ChurnConfig& churn, const auto& groups) {
+  return std::ranges::any_of(groups,
+                             [&](const auto& group) { return std::ranges::count(churn.groups, group.name) > 0; });
+}
+
+// Whether the responses of the nodes that pass the test may never arrive.
+bool can_lose_responses(const network::FaultsConfig& faults, const auto& concerns) {
+  try {
+    return faults.can_lose_messages() ||
+           std::ranges::any_of(faults.churn, [&](const auto& churn) { return concerns(churn) && churn.can_lose(); });
+  } catch (const UserError&) {
+    return false;  // FaultCheck reports a trace that cannot be read.
+  }
+}
+
 /// Checks the names and files in the section "faults" of one config.
 class FaultCheck {
  public:
@@ -32,7 +47,9 @@ class FaultCheck {
     check_windows("duplicates", config_.faults.duplicates.windows);
     check_windows("reordering", config_.faults.reordering.windows);
     check_list("churn", config_.faults.churn, [this](const network::ChurnConfig& churn) {
-      check_names("groups", churn.groups, names_, "group of miners");
+      check_names("groups", churn.groups, all_names_, "group");
+      if (churn.process.options_as<network::TraceOutages::Options>() != nullptr && names_one(churn, config_.validators))
+        reader_.error_at("groups", kPlace, "names validators, but a trace has only miners; choose another type");
       check_trace(churn.process);
     });
     check_list("partitions", config_.faults.partitions, [this](const network::PartitionConfig& partition) {
@@ -94,7 +111,13 @@ class FaultCheck {
 
 // Without a deadline, the coordinator would wait forever for lost ratings.
 void check_ratings(const ExperimentConfig& config, config::Reader& reader) {
-  if (!config.consensus || !config.faults.can_lose_messages() || config.protocol.is_asynchronous()) return;
+  if (!config.consensus || config.protocol.is_asynchronous()) return;
+  const auto silences_validators = [&](const network::ChurnConfig& churn) {
+    return names_one(churn, config.validators) && churn.effect != network::WhenDown::pause;
+  };
+  if (std::ranges::none_of(config.faults.churn, silences_validators) &&
+      !can_lose_responses(config.faults, [&](const auto& churn) { return names_one(churn, config.validators); }))
+    return;
   const auto ratings = config.consensus.make()->ratings();
   if (!ratings || ratings->deadline) return;
   const auto section = reader.enter("consensus");
@@ -127,7 +150,10 @@ void check_faults(const ExperimentConfig& config, std::uint64_t miners, config::
   FaultCheck{config, miners, reader}.check();
   check_ratings(config, reader);
   const auto section = reader.enter("protocol");
-  if (config.faults.can_lose() && !protocol.deadline_s)
+  const auto concerns_miners = [&](const auto& churn) {
+    return churn.groups.empty() || names_one(churn, config.miners);
+  };
+  if (!protocol.deadline_s && can_lose_responses(config.faults, concerns_miners))
     reader.error_at("deadline", kPlace,
                     "is missing: faults can lose messages, and then the round would never end; expected a duration");
   if (protocol.quorum && *protocol.quorum > 1 && *protocol.quorum > static_cast<double>(miners))

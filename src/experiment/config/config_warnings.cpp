@@ -115,10 +115,6 @@ void warn_of_few_clients(const ExperimentConfig& config, ConfigWarnings& warning
   const std::uint64_t drawn = clients->among(config.miner_count());
   if (drawn >= config.miner_count()) return;
   const protocol::ProtocolConfig& rules = config.protocol;
-  if (rules.is_asynchronous())
-    warnings.emplace_back(
-        "/task/training/clients_per_round is not drawn anew in each round of the mode \"asynchronous\", so the same "
-        "miners do all the work; remove it to let all take part");
   if (rules.quorum && *rules.quorum > 1 && *rules.quorum > static_cast<double>(drawn))
     warnings.push_back(fmt::format(
         "/protocol/quorum is {}, but clients_per_round is {}, and a round with fewer miners than the quorum waits for "
@@ -218,9 +214,6 @@ std::vector<std::string> config_warnings(const ExperimentConfig& config, std::ui
   warn_of_unpaid_rounds(config, rounds, ratings, warnings);
   if (!ratings) return warnings;
   warn_of_small_samples(config, rounds, *ratings, warnings);
-  if (config.protocol.is_asynchronous() && config.faults.concern_messages())
-    warnings.emplace_back(
-        "/faults concerns only the miners' messages: those of validators have no faults in the mode \"asynchronous\"");
   return warnings;
 }
 

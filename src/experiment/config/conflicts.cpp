@@ -127,9 +127,6 @@ std::vector<Conflict> conflict_rows() {
 
     {Step::model, {&kClassWeights}, &kOwnLoss},
 
-    {Step::links, {&kDeadline, &kQuorum, &kOverProvisioning, &kPeers, &kOverlapSteps, &kOverlapBackward, &kVotes,
-                   &kRatingDeadline}, &kSharedLink, not_simulated, "a transfer on such a link cannot end early",
-     R"(choose "split_duplex", or remove it)", "/network/links"},
   };
   // clang-format on
 }
@@ -171,9 +168,9 @@ void check_conflicts(ConflictStep step, const ExperimentConfig& config, config::
   features::report_conflicts(step, {.config = config, .task = *config.task.make()}, reader);
 }
 
-void check_conflicts(ConflictStep step, const ExperimentConfig& config, const network::Network* links) {
+void check_conflicts(ConflictStep step, const ExperimentConfig& config) {
   config::Reader reader{config.file, {}};
-  features::report_conflicts(step, {.config = config, .task = *config.task.make(), .links = links}, reader);
+  features::report_conflicts(step, {.config = config, .task = *config.task.make()}, reader);
   reader.throw_if_errors();
 }
 

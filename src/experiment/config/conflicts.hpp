@@ -17,8 +17,7 @@ namespace stakemine::experiment {
 struct FeatureFacts {
   const ExperimentConfig& config;
   const tasks::Task& task;
-  const network::Network* links = nullptr;  ///< null until the network is built
-  std::size_t item = 0;                     ///< the index for "{}" in the feature's pointer
+  std::size_t item = 0;  ///< the index for "{}" in the feature's pointer
 };
 
 struct Feature {
@@ -38,7 +37,6 @@ enum class ConflictStep {
   tree,
   sections,
   model,      ///< before the task is built; Python has then put in its model
-  links,      ///< when the network is built
   otherwise,  ///< in the step of the row above, if nothing has been found since the last row that names a step
 };
 
@@ -63,6 +61,6 @@ struct Conflict {
 /// Reports the conflicts of one step, at most one for each place.
 void check_conflicts(ConflictStep step, const ExperimentConfig& config, config::Reader& reader);
 /// \throws UserError with them.
-void check_conflicts(ConflictStep step, const ExperimentConfig& config, const network::Network* links = nullptr);
+void check_conflicts(ConflictStep step, const ExperimentConfig& config);
 
 }  // namespace stakemine::experiment

@@ -127,9 +127,6 @@ constexpr Feature kRegions{R"(the network "regions")", "/network/type",
 constexpr Feature kMesh{R"(the network "graph" or "full_mesh")", "/network/type",
                         [](Of f) { return !f.config.network.make()->supports_trees(); },
                         R"(expected "star" or "regions")"};
-constexpr Feature kSharedLink{"synchronous rounds on a link that both directions share", "/network/links", [](Of f) {
-                                return f.links != nullptr && !f.links->carries_batches() && !kAsynchronous.is_on(f);
-                              }};
 constexpr Feature kJitter{"jitter", "/network/link/jitter",
                           [](Of f) { return f.config.network.make()->link().jitter_s.has_value(); }};
 constexpr Feature kFaults{"faults", "/faults", [](Of f) { return f.config.faults.any(); }};
@@ -258,8 +255,6 @@ constexpr Feature kPrivateSteps{"the privacy of records in local steps", "/priva
 // Validators, attackers and pay
 constexpr Feature kValidators{"validators", "/validators", [](Of f) { return !f.config.validators.empty(); }};
 constexpr Feature kYuma{"Yuma", "/consensus", rates};
-constexpr Feature kRatingDeadline{"rating_deadline", "/consensus/rating_deadline",
-                                  [](Of f) { return rates(f) && f.config.consensus.make()->ratings()->deadline; }};
 constexpr Feature kVotes{"a vote of validators", "/consensus",
                          [](Of f) { return f.config.consensus && f.config.consensus.make()->vote_options(); }};
 constexpr Feature kOwnData{

@@ -75,7 +75,7 @@ bool is_checkpoint(std::string_view name) {
 }
 
 bool is_auxiliary_file(std::string_view name) {
-  return name.ends_with(".checkpoint.partial") || name.ends_with(".rounds");
+  return name.ends_with(".checkpoint.partial") || name.ends_with(".rounds") || name == "run.history";
 }
 
 UserError foreign_folder(const fs::path& folder) {

@@ -21,33 +21,33 @@ FaultyNetwork::FaultyNetwork(const network::FaultsConfig& faults, const network:
                                                      .groups = columns.names});
   place_names_ = model.places();
   nodes_ = {.seed = population.seed, .group = group_, .names = names_, .place = place_, .place_names = place_names_};
-  if (faults.concern_messages() || jitter_s_ != nullptr) messages_.emplace(message_faults());
+  nodes_.validators = group_.size() - population.size();
+  messages_.emplace(message_faults());
   if (faults.churn.empty()) return;
-  network::FaultyNodes miners = nodes_;
-  miners.group = nodes_.group.first(population.size());
-  miners_.emplace(faults.churn, miners);
+  miners_.emplace(faults.churn, nodes_);
   if (std::ranges::any_of(faults.churn,
                           [](const network::ChurnConfig& churn) { return churn.effect == network::WhenDown::leave; }))
-    known_.emplace(faults.churn, miners);
+    known_.emplace(faults.churn, nodes_);
 }
 
 protocol::RunInfo FaultyNetwork::run_info() {
   protocol::RunInfo info{.population = population_};
-  if (messages_) info.messages = &observed_messages_.emplace(message_faults());
-  if (!miners_) return info;
-  network::FaultyNodes miners = nodes_;
-  miners.group = nodes_.group.first(population_.size());
-  info.availability = &observed_miners_.emplace(faults_.churn, miners);
+  if (faults_.concern_messages() || jitter_s_ != nullptr) info.messages = &observed_messages_.emplace(message_faults());
+  if (miners_) info.availability = &observed_miners_.emplace(faults_.churn, nodes_);
   return info;
 }
 
 engine::Transport& FaultyNetwork::around(engine::Transport& proper) {
   if (!messages_) return proper;
-  return transport_.emplace(proper, *messages_, faults_by_request_);
+  transport_.emplace(proper, *messages_, faults_by_request_);
+  if (miners_) transport_->fail_with(*miners_);
+  return *transport_;
 }
 
 engine::Transport& FaultyNetwork::within(network::TreeNetwork& tree, engine::Transport& proper) {
-  if (!messages_) return proper;
+  if (miners_)
+    tree.fail_with_miners([this](std::uint32_t miner, VirtualTime from) { return miners_->fails_at(miner, from); });
+  if (!faults_.concern_messages()) return proper;
   // Aggregators are in no group, so only the windows for everybody concern them.
   network::FaultsConfig for_all;
   for_all.loss = faults_.loss;
@@ -72,6 +72,13 @@ protocol::MessageTally FaultyNetwork::tally() const {
   protocol::MessageTally total;
   for (const auto& request : faults_by_request_) total.add(request.second);
   return total;
+}
+
+double FaultyNetwork::absent_s(VirtualTime end) const {
+  double total_s = 0;
+  for (MinerIndex miner = 0; known_ && miner < population_.size(); ++miner)
+    total_s += seconds(known_->time_down(miner, network::WhenDown::leave, {{}, end}));
+  return total_s;
 }
 
 }  // namespace stakemine::experiment

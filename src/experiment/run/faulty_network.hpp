@@ -32,6 +32,10 @@ class FaultyNetwork {
   /// are.
   [[nodiscard]] network::Availability* of_miners() { return miners_ ? &*miners_ : nullptr; }
   [[nodiscard]] network::Availability* known() { return known_ ? &*known_ : nullptr; }
+  /// Null without any faults.
+  [[nodiscard]] network::MessageFaults* of_messages() { return messages_ ? &*messages_ : nullptr; }
+  /// The sum of the times for which miners had left, up to `end`.
+  [[nodiscard]] double absent_s(VirtualTime end) const;
 
   /// Saves or restores the state between rounds. Call after around().
   void serialize(Archive& archive) {

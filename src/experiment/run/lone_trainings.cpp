@@ -224,7 +224,7 @@ std::uint64_t restore_jobs(Checkpoints& checkpoints, LoneJobs& jobs) {
 LoneModels train_alone_and_pooled(const LoneRequest& request, const SimulateOptions& options) {
   const ExperimentConfig& config = request.config;
   // A run that has no checkpoints itself is never resumed.
-  const bool can_resume = config.runtime.clock == Clock::simulated && !config.protocol.is_asynchronous();
+  const bool can_resume = config.runtime.clock == Clock::simulated;
   Checkpoints* const checkpoints = can_resume ? options.checkpoints : nullptr;
   // NOLINTNEXTLINE(misc-const-correctness): a stop request changes it.
   RunStop stop{options.stop, checkpoints != nullptr ? 2 * kLongestSlice : Duration{0}};

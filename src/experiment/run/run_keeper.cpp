@@ -46,7 +46,7 @@ const engine::RunState* RunKeeper::restore(const Checkpoint& checkpoint) {
   try {
     Archive archive{checkpoint.state};
     serialize(archive, restored_.emplace());
-    if (ranks_.is_first()) archive.finish();  // The other ranks have no spool, which comes last.
+    if (ranks_.is_first()) archive.finish();  // The other ranks have no spool and no history, which come last.
   } catch (const UserError& error) {
     throw OutdatedCheckpoint(
         fmt::format("the state after round {} cannot be read: {}", checkpoint.round, error.what()));
@@ -103,9 +103,11 @@ void RunKeeper::serialize(Archive& archive, engine::RunState& state) {
   parts_.workload->serialize(archive);
   archive.section("network");
   parts_.links->serialize(archive);
+  parts_.transport->serialize(archive);
   parts_.faulty->serialize(archive);
   for (protocol::WorkObserver* observer : parts_.observers) observer->serialize(archive);
   if (parts_.spool != nullptr) parts_.spool->serialize(archive);
+  if (parts_.history != nullptr) parts_.history->serialize(archive);
 }
 
 }  // namespace stakemine::experiment

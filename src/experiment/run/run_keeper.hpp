@@ -7,6 +7,7 @@
 #include "stakemine/experiment/round_spool.hpp"
 #include "stakemine/network/network.hpp"
 #include "stakemine/protocol/checkpoint_sink.hpp"
+#include "stakemine/protocol/network_transport.hpp"
 #include "stakemine/protocol/protocol_run.hpp"
 
 #include "experiment/run/faulty_network.hpp"
@@ -28,8 +29,10 @@ class RunKeeper final : public protocol::CheckpointSink {
     protocol::ProtocolRun* protocol = nullptr;
     FaultyNetwork* faulty = nullptr;
     network::Network* links = nullptr;
+    protocol::NetworkTransport* transport = nullptr;
     protocol::WorkObservers observers;
     RoundSpool* spool = nullptr;  ///< may be null
+    protocol::HistoryObserver* history = nullptr;  ///< may be null
   };
   /// \param checkpoints null: saves nothing. \param run the run's name in the checkpoints. \param stop, ranks must
   /// outlive this.

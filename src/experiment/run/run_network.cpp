@@ -262,16 +262,13 @@ void check_run(const Network& network) {
   if (config.runtime.clock == Clock::wall) return;
   const auto links = links_of(network, parts);
   check_deadlines(config, parts.consensus.get(), *links);
-  check_conflicts(ConflictStep::links, config, links.get());
 }
 
 NetworkRun run_network(const Network& network, const SimulateOptions& options, const std::string& name) {
   const ExperimentConfig& config = network.config;
   const protocol::Population& population = network.population;
-  // Asynchronous runs always have messages in transit, and the wall clock cannot be set back, so neither has
-  // checkpoints.
-  const bool has_checkpoints = config.runtime.clock == Clock::simulated && !config.protocol.is_asynchronous();
-  Checkpoints* const checkpoints = has_checkpoints ? options.checkpoints : nullptr;
+  // The wall clock cannot be set back, so it has no checkpoints.
+  Checkpoints* const checkpoints = config.runtime.clock == Clock::simulated ? options.checkpoints : nullptr;
   RunStop stop{options.stop, checkpoints != nullptr ? kPatience : Duration{0}};
   const Interruptible interruptible{stop.abandoned()};
   const Parts parts = build_parts(network, options);
@@ -285,6 +282,8 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   setup.availability = faulty.of_miners();
   setup.known_availability = faulty.known();
   setup.message_faults = &faulty.faults_by_request();
+  setup.messages = faulty.of_messages();
+  setup.history = options.history;
   // The spool is first, so that it has the round when a checkpoint is saved.
   if (options.spool != nullptr) setup.observers.insert(setup.observers.begin(), options.spool);
   if (keeper.saves()) setup.checkpoints = &keeper;
@@ -307,15 +306,16 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
     const auto links = links_of(network, parts);
     protocol::NetworkTransport transport{*links};
     check_deadlines(config, parts.consensus.get(), *links);
-    check_conflicts(ConflictStep::links, config, links.get());
     engine::Transport& faulty_transport =
         parts.tree != nullptr ? faulty.within(*parts.tree, transport) : faulty.around(transport);
     runtime.begin = keeper.begin({.workload = parts.workload.get(),
                                   .protocol = &protocol,
                                   .faulty = &faulty,
                                   .links = links.get(),
+                                  .transport = &transport,
                                   .observers = options.work_observers,
-                                  .spool = options.spool});
+                                  .spool = options.spool,
+                                  .history = options.history});
     run.report = engine::make_virtual_runtime(runtime, faulty_transport)->run(program);
     if (run.report.interrupted()) keeper.restore_latest(run.report);
     run.hub = links->traffic();
@@ -331,6 +331,8 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   // A run that does not evaluate each round relies on its last configured round, which a failed run has not reached.
   if (!run.failure.empty() && !run.rounds.back()["parameter_norm"])
     evaluate_last_round(*parts.workload, run.rounds.back().metrics);
+  if (config.prices)
+    run.absent_s = faulty.absent_s(VirtualTime{duration_from_seconds(run.totals["virtual_time_s"].last)});
   run.messages = faulty.tally();
   run.faults_by_request = faulty.faults_by_request();
   for (RoundRecord& round : run.rounds) protocol::note(run.faults_by_request, round);

@@ -15,9 +15,9 @@ namespace {
 // An aggregator sends to its children and to its parent. The children of the lowest level are miners.
 double bytes_of_operator(const Summary& summary) {
   const HubUse hub = summary.hub.value_or(HubUse{});
-  auto bytes = static_cast<double>(hub.bytes_to_nodes);
+  auto bytes = hub.huge_to_nodes.value_or(static_cast<double>(hub.bytes_to_nodes));
   if (!summary.tree) return bytes;
-  bytes += static_cast<double>(hub.bytes_to_hub);
+  bytes += hub.huge_to_hub.value_or(static_cast<double>(hub.bytes_to_hub));
   for (const TreeLevelReport& level : summary.tree->by_level) {
     bytes += static_cast<double>(level.bytes_to_children);
     if (&level != &summary.tree->by_level.front()) bytes += static_cast<double>(level.bytes_from_children);
@@ -37,7 +37,7 @@ network::HubConfig hub_of_config(const ExperimentConfig& config) {
   return {};
 }
 
-void report_cost(const ExperimentConfig& config, Summary& summary) {
+void report_cost(const ExperimentConfig& config, double absent_s, Summary& summary) {
   constexpr double kSecondsPerHour = 3600, kGiga = 1e9;
   if (!config.prices || summary.rounds == 0) return;
   if (config.runtime.clock == Clock::wall) {
@@ -53,7 +53,8 @@ void report_cost(const ExperimentConfig& config, Summary& summary) {
       std::max(hub.from_hub_bps(), hub.to_hub_bps()) + (tree != nullptr ? aggregators * tree->bandwidth_bps : 0);
   CostReport cost{.servers = prices.server_hour * hours * hub.servers.value_or(1),
                   .aggregators = prices.aggregator_hour * hours * aggregators,
-                  .miners = prices.miner_hour * hours * static_cast<double>(summary.miners),
+                  .miners = prices.miner_hour *
+                            std::max(0.0, hours * static_cast<double>(summary.miners) - absent_s / kSecondsPerHour),
                   .bandwidth = prices.gigabit_hour > 0 ? prices.gigabit_hour * hours * (links_bps / kGiga) : 0,
                   .traffic = prices.gigabyte * (bytes_of_operator(summary) / kGiga)};
   cost.total = cost.servers + cost.aggregators + cost.miners + cost.bandwidth + cost.traffic;

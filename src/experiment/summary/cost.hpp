@@ -11,6 +11,7 @@ namespace stakemine::experiment {
 [[nodiscard]] network::HubConfig hub_of_config(const ExperimentConfig& config);
 
 /// Sets `cost` and `currency` if the config has prices. Requires the summary's time, hub and tree.
-void report_cost(const ExperimentConfig& config, Summary& summary);
+/// \param absent_s the sum of the times for which miners had left, which are not billed.
+void report_cost(const ExperimentConfig& config, double absent_s, Summary& summary);
 
 }  // namespace stakemine::experiment

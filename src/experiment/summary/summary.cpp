@@ -6,6 +6,7 @@
 #include "stakemine/incentive/fairness.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
+#include "core/byte_count.hpp"
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/summary/cost.hpp"
@@ -122,7 +123,7 @@ std::optional<StopReport> stop_report(const ExperimentConfig& config, const Netw
   StopReport report{.condition = *config.stop_when, .reached = run.stop_value.has_value()};
   report.round.emplace(if_reached(static_cast<double>(summary.rounds)));
   report.time_s.emplace(if_reached(summary.virtual_time_s));
-  report.bytes.emplace(if_reached(static_cast<double>(summary.bytes)));
+  report.bytes.emplace(if_reached(run.totals["bytes"].sum.value()));
   if (condition->figure == "round") {
     report.value = static_cast<double>(summary.rounds);
   } else if (const protocol::MetricTotal& column = run.totals[condition->figure]; column.rounds > 0) {
@@ -199,6 +200,8 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   summary.lost_messages = run.hub ? run.messages.lost : run.report.dropped;
   summary.messages = run.totals["messages"].count();
   summary.bytes = run.totals["bytes"].count();
+  summary.huge_bytes = if_huge(run.totals["bytes"].sum.value());
+  summary.outcomes = run.outcomes;
   summary.work_total = run.totals["shards"].count();
   if (!run.parameters.empty()) summary.rounds_without_update = summary.rounds - run.totals["updated"].nonzero;
   if (!run.rounds.empty()) {
@@ -212,17 +215,18 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   summary.warnings = run.warnings;
   summary.stop_when = stop_report(config, run, summary);
   if (run.hub && summary.virtual_time_s > 0) {
-    // A deadline or the end of the run cuts work short, so no miner computes for longer than the run takes.
+    // An interrupted run without checkpoints has also counted the computing of its unfinished round.
     std::vector<double> busy_s = result.miners.compute_s;
     for (double& time_s : busy_s) time_s = std::min(time_s, summary.virtual_time_s);
     summary.compute_utilisation = tree_sum(busy_s) / (static_cast<double>(summary.miners) * summary.virtual_time_s);
   }
-  // The hub's busy time includes the whole of transfers that a deadline has ended.
   if (run.hub && summary.virtual_time_s > 0)
     summary.hub = HubUse{.bytes_to_nodes = run.hub->bytes_to_nodes,
                          .bytes_to_hub = run.hub->bytes_to_hub,
                          .utilisation_to_nodes = std::min(1.0, run.hub->busy_to_nodes_s / summary.virtual_time_s),
-                         .utilisation_to_hub = std::min(1.0, run.hub->busy_to_hub_s / summary.virtual_time_s)};
+                         .utilisation_to_hub = std::min(1.0, run.hub->busy_to_hub_s / summary.virtual_time_s),
+                         .huge_to_nodes = if_huge(run.hub->sent_bytes),
+                         .huge_to_hub = if_huge(run.hub->received_bytes)};
   summary.tree = run.tree;
   summary.last_refusal = run.last_refusal;
   if (!run.late_in_tree.empty())
@@ -246,7 +250,7 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
     summary.not_modelled.front() = "the network (the wall clock measures the simulator)";
   if (config.not_modelled)
     summary.not_modelled.insert(summary.not_modelled.end(), config.not_modelled->begin(), config.not_modelled->end());
-  report_cost(config, summary);
+  report_cost(config, run.absent_s, summary);
   report_distributions(network, run, result);
   summary.delegation = run.delegation;
   summary.consensus = report_consensus(network, run);

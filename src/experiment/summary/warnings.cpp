@@ -66,6 +66,17 @@ void add_late_traces(const network::FaultsConfig& faults, const NetworkRun& run,
   check("hub_outage", faults.hub_outage);
 }
 
+std::string retry_after_outage(const protocol::ProtocolConfig& protocol, const NetworkRun& run) {
+  constexpr double kManyDeadlines = 4, kNotableShare = 0.05;
+  if (run.idle_retry_s <= kManyDeadlines * protocol.deadline_s.value_or(0) ||
+      run.idle_retry_s <= kNotableShare * run.totals["virtual_time_s"].last)
+    return {};
+  return fmt::format(
+      "a miner got no work for {:.4g} s after an outage had ended, because each retry waits twice as long as the last "
+      "one; bound that with /protocol/asynchronous/longest_retry",
+      run.idle_retry_s);
+}
+
 bool rates_on_test_rows(const Network& network, const NetworkRun& run) {
   const auto& groups = network.population.validators.groups;
   for (std::size_t index = 0; index < groups.size(); ++index)
@@ -114,6 +125,7 @@ std::vector<std::string> find_warnings(const Network& network, const NetworkRun&
   warnings.push_back(hostile_weight_below_one_update(network, run, workload));
   warnings.push_back(steering_by_test_rows(network, run, workload));
   add_late_traces(network.config.faults, run, warnings);
+  warnings.push_back(retry_after_outage(network.config.protocol, run));
   warnings.push_back(missing_tcp_warning(network, run, workload));
   std::erase(warnings, std::string{});
   return warnings;

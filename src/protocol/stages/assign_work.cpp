@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/stages/assign_work.hpp"
 
+#include "stakemine/core/error.hpp"
 #include "stakemine/protocol/redundancy.hpp"
 #include "stakemine/protocol/run_outcome.hpp"
 
@@ -21,7 +22,13 @@ std::optional<Request> AssignWork::begin(RoundState& round, engine::Context& con
                           .runner = runner_of(context)},
                          round.plan, round.assignments);
   if (round.plan.size() == 0) round.why_no_update = "no miner was drawn";
-  if (parts_.presence.attendance().all_have_left) round.why_no_update = "no miner is present";
+  if (const Attendance& attendance = parts_.presence.attendance(); attendance.all_have_left) {
+    round.why_no_update = "no miner is present";
+    if (!parts_.setup.protocol.deadline_s) {  // The round waits for the first miner that joins.
+      if (attendance.first_return == kNever) throw RunError("no miner can work: all have left, and none comes back");
+      return Request{.timeout = attendance.first_return - context.now()};
+    }
+  }
   const auto shards = assigner.shards();
   round.record.metrics.set(kShards, std::reduce(shards.begin(), shards.end(), std::uint64_t{0}));
   round.record.metrics.set(kParticipants, round.plan.size());
@@ -29,7 +36,7 @@ std::optional<Request> AssignWork::begin(RoundState& round, engine::Context& con
   if (!parts_.workload.matches_speeds() && parts_.workload.shards_of_miners().empty() && round.plan.size() > 0)
     round.record.metrics.set(kMismatchS, mismatch_s());
   replicate(parts_.setup.protocol.replication.copies, parts_.population, parts_.workload, assigner, round.plan,
-            round.assignments);
+            round.assignments, parts_.tie_seed(RunParts::Tie::stake, round.number));
   round.updates.resize(round.plan.size());
   parts_.workload.begin_round(round.number, round.plan);
   return std::nullopt;

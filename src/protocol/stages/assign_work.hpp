@@ -26,6 +26,10 @@ class AssignWork final : public RoundStage {
 
   [[nodiscard]] std::string_view name() const override { return "assign_work"; }
   std::optional<Request> begin(RoundState& round, engine::Context& context) override;
+  std::optional<Request> on_responses(RoundState& round, const engine::Responses&, engine::Context& context) override {
+    round.why_no_update = {};
+    return begin(round, context);
+  }
   void serialize(Archive& archive) override;
   void report(const RoundState& round, RunOutcome& outcome) const override;
 

@@ -2,9 +2,7 @@
 #include "protocol/stages/collect_updates.hpp"
 
 #include "protocol/grouped_updates.hpp"
-#include "protocol/recomputation.hpp"
 #include "protocol/shared_metrics.hpp"
-#include "protocol/stages/take_majority.hpp"
 
 #include <algorithm>
 
@@ -13,7 +11,7 @@ namespace stakemine::protocol {
 std::optional<Request> CollectUpdates::begin(RoundState& round, engine::Context& context) {
   parts_.exchange.begin_round(round);
   arrived_.clear();
-  arrived_at_.clear();
+  round.copy_arrivals.clear();
   reassignments_ = 0;
   responses_ = 0;
   const std::size_t participants = round.assignments.size();
@@ -24,34 +22,40 @@ std::optional<Request> CollectUpdates::begin(RoundState& round, engine::Context&
 Request CollectUpdates::make_request(RoundState& round, VirtualTime now) {
   const ProtocolConfig& protocol = parts_.setup.protocol;
   const auto reason = reassignments_ == 0 ? WorkExchange::Reason::round : WorkExchange::Reason::reassignment;
-  Request request = parts_.exchange.request(round, reason, protocol.deadline(), now);
-  if (protocol.may_end_early() && parts_.setup.tree == nullptr)
-    request.required = std::min<std::uint64_t>(round.assignments.size(), required_ - responses_);
-  return request;
+  Request wait{.timeout = protocol.deadline()};
+  if (protocol.may_end_early())
+    wait.required = std::min<std::uint64_t>(round.assignments.size(), required_ - responses_);
+  if (round.assignments.updates_each > 1 && protocol.replication.take == Take::first)
+    wait.condition = &every_range_.emplace(round.plan, round.assignments);
+  if (wait.condition != nullptr || (wait.required > 0 && wait.required < round.assignments.size()))
+    wait.tie_seed = parts_.tie_seed(RunParts::Tie::arrival, parts_.exchange.last_tag());
+  return parts_.exchange.request(round, reason, wait, now);
 }
 
 std::optional<Request> CollectUpdates::on_responses(RoundState& round, const engine::Responses& responses,
                                                     engine::Context& context) {
   responses_ += responses.count;
   record_arrivals(round, responses);
-  parts_.exchange.on_responses(round, responses, context.now());
+  parts_.exchange.on_responses(round, responses, context);
   if (has_arrival_lists_ && responses_ < required_ && reassignments_ < parts_.setup.protocol.reassign) {
     const std::vector<LostWork> lost = lost_work(round.plan);
     std::vector<MinerIndex> available = responsive_miners(round.plan);
     parts_.presence.keep_working(available, context.now());
     if (!lost.empty() && !available.empty()) {
       ++reassignments_;
-      for (const LostWork& work : lost) round.record.metrics.add(kReassignedShards, work.shards.count);
-      reassign(lost, available, parts_.population, parts_.workload, parts_.assigner, round.plan, round.assignments);
+      reassign(lost, available, parts_.population, parts_.workload, parts_.assigner, round.plan, round.assignments,
+               parts_.tie_seed(RunParts::Tie::stake, round.number));
+      for (std::size_t update = round.assignments.first_update; update < round.plan.size(); ++update)
+        round.record.metrics.add(kReassignedShards, round.plan.shards[update].count);
       round.updates.resize(round.plan.size());
       return make_request(round, context.now());
     }
   }
-  finish(round, context);
+  finish(round);
   return std::nullopt;
 }
 
-void CollectUpdates::record_arrivals(const RoundState& round, const engine::Responses& responses) {
+void CollectUpdates::record_arrivals(RoundState& round, const engine::Responses& responses) {
   // The lists are needed unless each planned update has arrived in a response of its own.
   has_arrival_lists_ = responses.count != round.plan.size();
   if (!has_arrival_lists_) return;
@@ -60,7 +64,7 @@ void CollectUpdates::record_arrivals(const RoundState& round, const engine::Resp
     const std::size_t end = round.assignments.end_of(assignment);
     for (std::size_t update = round.assignments.first_update_of(assignment); update < end; ++update) {
       arrived_.push_back(update);
-      arrived_at_.push_back(responses.arrivals[assignment]);
+      if (parts_.setup.protocol.replication.copies > 1) round.copy_arrivals.push_back(responses.arrivals[assignment]);
     }
   }
 }
@@ -87,45 +91,11 @@ std::vector<MinerIndex> CollectUpdates::responsive_miners(const WorkPlan& plan) 
   return miners;
 }
 
-std::vector<std::size_t> CollectUpdates::first_copies(const WorkPlan& plan) const {
-  std::vector<std::size_t> first;
-  for_each_group(
-      plan.size(), [&](std::size_t update) { return plan.shards[update].first; },
-      [&](std::span<const std::size_t> copies) {
-        first.push_back(*std::ranges::min_element(copies, {}, [&](std::size_t update) { return arrived_at_[update]; }));
-      });
-  std::ranges::sort(first);
-  return first;
-}
-
-void CollectUpdates::finish(RoundState& round, engine::Context& context) {
-  const ReplicationConfig& replication = parts_.setup.protocol.replication;
-  const bool is_replicated = replication.copies > 1, takes_first = replication.take == Take::first;
+void CollectUpdates::finish(RoundState& round) {
   for (std::size_t update = 0; update < round.plan.size(); ++update)
     parts_.exchange.count_assigned(round.plan.miner[update], round.plan.shards[update].count);
-  const auto shards = parts_.assigner.shards();
-  round.accepted_work.assign(shards.begin(), shards.end());
-  if (has_arrival_lists_) {
-    if (arrived_.size() < round.plan.size()) keep_updates(round.plan, round.updates, arrived_);
-    round.accepted_work.assign(parts_.population.size(), 0);
-    for (std::size_t update = 0; update < round.plan.size(); ++update)
-      round.accepted_work[round.plan.miner[update]] += round.plan.shards[update].count;
-  }
-  round.one_update_per_miner = !is_replicated && reassignments_ == 0;
-  const auto select = [&](WorkPlan& plan, UpdateStore& updates) {
-    if (is_replicated)
-      keep_updates(plan, updates,
-                   takes_first ? first_copies(plan)
-                               : majority_copies(plan, {round, parts_.population, plan, updates}, replication.copies));
-    parts_.aggregator.merge_miners(plan, updates);
-  };
-  parts_.aggregator.weigh_by_reports(round);
-  parts_.aggregator.apply_attacks(round, 0, runner_of(context),
-                                  round.one_update_per_miner ? RoundAggregator::Select{} : select);
-  if (!takes_first) return;  // TakeMajority chooses among the copies.
-  if (is_replicated) keep_updates(round.plan, round.updates, first_copies(round.plan));
-  parts_.workload.accept(round.plan);
-  round.record.metrics.set(kLostShards, parts_.lost_shards(round.plan));
+  if (has_arrival_lists_ && arrived_.size() < round.plan.size()) keep_updates(round.plan, round.updates, arrived_);
+  round.one_update_per_miner = parts_.setup.protocol.replication.copies == 1 && reassignments_ == 0;
 }
 
 }  // namespace stakemine::protocol

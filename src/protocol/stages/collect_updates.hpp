@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Sends the assignments to the miners and collects their updates. May reassign shards whose updates are missing. When
-/// collecting ends, attackers replace their updates. This simulates attackers that see all honest updates before they
-/// send their own. Of several copies of the same shards, only the first is kept.
+/// Sends the assignments to the miners and collects their updates. May reassign shards whose updates are missing.
 #pragma once
 
 #include "stakemine/protocol/redundancy.hpp"
 #include "stakemine/protocol/round_stage.hpp"
 
+#include "protocol/every_range.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <cstdint>
@@ -45,23 +44,21 @@ class CollectUpdates final : public RoundStage {
 
  private:
   [[nodiscard]] Request make_request(RoundState& round, VirtualTime now);
-  void record_arrivals(const RoundState& round, const engine::Responses& responses);
+  void record_arrivals(RoundState& round, const engine::Responses& responses);
   /// The shards for which no update has arrived.
   [[nodiscard]] std::vector<LostWork> lost_work(const WorkPlan& plan) const;
   /// The miners that have responded in this round, ascending.
   [[nodiscard]] std::vector<MinerIndex> responsive_miners(const WorkPlan& plan) const;
-  void finish(RoundState& round, engine::Context& context);
-  /// For each range of shards, the update that arrived first; ascending.
-  [[nodiscard]] std::vector<std::size_t> first_copies(const WorkPlan& plan) const;
+  void finish(RoundState& round);
 
   RunParts& parts_;
   std::uint64_t responses_ = 0, required_ = 0;  // number so far, and number that completes the round
   std::uint32_t reassignments_ = 0;             // in this round
-  // Whether arrived_ and arrived_at_ are filled. They are not needed if every miner had to send a single update, and
+  // Whether arrived_ is filled. It is not needed if every miner had to send a single update, and
   // all arrived at the first request.
   bool has_arrival_lists_ = false;
-  std::vector<std::size_t> arrived_;     // indices of the updates that have arrived, ascending
-  std::vector<VirtualTime> arrived_at_;  // [arrived_] arrival times
+  std::vector<std::size_t> arrived_;  // indices of the updates that have arrived, ascending
+  std::optional<EveryRange> every_range_;
 };
 
 }  // namespace stakemine::protocol

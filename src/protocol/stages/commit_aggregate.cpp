@@ -58,6 +58,8 @@ std::optional<Request> CommitAggregate::begin(RoundState& round, engine::Context
   round_vote_.digest = hash_numbers(round.aggregate.result) ^ round.number;
   const std::array<std::uint64_t, 2> seed{round_vote_.digest, round.number};
   round_vote_.false_digest = hash_bytes(std::as_bytes(std::span{seed}));
+  round_vote_.proven.fill({.digest = round_vote_.digest});
+  round_vote_.has_voted = round_vote_.has_failed = std::vector<std::uint8_t>(electorate_.actors.size());
   electorate_.half = split_into_halves(validators_, electorate_.stakes);
   electorate_.voters.assign(electorate_.actors.size(), {});
   if (std::ranges::any_of(electorate_.stakes, [](std::uint64_t stake) { return stake > 0; })) return attempt(round);
@@ -73,10 +75,11 @@ std::optional<Request> CommitAggregate::attempt(RoundState& round) {
   ++round_vote_.attempts;
   ++totals_.attempts;
   votes_.proposer = rotation_.next(electorate_.stakes);
-  return make_request(Phase::propose, 1);
+  votes_.proof = 0;
+  return make_request(Phase::propose);
 }
 
-Request CommitAggregate::make_request(Phase phase, std::uint64_t required) {
+Request CommitAggregate::make_request(Phase phase) {
   static constexpr std::uint64_t kResponseBytes = kVoteBytes;
   votes_.phase = phase;
   votes_.previous_ballots = std::exchange(votes_.ballots, std::vector<BallotPair>(electorate_.actors.size()));
@@ -84,43 +87,71 @@ Request CommitAggregate::make_request(Phase phase, std::uint64_t required) {
   const bool relays_votes = phase == Phase::precommit || phase == Phase::commit;
   const auto votes = static_cast<std::uint64_t>(std::ranges::count(votes_.arrived, 1));
   message_.bytes.assign(message_.targets.size(), kVoteBytes * (relays_votes ? votes : 1));
-  votes_.required = std::clamp<std::uint64_t>(required, 1, message_.targets.size());
+  votes_.times.assign(electorate_.actors.size(), {});
+  for (auto& tally : votes_.so_far) tally.emplace(electorate_.stakes);
+  const double timeout_s = options_.timeout_s + static_cast<double>(round_vote_.attempts - 1) * options_.timeout_step_s;
   return {.targets = message_.targets,
           .bytes = message_.bytes,
           .response_bytes = {&kResponseBytes, 1},
-          .timeout = std::max(Duration{1}, duration_from_seconds(options_.timeout_s)),
-          .required = votes_.required,
-          .tag = kVoteTag | ++request_};
+          .timeout = std::max(Duration{1}, duration_from_seconds(timeout_s)),
+          .tag = kVoteTag | ++request_,
+          .condition = this};
 }
 
-std::optional<Duration> CommitAggregate::respond(RoundState&, std::size_t target, VirtualTime) {
-  const auto validator = votes_.phase == Phase::propose ? votes_.proposer : static_cast<std::uint32_t>(target);
+bool CommitAggregate::is_met_by(std::uint64_t index) {
+  const std::uint32_t validator = validator_of(index);
+  // The responses of the last phase only confirm that the precommits have arrived.
+  const BallotPair ballots = votes_.phase == Phase::commit ? BallotPair{} : votes_.ballots[validator];
+  for (std::size_t half = 0; half < ballots.size(); ++half) votes_.so_far[half]->add(validator, ballots[half]);
+  return std::ranges::all_of(votes_.so_far, [](const auto& tally) { return tally->quorum().has_value(); });
+}
+
+std::optional<Duration> CommitAggregate::respond(RoundState& round, std::size_t target, VirtualTime now) {
+  const std::uint32_t validator = validator_of(target);
   const consensus::Rater& behavior = *validators_.group_of(validator).rater;
   if (behavior.voting() == consensus::VotingBehavior::silent) return std::nullopt;
-  const Duration delay = duration_from_seconds(behavior.delay_s());
+  const WorkTimes times = votes_.times[validator] = parts_.faults.work(
+      parts_.population.size() + validator, round.request_sent, now, duration_from_seconds(behavior.delay_s()));
+  if (times.done == kNever) return std::nullopt;
   if (behavior.voting() == consensus::VotingBehavior::equivocating) {
     votes_.ballots[validator] = {round_vote_.digest, round_vote_.false_digest};
-    return delay;
+  } else {
+    votes_.ballots[validator].fill(vote(validator));
   }
+  return busy_time(times, now);
+}
+
+consensus::Ballot CommitAggregate::vote(std::uint32_t validator) {
   consensus::Voter& voter = electorate_.voters[validator];
-  consensus::Ballot ballot;
+  const std::uint8_t half = electorate_.half[validator];
   switch (votes_.phase) {
-    case Phase::propose:
-      ballot = voter.propose(round_vote_.digest);
-      break;
+    case Phase::propose: {
+      const consensus::ProvenDigest proposal = voter.propose_proven(round_vote_.proven[half]);
+      votes_.proof = proposal.attempt;
+      return proposal.digest;
+    }
     case Phase::prevote:
-      ballot = voter.prevote(votes_.proposal[electorate_.half[validator]]);
-      break;
+      return voter.prevote_proven({*votes_.proposal[half], votes_.proof});
     case Phase::precommit:
-      ballot = voter.precommit(quorum_seen(validator));
-      break;
+      return voter.precommit_in(round_vote_.attempts, quorum_seen(validator));
     case Phase::commit:
-      voter.commit(quorum_seen(validator));
-      ballot = voter.committed();
       break;
   }
-  votes_.ballots[validator] = {ballot, ballot};
-  return delay;
+  voter.commit(quorum_seen(validator));
+  return voter.committed();
+}
+
+void CommitAggregate::note_absences(Wait wait, const engine::Responses& responses) {
+  if (wait.otherwise == WorkOutcome::late) ++totals_.timeouts;
+  for (std::size_t target = 0; target < responses.arrivals.size(); ++target) {
+    const std::uint32_t validator = validator_of(target);
+    wait.node = parts_.population.size() + validator;
+    wait.times = votes_.times[validator];
+    wait.arrived = responses.arrivals[target];
+    const bool is_silent = validators_.group_of(validator).rater->voting() == consensus::VotingBehavior::silent;
+    if (is_silent || parts_.faults.judge(wait).is_missed) round_vote_.has_failed[validator] = 1;
+    if (wait.arrived != kNever && votes_.phase != Phase::propose) round_vote_.has_voted[validator] = 1;
+  }
 }
 
 std::optional<consensus::Ballot> CommitAggregate::quorum_seen(std::uint32_t validator) const {
@@ -133,10 +164,9 @@ std::optional<consensus::Ballot> CommitAggregate::quorum_seen(std::uint32_t vali
 }
 
 void CommitAggregate::count_votes(const engine::Responses& responses) {
-  if (responses.count < votes_.required) ++totals_.timeouts;
   votes_.arrived.assign(electorate_.actors.size(), 0);
   for (std::size_t i = 0; i < responses.arrivals.size(); ++i)
-    if (responses.arrivals[i] != kNever) votes_.arrived[votes_.phase == Phase::propose ? votes_.proposer : i] = 1;
+    if (responses.arrivals[i] != kNever) votes_.arrived[validator_of(i)] = 1;
   for (std::uint32_t v = 0; v < electorate_.actors.size(); ++v) {
     const bool differs = votes_.arrived[v] != 0 && votes_.ballots[v][0] != votes_.ballots[v][1];
     const auto next = std::ranges::lower_bound(round_vote_.equivocators, v);
@@ -146,6 +176,8 @@ void CommitAggregate::count_votes(const engine::Responses& responses) {
     votes_.tallies[half].emplace(electorate_.stakes);
     for (std::uint32_t v = 0; v < electorate_.actors.size(); ++v)
       if (votes_.arrived[v] != 0) votes_.tallies[half]->add(v, votes_.ballots[v][half]);
+    if (const auto& quorum = votes_.tallies[half]->quorum(); votes_.phase == Phase::prevote && quorum && *quorum)
+      round_vote_.proven[half] = {**quorum, round_vote_.attempts};
   }
 }
 
@@ -164,15 +196,15 @@ std::optional<Request> CommitAggregate::on_responses(RoundState& round, const en
     finish(round);
     return std::nullopt;
   }
+  note_absences(Wait::of(round.request, round.request_sent, context.now()), responses);
   count_votes(responses);
   switch (votes_.phase) {
     case Phase::propose:
       if (responses.count == 0) return attempt(round);
       votes_.proposal = votes_.ballots[votes_.proposer];
-      return make_request(Phase::prevote, electorate_.actors.size());
+      return make_request(Phase::prevote);
     case Phase::prevote:
-      // In this attempt, the stage no longer waits for validators that did not respond.
-      return make_request(Phase::precommit, responses.count);
+      return make_request(Phase::precommit);
     case Phase::precommit:
     case Phase::commit:
       break;
@@ -180,7 +212,7 @@ std::optional<Request> CommitAggregate::on_responses(RoundState& round, const en
   if (!has_quorum()) return attempt(round);
   // The coordinator sees the same votes as half 0.
   if (votes_.tallies[0]->quorum()) round_vote_.committed = *votes_.tallies[0]->quorum();
-  return make_request(Phase::commit, responses.count);
+  return make_request(Phase::commit);
 }
 
 // Reports the digests that honest validators have committed, even if their last message did not reach the coordinator.

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Lets the validators vote on the round's aggregate before it counts. A proposer proposes the aggregate's digest, and
 /// all validators prevote, precommit and commit; each step needs more than two thirds of the stake. If a proposal
-/// fails, the next proposer tries. The coordinator relays the votes and has no vote itself.
+/// fails, the next proposer tries. The coordinator relays the votes and has no vote itself. A phase ends at a
+/// quorum for one value, when all validators have responded, or at its timeout.
 #pragma once
 
 #include "stakemine/consensus/consensus_rule.hpp"
@@ -22,7 +23,7 @@
 
 namespace stakemine::protocol {
 
-class CommitAggregate final : public RoundStage {
+class CommitAggregate final : public RoundStage, private engine::WaitCondition {
  public:
   static constexpr Metric kMetrics[] = {
       {"commit_attempts", "proposers", Combine::sum, MetricGroup::votes},
@@ -50,7 +51,14 @@ class CommitAggregate final : public RoundStage {
   using BallotPair = std::array<consensus::Ballot, 2>;
 
   [[nodiscard]] std::optional<Request> attempt(RoundState& round);
-  [[nodiscard]] Request make_request(Phase phase, std::uint64_t required);
+  [[nodiscard]] Request make_request(Phase phase);
+  [[nodiscard]] bool is_met_by(std::uint64_t index) override;
+  [[nodiscard]] std::uint32_t validator_of(std::size_t target) const {
+    return votes_.phase == Phase::propose ? votes_.proposer : static_cast<std::uint32_t>(target);
+  }
+  /// The vote of an honest validator in the current phase.
+  [[nodiscard]] consensus::Ballot vote(std::uint32_t validator);
+  void note_absences(Wait wait, const engine::Responses& responses);
   void count_votes(const engine::Responses& responses);
   [[nodiscard]] bool has_quorum() const;
   /// The quorum that a validator sees in the votes relayed to it and its own vote, which the coordinator may not have
@@ -68,8 +76,10 @@ class CommitAggregate final : public RoundStage {
   // The votes of a phase. Each validator writes its own; the coordinator relays those that have arrived.
   struct PhaseVotes {
     Phase phase = Phase::propose;
-    std::uint64_t required = 0;  // votes for which the coordinator waits
     std::uint32_t proposer = 0;
+    std::uint64_t proof = 0;       // the attempt in which the proposal had a quorum of prevotes, or 0
+    std::vector<WorkTimes> times;  // [validators] of this phase
+    std::array<std::optional<consensus::QuorumTally>, 2> so_far;   // the votes of this phase, while they arrive
     BallotPair proposal;                                           // received from the proposer
     std::vector<BallotPair> ballots, previous_ballots;             // [validators] of this phase and of the previous one
     std::vector<std::uint8_t> arrived;                             // [validators] whether the previous vote has arrived
@@ -87,6 +97,8 @@ class CommitAggregate final : public RoundStage {
     std::uint64_t attempts = 0;               // number of proposals
     double latency_s = 0;                     // from `began` to the quorum of precommits, or to the last timeout
     std::vector<std::uint32_t> equivocators;  // validators with contradictory votes, ascending
+    std::array<consensus::ProvenDigest, 2> proven{};  // the latest digest for which each half has seen a quorum
+    std::vector<std::uint8_t> has_voted, has_failed;  // [validators] in any phase
   };
 
   RunParts& parts_;

@@ -33,7 +33,7 @@ class FetchUpdates final : public RoundStage {
   }
   std::optional<Request> on_responses(RoundState& round, const engine::Responses& responses,
                                       engine::Context& context) override {
-    parts_.clocks->receive(round.number, actors_, responses.arrivals, context.now());
+    parts_.clocks->receive(round.number, actors_, responses, round.request_sent, context.now());
     return std::nullopt;
   }
   std::optional<Duration> respond(RoundState&, std::size_t, VirtualTime) override { return Duration{0}; }

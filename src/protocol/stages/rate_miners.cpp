@@ -130,13 +130,17 @@ std::vector<std::uint32_t> RateMiners::rated_miners(std::uint32_t validator) con
   return miners;
 }
 
-std::optional<Duration> RateMiners::respond(RoundState& round, std::size_t target, VirtualTime) {
+std::optional<Duration> RateMiners::respond(RoundState& round, std::size_t target, VirtualTime now) {
   const auto validator = static_cast<std::uint32_t>(target);
   const ValidatorGroup& group = validators_.group_of(validator);
   if (group.rater->voting() == consensus::VotingBehavior::silent) return std::nullopt;
-  if (validators_of_ranks().own().contains(validator)) rate(round, validator);
   const double busy_s = group.evaluation_s * static_cast<double>(tasks_[validator].evaluated);
-  return duration_from_seconds(group.rater->delay_s()) + duration_from_seconds(busy_s);
+  const WorkTimes times =
+      parts_.faults.work(parts_.population.size() + validator, round.request_sent, now,
+                         duration_from_seconds(group.rater->delay_s()) + duration_from_seconds(busy_s));
+  if (times.began == kNever) totals_.evaluated[validator] -= tasks_[validator].evaluated;
+  if (times.done != kNever && validators_of_ranks().own().contains(validator)) rate(round, validator);
+  return busy_time(times, now);
 }
 
 Division RateMiners::validators_of_ranks() const {

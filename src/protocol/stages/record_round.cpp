@@ -41,6 +41,8 @@ std::optional<Request> RecordRound::begin(RoundState& round, engine::Context& co
     digest.add(hash);
   }
   record.digest = digest.text();
+  parts_.book.screen(round);
+  parts_.book.close(round.number);
   round.finished = round.number;
   history_.add(record);
   if (!parts_.setup.observers.empty()) fill_old_members(record);

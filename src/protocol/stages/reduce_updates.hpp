@@ -2,6 +2,9 @@
 /// Miners exchange updates in rings: all in one (the exchanges "all_reduce", and "all_gather" with "ring"), or each
 /// group in its own ("gossip"). The stage simulates the time and the traffic of this exchange; the sums are computed
 /// later.
+///
+/// If a member goes down during the exchange, the ring breaks. The others notice at once if it has left, and one
+/// deadline later if it has crashed. They then start again without it. A member that pauses delays the ring.
 #pragma once
 
 #include "stakemine/network/exchange_pattern.hpp"
@@ -20,15 +23,29 @@ class ReduceUpdates final : public RoundStage {
  public:
   explicit ReduceUpdates(RunParts& parts);
   [[nodiscard]] std::string_view name() const override { return "reduce_updates"; }
-  std::optional<Request> begin(RoundState& round, engine::Context&) override;
+  std::optional<Request> begin(RoundState& round, engine::Context& context) override;
 
  private:
-  /// In gossip, an attacker brings to its group the model that its forged update gives.
-  void forge_models(const RoundState& round);
-  /// \param first when the first miner is ready.
-  void exchange_in_ring(RoundState& round, const std::vector<MinerIndex>& miners, VirtualTime first);
+  struct Member {
+    MinerIndex miner = 0;
+    std::size_t update = 0;
+    VirtualTime ready{};
+    VirtualTime fails = kNever, noticed = kNever;  ///< its next failure, and when the others would know of it
+    WorkOutcome failure = WorkOutcome::down;
+  };
+
+  /// \param earliest no member begins before this time.
+  [[nodiscard]] std::vector<Member> members_of(const RoundState& round, std::span<const MinerIndex> miners,
+                                               VirtualTime earliest) const;
+  /// [members] when each has the result, if none fails.
+  [[nodiscard]] std::vector<VirtualTime> finish_times(std::span<const Member> members) const;
+  /// Appends the updates of the members that complete the exchange to `kept`.
+  void exchange_in_ring(RoundState& round, std::vector<Member> members, std::vector<std::size_t>& kept);
+  /// \param share of the exchange that took place.
+  void count_traffic(RoundState& round, std::size_t members, double share) const;
 
   RunParts& parts_;
+  VirtualTime first_{};  // when the first miner of the round is ready
   network::RingRules rules_;
   std::optional<network::GossipRounds> gossip_;  // absent: all miners are in one ring
 };

@@ -6,6 +6,7 @@
 #include "stakemine/protocol/round_state.hpp"
 #include "stakemine/protocol/run_outcome.hpp"
 
+#include "core/byte_count.hpp"
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>
@@ -18,15 +19,6 @@ namespace stakemine::protocol {
 namespace {
 
 const MetricId kGivenUp{"given_up"};
-
-// Busy time of a miner from `now` on; nothing if it fails meanwhile.
-std::optional<Duration> busy_time(network::Availability* availability, MinerIndex miner, VirtualTime now,
-                                  double seconds) {
-  const Duration busy = duration_from_seconds(seconds);
-  if (availability == nullptr) return busy;
-  const VirtualTime done = availability->done(miner, now, busy);
-  return done == kNever ? std::nullopt : std::optional{done - now};
-}
 
 }  // namespace
 
@@ -44,10 +36,13 @@ std::optional<Request> SecureAggregation::begin(RoundState& round, engine::Conte
     plan_ = *plan;
     return begin_phase(1, round, context.now());
   }
-  give_up(round, fmt::format("{} miners are too few for secure aggregation", asked_.size()));
+  give_up(round, fmt::format("{} miners are too few for secure aggregation", asked_.size()), context.now());
   // Without a wait, all further rounds would be given up at this moment, before any miner can come back.
-  if (parts_.presence.attendance().some_have_left) return Request{.timeout = parts_.setup.protocol.deadline()};
-  return finish(round, context);
+  const Attendance& attendance = parts_.presence.attendance();
+  if (attendance.some_have_left && parts_.setup.protocol.deadline_s)
+    return Request{.timeout = parts_.setup.protocol.deadline()};
+  if (attendance.first_return != kNever) return Request{.timeout = attendance.first_return - context.now()};
+  return finish(round);
 }
 
 Request SecureAggregation::begin_phase(std::uint8_t phase, RoundState& round, VirtualTime now) {
@@ -62,8 +57,9 @@ Request SecureAggregation::begin_phase(std::uint8_t phase, RoundState& round, Vi
         round.plan.miner[update],
         bytes.to_miner + (sends_model ? parts_.workload.assignment_bytes(round.plan.shards[update]) : 0));
   const auto deadline = parts_.setup.protocol.deadline();
+  times_.assign(round.plan.size(), {});
   response_bytes_ = bytes.to_coordinator;
-  if (sends_model) return parts_.exchange.request(round, WorkExchange::Reason::round, deadline, now);
+  if (sends_model) return parts_.exchange.request(round, WorkExchange::Reason::round, {.timeout = deadline}, now);
   ++round.record.requests;
   return {.targets = round.assignments.actor,
           .bytes = round.assignments.bytes,
@@ -80,28 +76,30 @@ std::optional<Duration> SecureAggregation::respond(RoundState& round, std::size_
     training = *busy;
   }
   const double seconds = config_.speed().miner_s(phase_, plan_.neighbors, parts_.workload.update_message_bytes());
-  const auto busy = busy_time(parts_.setup.availability, round.plan.miner[target], later(now, training), seconds);
-  if (!busy) return std::nullopt;
-  return training + *busy;
+  times_[target] =
+      parts_.faults.work(round.plan.miner[target], phase_began_, later(now, training), duration_from_seconds(seconds));
+  return busy_time(times_[target], now);
 }
 
 std::optional<Request> SecureAggregation::on_responses(RoundState& round, const engine::Responses& responses,
                                                        engine::Context& context) {
-  if (phase_ == 0) return finish(round, context);
+  if (phase_ == 0) return finish(round);
   record_phase(round, responses, context.now());
-  if (phase_ > privacy::kAggregationPhases) return finish(round, context);
+  if (phase_ > privacy::kAggregationPhases) return finish(round);
   if (phase_ == privacy::kUpdatePhase) {
-    parts_.exchange.on_responses(round, responses, context.now());
+    parts_.exchange.on_responses(round, responses, context);
   } else {
     round.record.metrics.add(kLateMessages, responses.cancelled);
   }
-  keep_present(round, responses);
+  keep_present(round, responses, context.now());
   if (phase_ == 1) form_ring(round.number);
   if (phase_ == privacy::kAggregationPhases) return unmask(round, context);
   if (present_.size() >= plan_.at_least) return begin_phase(phase_ + 1, round, context.now());
-  give_up(round, fmt::format("{} of {} miners dropped out of secure aggregation, which allows {}",
-                             asked_.size() - present_.size(), asked_.size(), asked_.size() - plan_.at_least));
-  return finish(round, context);
+  give_up(round,
+          fmt::format("{} of {} miners dropped out of secure aggregation, which allows {}",
+                      asked_.size() - present_.size(), asked_.size(), asked_.size() - plan_.at_least),
+          context.now());
+  return finish(round);
 }
 
 void SecureAggregation::record_phase(const RoundState& round, const engine::Responses& responses, VirtualTime now) {
@@ -111,15 +109,25 @@ void SecureAggregation::record_phase(const RoundState& round, const engine::Resp
   if (phase_ > privacy::kAggregationPhases) return;
   const auto& sent = round.assignments.bytes;
   totals.bytes_to_miners += std::reduce(sent.begin(), sent.end(), std::uint64_t{0});
-  totals.bytes_to_coordinator += response_bytes_ * responses.count;
+  totals.bytes_to_miners -= std::min(totals.bytes_to_miners, byte_count(responses.cut.unsent_bytes));
+  totals.bytes_to_coordinator += response_bytes_ * responses.count + byte_count(responses.cut.partial_bytes);
 }
 
-void SecureAggregation::keep_present(RoundState& round, const engine::Responses& responses) {
+void SecureAggregation::enter_unstarted(RoundState& round, std::size_t update, AssignmentRecord record) {
+  record.miner = round.plan.miner[update];
+  record.shards = round.plan.shards[update];
+  record.began = record.done = kNever;
+  parts_.book.enter(round, record);
+}
+
+void SecureAggregation::keep_present(RoundState& round, const engine::Responses& responses, VirtualTime now) {
+  Wait wait = Wait::of(round.request, round.request_sent, now);
   std::vector<std::size_t> kept;
   for (std::size_t target = 0; target < responses.arrivals.size(); ++target) {
     if (responses.arrivals[target] == kNever) {
-      if (parts_.downtime && phase_ < privacy::kUpdatePhase)
-        parts_.downtime->count_missed(round.plan.miner[target], round.plan.shards[target].count);
+      wait.node = round.plan.miner[target];
+      wait.times = times_[target];
+      if (phase_ < privacy::kUpdatePhase) enter_unstarted(round, target, parts_.faults.judge(wait));
       continue;
     }
     answered_[present_[target]] = phase_;
@@ -143,17 +151,24 @@ std::optional<Request> SecureAggregation::unmask(RoundState& round, engine::Cont
   std::vector<std::uint8_t> answered;
   for (const std::size_t member : ring_) answered.push_back(answered_[member]);
   if (!privacy::can_unmask(answered, plan_)) {
-    give_up(round, "too few neighbours of a miner answered the last phase of secure aggregation");
-    return finish(round, context);
+    give_up(round, "too few neighbours of a miner answered the last phase of secure aggregation", context.now());
+    return finish(round);
   }
   const Duration busy = duration_from_seconds(
       privacy::unmasking_s(answered, plan_.neighbors, config_.speed(), parts_.workload.update_message_bytes()));
   ++phase_;
-  if (busy.count() == 0) return finish(round, context);
+  if (busy.count() == 0) return finish(round);
   return Request{.timeout = busy};
 }
 
-void SecureAggregation::give_up(RoundState& round, std::string reason) {
+void SecureAggregation::give_up(RoundState& round, std::string reason, VirtualTime now) {
+  for (std::size_t update = 0; update < round.plan.size(); ++update) {
+    if (phase_ < privacy::kUpdatePhase) {
+      enter_unstarted(round, update, {.sent = now, .ended = now, .outcome = WorkOutcome::lost});
+    } else {
+      parts_.book.revise(round, update, {.outcome = WorkOutcome::lost, .ended = now});
+    }
+  }
   keep_updates(round.plan, round.updates, {});
   round.refusal = std::move(reason);
   round.record.metrics.set(kGivenUp, 1);
@@ -164,14 +179,7 @@ void SecureAggregation::give_up(RoundState& round, std::string reason) {
     if (answered_[i] < std::min(phase_, privacy::kAggregationPhases)) given_up.missing.push_back(asked_[i]);
 }
 
-std::optional<Request> SecureAggregation::finish(RoundState& round, engine::Context& context) {
-  round.accepted_work.assign(parts_.population.size(), 0);
-  for (std::size_t update = 0; update < round.plan.size(); ++update)
-    round.accepted_work[round.plan.miner[update]] += round.plan.shards[update].count;
-  parts_.aggregator.weigh_by_reports(round);
-  parts_.aggregator.apply_attacks(round, 0, runner_of(context), {});
-  parts_.workload.accept(round.plan);
-  round.record.metrics.set(kLostShards, parts_.lost_shards(round.plan));
+std::optional<Request> SecureAggregation::finish(RoundState& round) {
   round.combine = [this](RoundState& state, const aggregation::Updates& updates) {
     return sum_updates(state, updates);
   };

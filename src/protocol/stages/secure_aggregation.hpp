@@ -39,13 +39,15 @@ class SecureAggregation final : public RoundStage {
   /// Adds the bytes and the time of the phase that has ended to the totals.
   void record_phase(const RoundState& round, const engine::Responses& responses, VirtualTime now);
   /// Removes the miners that did not answer.
-  void keep_present(RoundState& round, const engine::Responses& responses);
+  void keep_present(RoundState& round, const engine::Responses& responses, VirtualTime now);
+  /// Enters the assignment of a miner that does not reach the phase in which it would compute.
+  void enter_unstarted(RoundState& round, std::size_t update, AssignmentRecord record);
   /// Puts the miners that answered the first phase into a random order.
   void form_ring(Round round);
   std::optional<Request> unmask(RoundState& round, engine::Context& context);
-  void give_up(RoundState& round, std::string reason);
+  void give_up(RoundState& round, std::string reason, VirtualTime now);
   /// Passes the updates on. \return nothing: the stage is complete.
-  std::optional<Request> finish(RoundState& round, engine::Context& context);
+  std::optional<Request> finish(RoundState& round);
   [[nodiscard]] aggregation::Aggregate sum_updates(RoundState& round, const aggregation::Updates& updates) const;
 
   RunParts& parts_;
@@ -56,6 +58,7 @@ class SecureAggregation final : public RoundStage {
   std::uint8_t phase_ = 0;  // from 1; the coordinator removes the masks after the last one
   VirtualTime phase_began_{};
   std::uint64_t response_bytes_ = 0;    // of the current request
+  std::vector<WorkTimes> times_;        // [targets] of the current request
   std::vector<MinerIndex> asked_;       // all participants
   std::vector<std::uint8_t> answered_;  // [asked] number of phases that each has answered
   std::vector<std::size_t> present_;    // indices into `asked_` of the miners that have answered all phases so far

@@ -24,7 +24,8 @@ class SendModel final : public RoundStage {
   }
   std::optional<Request> on_responses(RoundState& round, const engine::Responses& responses,
                                       engine::Context& context) override {
-    parts_.clocks->receive_model(round.number - 1, round.assignments.actor, responses.arrivals, context.now());
+    parts_.clocks->receive_model(round.number - 1, round.assignments.actor, responses, round.request_sent,
+                                 context.now());
     return std::nullopt;
   }
   std::optional<Duration> respond(RoundState&, std::size_t, VirtualTime) override { return Duration{0}; }

@@ -37,6 +37,14 @@ std::optional<Request> TakeMajority::begin(RoundState& round, engine::Context&) 
       majority_copies(round.plan, {round, parts_.population}, parts_.setup.protocol.replication.copies);
   if (parts_.workload.can_recompute()) count_wrong_copies(round, accepted);
   if (round.plan.size() > 0) round.why_no_update = "no majority of copies agreed";
+  const UpdateComparison comparison{round, parts_.population};
+  for_each_range_of_shards(round.plan, [&](std::span<const std::size_t> arrived) {
+    const auto winner =
+        std::ranges::find_if(arrived, [&](std::size_t update) { return std::ranges::binary_search(accepted, update); });
+    for (const std::size_t update : arrived)
+      if (winner == arrived.end() || !comparison.agree(update, *winner))
+        parts_.book.revise(round, update, {.outcome = WorkOutcome::rejected});
+  });
   keep_updates(round.plan, round.updates, accepted);
   parts_.workload.accept(round.plan);
   round.record.metrics.set(kLostShards, parts_.workload.shards() - round.plan.shard_count());

@@ -86,7 +86,7 @@ std::optional<Request> VerifyUpdates::on_responses(RoundState& round, const engi
     finish(round);
     return std::nullopt;
   }
-  parts_.exchange.on_responses(round, responses, context.now());
+  parts_.exchange.on_responses(round, responses, context);
   take_copies(round, responses);
   // Attackers must replace their updates in each batch at once, because the rule's next decisions depend on them.
   const auto merge = [this](WorkPlan& plan, UpdateStore& updates) { parts_.aggregator.merge_miners(plan, updates); };
@@ -99,8 +99,8 @@ std::optional<Request> VerifyUpdates::next_request(RoundState& round, engine::Co
   if (!assign_copies(round)) return conclude(round);
   for (std::size_t update = round.assignments.first_update; update < round.plan.size(); ++update)
     parts_.exchange.count_assigned(round.plan.miner[update], round.plan.shards[update].count);
-  return parts_.exchange.request(round, WorkExchange::Reason::verification, parts_.setup.protocol.deadline(),
-                                 context.now());
+  return parts_.exchange.request(round, WorkExchange::Reason::verification,
+                                 {.timeout = parts_.setup.protocol.deadline()}, context.now());
 }
 
 void VerifyUpdates::recompute(RoundState& round, RangeToVerify& range) {
@@ -267,13 +267,12 @@ void VerifyUpdates::finish(RoundState& round) {
   MetricRow& metrics = round.record.metrics;
   std::vector<MinerIndex> passed, failed;  // once for each check
   accepted_.clear();
-  round.accepted_work.assign(parts_.population.size(), 0);
   for (const RangeToVerify& range : ranges_) {
     if (range.accepted) accepted_.push_back(*range.accepted);
     for (const std::size_t update : range.updates) {
       const MinerIndex miner = round.plan.miner[update];
       const bool agrees = range.accepted && comparison.agree(update, *range.accepted);
-      if (agrees) round.accepted_work[miner] += round.plan.shards[update].count;
+      if (!agrees) parts_.book.revise(round, update, {.outcome = WorkOutcome::rejected});
       if (range.is_checked) (agrees ? passed : failed).push_back(miner);
       if (!recomputation.is_wrong(update)) {
         if (range.is_checked && !agrees) metrics.add(kRightRejected, 1);

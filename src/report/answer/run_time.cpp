@@ -97,6 +97,29 @@ Clause faults_line(const JudgedRun& run, const experiment::FaultReport& faults) 
   return join_clauses(parts, "; ");
 }
 
+// The outcomes other than `counted`, beginning with the main cause of a loss.
+Clause losses_line(const JudgedRun& run, const protocol::OutcomeShards& outcomes) {
+  using enum protocol::WorkOutcome;
+  std::vector<std::pair<protocol::WorkOutcome, std::string_view>> causes{
+      {late, "missed a time limit"},
+      {down, "had a miner that crashed or left"},
+      {lost, "got lost in a message or an exchange that failed"},
+      {rejected, "failed a check"}};
+  // Work that is not needed is a loss only under a quorum. Then the other causes do not explain all lost shards.
+  const std::uint64_t lost_shards = run.result.totals["lost_shards"].count();
+  if (lost_shards == 0) return {};
+  if (lost_shards > outcomes[late] + outcomes[down] + outcomes[lost] + outcomes[rejected])
+    causes.emplace_back(not_needed, "came after the round had enough updates");
+  std::ranges::stable_sort(causes, std::greater{}, [&](const auto& cause) { return outcomes[cause.first]; });
+  std::vector<Clause> parts;
+  for (const auto& [outcome, words] : causes) {
+    const std::string_view name = protocol::kWorkOutcomeNames.at(static_cast<std::size_t>(outcome));
+    if (outcomes[outcome] > 0)
+      parts.push_back(say("{} {}", run.count(fmt::format("outcomes/{}", name), "shard"), words));
+  }
+  return join_clauses(parts, "; ");
+}
+
 // A model's headline has the time only if faults have touched the run.
 Clause cost_of_faults(const JudgedRun& run) {
   const experiment::Summary& summary = run.summary;
@@ -122,6 +145,7 @@ void find_traffic(const JudgedRun& run, Findings& findings) {
     findings.add("speed-up", detail, say("{}, over one miner of median speed that never waits", run.at("speed_up")));
   if (summary.tree) findings.add("tree", line, tree_line(run, *summary.tree));
   if (summary.faults) findings.add("faults", line, faults_line(run, *summary.faults));
+  if (summary.outcomes) findings.add("losses", line, losses_line(run, *summary.outcomes));
 }
 
 }  // namespace stakemine::report

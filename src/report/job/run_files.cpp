@@ -50,6 +50,7 @@ void RunDirectory::write(const experiment::RunResult& result, std::string_view r
   files.emplace_back("rounds.csv", [&](std::ostream& out) { write_rounds_csv(out, result); });
   files.emplace_back("miners.csv",
                      [&](std::ostream& out) { write_miners_csv(out, result.miners, engine::block_runner(threads)); });
+  if (result.history) files.emplace_back("history.csv", result.history);
   if (!result.validators.empty())
     files.emplace_back("validators.csv", [&](std::ostream& out) { write_validators_csv(out, result.validators); });
   if (result.summary.attack && result.summary.attack->baselines.size() > 1)

@@ -16,6 +16,8 @@
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/trace.hpp"
 
+#include "report/store/history_file.hpp"
+
 #include <functional>
 #include <utility>
 
@@ -102,6 +104,8 @@ RunJob::RunJob(const experiment::ExperimentConfig& config, RunJobOptions options
   const RunJobOptions& wanted = state_->options;
   if (wanted.writes_trace && config.runtime.clock == experiment::Clock::wall)
     throw UserError("--trace: is in simulated time; expected the clock \"virtual\"");
+  if (wanted.writes_history && config.runtime.clock == experiment::Clock::wall)
+    throw UserError("--history: is in simulated time; expected the clock \"virtual\"");
   if (wanted.writes_trace && wanted.start == RunStart::resume)
     throw UserError("--trace: a resumed run has no complete trace; expected --resume or --trace, not both");
   if (wanted.writes_trace && !wanted.out) throw UserError("--trace: needs a run directory; add --out");
@@ -118,6 +122,8 @@ RunJobResult RunJob::run(std::stop_token stop) {
   RunJobResult job;
   if (state.place) job.target = state.place->target;
   if (state.place && state.place->is_complete) {
+    if (state.options.writes_history && !std::filesystem::exists(job.target / "history.csv"))
+      state.notify("--history: the complete run has no history; use --force instead of --resume to get one");
     job.was_complete = true;
     job.directory = job.target;
     return job;
@@ -138,7 +144,10 @@ RunJobResult RunJob::run(std::stop_token stop) {
     options.work_observers.push_back(&trace->trace());
   }
   if (!state.place) {
+    const auto in_memory = state.options.writes_history ? std::make_shared<HistoryFile>(nullptr) : nullptr;
+    options.history = in_memory.get();
     job.result = experiment::simulate(state.config, options);
+    if (in_memory) job.result.history = [in_memory](std::ostream& out) { in_memory->write(out); };
     return job;
   }
 
@@ -147,7 +156,11 @@ RunJobResult RunJob::run(std::stop_token stop) {
                                       [&](const std::string& line) { state.notify(line); }};
   options.checkpoints = &checkpoints;
   std::optional<experiment::RoundSpool> spool;
+  std::optional<HistoryFile> history;
+  const bool writes_history = state.options.writes_history ||
+                              (state.options.start == RunStart::resume && HistoryFile::exists_beside(checkpoints));
   const auto simulate = [&] {
+    if (writes_history) options.history = &history.emplace(&checkpoints);
     if (state.config.rounds > protocol::RoundHistory::kMaximum) options.spool = &spool.emplace(checkpoints, "run");
     return experiment::simulate(state.config, options);
   };
@@ -167,7 +180,10 @@ RunJobResult RunJob::run(std::stop_token stop) {
   if (trace)
     if (const std::string left_out = trace->finish(); !left_out.empty())
       state.notify(fmt::format("trace.json leaves out {}", left_out));
+  if (history) job.result.history = [&](std::ostream& out) { history->write(out); };
   state.store(job);
+  job.result.history = {};
+  history.reset();
   job.result.all_rounds = {};  // the spool ends here; the rounds are in rounds.csv
   spool.reset();               // On NFS and Windows, its open file would keep the folder from being removed.
   if (!interrupted) checkpoints.remove();

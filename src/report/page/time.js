@@ -87,6 +87,16 @@ function addBytes() {
     option: (colours) => lineOption(colours, {series: [{name: 'sent', colour: 'run', dash: 'solid', x: rounds.round, y: values}], xName: 'round', write: bytes, xTitle: roundName})});
 }
 
+function addOutcomes() {
+  const meanings = {counted: 'Accepted and paid', not_needed: 'A quorum, another copy or the end of the run came first', late: 'A time limit came first',
+                    down: 'The miner crashed or left', lost: 'A message, a server or secure aggregation failed', rejected: 'Verification or screening refused them'};
+  const rows = Object.entries(summary.outcomes ?? {}).filter(([, shards]) => shards > 0).sort((a, b) => b[1] - a[1]);
+  if (rows.every(([outcome]) => outcome === 'counted')) return;
+  byId('fault-tables').append(table({caption: 'How the assignments ended, including copies', rows, columns: [
+    {head: 'Outcome', cell: (row) => row[0].replace('_', ' ')}, {head: 'Shards', number: true, cell: (row) => count(row[1])},
+    {head: 'Meaning', cell: (row) => meanings[row[0]], wide: true}]}));
+}
+
 function addFaults() {
   const {faults} = summary;
   const number = (name, value, note = '') => [name, value, note];
@@ -103,6 +113,7 @@ function addFaults() {
   ].filter(([, value]) => value !== '0' && value !== '0 s');
   byId('fault-tables').append(rows.length ? table({caption: 'Faults', rows, columns: [
     {head: 'Fault', cell: (row) => row[0]}, {head: 'Amount', number: true, cell: (row) => row[1]}, {head: 'Remark', cell: (row) => row[2], wide: true}]}) : element('p', {}, 'No faults occurred.'));
+  addOutcomes();
   if (!faults.baselines || !faults.baselines.length) return;
   const own = {without: 'none (this run)', virtual_time_s: summary.virtual_time_s, train_loss: summary.train_loss, test_accuracy: summary.test_accuracy, own: true};
   const columns = [{head: 'Fault removed', cell: (row) => row.without}, {head: 'Time', number: true, cell: (row) => duration(row.virtual_time_s)},

@@ -24,7 +24,7 @@ void add_run_figures(FigureTable& table) {
           {"lost_share", "share of lost shards", share, lower, "Assigned shards without an accepted update."},
           {"wall_time_s", "real time", seconds, neither, "Time that the simulator needed."},
           {"messages", "messages", count, lower, "Messages sent."},
-          {"bytes", "traffic", bytes, lower, "Size of all messages."},
+          {"bytes", "traffic", bytes, lower, "Size of all messages, as far as they were carried."},
           {"lost_messages", "lost messages", count, lower, "Messages that never arrived."},
           {"time_to_target_s", "time to the target accuracy", seconds, lower,
            "End of the first round that reached it."},
@@ -257,8 +257,8 @@ void add_network_figures(FigureTable& table) {
       {
           {"aggregators", "aggregators of a level", count, neither, "The lowest level comes first."},
           {"most_children", "children of an aggregator", count, neither, "The most that one of the level has."},
-          {"bytes_to_children", "traffic of a level to its children", bytes, lower, "What has arrived."},
-          {"bytes_from_children", "traffic of a level from its children", bytes, lower, "What has arrived in time."},
+          {"bytes_to_children", "traffic of a level to its children", bytes, lower, "As far as it was carried."},
+          {"bytes_from_children", "traffic of a level from its children", bytes, lower, "As far as it was carried."},
           {"utilisation_to_children", "use of an aggregator's link to its children", share, neither,
            "Used share of the busiest one's bandwidth over the whole run."},
           {"utilisation_from_children", "use of an aggregator's link from its children", share, neither,
@@ -277,6 +277,16 @@ void add_network_figures(FigureTable& table) {
           {"half_s", "time to half of the updates", seconds, lower, "Of those that arrive."},
           {"nine_tenths_s", "time to 90 % of the updates", seconds, lower, "Of those that arrive."},
           {"last_s", "time to the last update", seconds, lower, "Of those that arrive."},
+      });
+  table.add(
+      "outcomes/",
+      {
+          {"counted", "counted shards", count, higher, "Accepted, also as a copy that arrived in time."},
+          {"not_needed", "shards that were not needed", count, lower, "A quorum, a copy or the run's end came first."},
+          {"late", "late shards", count, lower, "A time limit came first."},
+          {"down", "shards of miners that were down", count, lower, "Their miner crashed or left."},
+          {"lost", "shards lost on the way", count, lower, "A message, a server or secure aggregation failed."},
+          {"rejected", "rejected shards", count, neither, "Verification or screening refused them."},
       });
   table.add("faults/",
             {

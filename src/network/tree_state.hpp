@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Carries the two batches of a round through a tree, level by level.
+#pragma once
+
+#include "stakemine/network/availability.hpp"
+#include "stakemine/network/tree_network.hpp"
+
+#include "network/tree_hops.hpp"
+
+namespace stakemine::network {
+
+class TreeNetwork::State {
+ public:
+  explicit State(const TreeSetup& tree);
+
+  void plan(const TransferBatch& batch);
+  [[nodiscard]] bool carry_down(const TransferBatch& batch, std::span<VirtualTime> arrivals);
+  [[nodiscard]] bool carry_up(const TransferBatch& batch, std::span<VirtualTime> arrivals);
+
+  /// A parent in the current round.
+  struct Parent {
+    std::uint32_t first = 0, count = 0;  ///< its children with participants, in `children`
+    std::uint64_t shard_bytes = 0;       ///< of all participants below it
+    VirtualTime received = kNever;       ///< its message; kNever also if it was down then
+    VirtualTime falls_silent = kNever;   ///< it fails, or the deadline ends the round
+    VirtualTime gives_up = kNever;       ///< the same, or its time to wait ends
+    VirtualTime answers = kNever;        ///< its update departs
+    VirtualTime arrives = kNever;        ///< its parent takes the update; in the end: the coordinator does
+    std::uint64_t updates = 0;           ///< of miners, in its own; if 0, it can only answer with an empty message
+    std::uint64_t missing = 0;           ///< answers that it still wanted at `gives_up`
+    bool has_lost_answer = false;
+    bool has_failed = false;     ///< it went down, or a message between it and its parent was lost
+    VirtualTime stops = kNever;  ///< it waits no longer
+    bool needs_model = false, needs_whole_model = false;  ///< for a participant below it, as in TreeRound
+    TreeTraffic traffic;
+  };
+
+  TreeShape shape;
+  std::vector<std::uint32_t> home_of_miner;  ///< [miners] its parent while that has not left
+  TreeHops hops;
+  Availability availability;
+  std::optional<double> wait_s;
+  std::optional<Duration> deadline;
+  std::function<std::uint64_t(std::uint64_t)> required;
+  std::optional<std::uint64_t> quorum;
+  std::function<MessageFate(const TreeMessage&)> fate;                    ///< null: no message is lost
+  std::function<VirtualTime(std::uint32_t, VirtualTime)> miner_fails_at;  ///< null: no miner fails
+  bool keeps_response_times;
+  HubConfig hub;      ///< its usable part
+  double usable_bps;  ///< of an aggregator's link
+
+  /// A message from a parent to a child.
+  struct Download {
+    VirtualTime ends = kNever;  ///< on the links, unless it is cancelled
+    std::uint64_t bytes = 0;
+  };
+  static constexpr Duration kLost = Duration::max();
+
+  // These members describe the current round.
+  TreeRound round;
+  VirtualTime began{};
+  std::vector<std::uint32_t> substitute;  ///< [parents] who has the children of each
+  std::vector<Parent> parents;            ///< [parents]
+  std::vector<std::uint32_t> children;    ///< by parent: indices of the batch at the lowest level, else aggregators
+  std::vector<Duration> response_times;   ///< [batch], if they are kept
+  std::vector<Duration> delays;           ///< like `children`: by retransmissions, or kLost; empty without losses
+  std::vector<Download> of_miners, of_aggregators;  ///< [batch] and [parents]
+  std::vector<std::uint8_t> was_taken;              ///< [batch] by the miner's aggregator
+  bool has_all_updates = false;                     ///< each child of the coordinator has sent one
+  VirtualTime ends_at = kNever;                     ///< the last answer to the coordinator, if some answers are empty
+
+  // Of the whole run:
+  std::vector<double> bytes_to_children, bytes_from_children;  ///< [parents]
+  std::uint64_t dropped = 0;
+  TreeLateness lateness;
+
+ private:
+  /// A batch on its way through one level.
+  struct Pass {
+    const TransferBatch& batch;
+    std::span<VirtualTime> arrivals;
+    std::uint32_t level = 1;
+  };
+
+  void choose_substitutes(std::uint32_t level);
+  [[nodiscard]] std::span<const std::uint32_t> children_of(std::uint32_t parent) const {
+    return std::span{children}.subspan(parents[parent].first, parents[parent].count);
+  }
+  [[nodiscard]] bool carry_level(const Pass& pass);
+  [[nodiscard]] VirtualTime departure_of(const Pass& pass, std::uint32_t parent, std::uint32_t child) const;
+  void draw_losses(const Pass& pass, std::uint32_t parent);
+  /// Adds the delay of the message between the parent and its child `index`; kNever if the message is lost.
+  [[nodiscard]] VirtualTime delayed(VirtualTime time, const Parent& parent, std::size_t index) const {
+    if (delays.empty() || time == kNever) return time;
+    return delays[parent.first + index] == kLost ? kNever : later(time, delays[parent.first + index]);
+  }
+  [[nodiscard]] std::size_t wanted_updates(const Pass& pass, std::size_t participants) const;
+  void describe(const Pass& pass, std::uint32_t parent, HopTransfers& transfers) const;
+  void deliver_messages(const Pass& pass, const HopTransfers& transfers);
+  void receive(std::uint32_t aggregator, std::uint32_t level, VirtualTime time);
+  void break_uploads(const Pass& pass, HopTransfers& transfers);
+  void count_bytes(const Pass& pass, const HopTransfers& transfers, std::span<const VirtualTime> ends);
+  void take_updates(const Pass& pass, HopTransfers& transfers);
+  void count_late_updates(std::uint32_t aggregator);
+};
+
+}  // namespace stakemine::network

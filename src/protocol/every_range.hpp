@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+/// With replication, the coordinator waits for one copy of every range of shards.
+#pragma once
+
+#include "stakemine/engine/scatter_gather.hpp"
+#include "stakemine/protocol/work_plan.hpp"
+
+#include "protocol/grouped_updates.hpp"
+
+#include <utility>
+#include <vector>
+
+namespace stakemine::protocol {
+
+class EveryRange final : public engine::WaitCondition {
+ public:
+  /// \param assignments ask for all updates of the plan, and must outlive this.
+  EveryRange(const WorkPlan& plan, const Assignments& assignments) : assignments_(assignments), range_(plan.size()) {
+    for_each_group(
+        plan.size(), [&](std::size_t update) { return plan.shards[update].first; },
+        [&](std::span<const std::size_t> copies) {
+          for (const std::size_t update : copies) range_[update] = missing_;
+          ++missing_;
+        });
+    has_arrived_.resize(missing_);
+  }
+
+  [[nodiscard]] bool is_met_by(std::uint64_t index) override {
+    for (std::size_t update = assignments_.first_update_of(index); update < assignments_.end_of(index); ++update)
+      if (std::exchange(has_arrived_[range_[update]], std::uint8_t{1}) == 0) --missing_;
+    return missing_ == 0;
+  }
+
+ private:
+  const Assignments& assignments_;
+  std::vector<std::size_t> range_;         // [updates]
+  std::vector<std::uint8_t> has_arrived_;  // [ranges]
+  std::size_t missing_ = 0;
+};
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/node_faults.hpp"
+
+#include <algorithm>
+
+namespace stakemine::protocol {
+
+WorkTimes NodeFaults::work_with_outages(std::uint32_t node, VirtualTime sent, VirtualTime arrival,
+                                        Duration takes) const {
+  nodes_->forget_before(node, sent);
+  const VirtualTime fails = nodes_->fails_at(node, sent), began = nodes_->after_pauses(node, arrival, {});
+  if (fails <= began) return {};
+  const VirtualTime done = nodes_->after_pauses(node, began, takes);
+  return {began, fails < done ? kNever : done};
+}
+
+AssignmentRecord NodeFaults::judge(const Wait& wait) const {
+  // With overlap, a miner begins before it is asked, and sends before it is done.
+  AssignmentRecord record{.miner = wait.node,
+                          .sent = std::min(wait.sent, wait.times.began),
+                          .began = wait.times.began,
+                          .done = wait.times.done,
+                          .ended = wait.ended};
+  if (wait.arrived != kNever) {
+    record.ended = record.arrived = std::max(wait.arrived, record.done);
+    return record;
+  }
+  if (record.began > wait.ended) record.began = kNever;
+  if (record.done > wait.ended) record.done = kNever;
+  if (nodes_ != nullptr) nodes_->forget_before(wait.node, record.sent);
+  const bool is_down = fails_at(wait.node, record.sent) < wait.ended;
+  record.outcome = is_down ? WorkOutcome::down : wait.otherwise;
+  record.is_missed = record.outcome != WorkOutcome::not_needed;
+  if (is_down || messages_ == nullptr) return record;
+
+  const bool is_request = record.began == kNever;  // the message that is missing, unless the node still computes
+  const VirtualTime departure = is_request ? wait.sent : std::max(wait.sent, record.done);
+  const bool travels = is_request ? requests_travel(wait.travelling) : responses_travel(wait.travelling);
+  if (travels && departure != kNever) {
+    const auto direction = is_request ? network::Direction::to_node : network::Direction::to_hub;
+    if (messages_->hub_fails_at(departure) < wait.ended ||
+        messages_->fate(wait.node, direction, wait.tag, departure).lost) {
+      record.outcome = WorkOutcome::lost;
+      record.is_missed = true;
+    }
+  }
+  if (messages_->hub_fails_at(wait.sent) < wait.ended) record.is_missed = false;
+  return record;
+}
+
+double NodeFaults::share_done(const AssignmentRecord& record, double takes_s) const {
+  if (record.done != kNever) return 1;
+  if (record.began == kNever || takes_s == 0) return 0;
+  const VirtualTime stopped = std::min(record.ended, fails_at(record.miner, record.began));
+  Duration worked = stopped - record.began;
+  if (nodes_ != nullptr) worked -= nodes_->time_down(record.miner, network::WhenDown::pause, {record.began, stopped});
+  return std::min(1.0, seconds(worked) / takes_s);
+}
+
+VirtualTime NodeFaults::carry(std::uint32_t node, network::Direction direction, std::uint64_t tag,
+                              VirtualTime departure, Duration takes) const {
+  VirtualTime arrival = later(departure, takes);
+  if (messages_ != nullptr) {
+    network::MessageFate fate = messages_->fate(node, direction, tag, departure);
+    arrival = messages_->arrival(fate, departure, takes);
+  }
+  return direction == network::Direction::to_hub && fails_at(node, departure) < arrival ? kNever : arrival;
+}
+
+VirtualTime NodeFaults::blocked_until(std::uint32_t node, VirtualTime time) const {
+  return std::max(nodes_ != nullptr ? nodes_->down_until(node, time) : time,
+                  messages_ != nullptr ? messages_->cut_until(node, time) : time);
+}
+
+}  // namespace stakemine::protocol

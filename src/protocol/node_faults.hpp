@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+/// What outages do to a node's work, and why a response is missing. All modes, exchanges and stages ask here.
+#pragma once
+
+#include "stakemine/network/availability.hpp"
+#include "stakemine/protocol/round_record.hpp"
+#include "stakemine/protocol/round_stage.hpp"
+
+#include <optional>
+
+namespace stakemine::protocol {
+
+/// When a node computes, unless the coordinator stops waiting first.
+struct WorkTimes {
+  VirtualTime began = kNever;  ///< kNever: the node never got the request
+  VirtualTime done = kNever;   ///< kNever: it failed before it was done
+};
+
+/// A request to one node, at the end of the wait for it.
+struct Wait {
+  std::uint32_t node = 0;
+  std::uint64_t tag = 0;
+  VirtualTime sent{};
+  WorkTimes times{};
+  VirtualTime arrived = kNever, ended{};
+  WorkOutcome otherwise = WorkOutcome::late;  ///< the outcome of a missing response, if nothing has failed
+  engine::Travelling travelling = engine::Travelling::both;
+
+  /// The part that all targets of a stage's request have in common.
+  [[nodiscard]] static Wait of(const Request& request, VirtualTime sent_at, VirtualTime now) {
+    const bool is_overdue = request.timeout && now >= later(sent_at, *request.timeout);
+    return {.tag = request.tag,
+            .sent = sent_at,
+            .ended = now,
+            .otherwise = is_overdue ? WorkOutcome::late : WorkOutcome::not_needed,
+            .travelling = request.travelling};
+  }
+};
+
+class NodeFaults {
+ public:
+  /// Each of the two is null if there are no such faults, and must outlive this.
+  NodeFaults(network::Availability* nodes, network::MessageFaults* messages) : nodes_(nodes), messages_(messages) {}
+
+  /// The node's side, called in parallel for different nodes. A request fails if its node crashes or leaves while it
+  /// travels, and so does the work.
+  [[nodiscard]] WorkTimes work(std::uint32_t node, VirtualTime sent, VirtualTime arrival, Duration takes) const {
+    return nodes_ == nullptr ? WorkTimes{arrival, later(arrival, takes)}
+                             : work_with_outages(node, sent, arrival, takes);
+  }
+  [[nodiscard]] VirtualTime fails_at(std::uint32_t node, VirtualTime from) const {
+    return nodes_ == nullptr ? kNever : nodes_->fails_at(node, from);
+  }
+
+  // The coordinator's side:
+  /// Decides the outcome. The record has no shards yet.
+  [[nodiscard]] AssignmentRecord judge(const Wait& wait) const;
+  /// The share of its computing that the miner has done. \param takes_s all of it.
+  [[nodiscard]] double share_done(const AssignmentRecord& record, double takes_s) const;
+  /// When a message arrives that needs so long on the links; kNever if it does not.
+  [[nodiscard]] VirtualTime carry(std::uint32_t node, network::Direction direction, std::uint64_t tag,
+                                  VirtualTime departure, Duration takes) const;
+  /// The end of the outages that keep the node from working at `time`; `time` if there is none.
+  [[nodiscard]] VirtualTime blocked_until(std::uint32_t node, VirtualTime time) const;
+
+ private:
+  [[nodiscard]] WorkTimes work_with_outages(std::uint32_t node, VirtualTime sent, VirtualTime arrival,
+                                            Duration takes) const;
+
+  network::Availability* nodes_;
+  network::MessageFaults* messages_;
+};
+
+/// What RoundStage::respond returns for work with these times.
+[[nodiscard]] inline std::optional<Duration> busy_time(const WorkTimes& times, VirtualTime now) {
+  return times.done == kNever ? std::nullopt : std::optional{times.done - now};
+}
+
+}  // namespace stakemine::protocol

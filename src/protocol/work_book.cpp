@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/work_book.hpp"
+
+#include "stakemine/core/assert.hpp"
+
+#include <algorithm>
+
+namespace stakemine::protocol {
+
+void WorkBook::excuse(MinerIndex miner) {
+  excused_.resize(results_.size());
+  excused_[miner] = 1;
+}
+
+void WorkBook::enter(RoundState& round, const AssignmentRecord& record) {
+  const std::uint64_t shards = record.shards.count;
+  round.accepted_work.resize(results_.size());
+  of_round_[record.outcome] += shards;
+  if (record.outcome == WorkOutcome::counted) {
+    round.accepted_work[record.miner] += shards;
+  } else if (!record.is_missed) {
+    excuse(record.miner);
+  }
+  if (history_ != nullptr) records_.push_back(record);
+  if (downtime_ == nullptr) return;
+  downtime_->count_asked(record.miner, shards);
+  if (record.is_missed) downtime_->count_missed(record.miner, shards);
+}
+
+[[gnu::flatten]] void WorkBook::enter_all(RoundState& round) {
+  for (std::size_t update = round.assignments.first_update; update < round.plan.size(); ++update)
+    enter(round, {.miner = round.plan.miner[update], .shards = round.plan.shards[update]});
+}
+
+void WorkBook::revise(RoundState& round, std::size_t update, const Revision& revision) {
+  const MinerIndex miner = round.plan.miner[update];
+  const ShardRange shards = round.plan.shards[update];
+  of_round_[WorkOutcome::counted] -= shards.count;
+  of_round_[revision.outcome] += shards.count;
+  if (revision.outcome != WorkOutcome::counted) round.accepted_work[miner] -= shards.count;
+  const bool is_missed = revision.outcome == WorkOutcome::down || revision.outcome == WorkOutcome::late;
+  if (is_missed && downtime_ != nullptr) downtime_->count_missed(miner, shards.count);
+  if (revision.outcome == WorkOutcome::lost) excuse(miner);
+  if (history_ == nullptr) return;
+  for (; indexed_ < records_.size(); ++indexed_)
+    by_range_.emplace(std::pair{records_[indexed_].miner, records_[indexed_].shards.first}, indexed_);
+  const auto [first, last] = by_range_.equal_range({miner, shards.first});
+  const auto found = std::find_if(first, last, [&](const auto& entry) {
+    return records_[entry.second].outcome == WorkOutcome::counted &&
+           records_[entry.second].shards.count == shards.count;
+  });
+  STAKEMINE_ASSERT(found != last, "only counted work is revised");
+  AssignmentRecord& record = records_[found->second];
+  record.outcome = revision.outcome;
+  record.is_missed = is_missed;
+  record.arrived = std::max(record.done, revision.arrived.value_or(record.arrived));
+  record.ended = std::max(record.done, revision.ended.value_or(record.ended));
+}
+
+void WorkBook::screen(const RoundState& round) {
+  std::vector<MinerIndex> refused;
+  for (const std::size_t update : round.aggregate.rejected) {
+    const MinerIndex miner = refused.emplace_back(round.plan.miner[update]);
+    of_round_[WorkOutcome::counted] -= round.accepted_work[miner];
+    of_round_[WorkOutcome::rejected] += round.accepted_work[miner];
+  }
+  std::sort(refused.begin(), refused.end());
+  for (AssignmentRecord& record : records_)
+    if (record.outcome == WorkOutcome::counted && std::ranges::binary_search(refused, record.miner))
+      record.outcome = WorkOutcome::rejected;
+}
+
+void WorkBook::close(Round round) {
+  for (std::size_t i = 0; i < of_run_.shards.size(); ++i) of_run_.shards[i] += std::exchange(of_round_.shards[i], 0U);
+  if (history_ != nullptr) history_->assignments_ended(round, records_);
+  excused_.clear();
+  records_.clear();
+  by_range_.clear();
+  indexed_ = 0;
+}
+
+void WorkBook::report(RunOutcome& outcome) const {
+  outcome.results = results_;
+  outcome.compute_s = compute_s_;
+  outcome.shards_done = shards_done_;
+  outcome.outcomes = of_run_;
+}
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Keeps the books of all assignments. The work that is paid, downtime, computing time, the shards of each outcome and
+/// the history follow from its entries. It stores single records only if somebody wants the history.
+#pragma once
+
+#include "stakemine/protocol/round_state.hpp"
+#include "stakemine/protocol/run_outcome.hpp"
+
+#include "protocol/downtime.hpp"
+
+#include <map>
+#include <utility>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// The computing that an assignment asks of its miner.
+struct Effort {
+  double compute_s = 0;
+  double shards = 0;  ///< that it really works on
+
+  void serialize(Archive& archive) { archive(compute_s, shards); }
+};
+
+/// For the coordinator's thread, unless stated otherwise.
+class WorkBook {
+ public:
+  /// \param downtime, history may be null, and must outlive this.
+  WorkBook(MinerIndex miners, Downtime* downtime, HistoryObserver* history)
+      : downtime_(downtime), history_(history), results_(miners), compute_s_(miners), shards_done_(miners) {}
+
+  /// Counts computing, as far as it went. May run in parallel for different miners.
+  void count_effort(MinerIndex miner, const Effort& effort, double share_done) {
+    compute_s_[miner] += share_done * effort.compute_s;
+    shards_done_[miner] += share_done * effort.shards;
+    if (share_done == 1) ++results_[miner];
+  }
+  /// Enters an assignment that has ended.
+  void enter(RoundState& round, const AssignmentRecord& record);
+  [[nodiscard]] bool keeps_history() const { return history_ != nullptr; }
+  /// Enters all updates of the last request as counted, without their times. Only without a history.
+  void enter_all(RoundState& round);
+
+  /// What has become of an update after it was entered as counted.
+  struct Revision {
+    WorkOutcome outcome = WorkOutcome::rejected;
+    std::optional<VirtualTime> arrived{}, ended{};  ///< absent: as before
+  };
+  /// \param update in the round's plan, before the updates of a miner are merged.
+  void revise(RoundState& round, std::size_t update, const Revision& revision);
+  /// Whether work of the miner has not counted in this round, for a cause that is not its own.
+  [[nodiscard]] bool is_excused(MinerIndex miner) const { return !excused_.empty() && excused_[miner] != 0; }
+  /// Rejects the work of the miners whose updates the aggregation has refused.
+  void screen(const RoundState& round);
+  /// Makes the entries final.
+  void close(Round round);
+
+  void serialize(Archive& archive) { archive(results_, compute_s_, shards_done_, of_run_); }
+  void report(RunOutcome& outcome) const;
+
+ private:
+  void excuse(MinerIndex miner);
+
+  Downtime* downtime_;
+  HistoryObserver* history_;
+  std::vector<std::uint64_t> results_;           // [miners] assignments that each has computed to their end
+  std::vector<double> compute_s_, shards_done_;  // [miners]
+  OutcomeShards of_run_;
+
+  // These members describe the current round.
+  OutcomeShards of_round_;
+  std::vector<std::uint8_t> excused_;  // [miners], or empty if none is
+  std::vector<AssignmentRecord> records_;
+  std::multimap<std::pair<MinerIndex, std::uint64_t>, std::size_t> by_range_;  // records by miner and first shard
+  std::size_t indexed_ = 0;                                                    // `by_range_` covers so many records
+};
+
+}  // namespace stakemine::protocol
