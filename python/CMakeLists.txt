@@ -39,16 +39,19 @@ target_link_libraries(stakemine_python PRIVATE stakemine_calc stakemine_figures 
 target_link_options(stakemine_python PRIVATE -Wl,--exclude-libs,ALL $<$<CONFIG:Release>:-s>)
 
 # Beside the compiled half are links to the Python files, so that the build folder has a complete package.
-file(MAKE_DIRECTORY ${package})
-file(GLOB files CONFIGURE_DEPENDS stakemine/*.py stakemine/*.pyi stakemine/py.typed)
+set(installed lib/python3/dist-packages/stakemine)
+set(sources ${CMAKE_CURRENT_SOURCE_DIR}/stakemine)
+file(GLOB_RECURSE links ${package}/*.py ${package}/*.pyi)
+file(REMOVE ${package}/py.typed ${links})  # Their files may have moved.
+file(GLOB_RECURSE files CONFIGURE_DEPENDS RELATIVE ${sources} stakemine/*.py stakemine/*.pyi stakemine/py.typed)
 foreach(file IN LISTS files)
-  get_filename_component(name ${file} NAME)
-  file(CREATE_LINK ${file} ${package}/${name} SYMBOLIC)
+  get_filename_component(folder ${file} DIRECTORY)
+  file(MAKE_DIRECTORY ${package}/${folder})
+  file(CREATE_LINK ${sources}/${file} ${package}/${file} SYMBOLIC)
+  install(FILES ${sources}/${file} DESTINATION ${installed}/${folder} COMPONENT python)
 endforeach()
 execute_process(COMMAND ${Python_EXECUTABLE} -m compileall -q ${package})  # The tests start Python often, and write no cache.
 
 set(Python_EXECUTABLE ${Python_EXECUTABLE} PARENT_SCOPE)  # for the tests
 set(STAKEMINE_PYTHON_VERSION ${Python_VERSION_MAJOR}.${Python_VERSION_MINOR} PARENT_SCOPE)
-set(installed lib/python3/dist-packages/stakemine)
-install(FILES ${files} DESTINATION ${installed} COMPONENT python)
 install(TARGETS stakemine_python LIBRARY DESTINATION ${installed} COMPONENT python)

@@ -36,7 +36,7 @@ class Calls {
   void call_as_one(const std::string& place, Round round, const std::function<void()>& work);
   /// Like call(), but runs `work` on the thread that asks. For work that waits for a worker.
   void call_on_this_thread(const std::string& place, Round round, const std::function<void()>& work);
-  /// Lets a stakemine._workers.Workers stop waiting when the run fails. Needs the interpreter's lock. \return the
+  /// Lets a Workers of `_workers/calls.py` stop waiting when the run fails. Needs the interpreter's lock. \return the
   /// number of calls that should be under way at once
   std::size_t join_workers(pybind11::handle workers);
 

@@ -17,7 +17,7 @@ namespace stakemine::python {
 /// Thread-safe. Each function waits for its worker.
 class TorchJobs {
  public:
-  /// Needs the interpreter's lock. \param sender a stakemine._torch_workers.ModuleInWorkers. \param rows all rows of
+  /// Needs the interpreter's lock. \param sender a ModuleInWorkers of `_torch/in_workers.py`. \param rows all rows of
   /// the run, which go to a worker once; must outlive this.
   TorchJobs(pybind11::handle sender, Calls& calls, const learning::LabelledRows& rows,
             const config::Choice<learning::Training>& training);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// stakemine.TorchModel as a member of the family of models. This side knows nothing of PyTorch: it copies numbers to
-/// and from the arrays of a WorkingModule of `_working_module.py`, and calls its functions.
+/// and from the arrays of a WorkingModule of `_torch/working_module.py`, and calls its functions.
 #pragma once
 
 #include "stakemine/learning/external_model.hpp"

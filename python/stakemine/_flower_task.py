@@ -48,7 +48,7 @@ class FlowerTask:
 
     def trained(self, run: Any) -> Any:
         """The arrays that `run` has learned, in the form of `arrays`. The run may be opened."""
-        from ._flower import layout_of
+        from ._flower.options import layout_of
 
         layout = layout_of(self)
         if len(run.parameters) != len(layout.first):

@@ -47,12 +47,12 @@ def prepare(objects: dict[str, Any], task: Mapping[str, Any]) -> dict[str, Any]:
     if model is None:
         predicts: str | None = "numbers" if _section(task.get("model")).get("type") == _MODELS["numbers"] else "classes"
     else:
-        from . import _working_module
+        from ._torch import working_module
 
-        _working_module.check_options(model)
-        predicts = _working_module.suggested_target(model, arrays)
+        working_module.check_options(model)
+        predicts = working_module.suggested_target(model, arrays)
         if "precision" not in task:
-            precision = changes["/task/precision"] = _working_module.precision_of(model)
+            precision = changes["/task/precision"] = working_module.precision_of(model)
     precision = "float32" if precision == "float32" else "float64"
     checked = None
     if arrays is not None:
@@ -69,8 +69,8 @@ def prepare(objects: dict[str, Any], task: Mapping[str, Any]) -> dict[str, Any]:
         given = None
         if checked is not None:
             has_indices = not checked.classes and checked.y.dtype.kind in "iu"  # such as a class for each token
-            given = _working_module.Given(checked.x[:0].copy(), checked.y if has_indices else checked.y[:0].copy())
-        objects[MODEL] = _working_module.WorkingModule(model, given, predicts, precision)
+            given = working_module.Given(checked.x[:0].copy(), checked.y if has_indices else checked.y[:0].copy())
+        objects[MODEL] = working_module.WorkingModule(model, given, predicts, precision)
         changes[MODEL] = _MODELS[predicts]
     return changes
 

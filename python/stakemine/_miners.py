@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from numpy.typing import NDArray
 
     from ._call import Call
-    from ._workers import Workers
+    from ._workers.calls import Workers
 
 # The simulator has these measures itself. `evaluate` may leave out the "test_".
 OWN_MEASURES = ("train_loss", "test_loss", "test_accuracy", "test_rmse", "test_auc")

@@ -13,7 +13,6 @@ from ._learning import MODEL
 
 if TYPE_CHECKING:
     from ._arguments import Config
-    from ._run import Run
 
 _LEADING_METRICS = ("test_accuracy", "test_auc", "test_rmse", "test_loss", "train_loss")
 _ONE_ROUND = {"/rounds": 1, "/report/attack_baselines": False, "/report/privacy_costs": False}
@@ -31,11 +30,11 @@ def in_workers(functions: Mapping[str, Any], workers: object) -> Iterator[None]:
         )
     if "/task/training" in functions:
         raise ConfigError(["workers: cannot compute a function at /task/training; write a task object instead"])
-    from ._workers import started
+    from ._workers.calls import started
 
     with started(workers) as running:
         if MODEL in functions:
-            from ._torch_workers import ModuleInWorkers
+            from ._torch.in_workers import ModuleInWorkers
 
             functions[MODEL].workers = ModuleInWorkers(functions[MODEL], running)
         else:
@@ -82,8 +81,8 @@ def leading_metric(config: Config, changes: Mapping[str, Any]) -> str | None:
     return next((name for name in _LEADING_METRICS if name in columns), None)
 
 
-def finish(functions: Mapping[str, Any], run: Run, *, is_interrupted: bool) -> list[str]:
-    """Gives the run its model, and checks that unless the user wants to stop. Returns the warnings."""
+def finish(functions: Mapping[str, Any], run: Any, *, is_interrupted: bool) -> list[str]:
+    """Gives the Run its model, and checks that unless the user wants to stop. Returns the warnings."""
     if "/task" in functions:
         code = functions["/task"]["code"]
         run.model = code.model_of(run.parameters) if len(run.parameters) else None
@@ -91,13 +90,13 @@ def finish(functions: Mapping[str, Any], run: Run, *, is_interrupted: bool) -> l
     working = functions.get(MODEL)
     if working is None or not len(run.parameters):
         return []
-    from ._torch_check import disagreements
+    from ._torch.check import disagreements
 
     run.model = working.model.trained(run)
     return [*working.notes, *([] if is_interrupted else disagreements(working, run.model, _final_figures(run)))]
 
 
-def _final_figures(run: Run) -> dict[str, float]:
+def _final_figures(run: Any) -> dict[str, float]:
     """The figures that a plain evaluation of the final model must give. A round that was not evaluated has none."""
     figures = {str(name): float(value) for name, value in run.rounds.filter(regex="^test_").tail(1).max().items()}
     if "threshold" in run.config["task"]:

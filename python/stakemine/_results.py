@@ -14,9 +14,9 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, ClassVar, TypeVar
 
 from . import _core, _page
+from ._cells import text_of_cell
 from ._cross_table import cross_table
 from ._errors import ConfigError
-from ._run import text_of_cell
 
 if TYPE_CHECKING:
     import pandas

@@ -5,12 +5,12 @@ import io
 import json
 import os
 import pathlib
-import re
 import types
 import warnings
 from typing import Any
 
 from . import _config, _core, _learning, _own_code
+from ._cells import text_of_cell
 from ._errors import ConfigError, Interrupted
 from ._progress import Line
 
@@ -137,11 +137,6 @@ def _categories(group, names, of_group=None):
     if len(unique) < len(names):
         codes = numpy.array([unique.index(name) for name in names], dtype=group.dtype)[codes]
     return pandas.Categorical.from_codes(codes, unique)
-
-
-def text_of_cell(cell: str) -> str:
-    """Removes the apostrophe that guards against formulas."""
-    return re.sub(r"^'(?='*[-+=@\t\r].)", "", cell) if cell.startswith("'") else cell
 
 
 def _read_csv(text, index):

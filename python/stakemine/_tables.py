@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING, Any, Literal
 
 from . import _core
 from ._arguments import Path, path_text, path_texts, real_number, warn_of
+from ._cells import text_of_cell
 from ._errors import ConfigError
-from ._run import text_of_cell
 
 if TYPE_CHECKING:
     import pandas

@@ -100,7 +100,7 @@ def parts(task: Any) -> dict[str, Any]:
     name = f"{getattr(task, '__name__', type(task).__name__)} (Python)"
     is_flower = isinstance(task, FlowerTask)
     if is_flower:
-        from ._flower import FlowerCode
+        from ._flower.code import FlowerCode
 
         task = FlowerCode(task)
 

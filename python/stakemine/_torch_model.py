@@ -42,8 +42,8 @@ class TorchModel:
         """A copy of the module with the values that `run` has learned, in evaluation mode. The run may be opened."""
         import torch
 
-        from ._torch_copy import copy_of, trainable, untrained
-        from ._torch_stored import difference
+        from ._torch.copies import copy_of, trainable, untrained
+        from ._torch.stored import difference
 
         module = copy_of(self.module)
         parameters, buffers = trainable(module), untrained(module)

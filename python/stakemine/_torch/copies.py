@@ -14,7 +14,7 @@ import numpy
 import torch
 from torch.overrides import TorchFunctionMode
 
-from ._arrays import checksum
+from .._arrays import checksum
 
 if TYPE_CHECKING:
     from numpy.typing import NDArray

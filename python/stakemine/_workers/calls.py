@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Sends the calls of miners to other processes. `_worker.py` is the other half."""
+"""Sends the calls of miners to other processes. `worker.py` is the other half."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ import warnings
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
-from ._errors import ConfigError, RunError
-from ._worker import Job, Reply, Settings, serve
+from .._errors import ConfigError, RunError
+from .worker import Job, Reply, Settings, serve
 
 _MOST_PROCESSES = 1024
 _MOST_CALLS = 256  # that are under way at once if the size of an executor is not known
@@ -154,7 +154,7 @@ def started(workers: object) -> Iterator[Workers]:
     if isinstance(workers, concurrent.futures.Executor):
         yield Workers(workers)
         return
-    from ._processes import Processes
+    from .processes import Processes
 
     threads, cores = Settings.of_this_process().torch_threads or 1, len(os.sched_getaffinity(0))
     if threads > 1 and count * threads > cores:

@@ -10,9 +10,9 @@ from typing import Any, NoReturn
 
 import torch
 
-from ._arrays import checksum
-from ._errors import ConfigError
-from ._torch_copy import trainable, untrained
+from .._arrays import checksum
+from .._errors import ConfigError
+from .copies import trainable, untrained
 
 _OTHER_SHAPES = "has parameters of other shapes than this module"
 _OTHER_FROZEN = (

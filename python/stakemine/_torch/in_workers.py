@@ -5,11 +5,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from . import _core
+from .. import _core
 
 if TYPE_CHECKING:
-    from ._workers import Workers
-    from ._working_module import WorkingModule
+    from .._workers.calls import Workers
 
 
 class _Rows:
@@ -26,12 +25,14 @@ def _read_rows(content: bytes) -> object:
     return _core.read_rows(content)
 
 
-def _do_job(working: WorkingModule, rows: object, job: bytes) -> bytes:
+def _do_job(working: object, rows: object, job: bytes) -> bytes:
     return bytes(_core.do_torch_job(working, rows, job))
 
 
 class ModuleInWorkers:
-    def __init__(self, working: WorkingModule, workers: Workers) -> None:
+    """It only passes the WorkingModule on, to the compiled half in each worker."""
+
+    def __init__(self, working: object, workers: Workers) -> None:
         self.workers = workers
         self._working = working
         self._module_key: int | None = None

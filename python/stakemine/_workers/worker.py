@@ -12,8 +12,8 @@ import uuid
 from collections.abc import Callable
 from typing import Any, NamedTuple
 
-from . import _core
-from ._errors import RunError
+from .. import _core
+from .._errors import RunError
 
 _KEPT_RUNS = 2  # A worker of a user's executor is not told when a run ends.
 

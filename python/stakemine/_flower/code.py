@@ -12,27 +12,19 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 import numpy
 
-from . import _generators
-from ._flower_arrays import Layout, flower, refuse
-from ._flower_clients import ClientFunctionApp, Clients, Instruction, MessageApp, NumPyClients, Reply, Scores
-from ._flower_metrics import averaged, measures_of, train_loss_of
-from ._flower_strategy import (
-    Configured,
-    Nodes,
-    Result,
-    keys_of,
-    may_use_metrics,
-    option_of,
-    strategy_of,
-    unused_methods,
-)
-from ._miners import Miners, TaskCode
+from .. import _generators
+from .arrays import Layout, flower, refuse
+from .clients import ClientFunctionApp, Clients, Instruction, MessageApp, NumPyClients, Reply, Scores
+from .metrics import averaged, measures_of, train_loss_of
+from .options import keys_of, layout_of, listed_clients, may_use_metrics, option_of, unused_methods
+from .strategy import Configured, Nodes, Result, strategy_of
+from .._miners import Miners, TaskCode
 
 if TYPE_CHECKING:
     from numpy.typing import NDArray
 
-    from ._call import Call
-    from ._flower_task import FlowerTask, Settings
+    from .._call import Call
+    from .._flower_task import FlowerTask, Settings
 
     Array = NDArray[Any]
 
@@ -40,29 +32,8 @@ _FLOPS_PER_PARAMETER = 6
 _TRAINING, _EVALUATION, _SERVER = range(3)  # Each has its own random numbers.
 
 
-def _listed_clients(task: FlowerTask) -> list[Any] | None:
-    """None for a ClientApp."""
-    if not isinstance(task.clients, (list, tuple)):
-        return None
-    clients = [getattr(client, "numpy_client", client) for client in task.clients]  # undoes to_client()
-    if not clients or not all(hasattr(client, "fit") for client in clients):
-        refuse("clients is not legal; expected a NumPyClient for each miner, or a ClientApp")
-    return clients
-
-
-def layout_of(task: FlowerTask) -> Layout:
-    if task.arrays is not None:
-        return Layout(task.arrays)
-    if (parameters := option_of(task.strategy, "initial_parameters")) is not None:
-        return Layout(flower("common").parameters_to_ndarrays(parameters))
-    first = (_listed_clients(task) or [None])[0]
-    if not len(arrays := first.get_parameters({}) if hasattr(first, "get_parameters") else []):
-        refuse("arrays is missing; give the first model as an ArrayRecord, a state dict or a list of arrays")
-    return Layout(arrays)
-
-
 def _clients_of(task: FlowerTask, layout: Layout) -> Clients:
-    if listed := _listed_clients(task):
+    if listed := listed_clients(task):
         if task.run_config:
             refuse("run_config has no effect on a list of clients, which get no Context; use train_config")
         return NumPyClients(listed, layout)

@@ -15,9 +15,10 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 import numpy
 
-from . import _generators
-from ._flower_arrays import Layout, flower, record_of, refuse
-from ._flower_clients import RecordKeys, node_of
+from .. import _generators
+from .arrays import Layout, flower, record_of, refuse
+from .clients import node_of
+from .options import keys_of, option_of
 
 if TYPE_CHECKING:
     from numpy.typing import NDArray
@@ -26,8 +27,6 @@ if TYPE_CHECKING:
     Sent = tuple[dict[int, Any], Iterator[list[Array]]]  # the config for each chosen miner, and the different models
 
 _MOST_QUESTIONS = 3  # A strategy asks for the nodes again only while it waits for more.
-_AGGREGATING = ("aggregate_train", "aggregate_fit")
-_NOT_CALLED = ("configure_evaluate", "aggregate_evaluate", "evaluate", "start")
 
 
 class Result(NamedTuple):
@@ -37,36 +36,6 @@ class Result(NamedTuple):
     arrays: list[Array]
     samples: float
     metrics: Mapping[str, Any]
-
-
-def option_of(strategy: Any, name: str, default: Any = None) -> Any:
-    """Also looks into the strategy that another one wraps, as those for privacy do."""
-    while strategy is not None and not hasattr(strategy, name):
-        strategy = getattr(strategy, "strategy", None)
-    return getattr(strategy, name, default)
-
-
-def _own_methods(strategy: Any, names: Sequence[str]) -> list[str]:
-    """Those that the user has written, in the strategy or in one that it wraps."""
-    if strategy is None:
-        return []
-    modules = {name: str(getattr(getattr(strategy, name, None), "__module__", "flwr.")) for name in names}
-    inner = _own_methods(getattr(strategy, "strategy", None), names)
-    return [name for name in names if name in inner or not modules[name].startswith("flwr.")]
-
-
-def unused_methods(strategy: Any) -> list[str]:
-    return _own_methods(strategy, _NOT_CALLED)
-
-
-def may_use_metrics(strategy: Any) -> bool:
-    """Whether the next model may depend on the metrics in the replies. Among Flower's own, QFedAvg reads the loss."""
-    return bool(_own_methods(strategy, _AGGREGATING) or option_of(strategy, "train_loss_key"))
-
-
-def keys_of(strategy: Any) -> RecordKeys:
-    names = ("arrayrecord_key", "configrecord_key", "weighted_by_key")
-    return RecordKeys(*(option_of(strategy, name, usual) for name, usual in zip(names, RecordKeys())))
 
 
 @contextlib.contextmanager

@@ -13,13 +13,13 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 import numpy
 import torch
 
-from . import _generators
-from ._errors import ConfigError
-from ._torch_copy import checksum_of, copy_of, flat, in_precision, layers_kept_in_evaluation, trainable, untrained
-from ._torch_flops import count_flops, multiplied_parameters
-from ._torch_loss import Loss, is_binary
-from ._torch_outputs import Scores, first_of_two, joined, map_tensors, tensors_in
-from ._torch_probe import (
+from .. import _generators
+from .._errors import ConfigError
+from .copies import checksum_of, copy_of, flat, in_precision, layers_kept_in_evaluation, trainable, untrained
+from .flops import count_flops, multiplied_parameters
+from .loss import Loss, is_binary
+from .outputs import Scores, first_of_two, joined, map_tensors, tensors_in
+from .probe import (
     Buffer,
     Facts,
     are_equal,
@@ -32,14 +32,14 @@ from ._torch_probe import (
     one_number,
     refuse,
 )
-from ._torch_stored import signature_of, take_stored_buffers
+from .stored import signature_of, take_stored_buffers
 
 if TYPE_CHECKING:
     from numpy.typing import NDArray
 
-    from ._arrays import Arrays
-    from ._torch_model import TorchModel
-    from ._torch_workers import ModuleInWorkers
+    from .._arrays import Arrays
+    from .._torch_model import TorchModel
+    from .in_workers import ModuleInWorkers
 
     Array = NDArray[Any]
 

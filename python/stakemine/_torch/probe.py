@@ -10,12 +10,12 @@ from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn
 
 import torch
 
-from ._errors import ConfigError
-from ._torch_copy import shaken, trainable, untrained
-from ._torch_outputs import Scores, look_like_probabilities, possible_scores, tensors_in
+from .._errors import ConfigError
+from .copies import shaken, trainable, untrained
+from .outputs import Scores, look_like_probabilities, possible_scores, tensors_in
 
 if TYPE_CHECKING:
-    from ._torch_loss import Loss
+    from .loss import Loss
 
 _SHAKES = (0.3, 1.0, 3.0, 10.0)  # deviations of the noise that is added to the parameters
 _SMALL_SHAKE = 0.01

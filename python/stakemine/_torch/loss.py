@@ -14,13 +14,13 @@ import numpy
 import torch
 from torch.nn import functional
 
-from ._torch_copy import Intercepted, copy_of, in_precision
-from ._torch_outputs import Path, Scores, map_tensors, tensors_in
+from .copies import Intercepted, copy_of, in_precision
+from .outputs import Path, Scores, map_tensors, tensors_in
 
 if TYPE_CHECKING:
     from numpy.typing import NDArray
 
-    from ._torch_model import Measure
+    from .._torch_model import Measure
 
 _BINARY_LOSSES = (functional.binary_cross_entropy, functional.binary_cross_entropy_with_logits)
 _LOSSES_WITH_WEIGHTS = (functional.cross_entropy, functional.nll_loss)

@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING, Any
 
 import torch
 
-from ._torch_copy import copy_of, trainable
-from ._torch_outputs import look_like_probabilities, map_tensors
+from .copies import copy_of, trainable
+from .outputs import look_like_probabilities, map_tensors
 
 if TYPE_CHECKING:
-    from ._working_module import WorkingModule
+    from .working_module import WorkingModule
 
 _TOLERANCE, _TOLERANCE_OF_SHORT_NUMBERS = 0.002, 0.03
 _SMALLEST_DIFFERENCE = 1e-4  # of a loss or an error

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 import numpy
 
-from . import _generators
-from ._flower_arrays import Layout, flower, record_of
-from ._miners import pickled_state
+from .. import _generators
+from .arrays import Layout, flower, record_of
+from .._miners import pickled_state
 
 if TYPE_CHECKING:
     from numpy.typing import NDArray
