@@ -54,5 +54,8 @@ stakemine_module(NAME experiment
     run/tested_model.cpp
     config/check_tree.cpp
     run/tree_run.cpp
+    run/carried_privacy.cpp
+    run/compared_updates.cpp
+    summary/privacy_warnings.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy protocol statistics
           tasks)

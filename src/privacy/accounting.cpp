@@ -57,11 +57,15 @@ PrivacyLoss measure_loss(const Exposure& exposure, double delta, std::span<const
 }
 
 double EpsilonSearch::epsilon_of(const Exposure& exposure) {
+  return epsilon_of_sum([&](std::size_t index) { return divergence_of(exposure, default_orders()[index]); });
+}
+
+double EpsilonSearch::epsilon_of_sum(const std::function<double(std::size_t)>& divergence_at) {
   const std::span<const double> orders = default_orders();
   std::ranges::fill(divergences_, std::numeric_limits<double>::quiet_NaN());
   const auto divergence = [&](std::size_t index) {
     double& known = divergences_[index];
-    if (std::isnan(known)) known = divergence_of(exposure, orders[index]);
+    if (std::isnan(known)) known = divergence_at(index);
     return known;
   };
   const auto proven = [&](std::size_t index) { return proven_epsilon(divergence(index), orders[index], delta_); };

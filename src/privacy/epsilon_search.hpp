@@ -5,6 +5,7 @@
 #include "stakemine/privacy/accounting.hpp"
 
 #include <cstddef>
+#include <functional>
 #include <vector>
 
 namespace stakemine::privacy {
@@ -18,6 +19,8 @@ class EpsilonSearch {
   /// Returns the epsilon of measure_loss() with the default orders. Fast if the best order for this exposure is near
   /// that for the last one.
   [[nodiscard]] double epsilon_of(const Exposure& exposure);
+  /// The same for any sum of divergences. \param divergence_at takes the index of a default order.
+  [[nodiscard]] double epsilon_of_sum(const std::function<double(std::size_t)>& divergence_at);
 
  private:
   double delta_;

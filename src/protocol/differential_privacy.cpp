@@ -4,7 +4,10 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/tree_sum.hpp"
 
+#include "protocol/side_channel.hpp"
+
 #include <algorithm>
+#include <limits>
 
 #include <fmt/core.h>
 
@@ -25,13 +28,14 @@ DifferentialPrivacy::DifferentialPrivacy(const PrivacySetup& setup, std::uint64_
       workload_(workload),
       participation_(assigner.independent_rates()),
       amounts_(assigner.shards().size()),
-      releases_({.seed = seed,
+      releases_({.seed = setup.seed.value_or(seed),
                  .miners = amounts_.size(),
                  .protects_single_updates = setup.config.protects_single_updates(),
                  .are_remembered = workload.remembers_releases(),
                  .hides_participants = hides_participants()},
                 {hides_participants() ? participation_ : unit_rates(setup, amounts_.size()), setup.config.delta,
-                 setup.record_steps}) {
+                 setup.record_steps}),
+      total_(setup.earlier_divergences, setup.config.delta) {
   workload.draw_releases_from([this](MinerIndex miner) { return releases_.draws_of(miner); });
   read_weights();
   const std::optional<double> budget = setup.config.budget;
@@ -106,14 +110,44 @@ bool DifferentialPrivacy::is_spent() const {
   return setup_.config.budget && releases_.epsilon_after_next_round(current_amounts()) > *setup_.config.budget;
 }
 
+// Miners without a share count among the colluding ones, whose noise the plan does not rely on. If nobody adds one,
+// only dishonest miners are in the sum, and each has the epsilon that its own share would give it.
+void DifferentialPrivacy::count_noise_shares(std::span<const MinerIndex> miners, std::uint64_t added,
+                                             std::uint64_t planned) {
+  const double share = static_cast<double>(std::max<std::uint64_t>(1, added)) / static_cast<double>(planned);
+  if (share < 1) total_.count_weak_sum(releases_.account(), miners, share);
+}
+
+bool DifferentialPrivacy::has_leaked() const {
+  const auto* const channel = dynamic_cast<const SideChannel*>(&workload_);
+  return channel != nullptr && channel->has_leaked();
+}
+
+double DifferentialPrivacy::epsilon() const {
+  return has_leaked() ? std::numeric_limits<double>::infinity() : total_.largest_epsilon(releases_.account());
+}
+
 PrivacyOutcome DifferentialPrivacy::outcome() const {
   const double delta = setup_.config.delta;
   const privacy::PrivacyAccount::Largest most = releases_.account().largest();
-  PrivacyOutcome outcome{.epsilons = releases_.account().epsilons(),
-                         .epsilon = most.epsilon,
-                         .best_guess = privacy::measure_loss(most.exposure, delta).best_guess,
+  PrivacyOutcome outcome{.epsilons = total_.epsilons(releases_.account()),
+                         .epsilon = epsilon(),
                          .noise_multiplier = releases_.account().noise_multiplier(),
-                         .epsilon_at_mean_rate = {}};
+                         .epsilon_at_mean_rate = {},
+                         .divergences = total_.largest_divergences(releases_.account()),
+                         .planned_epsilon = most.epsilon,
+                         .least_noise_share = total_.least_noise_share()};
+  if (has_leaked()) {
+    std::ranges::fill(outcome.epsilons, outcome.epsilon);
+    std::ranges::fill(outcome.divergences, outcome.epsilon);
+    outcome.best_guess = 1;
+    return outcome;
+  }
+  if (!total_.is_as_planned()) {
+    outcome.best_guess = privacy::best_guess(outcome.epsilon, delta, outcome.divergences.front());
+    return outcome;
+  }
+  outcome.best_guess = privacy::measure_loss(most.exposure, delta).best_guess;
   if (const std::optional<double> drawn = assigner_.mean_participation()) {
     const double rate = *drawn * (setup_.config.unit == privacy::Unit::record ? setup_.record_rate : 1);
     outcome.epsilon_at_mean_rate =

@@ -7,6 +7,7 @@
 #include "stakemine/protocol/privacy_setup.hpp"
 #include "stakemine/protocol/workload.hpp"
 
+#include "privacy/total_loss.hpp"
 #include "protocol/releases.hpp"
 
 #include <optional>
@@ -35,15 +36,19 @@ class DifferentialPrivacy {
   [[nodiscard]] bool hides_participants() const;
 
   [[nodiscard]] Releases& releases() { return releases_; }
-  [[nodiscard]] double epsilon() const { return releases_.account().largest().epsilon; }
-  /// Whether another round might exceed the budget, with the weights of this moment.
+  /// The sum of these miners' updates has been charged, but has got only `added` of its `planned` shares of noise.
+  void count_noise_shares(std::span<const MinerIndex> miners, std::uint64_t added, std::uint64_t planned);
+  [[nodiscard]] double epsilon() const;
+  /// Whether another round might exceed the budget, with the weights of this moment. The budget is for this run's
+  /// rounds, and the coordinator cannot see that noise is missing.
   [[nodiscard]] bool is_spent() const;
   [[nodiscard]] PrivacyOutcome outcome() const;
   [[nodiscard]] const privacy::PrivacyConfig& config() const { return setup_.config; }
-  void serialize(Archive& archive) { archive(releases_); }
+  void serialize(Archive& archive) { archive(releases_, total_); }
 
  private:
   [[nodiscard]] std::vector<double> current_amounts() const;
+  [[nodiscard]] bool has_leaked() const;
 
   PrivacySetup setup_;
   const Assigner& assigner_;
@@ -52,6 +57,7 @@ class DifferentialPrivacy {
   std::vector<double> amounts_;        // [miners] the most that a unit can add to the sum
   double largest_amount_ = 0;
   Releases releases_;
+  privacy::TotalLoss total_;
 };
 
 }  // namespace stakemine::protocol

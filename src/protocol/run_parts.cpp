@@ -56,7 +56,7 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
     : setup(run_setup),
       population(*run_setup.population),
       workload(run_workload),
-      assigner({.seed = setup.seed,
+      assigner({.seed = setup.privacy ? setup.privacy->seed.value_or(setup.seed) : setup.seed,
                 .rounds = setup.rounds,
                 .population = &population,
                 .apportionment = setup.apportionment,

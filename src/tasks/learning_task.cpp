@@ -152,6 +152,7 @@ void LearningTask::load(const TaskRequest& request) {
     throw UserError(fmt::format("{}: /task/start_from: {}", request.file, error.what()));
   }
   if (start) first_parameters_ = std::move(start->parameters);
+  if (start) earlier_privacy_ = std::move(start->privacy);
   merged_classes_ = classes.merged();
   // The checksum would tell whether a guess of a record is right.
   if (request.protection) data.split->checksum.reset();

@@ -22,10 +22,15 @@ const config::ObjectDescription& RowTimesStakeTask::Options::description() {
 }
 
 std::unique_ptr<protocol::Workload> RowTimesStakeTask::build(const TaskRequest& request) {
+  // The task reads only the features, so any kind of target will do.
+  const bool has_classes = options_.data.make()->has_target(learning::Target::classes);
   if (data_ == nullptr)
     data_ = std::make_shared<const learning::Dataset>(
         load_data(options_.data,
-                  {.seed = request.seed, .runner = request.runner, .memory_limit_bytes = request.memory_limit_bytes},
+                  {.seed = request.seed,
+                   .target = has_classes ? learning::Target::classes : learning::Target::numbers,
+                   .runner = request.runner,
+                   .memory_limit_bytes = request.memory_limit_bytes},
                   request.loaded));
   summary_ =
       fmt::format("row × stake: {}, {} rows of {} features", data_->name, data_->train_count, data_->features.columns);

@@ -118,6 +118,25 @@ class Limits(ProgramTest):
         self.write("network.json", regions(20000, "20 ms"))  # A matrix would have 3.2 GB.
         self.call("run", "network.json", "--threads", "1", "--quiet", status=0, preexec_fn=limit_memory)
 
+    def test_ulimit_limits_the_estimate(self):
+        self.write("network.json", {**TIMING, "miners": [{"count": 8_000_000}]})
+        for kind in (resource.RLIMIT_AS, resource.RLIMIT_DATA):
+            done = self.call("run", "network.json", status=2, preexec_fn=lambda of=kind: resource.setrlimit(of, (10**9,) * 2))
+            self.assertRegex(done.stderr, r"/miners/0/count: the run would need .*; 0\.[0-9]+ GB may be used")
+
+    def test_too_many_updates_to_compare_are_refused_before_the_run(self):
+        data = {"type": "make_blobs", "n_samples": 30_000, "n_features": 2}
+        task = {"type": "learning", "data": data, "placement": "iid", "training": {"type": "federated_averaging"}}
+        config = {"seed": 1, "rounds": 1, "task": task, "miners": [{"count": 20_001}], "aggregation": "krum"}
+        self.write("network.json", config)
+        self.assertIn('"krum" compares at most 20000', self.call("validate", "network.json", status=2).stderr)
+        self.call("validate", "network.json", "--set", "/task/training/clients_per_round=10", status=0)
+
+    def test_rows_times_stake_need_no_classes(self):
+        task = {"type": "row_times_stake", "data": "make_regression"}
+        self.write("network.json", {"seed": 1, "rounds": 1, "task": task, "miners": [{"count": 2}]})
+        self.call("run", "network.json", "--quiet", status=0)
+
     def test_a_matrix_is_in_the_estimate(self):
         self.write("network.json", regions(200, [[0.01] * 200] * 200))
         done = self.call("run", "network.json", "--set", "/runtime/memory_limit=1 MB", status=2)

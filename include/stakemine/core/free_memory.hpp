@@ -5,7 +5,7 @@
 
 namespace stakemine {
 
-/// Free memory of the machine and of the process's control group, in bytes; absent if the system does not report it.
+/// Free memory of the machine, the control group and under `ulimit`, in bytes; absent if the system does not report it.
 [[nodiscard]] std::optional<double> free_memory_bytes();
 
 /// 80 % of the free memory, or infinity if the system does not report it.

@@ -467,6 +467,7 @@ struct RunResult {
   std::optional<protocol::Leakage> leakage;     ///< if it was measured
   protocol::ResultTable results;                ///< results.csv; no columns if the task has no table
   std::vector<ValidatorRow> validators{};       ///< in the order of their indices
+  std::optional<learning::StoredPrivacy> privacy_account{};  ///< as `model` has it
 };
 
 }  // namespace stakemine::experiment

@@ -34,6 +34,14 @@ struct LayerShape {
   [[nodiscard]] bool operator==(const LayerShape&) const = default;
 };
 
+/// The most that any unit has lost in the private runs that trained a model.
+struct StoredPrivacy {
+  std::string unit;                 ///< "record" or "miner"
+  std::vector<double> divergences;  ///< Rényi divergences of the orders privacy::default_orders()
+  bool is_complete = true;          ///< false: the first of these runs began with a model that had no such account
+  static const config::ObjectDescription& description();
+};
+
 struct TrainedModel {
   config::Choice<Model> model;
   std::vector<std::string> classes;  ///< in the order of the model's outputs; empty if it predicts a number
@@ -48,6 +56,7 @@ struct TrainedModel {
   /// The classes of the data that `positive` stands for, if several were merged into two.
   std::optional<std::vector<std::string>> positive_classes = std::nullopt;
   std::optional<StoredSplit> split = std::nullopt;  ///< of the rows that it was trained on; older files lack it
+  std::optional<StoredPrivacy> privacy = std::nullopt;  ///< absent unless its run had a finite epsilon
   static const config::ObjectDescription& description();
 };
 

@@ -47,6 +47,12 @@ class PrivacyAccount {
   [[nodiscard]] Largest largest(std::uint32_t further = 0) const;
   /// [miners]
   [[nodiscard]] std::vector<double> epsilons() const;
+  [[nodiscard]] std::size_t miners() const { return rates_.size(); }
+  /// What was published about a unit of this miner.
+  [[nodiscard]] Exposure published_about(MinerIndex miner) const {
+    if (shares_[miner] == 0) return {.rate = 0};
+    return {rates_[miner], noise_multiplier_ / shares_[miner], rounds_[miner] * steps_};
+  }
 
   void serialize(Archive& archive) { archive(rounds_, shares_); }
 

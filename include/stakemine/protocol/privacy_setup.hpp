@@ -17,6 +17,10 @@ struct PrivacySetup {
   privacy::PrivacyConfig config;
   double record_rate = 1;  ///< probability with which a record takes part in a round, if its miner does
   std::uint64_t record_steps = 1;  ///< how often records are drawn in a round, each time with noise
+  /// Replaces the run's seed for noise and for the draws of records and miners, which must differ from those of the
+  /// run that trained the starting model.
+  std::optional<std::uint64_t> seed{};
+  std::vector<double> earlier_divergences{};  ///< [default orders] what that model reveals; empty: nothing
 };
 
 /// The privacy that was lost in a run. For a trusted coordinator, to readers of the model; otherwise to the
@@ -27,6 +31,9 @@ struct PrivacyOutcome {
   double best_guess = 0.5;       ///< privacy::best_guess() for the miner with the largest epsilon
   double noise_multiplier = 0;
   std::optional<double> epsilon_at_mean_rate;  ///< what accounting by the mean rate would claim, if miners are drawn
+  std::vector<double> divergences{};           ///< [default orders] the largest of any miner
+  double planned_epsilon = 0;                  ///< of this run alone, if all sums had their full noise
+  double least_noise_share = 1;                ///< the smallest share of the planned variance that a sum had
 };
 
 /// Totals of a phase of secure aggregation.

@@ -32,6 +32,7 @@ struct Manifest {
   std::uint32_t format = 0;               ///< of the folder (core/versions.hpp)
   std::uint32_t results_version = 0;      ///< of the numbers in it
   std::string math_library = {};          ///< its hash (core/math_library.hpp); empty in folders of 0.2.0 and before
+  std::vector<std::string> python_code = {};  ///< a hash and a name for each part of the user's Python objects
 };
 
 /// Creates a manifest with the data known at the start of a run: the build, the machine and the time.

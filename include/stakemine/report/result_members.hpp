@@ -493,6 +493,7 @@ void members_of(Io& io, typename Io::template Of<Manifest>& manifest) {
   io("command_line", manifest.command_line);
   io.unless_empty("phases", manifest.phases);
   io.unless_empty("inputs", manifest.inputs);
+  io.unless_empty("python_code", manifest.python_code);
   io.unless_empty("files", manifest.files);
 }
 

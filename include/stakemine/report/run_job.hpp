@@ -39,6 +39,7 @@ struct RunJobOptions {
   std::vector<protocol::RoundObserver*> observers = {};  ///< observe the rounds of the main run
   /// All of these run a job with the same config. Only the first may have `out` and may be stopped.
   Ranks* ranks = &Ranks::single();
+  std::vector<std::string> python_code = {};  ///< for the manifest
 };
 
 struct RunJobResult {

@@ -31,6 +31,7 @@ struct StudyJobOptions {
   /// Receives results as soon as they are known, as whole lines for a terminal.
   std::function<void(const std::string& text)> found = {};
   std::function<void(const StudyProgress& progress)> progress = {};
+  std::vector<std::string> python_code = {};  ///< for the manifest
 };
 
 struct StudyJobResult {

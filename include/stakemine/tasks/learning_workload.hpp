@@ -81,6 +81,12 @@ class LearningWorkload final : public UpdateWorkload {
   void recompute(MinerIndex miner, protocol::ShardRange shards, std::span<double> update) const override;
   void observe(std::span<const protocol::ShardRange> from, std::span<const double> seen) override;
   [[nodiscard]] std::optional<protocol::Leakage> leakage() const override;
+  /// How many times as much a row of the heaviest class counts as one of the lightest, because of the class weights.
+  struct WeightRatio {
+    double given = 1, clipped = 1;
+  };
+  /// Measures it at the current model, on a sample of the rows. Both are 1 unless records are clipped. Collective.
+  [[nodiscard]] WeightRatio class_weight_ratio() const;
   void combine_buffers(const protocol::AggregatedUpdates& updates) override;
   void record_metrics(Round round) override;
   [[nodiscard]] protocol::ResultTable results() const override;

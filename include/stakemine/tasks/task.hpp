@@ -149,6 +149,9 @@ class LearningTask final : public Task {
   /// The prepared rows and who holds them. Available after build().
   [[nodiscard]] const std::shared_ptr<const learning::Dataset>& data() const { return data_; }
   [[nodiscard]] const learning::Partition& partition() const { return partition_; }
+  /// The parameters and the account of the model of "start_from"; empty without it. Available after build().
+  [[nodiscard]] std::span<const double> first_parameters() const { return first_parameters_; }
+  [[nodiscard]] const std::optional<learning::StoredPrivacy>& earlier_privacy() const { return earlier_privacy_; }
   /// The same task on some of these rows, or with other holders, for one rank. Everything else that the task has
   /// derived from its data stays.
   [[nodiscard]] LearningTask on_rows(std::shared_ptr<const learning::Dataset> data,
@@ -167,6 +170,7 @@ class LearningTask final : public Task {
   std::vector<double> class_weights_;     // [classes]; empty: all rows count alike
   std::vector<double> first_parameters_;  // of "start_from"; empty without it
   std::optional<std::vector<std::string>> merged_classes_;  // of the data, which count as the positive one
+  std::optional<learning::StoredPrivacy> earlier_privacy_;
   std::optional<learning::DataSkew> skew_;
   std::string summary_;
 };

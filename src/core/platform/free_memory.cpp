@@ -7,26 +7,35 @@
 #include <fstream>
 #include <limits>
 #include <string>
+#include <string_view>
+
+#include <sys/resource.h>
 
 namespace stakemine {
 namespace {
 
-std::optional<double> available_in_machine() {
-  std::ifstream in{"/proc/meminfo"};
-  std::string key, unit;
-  double kibibytes = 0;
-  while (in >> key >> kibibytes) {
-    if (key == "MemAvailable:") return kibibytes * 1024;
-    std::getline(in, unit);
-  }
+std::optional<double> bytes_listed_in(const char* file, std::string_view wanted) {
+  std::ifstream in{file};
+  for (std::string key, rest; in >> key; std::getline(in, rest))
+    if (double kibibytes = 0; key == wanted && in >> kibibytes) return kibibytes * 1024;
   return std::nullopt;
+}
+
+// What `ulimit -v` or `ulimit -d` leaves to this process.
+std::optional<double> free_under_limit(decltype(RLIMIT_AS) resource, std::string_view used) {
+  rlimit limit{};
+  if (::getrlimit(resource, &limit) != 0 || limit.rlim_cur == RLIM_INFINITY) return std::nullopt;
+  return std::max(0.0, static_cast<double>(limit.rlim_cur) - bytes_listed_in("/proc/self/status", used).value_or(0));
 }
 
 }  // namespace
 
 std::optional<double> free_memory_bytes() {
-  const auto in_machine = available_in_machine(), in_groups = platform::free_memory_in_groups();
-  return in_groups ? std::min(*in_groups, in_machine.value_or(*in_groups)) : in_machine;
+  std::optional<double> least;
+  for (const auto& bytes : {bytes_listed_in("/proc/meminfo", "MemAvailable:"), platform::free_memory_in_groups(),
+                            free_under_limit(RLIMIT_AS, "VmSize:"), free_under_limit(RLIMIT_DATA, "VmData:")})
+    if (bytes) least = std::min(*bytes, least.value_or(*bytes));
+  return least;
 }
 
 double usable_memory_bytes() {

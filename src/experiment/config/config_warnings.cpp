@@ -96,8 +96,6 @@ void warn_of_uncovered_parts(const ExperimentConfig& config, ConfigWarnings& war
   if (task->threshold && task->threshold->sensitivity)
     warnings.emplace_back(
         "epsilon does not cover the threshold, a training row's score; give /task/threshold a number");
-  if (task->start_from)
-    warnings.emplace_back("epsilon counts only this run, and not what the model of /task/start_from reveals");
 }
 
 void warn_of_shared_start(const ExperimentConfig& config, ConfigWarnings& warnings) {

@@ -14,6 +14,8 @@
 #include "experiment/config/check_workload.hpp"
 #include "experiment/config/conflicts.hpp"
 #include "experiment/config/stop_condition.hpp"
+#include "experiment/run/carried_privacy.hpp"
+#include "experiment/run/compared_updates.hpp"
 #include "experiment/run/faulty_network.hpp"
 #include "experiment/run/joining_run.hpp"
 #include "experiment/run/network_run.hpp"
@@ -118,10 +120,11 @@ Parts build_parts(const Network& network, const SimulateOptions& options) {
               .consensus = config.consensus ? config.consensus.make() : nullptr,
               .aggregator = config.aggregation.make(),
               .validators = {},
-              .privacy = privacy_setup(config),
+              .privacy = continued_privacy_setup(network),
               .region_hops = region_hops_of(network)};
   if (options.inputs != nullptr) options.inputs->check_unchanged();
   check_joining(network, *options.ranks);
+  check_compared_updates(network, *parts.workload);
   check_workload(config, *network.reward, parts.verification.get(), *parts.workload);
   parts.validators = choose_evaluations(config, *parts.workload, network.population.validators);
   parts.tcp.emplace(network, *parts.workload);

@@ -9,6 +9,7 @@
 #include "stakemine/statistics/statistics.hpp"
 #include "stakemine/tasks/loaded_data.hpp"
 
+#include "experiment/run/carried_privacy.hpp"
 #include "experiment/run/joining_run.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/run/region_tally.hpp"
@@ -113,6 +114,7 @@ RunResult run_once(const Network& network, const SimulateOptions& options, const
   NetworkRun run = run_network(network, watched, name);
   RunResult result;
   result.phases = phases_of(run, seconds_since(began));
+  result.privacy_account = account_after(network, run);
   summarise(network, run, result);
   result.summary.regions = regions.report(result.miners.shards);
   if (options.target_accuracy) {
@@ -136,6 +138,7 @@ void report_model(const Network& network, RunResult& result) {
   tasks::FinalModel final =
       network.task->final_model(result.parameters, engine::block_runner(network.config.runtime.threads));
   result.model = std::move(final.trained);
+  if (result.model) result.model->privacy = result.privacy_account;
   result.summary.scores = std::move(final.scores);
   result.miners.holders = std::move(final.holders);
   result.miners.names.resize(std::max(result.miners.names.size(), result.miners.holders.size()));

@@ -4,6 +4,7 @@
 #include "stakemine/learning/client_sampling.hpp"
 
 #include "experiment/run/network_run.hpp"
+#include "experiment/summary/privacy_warnings.hpp"
 #include "experiment/summary/tcp_effect.hpp"
 
 #include <algorithm>
@@ -111,6 +112,7 @@ std::string steering_by_test_rows(const Network& network, const NetworkRun& run,
 std::vector<std::string> find_warnings(const Network& network, const NetworkRun& run,
                                        const protocol::Workload& workload) {
   std::vector<std::string> warnings = config_warnings(network.config, run.totals.rounds());
+  add_privacy_warnings(network, run, workload, warnings);
   warnings.push_back(hostile_weight_below_one_update(network, run, workload));
   warnings.push_back(steering_by_test_rows(network, run, workload));
   add_late_traces(network.config.faults, run, warnings);

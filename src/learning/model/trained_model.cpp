@@ -80,6 +80,16 @@ const config::ObjectDescription& LayerShape::description() {
   return described;
 }
 
+const config::ObjectDescription& StoredPrivacy::description() {
+  static const auto described =
+      config::Description<StoredPrivacy>("stored_privacy", "The privacy that was lost in training a model.")
+          .field("unit", &StoredPrivacy::unit, "What was protected.", {.required = true})
+          .field("complete", &StoredPrivacy::is_complete, "Whether this covers all runs that trained the model.")
+          .field("divergences", &StoredPrivacy::divergences, "The largest Rényi divergence of each default order.",
+                 {.required = true});
+  return described;
+}
+
 const config::ObjectDescription& TrainedModel::description() {
   using Self = TrainedModel;
   static const auto described =
@@ -92,6 +102,7 @@ const config::ObjectDescription& TrainedModel::description() {
           .field("threshold", &Self::threshold, "A row is positive if its output for that class is at least this.")
           .field("preparation", &Self::preparation, "How the features are computed from a file.")
           .field("split", &Self::split, "Which rows were test rows.")
+          .field("privacy", &Self::privacy, "The privacy that was lost in training it.")
           .field("layers", &Self::layers, "The layers. The parameters have the weights of each, then its biases.")
           .field("order", &Self::order, "The order of each layer's weights.")
           .field("parameters", &Self::parameters, "The parameters of the model.", {.required = true});

@@ -191,6 +191,9 @@ aggregation::Aggregate SecureAggregation::sum_updates(RoundState& round, const a
     return mean;
   }
   const double noise = shares ? privacy.noise() / std::sqrt(static_cast<double>(plan_.noise_shares)) : 0;
+  const auto adds_noise = [&](MinerIndex miner) { return parts_.population.behavior(miner).is_honest(); };
+  const auto added = static_cast<std::uint64_t>(std::ranges::count_if(round.plan.miner, adds_noise));
+  if (noise > 0) privacy.count_noise_shares(round.plan.miner, added, plan_.noise_shares);
   constexpr double kMostDeviations = 12;
   double largest = kMostDeviations * noise * std::sqrt(static_cast<double>(count));
   for (const MinerIndex miner : round.plan.miner) largest += privacy.largest_term(miner);
@@ -200,7 +203,7 @@ aggregation::Aggregate SecureAggregation::sum_updates(RoundState& round, const a
   const auto add = [&](std::size_t update, std::span<const double> values, std::span<std::uint64_t> sum) {
     const MinerIndex miner = round.plan.miner[update];
     std::optional<KeyedRandom> random;
-    if (noise > 0 && parts_.population.behavior(miner).is_honest()) random = shares->of_miner(miner);
+    if (noise > 0 && adds_noise(miner)) random = shares->of_miner(miner);
     for (std::size_t i = 0; i < columns; ++i)
       sum[i] += numbers.encode(round.plan.weight[update] * values[i] + (random ? noise * random->normal() : 0));
   };

@@ -106,6 +106,7 @@ RunJob::RunJob(const experiment::ExperimentConfig& config, RunJobOptions options
     throw UserError("--trace: a resumed run has no complete trace; expected --resume or --trace, not both");
   if (wanted.writes_trace && !wanted.out) throw UserError("--trace: needs a run directory; add --out");
   state_->manifest = begin_manifest(wanted.command_line);
+  state_->manifest.python_code = wanted.python_code;
   state_->manifest.inputs = state_->inputs.hashes();
   if (wanted.ranks->count() > 1) check_ranks(*wanted.ranks, config, state_->manifest);
   if (wanted.out) state_->place = place_run(config, *wanted.out, wanted.start, state_->inputs.hashes());

@@ -44,6 +44,7 @@ StudySession::StudySession(const StudyJobOptions& options, const StudyPlace& pla
       manifest_(begin_manifest(options.command_line)),
       directory_(checked_study_folder(options, place)),
       journal_(directory_.open(with_inputs(std::move(identity), inputs))) {
+  manifest_.python_code = options.python_code;
   manifest_.inputs = inputs.hashes();
   if (options.notify && !directory_.set_aside().empty()) options.notify(directory_.set_aside());
 }

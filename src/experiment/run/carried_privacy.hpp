@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Carries the account of privacy from a run to those that start from its model.
+#pragma once
+
+#include "experiment/run/network_run.hpp"
+
+#include <optional>
+
+namespace stakemine::experiment {
+
+/// The account of the model of "start_from"; null unless it has one for the unit of this private run. All these
+/// functions need a task that has been built. \throws UserError if the account is damaged.
+[[nodiscard]] const learning::StoredPrivacy* earlier_account(const Network& network);
+/// Whether a private run starts from a model that reveals more than earlier_account() has.
+[[nodiscard]] bool has_uncounted_start(const Network& network);
+/// privacy_setup() with that account, and with noise that depends on the starting model.
+[[nodiscard]] std::optional<protocol::PrivacySetup> continued_privacy_setup(const Network& network);
+/// The account for model.json; nothing unless the run has a finite epsilon.
+[[nodiscard]] std::optional<learning::StoredPrivacy> account_after(const Network& network, const NetworkRun& run);
+
+}  // namespace stakemine::experiment

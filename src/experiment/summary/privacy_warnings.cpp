@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/summary/privacy_warnings.hpp"
+
+#include "stakemine/core/interruption.hpp"
+#include "stakemine/tasks/learning_workload.hpp"
+
+#include "experiment/run/carried_privacy.hpp"
+#include "privacy/total_loss.hpp"
+
+#include <cmath>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+namespace {
+
+void warn_of_clipped_weights(const protocol::Workload& workload, std::vector<std::string>& warnings) {
+  const auto* const trained = dynamic_cast<const tasks::LearningWorkload*>(&workload);
+  if (trained == nullptr) return;
+  try {
+    const auto ratio = trained->class_weight_ratio();
+    if (ratio.clipped - 1 >= (ratio.given - 1) / 2) return;
+    warnings.push_back(fmt::format(
+        "/privacy/clip undoes most of /task/class_weights: at the final model, the heaviest class counts {:.2g} times "
+        "as much as the lightest, instead of {:.3g} times; raise the clip, or choose a /task/threshold",
+        ratio.clipped, ratio.given));
+  } catch (const Interrupted&) {  // A Python model computes nothing after Ctrl-C, but the rounds are kept.
+  }
+}
+
+}  // namespace
+
+void add_privacy_warnings(const Network& network, const NetworkRun& run, const protocol::Workload& workload,
+                          std::vector<std::string>& warnings) {
+  if (!network.config.privacy || !run.privacy) return;
+  const privacy::PrivacyConfig& wanted = *network.config.privacy;
+  const protocol::PrivacyOutcome& lost = *run.privacy;
+  if (!run.report.interrupted()) warn_of_clipped_weights(workload, warnings);
+  if (!std::isfinite(lost.epsilon)) return;
+  if (lost.least_noise_share < 1)
+    warnings.push_back(fmt::format(
+        "dishonest miners add no noise, so a sum had only {:.0f} % of it, and epsilon is {:.3g} where {:.3g} was "
+        "planned; raise /privacy/secure_aggregation/colluding to their share of a round's miners",
+        100 * std::sqrt(lost.least_noise_share), lost.epsilon, lost.planned_epsilon));
+  if (has_uncounted_start(network))
+    warnings.emplace_back(
+        "epsilon does not count all that the model of /task/start_from reveals, because a run that trained it stored "
+        "no epsilon for this unit");
+  const learning::StoredPrivacy* const earlier = earlier_account(network);
+  if (earlier != nullptr && wanted.budget && lost.epsilon > *wanted.budget)
+    warnings.push_back(fmt::format(
+        "epsilon is {:.3g}, because /privacy/budget of {:.3g} limits only this run, and the model of /task/start_from "
+        "already had {:.3g}; to keep one budget, train all rounds in one run",
+        lost.epsilon, *wanted.budget, privacy::epsilon_of_divergences(earlier->divergences, wanted.delta)));
+}
+
+}  // namespace stakemine::experiment

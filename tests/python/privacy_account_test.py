@@ -1,0 +1,122 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Epsilon counts the noise that was really added, and the runs that trained the starting model."""
+
+import json
+import math
+import pathlib
+import tempfile
+import unittest
+
+import stakemine as sm
+
+import numpy as np
+
+SECURE = {"clip": 1, "budget": 1, "secure_aggregation": {"dropout": 0, "colluding": 0}}
+RIDERS = [{"count": 4}, {"count": 6, "behavior": "free_rider"}]
+
+
+def run(privacy, out=None, miners=({"count": 10},), rounds=5, **task):
+    data = {"type": "make_classification", "n_samples": 200, "n_features": 100, "random_state": 1}
+    task = {"type": "learning", "data": data, "placement": "iid", **task}
+    config = {"seed": 1, "rounds": rounds, "task": task, "miners": miners}
+    report = {"privacy_costs": False, "attack_baselines": False}
+    return sm.run({**config, "report": report, **({"privacy": privacy} if privacy else {})}, out=out, force=True)
+
+
+def epsilon_of(noise, rounds, rate=1):
+    request = {"query": "epsilon", "rate": rate, "rounds": rounds, "noise_multiplier": noise, "delta": 1e-5}
+    return sm.calc("privacy", request)["epsilon"]
+
+
+def warnings_of(made):
+    return " ".join(made.summary.get("warnings", []))
+
+
+class MissingNoise(unittest.TestCase):
+    def test_raises_epsilon(self):
+        for rate in (0.5, 1):
+            made = run(SECURE, miners=RIDERS, rounds=20, training={"type": "distributed_gradient", "batch_share": rate})
+            expected = epsilon_of(made.summary["privacy"]["noise_multiplier"] * math.sqrt(0.4), 20, rate)
+            found = [made.summary["privacy"]["epsilon"], made.rounds.epsilon.iloc[-1], made.miners.epsilon[0]]
+            np.testing.assert_allclose(found, expected)
+        self.assertIn("only 63 % of it, and epsilon is 1.65 where 1 was planned", warnings_of(made))
+
+    def test_counts_in_its_own_rounds(self):
+        training = {"type": "federated_averaging", "clients_per_round": 5}
+        privacy = {**SECURE, "unit": "miner", "noise_multiplier": 30, "budget": 100}
+        seen = []
+
+        class Noting:
+            parameters, flops = [0.0], 1
+
+            def train(self, t):
+                seen.append((t.round, t.miner))
+                return [1.0]
+
+            def evaluate(self, parameters):
+                return {}
+
+        config = {"seed": 1, "rounds": 12, "miners": RIDERS, "task": {"type": Noting(), "training": training}}
+        made = sm.run({**config, "privacy": privacy, "report": {"privacy_costs": False, "attack_baselines": False}})
+        honest = np.bincount([number for number, _ in seen])
+        for miner in range(4):  # Without sampling of units, the inverse variances of the rounds add up.
+            weight = sum(5 / honest[number] for number, other in seen if other == miner)
+            self.assertAlmostEqual(made.miners.epsilon[miner], epsilon_of(30 / math.sqrt(weight), 1))
+        self.assertEqual(made.summary["privacy"]["epsilon"], made.miners.epsilon.max())
+
+    def test_is_planned_for_with_colluding(self):
+        made = run({**SECURE, "secure_aggregation": {"dropout": 0, "colluding": 0.6}}, miners=RIDERS)
+        self.assertAlmostEqual(made.summary["privacy"]["epsilon"], 1, 4)
+        self.assertEqual(warnings_of(made), "")
+
+
+class StartingModels(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.first, self.second = pathlib.Path(folder.name, "first"), pathlib.Path(folder.name, "second")
+
+    def test_bring_new_noise_and_their_account(self):
+        for more in ({}, {"noise_by": "coordinator"}, {"secure_aggregation": {}}):
+            privacy = {"clip": 1, "noise_multiplier": 200, **more}
+            first, second = run(privacy, self.first), run(privacy, self.second, start_from=self.first)
+            self.assertLess(abs(np.corrcoef(first.parameters, second.parameters - first.parameters)[0, 1]), 0.3)
+            third = run(privacy, start_from=self.second)
+            self.assertAlmostEqual(third.summary["privacy"]["epsilon"], epsilon_of(200, 15))
+            self.assertEqual(warnings_of(third), "")
+
+    def test_bring_new_draws_of_miners(self):
+        privacy = {"unit": "miner", "clip": 1, "noise_multiplier": 5, "noise_by": "coordinator"}
+        training = {"type": "federated_averaging", "clients_per_round": 5, "client_sampling": "poisson"}
+        first = run(privacy, self.first, training=training)
+        second = run(privacy, training=training, start_from=self.first)
+        self.assertNotEqual(first.rounds.participants.tolist(), second.rounds.participants.tolist())
+
+    def test_exceed_a_budget_with_a_warning(self):
+        run(SECURE, self.first)
+        self.assertRegex(warnings_of(run(SECURE, start_from=self.first)), "epsilon is 1.4.* already had 1;")
+
+    def test_without_an_account_get_a_warning_in_all_later_runs(self):
+        for earlier in (None, {"unit": "miner", "clip": 1, "budget": 1}):
+            run(earlier, self.first)
+            for made in (run(SECURE, self.second, start_from=self.first), run(SECURE, start_from=self.second)):
+                self.assertIn("epsilon does not count all", warnings_of(made))
+
+    def test_with_a_damaged_account_are_refused(self):
+        run(SECURE, self.first)
+        model = json.loads((self.first / "model.json").read_text())
+        model["privacy"]["divergences"].pop()
+        (self.first / "model.json").write_text(json.dumps(model))
+        with self.assertRaisesRegex(sm.ConfigError, "divergences are damaged"):
+            run(SECURE, start_from=self.first)
+
+
+class ClassWeights(unittest.TestCase):
+    def test_that_clipping_undoes_get_a_warning(self):
+        narrow, wide = (run({"clip": clip, "noise_multiplier": 0}, class_weights={"1": 9}) for clip in (0.1, 1000))
+        self.assertIn("counts 1 times as much as the lightest, instead of 9 times", warnings_of(narrow))
+        self.assertEqual(warnings_of(wide), "")
+
+
+if __name__ == "__main__":
+    unittest.main()
