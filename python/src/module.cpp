@@ -161,7 +161,7 @@ std::vector<Round> all_rounds(Round rounds) {
 
 py::dict run(const std::string& text, const std::string& file, const std::vector<std::string>& changes,
              const py::dict& functions, const py::object& on_round, const py::object& show,
-             const std::optional<std::string>& out, const std::string& start) {
+             const std::optional<std::string>& out, const std::string& start, const std::vector<std::string>& code) {
   Calls calls;
   std::vector<std::string> input_notes;  // The listener fills it on any thread, so it is read after the listener ends.
   std::optional<InputListener> listener{std::in_place, [&](const std::string& line) { input_notes.push_back(line); }};
@@ -177,7 +177,8 @@ py::dict run(const std::string& text, const std::string& file, const std::vector
                       .wanted_rounds = all_rounds(config.rounds),
                       .command_line = {"python"},
                       .progress = &watcher,
-                      .notify = [&](const std::string& line) { notes.push_back(printable(line)); }}};
+                      .notify = [&](const std::string& line) { notes.push_back(printable(line)); },
+                      .python_code = code}};
   report::RunJobResult result;
   calls.serve([&] { result = job.run(calls.stop_token()); }, [&] { watcher.show(); });
   const bool is_interrupt = calls.error() != nullptr && calls.error()->matches(PyExc_KeyboardInterrupt);
@@ -197,6 +198,11 @@ std::uint64_t check(const std::string& text, const std::string& file, const std:
   experiment::ExperimentConfig config = read_request(text, file, changes, section_check_for(functions));
   if (section_check_for(functions) == experiment::SectionCheck::by_caller) put_functions(config, functions, calls);
   return config.seed;
+}
+
+// For the config of a task object, whose sections are checked later.
+std::uint64_t count_miners(const std::string& text, const std::string& file, const std::vector<std::string>& changes) {
+  return read_request(text, file, changes, experiment::SectionCheck::by_caller).miner_count();
 }
 
 // The text of a config, and the files that it names: as written, and their absolute paths.
@@ -264,10 +270,11 @@ PYBIND11_MODULE(_core, module) {
   });
   module.attr("version") = STAKEMINE_VERSION;
   module.def("run", &run, py::kw_only(), "text"_a, "file"_a, "changes"_a, "functions"_a, "on_round"_a, "show"_a,
-             "out"_a, "start"_a);
+             "out"_a, "start"_a, "code"_a = py::list());
   module.def("check", &check, "text"_a, "file"_a, "changes"_a, "functions"_a = py::dict());
   module.def("describe_changes", [](const std::string& folder) { return report::describe_changes(folder); });
   module.attr("most_runs") = study::kMostTrials;
+  module.def("count_miners", &count_miners);
   module.def("files_of", &files_of);
   module.def("find_config", [](const std::string& name, const std::string& installed) {
     return config::find_config(name, config::shipped_folder(installed));

@@ -128,6 +128,7 @@ bool OwnWorkload::learn(const LocalWork& work, std::span<double> update) {
   if (count) reported_.resize(miner_count());
   if (!reported_.empty()) reported_[work.miner] = count;
   lock.unlock();
+  if (std::isnan(update.front())) return true;  // The update is invalid, and the miner keeps its model.
   for (std::size_t i = 0; work.own != nullptr && i < update.size(); ++i)
     update[i] = (work.own->parameters[i] += update[i]) - shared[i];
   round_to_precision(update);
@@ -173,7 +174,8 @@ void OwnWorkload::read_measures(const py::object& answer, protocol::Evaluation& 
   std::map<std::string, std::string> name_of_column;
   for (const auto& [key, value] : answer.cast<py::dict>()) {
     const auto name = py::str(key).cast<std::string>();
-    const std::string column = name == "train_loss" || name.starts_with("test_") ? name : "test_" + name;
+    const bool is_of_training = session_.has_train_columns() ? name.starts_with("train_") : name == "train_loss";
+    const std::string column = is_of_training || name.starts_with("test_") ? name : "test_" + name;
     if (const auto [first, is_new] = name_of_column.emplace(column, name); !is_new)
       throw py::value_error(
           fmt::format(R"("{}" and "{}" are both the column {}; rename one of them)", first->second, name, column));

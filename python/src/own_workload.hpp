@@ -5,6 +5,7 @@
 #include "stakemine/tasks/update_workload.hpp"
 
 #include "own_task.hpp"
+#include "protocol/side_channel.hpp"
 #include "task_session.hpp"
 
 #include <cstdint>
@@ -16,7 +17,7 @@
 
 namespace stakemine::python {
 
-class OwnWorkload final : public tasks::UpdateWorkload {
+class OwnWorkload final : public tasks::UpdateWorkload, public protocol::SideChannel {
  public:
   /// \param task must outlive this.
   OwnWorkload(const OwnTask::Options& task, const tasks::TaskRequest& request);
@@ -31,8 +32,13 @@ class OwnWorkload final : public tasks::UpdateWorkload {
     session_.begin_round(round, plan, shared_parameters());
   }
   [[nodiscard]] double flops(MinerIndex miner, protocol::ShardRange shards) const override {
-    return task_.flops * session_.counted_samples(miner).value_or(samples(shards));
+    return session_.counted_flops().value_or(task_.flops) * session_.counted_samples(miner).value_or(samples(shards));
   }
+  void apply(std::span<const double> aggregate) override {
+    session_.accept(aggregate);
+    UpdateWorkload::apply(aggregate);
+  }
+  [[nodiscard]] bool has_leaked() const override { return session_.has_leaked(); }
   void compute_together(const std::function<void()>& computations) override {
     session_.compute_together(current_round(), computations);
   }

@@ -68,25 +68,20 @@ class PythonAggregator final : public aggregation::Aggregator {
         weights.push_back(updates.weights[row]);
         miners.push_back(updates.senders.empty() ? static_cast<MinerIndex>(row) : updates.senders[row]);
       }
-      // A Flower strategy keeps numbers of its own behind the two rows of the state.
-      const std::span<const double> kept = memory.numbers;
-      const std::size_t in_state = std::min(kept.size(), 2 * columns);
       const py::object call = make_call(
           updates.round, updates.random,
           py::dict("updates"_a = rows, "weights"_a = copy(weights), "parameters"_a = copy(updates.parameters),
                    "miners"_a = copy_integers(std::span<const MinerIndex>{miners}),
                    "byzantine_weight"_a = updates.hostile_weight,
-                   "state"_a = state_array(kept.first(in_state), columns), "_memory"_a = copy(kept.subspan(in_state))));
+                   "state"_a = state_array(memory.numbers, columns)));
       const py::object answer = function_.callable(call);
       if (answer.is_none()) {
         out.refusal = "the function returned None";
-        return;
+      } else {
+        read_answer(answer, out.result);
       }
-      read_answer(answer, out.result);
       memory.numbers.resize(2 * columns);
       read_state(call, memory.numbers);
-      const Numbers more{py::object{call.attr("_memory")}};
-      memory.numbers.insert(memory.numbers.end(), more.data(), more.data() + more.size());
     });
   }
 

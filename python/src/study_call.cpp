@@ -17,6 +17,7 @@ StudyCall::StudyCall(const py::dict& given) : line_(given["line"]) {
   if (start == "resume") options_.start = report::StudyStart::resume;
   if (start == "force") options_.start = report::StudyStart::replace;
   options_.command_line = {"python"};
+  options_.python_code = given["code"].cast<std::vector<std::string>>();
   options_.notify = call_.notify();
   if (line_.is_none()) return;
   options_.found = [this](const std::string& text) {

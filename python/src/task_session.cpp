@@ -27,6 +27,9 @@ TaskSession::TaskSession(const Function& code, std::uint64_t seed, std::size_t m
     (void)zeros(1, 1);  // The binding's first use of NumPy must not happen on several threads at once.
     py::object begun = code.callable.attr("begin")(seed, miners);
     if (begun.attr("counts_samples").cast<bool>()) counted_.assign(miners, 1);
+    if (const py::object flops = begun.attr("flops"); !flops.is_none()) flops_ = flops.cast<double>();
+    has_rule_ = begun.attr("has_rule").cast<bool>();
+    has_train_columns_ = begun.attr("has_train_columns").cast<bool>();
     if (const py::object workers = code.callable.attr("workers"); !workers.is_none())
       threads_ = calls_->join_workers(workers);
     miners_ = std::move(begun);
@@ -35,6 +38,9 @@ TaskSession::TaskSession(const Function& code, std::uint64_t seed, std::size_t m
 
 TaskSession::~TaskSession() {
   const PyGILState_STATE before = PyGILState_Ensure();
+  PyObject* const ended = PyObject_CallMethod(miners_.ptr(), "end", nullptr);
+  if (ended == nullptr) PyErr_WriteUnraisable(miners_.ptr());
+  Py_XDECREF(ended);
   Py_XDECREF(miners_.release().ptr());
   PyGILState_Release(before);
 }
@@ -69,6 +75,15 @@ std::optional<double> TaskSession::counted_samples(MinerIndex miner) const {
   return counted_.empty() ? std::nullopt : std::optional{counted_[miner]};
 }
 
+void TaskSession::accept(std::span<const double> aggregate) const {
+  if (has_rule_) calls_->call("/aggregation", begun_, [&] { miners_.attr("accept")(copy(aggregate)); });
+}
+
+bool TaskSession::has_leaked() const {
+  const py::gil_scoped_acquire locked;
+  return miners_.attr("has_leaked").cast<bool>();
+}
+
 void TaskSession::compute_together(Round round, const std::function<void()>& computations) const {
   if (threads_ > 0) return computations();
   calls_->call_as_one(place_of_train(), round, [&] {
@@ -90,7 +105,9 @@ void TaskSession::serialize(Archive& archive) {
     content = miners_.attr("save")().cast<std::string>();
   }
   archive(content, counted_);
-  if (archive.reads()) calls_->call("/task", 0, [&] { miners_.attr("restore")(py::bytes{content}); });
+  if (!archive.reads()) return;
+  const py::gil_scoped_acquire locked;
+  miners_.attr("restore")(py::bytes{content});
 }
 
 }  // namespace stakemine::python

@@ -43,6 +43,7 @@ class Request:
                 if f"{place}/".startswith(f"{pointer}/") or pointer == f"{place}/type":
                     del self.functions[place]
             self.changes.append(f"{pointer}={to_json(value, pointer, self.functions)}")
+        self.objects = {"": config, **changes} if self.functions else {}
         if "/task" in self.functions:
             seed = self.functions["/task"]["code"].default_seed
             if seed is not None and self.text and "seed" not in config and "/seed" not in changes:
@@ -50,6 +51,7 @@ class Request:
             _task_object.add_strategy(self.functions, _learning.section_of(self.file or config, changes, "aggregation"))
             sections = (_learning.section_of(self.file or config, changes, name) for name in ("exchange", "privacy"))
             self.functions["/task"]["code"].fit_to(*sections)
+            _task_object.add_sampling(self, _learning.section_of(self.file or config, changes, "task"))
         if self.functions.keys() & _learning.PLACES.keys():
             following = _learning.prepare(self.functions, _learning.section_of(self.file or config, changes, "task"))
             self.changes += [f"{pointer}={to_json(value)}" for pointer, value in following.items()]

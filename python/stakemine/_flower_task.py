@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Union
 
 Settings = Union[Mapping[str, Any], Callable[[int], Mapping[str, Any]], None]
+NodeSettings = Union[Settings, Sequence[Mapping[str, Any]]]
 
 
 class FlowerTask:
@@ -16,15 +17,19 @@ class FlowerTask:
     arrays           the first model: an ArrayRecord, a state dict or a list of arrays. `run.model` has the same form.
                      Default: the strategy's initial parameters, or those of the first NumPyClient
     run_config       the `run_config` of each Context
+    node_config      further entries of each Context's `node_config`: a dict for all, a list with one for each miner, or
+                     a function of the miner's index
     train_config     the config of each instruction to train, or a function that returns it for a round
     evaluate_config  the same for evaluations
     evaluate         evaluate(round, arrays) returns the metrics of a central evaluation. Default: the clients
                      evaluate, and their metrics are averaged by their counts
     strategy         a Flower strategy that aggregates. A run uses a copy of it. Default: the config's rule
-    flops            the work for a sample in a round; default: 6 for each parameter
+    flops            the work for a sample in a round; default: PyTorch's count, or else 6 for each parameter
     samples          the number of samples of each miner, for what needs them before the first reply: pay for work and
                      sampling by size. Default: 1 for these; time and weights follow the counts in the replies
     """
+
+    node_config: NodeSettings = None  # Tasks that earlier releases pickled have none.
 
     def __init__(
         self,
@@ -38,17 +43,18 @@ class FlowerTask:
         strategy: Any = None,
         flops: float | None = None,
         samples: Sequence[int] | None = None,
+        node_config: NodeSettings = None,
     ) -> None:
         self.clients, self.arrays, self.strategy, self.evaluate = clients, arrays, strategy, evaluate
         self.run_config, self.train_config, self.evaluate_config = run_config, train_config, evaluate_config
-        self.flops, self.samples = flops, samples
+        self.flops, self.samples, self.node_config = flops, samples, node_config
 
     def __repr__(self) -> str:
         return "FlowerTask"
 
     def trained(self, run: Any) -> Any:
         """The arrays that `run` has learned, in the form of `arrays`. The run may be opened."""
-        from ._flower.options import layout_of
+        from ._flower.first_model import layout_of
 
         layout = layout_of(self)
         if len(run.parameters) != len(layout.first):

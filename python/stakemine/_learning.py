@@ -47,12 +47,13 @@ def prepare(objects: dict[str, Any], task: Mapping[str, Any]) -> dict[str, Any]:
     if model is None:
         predicts: str | None = "numbers" if _section(task.get("model")).get("type") == _MODELS["numbers"] else "classes"
     else:
-        from ._torch import working_module
+        from . import _generators
+        from ._torch import options, working_module
 
-        working_module.check_options(model)
-        predicts = working_module.suggested_target(model, arrays)
+        options.check_options(model)
+        predicts = options.suggested_target(model, arrays)
         if "precision" not in task:
-            precision = changes["/task/precision"] = working_module.precision_of(model)
+            precision = changes["/task/precision"] = options.precision_of(model)
     precision = "float32" if precision == "float32" else "float64"
     checked = None
     if arrays is not None:
@@ -70,7 +71,8 @@ def prepare(objects: dict[str, Any], task: Mapping[str, Any]) -> dict[str, Any]:
         if checked is not None:
             has_indices = not checked.classes and checked.y.dtype.kind in "iu"  # such as a class for each token
             given = working_module.Given(checked.x[:0].copy(), checked.y if has_indices else checked.y[:0].copy())
-        objects[MODEL] = working_module.WorkingModule(model, given, predicts, precision)
+        with _generators.lock:  # Another run of a sweep may be trying the original.
+            objects[MODEL] = working_module.WorkingModule(model, given, predicts, precision)
         changes[MODEL] = _MODELS[predicts]
     return changes
 

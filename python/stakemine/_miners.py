@@ -30,7 +30,11 @@ class TaskCode:
         self.trainer, self.evaluate = trainer, evaluate
         self.workers: Workers | None = None
         self.notes: list[str] = []  # They become warnings.
+        self.hashes: list[str] = []  # as in `_resuming.py`
+        self.stored_hashes: list[str] | None = None  # in the checkpoint from which the run has continued
         self._key = 0
+        self._own: Miners | None = None  # of the run itself
+        self._has_baselines = False
 
     def use_workers(self, workers: Workers) -> None:
         self.workers, self._key = workers, workers.share(self.trainer, "/task")
@@ -38,6 +42,26 @@ class TaskCode:
     def begin(self, seed: int, miners: int) -> Miners:
         """The miners of the run, or of one of its baselines."""
         return Miners(self)
+
+    def count_run(self, miners: Miners) -> None:
+        """The run itself comes before its baselines."""
+        self._own = self._own or miners
+        self._has_baselines |= miners is not self._own
+
+    def finish(self, parameters: NDArray[Any], rounds: int) -> None:
+        """The last model that the user's code sees is the run's own. That of a baseline may have no noise."""
+        own, self._own = self._own, None
+        if own is None:
+            return
+        if self._has_baselines and len(parameters):
+            if self.workers is not None:
+                self.workers.outlive_the_run()
+            own.show_again(parameters.copy(), rounds)
+        own.leave_to_user()
+
+    def samples_clients(self) -> bool:
+        """Whether the task wants only some miners in a round, and clients_among() exists."""
+        return False
 
     def model_of(self, parameters: NDArray[Any]) -> Any:
         """`run.model`."""
@@ -73,6 +97,10 @@ class Miners:
     """A miner's state is kept pickled. So it behaves alike in every process, and no call can change it by mistake."""
 
     counts_samples = False  # whether samples_of() exists
+    has_rule = False  # whether accept() exists
+    has_train_columns = False  # whether any measure may begin with "train_"
+    has_leaked = False  # whether the coordinator has got more of a miner's data than its protected update
+    flops: float | None = None  # replaces the task's work for a sample
 
     def __init__(self, code: TaskCode) -> None:
         self._code = code
@@ -80,6 +108,7 @@ class Miners:
         self._earlier: dict[int, tuple[int, bytes]] = {}  # the round of a miner's latest call, and its state before
 
     def train(self, call: Call) -> Any:
+        self._code.count_run(self)
         before = self.states.get(call.miner, b"")
         if call.is_audit:  # It sees the state with which the miner began this round, and has no effect on it.
             trained_in, earlier = self._earlier.get(call.miner, (None, b""))
@@ -96,6 +125,7 @@ class Miners:
 
     def evaluate(self, parameters: NDArray[Any], round_number: int) -> Any:
         """A model that diverges, as under an attack, loses the scores that are not finite, and the run goes on."""
+        self._code.count_run(self)
         measures = self.measure(parameters, round_number)
         if not isinstance(measures, dict):
             return measures  # The caller refuses it.
@@ -122,11 +152,22 @@ class Miners:
         """Until the result is closed, many miners are called in this process, and no other function of the user."""
         return contextlib.ExitStack()
 
+    def end(self) -> None:
+        """The run or baseline has ended, in whatever way."""
+
+    def show_again(self, parameters: NDArray[Any], round_number: int) -> None:
+        self.measure(parameters, round_number)
+
+    def leave_to_user(self) -> None:
+        """The user's objects get the state in which this run has left them."""
+
     def save(self) -> bytes:
-        return pickle.dumps(self.states) if self.states else b""
+        return pickle.dumps((self.states, self._code.hashes))
 
     def restore(self, content: bytes) -> None:
-        self.states, self._earlier = pickle.loads(content) if content else {}, {}
+        (self.states, hashes), self._earlier = pickle.loads(content), {}
+        self._code.stored_hashes = self._code.stored_hashes or hashes
+        self._code.count_run(self)
 
 
 def _number_in(value: Any) -> float | None:

@@ -85,6 +85,7 @@ def finish(functions: Mapping[str, Any], run: Any, *, is_interrupted: bool) -> l
     """Gives the Run its model, and checks that unless the user wants to stop. Returns the warnings."""
     if "/task" in functions:
         code = functions["/task"]["code"]
+        code.finish(run.parameters, run.summary["rounds"])
         run.model = code.model_of(run.parameters) if len(run.parameters) else None
         return list(code.notes)
     working = functions.get(MODEL)
@@ -93,6 +94,11 @@ def finish(functions: Mapping[str, Any], run: Any, *, is_interrupted: bool) -> l
     from ._torch.check import disagreements
 
     run.model = working.model.trained(run)
+    if working.skips_parameters and "adam" in str(run.config["task"]["training"].get("local_optimizer")):
+        working.notes.append(
+            "/task/model: some batches do not use all parameters, and Adam counts the steps of all together, so the "
+            "model differs from PyTorch's; use every parameter in each batch, or choose another local_optimizer"
+        )
     return [*working.notes, *([] if is_interrupted else disagreements(working, run.model, _final_figures(run)))]
 
 

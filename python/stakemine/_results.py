@@ -304,7 +304,13 @@ def open_result(path: pathlib.Path) -> tuple[Any, list[str]]:
         return kind._read(path), notes
     if not (path / "trials.journal").exists() and not any(path.glob("parts/*/trials.journal")):
         return None, notes
-    study, of_journal = (kind or Sweep)._read_journal(path)
+    try:
+        study, of_journal = (kind or Sweep)._read_journal(path)
+    except ConfigError as error:
+        if "was written in Python" not in str(error):
+            raise
+        remedy = "repeat its call with resume=True and without `part`, which keeps the finished runs"
+        raise ConfigError([f"{path}: has no tables yet, and a part of it was written in Python; {remedy}"]) from None
     return study, [*notes, *of_journal]
 
 

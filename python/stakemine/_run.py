@@ -9,7 +9,7 @@ import types
 import warnings
 from typing import Any
 
-from . import _config, _core, _learning, _own_code
+from . import _config, _core, _learning, _own_code, _resuming
 from ._cells import text_of_cell
 from ._errors import ConfigError, Interrupted
 from ._progress import Line
@@ -172,10 +172,11 @@ def run(config, *, seed=None, rounds=None, threads=None, set=None, out=None, for
     request = _config.Request(config, changes)
     with _own_code.in_workers(request.functions, workers), Line(progress) as line:
         with _own_code.with_true_remedies(request.functions):
-            return execute(request, out=out, start=start, show=line and line.show_round, on_round=on_round)
+            with _resuming.checked(request.objects, out, start, request.functions.get("/task", {}).get("code")) as code:
+                return execute(request, out=out, start=start, show=line and line.show_round, on_round=on_round, code=code)
 
 
-def execute(request, *, out=None, start="fresh", show=None, on_round=None):
+def execute(request, *, out=None, start="fresh", show=None, on_round=None, code=()):
     """Runs a request."""
     made = _core.run(
         text=request.text,
@@ -186,6 +187,7 @@ def execute(request, *, out=None, start="fresh", show=None, on_round=None):
         show=show,
         out=None if out is None else os.fspath(out),
         start=start,
+        code=code,
     )
     working = request.functions.get(_learning.MODEL)
     if made["was_complete"]:

@@ -10,7 +10,7 @@ import warnings
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from . import _config, _core
+from . import _config, _core, _resuming
 from ._arguments import Config, Path, path_text, plain_request, real_number, whole_number
 from ._errors import ConfigError, Interrupted
 from ._own_code import notes_of
@@ -30,18 +30,21 @@ def run_job(
     resume: bool = False,
     progress: bool | None,
     own_notes: Iterable[list[str]] = (),
+    objects: Mapping[str, Any] | None = None,
 ) -> AnyStudy:
     """For a public function. Calls `job` with the options that all studies share, and reads what it has made.
 
-    `own_notes` are the lists that get the warnings about the user's code while the job runs.
+    `own_notes` are the lists that get the warnings about the user's code while the job runs. `objects` are the parts
+    of the config that may have such code.
     """
     if force and resume:
         raise ConfigError(["force and resume: expected one of the two"])
     if resume and out is None:
         raise ConfigError(["out: None is not legal with resume; expected the folder of the study"])
     start = "force" if force else "resume" if resume else "fresh"
-    with Line(progress) as line:
-        made = job({"out": None if out is None else path_text("out", out), "start": start, "line": line})
+    path = None if out is None else path_text("out", out)
+    with Line(progress) as line, _resuming.checked(objects or {}, path, start) as code:
+        made = job({"out": path, "start": start, "line": line, "code": code})
     folder, notes = pathlib.Path(made["directory"]), made["notes"]
     if not made["directory"]:
         result = kind(made["files"])
@@ -144,6 +147,7 @@ def scale(
     return run_job(
         Scale,
         lambda given: _core.scale(given, request, sizes, counts, seeds),
+        objects=request.objects,
         out=out,
         force=force,
         resume=resume,
@@ -224,6 +228,7 @@ def plan(
     return run_job(
         Plan,
         lambda given: _core.plan(given, request, question, request_of if request.functions else None),
+        objects=request.objects,
         out=out,
         force=force,
         resume=resume,
@@ -254,6 +259,7 @@ def incentives(
     return run_job(
         Incentives,
         lambda given: _core.incentives(given, request, count),
+        objects=request.objects,
         out=out,
         force=force,
         resume=resume,

@@ -71,6 +71,7 @@ def sweep(
         raise ConfigError(['labels: need `axes`; in a sweep file, give each axis its "labels"'])
     goal = goal_of(require, least, most)
     notes: list[list[str]] = []  # Each run of a user's code fills one of these lists.
+    objects: dict[str, Any] = {}
     if axes is None:
         job = _job_of_file(config, {**(set or {}), **goal_changes(goal)}, {"/repetitions": seeds, "/metrics": metrics, "/target": target}, how)
     else:
@@ -80,7 +81,8 @@ def sweep(
         values = values_by_pointer("axes", axes)
         how["labels"] = labels_of(values, labels, is_stored=out is not None)
         job = _job_of_axes(config, set or {}, values, how, notes)
-    return run_job(Sweep, job, out=out, force=force, resume=resume, progress=progress, own_notes=notes)
+        objects = {"": config, **(set or {}), **values} if how["has_objects"] else {}
+    return run_job(Sweep, job, out=out, force=force, resume=resume, progress=progress, own_notes=notes, objects=objects)
 
 
 def _job_of_file(file: Config, changes: Mapping[str, Any], fields: dict[str, Any], how: dict[str, Any]) -> Job:
@@ -103,6 +105,7 @@ def _job_of_axes(
         file="" if isinstance(config, Mapping) else _config.find(config),
         changes=[f"{pointer}={describe(value)}" for pointer, value in changes.items()],
         axes=[(name, key, [*map(describe, axes[key])], how["labels"][key]) for name, key in zip(_names(axes), axes)],
+        has_objects=describe.has_objects,
     )
 
     def request_of(cell: int) -> _config.Request:

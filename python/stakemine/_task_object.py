@@ -3,10 +3,12 @@
 
 from __future__ import annotations
 
+import contextlib
 import math
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from . import _core
 from ._errors import ConfigError
 from ._flower_task import FlowerTask
 from ._miners import OWN_MEASURES, TaskCode
@@ -89,9 +91,22 @@ def add_strategy(functions: dict[str, Any], aggregation: Mapping[str, Any]) -> N
     functions["/aggregation"] = rule
 
 
+def add_sampling(request: Any, section: Mapping[str, Any]) -> None:
+    """Draws as many miners in a round as a strategy would, unless `section`, the config's task, has a number."""
+    code, training = request.functions[PLACE]["code"], section.get("training")
+    if not code.samples_clients() or isinstance(training, Mapping) and training.get("clients_per_round") is not None:
+        return
+    # The run reports a mistake of the config. If a feature needs all miners, it warns that the strategy wanted fewer.
+    with contextlib.suppress(ConfigError):
+        count = code.clients_among(_core.count_miners(request.text, request.file, request.changes))
+        changes = [*request.changes, f"{PLACE}/training/clients_per_round={count}"]
+        _core.check(request.text, request.file, changes, request.functions)
+        request.changes, code.clients_per_round = changes, count
+
+
 def is_further_column(name: object) -> bool:
     """Whether `evaluate` may add a column of this name to the simulator's."""
-    return isinstance(name, str) and name.startswith("test_") and name not in OWN_MEASURES
+    return isinstance(name, str) and name.startswith(("test_", "train_")) and name not in OWN_MEASURES
 
 
 def parts(task: Any) -> dict[str, Any]:

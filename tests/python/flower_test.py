@@ -15,6 +15,7 @@ import unittest
 import warnings
 
 import stakemine as sm
+from stakemine._flower.messages import sent_by
 
 import manual_examples
 import numpy as np
@@ -110,7 +111,8 @@ def flower_loop(strategy):
     contexts = [Context(0, node, {"partition-id": node}, RecordDict(), {"factor": 2}) for node in nodes]
     grid, config = types.SimpleNamespace(get_node_ids=lambda: nodes), ConfigRecord({"lr": 0.1})
     for number in range(1, 5):
-        messages = strategy.configure_train(number, arrays, config, grid)
+        with sent_by(1):
+            messages = strategy.configure_train(number, arrays, config, grid)
         replies = [app(message, contexts[message.metadata.dst_node_id]) for message in messages]
         arrays, _ = strategy.aggregate_train(number, replies)
     return arrays.to_numpy_ndarrays()
@@ -233,7 +235,7 @@ class Runs(Case):
         class Counter(NumPyClient):
             def fit(self, parameters, config):
                 seen.append([(array.dtype, array.shape) for array in parameters])
-                return [array + 1 for array in parameters], len(seen), {}
+                return [array + 1 for array in parameters], 1 + np.random.randint(9), {}
 
         seen, first = [], {"weight": np.zeros((2, 2), np.float32), "count": np.array(3), "small": np.ones(2, np.int8)}
         for arrays in (first, ArrayRecord({name: Array(array) for name, array in first.items()})):
@@ -343,15 +345,16 @@ class Mistakes(unittest.TestCase):
 
     def test_a_strategy_that_samples_gets_a_warning(self):
         with self.assertWarnsRegex(RuntimeWarning, "would choose 2 of the 5 clients.*clients_per_round"):
-            sm.run(network(task_of(strategy=strategies.FedAvg(fraction_train=0.4))))
+            task = task_of(strategy=strategies.FedAvg(fraction_train=0.4))
+            sm.run(network(task), set={"/task/training/clients_per_round": 3})
 
     def test_fractions_in_an_array_of_integers_end_the_run(self):
         with self.assertRaisesRegex(ValueError, 'fractions in the array "1".*real numbers'):
             sm.run(network(task_of(arrays=[FIRST[0], np.array([0])])))
 
     def test_a_strategy_gets_a_warning_for_what_is_not_simulated(self):
-        class Evaluating(strategies.FedAvg):
-            def configure_evaluate(self, server_round, arrays, config, grid):
+        class Looping(strategies.FedAvg):
+            def start(self, grid, initial_arrays):
                 return []
 
         class Choosing(strategies.FedAvg):
@@ -367,7 +370,7 @@ class Mistakes(unittest.TestCase):
         private = {"/privacy": {"unit": "miner", "clip": 1, "noise_multiplier": 1}}
         tree = {"/exchange": {"type": "tree", "aggregators": 2}}
         for strategy, changes, message in (
-            (Evaluating(), {}, "does not call your strategy's `configure_evaluate`"),
+            (Looping(), {}, "does not call your strategy's `start`"),
             (Shrinking(), {}, "sends other arrays than the shared model"),
             (Choosing(), private, "metrics without noise"),
             (strategies.FedAdam(), tree, "every parent of the tree applies the strategy"),

@@ -21,6 +21,7 @@ torch.manual_seed(0)
 torch.set_num_threads(1)
 torch.set_default_dtype(torch.float64)
 from torch_cases import Classifiers, Modules, StoredRuns, Weights, Workers  # noqa: E402, F401  They share PyTorch's slow import.
+from torch_copy_cases import Copies, Work  # noqa: E402, F401
 
 X = torch.randn(120, 1, 6, 6)
 Y = X[:, 0, :3].sum(2).argmax(1)

@@ -14,6 +14,7 @@ import time
 import traceback
 import unittest
 import unittest.mock
+import warnings
 
 import stakemine as sm
 
@@ -133,6 +134,24 @@ class Processes(unittest.TestCase):
                 run = sm.run(network(Momentum(meeting_in(folder))), workers=executor)
         self.assertEqual(run.digest, sm.run(network()).digest)
 
+    def test_write_their_files_and_start_processes_as_the_script_does(self):
+        class Logging(Momentum):
+            def train(self, t):
+                if not hasattr(self, "log"):
+                    self.log, self.cycle = open(f"{folder}/log", "w"), self  # noqa: SIM115
+                print(multiprocessing.get_start_method(), file=self.log)
+                return super().train(t)
+
+        with tempfile.TemporaryDirectory() as folder:
+            sm.run(network(Logging()), workers=1)
+            lines = pathlib.Path(folder, "log").read_text().split()
+        self.assertEqual(lines, [multiprocessing.get_start_method()] * 30)
+
+    def test_say_why_they_have_ended(self):
+        for end, message in ((sys.exit, r"has called sys.exit\(3\)"), (os._exit, "ended with the status 3")):
+            with self.assertRaisesRegex(sm.RunError, message):
+                sm.run(network(Momentum(lambda t, end=end: end(3))), workers=1)
+
     def test_print_what_the_manual_shows(self):
         manual_examples.check_example(self, "workers.md")
 
@@ -157,7 +176,8 @@ class Processes(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder:
             with self.assertRaisesRegex(sm.RunError, "a worker has ended.*resume=True"):
                 sm.run(network(Momentum(die)), workers=2, out=f"{folder}/run")
-            resumed = sm.run(network(), out=f"{folder}/run", resume=True)
+            with self.assertWarnsRegex(RuntimeWarning, "a change of the code"):
+                resumed = sm.run(network(), out=f"{folder}/run", resume=True)
         self.assertEqual(resumed.digest, sm.run(network()).digest)
 
     def test_that_die_within_an_answer_end_the_run(self):
@@ -211,6 +231,24 @@ class Executors(unittest.TestCase):
             for _ in range(2):
                 self.assertEqual(sm.run(network(task), workers=executor).digest, sm.run(network()).digest)
         self.assertEqual(sum(size > task.data.nbytes for size in sent), 2)
+
+    def test_that_are_closed_or_lack_stakemine_say_so(self):
+        hide = "import sys; sys.modules['stakemine._workers.worker'] = None"
+        with concurrent.futures.ProcessPoolExecutor(1, multiprocessing.get_context("spawn"), exec, (hide,)) as pool:
+            with self.assertRaisesRegex(sm.RunError, "install stakemine .* on all machines"):
+                sm.run(network(), workers=pool)
+        with self.assertRaisesRegex(sm.RunError, "the executor was closed"):
+            sm.run(network(), workers=pool)
+
+    def test_that_do_not_answer_get_a_warning(self):
+        class Silent(concurrent.futures.Executor):
+            def submit(self, function, job):
+                return concurrent.futures.Future()
+
+        with unittest.mock.patch("stakemine._workers.calls._PROBE_PATIENCE_S", 0), warnings.catch_warnings():
+            warnings.simplefilter("error", RuntimeWarning)
+            with self.assertRaisesRegex(RuntimeWarning, "none has answered.*has a free worker"):
+                sm.run(network(), workers=Silent())
 
     def test_are_refused_where_they_cannot_work(self):
         lock = threading.Lock()

@@ -10,7 +10,7 @@ from typing import Any
 
 _USUAL_NAMES = {"acc": "accuracy", "logloss": "loss", "log_loss": "loss"}
 _TESTED = re.compile(r"^(eval|evaluate|evaluation|test|val|valid|validation)_")
-_TRAIN_LOSS = re.compile(r"(train_|training_)?(log_?)?loss")
+_TRAINED = re.compile(r"^(train|training)_")
 
 
 def averaged(replies: Iterable[tuple[float, Mapping[str, Any]]]) -> dict[str, Any]:
@@ -40,11 +40,15 @@ def measures_of(metrics: Mapping[str, Any]) -> tuple[dict[str, float], list[str]
     return measures, [name for name, value in metrics.items() if not _is_number(value)]
 
 
-def train_loss_of(metrics: Mapping[str, Any]) -> dict[str, float]:
-    """The measure `train_loss`, if the replies to the training have one. A loss of their validation is none."""
-    losses = (value for name, value in metrics.items() if _TRAIN_LOSS.fullmatch(_plain(name)))
-    loss = next(filter(_is_number, losses), None)
-    return {} if loss is None else {"train_loss": float(loss)}
+def train_measures_of(metrics: Mapping[str, Any]) -> dict[str, float]:
+    """The numbers in the replies to the training, by their columns. A loss of their validation is no `train_loss`."""
+    measures: dict[str, float] = {}
+    for name, value in metrics.items():
+        if _is_number(value):
+            short = _TRAINED.sub("", _plain(name))
+            column = f"train_{_USUAL_NAMES.get(short, short)}"
+            measures.setdefault(f"train_{_plain(name)}" if column in measures else column, float(value))
+    return measures
 
 
 def _is_number(value: Any) -> bool:

@@ -3,14 +3,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from typing import Any
 
-from .arrays import Layout, flower, refuse
-from .clients import RecordKeys
+from .arrays import refuse
+from .messages import RecordKeys
 
-_AGGREGATING = ("aggregate_train", "aggregate_fit")
-_NOT_CALLED = ("configure_evaluate", "aggregate_evaluate", "evaluate", "start")
+AGGREGATING = ("aggregate_train", "aggregate_fit")
 
 
 def option_of(strategy: Any, name: str, default: Any = None) -> Any:
@@ -20,22 +18,18 @@ def option_of(strategy: Any, name: str, default: Any = None) -> Any:
     return getattr(strategy, name, default)
 
 
-def _own_methods(strategy: Any, names: Sequence[str]) -> list[str]:
-    """Those that the user has written, in the strategy or in one that it wraps."""
+def own_methods(strategy: Any, *names: str) -> list[str]:
+    """Those that the user has written or given as functions, in the strategy or in one that it wraps."""
     if strategy is None:
         return []
     modules = {name: str(getattr(getattr(strategy, name, None), "__module__", "flwr.")) for name in names}
-    inner = _own_methods(getattr(strategy, "strategy", None), names)
+    inner = own_methods(getattr(strategy, "strategy", None), *names)
     return [name for name in names if name in inner or not modules[name].startswith("flwr.")]
-
-
-def unused_methods(strategy: Any) -> list[str]:
-    return _own_methods(strategy, _NOT_CALLED)
 
 
 def may_use_metrics(strategy: Any) -> bool:
     """Whether the next model may depend on the metrics in the replies. Among Flower's own, QFedAvg reads the loss."""
-    return bool(_own_methods(strategy, _AGGREGATING) or option_of(strategy, "train_loss_key"))
+    return bool(own_methods(strategy, *AGGREGATING) or option_of(strategy, "train_loss_key"))
 
 
 def keys_of(strategy: Any) -> RecordKeys:
@@ -53,12 +47,7 @@ def listed_clients(task: Any) -> list[Any] | None:
     return clients
 
 
-def layout_of(task: Any) -> Layout:
-    if task.arrays is not None:
-        return Layout(task.arrays)
-    if (parameters := option_of(task.strategy, "initial_parameters")) is not None:
-        return Layout(flower("common").parameters_to_ndarrays(parameters))
-    first = (listed_clients(task) or [None])[0]
-    if not len(arrays := first.get_parameters({}) if hasattr(first, "get_parameters") else []):
-        refuse("arrays is missing; give the first model as an ArrayRecord, a state dict or a list of arrays")
-    return Layout(arrays)
+def config_functions(task: Any) -> list[Any]:
+    """The user's functions that make the configs for the clients."""
+    in_strategy = (option_of(task.strategy, name) for name in ("on_fit_config_fn", "on_evaluate_config_fn"))
+    return list(filter(callable, (task.train_config, task.evaluate_config, task.node_config, *in_strategy)))

@@ -1,87 +1,62 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Lets a Flower strategy configure and aggregate the rounds. The simulator chooses the miners."""
+"""Calls the strategies of Flower's two interfaces, and copies them."""
 
 from __future__ import annotations
 
 import abc
-import contextlib
-import copy
-import io
-import logging
+import math
 import pickle
 import types
-from collections.abc import Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
-import numpy
-
-from .. import _generators
+from .._state.snapshot import dumps_with, loads_with
 from .arrays import Layout, flower, record_of, refuse
-from .clients import node_of
-from .options import keys_of, option_of
+from .messages import Report, content_of, instruction_to, node_of
+from .nodes import Nodes, Proxy
+from .options import keys_of, option_of, own_methods
 
 if TYPE_CHECKING:
     from numpy.typing import NDArray
 
-    Array = NDArray[Any]
-    Sent = tuple[dict[int, Any], Iterator[list[Array]]]  # the config for each chosen miner, and the different models
+    Model = list[NDArray[Any]]
+    Metrics = Mapping[str, Any]
+    Sent = tuple[dict[int, Any], list[Model]]  # the config for each chosen miner, and the different models
 
-_MOST_QUESTIONS = 3  # A strategy asks for the nodes again only while it waits for more.
+Kind = Literal["train", "evaluate"]
 
 
 class Result(NamedTuple):
     """A miner's reply as the coordinator has received it, after attacks, noise and compression."""
 
     miner: int
-    arrays: list[Array]
-    samples: float
-    metrics: Mapping[str, Any]
+    arrays: Model
+    report: Report
 
 
-@contextlib.contextmanager
-def _quietly(key: int) -> Iterator[None]:
-    """Strategies draw random numbers, and log a few lines in each round."""
-    logger = logging.getLogger("flwr")
-    with _generators.restored():
-        level = logger.level
-        logger.setLevel(max(level, logging.WARNING))
-        _generators.seed(key)
-        try:
-            yield
-        finally:
-            logger.setLevel(level)
-
-
-class _Copies:
+class Copies:
     """Pickles a strategy without its functions and local classes, which all copies share."""
 
     def __init__(self, strategy: Any) -> None:
         self._shared: list[Any] = []
         self._is_complete = False
         try:
-            self.dumps(strategy)
+            self._first = self.dumps(strategy)
         except (pickle.PicklingError, TypeError, AttributeError) as error:
             refuse(f"strategy cannot be copied ({error}); expected one whose attributes can be pickled")
         self._is_complete = True
 
+    def first(self) -> Any:
+        return self.loads(self._first)
+
+    def has_changed(self, strategy: Any) -> bool:
+        return self.dumps(self.first()) != self.dumps(self.loads(self.dumps(strategy)))
+
     def dumps(self, value: Any) -> bytes:
-        copies, out = self, io.BytesIO()
-
-        class Pickler(pickle.Pickler):
-            def persistent_id(self, part: Any) -> int | None:
-                return copies._number_of(part)
-
-        Pickler(out).dump(value)
-        return out.getvalue()
+        return dumps_with(value, self._number_of)
 
     def loads(self, content: bytes) -> Any:
-        shared = self._shared
-
-        class Unpickler(pickle.Unpickler):
-            def persistent_load(self, number: int) -> Any:
-                return shared[number]
-
-        return Unpickler(io.BytesIO(content)).load()
+        return loads_with(content, self._shared)
 
     def _number_of(self, part: Any) -> int | None:
         if not isinstance(part, (types.FunctionType, type)):
@@ -91,200 +66,113 @@ class _Copies:
         return self._shared.index(part) if part in self._shared else None
 
 
-class _Stored(NamedTuple):
-    strategy: Any
-    dtypes: list[Any] | None = None  # A strategy may go on in wider numbers than those of the clients.
-    latest: int = 0  # the round that it has aggregated last
-
-
-class Configured(NamedTuple):
-    """A strategy that has configured all rounds up to `number`, and has aggregated none."""
-
-    number: int
-    state: bytes
-    given: Mapping[str, Any]  # the config that it got in this round
-    left: Mapping[str, Any]  # the same after its changes. Flower passes this one to the next round.
-    configs: Mapping[int, Mapping[str, Any]]  # for each miner that it would choose
-
-
-class Aggregated(NamedTuple):
-    parameters: Array | None
-    state: bytes
-    configs: Mapping[int, Mapping[str, Any]]  # that the strategy would have sent in this round
-    sends_other_model: bool  # whether a miner would have got another model than the shared one
-
-
-class Strategy(abc.ABC):
-    """Its state is an argument, because a rule is also tried on other updates, and each baseline has its own."""
+class Interface(abc.ABC):
+    """Each function gets the copy of the strategy that it calls, and the number of the round."""
 
     def __init__(self, strategy: Any, layout: Layout) -> None:
-        self._layout, self._keys = layout, keys_of(strategy)
-        self._copies = _Copies(strategy)
-        self._first = self._copies.dumps(_Stored(strategy))
-
-    def configure(
-        self, state: bytes, round_number: int, parameters: Array, config: Mapping[str, Any], nodes: Nodes
-    ) -> Configured:
-        """`state` is that of the round before, or empty."""
-        strategy, left = self._copies.loads(state or self._first).strategy, copy.deepcopy(dict(config))
-        with _quietly(nodes.key):
-            configs, _ = self._configure(strategy, round_number, self._layout.arrays(parameters), left, nodes)
-        return Configured(round_number, self._copies.dumps(_Stored(strategy)), config, left, configs)
-
-    def has_changed(self, state: bytes) -> bool:
-        """Whether the strategy has kept anything of the rounds that led to this state."""
-        first, now = (self._copies.loads(one).strategy for one in (self._first, state or self._first))
-        return self._copies.dumps(first) != self._copies.dumps(now)
-
-    def aggregate(
-        self,
-        state: bytes,
-        round_number: int,
-        parameters: Array,
-        config: Mapping[str, Any],
-        nodes: Nodes,
-        results: Sequence[Result],
-    ) -> Aggregated:
-        strategy, dtypes, latest = self._copies.loads(state or self._first)
-        with _quietly(nodes.key):
-            # It also configures the rounds in which it had nothing to aggregate.
-            for number in (*range(latest + 1, round_number), round_number):
-                model, own = self._layout.arrays(parameters, dtypes), copy.deepcopy(dict(config))
-                configs, sent = self._configure(strategy, number, model, own, copy.copy(nodes))
-            differs = not all(_are_alike(model, other) for other in sent)
-            arrays = self._aggregate(strategy, round_number, results)
-        if arrays is None:
-            return Aggregated(None, state, configs, differs)
-        stored = _Stored(strategy, [array.dtype for array in arrays], round_number)
-        return Aggregated(self._layout.flat(arrays), self._copies.dumps(stored), configs, differs)
-
-    def metrics(self, replies: Sequence[tuple[float, Mapping[str, Any]]], key: int) -> Mapping[str, Any]:
-        """What the user's function in the strategy makes of the counts and metrics of the clients' evaluations."""
-        strategy = self._copies.loads(self._first).strategy
-        with _quietly(key):
-            return self._metrics(strategy, replies)
+        self.layout, self.copies, self._keys = layout, Copies(strategy), keys_of(strategy)
 
     @abc.abstractmethod
-    def _metrics(self, strategy: Any, replies: Sequence[tuple[float, Mapping[str, Any]]]) -> Mapping[str, Any]: ...
+    def configure(self, strategy: Any, kind: Kind, number: int, model: Model, config: Any, nodes: Nodes) -> Sent:
+        """What the strategy changes in `config`, a dict, stays there."""
 
     @abc.abstractmethod
-    def _configure(
-        self, strategy: Any, round_number: int, arrays: list[Array], config: dict[str, Any], nodes: Nodes
-    ) -> Sent:
-        """What the strategy changes in `config` stays there."""
+    def aggregate(self, strategy: Any, number: int, results: Sequence[Result]) -> tuple[Model | None, Metrics]: ...
 
     @abc.abstractmethod
-    def _aggregate(self, strategy: Any, round_number: int, results: Sequence[Result]) -> list[Array] | None: ...
+    def aggregate_evaluations(self, strategy: Any, number: int, reports: Mapping[int, Report]) -> Metrics: ...
+
+    @abc.abstractmethod
+    def combine_metrics(self, strategy: Any, number: int, reports: Mapping[int, Report]) -> Metrics:
+        """What the user's function in the strategy makes of the clients' evaluations."""
+
+    def evaluate(self, strategy: Any, number: int, model: Model) -> Metrics | None:
+        """The result of a central evaluation that the user has written as a method."""
+        return None
 
 
-def _are_alike(model: list[Array], other: list[Array]) -> bool:
-    """A strategy may keep its own copy of the model, which differs by rounding."""
-    has_shapes = [array.shape for array in model] == [array.shape for array in other]
-    return has_shapes and all(map(numpy.allclose, model, other))
+class MessageInterface(Interface):
+    """That of flwr.serverapp.strategy."""
 
-
-class _Proxy(NamedTuple):
-    """Stands for a ClientProxy."""
-
-    cid: str
-    node_id: int
-
-
-class Nodes:
-    """Stands for a Grid and for a ClientManager, while a strategy configures one round."""
-
-    def __init__(self, miners: int, key: int) -> None:
-        self.key, self._miners, self._questions = key, miners, 0
-
-    def get_node_ids(self) -> list[int]:
-        self._questions += 1
-        if self._questions > _MOST_QUESTIONS:
-            refuse(f"the strategy waits for more than the {self._miners} miners; lower its min_available_nodes")
-        return list(map(node_of, range(self._miners)))
-
-    def num_available(self) -> int:
-        return self._miners
-
-    def all(self) -> dict[str, _Proxy]:
-        return {proxy.cid: proxy for proxy in self.sample(self._miners)}
-
-    def wait_for(self, *_arguments: Any, **_options: Any) -> bool:
-        return True
-
-    def sample(self, num_clients: int, *_arguments: Any, **_options: Any) -> list[_Proxy]:
-        return [_Proxy(str(node_of(miner)), node_of(miner)) for miner in range(min(num_clients, self._miners))]
-
-
-class MessageStrategy(Strategy):
-    """One of flwr.serverapp.strategy."""
-
-    def _configure(
-        self, strategy: Any, round_number: int, arrays: list[Array], config: dict[str, Any], nodes: Nodes
-    ) -> Sent:
-        record, settings = record_of(self._layout.names, arrays), flower().ConfigRecord(dict(config))
+    def configure(self, strategy: Any, kind: Kind, number: int, model: Model, config: Any, nodes: Nodes) -> Sent:
+        record, settings = record_of(self.layout.names, model), flower().ConfigRecord(dict(config))
         configs, models = {}, {}
-        for message in strategy.configure_train(round_number, record, settings, nodes):
+        for message in getattr(strategy, f"configure_{kind}")(number, record, settings, nodes) or ():
             if set(message.content) != {self._keys.arrays, self._keys.config}:
                 refuse(f"the strategy sends the records {list(message.content)}; expected only a model and a config")
-            if (kind := message.metadata.message_type) not in ("train", "train.default"):
-                refuse(f'the strategy sends messages of the type "{kind}"; expected "train", without an action')
+            if (sent := message.metadata.message_type) not in (kind, f"{kind}.default"):
+                refuse(f'the strategy sends messages of the type "{sent}"; expected "{kind}", without an action')
             configs[message.metadata.dst_node_id - node_of(0)] = dict(message.content[self._keys.config])
             models[id(message.content[self._keys.arrays])] = message.content[self._keys.arrays]
         config.clear()
         config.update(settings)
-        return configs, map(self._layout.arrays_in, models.values())
+        return configs, list(map(self.layout.arrays_in, models.values()))
 
-    def _aggregate(self, strategy: Any, round_number: int, results: Sequence[Result]) -> list[Array] | None:
-        flwr, replies = flower(), []
-        for result in results:
-            numbers = {name: value for name, value in result.metrics.items() if type(value) in (int, float, list)}
-            metrics = flwr.MetricRecord({**numbers, self._keys.samples: result.samples})
-            content = {self._keys.arrays: record_of(self._layout.names, result.arrays), "metrics": metrics}
-            asked = flwr.Message(content=flwr.RecordDict(), dst_node_id=node_of(result.miner), message_type="train")
-            replies.append(flwr.Message(content=flwr.RecordDict(content), reply_to=asked))
-        record, _ = strategy.aggregate_train(round_number, replies)
-        return None if record is None else self._layout.arrays_in(record)
+    def aggregate(self, strategy: Any, number: int, results: Sequence[Result]) -> tuple[Model | None, Metrics]:
+        replies = [
+            self._reply("train", number, miner, report, record_of(self.layout.names, arrays))
+            for miner, arrays, report in results
+        ]
+        record, metrics = strategy.aggregate_train(number, replies)
+        return None if record is None else self.layout.arrays_in(record), dict(metrics or {})
 
-    def _metrics(self, strategy: Any, replies: Sequence[tuple[float, Mapping[str, Any]]]) -> Mapping[str, Any]:
-        combine = option_of(strategy, "evaluate_metrics_aggr_fn")
-        if combine is None or str(getattr(combine, "__module__", "")).startswith("flwr."):  # Flower's takes the mean.
+    def aggregate_evaluations(self, strategy: Any, number: int, reports: Mapping[int, Report]) -> Metrics:
+        replies = [self._reply("evaluate", number, miner, report) for miner, report in reports.items()]
+        return dict(strategy.aggregate_evaluate(number, replies) or {})
+
+    def combine_metrics(self, strategy: Any, number: int, reports: Mapping[int, Report]) -> Metrics:
+        if not own_methods(strategy, "evaluate_metrics_aggr_fn"):  # Flower's takes the mean.
             return {}
-        flwr, count = flower(), self._keys.samples
-        records = [flwr.MetricRecord({**metrics, count: samples}) for samples, metrics in replies]
-        return dict(combine([flwr.RecordDict({"metrics": record}) for record in records], count))
+        contents = [content_of(report, self._keys) for report in reports.values()]
+        return dict(option_of(strategy, "evaluate_metrics_aggr_fn")(contents, self._keys.samples))
+
+    def _reply(self, kind: Kind, number: int, miner: int, report: Report, arrays: Any = None) -> Any:
+        asked = instruction_to(miner, kind, number, {})
+        return flower().Message(content=content_of(report, self._keys, arrays), reply_to=asked)
 
 
-class FitStrategy(Strategy):
-    """One of flwr.server.strategy."""
+class FitInterface(Interface):
+    """That of flwr.server.strategy."""
 
-    def _configure(
-        self, strategy: Any, round_number: int, arrays: list[Array], config: dict[str, Any], nodes: Nodes
-    ) -> Sent:
-        common = flower("common")
-        chosen = strategy.configure_fit(round_number, common.ndarrays_to_parameters(arrays), nodes)
-        configs = {proxy.node_id - node_of(0): {**config, **instruction.config} for proxy, instruction in chosen}
+    def configure(self, strategy: Any, kind: Kind, number: int, model: Model, config: Any, nodes: Nodes) -> Sent:
+        common, method = flower("common"), strategy.configure_fit if kind == "train" else strategy.configure_evaluate
+        chosen = method(number, common.ndarrays_to_parameters(model), nodes) or ()
+        configs = {proxy.partition_id: {**config, **instruction.config} for proxy, instruction in chosen}
         models = {id(instruction.parameters): instruction.parameters for _, instruction in chosen}
-        return configs, map(common.parameters_to_ndarrays, models.values())
+        return configs, list(map(common.parameters_to_ndarrays, models.values()))
 
-    def _aggregate(self, strategy: Any, round_number: int, results: Sequence[Result]) -> list[Array] | None:
+    def aggregate(self, strategy: Any, number: int, results: Sequence[Result]) -> tuple[Model | None, Metrics]:
         common, replies = flower("common"), []
-        for result in results:
-            parameters, node = common.ndarrays_to_parameters(result.arrays), node_of(result.miner)
-            reply = common.FitRes(common.Status(common.Code.OK, ""), parameters, result.samples, dict(result.metrics))
-            replies.append((_Proxy(str(node), node), reply))
-        parameters, _ = strategy.aggregate_fit(round_number, replies, [])
-        return None if parameters is None else list(common.parameters_to_ndarrays(parameters))
+        for miner, arrays, report in results:
+            status, parameters = common.Status(common.Code.OK, ""), common.ndarrays_to_parameters(arrays)
+            replies.append((Proxy.of(miner), common.FitRes(status, parameters, report.samples, dict(report.metrics))))
+        parameters, metrics = strategy.aggregate_fit(number, replies, [])
+        return None if parameters is None else list(common.parameters_to_ndarrays(parameters)), dict(metrics or {})
 
-    def _metrics(self, strategy: Any, replies: Sequence[tuple[float, Mapping[str, Any]]]) -> Mapping[str, Any]:
+    def aggregate_evaluations(self, strategy: Any, number: int, reports: Mapping[int, Report]) -> Metrics:
+        common, replies = flower("common"), []
+        for miner, report in reports.items():
+            status, metrics = common.Status(common.Code.OK, ""), dict(report.metrics)
+            reply = common.EvaluateRes(status, metrics.get("loss", math.nan), report.samples, metrics)
+            replies.append((Proxy.of(miner), reply))
+        return _with_loss(strategy.aggregate_evaluate(number, replies, [])) or {}
+
+    def combine_metrics(self, strategy: Any, number: int, reports: Mapping[int, Report]) -> Metrics:
         combine = option_of(strategy, "evaluate_metrics_aggregation_fn")
-        return {} if combine is None else dict(combine([(samples, dict(metrics)) for samples, metrics in replies]))
+        return {} if combine is None else dict(combine([(one.samples, dict(one.metrics)) for one in reports.values()]))
+
+    def evaluate(self, strategy: Any, number: int, model: Model) -> Metrics | None:
+        return _with_loss(strategy.evaluate(number, flower("common").ndarrays_to_parameters(model)))
 
 
-def strategy_of(strategy: Any, layout: Layout) -> Strategy:
-    if (
-        isinstance(strategy, type)
-        or not hasattr(strategy, "aggregate_train")
-        and not hasattr(strategy, "aggregate_fit")
-    ):
+def _with_loss(found: Any) -> Metrics | None:
+    if found is None:
+        return None
+    loss, metrics = found
+    return dict(metrics or {}) | ({} if loss is None else {"loss": loss})
+
+
+def interface_of(strategy: Any, layout: Layout) -> Interface:
+    if isinstance(strategy, type) or not any(hasattr(strategy, name) for name in ("aggregate_train", "aggregate_fit")):
         refuse(f"strategy is {strategy!r}; expected a strategy of Flower, such as FedAvg()")
-    return (MessageStrategy if hasattr(strategy, "aggregate_train") else FitStrategy)(strategy, layout)
+    return (MessageInterface if hasattr(strategy, "aggregate_train") else FitInterface)(strategy, layout)

@@ -24,6 +24,7 @@ def disagreements(working: WorkingModule, model: Any, reported: Mapping[str, Any
     if working.test_rows is None:
         return []
     dtype = trainable(model)[0].dtype
+    working.take_parameters_of(model)
     try:
         plain = _plain_figures(working, copy_of(model), dtype)
     except RuntimeError as error:

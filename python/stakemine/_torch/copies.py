@@ -15,6 +15,7 @@ import torch
 from torch.overrides import TorchFunctionMode
 
 from .._arrays import checksum
+from .rebinding import Rebinding
 
 if TYPE_CHECKING:
     from numpy.typing import NDArray
@@ -39,14 +40,47 @@ def _copy_computed_tensors(function: Any, args: Any, options: Any) -> Any:
 
 
 def copy_of(module: Any) -> Any:
-    """A deep copy that can be trained. In that of a scripted or traced module, parameters would get no gradients."""
+    return copy_with_loss(module, None)[0]
+
+
+def copy_with_loss(module: Any, loss: Any) -> tuple[Any, Any]:
+    """A deep copy that can be trained, and the loss. Their functions and hooks refer to the copy."""
+    originals = [module, loss] if isinstance(loss, torch.nn.Module) else [module]
     with Intercepted(_copy_computed_tensors):
-        copied = copy.deepcopy(module)
-    for original, parameter in zip(module.parameters(), copied.parameters()):
-        if not parameter.is_leaf:
-            parameter.detach_()
-        parameter.requires_grad_(original.requires_grad)
-    return copied
+        copies = copy.deepcopy(originals)
+    pairs = [pair for old, new in zip(originals, copies) for pair in zip(_members_of(old), _members_of(new))]
+    rebound = Rebinding({id(old): new for old, new in pairs})
+    for old, new in {id(old): (old, new) for old, new in pairs}.values():
+        if isinstance(new, torch.Tensor):
+            if not new.is_leaf:  # In the copy of a scripted or traced module, it would get no gradient.
+                new.detach_()
+            new.requires_grad_(old.requires_grad and old.is_leaf)
+            add_hooks(new, rebound(hooks_of(old)))
+        elif not isinstance(new, torch.jit.ScriptModule):
+            vars(new).update(rebound.changes_in(vars(new)))
+    return copies[0], rebound(loss)
+
+
+def _members_of(module: Any) -> list[Any]:
+    return [*module.modules(), *module.parameters(), *module.buffers()]
+
+
+def hooks_of(tensor: Any) -> list[tuple[str, Any]]:
+    """The hooks on its gradient, each with the method that registers it. Neither a copy nor a pickle has them."""
+    kinds = {"register_hook": "_backward_hooks", "register_post_accumulate_grad_hook": "_post_accumulate_grad_hooks"}
+    return [(method, hook) for method, name in kinds.items() for hook in (getattr(tensor, name, None) or {}).values()]
+
+
+def add_hooks(tensor: Any, hooks: list[tuple[str, Any]]) -> None:
+    for method, hook in hooks if tensor.requires_grad else ():
+        getattr(tensor, method)(hook)
+
+
+def take_hooks(tensor: Any) -> list[tuple[str, Any]]:
+    hooks = hooks_of(tensor)
+    if tensor._backward_hooks:  # PyTorch would warn that a pickle loses them.
+        tensor._backward_hooks.clear()
+    return hooks
 
 
 def in_precision(module: Any, dtype: Any) -> Any:

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import contextlib
+import math
 from collections.abc import Callable, Iterator
 from typing import Any
 
@@ -17,9 +18,17 @@ def count_flops(work: Callable[[], object]) -> int:
     except ImportError:
         work()
         return 0
-    with _without_fused_kernels(), FlopCounterMode(display=False) as counter:
+    formulas = {torch.ops.aten.convolution_backward: _convolution_gradients}
+    with _without_fused_kernels(), FlopCounterMode(display=False, custom_mapping=formulas) as counter:
         work()
     return int(counter.get_total_flops())
+
+
+def _convolution_gradients(outputs: Any, inputs: Any, weights: Any, *options: Any, **_results: Any) -> int:
+    """Gets shapes. Each of the two gradients has the products of the convolution; PyTorch's formula ignores groups."""
+    is_transposed, wanted = options[4], options[7]
+    rows, _, *positions = inputs if is_transposed else outputs
+    return int(2 * rows * math.prod(positions) * math.prod(weights) * sum(wanted[:2]))
 
 
 def multiplied_parameters(module: Any) -> int:

@@ -14,7 +14,7 @@ import numpy
 import torch
 from torch.nn import functional
 
-from .copies import Intercepted, copy_of, in_precision
+from .copies import Intercepted, in_precision
 from .outputs import Path, Scores, map_tensors, tensors_in
 
 if TYPE_CHECKING:
@@ -49,8 +49,8 @@ class Loss:
     """A user's loss, or cross entropy. `fit` must see a first batch before the loss is used."""
 
     def __init__(self, function: Measure | None, device: Any, dtype: Any) -> None:
-        if isinstance(function, torch.nn.Module):  # It may have weights of classes.
-            function = in_precision(copy_of(function), dtype).to(device)
+        if isinstance(function, torch.nn.Module):  # It is a copy, and may have weights of classes.
+            function = in_precision(function, dtype).to(device)
         self.function = function
         inner = function.func if isinstance(function, functools.partial) else function
         # PyTorch's own losses take one tensor. A user's function gets all that the module returns.

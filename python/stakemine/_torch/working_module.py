@@ -6,8 +6,7 @@ from __future__ import annotations
 import contextlib
 import copy
 import math
-import numbers
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 import numpy
@@ -15,9 +14,23 @@ import torch
 
 from .. import _generators
 from .._errors import ConfigError
-from .copies import checksum_of, copy_of, flat, in_precision, layers_kept_in_evaluation, trainable, untrained
+from .._state.reach import Reach
+from .copies import (
+    add_hooks,
+    checksum_of,
+    copy_with_loss,
+    flat,
+    hooks_of,
+    in_precision,
+    layers_kept_in_evaluation,
+    take_hooks,
+    trainable,
+    untrained,
+)
+from .first_step import FirstStep
 from .flops import count_flops, multiplied_parameters
-from .loss import Loss, is_binary
+from .loss import Loss
+from .options import LOSSES_OF_SCORES, name_of, notes_on_precision
 from .outputs import Scores, first_of_two, joined, map_tensors, tensors_in
 from .probe import (
     Buffer,
@@ -37,7 +50,6 @@ from .stored import signature_of, take_stored_buffers
 if TYPE_CHECKING:
     from numpy.typing import NDArray
 
-    from .._arrays import Arrays
     from .._torch_model import TorchModel
     from .in_workers import ModuleInWorkers
 
@@ -47,18 +59,6 @@ _MOST_EVALUATED_ROWS = 512
 _MOST_EVALUATED_NUMBERS = 2**24  # in the inputs or outputs of a batch
 _FLOPS_PER_PARAMETER = 6
 _FIRST_BATCH = 2  # Batch normalisation needs more than one row.
-# The names of PyTorch's functions and classes.
-_LOSSES_OF_NUMBERS = {
-    "mse_loss",
-    "MSELoss",
-    "l1_loss",
-    "L1Loss",
-    "smooth_l1_loss",
-    "SmoothL1Loss",
-    "huber_loss",
-    "HuberLoss",
-}
-_LOSSES_OF_SCORES = {"cross_entropy", "CrossEntropyLoss"}
 
 
 class Given(NamedTuple):
@@ -77,41 +77,6 @@ class Sample(NamedTuple):
     class_counts: Array
 
 
-def _name_of(function: Any) -> str:
-    return "cross_entropy" if function is None else str(getattr(function, "__name__", type(function).__name__))
-
-
-def check_options(model: TorchModel) -> None:
-    """Refuses what is wrong whatever the data are."""
-    if not isinstance(model.module, torch.nn.Module):
-        refuse(f"module is a {type(model.module).__name__}; expected a torch.nn.Module")
-    if not any(parameter.requires_grad and parameter.numel() for parameter in model.module.parameters()):
-        refuse("the module has no trainable parameter; expected one with requires_grad")
-    if any(parameter.is_complex() for parameter in model.module.parameters()):
-        refuse("the module has complex parameters; expected real ones")
-    if model.loss is not None and not callable(model.loss):
-        refuse("loss is no function; expected loss(outputs, targets)")
-    if not isinstance(model.metrics, Mapping) or not all(
-        isinstance(name, str) and name.isidentifier() and callable(metric) for name, metric in model.metrics.items()
-    ):
-        refuse("metrics is not legal; expected a dict of functions whose names are letters, digits and underscores")
-    if model.flops is not None and not (isinstance(model.flops, numbers.Real) and 0 <= model.flops < math.inf):
-        refuse(f"flops is {model.flops!r}; expected a finite number >= 0")
-    if model.predicts not in (None, "classes", "numbers"):
-        refuse(f'predicts is {model.predicts!r}; expected "classes" or "numbers"')
-
-
-def precision_of(model: TorchModel) -> str:
-    return "float64" if any(parameter.dtype == torch.float64 for parameter in trainable(model.module)) else "float32"
-
-
-def suggested_target(model: TorchModel, arrays: Arrays | None) -> str | None:
-    """What the model predicts, if its options say so."""
-    if model.predicts or _name_of(model.loss) in _LOSSES_OF_NUMBERS:
-        return model.predicts or "numbers"
-    return "classes" if arrays is not None and arrays._has_binary_targets() and is_binary(model.loss) else None
-
-
 class WorkingModule:
     """Before each call, the compiled half writes the parameters into `parameter_arrays`. Arguments are flat copies."""
 
@@ -120,12 +85,17 @@ class WorkingModule:
         self.name = type(model.module).__name__
         self.dtype = getattr(torch, precision)
         self._predicts, self._precision = predicts, precision
-        self._module = in_precision(copy_of(model.module), self.dtype)
+        self._original: TorchModel | None = model  # with which the first step is compared
+        module, loss = copy_with_loss(model.module, model.loss)
+        self._module = in_precision(module, self.dtype)
+        # Seeding the generators of Python and NumPy takes as long as a small module's step.
+        packages = Reach([module, loss, *map(hooks_of, module.parameters())]).packages
+        self._has_own_code = not packages <= {"torch", "builtins", "collections"}
         self._kept_in_evaluation = layers_kept_in_evaluation(self._module)
         self._is_training: bool | None = None
         self._parameters = trainable(self._module)
         self._device = self._parameters[0].device
-        self.loss = Loss(model.loss, self._device, self.dtype)
+        self.loss = Loss(loss, self._device, self.dtype)
         self._views = [(parameter, parameter.detach().cpu().contiguous()) for parameter in self._parameters]
         self.parameter_arrays = [view.numpy() for _, view in self._views]
         self._copied = self._views  # the parameters that need the values of their arrays before each call
@@ -134,7 +104,7 @@ class WorkingModule:
             refuse(f"the module has parameters that are not finite in {precision}; initialise them")
         options = (list(model.metrics), model.input_shape, model.flops, predicts)
         self.checksum = f"{checksum_of(options, self._module, model.loss)}-{signature_of(model.module)}"
-        self.notes = _notes_on_precision(model, precision)  # They become warnings.
+        self.notes = notes_on_precision(model, precision)  # They become warnings.
         self.is_private = False  # whether the run has "privacy"
         self.protects_records = False  # whether its unit is the record
         self.workers: ModuleInWorkers | None = None
@@ -145,6 +115,8 @@ class WorkingModule:
         self._sample: Sample | None = None
         self._x_shape: tuple[int, ...] = ()
         self._needs_two_rows = False
+        self.skips_parameters = False  # whether some batches use a parameter, and others do not
+        self._used: list[bool] = []  # by the latest batch
         self._changing: list[tuple[Any, str]] = []  # the layer and the name of each buffer that training changes
         self._constant: list[tuple[str, Any, str, Any, int]] = []  # of the others also the tensor and its version
         self._taken: list[str] = []  # the buffers to which a stored model has given other values
@@ -154,13 +126,16 @@ class WorkingModule:
         assert self.facts is not None
         model = copy.copy(self.model)
         model.flops, model.metrics = self.facts.flops_per_row, {}
+        model.module, model.loss = copy_with_loss(model.module, model.loss)
+        hooks = list(map(take_hooks, model.module.parameters()))
         arguments = (model, self.given, self._predicts, self._precision)
-        return _tried_module, (arguments, self.is_private, self._sample)
+        return _tried_module, (arguments, hooks, self.is_private, self._sample)
 
     def start_from(self, file: str) -> None:
         """The compiled half reads the parameters of the stored model."""
         given, self.model = self.model.module, copy.copy(self.model)
-        self.model.module = copy_of(given)  # Workers and `run.model` need the stored buffers too.
+        # Workers and `run.model` need the stored buffers too.
+        self.model.module, self.model.loss = copy_with_loss(given, self.model.loss)
         self.notes += take_stored_buffers(file, given, (self._module, self.model.module))
         taken = untrained(self.model.module)
         self._taken += [name for name, tensor in untrained(given).items() if not are_equal(tensor, taken[name])]
@@ -184,7 +159,11 @@ class WorkingModule:
         for name, layer, key, tensor, version in self._constant:
             if getattr(layer, key) is not tensor or tensor._version != version:
                 refuse(f'training has changed the buffer "{name}"; expected that the first batch changes it too')
-        return self._take_gradients(), flat([getattr(layer, key) for layer, key in self._changing])
+        gradients = self._take_gradients()
+        used = [gradient is not None for gradient in gradients]
+        self.skips_parameters |= self._used not in ([], used)
+        self._used = used
+        return gradients, flat([getattr(layer, key) for layer, key in self._changing])
 
     def evaluate(self, x: Array, y: Array, buffers: Array, class_weights: Array | None) -> tuple[float, int, float]:
         """The sums over the rows of the loss, of the correct classes, and of the mean squared error."""
@@ -225,6 +204,11 @@ class WorkingModule:
             return module(inputs), len(inputs)
         return map_tensors(first_of_two, module(torch.cat([inputs, inputs]))), 1
 
+    def take_parameters_of(self, module: Any) -> None:
+        """A penalty in the loss reads the parameters of this copy."""
+        for own, other in zip(self._parameters, trainable(module)):
+            own.detach().copy_(other.detach())
+
     def split(self, values: Array) -> tuple[Array, dict[str, Array]]:
         """Divides the final values of a run into its parameters and its buffers."""
         end = len(self.initial)
@@ -247,7 +231,9 @@ class WorkingModule:
 
     @contextlib.contextmanager
     def seeded(self, seed: int) -> Iterator[None]:
-        with _generators.lock:
+        with _generators.restored() if self._has_own_code else _generators.lock:
+            if self._has_own_code:
+                _generators.seed(seed)
             if self._device.type != "cpu":
                 with torch.random.fork_rng([self._device], device_type=self._device.type):
                     torch.manual_seed(seed)
@@ -335,6 +321,7 @@ class WorkingModule:
         no_buffers = numpy.empty(0)
         with self._computing(no_buffers, is_training=True):
             self._training_scores = self._fit_loss(x, y, sample)
+            self._compare_first_step(x, y)
             flops = self._count_flops(x, y)
             changed = changed_tensors(self._module, before, lambda module: module(self.inputs(x)))
             if changes_its_parameters(self._module, lambda module: module(self.inputs(x))):
@@ -350,12 +337,13 @@ class WorkingModule:
             self.scores = self._find_scores(outputs, targets, sample)
             size = outputs.numel() if isinstance(outputs, torch.Tensor) else 0
             measures_error = targets.is_floating_point() and size == targets.numel()
-            measures_error = measures_error and _name_of(self.model.loss) not in _LOSSES_OF_SCORES
+            measures_error = measures_error and name_of(self.model.loss) not in LOSSES_OF_SCORES
             measures_error = measures_error and self.loss.wants_targets(outputs, targets)
             self._check_metrics(outputs, targets, measures_error=measures_error)
             self._needs_two_rows = needs_two_rows(
                 self._module, self.inputs(x), outputs, protects_records=self.protects_records
             )
+        self._take_gradients()  # A loss that was tried may have left those of its penalty.
         numbers = max(x.size, sum(tensor.numel() for _, tensor in tensors_in(outputs)))
         evaluated_rows = min(_MOST_EVALUATED_ROWS, max(1, _MOST_EVALUATED_NUMBERS * _FIRST_BATCH // numbers))
         buffers = self._sort_buffers(before, changed)
@@ -365,6 +353,13 @@ class WorkingModule:
                 "its model later, use the module of the earlier run"
             )
         return Facts(buffers, list(self.model.metrics), measures_error, flops, evaluated_rows)
+
+    def _compare_first_step(self, x: Array, y: Array) -> None:
+        if self._original is not None:
+            step = FirstStep(
+                self.loss, self._training_scores, self.inputs(x), lambda out: self.targets(y, out), self.seeded
+            )
+            self.notes += step.compare(self._original.module, self._original.loss)
 
     def _find_scores(self, outputs: Any, labels: Any, sample: Sample) -> Scores | None:
         if not self.has_classes:
@@ -450,19 +445,10 @@ class WorkingModule:
         return buffers
 
 
-def _tried_module(arguments: tuple[Any, ...], is_private: bool, sample: Sample) -> WorkingModule:
+def _tried_module(arguments: tuple[Any, ...], hooks: list[Any], is_private: bool, sample: Sample) -> WorkingModule:
+    for parameter, own in zip(arguments[0].module.parameters(), hooks):
+        add_hooks(parameter, own)
     working = WorkingModule(*arguments)
-    working.is_private = is_private
+    working.is_private, working._original = is_private, None
     working.inspect(*sample)
     return working
-
-
-def _notes_on_precision(model: TorchModel, precision: str) -> list[str]:
-    short = [one.dtype for one in trainable(model.module) if one.dtype in (torch.float16, torch.bfloat16)]
-    if not short:
-        return []
-    name = str(short[0]).removeprefix("torch.")
-    return [
-        f"/task/model: the module has parameters in {name}, but the run computes and sends them in {precision}, which "
-        f'takes more bytes; to send updates in {name}, set /exchange/compression to [{{"type": "cast", "to": "{name}"}}]'
-    ]

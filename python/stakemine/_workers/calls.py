@@ -6,21 +6,26 @@ from __future__ import annotations
 import concurrent.futures
 import contextlib
 import itertools
+import math
 import os
 import pickle
 import threading
+import time
 import uuid
 import warnings
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
+from .. import _core
 from .._errors import ConfigError, RunError
-from .worker import Job, Reply, Settings, serve
+from .processes import ProcessEnded, Processes
+from .worker import Job, Reply, Settings, packed
 
 _MOST_PROCESSES = 1024
 _MOST_CALLS = 256  # that are under way at once if the size of an executor is not known
 _LONGEST_WAIT_S = 0.05  # until it is checked whether the run was stopped
 _DELIVERY_WAIT_S = 1  # until a call that waits for shared values tries another worker
+_PROBE_PATIENCE_S, _PATIENCE_S = 15.0, 30.0  # until the user hears of a wait
 
 _Wish = tuple[str, tuple[int, ...]]  # a worker, and the keys of the values that it lacks
 
@@ -36,7 +41,7 @@ class _Abandoned(Exception):
 class Workers:
     """An executor, and the values that a run shares with its workers. Any thread may make calls."""
 
-    def __init__(self, executor: concurrent.futures.Executor) -> None:
+    def __init__(self, executor: concurrent.futures.Executor, patience_s: float) -> None:
         # A second call waits for each worker, so that it has work while its answer travels.
         self.calls_at_once: int = 2 * getattr(executor, "_max_workers", _MOST_CALLS // 2)
         self.has_run_failed: Callable[[], bool] = bool  # The compiled half replaces it.
@@ -47,6 +52,20 @@ class Workers:
         self._deliveries: dict[_Wish, concurrent.futures.Future[Reply]] = {}  # that are under way
         self._delivered: dict[_Wish, int] = {}  # Jobs with a lower number were sent before the delivery had ended.
         self._is_stopped = False
+        self._last_reply, self._patience_s = time.monotonic(), patience_s
+        self._remedy = "a miner may need that long; if not, check that the executor still has workers"
+
+    def probe(self) -> None:
+        """Returns when a worker has answered, with the same release of stakemine."""
+        usual = self._patience_s, self._remedy
+        self._patience_s = _PROBE_PATIENCE_S
+        self._remedy = "the run begins when one answers; check that the executor has a free worker"
+        self.call(int, ())
+        self._patience_s, self._remedy = usual
+
+    def outlive_the_run(self) -> None:
+        """Allows calls after the compiled half has returned."""
+        self.has_run_failed, self._is_stopped = bool, False
 
     def share(self, value: object, place: str) -> int:
         """Returns a key for `call`. A worker gets the value only when it first needs it."""
@@ -106,17 +125,29 @@ class Workers:
             raise _Abandoned
 
     def _submit(self, job: Job) -> concurrent.futures.Future[Reply]:
+        content = packed(job._replace(number=next(self._numbers)))
         with _reporting_lost_workers():
-            return self._executor.submit(serve, job._replace(number=next(self._numbers)))
+            return self._executor.submit(pickle.loads, content)
+
+    def _report_a_long_wait(self, began: float) -> None:
+        with self._lock:
+            waited_s = time.monotonic() - max(began, self._last_reply)
+            if waited_s < self._patience_s:
+                return
+            self._patience_s *= 4
+        warnings.warn(f"workers: none has answered for {waited_s:.0f} s; {self._remedy}", RuntimeWarning, stacklevel=1)
 
     def _wait(self, future: concurrent.futures.Future[Reply]) -> Reply:
+        began = time.monotonic()
         try:
             while not concurrent.futures.wait([future], _LONGEST_WAIT_S).done and not future.cancelled():
                 self._check_that_the_run_goes_on()
+                self._report_a_long_wait(began)
         except BaseException:
             with contextlib.suppress(Exception):
                 future.cancel()
             raise
+        self._last_reply = time.monotonic()
         with _reporting_lost_workers():
             return future.result()
 
@@ -127,12 +158,18 @@ def _reporting_lost_workers() -> Iterator[None]:
     try:
         yield
     except ImportError as error:
-        raise RunError(f"workers: {error}; install stakemine and cloudpickle on all machines") from error
+        remedy = f"install stakemine {_core.version} and cloudpickle on all machines"
+        raise RunError(f"workers: {error}; {remedy}") from error
     except Exception as error:
-        raise RunError(
-            f"workers: a worker has ended or cannot be reached ({type(error).__name__}), as when it is killed for lack "
-            "of memory; if the run has `out`, continue it with resume=True"
-        ) from error
+        name = type(error).__name__
+        if isinstance(error, (concurrent.futures.BrokenExecutor, EOFError)) or name == "KilledWorker":  # Dask's
+            cause = f"a worker has ended ({name}), as when it is killed for lack of memory"
+        elif isinstance(error, ProcessEnded):
+            cause = f"a worker has ended {error}"
+        else:
+            said = ": ".join([name, *str(error).splitlines()[:1]])
+            cause = f"the executor was closed, or cannot be reached ({said}); give an open one"
+        raise RunError(f"workers: {cause}; if the run has `out`, continue it with resume=True") from error
 
 
 @contextlib.contextmanager
@@ -152,10 +189,10 @@ def started(workers: object) -> Iterator[Workers]:
     except ImportError:
         raise ConfigError(["workers: needs the package cloudpickle; install it: pip install cloudpickle"]) from None
     if isinstance(workers, concurrent.futures.Executor):
-        yield Workers(workers)
+        given = Workers(workers, _PATIENCE_S)
+        given.probe()
+        yield given
         return
-    from .processes import Processes
-
     threads, cores = Settings.of_this_process().torch_threads or 1, len(os.sched_getaffinity(0))
     if threads > 1 and count * threads > cores:
         warnings.warn(
@@ -167,6 +204,6 @@ def started(workers: object) -> Iterator[Workers]:
     processes = Processes(count)
     try:
         processes.start()
-        yield Workers(processes)
+        yield Workers(processes, math.inf)  # The end of such a process is noticed at once.
     finally:
         processes.end()

@@ -67,6 +67,20 @@ class Reply(NamedTuple):
     traceback: str = ""  # of the exception
 
 
+class _Served(NamedTuple):
+    job: Job
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return serve, (self.job,)
+
+
+def packed(job: Job) -> bytes:
+    """Unpickling the result serves the job. So a worker without stakemine fails in the call, where we hear of it."""
+    import cloudpickle
+
+    return bytes(cloudpickle.dumps(_Served(job)))
+
+
 def serve(job: Job) -> Reply:
     import cloudpickle
 
@@ -84,6 +98,9 @@ def serve(job: Job) -> Reply:
                 job.settings.apply()  # Reading the value may have imported PyTorch.
             result = job.function(*(values[key] for key in job.shared), *job.arguments)
             return Reply(worker, job.number, content=cloudpickle.dumps(result))
+        except SystemExit as error:
+            ended = RunError(f"workers: your code has called sys.exit({error.code!r}); raise an exception instead")
+            return Reply(worker, job.number, content=pickle.dumps(ended), traceback=traceback.format_exc())
         except Exception as error:
             try:
                 content = cloudpickle.dumps(error)

@@ -6,6 +6,8 @@ import types
 
 import numpy as np
 
+from .supercore.task_identity import TaskIdentity
+
 
 class Array:
     def __init__(self, values):
@@ -50,10 +52,13 @@ class Error:
 
 
 class Message:
-    def __init__(self, content=None, dst_node_id=0, message_type="", *, error=None, reply_to=None):
+    def __init__(self, content=None, dst_node_id=0, message_type="", *, error=None, reply_to=None, group_id=""):
+        if reply_to is None and None in vars(TaskIdentity).values():
+            raise RuntimeError("TaskIdentity is not set")
         self.content, self.error = content, error
         source = reply_to.metadata.dst_node_id if reply_to else 0
         self.metadata = types.SimpleNamespace(dst_node_id=dst_node_id, src_node_id=source, message_type=message_type)
+        self.metadata.group_id = group_id
 
     def has_error(self):
         return self.error is not None

@@ -37,6 +37,9 @@ class ClientApp:
 
 
 def _ask(client, message):
+    if message.metadata.message_type == "get_properties":
+        found = ConfigRecord(client.get_properties(message.content["getpropertiesins.config"]))
+        return Message(RecordDict({"getpropertiesres.properties": found}), reply_to=message)
     name = "fit" if message.metadata.message_type == "train" else "evaluate"
     arrays, config = message.content[f"{name}ins.parameters"].to_numpy_ndarrays(), message.content[f"{name}ins.config"]
     first, count, metrics = getattr(client, name)(arrays, config)

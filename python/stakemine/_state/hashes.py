@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Hashes the code and the settings of the Python objects in a config."""
+
+from __future__ import annotations
+
+import functools
+import hashlib
+import numbers
+import os
+import types
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+import numpy
+
+from .._arrays import Arrays
+from . import source
+from .reach import Reach
+
+_DEEPEST, _MOST_ITEMS, _MOST_NUMBERS = 4, 1000, 100_000  # What exceeds these is compared by its beginning.
+_PLAIN = (type(None), numbers.Number, str, bytes, os.PathLike, range)
+
+
+def hashes_of(values: Mapping[str, Any]) -> dict[str, str]:
+    """A hash for each part, by a name for users. `values` are parts of configs, by JSON pointer."""
+    parts: dict[str, list[Any]] = {}
+    for pointer, value in values.items():
+        for place, found in _objects_in(value, pointer):
+            for name, part in _parts_of(found):
+                parts.setdefault(f"{name} at {place}", []).append(part)
+    return {name: hashlib.sha256(repr(part).encode()).hexdigest()[:16] for name, part in parts.items()}
+
+
+def _objects_in(value: Any, pointer: str) -> Iterator[tuple[str, Any]]:
+    if isinstance(value, (Mapping, list, tuple)):
+        for key, item in value.items() if isinstance(value, Mapping) else enumerate(value):
+            yield from _objects_in(item, f"{pointer}/{key}")
+    elif not isinstance(value, (*_PLAIN, Arrays)) and not hasattr(value, "tolist"):
+        yield pointer.removesuffix("/type"), value
+
+
+def _parts_of(value: Any) -> Iterator[tuple[str, Any]]:
+    attributes = _attributes_of(value)
+    is_ours = source.package_of(type(value)) == "stakemine"
+    reach = Reach(attributes.values() if is_ours or isinstance(value, types.ModuleType) else [value])
+    yield "the code", sorted({repr(_code_of(function)) for function in reach.functions})
+    for name, setting in (*attributes.items(), *reach.variables):
+        if (plain := _plain(setting, _DEEPEST)) is not None:
+            yield f"`{name}`", plain
+
+
+def _code_of(function: types.FunctionType) -> Any:
+    code = [(one.co_code, one.co_names, _plain(one.co_consts, 2)) for one in source.nested_code(function.__code__)]
+    return code, _plain([function.__defaults__, function.__kwdefaults__], 2)
+
+
+def _attributes_of(value: Any) -> dict[str, Any]:
+    if isinstance(value, functools.partial):
+        return {"arguments": value.args, **value.keywords}
+    value = value.__self__ if isinstance(value, types.MethodType) else value
+    holders = [*filter(source.is_own, reversed(type(value).__mro__)), value]
+    named = (item for holder in holders for item in getattr(holder, "__dict__", {}).items())
+    return {name: part for name, part in named if not name.startswith("__")}
+
+
+def _plain(value: Any, depth: int) -> Any:
+    """What is equal in each process that runs the same script; None for all else."""
+    if isinstance(value, _PLAIN):
+        return value
+    if isinstance(value, numpy.ndarray) and not value.dtype.hasobject:
+        return value.shape, hashlib.sha256(value.flat[:_MOST_NUMBERS].tobytes()).digest()
+    if depth == 0 or isinstance(value, (type, types.FunctionType)) or hasattr(type(value), "named_modules"):
+        return None
+    if isinstance(value, (list, tuple)):
+        return [_plain(item, depth - 1) for item in value[:_MOST_ITEMS]]
+    if isinstance(value, dict):
+        return [(_plain(key, 1), _plain(value[key], depth - 1)) for key in list(value)[:_MOST_ITEMS]]
+    if source.is_own(type(value)) or source.package_of(type(value)) in ("flwr", "types", "argparse"):
+        return type(value).__name__, _plain(_attributes_of(value), depth)
+    return None

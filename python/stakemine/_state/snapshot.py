@@ -1,0 +1,58 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Remembers the content of all that some objects can reach, so that changes can be taken out and put back."""
+
+from __future__ import annotations
+
+import io
+import pickle
+from collections.abc import Callable, Sequence
+from typing import Any
+
+from .places import Missing, Values
+from .reach import Reach
+
+Changes = dict[int, Values]  # by the index of the place
+
+
+class Snapshot:
+    def __init__(self, reach: Reach) -> None:
+        self.reach = reach
+        self.first = [place.read() for place in reach.places]
+
+    def changes(self, places: int | None = None) -> Changes:
+        """Of all places, or of this many first ones."""
+        pairs = enumerate(zip(self.reach.places[:places], self.first))
+        return {index: changed for index, (place, first) in pairs if (changed := place.changes_since(first))}
+
+    def before(self, changes: Changes) -> Changes:
+        return {at: {key: self.first[at].get(key, Missing.VALUE) for key in keys} for at, keys in changes.items()}
+
+    def write(self, changes: Changes) -> None:
+        for index, values in changes.items():
+            for key, value in values.items():
+                self.reach.places[index].write(key, value)
+
+    def undo(self) -> Changes:
+        changes = self.changes()
+        self.write(self.before(changes))
+        return changes
+
+
+def dumps_with(value: Any, number_of: Callable[[Any], int | None]) -> bytes:
+    """Pickles the value. A part that has a number is not copied."""
+
+    class Pickler(pickle.Pickler):
+        def persistent_id(self, part: Any) -> int | None:
+            return number_of(part)
+
+    out = io.BytesIO()
+    Pickler(out).dump(value)
+    return out.getvalue()
+
+
+def loads_with(content: bytes, numbered: Sequence[Any]) -> Any:
+    class Unpickler(pickle.Unpickler):
+        def persistent_load(self, number: int) -> Any:
+            return numbered[number]
+
+    return Unpickler(io.BytesIO(content)).load()
