@@ -84,6 +84,15 @@ class Copies(unittest.TestCase):
                 torch.testing.assert_close(run.model.state_dict(), net.state_dict())
                 torch.testing.assert_close(outputs, net.eval()(ROWS))
 
+    def test_read_the_global_variables_of_a_script(self):
+        script = {"__name__": "__main__", "net": nn.Linear(4, 2), "strength": 1}
+        exec("def loss(outputs, labels): return 0 * outputs.sum() + strength * sum(net.bias)", script)
+        config, first = network(script["net"], loss=script["loss"]), script["net"].bias
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            torch.testing.assert_close(sm.run(config, workers=pool).model.bias, first - 0.8)
+        run = sm.run(config, on_round=lambda r: script.update(strength=2))
+        torch.testing.assert_close(run.model.bias, first - 1.2)
+
     def test_that_cannot_are_refused(self):
         class Global(nn.Linear):
             def forward(self, x):

@@ -18,6 +18,20 @@ _LONGEST_SEARCHED = 10_000  # A longer collection counts as data.
 _DEEPEST = 40
 
 
+class _Overlay(dict[str, Any]):
+    """Replaces some global variables. The others stay those of the script, which may change them during the run."""
+
+    def __init__(self, below: dict[str, Any], replaced: dict[str, Any]) -> None:
+        super().__init__({name: value for name, value in below.items() if name.startswith("__")} | replaced)
+        self._below = below
+
+    def __missing__(self, name: str) -> Any:
+        return self._below[name]
+
+    def __contains__(self, name: object) -> bool:
+        return super().__contains__(name) or name in self._below
+
+
 class Rebinding:
     def __init__(self, copies: dict[int, Any]) -> None:
         """`copies` are the new layers and tensors, by the identity of the old ones."""
@@ -59,14 +73,14 @@ class Rebinding:
 
     def _function(self, old: types.FunctionType) -> types.FunctionType:
         names = source.names_in(old.__code__).globals if source.is_own(old) else ()
-        variables = self.changes_in({name: old.__globals__.get(name) for name in names})
+        variables = self.changes_in({name: old.__globals__[name] for name in names if name in old.__globals__})
         cells = old.__closure__ or ()
         contents = self.changes_in({index: Cell(cell).read().get(0) for index, cell in enumerate(cells)})
         defaults = self(given := (old.__defaults__, old.__kwdefaults__))
         if not variables and not contents and defaults is given:
             return old
         closure = tuple(types.CellType(contents[at]) if at in contents else cell for at, cell in enumerate(cells))
-        known = {**old.__globals__, **variables} if variables else old.__globals__
+        known = _Overlay(old.__globals__, variables) if variables else old.__globals__
         new = types.FunctionType(old.__code__, known, old.__name__, defaults[0], closure)
         new.__kwdefaults__ = defaults[1]
         return new
