@@ -6,7 +6,7 @@ import math
 import os
 import re
 
-from . import _core, _learning, _task_object
+from . import _core, _learning, _task_object, _tree_rule
 from ._errors import ConfigError
 
 # Where functions are legal, and the built-in strategy that takes their place while the config is read.
@@ -43,6 +43,8 @@ class Request:
                 if f"{place}/".startswith(f"{pointer}/") or pointer == f"{place}/type":
                     del self.functions[place]
             self.changes.append(f"{pointer}={to_json(value, pointer, self.functions)}")
+        if "/aggregation" in self.functions and _learning.section_of(self.file or config, changes, "exchange").get("type") == "tree":
+            self.functions["/aggregation"] = _tree_rule.without_state(self.functions["/aggregation"])
         self.objects = {"": config, **changes} if self.functions else {}
         if "/task" in self.functions:
             seed = self.functions["/task"]["code"].default_seed
