@@ -5,12 +5,12 @@ import io
 import json
 import os
 import pathlib
-import re
 import types
 import warnings
 from typing import Any
 
-from . import _config, _core, _learning, _own_code
+from . import _config, _core, _learning, _own_code, _resuming
+from ._cells import text_of_cell
 from ._errors import ConfigError, Interrupted
 from ._progress import Line
 
@@ -151,11 +151,6 @@ def _categories(group, names, of_group=None):
     return pandas.Categorical.from_codes(codes, unique)
 
 
-def text_of_cell(cell: str) -> str:
-    """Removes the apostrophe that guards against formulas."""
-    return re.sub(r"^'(?='*[-+=@\t\r].)", "", cell) if cell.startswith("'") else cell
-
-
 def _history_in(folder: "str | pathlib.Path") -> "pathlib.Path | None":
     file = pathlib.Path(folder, "history.csv").absolute()
     return file if file.is_file() else None
@@ -195,10 +190,12 @@ def run(config, *, seed=None, rounds=None, threads=None, set=None, out=None, for
     request = _config.Request(config, changes)
     with _own_code.in_workers(request.functions, workers), Line(progress) as line:
         with _own_code.with_true_remedies(request.functions):
-            return execute(request, out=out, start=start, show=line and line.show_round, on_round=on_round, history=history)
+            with _resuming.checked(request.objects, out, start, request.functions.get("/task", {}).get("code")) as code:
+                show = line and line.show_round
+                return execute(request, out=out, start=start, show=show, on_round=on_round, code=code, history=history)
 
 
-def execute(request, *, out=None, start="fresh", show=None, on_round=None, history=False):
+def execute(request, *, out=None, start="fresh", show=None, on_round=None, code=(), history=False):
     """Runs a request."""
     made = _core.run(
         text=request.text,
@@ -210,6 +207,7 @@ def execute(request, *, out=None, start="fresh", show=None, on_round=None, histo
         out=None if out is None else os.fspath(out),
         start=start,
         history=bool(history),
+        code=code,
     )
     working = request.functions.get(_learning.MODEL)
     if made["was_complete"]:

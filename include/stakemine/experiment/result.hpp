@@ -472,6 +472,7 @@ struct RunResult {
   protocol::ResultTable results;                ///< results.csv; no columns if the task has no table
   std::vector<ValidatorRow> validators{};       ///< in the order of their indices
   std::function<void(std::ostream&)> history{};  ///< writes history.csv; null unless a RunJob was asked for it
+  std::optional<learning::StoredPrivacy> privacy_account{};  ///< as `model` has it
 };
 
 }  // namespace stakemine::experiment

@@ -41,6 +41,7 @@ struct RunJobOptions {
   Ranks* ranks = &Ranks::single();
   /// Writes history.csv, with a row for each assignment; virtual clock only. Without `out`, RunResult::history has it.
   bool writes_history = false;
+  std::vector<std::string> python_code = {};  ///< for the manifest
 };
 
 struct RunJobResult {
