@@ -28,18 +28,34 @@ VirtualTime TreeNetwork::sent_to(std::uint32_t miner) const {
   return state_->parents[parent_of_miner(miner)].received;
 }
 
+// The lowest hop that an update has not passed decides. A parent that stops also ends all waits below it.
 TreePassage TreeNetwork::passage_of(std::uint32_t miner, std::size_t index) const {
   using Fate = TreePassage::Fate;
-  const State::Parent& own = state_->parents[parent_of_miner(miner)];
-  TreePassage passage{.fate = own.missing > 0 ? Fate::missed : Fate::not_needed,
+  const std::vector<State::Parent>& parents = state_->parents;
+  const auto first_to_stop = [&](std::uint32_t from) {
+    std::uint32_t first = from;
+    for (std::uint32_t above = from; above != shape().coordinator();) {
+      above = parent_of(above);
+      if (parents[above].stops < parents[first].stops) first = above;
+    }
+    return &parents[first];
+  };
+  const auto has_crashed = [](const State::Parent& one) { return one.fails <= one.stops; };
+  const State::Parent &own = parents[parent_of_miner(miner)], &ender = *first_to_stop(parent_of_miner(miner));
+  TreePassage passage{.fate = has_crashed(ender) ? Fate::failed : Fate::held_up,
                       .was_taken = state_->was_taken[index] != 0,
-                      .stopped = own.stops,
-                      .received_share = carried_share(own.received, state_->of_miners[index].ends, own.stops)};
-  if (!passage.was_taken && own.received != kNever && !own.has_failed) return passage;
-  passage.fate = Fate::held_up;
-  for (std::uint32_t above = parent_of_miner(miner); above != shape().coordinator(); above = parent_of(above)) {
-    const State::Parent& parent = state_->parents[above];
-    if (parent.has_failed || (parent.answers != kNever && parent.has_lost_answer)) passage.fate = Fate::failed;
+                      .stopped = ender.stops,
+                      .received_share = carried_share(own.received, state_->of_miners[index].ends, ender.stops)};
+  if (!passage.was_taken && own.received <= ender.stops) {
+    if (&ender == &own && !has_crashed(own)) passage.fate = own.missing > 0 ? Fate::missed : Fate::not_needed;
+    return passage;
+  }
+  for (std::uint32_t child = parent_of_miner(miner); child != shape().coordinator(); child = parent_of(child)) {
+    const State::Parent &hop = parents[child], &above = *first_to_stop(parent_of(child));
+    if (hop.taken <= above.stops || parents[parent_of(child)].received > above.stops) continue;
+    const bool is_lost = hop.has_lost_request || (hop.answers < above.stops && hop.has_lost_answer);
+    passage.fate = is_lost || hop.fails <= above.stops || has_crashed(above) ? Fate::failed : Fate::held_up;
+    break;
   }
   return passage;
 }

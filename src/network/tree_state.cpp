@@ -229,7 +229,10 @@ void TreeNetwork::State::deliver_messages(const Pass& pass, const HopTransfers& 
   for (std::size_t i = 0; i < own.size(); ++i) {
     (pass.level == 1 ? of_miners : of_aggregators)[own[i]] = {transfers.arrivals[i], transfers.bytes[i]};
     const bool is_lost = !delays.empty() && delays[parent.first + i] == kLost;
-    if (is_lost && pass.level > 1) parents[own[i]].has_failed = true;
+    if (pass.level > 1) {
+      parents[own[i]].has_lost_request = is_lost;
+      parents[own[i]].fails = availability.next_down(own[i], began, parent.received);
+    }
     const VirtualTime arrival = is_lost ? transfers.arrivals[i] : delayed(transfers.arrivals[i], parent, i);
     if (arrival >= parent.gives_up) {
       if (!is_lost) ++parent.traffic.cancelled;
@@ -246,13 +249,10 @@ void TreeNetwork::State::deliver_messages(const Pass& pass, const HopTransfers& 
 }
 
 void TreeNetwork::State::receive(std::uint32_t aggregator, std::uint32_t level, VirtualTime time) {
-  const VirtualTime sent = parents[substitute[shape.parent_of(aggregator)]].received;
-  const VirtualTime fails = availability.next_down(aggregator, began, sent);
   Parent& own = parents[aggregator];
-  own.has_failed = fails <= time;
-  if (own.has_failed) return;
+  if (own.fails <= time) return;
   own.received = time;
-  own.falls_silent = std::min(fails, parents.back().falls_silent);
+  own.falls_silent = std::min(own.fails, parents.back().falls_silent);
   own.gives_up = std::min(own.falls_silent, wait_s ? later(time, duration_from_seconds(level * *wait_s)) : kNever);
 }
 
@@ -301,7 +301,6 @@ void TreeNetwork::State::take_updates(const Pass& pass, HopTransfers& transfers)
   const std::vector<VirtualTime> ends = transfers.arrivals;
   const VirtualTime stops = keep_first_arrivals(transfers.arrivals, wanted, parent.gives_up, round.tie_seed);
   parent.stops = stops;
-  parent.has_failed = stops == parent.falls_silent && stops < parents.back().falls_silent;
   count_bytes(pass, transfers, ends);
   std::uint64_t taken = 0;
   for (std::size_t i = 0; i < own.size(); ++i) {
@@ -315,6 +314,7 @@ void TreeNetwork::State::take_updates(const Pass& pass, HopTransfers& transfers)
     if (pass.level == 1 && keeps_response_times) response_times[own[i]] = transfers.arrivals[i] - parent.received;
     ++taken;
     if (pass.level == 1) was_taken[own[i]] = 1;
+    if (pass.level > 1) parents[own[i]].taken = transfers.arrivals[i];
   }
   parent.missing = wanted - taken;
   const bool is_awaited_forever = !deadline && pass.level == shape.levels();

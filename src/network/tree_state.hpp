@@ -29,8 +29,10 @@ class TreeNetwork::State {
     std::uint64_t updates = 0;           ///< of miners, in its own; if 0, it can only answer with an empty message
     std::uint64_t missing = 0;           ///< answers that it still wanted at `gives_up`
     bool has_lost_answer = false;
-    bool has_failed = false;     ///< it went down, or a message between it and its parent was lost
-    VirtualTime stops = kNever;  ///< it waits no longer
+    bool has_lost_request = false;
+    VirtualTime fails = kNever;                           ///< it goes down, after its parent has sent its message
+    VirtualTime taken = kNever;                           ///< its parent takes the update
+    VirtualTime stops = kNever;                           ///< it waits no longer
     bool needs_model = false, needs_whole_model = false;  ///< for a participant below it, as in TreeRound
     TreeTraffic traffic;
   };

@@ -127,7 +127,9 @@ void InFlightWork::enter_ended(RoundState& round) {
 void InFlightWork::end_run(RoundState& round, VirtualTime now) {
   for (MinerIndex miner = 0; miner < miners_.size(); ++miner) {
     if (of(miner).tag == 0) continue;
-    end_assignment({.node = miner, .ended = now, .otherwise = WorkOutcome::not_needed});
+    AssignmentRecord& record = end_assignment({.node = miner, .ended = now});
+    record.outcome = WorkOutcome::not_needed;
+    record.is_missed = false;
     enter_ended(round);
   }
   parts_.book.close(round.finished);

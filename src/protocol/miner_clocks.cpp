@@ -28,8 +28,9 @@ WorkTimes MinerClocks::work(const MinerSteps& steps, VirtualTime now) {
       steps.round >= rounds_later ? arrival(steps.round - rounds_later, steps.miner) : VirtualTime{};
   const auto count = static_cast<double>(steps.count);
   const Duration before = share_of(steps.takes, static_cast<double>(options_.overlap_steps % steps.count) / count);
-  // A miner that has failed since its last step has lost what it did ahead, and begins with everybody.
-  const VirtualTime free = ended == kNever || faults_.fails_at(steps.miner, ended) < now ? now : ended;
+  // A miner that has failed while it waited for the result begins with everybody.
+  const bool has_failed = before.count() == 0 && faults_.fails_at(steps.miner, ended) < std::min(result, now);
+  const VirtualTime free = ended == kNever || has_failed ? now : ended;
   WorkTimes first{.done = free};
   if (before.count() > 0) first = faults_.work(steps.miner, std::min(free, now), free, before);
   ended = kNever;

@@ -51,10 +51,13 @@ AssignmentRecord judge_in_tree(const NodeFaults& faults, Wait wait, const networ
                                VirtualTime passed_on) {
   using Fate = network::TreePassage::Fate;
   const VirtualTime sent = wait.sent;
-  const bool is_own_hop =
-      (passage.fate == Fate::missed || passage.fate == Fate::not_needed) && passage.stopped <= wait.ended;
-  if (passed_on < wait.ended) wait.sent = passed_on;
-  if (is_own_hop) wait.ended = passage.stopped;
+  const bool is_own_hop = passage.fate == Fate::missed || passage.fate == Fate::not_needed;
+  if (passed_on <= passage.stopped) {
+    wait.sent = passed_on;
+    wait.ended = std::min(wait.ended, passage.stopped);
+  } else {
+    wait.times = {};
+  }
   wait.otherwise = passage.fate == Fate::not_needed ? WorkOutcome::not_needed : WorkOutcome::late;
   AssignmentRecord record = faults.judge(wait);
   record.sent = sent;
@@ -206,6 +209,7 @@ void WorkExchange::enter_assignment(RoundState& round, std::size_t assignment, W
   }
   work.times.done = record.done;
   setup_.book->count_effort(wait.node, work.effort, setup_.faults->share_done(record, work.effort.compute_s));
+  if (record.arrived == kNever) record.ended = wait.ended;  // An aggregator may have stopped the miner earlier.
   const std::size_t end = assignments.end_of(assignment);
   for (std::size_t update = assignments.first_update_of(assignment); update < end; ++update) {
     record.shards = round.plan.shards[update];

@@ -51,11 +51,9 @@ std::vector<ReduceUpdates::Member> ReduceUpdates::members_of(const RoundState& r
                                                              std::span<const MinerIndex> miners,
                                                              VirtualTime earliest) const {
   std::vector<Member> members;
-  VirtualTime begins = kNever;
   for (const MinerIndex miner : miners) {
     const auto update = std::ranges::lower_bound(round.plan.miner, miner) - round.plan.miner.begin();
     members.push_back({miner, static_cast<std::size_t>(update), std::max(earliest, parts_.clocks->departure(miner))});
-    begins = std::min(begins, members.back().ready);
   }
   const network::Availability* const outages = parts_.setup.availability;
   const std::optional<Duration> deadline = parts_.setup.protocol.deadline();
@@ -68,8 +66,8 @@ std::vector<ReduceUpdates::Member> ReduceUpdates::members_of(const RoundState& r
       member.fails = pauses;  // To the others, an endless pause looks like a crash.
       member.failure = WorkOutcome::late;
     }
-    member.noticed = std::min(outages->down_at(member.miner, network::WhenDown::leave, departure),
-                              later(std::max(begins, member.fails), *deadline));
+    member.noticed = std::max(earliest, std::min(outages->down_at(member.miner, network::WhenDown::leave, departure),
+                                                 later(member.fails, *deadline)));
   }
   return members;
 }

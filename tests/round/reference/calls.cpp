@@ -16,6 +16,10 @@ bool has_failed(const Call& call) {
   return call.node->fails_s(call.sent_s) <= now_s();
 }
 
+bool is_over(const Call& call) {
+  return !call.outcome.empty() || has_failed(call);
+}
+
 }  // namespace
 
 sg::Mailbox* new_mailbox() {
@@ -32,16 +36,16 @@ std::shared_ptr<Call> Caller::call(const Node& node, const std::vector<Range>& r
   sg::Mailbox *const requests = new_mailbox(), *const answers = new_mailbox();
   const auto answer = [=] {
     requests->get<Call>();
-    if (has_failed(*made)) return;
+    if (is_over(*made)) return;
     made->began_s = now_s();
-    if (!work(*made) || has_failed(*made)) return;
+    if (!work(*made) || is_over(*made)) return;
     made->done_s = now_s();
     answers->put(made.get(), made->response_bytes);
   };
   const auto ask = [=, bytes = shards_in(ranges) * network_.shard_bytes, responses = responses_] {
     requests->put(made.get(), bytes);
     answers->get<Call>();
-    if (has_failed(*made)) return;
+    if (is_over(*made)) return;
     made->arrived_s = made->ended_s = now_s();
     made->outcome = "counted";
     responses->release();
@@ -72,6 +76,13 @@ bool Caller::next_response(double until_s) {
   if (until_s != kNever) return until_s > now_s() && !responses_->acquire_timeout(until_s - now_s());
   responses_->acquire();
   return true;
+}
+
+void time_out(Call& call) {
+  call.ended_s = now_s();
+  call.outcome = has_failed(call) ? "down" : "late";
+  if (call.began_s == kNever || call.done_s != kNever) return;
+  for (const sg::ActorPtr& actor : call.actors) actor->kill();
 }
 
 void end_calls(const Calls& calls, const std::string& outcome) {

@@ -104,7 +104,7 @@ void run_asynchronously(const Network& network) {
       limits_s[next] = network.deadline_s;
       if (++updates == network.rounds * network.buffer) break;
     } else {
-      end_calls({calls[next]}, "late");
+      time_out(*calls[next]);
       limits_s[next] *= 2;
     }
     print_calls(network, round, {calls[next]});

@@ -78,6 +78,8 @@ class Caller {
   sg::SemaphorePtr responses_ = sg::Semaphore::create(0);
 };
 
+/// Ends an asynchronous call. Its work stops, but a message that is on its way travels on, and is ignored.
+void time_out(Call& call);
 /// Stops the transfers and the work of the calls that are still open. They get this outcome unless their node failed.
 void end_calls(const Calls& calls, const std::string& outcome);
 

@@ -79,6 +79,7 @@ void remove_missing(std::vector<Member*>& members, const std::function<bool(cons
     member->ended_s = now_s();
     member->arrived_s = kNever;
     if (member->done_s > std::min(now_s(), member->fails_s())) member->done_s = kNever;
+    if (member->fails_s() == member->began_s) member->began_s = kNever;
   }
   std::erase_if(members, [](const Member* member) { return !member->outcome.empty(); });
 }
