@@ -48,7 +48,7 @@ function(stakemine_add_counted_test name few all)
 endfunction()
 
 foreach(folder core config engine network learning stake aggregation adversary consensus incentive privacy protocol statistics tasks experiment study game stress report
-        hub contract guards manual scenario tables random random/laws reference model_check fuzz tsan validation python lint ranks releases install)
+        hub contract guards manual scenario tables random random/laws reference model_check fuzz tsan validation python lint ranks releases install money)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt)
     add_subdirectory(${folder})
   endif()

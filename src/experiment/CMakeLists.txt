@@ -54,5 +54,7 @@ stakemine_module(NAME experiment
     run/tested_model.cpp
     config/check_tree.cpp
     run/tree_run.cpp
+    config/emission_limit.cpp
+    summary/offence_warnings.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy protocol statistics
           tasks)

@@ -4,7 +4,8 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
 
-#include <cmath>
+#include "incentive/floor_of_share.hpp"
+
 #include <limits>
 
 #include <fmt/core.h>
@@ -24,10 +25,9 @@ std::uint64_t floor_of(std::uint64_t a, std::uint64_t b, std::uint64_t divisor) 
 }  // namespace
 
 DelegationPool::DelegationPool(std::size_t delegators, double commission, Yield yield)
-    : delegators_(delegators), yield_(yield) {
+    : delegators_(delegators), commission_(commission), yield_(yield) {
   if (!(commission >= 0 && commission <= 1))
     throw UserError(fmt::format("commission: {} is not legal; it must be ≥ 0 and ≤ 1", commission));
-  commission_steps_ = static_cast<std::uint64_t>(std::floor(std::ldexp(commission, 32)));
 }
 
 // No overflow: all rewards together are below 2^63 units, and a delegator's shares times the reward per share are a
@@ -80,13 +80,23 @@ std::uint64_t DelegationPool::reward(std::uint64_t amount) {
   if (amount > kMaximum - rewards_) throw RunError("delegation: the pool's rewards exceed 2^63 - 1 units");
   rewards_ += amount;
   if (shares_ == 0) return amount;
-  const auto commission = static_cast<std::uint64_t>((static_cast<Parts>(amount) * commission_steps_) >> 32);
+  const std::uint64_t commission = floor_of_share(amount, commission_);
   const std::uint64_t shared = amount - commission;
   shared_ += shared;
   if (yield_ == Yield::owed) balance_ += shared;
   const Parts parts = (static_cast<Parts>(shared) << 64) + carried_;
   earned_ += parts / shares_;
   carried_ = parts % shares_;
+  return commission;
+}
+
+std::uint64_t DelegationPool::reward_former(std::uint32_t delegator, std::uint64_t amount) {
+  if (amount > kMaximum - rewards_) throw RunError("delegation: the pool's rewards exceed 2^63 - 1 units");
+  rewards_ += amount;
+  const std::uint64_t commission = floor_of_share(amount, commission_), shared = amount - commission;
+  shared_ += shared;
+  delegators_[delegator].earned += static_cast<Parts>(shared) << 64;
+  credit(delegator, shared);
   return commission;
 }
 

@@ -2,17 +2,29 @@
 /// Computes ⌊amount · share⌋ exactly.
 #pragma once
 
-#include <cmath>
 #include <cstdint>
 
 namespace stakemine::incentive {
 
-/// \param share in [0, 1]. It is rounded down to a multiple of 2^-53, which changes only shares below 1/2 by less than
-/// 2^-53.
-[[nodiscard]] inline std::uint64_t floor_of_share(std::uint64_t amount, double share) {
+/// A share as the shortest decimal that gives its double, which is the one that a user has typed: 0.3 is 3/10.
+class DecimalShare {
+ public:
+  /// \param share in [0, 1].
+  explicit DecimalShare(double share);
+  /// ⌊amount · share⌋.
+  [[nodiscard]] std::uint64_t of(std::uint64_t amount) const {
+    return static_cast<std::uint64_t>(Wide{amount} * numerator_ / denominator_);
+  }
+
+ private:
   __extension__ using Wide = unsigned __int128;
-  const auto steps = static_cast<std::uint64_t>(std::floor(share * 0x1p53));
-  return static_cast<std::uint64_t>(static_cast<Wide>(amount) * steps >> 53);
+  std::uint64_t numerator_ = 0;
+  Wide denominator_ = 1;
+};
+
+/// \param share in [0, 1]; it is read as a decimal.
+[[nodiscard]] inline std::uint64_t floor_of_share(std::uint64_t amount, double share) {
+  return DecimalShare{share}.of(amount);
 }
 
 }  // namespace stakemine::incentive

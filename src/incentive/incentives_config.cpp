@@ -5,6 +5,17 @@
 
 #include <fmt/core.h>
 
+namespace stakemine::config {
+
+// Without the key "correlated", the correlation is 0. With it, the defaults are those of its own description.
+template <>
+void MemberField<incentive::SlashingOptions>::read(void* object, const Value& value, Reader& reader) const {
+  member(object) = {};
+  Codec<incentive::SlashingOptions>::read(member(object), value, options(), reader);
+}
+
+}  // namespace stakemine::config
+
 namespace stakemine::incentive {
 
 using config::Description;
@@ -32,6 +43,10 @@ const config::ObjectDescription& SlashingConfig::description() {
           .field("downtime", &SlashingConfig::downtime,
                  "For each epoch in which a miner is down. With 0, downtime is not slashed and brings no jail.",
                  {.range = config::between(0, 1)})
+          .field("missed_votes", &SlashingConfig::missed_votes,
+                 "For each epoch in which a validator misses its vote in more than \"missed_share\" of the rounds. "
+                 "With 0, missed votes are not slashed and bring no jail.",
+                 {.range = config::between(0, 1)})
           .field("missed_share", &SlashingConfig::missed_share,
                  "A miner is down in an epoch if more than this share of its assigned shards did not arrive in time. "
                  "The reward \"weight\" then pays it nothing.",
@@ -44,7 +59,7 @@ const config::ObjectDescription& SlashingConfig::description() {
           .field("to", &SlashingConfig::to, "Destination of slashed stake.")
           .check([](const SlashingConfig& slashing, const ReportError& report_error) {
             const double penalties = slashing.invalid_result + slashing.wrong_result + slashing.equivocation +
-                                     slashing.downtime + slashing.correlated.correlation;
+                                     slashing.downtime + slashing.missed_votes + slashing.correlated.correlation;
             if (penalties == 0 && slashing.jail_rounds == 0 && slashing.missed_share == SlashingConfig{}.missed_share)
               report_error("", "has no effect; set a penalty above 0 for at least one offence");
           });
@@ -124,7 +139,8 @@ const config::ObjectDescription& IncentivesConfig::description() {
           .field("fee", &IncentivesConfig::fee, "A fee that the network keeps of every payment. Default: no fee.")
           .field("slashing", &IncentivesConfig::slashing, "Penalties of offences. Default: none.")
           .field("unbonding_rounds", &IncentivesConfig::unbonding_rounds,
-                 "Number of rounds until withdrawn stake is free; until then it can be slashed.")
+                 "Number of rounds until withdrawn stake is free; until then it can be slashed for offences "
+                 "that began before the withdrawal.")
           .field("withdrawals", &IncentivesConfig::withdrawals, "Withdrawals of stake: which group, when and how much.")
           .field("delegation", &IncentivesConfig::delegation,
                  "Delegation of stake to miners or validators. With \"compound\", delegators' earnings become "

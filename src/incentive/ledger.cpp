@@ -143,19 +143,20 @@ void Ledger::release(std::uint64_t round, const std::function<void(std::uint32_t
   }
 }
 
-std::uint64_t Ledger::slashable(std::uint32_t holder) const {
+std::uint64_t Ledger::slashable(std::uint32_t holder, std::uint64_t least_due) const {
   std::uint64_t stake = stakes_[holder];
   for (std::uint64_t number = latest_withdrawal(holder); number > released_;) {
     const Unbonding& out = unbonding_[number - released_ - 1];
+    if (out.due < least_due) break;
     stake += out.stake;
     number = out.previous;
   }
   return stake;
 }
 
-std::uint64_t Ledger::slash(std::uint32_t holder, std::uint64_t stake, Sink sink) {
+std::uint64_t Ledger::slash(std::uint32_t holder, std::uint64_t stake, Sink sink, std::uint64_t least_due) {
   // Cumulative floors: the parts add up, and each is within one unit of its exact share.
-  const std::uint64_t all = slashable(holder), taken = std::min(stake, all);
+  const std::uint64_t all = slashable(holder, least_due), taken = std::min(stake, all);
   if (taken == 0) return 0;
   Money after = all;
   const auto due = [&](Money amount) { return static_cast<std::uint64_t>(amount * taken / all); };
@@ -166,6 +167,7 @@ std::uint64_t Ledger::slash(std::uint32_t holder, std::uint64_t stake, Sink sink
   };
   for (std::uint64_t number = latest_withdrawal(holder); number > released_;) {
     Unbonding& out = unbonding_[number - released_ - 1];
+    if (out.due < least_due) break;
     take_from(out.stake);
     number = out.previous;
   }

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <utility>
 
 namespace stakemine::incentive {
 namespace {
@@ -35,11 +36,10 @@ Payroll::Payroll(PayrollSetup setup, std::span<const std::uint64_t> stakes, std:
   }
   if (setup_.compound || setup_.has_withdrawals() || !setup_.pools.empty() || setup_.vesting_epochs > 0)
     earned_.resize(stakes.size());
-  if (setup_.rounds_per_epoch > 1) {
-    work_.resize(stakes.size());
-    if (setup_.rule->reads() == Evidence::quality) quality_.resize(stakes.size());
-    if (setup_.rule->reads() == Evidence::contribution) contribution_.resize(stakes.size());
-  }
+  begin_claims();
+  ledger_.enter_taken(setup_.first_registrations, Sink::burn);
+  ledger_.enter_taken(setup_.refused_stake, Sink::treasury);
+  totals_.registration = setup_.first_registrations;
   if (setup_.registration_cost > 0) needed_stake_.resize(stakes.size());
   if (setup_.slashing) slashing_.emplace(setup_.slashing->correlated);
   if (setup_.slashing && setup_.slashing->jail_rounds > 0) jailed_until_.resize(stakes.size());
@@ -74,25 +74,20 @@ void Payroll::serialize(Archive& archive) {
   ledger_.serialize(archive);
   delegation_.serialize(archive);
   if (slashing_) slashing_->serialize(archive);
-  archive(earned_, stakes_, work_, quality_, contribution_, jailed_until_, needed_stake_, excluded_, effective_stakes_,
-          stake_version_, totals_);
-  if (setup_.rule->reads() == Evidence::weight) archive(epoch_.weight, epoch_.offended);
+  archive(earned_, stakes_, jailed_until_, needed_stake_, excluded_, effective_stakes_, stake_version_, totals_);
+  if (claims_) claims_->serialize(archive);
 }
 
 void Payroll::settle(const PayrollRound& round) {
+  const std::uint64_t version = stake_version_;
   if (slashing_) slash(round);
   if (setup_.registration_cost > 0 && !round.newcomers.empty()) charge_registration(round);
   if (setup_.has_withdrawals())
     ledger_.release(round.round, [this](std::uint32_t account, std::uint64_t stake) {
       if (!delegation_.empty()) delegation_.released(ledger_, account, stake);
     });
-  for (std::size_t i = 0; i < work_.size(); ++i) {  // empty if every round is an epoch
-    work_[i] += round.work[i];
-    if (!quality_.empty()) quality_[i] += static_cast<double>(round.work[i]) * round.quality[i];
-    if (!contribution_.empty()) contribution_[i] += round.contribution[i];
-  }
-  if (setup_.rule->reads() == Evidence::weight) note_weights_and_offenders(round);
-  if (ends_epoch(round.round)) pay(round);
+  if (claims_) add_claims(round, version);
+  if (ends_epoch(round.round)) end_epoch(round);
   withdraw(round.round);
   update_effective_stakes(round.round);
   ledger_.check_conserved();
@@ -101,16 +96,26 @@ void Payroll::settle(const PayrollRound& round) {
 
 void Payroll::slash(const PayrollRound& round) {
   std::vector<std::uint64_t> stakes(this->stakes().begin(), this->stakes().end());
+  const auto least_due = [&](const Offence& offence) { return offence.round + setup_.unbonding_rounds; };
+  const auto liable = [&](const Offence& offence) {
+    return delegation_.slashable(ledger_, offence.offender, least_due(offence));
+  };
   for (const Offence& offence : round.offences)
-    stakes[offence.offender] = delegation_.slashable(ledger_, offence.offender);
-  const std::vector<std::uint64_t> taken = slashing_->settle(round.round, round.offences, stakes);
-  for (std::size_t i = 0; i < taken.size(); ++i) {
-    const std::uint32_t offender = round.offences[i].offender;
-    const std::uint64_t slashed = delegation_.slash(ledger_, offender, taken[i], setup_.slashing->to);
-    totals_.slashed += static_cast<Money>(slashed) * ledger_.stake_unit();
+    stakes[offence.offender] = std::max(stakes[offence.offender], liable(offence));
+  // Only the correlated part is used, because two offences of a holder may reach different withdrawals.
+  slashing_->settle(round.round, round.offences, stakes);
+  for (const Offence& offence : round.offences) {
+    const std::uint32_t offender = offence.offender;
+    const std::uint64_t due =
+        floor_of_share(liable(offence), std::min(1.0, offence.fraction + slashing_->correlated_part()));
+    const Money slashed = Money{ledger_.stake_unit()} *
+                          delegation_.slash(ledger_, offender, due, setup_.slashing->to, least_due(offence));
+    totals_.slashed += slashed;
+    totals_.slashed_by_kind[static_cast<std::size_t>(offence.kind)] += slashed;
+    ++totals_.offences_by_kind[static_cast<std::size_t>(offence.kind)];
     if (!jailed_until_.empty()) jailed_until_[offender] = round.round + setup_.slashing->jail_rounds;
   }
-  totals_.offences += taken.size();
+  totals_.offences += round.offences.size();
   std::vector<std::uint32_t> offenders;
   for (const Offence& offence : round.offences) offenders.push_back(offence.offender);
   if (!offenders.empty()) apply_reduced_stakes(offenders);
@@ -143,53 +148,87 @@ void Payroll::update_total_stakes() {
   delegation_.add_stakes(ledger_, stakes_);
 }
 
-void Payroll::note_weights_and_offenders(const PayrollRound& round) {
-  if (const bool begins_epoch = ends_epoch(round.round - 1); begins_epoch) {
-    epoch_.weight.assign(round.weight.begin(), round.weight.end());
-    epoch_.offended.assign(round.weight.size(), 0);
-  }
-  for (const std::uint32_t holder : round.offenders)
-    if (holder < epoch_.offended.size()) epoch_.offended[holder] = 1;
+void Payroll::begin_claims() {
+  const Evidence evidence = setup_.rule->reads();
+  if (setup_.rounds_per_epoch == 1 && setup_.window_shards == 0 && evidence != Evidence::weight) return;
+  claims_.emplace(evidence, holders_, setup_.window_shards);
+  delegation_.clear_claims();
+}
+
+void Payroll::add_claims(const PayrollRound& round, std::uint64_t version) {
+  claims_->add(round, effective_stakes(), version);
+  for (std::uint32_t pool = 0; pool < delegation_.pools().size(); ++pool)
+    delegation_.add_claim(ledger_, pool, claims_->of_round(round, effective_stakes(), delegation_.holder_of(pool)));
+}
+
+void Payroll::end_epoch(const PayrollRound& round) {
+  if (!claims_) return pay_epochs(round, 1);
+  claims_->end_epoch(round);
+  if (claims_->are_due()) pay_epochs(round, claims_->epochs());
+}
+
+void Payroll::close_window(const PayrollRound& last) {
+  if (!claims_ || claims_->epochs() == 0) return;
+  pay_epochs(last, claims_->epochs());
+  update_effective_stakes(last.round);
+  delegation_.check_accounts(ledger_);
+}
+
+std::vector<std::uint64_t> Payroll::earned_with_window(const PayrollRound& last) const {
+  std::vector<std::uint64_t> sums(earned().begin(), earned().end());
+  if (!claims_ || claims_->epochs() == 0) return sums;
+  std::uint64_t amount = 0;
+  for (std::uint64_t epoch = 1; epoch <= claims_->epochs(); ++epoch)
+    amount = std::min(kMaxEmission, amount + setup_.emission(totals_.epochs + epoch));
+  std::vector<std::uint64_t> parts(holders_);
+  divide(last, amount, parts);
+  const DecimalShare fee{setup_.fee ? setup_.fee->share : 0};
+  for (std::size_t i = 0; i < holders_; ++i) sums[i] += parts[i] - fee.of(parts[i]);
+  return sums;
 }
 
 // The product is rounded to a double first, so that a factor such as 0.3 gives the round amount that users expect.
-std::uint64_t Payroll::emission() const {
-  const std::uint64_t full = setup_.emission_per_epoch;
-  const double factor = setup_.emission_schedule ? setup_.emission_schedule->factor(totals_.epochs + 1) : 1;
+std::uint64_t PayrollSetup::emission(std::uint64_t epoch) const {
+  const std::uint64_t full = emission_per_epoch;
+  const double factor = emission_schedule ? emission_schedule->factor(epoch) : 1;
   return factor >= 1 ? full : std::min(full, static_cast<std::uint64_t>(static_cast<double>(full) * factor));
 }
 
-void Payroll::pay(const PayrollRound& round) {
-  const std::uint64_t emitted = emission();
-  const std::uint64_t recycled = std::min(ledger_.recycled(), kMaxEmission - emitted);
+// Vesting and recycling go from epoch to epoch. Without them, the emissions of a window are paid as one sum.
+void Payroll::pay_epochs(const PayrollRound& round, std::uint64_t epochs) {
+  const bool recycles = setup_.unpaid == Sink::recycle || (setup_.fee && setup_.fee->to == Sink::recycle);
+  const bool adds_up = setup_.vesting_epochs == 0 && !recycles;
+  for (std::uint64_t emitted = 0; epochs > 0; --epochs) {
+    emitted += setup_.emission(++totals_.epochs);
+    if (epochs == 1 || !adds_up || emitted > kMaxEmission - setup_.emission_per_epoch)
+      pay(round, std::exchange(emitted, 0));
+  }
+  begin_claims();
+}
+
+std::uint64_t Payroll::divide(const PayrollRound& round, std::uint64_t amount, std::span<std::uint64_t> parts) const {
   Contributions columns{.work = round.work,
                         .stake = effective_stakes(),
                         .quality = round.quality,
                         .contribution = round.contribution,
                         .consensus = round.consensus,
                         .round = round.round,
-                        .weight = epoch_.weight,
                         .capacity = round.capacity,
-                        .confirmed = round.confirmed,
-                        .offended = epoch_.offended};
+                        .confirmed = round.confirmed};
   columns.validators = round.validators;
-  if (!work_.empty()) columns.work = work_;
-  for (std::size_t i = 0; i < quality_.size(); ++i)
-    if (work_[i] > 0) quality_[i] /= static_cast<double>(work_[i]);
-  if (!quality_.empty()) columns.quality = quality_;
-  if (!contribution_.empty()) columns.contribution = contribution_;
+  return claims_ ? claims_->divide(*setup_.rule, amount, columns, parts) : setup_.rule->reward(amount, columns, parts);
+}
+
+void Payroll::pay(const PayrollRound& round, std::uint64_t emitted) {
+  const std::uint64_t recycled = std::min(ledger_.recycled(), kMaxEmission - emitted);
   std::vector<std::uint64_t> by_account(ledger_.size());
   const std::span<std::uint64_t> pay{by_account.data(), holders_};
-  const std::uint64_t unpaid = setup_.rule->reward(emitted + recycled, columns, pay);
-  ++totals_.epochs;
+  const std::uint64_t unpaid = divide(round, emitted + recycled, pay);
   totals_.paid += emitted + recycled - unpaid;
-  std::fill(work_.begin(), work_.end(), 0);
-  std::fill(quality_.begin(), quality_.end(), 0.0);
-  std::fill(contribution_.begin(), contribution_.end(), 0.0);
-
   ledger_.pay(by_account, {unpaid, setup_.unpaid}, recycled);
+  const DecimalShare fee_share{setup_.fee ? setup_.fee->share : 0};
   for (std::uint32_t i = 0; setup_.fee && i < holders_; ++i) {
-    const std::uint64_t fee = ledger_.charge(i, floor_of_share(pay[i], setup_.fee->share), setup_.fee->to);
+    const std::uint64_t fee = ledger_.charge(i, fee_share.of(pay[i]), setup_.fee->to);
     totals_.fees += fee;
     pay[i] -= fee;
   }
@@ -240,8 +279,8 @@ void Payroll::update_effective_stakes(std::uint64_t round) {
   update_total_stakes();
   const bool has_changed = update_excluded(round);
   // Each round in which somebody is in jail counts as a change: it determines where sums of quotas are rounded.
-  const auto is_jailed = [&](std::uint64_t until) { return until > round; };
-  if (has_changed || std::ranges::any_of(jailed_until_, is_jailed)) ++stake_version_;
+  const auto lasts = [&](std::uint64_t until) { return until > round; };
+  if (has_changed || std::ranges::any_of(jailed_until_, lasts)) ++stake_version_;
 }
 
 }  // namespace stakemine::incentive

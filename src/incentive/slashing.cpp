@@ -16,20 +16,6 @@
 namespace stakemine::incentive {
 namespace {
 
-double stake_at_fault(std::span<const Offence> offences, std::span<const std::uint64_t> stakes) {
-  std::vector<std::uint32_t> offenders;
-  for (const Offence& offence : offences) {
-    STAKEMINE_ASSERT(offence.offender < stakes.size(), "no such holder");
-    STAKEMINE_ASSERT(offence.fraction >= 0 && offence.fraction <= 1, "a fraction must be in [0, 1]");
-    offenders.push_back(offence.offender);
-  }
-  std::sort(offenders.begin(), offenders.end());
-  offenders.erase(std::unique(offenders.begin(), offenders.end()), offenders.end());
-  std::vector<double> at_fault;
-  for (const std::uint32_t offender : offenders) at_fault.push_back(static_cast<double>(stakes[offender]));
-  return tree_sum(at_fault);
-}
-
 double total_of(std::span<const std::uint64_t> stakes) {
   __extension__ using Sum = unsigned __int128;
   Sum total = 0;
@@ -61,10 +47,14 @@ std::vector<std::uint64_t> Slashing::settle(std::uint64_t round, std::span<const
                                             std::span<std::uint64_t> stakes) {
   STAKEMINE_ASSERT(round >= last_round_, "rounds must not decrease");
   last_round_ = round;
-  while (!at_fault_.empty() && round - at_fault_.front().round >= options_.window) at_fault_.pop_front();
-  if (!offences.empty()) at_fault_.push_back({round, stake_at_fault(offences, stakes)});
+  std::erase_if(at_fault_, [&](const auto& entry) { return round - entry.second.round >= options_.window; });
+  for (const Offence& offence : offences) {
+    STAKEMINE_ASSERT(offence.offender < stakes.size(), "no such holder");
+    STAKEMINE_ASSERT(offence.fraction >= 0 && offence.fraction <= 1, "a fraction must be in [0, 1]");
+    if (options_.correlation > 0) at_fault_[offence.offender] = {round, static_cast<double>(stakes[offence.offender])};
+  }
   std::vector<double> window;
-  for (const AtFault& one : at_fault_) window.push_back(one.stake);
+  for (const auto& [offender, latest] : at_fault_) window.push_back(latest.stake);
   const double total = total_of(stakes);
   correlated_part_ = total > 0 ? options_.correlation * (tree_sum(window) / total) : 0;
 

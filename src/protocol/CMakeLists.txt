@@ -13,5 +13,5 @@ stakemine_module(NAME protocol
           stages/stop_when.cpp
           downtime.cpp miner_speeds.cpp old_round_members.cpp
           tree_rule.cpp
-          matches.cpp overlap_verification.cpp
+          matches.cpp overlap_verification.cpp offence_book.cpp spare_copies.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy)

@@ -3,6 +3,7 @@
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/random.hpp"
 
 #include "protocol/nobody_can_work.hpp"
 
@@ -147,7 +148,7 @@ void Assigner::assign_by_weight(Round round, WorkPlan& plan, Assignments& assign
   setup_.apportionment->apportion(workload_.shards(), setup_.allocation_weights, {draw_.offset, draw_.order}, shards_);
   // Neither task can be split, so a second thread shuffles the miners for the next round.
   run_blocks(runner, draw_.order.size() < kWorthAThread || round >= setup_.rounds ? 1 : 2,
-             [&](std::size_t task) { task == 0 ? add_ranges(plan, assignments) : draw(round + 1); });
+             [&](std::size_t task) { task == 0 ? add_ranges(round, plan, assignments) : draw(round + 1); });
 }
 
 void Assigner::assign_to_clients(Round round, WorkPlan& plan, Assignments& assignments, const BlockRunner& runner) {
@@ -162,14 +163,27 @@ void Assigner::assign_to_clients(Round round, WorkPlan& plan, Assignments& assig
   use_weights(of_all);
 }
 
-[[gnu::flatten]] void Assigner::add_ranges(WorkPlan& plan, Assignments& assignments) {
+std::vector<std::uint64_t> Assigner::draw_first_shards(Round round) const {
+  std::vector<MinerIndex> order;
+  for (MinerIndex miner = 0; miner < shards_.size(); ++miner)
+    if (shards_[miner] > 0) order.push_back(miner);
+  KeyedRandom random{setup_.seed, Purpose::range_order, 0, round};
+  shuffle(std::span{order}, random);
+  std::vector<std::uint64_t> firsts(shards_.size());
+  std::uint64_t next = 0;
+  for (const MinerIndex miner : order) firsts[miner] = std::exchange(next, next + shards_[miner]);
+  return firsts;
+}
+
+[[gnu::flatten]] void Assigner::add_ranges(Round round, WorkPlan& plan, Assignments& assignments) {
   const auto reserve = [&](auto&... columns) { (columns.reserve(std::min(shards_.size(), workload_.shards())), ...); };
   reserve(plan.miner, plan.shards, plan.weight, assignments.actor, assignments.bytes);
+  const auto drawn = setup_.draws_range_order ? draw_first_shards(round) : std::vector<std::uint64_t>{};
   std::uint64_t first = 0;
   for (MinerIndex miner = 0; miner < setup_.population->size(); ++miner) {
     const std::uint64_t count = shards_[miner];
     if (count == 0) continue;
-    add(miner, {first, count}, plan, assignments);
+    add(miner, {drawn.empty() ? first : drawn[miner], count}, plan, assignments);
     first += count;
   }
   STAKEMINE_ASSERT(first == workload_.shards(), "every shard is assigned exactly once");
@@ -226,9 +240,21 @@ std::vector<double> Assigner::independent_rates(Round round) const {
   return by_miner;
 }
 
+bool Assigner::all_are_excluded() const {
+  if (weights_.empty() || current_.excluded.empty()) return false;
+  for (MinerIndex miner = 0; miner < shards_.size(); ++miner)
+    if (can_work(miner)) return false;
+  return true;
+}
+
 void Assigner::assign(Round round, WorkPlan& plan, Assignments& assignments, const BlockRunner& runner) {
   plan.clear();
   assignments.restart(0);
+  if (all_are_excluded()) {
+    std::ranges::fill(shards_, 0);
+    weights_of_clients_.clear();
+    return;
+  }
   if (workload_.shards_of_miners().empty())
     return workload_.clients() ? assign_to_clients(round, plan, assignments, runner)
                                : assign_by_weight(round, plan, assignments, runner);

@@ -126,6 +126,7 @@ const Reputations* AsynchronousCoordinator::allocating_reputations() const {
 
 // The random numbers stay the same, so that the plan changes no more than the stakes and absences require.
 void AsynchronousCoordinator::allocate(engine::Context& context) {
+  if (!parts_.presence.somebody_is_admitted()) return;
   constexpr int kMostDraws = 1000;
   const VirtualTime now = context.now();
   WorkPlan plan;
@@ -236,6 +237,7 @@ void AsynchronousCoordinator::take_update(const engine::Message& message, engine
   }
   work_->take(item.index, round_.finished);
   if (work_->is_complete()) finish_round(context);
+  while (!is_over(round_, parts_) && !parts_.presence.somebody_is_admitted()) finish_round(context);  // All are in jail.
   if (!is_over(round_, parts_)) begin_again(item.index, context);
 }
 

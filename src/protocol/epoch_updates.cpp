@@ -65,12 +65,12 @@ double EpochUpdates::samples_of(ShardRange shards) const {
 
 EpochUpdate EpochUpdates::describe(const RoundState& round, std::size_t update) const {
   EpochUpdate described;
-  described.miner = round.plan.miner[update];
+  described.miner = round.rated_plan().miner[update];
   const bool is_correct =
       parts_.population.behavior(described.miner).is_honest() || round.is_paused_attacker(described.miner);
-  if (needs_samples_ && is_correct) described.correct_samples = samples_of(round.plan.shards[update]);
+  if (needs_samples_ && is_correct) described.correct_samples = samples_of(round.rated_plan().shards[update]);
   if (!needs_similarity_ && !needs_values_) return described;
-  const std::span<const double> row = round.updates.row(update);
+  const std::span<const double> row = round.rated_updates().row(update);
   if (!std::ranges::all_of(row, [](double number) { return std::isfinite(number); })) return described;
   if (needs_similarity_ && !round.aggregate.result.empty())
     described.similarity = incentive::gradient_similarity({row.data(), 1, row.size()}, round.aggregate.result)[0];
@@ -81,13 +81,13 @@ EpochUpdate EpochUpdates::describe(const RoundState& round, std::size_t update) 
 void EpochUpdates::add(const RoundState& round) {
   std::vector<EpochUpdate> earlier = std::exchange(latest_, {});
   std::erase_if(earlier, [&](const EpochUpdate& update) {
-    return std::ranges::binary_search(round.plan.miner, update.miner) ||
+    return std::ranges::binary_search(round.rated_plan().miner, update.miner) ||
            std::ranges::binary_search(round.new_identities, update.miner);
   });
-  latest_.reserve(round.plan.size() + earlier.size());
-  for (std::size_t update = 0; update < round.plan.size(); ++update) latest_.push_back(describe(round, update));
+  latest_.reserve(round.rated_plan().size() + earlier.size());
+  for (std::size_t update = 0; update < round.rated_plan().size(); ++update) latest_.push_back(describe(round, update));
   std::ranges::move(earlier, std::back_inserter(latest_));
-  std::ranges::inplace_merge(latest_, latest_.begin() + static_cast<std::ptrdiff_t>(round.plan.size()), {},
+  std::ranges::inplace_merge(latest_, latest_.begin() + static_cast<std::ptrdiff_t>(round.rated_plan().size()), {},
                              &EpochUpdate::miner);
 }
 

@@ -59,9 +59,9 @@ void Matches::add(const RoundState& round) {
   }
   if (shards_.empty()) return;
   const std::span<const ShardRange> held = parts_.workload.shards_of_miners();
-  for (std::size_t update = 0; update < round.plan.size(); ++update) {
-    const MinerIndex miner = round.plan.miner[update];
-    shards_[miner] = held.empty() ? round.plan.shards[update] : held[miner];
+  for (std::size_t update = 0; update < round.rated_plan().size(); ++update) {
+    const MinerIndex miner = round.rated_plan().miner[update];
+    shards_[miner] = held.empty() ? round.rated_plan().shards[update] : held[miner];
   }
 }
 

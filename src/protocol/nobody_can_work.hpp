@@ -5,6 +5,6 @@ namespace stakemine::protocol {
 
 /// Why there can be no further round.
 inline constexpr const char* kNobodyCanWork =
-    "no miner can get work: every miner has lost its stake, has less than the minimum, or is in jail";
+    "no miner can get work: every miner has lost its stake, or has less than the minimum";
 
 }  // namespace stakemine::protocol

@@ -4,6 +4,8 @@
 
 #include "protocol/run_parts.hpp"
 
+#include <algorithm>
+#include <cmath>
 #include <cstddef>
 #include <cstring>
 #include <span>
@@ -14,6 +16,10 @@ namespace stakemine::protocol {
 
 [[nodiscard]] inline bool equal_bits(std::span<const double> a, std::span<const double> b) {
   return a.empty() || std::memcmp(a.data(), b.data(), a.size_bytes()) == 0;
+}
+
+[[nodiscard]] inline bool is_valid_update(std::span<const double> update) {
+  return std::ranges::all_of(update, [](double number) { return std::isfinite(number); });
 }
 
 /// Compares the updates of a plan bit by bit. If the task's updates have no numbers, the behaviours decide: the update

@@ -89,15 +89,22 @@ void Reputations::weigh(std::vector<std::uint64_t>& weights) const {
   }
 }
 
-void Reputations::weigh_draws(std::span<const MinerIndex> miners, std::span<double> draws) const {
+void Reputations::weigh_draws(std::span<const MinerIndex> miners, std::span<double> draws, double rate) const {
+  constexpr double kLeastWeight = 0.02;  // Without it, a miner with a perfect score could cheat for ever.
+  if (miners.empty()) return;
   std::vector<double> audit_weights;
-  for (const MinerIndex miner : miners) audit_weights.push_back(1 - scores_[miner]);
-  const double total = tree_sum(audit_weights);
-  if (total <= 0) return;
-  const double mean = total / static_cast<double>(audit_weights.size());
+  for (const MinerIndex miner : miners) audit_weights.push_back(std::max(kLeastWeight, 1 - scores_[miner]));
+  // An update's probability is rate · weight / mean. What would exceed 1 goes to the other updates.
+  std::vector<double> sorted = audit_weights;
+  std::ranges::sort(sorted);
+  double total = tree_sum(audit_weights), count = static_cast<double>(sorted.size());
+  for (; sorted.size() > 1 && rate * sorted.back() * count > total; sorted.pop_back()) {
+    total -= sorted.back();
+    count -= 1 / rate;
+  }
+  const double mean = total / count;
   constexpr double kLargestDraw = 1 - std::numeric_limits<double>::epsilon() / 2;
-  for (std::size_t i = 0; i < draws.size(); ++i)
-    draws[i] = audit_weights[i] > 0 ? std::min(kLargestDraw, draws[i] * mean / audit_weights[i]) : kLargestDraw;
+  for (std::size_t i = 0; i < draws.size(); ++i) draws[i] = std::min(kLargestDraw, draws[i] * mean / audit_weights[i]);
 }
 
 }  // namespace stakemine::protocol

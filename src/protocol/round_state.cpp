@@ -18,6 +18,8 @@ void RoundState::begin_next(VirtualTime now) {
   one_update_per_miner = true;
   accepted_work = std::vector<std::uint64_t>();  // frees its memory while the network needs most
   offences.clear();
+  missed_votes.clear();
+  copies.reset();
   refusal.clear();
   why_no_update = {};
   combine = nullptr;

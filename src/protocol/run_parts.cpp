@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/run_parts.hpp"
 
+#include <algorithm>
 #include <numeric>
 #include <utility>
 #include <vector>
@@ -23,6 +24,24 @@ std::vector<std::uint64_t> own_stakes(const Population& population) {
   for (const DelegatedStake& delegated : population.delegated)
     stakes[delegated.holder] -= std::accumulate(delegated.units.begin(), delegated.units.end(), std::uint64_t{0});
   return stakes;
+}
+
+// Whether pay depends on the rows that a miner gets.
+bool pays_for_quality(const ProtocolSetup& setup) {
+  if (setup.payroll.rule->needs_single_updates()) return true;
+  return setup.consensus != nullptr && setup.consensus->ratings() &&
+         std::ranges::any_of(setup.validators->groups, [](const ValidatorGroup& group) {
+           return group.count > 0 && group.rater->evaluates() && group.evaluation != EvaluationMethod::recomputation;
+         });
+}
+
+// An asynchronous round has a few updates of any size. In a window, no update is more than a twentieth of the work.
+incentive::PayrollSetup with_pay_window(const ProtocolSetup& setup, const Workload& workload) {
+  constexpr std::uint64_t kPasses = 20;
+  incentive::PayrollSetup payroll = setup.payroll;
+  if (setup.protocol.is_asynchronous() && payroll.rule->reads() != incentive::Evidence::stake)
+    payroll.window_shards = kPasses * std::min(workload.shards(), UINT64_MAX / kPasses);
+  return payroll;
 }
 
 std::optional<MinerClocks> make_clocks(const ProtocolSetup& setup) {
@@ -62,7 +81,8 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                 .apportionment = setup.apportionment,
                 .allocation_weights = setup.allocation_weights,
                 .stake_weighting = setup.stake_weighting,
-                .aggregation_weight_source = setup.aggregation_weight_source},
+                .aggregation_weight_source = setup.aggregation_weight_source,
+                .draws_range_order = pays_for_quality(setup)},
                run_workload),
       clocks(make_clocks(setup)),
       exchange({.population = &population,
@@ -80,7 +100,7 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                   .hostile = setup.hostile,
                   .tree = setup.tree,
                   .workload = &run_workload}),
-      payroll(setup.payroll, own_stakes(population), stake_unit(population.stake)),
+      payroll(with_pay_window(setup, workload), own_stakes(population), stake_unit(population.stake)),
       speeds(make_speeds(setup)),
       downtime(make_downtime(setup)),
       presence({.population = &population,

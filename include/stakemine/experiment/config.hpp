@@ -34,6 +34,10 @@
 
 namespace stakemine::experiment {
 
+/// Whether each identity of an owner has a machine and a link, or an equal part of one.
+enum class Machines { separate, shared };
+[[nodiscard]] std::span<const std::pair<std::string_view, Machines>> enum_names(Machines);
+
 /// A group of miners with a common description.
 struct MinerGroup {
   std::string name;                       ///< default: "group<index>"
@@ -58,6 +62,7 @@ struct MinerGroup {
   TakenRows rows;  ///< not a field either; set after reading if the stakes come from a CSV file
   RareQuantity capacity{};   ///< proven compute per owner; absent: 1
   RareQuantity confirmed{};  ///< the compute that later checks confirm; absent: the capacity
+  Machines machines = Machines::separate;
 
   /// Number of miners, counting each identity. Call only after reading.
   [[nodiscard]] std::uint64_t nodes() const { return count.value_or(0) * identities; }

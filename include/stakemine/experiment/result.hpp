@@ -96,6 +96,13 @@ struct GroupPay {
   double pay = 0;
 };
 
+/// What one kind of offence has cost all offenders and their delegators.
+struct SlashedOffence {
+  std::string offence;  ///< the key of its penalty, such as "downtime"
+  std::uint64_t offences = 0;
+  incentive::Money slashed = 0;
+};
+
 /// The distribution and the flows of money, and how well pay agrees with work, stake and contributions. Includes miners
 /// and validators unless stated otherwise.
 struct MoneyReport {
@@ -107,6 +114,7 @@ struct MoneyReport {
   std::vector<GroupPay> groups;  ///< empty without pay, with a single group, and with more groups than a table can show
   std::optional<double> contribution_error;  ///< median standard error divided by median |contribution|
   std::uint64_t evaluations = 0;             ///< number of model evaluations for measuring contributions
+  std::vector<SlashedOffence> by_offence{};  ///< only those that occurred
 };
 
 /// Totals of a group of delegators.
@@ -189,7 +197,7 @@ struct VerificationReport {
   std::uint64_t accepted_wrong = 0;    ///< wrong updates among the accepted ones
   std::uint64_t right_rejected = 0;    ///< correct updates that were found wrong
   std::optional<double> caught_share;  ///< caught / wrong
-  std::optional<double> error_rate;    ///< accepted_wrong / accepted
+  std::optional<double> error_rate;    ///< share of the accepted shards that are wrong
   std::optional<double> wrong_share;   ///< wrong / results
   double checking_s = 0;               ///< simulated time that verification added to the rounds
 };
@@ -214,6 +222,8 @@ struct SplitGain {
   std::optional<Gain> work;  ///< assigned shards
   std::optional<Gain> say;   ///< shards to which its weight entitles it
   std::optional<Gain> pay;
+  /// The part of `pay` that is gone if an owner's identities share one machine and link; absent if they do already.
+  std::optional<Gain> pay_from_machines{};
 };
 
 /// A comparison run that shows the cost of an attack: the same network with another aggregation rule or without

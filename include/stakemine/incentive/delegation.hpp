@@ -34,7 +34,7 @@ enum class Yield {
 /// pool.
 class DelegationPool {
  public:
-  /// \param commission share of each reward that the holder keeps, in [0, 1], rounded down to a multiple of 2^-32.
+  /// \param commission share of each reward that the holder keeps, in [0, 1], read as a decimal.
   /// \throws UserError naming `commission`.
   DelegationPool(std::size_t delegators, double commission, Yield yield = Yield::owed);
 
@@ -48,6 +48,8 @@ class DelegationPool {
   /// Receives and shares a reward. \returns the holder's part: its commission, or everything if there are no shares.
   /// \throws RunError if the sum of all rewards would exceed 2^63 − 1. O(1).
   std::uint64_t reward(std::uint64_t amount);
+  /// The same for a reward that one delegator has earned with shares that it no longer has. It never compounds.
+  std::uint64_t reward_former(std::uint32_t delegator, std::uint64_t amount);
 
   /// Removes units of stake, at most total_stake(), proportionally from all delegators. O(1).
   void slash(std::uint64_t units);
@@ -67,6 +69,7 @@ class DelegationPool {
   /// ⌊shares · total stake / all shares⌋.
   [[nodiscard]] std::uint64_t stake(std::uint32_t delegator) const;
   [[nodiscard]] std::uint64_t total_stake() const { return total_stake_; }
+  [[nodiscard]] std::uint64_t total_shares() const { return shares_; }
   [[nodiscard]] std::size_t size() const { return delegators_.size(); }
   /// The money that the pool holds for its delegators: rewards without commission (only with Yield::owed) and freed
   /// stake, minus payouts.
@@ -95,7 +98,7 @@ class DelegationPool {
   void settle(Delegator& delegator);
 
   std::vector<Delegator> delegators_;
-  std::uint64_t commission_steps_;
+  double commission_;
   Yield yield_;
   std::uint64_t total_stake_ = 0, shares_ = 0;
   std::uint64_t balance_ = 0, rewards_ = 0, shared_ = 0;

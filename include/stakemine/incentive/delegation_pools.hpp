@@ -55,9 +55,15 @@ class DelegationPools {
   /// \param[in,out] stakes [holders]: adds the delegated stake of each holder. O(pools).
   void add_stakes(const Ledger& ledger, std::span<std::uint64_t> stakes) const;
   /// The stake that an offence of the holder can take: its own and delegated stake, including unbonding stake.
-  [[nodiscard]] std::uint64_t slashable(const Ledger& ledger, std::uint32_t holder) const;
+  /// \param least_due as in Ledger::slashable().
+  [[nodiscard]] std::uint64_t slashable(const Ledger& ledger, std::uint32_t holder, std::uint64_t least_due = 0) const;
   /// Slashes the holder and its delegators in proportion to their stake. \returns the slashed stake.
-  std::uint64_t slash(Ledger& ledger, std::uint32_t holder, std::uint64_t stake, Sink sink);
+  std::uint64_t slash(Ledger& ledger, std::uint32_t holder, std::uint64_t stake, Sink sink,
+                      std::uint64_t least_due = 0);
+  /// Notes that a pool's holder has earned this claim (≥ 0) with the present stakes. Until clear_claims(), share()
+  /// divides pay by the stakes with which the claims were earned, also among delegators that have left.
+  void add_claim(const Ledger& ledger, std::uint32_t pool, double claim);
+  void clear_claims();
   /// Takes from each holder's payment (already in its account) the part that delegated stake has earned, in proportion
   /// to own and delegated stake, and shares it. If rewards compound, bonds what is not locked, in whole units. \returns
   /// the bonded units of stake. O(pools), for any number of delegators.
@@ -82,6 +88,17 @@ class DelegationPools {
 
     void serialize(Archive& archive) { archive(delegators, stakes); }
   };
+  /// The claims since the last payment.
+  struct PoolClaims {
+    double all = 0, lent = 0, per_share = 0;  // of own and delegated stake, of delegated stake, and of one share
+    std::vector<std::uint32_t> leavers;
+    std::vector<double> of_leavers;  // what their withdrawn shares have earned
+
+    void serialize(Archive& archive) { archive(all, lent, per_share, leavers, of_leavers); }
+  };
+  [[nodiscard]] double lent_share(const Ledger& ledger, std::size_t pool) const;
+  [[nodiscard]] std::uint64_t pay_of_lent(const Ledger& ledger, std::size_t pool, std::uint64_t pay) const;
+  std::uint64_t reward_delegators(std::size_t pool, std::uint64_t due);  // returns the commission
   [[nodiscard]] std::uint32_t account(std::size_t pool) const;
   std::uint64_t compound(Ledger& ledger, std::size_t pool);  // returns the bonded units of stake
 
@@ -90,6 +107,7 @@ class DelegationPools {
   std::vector<std::uint32_t> pool_of_;  // by holder
   std::vector<std::uint64_t> waiting_;  // by pool: money that can't compound yet: locked, or below one unit of stake
   std::vector<std::deque<PendingWithdrawal>> withdrawals_;  // by pool
+  std::vector<PoolClaims> claims_;                          // by pool
   Yield yield_ = Yield::owed;
   DelegationTotals totals_;
 };

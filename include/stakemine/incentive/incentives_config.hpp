@@ -32,6 +32,7 @@ struct SlashingConfig {
   Sink to = Sink::burn;
   double downtime = 0;         ///< share of the stake, for each epoch in which a miner is down
   double missed_share = 0.05;  ///< a miner is down if more than this share of its shards did not arrive in time
+  double missed_votes = 0;     ///< share of a validator's stake, for each epoch in which it misses too many votes
   static const config::ObjectDescription& description();
 };
 

@@ -85,10 +85,16 @@ class Ledger {
   void release(std::uint64_t round,
                const std::function<void(std::uint32_t holder, std::uint64_t stake)>& on_release = nullptr);
   /// The stake that an offence can take, including unbonding stake, in units of stake. O(its withdrawals).
-  [[nodiscard]] std::uint64_t slashable(std::uint32_t holder) const;
+  /// \param least_due withdrawals that are due before this round are spared, as in slash().
+  [[nodiscard]] std::uint64_t slashable(std::uint32_t holder, std::uint64_t least_due = 0) const;
   /// Takes units of stake, at most all, proportionally from bonded stake and from each withdrawal. \returns the taken
   /// stake.
-  std::uint64_t slash(std::uint32_t holder, std::uint64_t stake, Sink sink);
+  std::uint64_t slash(std::uint32_t holder, std::uint64_t stake, Sink sink, std::uint64_t least_due = 0);
+  /// Enters money that was taken before the accounts were opened. It counts as opening money.
+  void enter_taken(Money amount, Sink sink) {
+    opening_ += amount;
+    sink_money(amount, sink);
+  }
 
   void serialize(Archive& archive) {
     archive(opening_, treasury_, recycled_, burned_, balances_, stakes_, unbonding_, emitted_, vesting_);

@@ -4,12 +4,14 @@
 /// compounding); then new withdrawals. After every round the ledger's totals must match exactly.
 #pragma once
 
+#include "stakemine/incentive/claims.hpp"
 #include "stakemine/incentive/delegation_pools.hpp"
 #include "stakemine/incentive/incentives_config.hpp"
 #include "stakemine/incentive/ledger.hpp"
 #include "stakemine/incentive/reward.hpp"
 #include "stakemine/incentive/slashing.hpp"
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -44,7 +46,13 @@ struct PayrollSetup {
   std::vector<DelegatorWithdrawal> delegator_withdrawals = {};
   std::shared_ptr<const config::Schedule> emission_schedule = nullptr;  ///< counts epochs; null: constant
   std::uint64_t vesting_epochs = 0;
+  /// Epochs are paid together, as a window, once they have this many accepted shards. 0: each is paid at its end.
+  std::uint64_t window_shards = 0;
+  Money first_registrations = 0;  ///< burned for identities before the run
+  Money refused_stake = 0;        ///< taken from identities that were refused before the run; it is in the treasury
 
+  /// The new money of an epoch, which counts from 1.
+  [[nodiscard]] std::uint64_t emission(std::uint64_t epoch) const;
   /// Whether any holder or delegator withdraws stake during the run.
   [[nodiscard]] bool has_withdrawals() const { return !withdrawals.empty() || !delegator_withdrawals.empty(); }
 };
@@ -71,8 +79,13 @@ struct PayrollTotals {
   Money paid = 0;  ///< by the reward rule, before fees
   Money fees = 0, slashed = 0, compounded = 0;
   Money registration = 0;  ///< burned for new identities
+  std::array<std::uint64_t, kOffenceNames.size()> offences_by_kind{};  ///< by OffenceKind, as the next one
+  std::array<Money, kOffenceNames.size()> slashed_by_kind{};
 
-  void serialize(Archive& archive) { archive(epochs, offences, paid, fees, slashed, compounded, registration); }
+  void serialize(Archive& archive) {
+    archive(epochs, offences, paid, fees, slashed, compounded, registration, offences_by_kind);
+    for (Money& amount : slashed_by_kind) archive(amount);
+  }
 };
 
 /// Not thread-safe.
@@ -88,6 +101,15 @@ class Payroll {
   void serialize(Archive& archive);
   /// Settles a round. O(n). \throws RunError if a sum exceeds the range of its integer.
   void settle(const PayrollRound& round);
+  /// Pays the epochs of an incomplete window when the run has ended. \param last needs only its number, capacities and
+  /// validators.
+  void close_window(const PayrollRound& last);
+  /// [n] earned(), plus what the emissions of an incomplete window would bring now. O(n).
+  [[nodiscard]] std::vector<std::uint64_t> earned_with_window(const PayrollRound& last) const;
+  /// Whether the holder is in jail in this round, which must follow the last settled one.
+  [[nodiscard]] bool is_jailed(std::uint32_t holder, std::uint64_t round) const {
+    return !jailed_until_.empty() && jailed_until_[holder] >= round;
+  }
 
   [[nodiscard]] const Ledger& ledger() const { return ledger_; }
   [[nodiscard]] const DelegationPools& delegation() const { return delegation_; }
@@ -114,9 +136,12 @@ class Payroll {
   void slash(const PayrollRound& round);
   void charge_registration(const PayrollRound& round);
   void apply_reduced_stakes(std::span<const std::uint32_t> holders);
-  void note_weights_and_offenders(const PayrollRound& round);
-  [[nodiscard]] std::uint64_t emission() const;  // of the current epoch
-  void pay(const PayrollRound& round);
+  void begin_claims();
+  void add_claims(const PayrollRound& round, std::uint64_t version);
+  void end_epoch(const PayrollRound& round);
+  void pay_epochs(const PayrollRound& round, std::uint64_t epochs);
+  std::uint64_t divide(const PayrollRound& round, std::uint64_t amount, std::span<std::uint64_t> parts) const;
+  void pay(const PayrollRound& round, std::uint64_t emitted);
   void withdraw(std::uint64_t round);
   void update_effective_stakes(std::uint64_t round);
   bool update_excluded(std::uint64_t round);  // whether the excluded holders have changed
@@ -129,18 +154,13 @@ class Payroll {
   std::optional<Slashing> slashing_;
   std::vector<std::uint64_t> earned_;           // only if balances also change for other reasons
   std::vector<std::uint64_t> stakes_;           // only with delegation
-  std::vector<std::uint64_t> work_;             // sum over the epoch, if it has several rounds
-  std::vector<double> quality_, contribution_;  // likewise: Σ work × quality, Σ contribution
+  std::optional<Claims> claims_;                // absent if a round's own columns decide its pay
   std::vector<std::uint64_t> jailed_until_;     // only with jail
   std::vector<std::uint64_t> needed_stake_;     // only if identities need stake
   std::vector<std::uint8_t> excluded_;          // only if any holder is excluded, as the next one
   std::vector<std::uint64_t> effective_stakes_;
   std::uint64_t stake_version_ = 0;
   PayrollTotals totals_;
-  struct {
-    std::vector<std::uint64_t> weight;
-    std::vector<std::uint8_t> offended;
-  } epoch_;  // only if the rule reads weights: as in Contributions
 };
 
 }  // namespace stakemine::incentive

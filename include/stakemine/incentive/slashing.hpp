@@ -8,9 +8,11 @@
 #include "stakemine/config/forward.hpp"
 #include "stakemine/core/archive.hpp"
 
+#include <array>
 #include <cstdint>
-#include <deque>
+#include <map>
 #include <span>
+#include <string_view>
 #include <vector>
 
 namespace stakemine::incentive {
@@ -21,10 +23,17 @@ struct SlashingOptions {
   static const config::ObjectDescription& description();
 };
 
+enum class OffenceKind : std::uint8_t { invalid_result, wrong_result, equivocation, downtime, missed_votes };
+/// The keys of their penalties in a config, by OffenceKind.
+inline constexpr std::array<std::string_view, 5> kOffenceNames{"invalid_result", "wrong_result", "equivocation",
+                                                               "downtime", "missed_votes"};
+
 /// An offence and its penalty.
 struct Offence {
   std::uint32_t offender = 0;
   double fraction = 0;  ///< share of the offender's stake, in [0, 1]
+  OffenceKind kind = OffenceKind::invalid_result;
+  std::uint64_t round = 0;  ///< in which it began; stake that was withdrawn in an earlier round is not slashed
 };
 
 /// Keeps the offenders' stake of the window. Not thread-safe; copyable.
@@ -34,8 +43,8 @@ class Slashing {
   explicit Slashing(const SlashingOptions& options);
 
   /// Settles the offences of one round, before its rewards. T is the sum of stakes before this round's slashes. W is
-  /// the stake of all offenders in the window, including this round; each is counted once per round, with its stake at
-  /// that time. An offence takes
+  /// the stake of all offenders in the window, including this round; each is counted once, with its stake at its
+  /// latest offence. An offence takes
   ///   ⌊stake · min(1, fraction + correlation · W / T)⌋
   /// of the offender's remaining stake; several offences of one offender are applied one after another. The order of
   /// different offenders does not matter. \param round not lower than in the last call. \param[in,out] stakes [miners],
@@ -58,7 +67,7 @@ class Slashing {
   };
 
   SlashingOptions options_;
-  std::deque<AtFault> at_fault_;
+  std::map<std::uint32_t, AtFault> at_fault_;  // by offender
   std::uint64_t last_round_ = 0;
   double correlated_part_ = 0;
 };

@@ -29,6 +29,7 @@ struct AssignerSetup {
   const stake::Weighting* stake_weighting = nullptr;  ///< turns stakes into allocation weights; used by reweigh()
   /// Determines how much an update counts in the aggregate.
   aggregation::WeightSource aggregation_weight_source = aggregation::WeightSource::samples;
+  bool draws_range_order = false;  ///< whether miners get their ranges in a new order in each round
 };
 
 /// Not thread-safe.
@@ -39,7 +40,8 @@ class Assigner {
 
   /// Fills the plan and the assignments of a round. If miners hold the data, those that hold shards take part, and
   /// attackers whose behaviour needs no data. If the task draws clients, only those get work. Excluded miners get none.
-  /// O(n), plus the cost of the apportionment. \throws RunError if no miner can get work.
+  /// O(n), plus the cost of the apportionment. The plan is empty if reweigh() has excluded all that could work.
+  /// \throws RunError if no miner can get work for another reason.
   void assign(Round round, WorkPlan& plan, Assignments& assignments, const BlockRunner& runner = {});
 
   /// Aggregation weight of `range` when `miner` computes it.
@@ -111,7 +113,10 @@ class Assigner {
   /// Makes the random draw of a round, unless it has been made in advance.
   void draw(Round round);
   /// Gives each miner a range with its number of shards.
-  void add_ranges(WorkPlan& plan, Assignments& assignments);
+  void add_ranges(Round round, WorkPlan& plan, Assignments& assignments);
+  /// [n] the first shard of each miner, if the ranges follow each other in a drawn order.
+  [[nodiscard]] std::vector<std::uint64_t> draw_first_shards(Round round) const;
+  [[nodiscard]] bool all_are_excluded() const;
   void record_deviations();
   /// Adds the present quotas for each round up to this one that has not been counted.
   void sum_quotas_until(Round round);

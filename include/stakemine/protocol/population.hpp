@@ -78,6 +78,7 @@ struct Population {
   bool has_plain_hosts = true;  ///< whether every group's host is_plain()
   std::vector<double> capacity{};   ///< proven compute, ≥ 0; empty: 1 for every miner
   std::vector<double> confirmed{};  ///< the compute that later checks confirm, ≥ 0; empty: the capacity
+  std::vector<double> refused_stake{};  ///< tokens that each refused identity lost besides; empty if none is refused
 
   /// Time that a node's own link takes for messages of these sizes, one after the other, without latencies.
   struct LinkBytes {

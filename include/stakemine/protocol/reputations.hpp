@@ -54,8 +54,9 @@ class Reputations {
   void weigh(std::vector<std::uint64_t>& weights) const;
   /// Changes which updates are audited. An update is audited if its draw is below a probability p. \param draws [n]
   /// uniform in [0, 1), one for each update; \param miners [n] their miners. Afterwards, the probability of a draw
-  /// below p is proportional to 1 − score, and the expected number of such draws is still np, or less.
-  void weigh_draws(std::span<const MinerIndex> miners, std::span<double> draws) const;
+  /// below p is proportional to max(1 − score, 0.02), but at most 1. The expected number of such draws is still np if
+  /// `rate` is p; with a lower `rate`, it may be less.
+  void weigh_draws(std::span<const MinerIndex> miners, std::span<double> draws, double rate = 0) const;
 
   /// The miners that took a new identity in the last call of observe(), ascending.
   [[nodiscard]] const std::vector<MinerIndex>& new_identities() const { return new_identities_; }

@@ -13,6 +13,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,6 +25,13 @@ struct RoundOffence {
   /// Offences are slashed in this order.
   enum class Kind { invalid_update, wrong_update, equivocation } kind = Kind::invalid_update;
   std::uint32_t holder = 0;  ///< account of the offender: miner i has account i, validator v has number of miners + v
+  bool failed_check = false;  ///< verification found the update wrong; if it is invalid too, the higher penalty counts
+};
+
+/// One update for each miner, merged from all of its copies, whether or not they entered the aggregate.
+struct DeliveredCopies {
+  WorkPlan plan;
+  UpdateStore updates;
 };
 
 /// The comments name the stages that write each part; src/protocol/build_pipeline.cpp has their order. Asynchronous
@@ -68,6 +76,12 @@ struct RoundState {
   // Written by verify_updates, aggregate_updates and commit_aggregate:
   std::vector<RoundOffence> offences;
 
+  // Written by commit_aggregate:
+  std::vector<std::uint32_t> missed_votes;  ///< validators that failed to vote, ascending
+
+  // Written by collect_updates or take_majority, if shards are replicated and pay depends on single updates:
+  std::optional<DeliveredCopies> copies;
+
   // Written by aggregate_updates. protect_aggregate adds noise; commit_aggregate clears the result if the vote fails.
   // Before aggregate_updates runs, this is the aggregate of the last round, which attackers remember.
   aggregation::Aggregate aggregate;
@@ -95,6 +109,9 @@ struct RoundState {
   void serialize(Archive& archive) {
     archive(finished, stage_s, aggregate.result, last_refusal, checks_passed, ends_run, failure);
   }
+  /// The updates by which miners are rated and paid.
+  [[nodiscard]] const WorkPlan& rated_plan() const { return copies ? copies->plan : plan; }
+  [[nodiscard]] const UpdateStore& rated_updates() const { return copies ? copies->updates : updates; }
   [[nodiscard]] bool is_paused_attacker(MinerIndex miner) const {
     return !paused_attackers.empty() && paused_attackers[miner] != 0;
   }

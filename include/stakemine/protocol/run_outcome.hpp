@@ -34,6 +34,15 @@ struct CommitTotals {
   std::uint64_t violations = 0;     ///< rounds in which honest validators committed different digests
 };
 
+/// Totals over a run of verification, or of majorities of copies.
+struct VerifiedWork {
+  double accepted_shards = 0, wrong_shards = 0;  ///< the wrong ones are among the accepted ones
+  std::uint64_t lone_quorums = 0;                ///< decisions in which all agreeing copies came from one miner
+  std::uint64_t late_large_copies = 0;  ///< copies that did not arrive, and had over twice their miner's own shards
+
+  void serialize(Archive& archive) { archive(accepted_shards, wrong_shards, lone_quorums, late_large_copies); }
+};
+
 /// Real time that the coordinator spent in a stage.
 struct StageTime {
   std::string_view stage;
@@ -74,6 +83,8 @@ struct RunOutcome {
   std::vector<std::uint64_t> selected{};  ///< [miners] rounds in which its rating got its update selected; may be empty
   std::optional<double> stop_value{};  ///< of the column that met ProtocolSetup::stop_when; absent if it was never met
   std::vector<std::uint64_t> vesting{};  ///< [miners] the part of `rewards` that is locked; empty without vesting
+  VerifiedWork verified{};
+  std::uint64_t rounds_in_jail = 0;  ///< rounds without work, because all that could work were in jail
 };
 
 }  // namespace stakemine::protocol

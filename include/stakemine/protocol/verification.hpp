@@ -64,6 +64,8 @@ class Verification {
   [[nodiscard]] virtual bool recomputes() const { return true; }
   /// Whether the coordinator itself recomputes some updates.
   [[nodiscard]] virtual bool audits() const { return false; }
+  /// The probability with which it does.
+  [[nodiscard]] virtual double audit_rate() const { return 0; }
   /// Finds the wrong ones among the updates of a round. \param updates of equal length, from the earliest to the
   /// latest. \returns their indices, ascending.
   [[nodiscard]] virtual std::vector<std::size_t> find_wrong(std::span<const SentUpdate> /*updates*/) const {
@@ -85,6 +87,7 @@ class AuditVerification final : public Verification {
   explicit AuditVerification(const Options& options) : options_(options) {}
   [[nodiscard]] std::uint32_t maximum_copies() const override { return 1; }
   [[nodiscard]] bool audits() const override { return true; }
+  [[nodiscard]] double audit_rate() const override { return options_.probability; }
 
  private:
   [[nodiscard]] Verdict do_judge(std::span<const UpdateCopy> copies, double draw) const override;
@@ -160,6 +163,7 @@ class CredibilityVerification final : public Verification {
   /// correct.
   [[nodiscard]] std::vector<std::pair<std::size_t, double>> credibilities(std::span<const UpdateCopy> copies) const;
   [[nodiscard]] bool audits() const override { return true; }
+  [[nodiscard]] double audit_rate() const override { return options_.spot_checks; }
 
  private:
   [[nodiscard]] Verdict do_judge(std::span<const UpdateCopy> copies, double draw) const override;

@@ -22,6 +22,13 @@ void members_of(Io& io, typename Io::template Of<experiment::Concentration>& con
 }
 
 template <class Io>
+void members_of(Io& io, typename Io::template Of<experiment::SlashedOffence>& kind) {
+  io("offence", kind.offence);
+  io("offences", kind.offences);
+  io("slashed", kind.slashed);
+}
+
+template <class Io>
 void members_of(Io& io, typename Io::template Of<experiment::Agreement>& agreement) {
   io("distance", agreement.distance);
   io("rank_correlation", agreement.rank_correlation);
@@ -270,6 +277,7 @@ void members_of(Io& io, typename Io::template Of<experiment::SplitGain>& split) 
   io("work", split.work);
   io("say", split.say);
   io("pay", split.pay);
+  io("pay_from_machines", split.pay_from_machines);
 }
 
 template <class Io>
@@ -365,6 +373,7 @@ void money_members_of(Io& summary, typename Io::template Of<experiment::MoneyRep
     io("slashed", money.flows.slashed);
     io("compounded", money.flows.compounded);
     io("registration", money.flows.registration);
+    io.unless_empty("by_offence", money.by_offence);
   });
 }
 

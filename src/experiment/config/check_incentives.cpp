@@ -2,6 +2,7 @@
 #include "stakemine/adversary/behaviors.hpp"
 
 #include "experiment/config/check_config.hpp"
+#include "experiment/config/emission_limit.hpp"
 
 #include <algorithm>
 #include <string>
@@ -92,11 +93,20 @@ void check_withdrawals(const ExperimentConfig& config, const Names& names, confi
   }
 }
 
+// A run that may end early gets a warning instead.
+void check_emissions(const ExperimentConfig& config, config::Reader& reader) {
+  if (config.stop_when || (config.privacy && config.privacy->budget)) return;
+  const auto section = reader.enter("incentives");
+  if (const std::string excess = excess_of_emissions(config, config.rounds); !excess.empty())
+    reader.error_at("emission_per_epoch", kNoLine, excess);
+}
+
 }  // namespace
 
 void check_incentives(const ExperimentConfig& config, config::Reader& reader) {
   check_whitewash(config, reader);
   check_intermittence(config, reader);
+  check_emissions(config, reader);
   if (config.incentives.delegation.empty() && config.incentives.withdrawals.empty()) return;
   const Names names{config};
   const auto section = reader.enter("incentives");

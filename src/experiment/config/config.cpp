@@ -166,6 +166,12 @@ ExperimentConfig read_with(const std::string& name, const std::string& directory
 
 }  // namespace
 
+std::span<const std::pair<std::string_view, Machines>> enum_names(Machines) {
+  static constexpr std::pair<std::string_view, Machines> kNames[] = {{"separate", Machines::separate},
+                                                                     {"shared", Machines::shared}};
+  return kNames;
+}
+
 std::span<const std::pair<std::string_view, Clock>> enum_names(Clock) {
   static constexpr std::pair<std::string_view, Clock> kNames[] = {{"virtual", Clock::simulated}, {"wall", Clock::wall}};
   return kNames;
@@ -190,8 +196,11 @@ const config::ObjectDescription& MinerGroup::description() {
           .field(
               "identities", &MinerGroup::identities,
               "Number of identities of each owner (Sybils). Each identity is a miner with an equal part of the owner's "
-              "stake and the owner's other values.",
+              "stake and capacity.",
               {.range = config::between(1, 1e6)})
+          .field("machines", &MinerGroup::machines,
+                 "separate: each identity has a machine and a link of its own. shared: the identities of an owner get "
+                 "equal parts of its speed and bandwidth.")
           .field("share", &MinerGroup::share,
                  "Share of the rows of the CSV file with the stakes, drawn at random. Groups that read the same column "
                  "divide its rows; one of them may have neither \"share\" nor \"count\" and gets the rest.",

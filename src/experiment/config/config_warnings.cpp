@@ -3,6 +3,8 @@
 
 #include "stakemine/experiment/config.hpp"
 
+#include "experiment/config/emission_limit.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <optional>
@@ -67,6 +69,15 @@ void warn_of_unpaid_rounds(const ExperimentConfig& config, std::uint64_t rounds,
       ratings ? "consensus" : "incentives", epoch,
       unpaid == rounds ? fmt::format("this run of {} rounds", unpaid)
                        : fmt::format("the last {} of {} rounds", unpaid, rounds)));
+}
+
+void warn_of_incentives(const ExperimentConfig& config, std::uint64_t rounds, ConfigWarnings& warnings) {
+  if (const std::string excess = excess_of_emissions(config, rounds); !excess.empty())
+    warnings.push_back("/incentives/emission_per_epoch " + excess);
+  const auto& slashing = config.incentives.slashing;
+  if (slashing && slashing->missed_votes > 0 && !(config.consensus && config.consensus.make()->vote_options()))
+    warnings.emplace_back(
+        R"(/incentives/slashing/missed_votes has no effect, because no validator votes; add a "quorum" to /consensus)");
 }
 
 // A miner is paid once validators with a share kappa of the stake have rated it.
@@ -206,6 +217,7 @@ std::vector<std::string> config_warnings(const ExperimentConfig& config, std::ui
   warn_of_single_validators(config, warnings);
   warn_of_waiting_aggregators(config, warnings);
   warn_of_unused_capacities(config, warnings);
+  warn_of_incentives(config, rounds, warnings);
   warn_of_overridden_link(config, warnings);
   warn_of_uncovered_parts(config, warnings);
   warn_of_shared_start(config, warnings);

@@ -199,6 +199,13 @@ protocol::HostTraits host_of(const MinerGroup& group, const adversary::Behavior&
   return host;
 }
 
+// Divides each owner's speed and link among its identities. The group must be the last one that was drawn.
+void share_machines(const MinerGroup& group, protocol::Population& population) {
+  for (std::vector<double>* column : {&population.speed_flops, &population.bandwidth_bps, &population.upload_bps})
+    for (double& value : std::span{*column}.last(column->empty() ? 0 : group.nodes()))
+      value /= static_cast<double>(group.identities);
+}
+
 // The stake delegated to one miner or validator.
 struct Lending {
   std::uint32_t holder = 0;
@@ -273,14 +280,15 @@ std::vector<Lending> draw_lendings(const ExperimentConfig& config, std::vector<s
 // Subtracts the registration cost from the miners' stakes. Miners with too little are refused, and lose their stake and
 // their delegators.
 void register_identities(const IdentityConfig& identity, std::span<double> stakes, std::vector<Lending>& lendings,
-                         std::vector<std::uint8_t>& refused) {
+                         protocol::Population& population) {
   auto lending = lendings.begin();
   for (std::size_t miner = 0; miner < stakes.size(); ++miner) {
     const bool has_lenders = lending != lendings.end() && lending->holder == miner;
     if (identity.refuses(stakes[miner], has_lenders ? lending->total() : 0)) {
-      stakes[miner] = 0;
-      refused.resize(stakes.size());
-      refused[miner] = 1;
+      population.refused.resize(stakes.size());
+      population.refused_stake.resize(stakes.size());
+      population.refused[miner] = 1;
+      population.refused_stake[miner] = std::max(0.0, std::exchange(stakes[miner], 0) - identity.registration_cost);
       if (has_lenders) *lending = {.holder = lending->holder};
     } else {
       stakes[miner] -= identity.registration_cost;
@@ -336,7 +344,7 @@ void register_stakes(const ExperimentConfig& config, std::vector<double> stakes,
     for (const double tokens : std::span{stakes}.first(miners))
       population.registration_paid.push_back(std::min(tokens, cost));
   std::vector<Lending> lendings = draw_lendings(config, population.delegator_groups);
-  register_identities(config.identity, std::span{stakes}.first(miners), lendings, population.refused);
+  register_identities(config.identity, std::span{stakes}.first(miners), lendings, population);
   try {
     settle_stakes(std::move(stakes), lendings, population);
   } catch (const UserError& error) {
@@ -384,6 +392,7 @@ protocol::Population build_population(const ExperimentConfig& config, const netw
     draw_holders(group, *group.stake, *group.count, group.identities);
     add_names(group.rows, owners, population.group.size(), population.names);
     draw(population.speed_flops, group.speed, owners, {config.seed, Purpose::speed});
+    if (group.machines == Machines::shared) share_machines(group, population);
     capacity_draws.draw_group(group, owners);
     // Behaviours draw from round 1 on.
     if (has_costs) draw(population.work_cost, group.work_cost, owners, {config.seed, Purpose::behavior});

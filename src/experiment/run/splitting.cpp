@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "stakemine/core/error.hpp"
 #include "stakemine/core/tree_sum.hpp"
 
 #include "experiment/run/network_run.hpp"
@@ -17,7 +18,7 @@ struct GroupShare {
 using Shares = std::vector<GroupShare>;  // one for each pair of runs
 
 struct Pairs {
-  Shares split, whole;
+  Shares split, whole, shared;  // The last has the identities of each owner on one machine.
 };
 
 template <class T>
@@ -43,11 +44,14 @@ double gain_of(double split, double whole) {
   return std::abs(gain) < kRounding ? 0 : gain;
 }
 
-std::optional<SplitGain::Gain> gain(const Shares& split, const Shares& whole, double GroupShare::*what) {
+// The gain of `split` over `whole`, minus that of `other`.
+std::optional<SplitGain::Gain> gain(const Shares& split, const Shares& other, const Shares& whole,
+                                    double GroupShare::*what) {
+  if (other.size() != split.size()) return std::nullopt;
   std::vector<double> gains, squares;
   for (std::size_t pair = 0; pair < split.size(); ++pair) {
     if (whole[pair].*what <= 0) return std::nullopt;
-    gains.push_back(gain_of(split[pair].*what, whole[pair].*what));
+    gains.push_back(gain_of(split[pair].*what, whole[pair].*what) - gain_of(other[pair].*what, whole[pair].*what));
   }
   const auto pairs = static_cast<double>(gains.size());
   SplitGain::Gain result{.mean = tree_sum(gains) / pairs, .standard_error = std::nullopt};
@@ -71,34 +75,47 @@ std::vector<SplitGain> report_splits(const Network& network, const RunResult& ru
   const ExperimentConfig& config = network.config;
   if (run.summary.interrupted || !compares_splitting(config)) return {};
   const config::Override no_baselines{{"report", "attack_baselines"}, false};
-  Variant split{.name = "several identities", .edits = {no_baselines}},
-      whole{.name = "one identity", .edits = {no_baselines}};
   std::map<std::uint32_t, Pairs> groups;
   for (std::uint32_t group = 0; group < config.miners.size(); ++group) {
     if (!splits(config.miners[group])) continue;
-    whole.edits.push_back({{"miners", std::to_string(group), "identities"}, 1});
     groups[group].split.push_back(share(run.miners, group));  // The first pair contains the main run.
   }
   std::vector<std::uint64_t> seeds(config.report.split_pairs);
   std::iota(seeds.begin(), seeds.end(), config.seed);
   const SimulateOptions quiet{
       .stop = options.stop, .progress = options.progress, .data = options.data, .lp_size = options.lp_size};
-  const auto add_runs = [&](const Variant& variant, std::span<const std::uint64_t> under, Shares Pairs::*shares) {
-    run_variants(config, network.task, {&variant, 1}, under, quiet,
-                 [&](std::size_t, std::uint64_t, const RunResult& other) {
-                   for (auto& [group, pairs] : groups) (pairs.*shares).push_back(share(other.miners, group));
-                 });
+  const Variant split{.name = "several identities", .edits = {no_baselines}};
+  run_variants(config, network.task, {&split, 1}, std::span{seeds}.subspan(1), quiet,
+               [&](std::size_t, std::uint64_t, const RunResult& other) {
+                 for (auto& [group, pairs] : groups) pairs.split.push_back(share(other.miners, group));
+               });
+  // Each comparison changes one key of one group.
+  const auto shares_with = [&](std::uint32_t group, const std::string& name, const char* key, config::Value value) {
+    const std::string index = std::to_string(group);
+    const Variant variant{.name = groups.size() == 1 ? name : name + " in group " + index,
+                          .edits = {no_baselines, {{"miners", index, key}, std::move(value)}}};
+    Shares shares;
+    run_variants(config, network.task, {&variant, 1}, seeds, quiet,
+                 [&](std::size_t, std::uint64_t, const RunResult& other) { shares.push_back(share(other.miners, group)); });
+    return shares;
   };
-  add_runs(whole, seeds, &Pairs::whole);
-  add_runs(split, std::span{seeds}.subspan(1), &Pairs::split);
   std::vector<SplitGain> gains;
-  for (const auto& [group, pairs] : groups)
+  for (auto& [group, pairs] : groups) {
+    pairs.whole = shares_with(group, "one identity", "identities", 1);
+    try {
+      if (config.miners[group].machines == Machines::separate)
+        pairs.shared = shares_with(group, "shared machines", "machines", "shared");
+    } catch (const RunError&) {
+      // The network does not work on the slower machines, so their part of the gain is not reported.
+    }
     gains.push_back({.group = config.miners[group].name,
                      .identities = config.miners[group].identities,
                      .pairs = seeds.size(),
-                     .work = gain(pairs.split, pairs.whole, &GroupShare::work),
-                     .say = gain(pairs.split, pairs.whole, &GroupShare::say),
-                     .pay = gain(pairs.split, pairs.whole, &GroupShare::pay)});
+                     .work = gain(pairs.split, pairs.whole, pairs.whole, &GroupShare::work),
+                     .say = gain(pairs.split, pairs.whole, pairs.whole, &GroupShare::say),
+                     .pay = gain(pairs.split, pairs.whole, pairs.whole, &GroupShare::pay),
+                     .pay_from_machines = gain(pairs.split, pairs.shared, pairs.whole, &GroupShare::pay)});
+  }
   return gains;
 }
 

@@ -25,6 +25,13 @@ double bytes_of_operator(const Summary& summary) {
   return bytes;
 }
 
+double machines_of_miners(const ExperimentConfig& config) {
+  std::uint64_t machines = 0;
+  for (const MinerGroup& group : config.miners)
+    machines += group.machines == Machines::shared ? group.count.value_or(0) : group.nodes();
+  return static_cast<double>(machines);
+}
+
 }  // namespace
 
 network::HubConfig hub_of_config(const ExperimentConfig& config) {
@@ -53,7 +60,7 @@ void report_cost(const ExperimentConfig& config, Summary& summary) {
       std::max(hub.from_hub_bps(), hub.to_hub_bps()) + (tree != nullptr ? aggregators * tree->bandwidth_bps : 0);
   CostReport cost{.servers = prices.server_hour * hours * hub.servers.value_or(1),
                   .aggregators = prices.aggregator_hour * hours * aggregators,
-                  .miners = prices.miner_hour * hours * static_cast<double>(summary.miners),
+                  .miners = prices.miner_hour * hours * machines_of_miners(config),
                   .bandwidth = prices.gigabit_hour > 0 ? prices.gigabit_hour * hours * (links_bps / kGiga) : 0,
                   .traffic = prices.gigabyte * (bytes_of_operator(summary) / kGiga)};
   cost.total = cost.servers + cost.aggregators + cost.miners + cost.bandwidth + cost.traffic;

@@ -82,6 +82,8 @@ incentive::PayrollSetup payroll_setup(const ExperimentConfig& config, const prot
     for (std::size_t miner = 0; miner < population.refused.size(); ++miner)
       if (population.refused[miner] != 0) setup.needed_stake[miner] = incentive::PayrollSetup::kUnreachable;
   }
+  for (const double tokens : population.registration_paid) setup.first_registrations += money_of(tokens);
+  for (const double tokens : population.refused_stake) setup.refused_stake += money_of(tokens);
   for (const protocol::DelegatedStake& delegated : population.delegated)
     setup.pools.push_back({.holder = delegated.holder, .commission = delegated.commission, .stakes = delegated.units});
   for (const incentive::WithdrawalConfig& withdrawal : incentives.withdrawals) {
@@ -118,6 +120,9 @@ MoneyReport report_money(const NetworkRun& run, const MinerTable& miners) {
                      .groups = pay_by_group(miners, pay),
                      .contribution_error = std::nullopt,
                      .evaluations = run.evaluations};
+  for (std::size_t kind = 0; kind < incentive::kOffenceNames.size(); ++kind)
+    if (const std::uint64_t count = run.flows.offences_by_kind[kind]; count > 0)
+      report.by_offence.push_back({std::string{incentive::kOffenceNames[kind]}, count, run.flows.slashed_by_kind[kind]});
   const incentive::RankCorrelation correlation{pay};
   report.pay_work = agreement(pay, correlation, miners.shards_done);
   report.pay_stake = agreement(pay, correlation, miners.stake);

@@ -55,6 +55,8 @@ HolderTable report_holders(const protocol::Population& population, const protoco
     table.stake.push_back(static_cast<double>(stake * ledger.stake_unit()) / incentive::kUnitsPerToken);
   for (std::size_t miner = 0; miner < population.registration_paid.size(); ++miner)
     table.profit[miner] -= incentive::kUnitsPerToken * population.registration_paid[miner];
+  for (std::size_t miner = 0; miner < population.refused_stake.size(); ++miner)
+    table.profit[miner] -= incentive::kUnitsPerToken * population.refused_stake[miner];
   for (std::size_t miner = 0; miner < population.work_cost.size(); ++miner)
     table.profit[miner] -= population.work_cost[miner] * run.shards_done[miner];
   for (std::uint32_t validator = 0; validator < run.validator_totals.evaluated.size(); ++validator)

@@ -33,7 +33,7 @@ std::optional<VerificationReport> report_verification(const ExperimentConfig& co
   report.checking_s = totals["checking_s"].sum.value();
   report.overhead = share(totals["checked_shards"].count(), totals["shards"].count()).value_or(0);
   report.caught_share = share(report.caught, report.wrong);
-  report.error_rate = share(report.accepted_wrong, report.accepted);
+  if (run.verified.accepted_shards > 0) report.error_rate = run.verified.wrong_shards / run.verified.accepted_shards;
   report.wrong_share = share(report.wrong, report.results);
   return report;
 }

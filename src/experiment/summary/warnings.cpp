@@ -4,6 +4,7 @@
 #include "stakemine/learning/client_sampling.hpp"
 
 #include "experiment/run/network_run.hpp"
+#include "experiment/summary/offence_warnings.hpp"
 #include "experiment/summary/tcp_effect.hpp"
 
 #include <algorithm>
@@ -112,6 +113,7 @@ std::vector<std::string> find_warnings(const Network& network, const NetworkRun&
                                        const protocol::Workload& workload) {
   std::vector<std::string> warnings = config_warnings(network.config, run.totals.rounds());
   warnings.push_back(hostile_weight_below_one_update(network, run, workload));
+  add_offence_warnings(network, run, warnings);
   warnings.push_back(steering_by_test_rows(network, run, workload));
   add_late_traces(network.config.faults, run, warnings);
   warnings.push_back(missing_tcp_warning(network, run, workload));

@@ -19,10 +19,11 @@ std::uint64_t ConsensusReward::do_reward(std::uint64_t emission, const Contribut
                                          std::span<std::uint64_t> pay) const {
   const std::uint64_t unpaid = split(emission, contributions.consensus, pay);
   if (withheld_ == 0) return unpaid;
+  const DecimalShare share{withheld_};
   std::uint64_t due = 0, withheld = 0;  // of the miners so far
   for (std::uint64_t& amount : pay.first(pay.size() - contributions.validators)) {
     due += amount;
-    const std::uint64_t own = floor_of_share(due, withheld_) - withheld;
+    const std::uint64_t own = share.of(due) - withheld;
     amount -= own;
     withheld += own;
   }

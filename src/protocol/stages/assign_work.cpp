@@ -22,6 +22,7 @@ std::optional<Request> AssignWork::begin(RoundState& round, engine::Context& con
                          round.plan, round.assignments);
   if (round.plan.size() == 0) round.why_no_update = "no miner was drawn";
   if (parts_.presence.attendance().all_have_left) round.why_no_update = "no miner is present";
+  if (round.plan.size() == 0 && !parts_.presence.somebody_is_admitted()) round.why_no_update = "all miners are in jail";
   const auto shards = assigner.shards();
   round.record.metrics.set(kShards, std::reduce(shards.begin(), shards.end(), std::uint64_t{0}));
   round.record.metrics.set(kParticipants, round.plan.size());

@@ -4,6 +4,7 @@
 #include "protocol/grouped_updates.hpp"
 #include "protocol/recomputation.hpp"
 #include "protocol/shared_metrics.hpp"
+#include "protocol/spare_copies.hpp"
 #include "protocol/stages/take_majority.hpp"
 
 #include <algorithm>
@@ -123,7 +124,7 @@ void CollectUpdates::finish(RoundState& round, engine::Context& context) {
   parts_.aggregator.apply_attacks(round, 0, runner_of(context),
                                   round.one_update_per_miner ? RoundAggregator::Select{} : select);
   if (!takes_first) return;  // TakeMajority chooses among the copies.
-  if (is_replicated) keep_updates(round.plan, round.updates, first_copies(round.plan));
+  if (is_replicated) remove_spare_copies(parts_, round, first_copies(round.plan));
   parts_.workload.accept(round.plan);
   round.record.metrics.set(kLostShards, parts_.lost_shards(round.plan));
 }

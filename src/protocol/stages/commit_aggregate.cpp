@@ -205,6 +205,8 @@ void CommitAggregate::finish(RoundState& round) {
   } else {
     ++totals_.forged;
   }
+  for (std::uint32_t v = 0; round_vote_.committed && v < votes_.arrived.size(); ++v)
+    if (votes_.arrived[v] == 0) round.missed_votes.push_back(v);
   totals_.equivocations += round_vote_.equivocators.size();
   totals_.violations = observer_.violations();
   for (const std::uint32_t validator : round_vote_.equivocators)

@@ -5,6 +5,8 @@
 #include "stakemine/protocol/round_state.hpp"
 #include "stakemine/protocol/run_outcome.hpp"
 
+#include "protocol/recomputation.hpp"
+
 #include <algorithm>
 #include <cmath>
 
@@ -13,11 +15,12 @@ namespace {
 
 constexpr std::uint64_t kHeldOutRows = 512;
 
-// The updates that the aggregation rule has not rejected.
+// The updates that the aggregation rule has not rejected, or would not reject.
 std::vector<std::uint32_t> accepted_updates(const RoundState& round) {
   std::vector<std::uint32_t> accepted;
-  for (std::size_t update = 0; update < round.plan.size(); ++update)
-    if (!std::ranges::binary_search(round.aggregate.rejected, update))
+  for (std::size_t update = 0; update < round.rated_plan().size(); ++update)
+    if (round.copies ? is_valid_update(round.copies->updates.row(update))
+                     : !std::ranges::binary_search(round.aggregate.rejected, update))
       accepted.push_back(static_cast<std::uint32_t>(update));
   return accepted;
 }
@@ -50,16 +53,16 @@ std::optional<Request> MeasureContributions::begin(RoundState& round, engine::Co
 void MeasureContributions::measure_quality(RoundState& round) const {
   if (round.aggregate.result.empty()) return;
   const std::vector<std::uint32_t> accepted = accepted_updates(round);
-  const Matrix rows = rows_of(round.updates, accepted);
+  const Matrix rows = rows_of(round.rated_updates(), accepted);
   const std::vector<double> cosines = incentive::gradient_similarity(rows.view(), round.aggregate.result);
   for (std::size_t i = 0; i < accepted.size(); ++i)
-    round.contributions[round.plan.miner[accepted[i]]] = std::clamp(cosines[i], 0.0, 1.0);
+    round.contributions[round.rated_plan().miner[accepted[i]]] = std::clamp(cosines[i], 0.0, 1.0);
 }
 
 void MeasureContributions::measure_contribution(RoundState& round) {
   const std::vector<std::uint32_t> accepted = accepted_updates(round);
   if (accepted.empty() || round.aggregate.result.empty()) return;
-  const Matrix rows = rows_of(round.updates, accepted);
+  const Matrix rows = rows_of(round.rated_updates(), accepted);
   const auto held_out =
       parts_.workload.held_out(kHeldOutRows, KeyedRandom{parts_.setup.seed, Purpose::contribution, 0, round.number});
   // The updates of a coalition are combined by the weighted mean, because most aggregation rules need more than one or
@@ -71,7 +74,7 @@ void MeasureContributions::measure_contribution(RoundState& round) {
     std::vector<double> mean(rows.columns);
     double total = 0;
     for (const std::uint32_t member : members) {
-      const double weight = round.plan.weight[accepted[member]];
+      const double weight = round.rated_plan().weight[accepted[member]];
       total += weight;
       for (std::size_t j = 0; j < mean.size(); ++j) mean[j] += weight * rows.row(member)[j];
     }
@@ -86,7 +89,7 @@ void MeasureContributions::measure_contribution(RoundState& round) {
                                                 .key = {parts_.setup.seed, Purpose::contribution, round.number}});
   evaluations_ += measured.evaluations;
   for (std::size_t i = 0; i < accepted.size(); ++i) {
-    const MinerIndex miner = round.plan.miner[accepted[i]];
+    const MinerIndex miner = round.rated_plan().miner[accepted[i]];
     round.contributions[miner] = measured.values[i];
     total_[miner] += measured.values[i];
     if (!measured.standard_errors.empty())

@@ -69,6 +69,7 @@ RateMiners::RateMiners(RunParts& parts)
 
 std::optional<Request> RateMiners::begin(RoundState& round, engine::Context& context) {
   record_new_identities(round);
+  count_standing();
   epoch_.add(round);
   matches_.add(round);
   if (round.number % options_.rounds_per_epoch != 0) return std::nullopt;
@@ -189,6 +190,8 @@ std::optional<Request> RateMiners::on_responses(RoundState& round, const engine:
   store_ratings(round, responses);
   compute_consensus_rewards(round, context.now());
   epoch_.end_epoch();
+  stakes_ = {};
+  excluded_rounds_.clear();
   return std::nullopt;
 }
 
@@ -239,6 +242,22 @@ void RateMiners::add_lasting_ratings(std::size_t validator, Round round) {
   }
 }
 
+void RateMiners::count_standing() {
+  const MinerIndex miners = parts_.population.size();
+  stakes_.add(parts_.payroll.effective_stakes().subspan(miners));
+  if (options_.rounds_per_epoch == 1 || parts_.payroll.stake_version() == 0) return;
+  for (MinerIndex miner = 0; miner < miners; ++miner) {
+    if (parts_.presence.is_admitted(miner)) continue;
+    excluded_rounds_.resize(miners);
+    ++excluded_rounds_[miner];
+  }
+}
+
+double RateMiners::admitted_share(MinerIndex miner) const {
+  if (excluded_rounds_.empty()) return 1;
+  return 1 - static_cast<double>(excluded_rounds_[miner]) / static_cast<double>(options_.rounds_per_epoch);
+}
+
 void RateMiners::record_new_identities(const RoundState& round) {
   if (round.new_identities.empty()) return;
   identity_since_.resize(parts_.population.size());
@@ -266,7 +285,7 @@ std::vector<std::uint8_t> RateMiners::outdated_ratings() const {
 }
 
 void RateMiners::compute_consensus_rewards(RoundState& round, VirtualTime now) {
-  const auto stakes = parts_.payroll.effective_stakes().subspan(parts_.population.size());
+  const std::vector<std::uint64_t> stakes = stakes_.weights();
   STAKEMINE_ASSERT(stakes.size() == ratings_.size(), "one stake for each validator");
   std::vector<std::uint64_t> row_begin{0};
   std::vector<std::uint32_t> column;
@@ -276,7 +295,7 @@ void RateMiners::compute_consensus_rewards(RoundState& round, VirtualTime now) {
       // The old ratings of a late validator do not pay miners that have since left or lost their admission.
       if (has_update_[row.miners[i]] == 0 && !parts_.presence.may_work(row.miners[i], now)) continue;
       column.push_back(row.miners[i]);
-      weight.push_back(row.weights[i]);
+      weight.push_back(row.weights[i] * admitted_share(row.miners[i]));
     }
     row_begin.push_back(column.size());
   }
@@ -316,6 +335,7 @@ void RateMiners::compute_consensus_rewards(RoundState& round, VirtualTime now) {
 void RateMiners::serialize(Archive& archive) {
   Matrix bonds = yuma_.bonds();
   archive(bonds.data, ratings_, identity_since_, new_identities_, published_, totals_, epoch_, lasting_);
+  archive(stakes_, excluded_rounds_);
   matches_.serialize(archive);
   if (archive.reads()) yuma_.restore(bonds.view());
 }

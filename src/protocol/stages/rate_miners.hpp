@@ -77,6 +77,9 @@ class RateMiners final : public RoundStage {
   void store_ratings(const RoundState& round, const engine::Responses& responses);
   /// Adds the validator's earlier ratings of this epoch's miners to its new ones, and remembers these.
   void add_lasting_ratings(std::size_t validator, Round round);
+  /// Counts the round for the validators' stakes, and against the miners that are not admitted in it.
+  void count_standing();
+  [[nodiscard]] double admitted_share(MinerIndex miner) const;  ///< of the epoch's rounds
   void record_new_identities(const RoundState& round);
   /// [validators, nodes] 1: the validator's last ratings are older than the miner's identity. Empty if there are none.
   [[nodiscard]] std::vector<std::uint8_t> outdated_ratings() const;
@@ -100,6 +103,8 @@ class RateMiners final : public RoundStage {
   std::vector<MinerIndex> new_identities_;     // miners that have taken a new identity since the last epoch
   std::deque<std::vector<double>> published_;  // [miners] consensus of past epochs, latest first
   std::size_t remembered_ = 0;                 // number of past epochs to keep, for validators that copy them
+  incentive::AccruedShares stakes_;            // of the validators in this epoch
+  std::vector<Round> excluded_rounds_;         // [miners] in this epoch; empty if there are none
   ValidatorTotals totals_;
 };
 

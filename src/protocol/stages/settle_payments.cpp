@@ -27,18 +27,20 @@ void write_fairness(MetricRow& metrics, const std::string& quantity, std::span<c
 
 }  // namespace
 
-SettlePayments::SettlePayments(RunParts& parts) : parts_(parts), miners_(parts.population.size()) {}
+SettlePayments::SettlePayments(RunParts& parts) : parts_(parts), miners_(parts.population.size()), offences_(parts) {}
 
 void SettlePayments::serialize(Archive& archive) {
   parts_.payroll.serialize(archive);
   parts_.assigner.serialize(archive, archive.reads() ? parts_.presence.standing() : Assigner::Standing{});
   if (parts_.downtime) archive(*parts_.downtime);
+  archive(offences_, rounds_in_jail_);
 }
 
 std::optional<Request> SettlePayments::begin(RoundState& round, engine::Context&) {
   incentive::Payroll& payroll = parts_.payroll;
   const std::uint64_t version = payroll.stake_version();
-  incentive::PayrollRound settled{.round = round.number, .work = round.accepted_work};
+  incentive::PayrollRound settled = payroll_round(round.number);
+  settled.work = round.accepted_work;
   if (!round.aggregate.rejected.empty() || payroll.holders() > miners_) {
     work_.assign(payroll.holders(), 0);
     std::ranges::copy(round.accepted_work, work_.begin());
@@ -51,43 +53,35 @@ std::optional<Request> SettlePayments::begin(RoundState& round, engine::Context&
     settled.contribution = round.contributions;
   }
   settled.consensus = round.consensus_rewards;
-  settled.validators = payroll.holders() - miners_;
   settled.weight = parts_.assigner.weights();
-  settled.capacity = parts_.population.capacity;
-  settled.confirmed = parts_.population.confirmed;
-  std::vector<std::uint32_t> offenders;
-  if (parts_.downtime && payroll.ends_epoch(round.number)) offenders = parts_.downtime->end_epoch();
-  const std::vector<incentive::Offence> found = offences(round, offenders);
-  settled.offences = found;
-  for (const RoundOffence& offence : round.offences) offenders.push_back(offence.holder);
-  settled.offenders = offenders;
+  const OffenceBook::Judged judged = offences_.judge(round);
+  settled.offences = judged.slashed;
+  settled.offenders = judged.offenders;
   settled.newcomers = round.new_identities;
   parts_.presence.count_quotas(round.number);
+  if (!parts_.presence.somebody_is_admitted()) ++rounds_in_jail_;
   payroll.settle(settled);
-  if (payroll.stake_version() != version) {
-    parts_.assigner.reweigh(parts_.presence.standing(), round.number);
-    if (!parts_.presence.somebody_is_admitted()) {
-      round.ends_run = true;
-      round.failure = kNobodyCanWork;
-    }
+  if (payroll.stake_version() != version) parts_.assigner.reweigh(parts_.presence.standing(), round.number);
+  if (!parts_.presence.somebody_is_admitted() && !some_miner_is_jailed(round.number + 1)) {
+    round.ends_run = true;
+    round.failure = kNobodyCanWork;
   }
   record_fairness(round.record);
   return std::nullopt;
 }
 
-std::vector<incentive::Offence> SettlePayments::offences(const RoundState& round,
-                                                         std::span<const MinerIndex> down) const {
-  std::vector<incentive::Offence> found;
-  const auto& slashing = parts_.payroll.setup().slashing;
-  if (!slashing) return found;
-  std::vector<RoundOffence> ordered = round.offences;
-  std::ranges::stable_sort(ordered, {}, &RoundOffence::kind);
-  const double fractions[] = {slashing->invalid_result, slashing->wrong_result, slashing->equivocation};
-  for (const RoundOffence& offence : ordered)
-    found.push_back({.offender = offence.holder, .fraction = fractions[static_cast<std::size_t>(offence.kind)]});
-  if (slashing->downtime == 0) return found;
-  for (const MinerIndex miner : down) found.push_back({.offender = miner, .fraction = slashing->downtime});
-  return found;
+incentive::PayrollRound SettlePayments::payroll_round(Round round) const {
+  return {.round = round,
+          .work = {},
+          .capacity = parts_.population.capacity,
+          .confirmed = parts_.population.confirmed,
+          .validators = parts_.payroll.holders() - miners_};
+}
+
+bool SettlePayments::some_miner_is_jailed(Round round) const {
+  for (MinerIndex miner = 0; miner < miners_; ++miner)
+    if (parts_.payroll.is_jailed(miner, round)) return true;
+  return false;
 }
 
 void SettlePayments::record_fairness(RoundRecord& record) const {
@@ -95,12 +89,15 @@ void SettlePayments::record_fairness(RoundRecord& record) const {
   constexpr Round kMaxPoints = 100;
   const Round rounds = parts_.setup.rounds, step = (rounds + kMaxPoints - 1) / kMaxPoints;
   if (miners_ > kMaxMiners || (record.round % step != 0 && record.round != rounds)) return;
-  write_fairness(record.metrics, "reward", parts_.payroll.earned().first(miners_));
+  const std::vector<std::uint64_t> earned = parts_.payroll.earned_with_window(payroll_round(record.round));
+  write_fairness(record.metrics, "reward", std::span{earned}.first(miners_));
   if (parts_.payroll.stake_version() > 0)
     write_fairness(record.metrics, "stake", parts_.payroll.stakes().first(miners_));
 }
 
-void SettlePayments::report(const RoundState&, RunOutcome& outcome) const {
+void SettlePayments::report(const RoundState& round, RunOutcome& outcome) const {
+  parts_.payroll.close_window(payroll_round(round.finished));
+  outcome.rounds_in_jail = rounds_in_jail_;
   const incentive::Payroll& payroll = parts_.payroll;
   const auto earned = payroll.earned();
   outcome.rewards.assign(earned.begin(), earned.begin() + static_cast<std::ptrdiff_t>(miners_));

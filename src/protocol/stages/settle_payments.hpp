@@ -6,6 +6,7 @@
 #include "stakemine/protocol/round_record.hpp"
 #include "stakemine/protocol/round_stage.hpp"
 
+#include "protocol/offence_book.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <cstdint>
@@ -37,17 +38,20 @@ class SettlePayments final : public RoundStage {
   [[nodiscard]] std::string_view name() const override { return "settle_payments"; }
   std::optional<Request> begin(RoundState& round, engine::Context& context) override;
   void serialize(Archive& archive) override;
+  /// Pays the last window of an asynchronous run first, because only now is it known to be the last.
   void report(const RoundState& round, RunOutcome& outcome) const override;
 
  private:
-  /// The offences that are slashed. \param down the miners that were down, if an epoch ends.
-  [[nodiscard]] std::vector<incentive::Offence> offences(const RoundState& round,
-                                                         std::span<const MinerIndex> down) const;
+  /// The input of the payroll, with the columns that are the same in all rounds.
+  [[nodiscard]] incentive::PayrollRound payroll_round(Round round) const;
+  [[nodiscard]] bool some_miner_is_jailed(Round round) const;
   /// Records how equally rewards and stakes are distributed among the miners. Not in every round, if there are many.
   void record_fairness(RoundRecord& record) const;
 
   RunParts& parts_;
   MinerIndex miners_;
+  OffenceBook offences_;
+  std::uint64_t rounds_in_jail_ = 0;
   std::vector<std::uint64_t> work_;  // [holders] accepted work; used if updates were rejected or there are validators
 };
 

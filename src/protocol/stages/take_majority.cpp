@@ -4,6 +4,7 @@
 #include "protocol/grouped_updates.hpp"
 #include "protocol/recomputation.hpp"
 #include "protocol/shared_metrics.hpp"
+#include "protocol/spare_copies.hpp"
 
 #include <algorithm>
 
@@ -37,13 +38,13 @@ std::optional<Request> TakeMajority::begin(RoundState& round, engine::Context&) 
       majority_copies(round.plan, {round, parts_.population}, parts_.setup.protocol.replication.copies);
   if (parts_.workload.can_recompute()) count_wrong_copies(round, accepted);
   if (round.plan.size() > 0) round.why_no_update = "no majority of copies agreed";
-  keep_updates(round.plan, round.updates, accepted);
+  remove_spare_copies(parts_, round, accepted);
   parts_.workload.accept(round.plan);
   round.record.metrics.set(kLostShards, parts_.workload.shards() - round.plan.shard_count());
   return std::nullopt;
 }
 
-void TakeMajority::count_wrong_copies(RoundState& round, std::span<const std::size_t> accepted) const {
+void TakeMajority::count_wrong_copies(RoundState& round, std::span<const std::size_t> accepted) {
   Recomputation recomputation{round, parts_.population, parts_.workload};
   const UpdateComparison comparison{round, parts_.population};
   double checked_shards = 0, wrong = 0, caught = 0, accepted_wrong = 0, right_rejected = 0;
@@ -51,6 +52,8 @@ void TakeMajority::count_wrong_copies(RoundState& round, std::span<const std::si
     const auto winner =
         std::ranges::find_if(arrived, [&](std::size_t update) { return std::ranges::binary_search(accepted, update); });
     const bool has_majority = winner != arrived.end();
+    const auto shards = static_cast<double>(round.plan.shards[arrived.front()].count);
+    if (has_majority) verified_.accepted_shards += shards;
     checked_shards += static_cast<double>((arrived.size() - 1) * round.plan.shards[arrived.front()].count);
     for (const std::size_t update : arrived) {
       const bool agrees = has_majority && comparison.agree(update, *winner);
@@ -60,7 +63,9 @@ void TakeMajority::count_wrong_copies(RoundState& round, std::span<const std::si
       }
       ++wrong;
       if (!agrees) ++caught;
-      if (has_majority && *winner == update) ++accepted_wrong;
+      if (!has_majority || *winner != update) continue;
+      ++accepted_wrong;
+      verified_.wrong_shards += shards;
     }
   });
   RoundRecord& record = round.record;

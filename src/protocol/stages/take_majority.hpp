@@ -3,6 +3,7 @@
 #pragma once
 
 #include "stakemine/protocol/round_stage.hpp"
+#include "stakemine/protocol/run_outcome.hpp"
 
 #include "protocol/run_parts.hpp"
 
@@ -30,11 +31,14 @@ class TakeMajority final : public RoundStage {
 
   [[nodiscard]] std::string_view name() const override { return "take_majority"; }
   std::optional<Request> begin(RoundState& round, engine::Context& context) override;
+  void serialize(Archive& archive) override { archive(verified_); }
+  void report(const RoundState&, RunOutcome& outcome) const override { outcome.verified = verified_; }
 
  private:
-  void count_wrong_copies(RoundState& round, std::span<const std::size_t> accepted) const;
+  void count_wrong_copies(RoundState& round, std::span<const std::size_t> accepted);
 
   RunParts& parts_;
+  VerifiedWork verified_;
 };
 
 }  // namespace stakemine::protocol

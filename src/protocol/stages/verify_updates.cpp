@@ -47,7 +47,7 @@ std::optional<Request> VerifyUpdates::begin(RoundState& round, engine::Context& 
     draws.push_back(random.uniform());
   }
   if (const Reputations* reputations = parts_.reputations_for(AppliesTo::audit_rate))
-    reputations->weigh_draws(round.plan.miner, draws);
+    reputations->weigh_draws(round.plan.miner, draws, rule_.audit_rate());
   for (std::size_t update = 0; update < updates; ++update)
     ranges_.push_back({.updates = {update}, .draw = draws[update], .accepted = std::nullopt});
   range_of_update_.resize(updates);
@@ -130,6 +130,7 @@ bool VerifyUpdates::wants_more(RoundState& round, RangeToVerify& range) {
   } else {
     range.accepted = verdict.value;
     range.is_checked = range.updates.size() > 1;
+    if (range.is_checked && is_lone_quorum(round, range)) ++verified_.lone_quorums;
   }
   return false;
 }
@@ -235,9 +236,13 @@ void VerifyUpdates::take_copies(RoundState& round, const engine::Responses& resp
   std::vector<std::size_t> kept(first);
   std::iota(kept.begin(), kept.end(), std::size_t{0});
   for (std::size_t assignment = 0; assignment < responses.arrivals.size(); ++assignment) {
-    if (responses.arrivals[assignment] == kNever) continue;
     const std::size_t end = round.assignments.end_of(assignment);
     for (std::size_t arrived = round.assignments.first_update_of(assignment); arrived < end; ++arrived) {
+      if (responses.arrivals[assignment] == kNever) {
+        const std::uint64_t own = parts_.assigner.shards()[round.plan.miner[arrived]];
+        if (round.plan.shards[arrived].count > 2 * own) ++verified_.late_large_copies;
+        continue;
+      }
       const std::size_t update = kept.size();
       range_of_update_[update] = range_of_update_[arrived];
       ranges_[range_of_update_[update]].updates.push_back(update);
@@ -261,6 +266,28 @@ std::optional<Request> VerifyUpdates::conclude(RoundState& round) {
   return Request{.timeout = busy};
 }
 
+bool VerifyUpdates::is_lone_quorum(const RoundState& round, const RangeToVerify& range) const {
+  if (rule_.checkers() != Checkers::stake) return false;  // Only then can a miner be drawn twice.
+  const UpdateComparison comparison{round, parts_.population};
+  std::size_t votes = 0;
+  for (const std::size_t update : range.updates) {
+    if (!comparison.agree(update, *range.accepted)) continue;
+    if (round.plan.miner[update] != round.plan.miner[*range.accepted]) return false;
+    ++votes;
+  }
+  return votes > 1;
+}
+
+// The aggregation screens only the accepted update, so the other invalid ones must be found here.
+void VerifyUpdates::note_offence(RoundState& round, const RangeToVerify& range, std::size_t update) const {
+  using enum RoundOffence::Kind;
+  if (range.accepted == update) return;
+  const bool agrees = range.accepted && UpdateComparison{round, parts_.population}.agree(update, *range.accepted);
+  const bool has_failed = range.is_checked && !agrees, is_valid = is_valid_update(round.updates.row(update));
+  if (has_failed || !is_valid)
+    round.offences.push_back({is_valid ? wrong_update : invalid_update, round.plan.miner[update], has_failed});
+}
+
 void VerifyUpdates::finish(RoundState& round) {
   Recomputation recomputation{round, parts_.population, parts_.workload};
   const UpdateComparison comparison{round, parts_.population};
@@ -275,13 +302,16 @@ void VerifyUpdates::finish(RoundState& round) {
       const bool agrees = range.accepted && comparison.agree(update, *range.accepted);
       if (agrees) round.accepted_work[miner] += round.plan.shards[update].count;
       if (range.is_checked) (agrees ? passed : failed).push_back(miner);
+      note_offence(round, range, update);
       if (!recomputation.is_wrong(update)) {
         if (range.is_checked && !agrees) metrics.add(kRightRejected, 1);
         continue;
       }
       metrics.add(kWrongResults, 1);
       if (!agrees) metrics.add(kWrongCaught, 1);
-      if (range.accepted == update) metrics.add(kAcceptedWrong, 1);
+      if (range.accepted != update) continue;
+      metrics.add(kAcceptedWrong, 1);
+      verified_.wrong_shards += static_cast<double>(round.plan.shards[update].count);
     }
   }
   metrics.set(kAcceptedResults, accepted_.size());
@@ -298,16 +328,17 @@ void VerifyUpdates::finish(RoundState& round) {
     parts_.reputations->observe(passed, failed);
     round.new_identities = parts_.reputations->new_identities();
   }
-  for (const MinerIndex miner : failed)
-    round.offences.push_back({.kind = RoundOffence::Kind::wrong_update, .holder = miner});
+  std::ranges::stable_sort(round.offences, {}, &RoundOffence::holder);
   round.one_update_per_miner = round.one_update_per_miner && (accepted_.empty() || accepted_.back() < ranges_.size());
   keep_updates(round.plan, round.updates, accepted_);
+  verified_.accepted_shards += static_cast<double>(round.plan.shard_count());
   metrics.add(kLostShards, shards_to_verify_ - round.plan.shard_count());
   if (!ranges_.empty()) round.why_no_update = "verification accepted no update";
 }
 
 void VerifyUpdates::report(const RoundState&, RunOutcome& outcome) const {
   outcome.failed_checks = failed_checks_;
+  outcome.verified = verified_;
 }
 
 }  // namespace stakemine::protocol

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "stakemine/protocol/round_stage.hpp"
+#include "stakemine/protocol/run_outcome.hpp"
 #include "stakemine/protocol/verification.hpp"
 
 #include "protocol/run_parts.hpp"
@@ -41,7 +42,7 @@ class VerifyUpdates final : public RoundStage {
   std::optional<Duration> respond(RoundState& round, std::size_t target, VirtualTime now) override {
     return parts_.exchange.respond(round, target, now);
   }
-  void serialize(Archive& archive) override { archive(failed_checks_); }
+  void serialize(Archive& archive) override { archive(failed_checks_, verified_); }
   void report(const RoundState& round, RunOutcome& outcome) const override;
 
  private:
@@ -76,6 +77,8 @@ class VerifyUpdates final : public RoundStage {
   [[nodiscard]] std::optional<Request> next_request(RoundState& round, engine::Context& context);
   void take_copies(RoundState& round, const engine::Responses& responses);
   [[nodiscard]] std::optional<Request> conclude(RoundState& round);
+  void note_offence(RoundState& round, const RangeToVerify& range, std::size_t update) const;
+  [[nodiscard]] bool is_lone_quorum(const RoundState& round, const RangeToVerify& range) const;
   void finish(RoundState& round);
 
   RunParts& parts_;
@@ -89,6 +92,7 @@ class VerifyUpdates final : public RoundStage {
   std::vector<std::size_t> accepted_;         // accepted updates, ascending
   double audited_flops_ = 0;                  // work of the coordinator's audits in this round
   bool is_auditing_ = false;                  // the coordinator is busy with audits
+  VerifiedWork verified_;
 };
 
 }  // namespace stakemine::protocol

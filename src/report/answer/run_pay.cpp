@@ -23,14 +23,24 @@ Clause signed_gain(const JudgedRun& run, const std::string& path, const experime
   return text;
 }
 
+Clause part_of_machines(const JudgedRun& run, std::size_t index) {
+  const auto& part = run.summary.splitting[index].pay_from_machines;
+  if (!part) return {};
+  if (part->mean == 0) return "; none of it comes from further machines";
+  return say("; further machines alone change the pay by {}",
+             signed_gain(run, fmt::format("splitting/{}/pay_from_machines", index), *part));
+}
+
 Clause gain_of_splitting(const JudgedRun& run, std::size_t index) {
   constexpr double kLeastGain = 0.01, kStandardErrors = 2;
   const experiment::SplitGain& split = run.summary.splitting[index];
   if (!split.pay) return {};
   const std::string path = fmt::format("splitting/{}/", index);
   const bool gains = split.pay->mean > std::max(kLeastGain, kStandardErrors * split.pay->standard_error.value_or(0));
-  return say("Splitting into {} identities changes the pay of `{}` by {}{}.", run.at(path + "identities"), split.group,
-             signed_gain(run, path + "pay", *split.pay).of(split.group), gains ? "" : ", which is no clear gain");
+  const bool machines_matter = split.pay_from_machines && std::abs(split.pay_from_machines->mean) > kLeastGain;
+  return say("Splitting into {} identities changes the pay of `{}` by {}{}{}.", run.at(path + "identities"),
+             split.group, signed_gain(run, path + "pay", *split.pay).of(split.group),
+             gains ? "" : ", which is no clear gain", machines_matter ? part_of_machines(run, index) : "");
 }
 
 Clause splitting_line(const JudgedRun& run, std::size_t index) {
@@ -41,8 +51,9 @@ Clause splitting_line(const JudgedRun& run, std::size_t index) {
   if (split.say) gains.push_back(say("aggregation weight {}", signed_gain(run, path + "say", *split.say)));
   if (split.pay) gains.push_back(say("rewards {}", signed_gain(run, path + "pay", *split.pay)));
   if (gains.empty()) return {};
-  return say("{} with {} identities per miner: {}, compared with one identity, over {} of runs", split.group,
-             run.at(path + "identities"), join_clauses(gains, ", "), run.count(path + "pairs", "pair"))
+  return say("{} with {} identities per miner: {}, compared with one identity, over {} of runs{}", split.group,
+             run.at(path + "identities"), join_clauses(gains, ", "), run.count(path + "pairs", "pair"),
+             part_of_machines(run, index))
       .of(split.group);
 }
 
@@ -107,6 +118,16 @@ Clause slashed_stake(const JudgedRun& run) {
              run.at("ledger/slashed", format_tokens(flows.slashed)), run.count("ledger/offences", "offence"),
              derived_figure(format_tokens(pay), static_cast<double>(pay) / incentive::kUnitsPerToken, "(a - b) / 1e9",
                             {run.at("ledger/paid"), run.at("ledger/fees")}));
+}
+
+Clause offences_line(const JudgedRun& run) {
+  std::vector<Clause> kinds;
+  for (const experiment::SlashedOffence& kind : run.summary.money.by_offence) {
+    const std::string path = fmt::format("ledger/by_offence/{}/", kinds.size());
+    kinds.push_back(say("{}: {} tokens for {}", kind.offence, run.at(path + "slashed", format_tokens(kind.slashed)),
+                        run.count(path + "offences", "offence")));
+  }
+  return join_clauses(kinds, "; ");
 }
 
 Clause pay_of_delegators(const JudgedRun& run, const experiment::DelegationReport& delegation) {
@@ -239,6 +260,14 @@ void find_who_is_paid(const JudgedRun& run, Findings& findings) {
 
 }  // namespace
 
+void find_unearned_pay(const JudgedRun& run, Findings& findings) {
+  const auto& quorum = run.summary.quorum;
+  if (quorum && quorum->uncommitted > 0 && run.summary.money.flows.paid > 0)
+    findings.add("pay", FindingRank::warning,
+                 say("Pay does not wait for a commit, and went on in {} that committed nothing.",
+                     run.count("quorum/uncommitted", "round")));
+}
+
 void find_pay(const JudgedRun& run, Findings& findings) {
   using enum FindingRank;
   const experiment::Summary& summary = run.summary;
@@ -260,6 +289,7 @@ void find_pay(const JudgedRun& run, Findings& findings) {
                holders_line(run, "rewards", summary.rewards));
   findings.add("pay", rank, pay_by_group_line(run));
   if (summary.attack) findings.add("slashed", line, slashed);
+  findings.add("offences", line, offences_line(run));
   findings.add("vesting", line, vesting_line(run));
   if (summary.delegation) findings.add("delegators", line, delegators_line(run, *summary.delegation));
 }

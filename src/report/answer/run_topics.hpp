@@ -46,6 +46,7 @@ class JudgedRun {
 
 void find_outcome(const JudgedRun& run, Findings& findings);
 void find_pay(const JudgedRun& run, Findings& findings);
+void find_unearned_pay(const JudgedRun& run, Findings& findings);
 void find_model(const JudgedRun& run, Findings& findings);
 void find_round_time(const JudgedRun& run, Findings& findings);
 void find_privacy(const JudgedRun& run, Findings& findings);

@@ -106,5 +106,6 @@ function addSplitting() {
   const gain = (x) => x === undefined ? '–' : `${x.gain > 0 ? '+' : ''}${(100 * x.gain).toFixed(1)} %${x.standard_error === undefined ? '' : ` ± ${(100 * x.standard_error).toFixed(1)}`}`;
   byId('money-tables').append(table({caption: 'Gain from taking part under several identities instead of one (± standard error)', rows: splitting, columns: [
     {head: 'Group', cell: (row) => row.group}, {head: 'Identities per miner', number: true, cell: (row) => count(row.identities)}, {head: 'Pairs of runs', number: true, wide: true, cell: (row) => count(row.pairs)},
-    {head: 'Work', number: true, cell: (row) => gain(row.work)}, {head: 'Aggregation weight', number: true, cell: (row) => gain(row.say)}, {head: 'Rewards', number: true, cell: (row) => gain(row.pay)}]}));
+    {head: 'Work', number: true, cell: (row) => gain(row.work)}, {head: 'Aggregation weight', number: true, cell: (row) => gain(row.say)}, {head: 'Rewards', number: true, cell: (row) => gain(row.pay)},
+    {head: 'Of these, by further machines', number: true, wide: true, cell: (row) => gain(row.pay_from_machines)}]}));
 }

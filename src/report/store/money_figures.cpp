@@ -50,6 +50,11 @@ void add_pay_figures(FigureTable& table) {
                            {"compounded", "compounded rewards", money, neither, "Rewards that became stake."},
                            {"registration", "registration costs", money, neither, "Money paid for identities."},
                        });
+  table.add("ledger/by_offence/*/",
+            {
+                {"offences", "offences of a kind", count, neither, "How often this offence was slashed."},
+                {"slashed", "stake slashed for an offence", money, neither, "Stake taken for this kind of offence."},
+            });
   table.add(
       "splitting/*/",
       {
@@ -63,6 +68,10 @@ void add_pay_figures(FigureTable& table) {
           {"say/standard_error", "error of the weight gained", percent, neither, "Standard error over the pairs."},
           {"pay/gain", "pay gained by splitting", signed_percent, lower, "The same for its pay."},
           {"pay/standard_error", "error of the pay gained", percent, neither, "Standard error over the pairs."},
+          {"pay_from_machines/gain", "pay gained by further machines", signed_percent, neither,
+           "The part of that gain which is gone if an owner's identities share one machine and link."},
+          {"pay_from_machines/standard_error", "error of the machines' part", percent, neither,
+           "Standard error over the pairs."},
       });
 }
 

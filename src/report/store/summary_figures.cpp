@@ -168,7 +168,7 @@ void add_attack_figures(FigureTable& table) {
                 {"accepted_wrong", "accepted wrong updates", count, lower, "Wrong updates that counted."},
                 {"right_rejected", "rejected correct updates", count, lower, "Correct updates that were found wrong."},
                 {"caught_share", "detection rate", share, higher, "Share of the wrong updates that did not count."},
-                {"error_rate", "error rate", share, lower, "Share of the accepted updates that are wrong."},
+                {"error_rate", "error rate", share, lower, "Share of the accepted shards that are wrong."},
                 {"wrong_share", "share of wrong updates", share, neither, "Of all that arrived."},
                 {"checking_s", "time for verification", seconds, lower, "Simulated time that it added to the rounds."},
             });

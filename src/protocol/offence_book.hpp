@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Gives each offence its kind, its penalty and the round in which it began. Downtime and missed votes are judged at
+/// the end of an epoch, and begin with the first miss in it.
+#pragma once
+
+#include "stakemine/protocol/round_state.hpp"
+
+#include "protocol/run_parts.hpp"
+
+#include <cstdint>
+#include <vector>
+
+namespace stakemine::protocol {
+
+class OffenceBook {
+ public:
+  /// \param parts must outlive this.
+  explicit OffenceBook(RunParts& parts);
+
+  struct Judged {
+    std::vector<incentive::Offence> slashed;  ///< in the order of their kinds
+    std::vector<std::uint32_t> offenders;     ///< whether or not they are slashed
+  };
+  /// Call it once for each round, before the payroll settles it.
+  [[nodiscard]] Judged judge(const RoundState& round);
+  void serialize(Archive& archive) { archive(first_miss_, votes_); }
+
+ private:
+  struct Votes {
+    std::uint64_t due = 0, missed = 0;
+    Round first_miss = 0;
+    void serialize(Archive& archive) { archive(due, missed, first_miss); }
+  };
+  [[nodiscard]] incentive::Offence with_penalty(const RoundOffence& offence, Round round) const;
+  void count_misses(const RoundState& round);
+  void judge_downtime(Round round, Judged& judged);
+  void judge_votes(Judged& judged);
+
+  RunParts& parts_;
+  incentive::SlashingConfig penalties_;
+  std::vector<Round> first_miss_;  // [miners] in this epoch, or 0; empty unless withdrawals make it matter
+  std::vector<Votes> votes_;       // [validators] in this epoch; empty unless missed votes are slashed
+};
+
+}  // namespace stakemine::protocol

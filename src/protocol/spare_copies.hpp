@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Only one copy of replicated shards enters the aggregate. The miners of the others still answer for theirs.
+#pragma once
+
+#include "stakemine/protocol/round_state.hpp"
+
+#include "protocol/run_parts.hpp"
+
+#include <cstddef>
+#include <span>
+
+namespace stakemine::protocol {
+
+/// Removes the copies that are not chosen from the round's plan and updates. Before that, it notes invalid ones as
+/// offences, and fills RoundState::copies if pay needs them. Copies that a majority has outvoted are not rated.
+/// \param chosen at most one update for each range of shards, ascending.
+void remove_spare_copies(const RunParts& parts, RoundState& round, std::span<const std::size_t> chosen);
+
+}  // namespace stakemine::protocol
