@@ -237,7 +237,8 @@ void AsynchronousCoordinator::take_update(const engine::Message& message, engine
   }
   work_->take(item.index, round_.finished);
   if (work_->is_complete()) finish_round(context);
-  while (!is_over(round_, parts_) && !parts_.presence.somebody_is_admitted()) finish_round(context);  // All are in jail.
+  // While all miners are in jail, rounds pass without updates.
+  while (!is_over(round_, parts_) && !parts_.presence.somebody_is_admitted()) finish_round(context);
   if (!is_over(round_, parts_)) begin_again(item.index, context);
 }
 

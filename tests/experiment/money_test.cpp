@@ -132,7 +132,7 @@ TEST(Money, DelegatedStakeBringsWorkAndIsPaidItsShare) {
   EXPECT_NEAR(static_cast<double>(lent.earned), 0.6 * paid, 20);
   EXPECT_NEAR(static_cast<double>(lent.commission), 0.15 * paid, 20);
   EXPECT_NEAR(static_cast<double>(lent.groups[0].earned), 0.4 * paid, 50);
-  EXPECT_LT(lent.in_parts, 24U);
+  EXPECT_LE(lent.in_parts, 24U) << "less than a unit for each delegator, and what the pools carry";
   EXPECT_TRUE(lent.groups[0].earned + lent.groups[1].earned + lent.in_parts == lent.earned);
   EXPECT_TRUE(result.summary.money.ledger.conserved());
 }

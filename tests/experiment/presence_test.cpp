@@ -87,7 +87,11 @@ TEST(Presence, WorkAndPayFollowTheStakesOfTheMoment) {
   const Changes sampled{"/task/training/clients_per_round=2", "/task/training/client_sampling=stake"};
   for (const Changes& more : {sampled, asynchronous(1) + central_data(), asynchronous(1) + sampled}) {
     const RunResult result = run_with(whales_withdraw() + more);
-    EXPECT_EQ(sum_from(10, result.miners.reward), kToken);
+    const std::uint64_t shards = sum_from(10, result.miners.shards);
+    EXPECT_EQ(result.rounds.front()["shards"], static_cast<double>(shards)) << "only their first round counts";
+    // The asynchronous runs are one window, in which all shards earn alike.
+    const std::uint64_t due = more == sampled ? kToken : 20 * kToken * shards / sum_from(0, result.miners.shards);
+    EXPECT_NEAR(static_cast<double>(sum_from(10, result.miners.reward)), static_cast<double>(due), 1);
     EXPECT_EQ(sum_from(0, result.miners.reward), 20 * kToken);
     EXPECT_EQ(result.summary.rounds_without_update, 0U);
   }

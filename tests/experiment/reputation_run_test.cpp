@@ -85,11 +85,11 @@ TEST(Reputations, ANewIdentityPaysTheRegistrationCost) {
   // The first identity costs one of ten tokens, and the new identity of each round costs another one.
   const RunResult result = run({.whitewash = true, .cost = 0.1});
   const incentive::PayrollTotals& flows = result.summary.money.flows;
-  EXPECT_TRUE(flows.registration == kCheats * kRounds * 100'000'000ULL);
+  EXPECT_TRUE(flows.registration == (kHonest + kCheats + kCheats * kRounds) * 100'000'000ULL);
   EXPECT_NEAR(result.miners.stake_at_end.back(), 9.9 - 0.1 * kRounds, 1e-9);
   EXPECT_EQ(result.miners.stake_at_end.front(), 9.9);
   EXPECT_TRUE(result.summary.money.ledger.conserved());
-  EXPECT_TRUE(run({.cost = 0.1}).summary.money.flows.registration == 0)
+  EXPECT_TRUE(run({.cost = 0.1}).summary.money.flows.registration == (kHonest + kCheats) * 100'000'000ULL)
       << "miners that keep their identity pay once, before the run";
 }
 

@@ -133,8 +133,9 @@ class Offences(unittest.TestCase):
         self.assertIn("10 rounds that committed nothing", run.answer)
 
     def test_rounds_pass_while_all_are_in_jail(self) -> None:
+        incentives = {"slashing": {"jail_rounds": 3}}
         for mode in ({}, ASYNCHRONOUS):
-            run = Run(miners=[cheat(after_rounds=1)], protocol=AUDIT_ALL | mode, incentives={"slashing": {"jail_rounds": 3}})
+            run = Run(miners=[cheat(after_rounds=1)], protocol=AUDIT_ALL | mode, incentives=incentives)
             self.assertEqual(run.column("shards", "rounds"), [100, 100, 0, 0, 0, 100, 0, 0, 0, 100])
             self.assertIn("in jail for 6 of 10 rounds", run.answer)
 

@@ -7,6 +7,7 @@
 #include "stakemine/report/joining_members.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/members_io.hpp"
+#include "stakemine/report/money_members.hpp"
 #include "stakemine/report/tree_members.hpp"
 
 namespace stakemine::report {
@@ -19,13 +20,6 @@ void members_of(Io& io, typename Io::template Of<experiment::Concentration>& con
   io("entropy", concentration.entropy);
   io("theil", concentration.theil);
   io("jain", concentration.jain);
-}
-
-template <class Io>
-void members_of(Io& io, typename Io::template Of<experiment::SlashedOffence>& kind) {
-  io("offence", kind.offence);
-  io("offences", kind.offences);
-  io("slashed", kind.slashed);
 }
 
 template <class Io>
@@ -199,31 +193,6 @@ void members_of(Io& io, typename Io::template Of<experiment::ConsensusReport>& c
 }
 
 template <class Io>
-void members_of(Io& io, typename Io::template Of<experiment::DelegatorGroupReport>& group) {
-  io("name", group.name);
-  io("to", group.to);
-  io("commission", group.commission);
-  io("delegators", group.delegators);
-  io("stake", group.stake);
-  io("stake_at_end", group.stake_at_end);
-  io("earned", group.earned);
-  io("owed", group.owed);
-  io("earned_per_stake", group.earned_per_stake);
-}
-
-template <class Io>
-void members_of(Io& io, typename Io::template Of<experiment::DelegationReport>& delegation) {
-  io("pools", delegation.pools);
-  io("delegators", delegation.delegators);
-  io("stake", delegation.stake);
-  io("commission", delegation.commission);
-  io("earned", delegation.earned);
-  io("in_parts", delegation.in_parts);
-  io("slashed", delegation.slashed);
-  io("groups", delegation.groups);
-}
-
-template <class Io>
 void members_of(Io& io, typename Io::template Of<experiment::QuorumReport>& quorum) {
   io("validators", quorum.validators);
   io("byzantine_stake_share", quorum.byzantine_stake_share);
@@ -261,23 +230,6 @@ void members_of(Io& io, typename Io::template Of<experiment::ReputationReport>& 
   io("honest", reputation.honest);
   io("dishonest", reputation.dishonest);
   io("newcomers", reputation.newcomers);
-}
-
-template <class Io>
-void members_of(Io& io, typename Io::template Of<experiment::SplitGain::Gain>& gain) {
-  io("gain", gain.mean);
-  io("standard_error", gain.standard_error);
-}
-
-template <class Io>
-void members_of(Io& io, typename Io::template Of<experiment::SplitGain>& split) {
-  io("group", split.group);
-  io("identities", split.identities);
-  io("pairs", split.pairs);
-  io("work", split.work);
-  io("say", split.say);
-  io("pay", split.pay);
-  io("pay_from_machines", split.pay_from_machines);
 }
 
 template <class Io>

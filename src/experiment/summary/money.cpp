@@ -122,7 +122,8 @@ MoneyReport report_money(const NetworkRun& run, const MinerTable& miners) {
                      .evaluations = run.evaluations};
   for (std::size_t kind = 0; kind < incentive::kOffenceNames.size(); ++kind)
     if (const std::uint64_t count = run.flows.offences_by_kind[kind]; count > 0)
-      report.by_offence.push_back({std::string{incentive::kOffenceNames[kind]}, count, run.flows.slashed_by_kind[kind]});
+      report.by_offence.push_back(
+          {std::string{incentive::kOffenceNames[kind]}, count, run.flows.slashed_by_kind[kind]});
   const incentive::RankCorrelation correlation{pay};
   report.pay_work = agreement(pay, correlation, miners.shards_done);
   report.pay_stake = agreement(pay, correlation, miners.stake);

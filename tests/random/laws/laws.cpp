@@ -276,7 +276,9 @@ void miner_that_is_out_gets_no_more(const LawCase& law_case) {
   config["rounds"] = kRounds;
   const LawRun whole = law_case.runner.run("whole", config);
   // An asynchronous miner may finish the assignment that it has, but its update does not count.
-  for (const char* column : {"shards", "reward", is_asynchronous(config) ? "shards" : "results"})
+  // Its pay for earlier work depends on all work of the window, which the shorter run cuts off.
+  for (const char* column :
+       is_asynchronous(config) ? std::vector{"shards"} : std::vector{"shards", "reward", "results"})
     if (whole.sum_of("out", column) != half.sum_of("out", column))
       throw LawIsBroken{fmt::format("{} of a miner that is out grow from {} to {}", column, half.sum_of("out", column),
                                     whole.sum_of("out", column))};
