@@ -56,8 +56,8 @@ class Claims {
   /// Whether they have enough work to be paid.
   [[nodiscard]] bool are_due() const { return shards_ >= static_cast<double>(window_shards_); }
   /// As RewardRule::reward(). \param columns of the latest round; those that accrue are replaced.
-  std::uint64_t divide(const RewardRule& rule, std::uint64_t amount, Contributions columns,
-                       std::span<std::uint64_t> pay) const;
+  [[nodiscard]] std::uint64_t divide(const RewardRule& rule, std::uint64_t amount, Contributions columns,
+                                     std::span<std::uint64_t> pay) const;
 
   void serialize(Archive& archive) {
     archive(epochs_, shards_, epoch_shards_, work_, sums_, shares_, version_, conduct_);
@@ -72,7 +72,7 @@ class Claims {
     void serialize(Archive& archive) { archive(has_offended, has_worked, silent_epochs, lost_epochs); }
   };
   void add_weights(const PayrollRound& round, std::uint64_t version);
-  std::uint64_t withhold_lost_epochs(std::span<std::uint64_t> pay) const;  // returns the withheld sum
+  [[nodiscard]] std::uint64_t withhold_lost_epochs(std::span<std::uint64_t> pay) const;  // returns the withheld sum
 
   Evidence evidence_;
   std::uint64_t window_shards_;
