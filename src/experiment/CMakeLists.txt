@@ -57,5 +57,7 @@ stakemine_module(NAME experiment
     run/carried_privacy.cpp
     run/compared_updates.cpp
     summary/privacy_warnings.cpp
+    config/emission_limit.cpp
+    summary/offence_warnings.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy protocol statistics
           tasks)

@@ -15,4 +15,5 @@ stakemine_module(NAME protocol
           tree_rule.cpp
           matches.cpp overlap_verification.cpp
           node_faults.cpp stage_driver.cpp stages/close_collection.cpp work_book.cpp work_turns.cpp
+          offence_book.cpp spare_copies.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy)

@@ -120,6 +120,7 @@ bool AsynchronousCoordinator::plan(engine::Context& context) {
 }
 
 void AsynchronousCoordinator::allocate(engine::Context& context) {
+  if (!parts_.presence.somebody_is_admitted()) return;
   ++draw_;
   if (plan(context)) hand_out(context);
 }
@@ -260,6 +261,8 @@ void AsynchronousCoordinator::take_update(const engine::Message& message, engine
     return offer_work(miner, context);
   }
   if (work_->is_complete()) finish_round(context);
+  // While all miners are in jail, rounds pass without updates.
+  while (!is_over(round_, parts_) && !parts_.presence.somebody_is_admitted()) finish_round(context);
   if (!is_over(round_, parts_)) begin_again(miner, context);
 }
 

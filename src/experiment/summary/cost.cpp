@@ -25,6 +25,13 @@ double bytes_of_operator(const Summary& summary) {
   return bytes;
 }
 
+double machines_of_miners(const ExperimentConfig& config) {
+  std::uint64_t machines = 0;
+  for (const MinerGroup& group : config.miners)
+    machines += group.machines == Machines::shared ? group.count.value_or(0) : group.nodes();
+  return static_cast<double>(machines);
+}
+
 }  // namespace
 
 network::HubConfig hub_of_config(const ExperimentConfig& config) {
@@ -51,10 +58,10 @@ void report_cost(const ExperimentConfig& config, double absent_s, Summary& summa
   const double aggregators = summary.tree ? static_cast<double>(summary.tree->aggregators) : 0;
   const double links_bps =
       std::max(hub.from_hub_bps(), hub.to_hub_bps()) + (tree != nullptr ? aggregators * tree->bandwidth_bps : 0);
+  const double hours_present = std::max(0.0, hours - absent_s / kSecondsPerHour / static_cast<double>(summary.miners));
   CostReport cost{.servers = prices.server_hour * hours * hub.servers.value_or(1),
                   .aggregators = prices.aggregator_hour * hours * aggregators,
-                  .miners = prices.miner_hour *
-                            std::max(0.0, hours * static_cast<double>(summary.miners) - absent_s / kSecondsPerHour),
+                  .miners = prices.miner_hour * hours_present * machines_of_miners(config),
                   .bandwidth = prices.gigabit_hour > 0 ? prices.gigabit_hour * hours * (links_bps / kGiga) : 0,
                   .traffic = prices.gigabyte * (bytes_of_operator(summary) / kGiga)};
   cost.total = cost.servers + cost.aggregators + cost.miners + cost.bandwidth + cost.traffic;

@@ -22,7 +22,9 @@ std::optional<Request> AssignWork::begin(RoundState& round, engine::Context& con
                           .runner = runner_of(context)},
                          round.plan, round.assignments);
   if (round.plan.size() == 0) round.why_no_update = "no miner was drawn";
-  if (const Attendance& attendance = parts_.presence.attendance(); attendance.all_have_left) {
+  if (round.plan.size() == 0 && !parts_.presence.somebody_is_admitted()) {
+    round.why_no_update = "all miners are in jail";
+  } else if (const Attendance& attendance = parts_.presence.attendance(); attendance.all_have_left) {
     round.why_no_update = "no miner is present";
     if (!parts_.setup.protocol.deadline_s) {  // The round waits for the first miner that joins.
       if (attendance.first_return == kNever) throw RunError("no miner can work: all have left, and none comes back");

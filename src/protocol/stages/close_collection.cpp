@@ -5,6 +5,7 @@
 #include "protocol/grouped_updates.hpp"
 #include "protocol/recomputation.hpp"
 #include "protocol/shared_metrics.hpp"
+#include "protocol/spare_copies.hpp"
 #include "protocol/stages/take_majority.hpp"
 
 #include <algorithm>
@@ -26,7 +27,7 @@ std::optional<Request> CloseCollection::begin(RoundState& round, engine::Context
   parts_.aggregator.apply_attacks(round, 0, runner_of(context),
                                   round.one_update_per_miner ? RoundAggregator::Select{} : select);
   if (!takes_first) return std::nullopt;  // TakeMajority chooses among the copies.
-  if (is_replicated) keep_updates(round.plan, round.updates, first_copies(round, round.plan));
+  if (is_replicated) remove_spare_copies(parts_, round, first_copies(round, round.plan));
   parts_.workload.accept(round.plan);
   if (parts_.setup.exchange.is_gossip()) forge_models(round);
   round.record.metrics.set(kLostShards, parts_.lost_shards(round.plan));
