@@ -6,7 +6,7 @@ import math
 import os
 import re
 
-from . import _core, _learning, _task_object
+from . import _core, _graphs, _learning, _task_object
 from ._errors import ConfigError
 
 # Where functions are legal, and the built-in strategy that takes their place while the config is read.
@@ -95,6 +95,8 @@ def _plain(value, pointer, functions):
     if functions is not None and pointer == "/task" and (task := _task_object.find(value)) is not None:
         functions[pointer] = _task_object.parts(task)
         value = _task_object.stand_in(value)
+    if _graphs.is_graph(value):
+        return _graphs.section_of(value, pointer)
     if isinstance(value, collections.abc.Mapping):
         return {str(key): _plain(item, f"{pointer}/{_token(key)}", functions) for key, item in value.items()}
     if isinstance(value, (list, tuple, range)):

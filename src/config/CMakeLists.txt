@@ -11,6 +11,7 @@ stakemine_module(NAME config
     document.cpp explain.cpp family.cpp input_files.cpp old_names.cpp reader.cpp reference.cpp required_text.cpp
     schedule.cpp schema.cpp shipped_configs.cpp table/file_kinds.cpp table/table_format.cpp table/table_header.cpp
     table/table_layout.cpp table/table_units.cpp units.cpp
+    graph/gml.cpp graph/graph_file.cpp table/json_table.cpp table/row_filter.cpp
   DEPENDS core
   PRIVATE_LIBRARIES nlohmann_json::nlohmann_json fmt::fmt ZLIB::ZLIB)
 
@@ -32,4 +33,10 @@ if(EXPAT_FOUND AND STAKEMINE_MINIZIP_INCLUDE_DIR AND STAKEMINE_MINIZIP_LIBRARY)
 else()
   message(STATUS "xlsx files will not be read; they need libminizip-dev and libexpat1-dev (conda: minizip, expat)")
   target_sources(stakemine_config PRIVATE table/no_workbook.cpp)
+endif()
+if(EXPAT_FOUND)
+  target_sources(stakemine_config PRIVATE graph/graphml.cpp)
+  target_link_libraries(stakemine_config PRIVATE EXPAT::EXPAT)
+else()
+  target_sources(stakemine_config PRIVATE graph/no_graphml.cpp)
 endif()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/units.hpp"
 
+#include "stakemine/config/table_units.hpp"
 #include "stakemine/core/assert.hpp"
 
 #include "config/known_units.hpp"
@@ -94,7 +95,10 @@ std::optional<double> parse_quantity(std::string_view text, Dimension dimension)
   if (error != std::errc{} || !std::isfinite(number)) return std::nullopt;
   std::string_view unit{end, static_cast<std::size_t>(text.data() + text.size() - end)};
   if (!unit.empty() && unit.front() == ' ') unit.remove_prefix(1);
-  return scale_by_unit(number, unit, dimension);
+  const bool is_rate = dimension == Dimension::bandwidth || dimension == Dimension::speed;
+  // In a config, the case of a letter decides between bits and bytes, so "mbps" is refused.
+  const bool has_prefix = unit.find_first_of("kKMGTP") == 0;
+  return is_rate && has_prefix ? in_base_unit(number, unit, dimension) : scale_by_unit(number, unit, dimension);
 }
 
 std::optional<double> scale_by_unit(double number, std::string_view unit, Dimension dimension) {

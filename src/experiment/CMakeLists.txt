@@ -54,5 +54,9 @@ stakemine_module(NAME experiment
     run/tested_model.cpp
     config/check_tree.cpp
     run/tree_run.cpp
+    config/node_table.cpp
+    run/listed_nodes.cpp
+    summary/design_effect.cpp
+    summary/places.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy protocol statistics
           tasks)

@@ -74,6 +74,9 @@ stakemine_module(NAME learning
     training/fragments.cpp
     training/participation_rates.cpp
     training/training.cpp
+    data/group_guess.cpp
+    data/row_groups.cpp
+    data/copied_rows.cpp
   DEPENDS config core
   LIBRARIES fmt::fmt
   PRIVATE_LIBRARIES ZLIB::ZLIB)

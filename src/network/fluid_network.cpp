@@ -4,6 +4,7 @@
 #include "stakemine/core/assert.hpp"
 
 #include "network/fluid_units.hpp"
+#include "network/link_tree.hpp"
 #include "network/tcp_network.hpp"
 
 #include <algorithm>
@@ -89,6 +90,7 @@ FluidNetwork::DirectionState FluidNetwork::routes_of(const Platform& platform, c
                                                      Direction direction) {
   DirectionState state;
   state.routes.reserve(ends.nodes.size());
+  state.of_nodes = NodeBytes{ends.nodes.size()};
   for (const Platform::Host node : ends.nodes) {
     const bool to_node = direction == Direction::to_node;
     const Platform::Transfer transfer = platform.transfer(to_node ? ends.hub : node, to_node ? node : ends.hub,
@@ -124,7 +126,7 @@ void FluidNetwork::do_submit(std::span<const Transfer> transfers) {
     }
     made.handle = free_.back();
     free_.pop_back();
-    in_transit_[made.handle] = {transfer.id, transfer.bytes, transfer.direction};
+    in_transit_[made.handle] = {transfer.id, transfer.bytes, transfer.direction, transfer.node};
     made.source = transfer.source;
     made.sequence = transfer.sequence;
     singles_.add(made);
@@ -143,6 +145,7 @@ void FluidNetwork::do_advance(VirtualTime until, std::vector<Arrival>& arrivals)
     DirectionState& state = state_of(transfer.direction);
     state.bytes += transfer.bytes;
     --state.in_transit;
+    state.of_nodes.add(transfer.node, transfer.bytes);
     free_.push_back(arrived->handle);
   }
   ended_.erase(ended_.begin(), held);
@@ -158,7 +161,8 @@ void FluidNetwork::note_next() {
 bool FluidNetwork::carry(const TransferBatch& batch, VirtualTime before, std::span<VirtualTime> arrivals) {
   DirectionState& state = state_of(batch.direction);
   if (!directions_independent_ || state.in_transit > 0) return false;
-  FluidTraffic traffic{capacities_};
+  std::vector<Flow> flows;
+  flows.reserve(batch.nodes.size());
   std::uint64_t bytes = 0;
   std::size_t departed = 0;
   for (std::uint32_t i = 0; i < batch.nodes.size(); ++i) {
@@ -170,14 +174,15 @@ bool FluidNetwork::carry(const TransferBatch& batch, VirtualTime before, std::sp
     bytes += batch.bytes[i];
     if (made.begins == kNever) continue;
     made.source = made.handle = i;
-    traffic.add(made);
+    flows.push_back(made);
   }
   batch_ended_.clear();
-  traffic.run_until(kNever, batch_ended_);
+  finish_flows(capacities_, flows, batch.direction, batch_ended_);
   for (const FlowEnd& end : batch_ended_) arrivals[end.handle] = end.time;
   const bool in_time = batch_ended_.size() == departed &&
                        std::ranges::all_of(batch_ended_, [&](const FlowEnd& end) { return end.time < before; });
   if (in_time) state.bytes += bytes;
+  if (in_time) state.of_nodes.add(batch, arrivals);
   return in_time;
 }
 

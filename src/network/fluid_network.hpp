@@ -7,6 +7,7 @@
 #include "stakemine/network/platform.hpp"
 
 #include "network/fluid_traffic.hpp"
+#include "network/node_bytes.hpp"
 
 #include <vector>
 
@@ -30,13 +31,17 @@ class FluidNetwork final : public Network {
 
   [[nodiscard]] Duration lookahead() const override { return lookahead_; }
   [[nodiscard]] VirtualTime next_event() const override { return next_; }
+  [[nodiscard]] std::span<const std::uint64_t> bytes_of_nodes(Direction direction) const override {
+    return state_of(direction).of_nodes.all();
+  }
   [[nodiscard]] bool carries_batches() const override { return directions_independent_; }
   [[nodiscard]] bool carry(const TransferBatch& batch, VirtualTime before, std::span<VirtualTime> arrivals) override;
-  void cancel_late(Direction direction, VirtualTime, std::uint64_t bytes) override {
+  void cancel_late(Direction direction, VirtualTime at, std::uint64_t bytes) override {
+    state_of(direction).of_nodes.cancel_late(at);
     state_of(direction).bytes -= bytes;
   }
   [[nodiscard]] HubTraffic traffic() const override;
-  void serialize(Archive& archive) override { archive(down_.bytes, up_.bytes); }
+  void serialize(Archive& archive) override { archive(down_.bytes, up_.bytes, down_.of_nodes, up_.of_nodes); }
 
  private:
   /// Properties of a node's transfers in one direction.
@@ -47,6 +52,7 @@ class FluidNetwork final : public Network {
   };
   struct DirectionState {
     std::vector<Route> routes;  ///< [nodes]
+    NodeBytes of_nodes{0};
     std::vector<ResourceUse> uses;
     std::uint64_t in_transit = 0;  ///< submitted and not yet arrived
     std::uint64_t bytes = 0;       ///< arrived so far
@@ -54,6 +60,7 @@ class FluidNetwork final : public Network {
   struct InTransit {
     std::uint64_t id = 0, bytes = 0;
     Direction direction = Direction::to_node;
+    std::uint32_t node = 0;
   };
 
   [[nodiscard]] DirectionState& state_of(Direction direction) { return direction == Direction::to_node ? down_ : up_; }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/network/graph.hpp"
 
+#include "stakemine/core/nearest_name.hpp"
 #include "stakemine/network/describe_place.hpp"
 
 #include "network/describe_hub.hpp"
@@ -8,6 +9,7 @@
 #include "network/fluid_units.hpp"
 #include "network/graph_routes.hpp"
 #include "network/tcp_network.hpp"
+#include "network/whole_graph.hpp"
 
 #include <algorithm>
 #include <set>
@@ -24,14 +26,14 @@ bool has_nodes(const GraphNodeConfig& node) {
 // Checks that all names in links and routes exist. Returns whether they do.
 bool check_names(const Graph::Options& options, const config::ReportError& report_error) {
   bool fine = true;
-  const auto places = places_of(options.nodes);
-  std::set<std::string_view> links;
+  std::set<std::string_view> places, links;
+  for (const GraphNodeConfig& node : options.nodes) places.insert(node.name);
   const auto refuse = [&](std::string_view field, const std::string& message) {
     report_error(field, message);
     fine = false;
   };
   const auto check_node = [&](std::string_view field, const std::string& name) {
-    if (place_named(places, name) == places.size())
+    if (!places.contains(name))
       refuse(field, fmt::format("names \"{}\", which is not a node; expected the name of a node", name));
   };
   for (const GraphLinkConfig& link : options.links) {
@@ -54,14 +56,22 @@ bool check_names(const Graph::Options& options, const config::ReportError& repor
   return fine;
 }
 
-void check_options(const Graph::Options& options, const config::ReportError& report_error) {
-  if (options.nodes.empty()) return report_error("nodes", "is empty; expected at least one node");
+std::string hint_for_hub(const Graph::Options& options) {
+  std::vector<std::string_view> names;
+  for (const GraphNodeConfig& node : options.nodes) names.push_back(node.name);
+  return options.topology ? ": " + quoted_list(names) : "";
+}
+
+void check_options(const Graph::Options& typed, const config::ReportError& report_error) {
+  const Graph::Options options = with_topology(typed);
+  if (options.nodes.empty()) return report_error("nodes", "is empty; expected at least one node, or a \"topology\"");
   check_places(places_of(options.nodes), "nodes", report_error);
   if (hub_node(options) == options.nodes.size())
-    return report_error(
-        "hub", fmt::format("is at \"{}\", which is not a node; expected the name of a node", *options.hub.node));
+    return report_error("hub", fmt::format("is at \"{}\", which is not a node; expected the name of a node{}",
+                                           *options.hub.node, hint_for_hub(options)));
   if (!check_names(options, report_error)) return;
   const GraphRoutes routes = graph_routes(options, report_error);
+  check_topology(typed, options, routes, report_error);
   for (std::size_t node = 0; node < routes.size(); ++node)
     if (!routes[node] && has_nodes(options.nodes[node]))
       report_error("nodes", fmt::format("\"{}\" cannot be reached from the hub; add links that lead there",
@@ -127,8 +137,9 @@ const config::ObjectDescription& Graph::Options::description() {
           .field("hub", &Options::hub, "The coordinator's own link and position.")
           .field("link", &Options::link, "The link between each miner and its node.")
           .field("nodes", &Options::nodes,
-                 "The list of places, with their miners: counts, shares (which must add up to 1) or names of groups.",
-                 {.required = true})
+                 "The list of places, with their miners: counts, shares (which must add up to 1) or names of groups. "
+                 "Without counts and shares, miners are spread evenly over the places that the hub can reach.")
+          .field("topology", &Options::topology, "A file with more nodes and links.")
           .field("links", &Options::links, "The links between the nodes.")
           .field(
               "routes", &Options::routes,
@@ -140,24 +151,25 @@ const config::ObjectDescription& Graph::Options::description() {
 
 std::vector<std::string> Graph::places() const {
   std::vector<std::string> names;
-  for (const GraphNodeConfig& node : options_.nodes) names.push_back(node.name);
+  const Options whole = with_topology(options_);
+  for (const GraphNodeConfig& node : whole.nodes) names.push_back(node.name);
   return names;
 }
 
 std::vector<std::uint32_t> Graph::place_of_nodes(const LinkColumns& links) const {
-  if (!links.place.empty()) return {links.place.begin(), links.place.end()};
-  return place_nodes(places_of(options_.nodes), "nodes", links);
+  return WholeGraph{options_}.place(links);
 }
 
 std::unique_ptr<Network> Graph::do_build(const LinkColumns& links) const {
-  const std::vector<std::uint32_t> place = place_of_nodes(links);
+  const WholeGraph graph{options_};
+  const std::vector<std::uint32_t> place = graph.place(links);
   Platform platform = platform_for(links);
   const double payload = payload_share(links), common = share_of_common_links(links);
   const auto duplex = [&](double up_bps, double down_bps, double latency_s) {
     return platform.add_split_duplex_link(up_bps / kBitsPerByte, down_bps / kBitsPerByte, latency_s);
   };
   std::vector<Platform::Duplex> sides;  // `up` leads from `from` to `to`
-  for (const GraphLinkConfig& link : options_.links) {
+  for (const GraphLinkConfig& link : graph.options.links) {
     const double usable_bps = (link.sharing == GraphSharing::fatpipe ? payload : common) * link.bandwidth_bps;
     if (link.sharing == GraphSharing::split_duplex) {
       sides.push_back(duplex(usable_bps, usable_bps, link.latency_s));
@@ -168,14 +180,12 @@ std::unique_ptr<Network> Graph::do_build(const LinkColumns& links) const {
                           link.sharing == GraphSharing::shared ? LinkSharing::shared : LinkSharing::fatpipe);
     sides.push_back({both, both});
   }
-  const GraphRoutes routes = options_.nodes.empty() ? GraphRoutes{std::vector<GraphStep>{}}
-                                                    : graph_routes(options_, [](std::string_view, std::string_view) {});
   const HubConfig hub_link = usable_hub(options_.hub, links);
   const Platform::Duplex hub = duplex(hub_link.from_hub_bps(), hub_link.to_hub_bps(), 0);
   FluidEnds ends{.hub = platform.add_host(1, 1), .nodes = {}, .hub_link = hub_link};
   for (std::size_t node = 0; node < place.size(); ++node) {
     std::vector<Platform::Link> route{hub.up};
-    for (const GraphStep& step : *routes[place[node]])
+    for (const GraphStep& step : *graph.routes[place[node]])
       route.push_back(step.forward ? sides[step.link].up : sides[step.link].down);
     const double up_bps = payload * links.from_nodes_bps()[node], down_bps = payload * links.bandwidth_bps[node];
     route.push_back(duplex(up_bps, down_bps, links.latency_s[node]).down);

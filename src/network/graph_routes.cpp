@@ -36,7 +36,9 @@ class Routes {
     }
   }
 
-  void find_shortest(std::size_t hub) {
+  void find_shortest(std::size_t hub, const config::ReportError& report_error) {
+    constexpr std::size_t kMostSteps = 20'000'000;
+    std::size_t steps = 0;
     std::priority_queue<Reach, std::vector<Reach>, std::greater<>> ahead;
     std::vector<GraphStep> by(routes_.size());
     std::vector<bool> done(routes_.size());
@@ -46,9 +48,13 @@ class Routes {
       ahead.pop();
       if (done[reach.node]) continue;
       done[reach.node] = true;
+      steps += reach.links;
+      if (options_.topology && steps > kMostSteps)
+        return report_error(
+            "topology", fmt::format("its routes have more than {} links together; join chains of links", kMostSteps));
       auto& route = routes_[reach.node].emplace();
       if (reach.node != hub) {
-        const GraphStep step = step_into(reach.node, reach.last);
+        const GraphStep step = step_into(reach.node, widest_beside(reach.last, reach.node));
         route = *routes_[start_of(step)];
         route.push_back(step);
       }
@@ -83,6 +89,16 @@ class Routes {
   [[nodiscard]] GraphRoutes take() { return std::move(routes_); }
 
  private:
+  // The widest link with the same ends and latency; the first of these in a tie. \param node one of the ends.
+  [[nodiscard]] std::size_t widest_beside(std::size_t link, std::size_t node) const {
+    const std::size_t other = start_of(step_into(node, link));
+    for (const GraphStep& step : edges_[node]) {
+      const GraphLinkConfig &best = options_.links[link], &next = options_.links[step.link];
+      if (next.latency_s == best.latency_s && next.bandwidth_bps > best.bandwidth_bps && end_of(step) == other)
+        link = step.link;
+    }
+    return link;
+  }
   [[nodiscard]] std::size_t start_of(const GraphStep& step) const {
     return node_.at(step.forward ? options_.links[step.link].from : options_.links[step.link].to);
   }
@@ -105,7 +121,7 @@ std::size_t hub_node(const Graph::Options& options) {
 
 GraphRoutes graph_routes(const Graph::Options& options, const config::ReportError& report_error) {
   Routes routes{options};
-  routes.find_shortest(hub_node(options));
+  routes.find_shortest(hub_node(options), report_error);
   routes.add_configured(hub_node(options), report_error);
   return routes.take();
 }

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/network/placing.hpp"
 
+#include "stakemine/config/cell_text.hpp"
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/nearest_name.hpp"
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <queue>
 #include <set>
 
@@ -15,7 +18,7 @@ namespace stakemine::network {
 namespace {
 
 constexpr std::uint32_t kNowhere = ~std::uint32_t{0};
-constexpr double kRounding = 1e-9;
+constexpr double kRounding = 0.005;  // Typed shares are rounded, such as 34 times 0.0294.
 
 [[noreturn]] void refuse(const std::string& list, std::size_t index, std::string_view field, const std::string& what) {
   throw UserError(fmt::format("{}/{}/{} {}", list, index, field, what));
@@ -42,6 +45,29 @@ std::vector<std::uint32_t> places_of_groups(std::span<const PlaceConfig> places,
     }
   }
   return place;
+}
+
+// Sets the places that tables name. Another case or accent counts if no place has the exact name.
+void take_listed_places(std::span<const PlaceConfig> places, const std::string& list,
+                        std::span<const std::string> listed, std::vector<std::uint32_t>& place) {
+  if (listed.empty()) return;
+  std::map<std::string, std::uint32_t> exact, alike;
+  std::vector<std::string_view> names;
+  for (std::uint32_t index = 0; index < places.size(); ++index) {
+    names.push_back(places[index].name);
+    exact.emplace(places[index].name, index);
+    const auto [entry, is_new] = alike.emplace(config::spelling_key(places[index].name), index);
+    if (!is_new) entry->second = kNowhere;
+  }
+  for (std::size_t node = 0; node < std::min(listed.size(), place.size()); ++node) {
+    if (listed[node].empty()) continue;
+    const auto [entry, is_new] = exact.try_emplace(listed[node]);
+    if (is_new) entry->second = alike.try_emplace(config::spelling_key(listed[node]), kNowhere).first->second;
+    if (entry->second == kNowhere)
+      throw UserError(fmt::format(R"({} lacks "{}", where a table has a node; add it, or write one of {})", list,
+                                  config::shown_text(listed[node]), quoted_list(names)));
+    place[node] = entry->second;
+  }
 }
 
 /// Assigns places to nodes one by one.
@@ -117,9 +143,10 @@ std::vector<std::uint32_t> place_nodes(std::span<const PlaceConfig> places, cons
   if (places.empty()) return std::vector<std::uint32_t>(count);
   const std::vector<std::uint32_t> of_group = places_of_groups(places, list, nodes);
   std::vector<std::uint32_t> place(count, kNowhere);
+  take_listed_places(places, list, nodes.listed_place, place);
   std::uint64_t left = 0;
   for (std::size_t node = 0; node < count; ++node) {
-    if (!nodes.group.empty()) place[node] = of_group[nodes.group[node]];
+    if (place[node] == kNowhere && !nodes.group.empty()) place[node] = of_group[nodes.group[node]];
     if (place[node] == kNowhere) ++left;
   }
   if (left == 0) return place;

@@ -41,6 +41,9 @@ class TcpNetwork final : public Network {
 
   [[nodiscard]] Duration lookahead() const override { return fluid_->lookahead(); }
   [[nodiscard]] VirtualTime next_event() const override { return fluid_->next_event(); }
+  [[nodiscard]] std::span<const std::uint64_t> bytes_of_nodes(Direction direction) const override {
+    return fluid_->bytes_of_nodes(direction);
+  }
   [[nodiscard]] bool carries_batches() const override { return fluid_->carries_batches(); }
   [[nodiscard]] bool carry(const TransferBatch& batch, VirtualTime before, std::span<VirtualTime> arrivals) override;
   void cancel_late(Direction direction, VirtualTime at, std::uint64_t bytes) override {

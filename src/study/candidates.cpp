@@ -8,6 +8,7 @@
 #include "stakemine/study/limits.hpp"
 
 #include "config/known_units.hpp"
+#include "study/graph_candidates.hpp"
 
 #include <algorithm>
 #include <array>
@@ -69,6 +70,7 @@ class CandidateFinder {
   explicit CandidateFinder(experiment::ExperimentConfig config, std::vector<Peer>* all = nullptr)
       : miners_(static_cast<double>(config.miner_count())), all_(all) {
     if (!config.task.make()->miners_hold_data()) config.allocation = config.allocation_or_default();
+    state_bounds_of_topology(config);
     // There may be a million groups, so only one at a time becomes a document.
     const std::vector<experiment::MinerGroup> groups = std::exchange(config.miners, {});
     visit_struct(config);
@@ -276,7 +278,7 @@ Candidates within_factor(Candidates candidates, double factor) {
 }
 
 Candidates candidates_of(const experiment::ExperimentConfig& config) {
-  return CandidateFinder{config}.take_candidates();
+  return without_unused_links(CandidateFinder{config}.take_candidates(), config);
 }
 
 Candidates faster_miners(const experiment::ExperimentConfig& config) {

@@ -5,6 +5,7 @@
 #include "stakemine/study/limits.hpp"
 
 #include "study/design_search.hpp"
+#include "study/graph_candidates.hpp"
 #include "study/levelling.hpp"
 #include "study/old_advice.hpp"
 #include "study/old_formats.hpp"
@@ -29,13 +30,12 @@ bool adds_nothing_to(const Change& change, const Change& earlier) {
 }
 
 // The limit of the nodes' links also covers the links between regions or in a graph. An advice names those it means.
-void name_links(const Change& change, std::vector<std::string>& limits) {
+void name_links(const Change& change, const experiment::ExperimentConfig& config, std::vector<std::string>& limits) {
   const std::string_view of_nodes = name_of(Limit::links);
   if (std::erase(limits, of_nodes) == 0) return;
-  for (const Candidate& field : of_limit(change.complete, of_nodes)) {
-    std::string_view name = of_nodes;
-    if (field.path[0] == "network" && field.path[1] != "link")
-      name = field.path[1] == "links" ? "the graph's links" : "the regions' links";
+  const Candidates links = of_limit(change.complete, of_nodes);
+  for (const Candidate& field : links) {
+    const std::string name = name_of_links(limit_of_link(field), links, config);
     if (std::ranges::count(limits, name) == 0) limits.emplace_back(name);
   }
   // A change of the design relieves all links at once, so it does not show which of them matter.
@@ -125,7 +125,7 @@ class SizeSearch {
     Remedy remedy = judge_.remedy(change.moderate, change.complete);
     remedy.kind = change.kind;
     if (!change.limit.empty()) remedy.limits = {std::string{change.limit}};
-    name_links(change, remedy.limits);
+    name_links(change, config_, remedy.limits);
     // A change of the design may also save time that belongs to other limits.
     if (remedy.time_share && change.kind == AdviceKind::design && !change.limit.empty())
       remedy.time_share = judge_.saved_share(change.complete, change.complete);

@@ -7,6 +7,7 @@
 #include "stakemine/study/scale.hpp"
 
 #include "study/candidates.hpp"
+#include "study/graph_candidates.hpp"
 
 #include <algorithm>
 #include <array>
@@ -68,6 +69,17 @@ bool always(const ExperimentConfig&) {
   return true;
 }
 
+Candidates links_of_limit(Limit limit, const ExperimentConfig& config) {
+  Candidates links = of_limit(candidates_of(config), name_of(Limit::links));
+  std::erase_if(links, [&](const Candidate& link) { return limit_of_link(link) != limit; });
+  return links;
+}
+
+template <Limit Kind>
+bool has_links_of(const ExperimentConfig& config) {
+  return !config.network.make()->places().empty() && !links_of_limit(Kind, config).empty();
+}
+
 struct LimitRow {
   Limit limit;
   std::string_view name;
@@ -82,6 +94,8 @@ constexpr std::array kLimits{
     LimitRow{Limit::latency, "latency", always},
     LimitRow{Limit::audits, "the coordinator's audits",
              [](const ExperimentConfig& config) { return config.protocol.coordinator_speed_flops.has_value(); }},
+    LimitRow{Limit::graph, "the graph's links", has_links_of<Limit::graph>},
+    LimitRow{Limit::regions, "the regions' links", has_links_of<Limit::regions>},
 };
 
 const LimitRow& row_of(Limit limit) {
@@ -106,7 +120,9 @@ std::vector<Limit> limits_of(const ExperimentConfig& config) {
 void lift(Limit limit, ExperimentConfig& config) {
   // Every other limit is lifted by its relief. This one also slows down the miners that are faster than the median.
   if (limit == Limit::speed) return give_equal_speeds(config);
-  config = with_overrides(config, overrides_of(of_limit(candidates_of(config), name_of(limit))));
+  const bool is_of_links = limit == Limit::links || limit == Limit::graph || limit == Limit::regions;
+  config = with_overrides(config, overrides_of(is_of_links ? links_of_limit(limit, config)
+                                                           : of_limit(candidates_of(config), name_of(limit))));
 }
 
 }  // namespace stakemine::study

@@ -10,6 +10,8 @@
 #include "stakemine/stake/apportionment.hpp"
 
 #include "experiment/config/identity_text.hpp"
+#include "experiment/config/node_table.hpp"
+#include "experiment/run/listed_nodes.hpp"
 #include "study/candidates.hpp"
 #include "study/probes.hpp"
 
@@ -37,6 +39,11 @@ void refuse_short_columns(const experiment::ExperimentConfig& config, std::uint6
       const std::uint64_t length = quantity->length().value_or(0);
       if (length >= group.count.value_or(0)) return;
       rows = length;
+      if (group.table != nullptr && group.table->derived.contains(std::string{field})) {
+        const std::string set = fmt::format(" --set /miners/{}/table/draw=true", index);
+        if (sets.find(set) == std::string::npos) sets += set;
+        return;
+      }
       sets += fmt::format(" --set /miners/{}/{}/type=empirical", index, field);
     };
     check("stake", group.stake);
@@ -91,6 +98,8 @@ void rescale(experiment::ExperimentConfig& config, std::uint64_t nodes) {
   stake::Apportionment::family().choose("largest_remainder").make()->apportion(nodes, counts, {}, rescaled);
   for (std::size_t i = 0; i < rescaled.size(); ++i) config.miners[i].count = rescaled[i];
   refuse_short_columns(config, nodes);
+  experiment::fit_counts_of_places(config);
+  experiment::name_miners_in_traces(config);
   if (rescaled != counts) divide_rows_again(config);
   experiment::check_lists(config);
 }

@@ -181,6 +181,13 @@ double presence(const std::string& name) {
       {"format", 0},              // describes a file, and the files are fixed
       {"missing_in_columns", 0},
       {"distribution.unit", 0},
+      {"distribution.round_trip", 0},
+      {"distribution.where", 0},
+      {"miner_group.table", 0},
+      {"validator_group.table", 0},
+      {"data.group_column", 0},
+      {"network.topology", 0},
+      {"network.nodes", 1},
       {"distribution.divide_by", 0},
       {"churn.unit", 0},
       {"partition.unit", 0},

@@ -6,6 +6,7 @@
 #include "stakemine/config/input_file.hpp"
 #include "stakemine/config/quantity.hpp"
 #include "stakemine/config/table_format.hpp"
+#include "stakemine/config/value.hpp"
 
 #include <vector>
 
@@ -138,6 +139,8 @@ class CsvColumn final : public Distribution {
     std::optional<std::string>
         unit{};  ///< of cells that have none; absent: that in the column's name, or the base unit
     std::optional<double> divide_by{};
+    std::optional<bool> round_trip{};  ///< true: the cells are times there and back, and are halved
+    std::optional<Value> where{};      ///< an object with the text, or the texts, that a row must have in a column
     static const ObjectDescription& description();
   };
   explicit CsvColumn(const Options& options) : values_(options.values) {}

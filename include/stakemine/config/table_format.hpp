@@ -22,6 +22,7 @@ struct TableFormat {
   std::optional<std::string> encoding{};       ///< a name that iconv knows
   std::optional<std::uint64_t> header_line{};  ///< counted from 1; 0: the table has no header
   std::optional<std::string> sheet{};          ///< of a workbook
+  std::optional<std::string> list{};           ///< of a JSON file: the keys that lead to it, joined by full stops
   static const ObjectDescription& description();
 };
 

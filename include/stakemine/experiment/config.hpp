@@ -58,6 +58,7 @@ struct MinerGroup {
   TakenRows rows;  ///< not a field either; set after reading if the stakes come from a CSV file
   RareQuantity capacity{};   ///< proven compute per owner; absent: 1
   RareQuantity confirmed{};  ///< the compute that later checks confirm; absent: the capacity
+  std::shared_ptr<const NodeTable> table{};  ///< null: none. Reading copies its columns to the members above
 
   /// Number of miners, counting each identity. Call only after reading.
   [[nodiscard]] std::uint64_t nodes() const { return count.value_or(0) * identities; }

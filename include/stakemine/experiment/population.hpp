@@ -29,6 +29,7 @@ struct NodeColumns {
 
   std::vector<std::uint32_t> group;     ///< [miners + validators] index into names
   std::vector<std::string_view> names;  ///< names of the groups; refer to the constructor's argument
+  std::vector<std::string> places;      ///< as in Population
 
  private:
   void add(std::string_view name, std::uint64_t count);

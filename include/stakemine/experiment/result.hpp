@@ -4,6 +4,7 @@
 
 #include "stakemine/core/archive.hpp"
 #include "stakemine/core/ids.hpp"
+#include "stakemine/experiment/graph_report.hpp"
 #include "stakemine/experiment/joining.hpp"
 #include "stakemine/experiment/prices.hpp"
 #include "stakemine/experiment/region_report.hpp"
@@ -58,6 +59,10 @@ struct MinerTable {
   /// [n] number of rounds in which a step of the aggregation selected its update; empty without such a step
   std::vector<std::uint64_t> selected{};
   std::vector<std::uint64_t> vesting{};  ///< [n] the part of `reward` that is still locked; empty without vesting
+  std::vector<std::string> place_names{};  ///< the regions, or the nodes of a graph
+  std::vector<std::uint32_t> place{};      ///< [n] index into place_names; empty without places
+  std::vector<double> path_latency_s{};    ///< [n] from the hub, with its own link; empty without a graph
+  std::vector<double> upload_bps{};        ///< [n] empty unless the config names a direction
 
   [[nodiscard]] std::size_t size() const { return group.size(); }
 };
@@ -67,6 +72,7 @@ struct ValidatorRow {
   std::string group, behavior;
   double stake = 0;          ///< at the beginning, in tokens, including delegated stake
   std::uint64_t reward = 0;  ///< in units of money
+  std::string name{}, place{};  ///< empty if it has none
 };
 
 /// What the run brought each miner and, after them, each validator. Amounts are in units of money.
@@ -442,6 +448,7 @@ struct Summary {
   std::vector<RegionReport> regions{};      ///< with the network "regions", in the order of the config
   std::optional<CostReport> cost{};         ///< with prices and the virtual clock
   std::string currency{};                   ///< of the cost; may be empty
+  std::optional<GraphReport> graph{};       ///< with the network "graph" and the virtual clock
 };
 
 /// The simulator's real time in one phase of the run.
@@ -467,6 +474,7 @@ struct RunResult {
   std::optional<protocol::Leakage> leakage;     ///< if it was measured
   protocol::ResultTable results;                ///< results.csv; no columns if the task has no table
   std::vector<ValidatorRow> validators{};       ///< in the order of their indices
+  std::vector<LinkReport> links{};              ///< all links of a graph, in its order
 };
 
 }  // namespace stakemine::experiment

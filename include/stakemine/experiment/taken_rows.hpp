@@ -11,6 +11,9 @@
 
 namespace stakemine::experiment {
 
+/// The field "table" of a group, with the names and places of its rows.
+struct NodeTable;
+
 /// The rows of a group whose stakes come from a CSV file. Determined when the config is complete.
 struct TakenRows {
   std::uint64_t total = 0;  ///< number of rows in the file

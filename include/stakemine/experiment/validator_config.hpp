@@ -30,6 +30,7 @@ struct ValidatorGroupConfig {
   std::uint64_t first_member = 0;  ///< as in MinerGroup (config.hpp)
   TakenRows rows;                  ///< as in MinerGroup
   bool count_is_assumed = false;   ///< not a field of the document: whether it had no "count"
+  std::shared_ptr<const NodeTable> table{};  ///< as in MinerGroup
 
   static constexpr std::uint64_t kDefaultRows = 256;
   static const config::ObjectDescription& description();

@@ -56,9 +56,11 @@ struct CsvProposal {
   bool compares = false;                 ///< the holders also train alone
   std::optional<ProposalTrial> trial{};  ///< absent: the model is too large to try, or a run would be refused
   bool is_label_by_place = false;        ///< the label is guessed, and its name does not speak for it
+  std::optional<std::size_t> group{};    ///< the column that names the patient of several rows
 
   [[nodiscard]] bool is_feature(std::size_t column) const {
-    return column != label && column != holder && column != split && reasons_to_ignore[column].empty();
+    return column != label && column != holder && column != split && column != group &&
+           reasons_to_ignore[column].empty();
   }
 };
 

@@ -30,6 +30,7 @@ class CsvSource final : public DataSource {
     MissingValues missing = MissingValues::refuse;
     std::optional<config::TableFormat> format{};
     std::optional<std::vector<MissingInColumn>> missing_in_columns{};
+    std::optional<std::string> group_column{};  ///< rows with the same value fall on one side of the split
     static const config::ObjectDescription& description();
   };
   explicit CsvSource(const Options& options) : options_(options) {}

@@ -16,6 +16,17 @@ struct TestRows {
   double most_frequent_class = 0;
   /// Root mean squared error of always predicting the mean of the training rows; absent if classes are predicted.
   std::optional<double> rmse_of_mean{};
+  std::optional<double> copies{};  ///< test rows that equal a training row; absent if chance explains them
+  std::optional<double> groups{};  ///< different values of the group column; absent without one
+  /// With groups: the number of independent rows that would measure this figure of the final model equally well.
+  std::optional<double> effective_for_accuracy{}, effective_for_auc{}, effective_for_risk{};
+
+  /// The number of rows from which an interval follows, at least 1. \param effective one of the three above. If it is
+  /// absent, a group counts as one row.
+  [[nodiscard]] double independent(std::optional<double> effective) const {
+    const double rows = effective.value_or(groups.value_or(static_cast<double>(count)));
+    return rows >= 1 ? rows : 1;
+  }
 
   /// Whether a constant answer is right so often that accuracy says little about a model.
   [[nodiscard]] bool has_rare_outcome() const {

@@ -5,6 +5,7 @@
 
 #include "stakemine/network/network_model.hpp"
 #include "stakemine/network/placing.hpp"
+#include "stakemine/network/topology_config.hpp"
 
 #include <utility>
 
@@ -44,7 +45,8 @@ struct GraphHubConfig : HubConfig {
 
 /// A message uses the hub's link, the links of the route to its miner's node, and the miner's own link; its latency is
 /// the sum of theirs (README.md). Without a given route, it takes the route with the lowest latency, then the fewest
-/// links, then the links that come first in the config (Dijkstra 1959). Implemented by a FluidNetwork.
+/// links, then the links that come first in the config (Dijkstra 1959). Among parallel links of equal latency, it takes
+/// the widest. If no node has a count or a share, miners are spread evenly. Implemented by a FluidNetwork.
 class Graph final : public NetworkModel {
  public:
   struct Options {
@@ -54,6 +56,7 @@ class Graph final : public NetworkModel {
     std::vector<GraphLinkConfig> links;
     std::vector<GraphRouteConfig> routes;
     std::optional<TcpConfig> tcp{};
+    std::optional<TopologyConfig> topology{};  ///< adds its nodes and links to those above
     static const config::ObjectDescription& description();
   };
   explicit Graph(const Options& options) : options_(options) {}

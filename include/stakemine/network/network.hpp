@@ -89,6 +89,8 @@ class Network {
   /// When the hub learns this from messages that contain no transfer of the batch; kNever if it does not.
   [[nodiscard]] virtual VirtualTime request_ends_at() const { return kNever; }
   [[nodiscard]] virtual HubTraffic traffic() const = 0;
+  /// The bytes of traffic() for each node; empty if the model does not count them.
+  [[nodiscard]] virtual std::span<const std::uint64_t> bytes_of_nodes(Direction) const { return {}; }
   /// Saves or restores everything that influences later results, including traffic(), so that another instance can
   /// continue. Only while nothing is in transit.
   virtual void serialize(Archive& archive) = 0;

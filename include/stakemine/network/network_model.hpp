@@ -50,6 +50,8 @@ struct LinkColumns {
   // The nodes may be a sample of those that the config describes.
   std::span<const std::uint32_t> place{};  ///< index into NetworkModel::places(); empty: as the config says
   double sample_share = 1;                 ///< in (0, 1]: the sample gets this share of every link that nodes share
+  /// The names of the places that a table gives to the nodes. The config places those with an empty name, or none.
+  std::span<const std::string> listed_place{};
 
   [[nodiscard]] std::span<const double> from_nodes_bps() const {
     return upload_bps.empty() ? bandwidth_bps : upload_bps;

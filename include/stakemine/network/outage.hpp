@@ -109,6 +109,8 @@ class TraceOutages final : public OutageProcess {
     config::InputFile path;
     std::optional<config::TableFormat> format{};
     std::optional<std::string> unit{};  ///< of times that have none; absent: seconds
+    /// The names of the miners by index, which the file may use; null: they have none. Not a field of the config.
+    std::shared_ptr<const std::vector<std::string>> names{};
     static const config::ObjectDescription& description();
   };
   /// \throws UserError `file:line: …` for the first invalid row.

@@ -60,6 +60,7 @@ struct Population {
   std::vector<PopulationGroup> groups;
   std::vector<std::uint32_t> group;  ///< index into groups
   std::vector<std::string> names;    ///< identifiers of the miners' owners; empty if no miner has one
+  std::vector<std::string> places{};  ///< [miners + validators] as tables of nodes name them; empty if none does
   stake::StakeTable stake;           ///< own plus delegated stake, as also for the validators
   /// 1 for identities that could not pay their registration, or hold less than the minimum stake; empty if there are
   /// none. They get no work.

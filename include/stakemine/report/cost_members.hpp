@@ -3,6 +3,7 @@
 #pragma once
 
 #include "stakemine/experiment/result.hpp"
+#include "stakemine/report/graph_members.hpp"
 
 namespace stakemine::report {
 
@@ -28,6 +29,7 @@ void members_of(Io& io, typename Io::template Of<experiment::RegionReport>& regi
 template <class Io>
 void regions_and_cost_of(Io& io, typename Io::template Of<experiment::Summary>& summary) {
   io.unless_empty("regions", summary.regions);
+  io("graph", summary.graph);
   io("cost", summary.cost);
   io.unless_empty("currency", summary.currency);
 }

@@ -7,6 +7,7 @@
 #include "stakemine/report/joining_members.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/members_io.hpp"
+#include "stakemine/report/test_rows_members.hpp"
 #include "stakemine/report/tree_members.hpp"
 
 namespace stakemine::report {
@@ -78,13 +79,6 @@ void members_of(Io& io, typename Io::template Of<learning::HolderScores>& holder
   io("test_auc_low", holder.auc_low);
   io("test_auc_high", holder.auc_high);
   io("test_rows_of_class", holder.test_rows_of_class);
-}
-
-template <class Io>
-void members_of(Io& io, typename Io::template Of<learning::TestRows>& rows) {
-  io("count", rows.count);
-  io("most_frequent_class", rows.most_frequent_class);
-  io("rmse_of_mean", rows.rmse_of_mean);
 }
 
 template <class Io>

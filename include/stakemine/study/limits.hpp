@@ -15,9 +15,11 @@ enum class Limit {
   stake,    ///< unequal stake, so that some miners get more work than others
   speed,    ///< unequal speeds of the miners
   hub,      ///< bandwidth of the coordinator's link
-  links,    ///< bandwidth of all other links
+  links,    ///< bandwidth of the nodes' own links
   latency,  ///< of all links
   audits,   ///< the coordinator recomputes audited updates one after another
+  graph,    ///< bandwidth of the links between the nodes of a graph
+  regions,  ///< bandwidth between regions, and at their borders
 };
 
 /// A name for tables, such as "unequal stake".

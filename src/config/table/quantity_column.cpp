@@ -23,6 +23,8 @@ struct PlausibleValues {
 };
 constexpr std::array kPlausibleValues{PlausibleValues{"latency", 0, 0.999, "ms"},
                                       PlausibleValues{"bandwidth", 1e5, 1e14, "Mbit/s"},
+                                      PlausibleValues{"upload", 1e5, 1e14, "Mbit/s"},
+                                      PlausibleValues{"download", 1e5, 1e14, "Mbit/s"},
                                       PlausibleValues{"speed", 1e6, 1e20, "Gflop/s"}};
 
 class QuantityReader {
@@ -40,13 +42,23 @@ class QuantityReader {
   }
 
   std::vector<double> read() {
-    while (table_.next()) read_row();
+    check_round_trip();
+    for (RowFilter rows{table_, options_.where}; rows.next();) read_row();
     check_last_row();
     if (has_bare_numbers_ && !options_.unit) check_unit_of_bare_numbers();
     return std::move(values_);
   }
 
  private:
+  void check_round_trip() const {
+    if (options_.round_trip == true && cell_.dimension != Dimension::duration)
+      throw UserError(R"("round_trip" is only for times; remove it)");
+    if (!options_.round_trip && field_ == "latency" && is_name_of_round_trip(name_))
+      warn_of_input(table_.path(), fmt::format(R"(column "{}" looks like round trips, but counts as one way; add )"
+                                               R"("round_trip": true beside "column" to halve it, or false to keep it)",
+                                               name_));
+  }
+
   void read_row() {
     const bool is_empty = table_.text(column_).empty(), is_total = table_.is_named_total();
     if (!is_total && table_.type(column_) == CellType::formula_without_value)
@@ -88,7 +100,7 @@ class QuantityReader {
       throw table_.error(column_, fmt::format(R"(a stake of {:.3g} is above the limit of 2^62 (4.6e18); if the stakes )"
                                               R"(have 18 decimals, add "divide_by": 1e18 beside "column")",
                                               value));
-    return value;
+    return options_.round_trip == true ? value / 2 : value;
   }
 
   // Stakes such as 1, 2, 4 and 7 may add up by chance, so only a row that is also named like a total is left out.
@@ -132,7 +144,8 @@ class QuantityReader {
     warn_of_input(table_.path(),
                   fmt::format(R"(column "{}" has no unit, so its median is read as {} {}, which is unlikely for a {}; )"
                               R"(add the unit beside "column", such as "unit": "{}")",
-                              name_, *middle, base_unit(cell_.dimension), field_, plausible->likely_unit));
+                              name_, *middle, base_unit(cell_.dimension), field_.ends_with("load") ? "bandwidth" : field_,
+                              plausible->likely_unit));
   }
 
   const CsvColumn::Options& options_;
@@ -149,6 +162,11 @@ class QuantityReader {
 };
 
 }  // namespace
+
+bool is_name_of_round_trip(std::string_view name) {
+  const auto says_so = [](const std::string& word) { return name_key(word) == "rtt" || name_key(word) == "ping"; };
+  return std::ranges::any_of(words_of_name(name), says_so) || name_key(name).find("roundtrip") != std::string::npos;
+}
 
 std::shared_ptr<const std::vector<double>> read_quantity_column(const CsvColumn::Options& options,
                                                                 const FieldOptions& cell, std::string_view field) {

@@ -5,6 +5,8 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/distributions.hpp"
 
+#include "config/table/row_filter.hpp"
+
 #include <memory>
 #include <optional>
 #include <string>
@@ -20,6 +22,9 @@ namespace stakemine::config {
 [[nodiscard]] std::shared_ptr<const std::vector<double>> read_quantity_column(const CsvColumn::Options& options,
                                                                               const FieldOptions& cell,
                                                                               std::string_view field);
+
+/// Whether a name such as "rtt_ms" or "ping" speaks of times there and back.
+[[nodiscard]] bool is_name_of_round_trip(std::string_view name);
 
 /// Describes the fields of CsvColumn::Options as T's own.
 template <class T>
@@ -37,6 +42,9 @@ Description<T>&& describe_quantity_column(Description<T>&& description) {
       .template field<std::optional<double>>("divide_by", &T::divide_by,
                                              "Divisor of every value, such as 1e18 for stakes with 18 decimals.",
                                              {.range = above(0)})
+      .template field<std::optional<bool>>("round_trip", &T::round_trip,
+                                           "Whether the cells are times there and back, which are halved.")
+      .template field<std::optional<Value>>("where", &T::where, kWhereText)
       .template field<std::optional<TableFormat>>("format", &T::format,
                                                   "How the table is written. Default: as the file shows.");
 }

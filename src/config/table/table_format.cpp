@@ -32,6 +32,7 @@ const ObjectDescription& TableFormat::description() {
           .field("header_line", &Self::header_line,
                  "The line that names the columns, counted from 1. 0: there is none, and the columns are named "
                  "column_1, column_2 and so on.")
+          .field("list", &Self::list, R"(The list of a JSON file that has several, such as "result.current".)")
           .field("sheet", &Self::sheet, "The sheet of an xlsx file. Default: the largest that has the wanted column.");
   return described;
 }
@@ -43,7 +44,7 @@ TableFormat parse_table_format(const std::vector<std::string>& settings) {
     if (equals == std::string::npos)
       throw UserError(fmt::format("--format {}: expected KEY=VALUE, such as encoding=GBK", setting));
     const std::string key = setting.substr(0, equals);
-    const bool is_text = key == "sheet" || key == "encoding";  // also if it looks like a number
+    const bool is_text = key == "sheet" || key == "encoding" || key == "list";  // also if it looks like a number
     object.set(key, is_text ? Value{setting.substr(equals + 1)} : Override::parse("/" + setting).value);
   }
   TableFormat format;

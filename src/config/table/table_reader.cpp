@@ -5,6 +5,7 @@
 #include "stakemine/core/nearest_name.hpp"
 
 #include "config/quoted.hpp"
+#include "config/table/json_table.hpp"
 #include "config/table/sheet.hpp"
 #include "config/table/table_file.hpp"
 #include "config/table/table_layout.hpp"
@@ -52,6 +53,14 @@ struct TableReader::Opened {
 TableReader::Opened TableReader::open(const std::string& path, const TableRequest& request) {
   auto [file, sheet] = open_table_file(path, request.text);
   if (sheet != nullptr) return {std::move(file), find_layout(sheet, request)};
+  if (begins_like_json_table(*file.bytes)) {
+    TableRequest whole{.text = request.text};
+    whole.text.extent = TextRequest::Extent::whole;
+    if (request.text.extent != whole.text.extent && file.bytes->size()) file = open_text_file(path, whole.text);
+    file = csv_of_json(*file.bytes, request.text.format.list);
+    whole.text.format = {.separator = TableSeparator::comma, .decimal_comma = false, .header_line = 1};
+    return {file, find_layout(*file.bytes, whole)};
+  }
   TableLayout layout = find_layout(*file.bytes, request);
   if (layout.separator == TableSeparator::spaces)
     file.bytes = std::make_shared<const ByteSource>(path, with_tabs_for_spaces(*file.bytes, request.text));

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <utility>
 #include <vector>
 
@@ -43,6 +44,7 @@ std::string config_unit(std::string_view unit, Dimension dimension) {
     return std::ranges::find(all, key) != all.end();
   };
   if (dimension == Dimension::speed && is_one_of({"flops", "flop/s", "flops/s", "flop/sec"})) return prefix + "flop/s";
+  if (dimension == Dimension::speed && key == "f" && !prefix.empty()) return prefix + "flop/s";  // SimGrid's
   if (dimension == Dimension::work && is_one_of({"flop", "flops"})) return prefix + "flop";
   if (dimension != Dimension::bandwidth) return std::string{unit};
   if (is_one_of({"bit", "bits", "bit/s", "bits/s", "bit/sec", "bits/sec", "bitps"})) return prefix + "bit/s";
@@ -68,6 +70,11 @@ bool may_be_unit_of_time(std::string_view name, const std::vector<std::string>& 
 
 std::optional<double> in_base_unit(double number, std::string_view unit, Dimension dimension) {
   const std::optional<double> exact = scale_by_unit(number, unit, dimension);
+  // Shadow and SimGrid also have the binary prefixes Ki, Mi, Gi and Ti.
+  if (dimension == Dimension::bandwidth && unit.size() > 2 && unit[1] == 'i')
+    if (const std::size_t power = std::string_view{"KMGT"}.find(unit[0]); power != std::string_view::npos)
+      return scale_by_unit(std::ldexp(number, 10 * static_cast<int>(power + 1)), config_unit(unit.substr(2), dimension),
+                           dimension);
   return exact ? exact : scale_by_unit(number, config_unit(unit, dimension), dimension);
 }
 

@@ -27,8 +27,11 @@ std::optional<std::uint32_t> count_aggregators(const ExperimentConfig& config, c
   if (config.miner_count() + config.validator_count() > kMaxPlacedAhead) return std::nullopt;
   const NodeColumns nodes{config};
   const std::vector<double> zeros(nodes.group.size());
-  for (const std::uint32_t region :
-       model->place_of_nodes({.latency_s = zeros, .bandwidth_bps = zeros, .group = nodes.group, .groups = nodes.names}))
+  for (const std::uint32_t region : model->place_of_nodes({.latency_s = zeros,
+                                    .bandwidth_bps = zeros,
+                                    .group = nodes.group,
+                                    .groups = nodes.names,
+                                    .listed_place = nodes.places}))
     ++miners[region];
   return network::TreeShape{options, miners}.aggregators();
 }

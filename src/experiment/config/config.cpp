@@ -12,10 +12,12 @@
 #include "experiment/config/check_config.hpp"
 #include "experiment/config/check_tree.hpp"
 #include "experiment/config/conflicts.hpp"
+#include "experiment/config/node_table.hpp"
 #include "experiment/config/outside_behaviors.hpp"
 #include "experiment/config/rare_quantity_codec.hpp"
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/config/validator_codec.hpp"
+#include "experiment/run/listed_nodes.hpp"
 
 #include <algorithm>
 #include <array>
@@ -53,7 +55,7 @@ std::uint64_t count_of(const MinerGroup& group) {
   for (const auto& [field, quantity] : quantities_of(group))
     if (const auto length = quantity.length())
       return static_cast<std::uint64_t>(std::llround(group.share.value_or(1) * static_cast<double>(*length)));
-  return 1;
+  return group.table != nullptr ? group.table->rows : 1;
 }
 
 void check_group(const MinerGroup& group, const ReportError& report_error) {
@@ -93,6 +95,7 @@ void complete(ExperimentConfig& config, config::Reader& reader) {
     if (group.name.empty()) group.name = fmt::format("group{}", index);
     group.count = count_of(group);
   }
+  name_miners_in_traces(config);
   config.aggregation.assume_hostile_share(updates_at_once(config).fewest);
 }
 
@@ -196,6 +199,7 @@ const config::ObjectDescription& MinerGroup::description() {
                  "Share of the rows of the CSV file with the stakes, drawn at random. Groups that read the same column "
                  "divide its rows; one of them may have neither \"share\" nor \"count\" and gets the rest.",
                  {.dimension = Dimension::share, .range = {.minimum = 0, .maximum = 1, .open_minimum = true}})
+          .field("table", &MinerGroup::table, kNodeTableText)
           .field("stake", &MinerGroup::stake,
                  "Stake of each, in tokens. Default: 1. If miners hold the data and a group has this field, updates "
                  "count by stake.",

@@ -5,6 +5,8 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/experiment/validator_config.hpp"
 
+#include "experiment/config/node_table.hpp"
+
 #include <string>
 
 namespace stakemine::config {
@@ -15,7 +17,7 @@ struct Codec<experiment::ValidatorGroupConfig> : PlainCodec {
   /// Without a "count", the group has a validator for each value of its first list.
   static void read(Group& out, const Value& value, const FieldOptions& options, Reader& reader);
   static void write(const Group& group, const FieldOptions& /*options*/, JsonWriter& writer) {
-    write_object(Group::description(), &group, writer);
+    experiment::write_group(Group::description(), &group, group.table.get(), writer);
   }
   static Value schema(const FieldOptions& /*options*/, SchemaBuilder& builder) {
     return object_schema(Group::description(), builder);

@@ -69,6 +69,7 @@ const config::ObjectDescription& ValidatorGroupConfig::description() {
           .field("count", &Self::count,
                  "Number of validators. If it is absent: the number of explicit or CSV values, or 1.",
                  {.range = config::between(1, kMostValidatorsInGroup)})
+          .field("table", &Self::table, kNodeTableText)
           .field("stake", &Self::stake, "Stake of each, in tokens. It determines the weight of its ratings and votes.",
                  {.range = config::at_least(0)})
           .field("latency", &Self::latency, "Latency of each validator's link. Default: as the network model defines.",
@@ -118,11 +119,12 @@ namespace stakemine::config {
 void Codec<experiment::ValidatorGroupConfig>::read(Group& out, const Value& value, const FieldOptions&,
                                                    Reader& reader) {
   const std::size_t errors = reader.error_count();
+  out.table = experiment::read_node_table(Group::description(), &out, value, reader);
   read_object(Group::description(), &out, value, reader);
   if (reader.error_count() == errors) experiment::load_recorded_ratings(out, value, reader);
   if (reader.error_count() > errors || value.find("count") != nullptr) return;
   out.count_is_assumed = true;
-  out.count = experiment::listed_validators(out).value_or(1);
+  out.count = experiment::listed_validators(out).value_or(out.table != nullptr ? out.table->rows : 1);
   if (out.count > experiment::kMostValidatorsInGroup)
     reader.error_at("count", value,
                     fmt::format("is missing, and the group lists {} validators; expected a count of at most {}",

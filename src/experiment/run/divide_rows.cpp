@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/distributions.hpp"
+#include "stakemine/config/json.hpp"
 #include "stakemine/config/table_reader.hpp"
 
+#include "config/table/row_filter.hpp"
 #include "experiment/config/check_config.hpp"
 
 #include <algorithm>
@@ -21,14 +23,16 @@ const config::CsvColumn::Options* stake_column(const config::Quantity& stake) {
   return stake.is_constant() ? nullptr : stake.distribution().options_as<config::CsvColumn::Options>();
 }
 
-// Reads the column "id", or else the first column if most of its cells are no numbers. Returns null if there is neither,
-// and for pipes, which can be read only once.
+// Reads the column "id", or else the first column if most of its cells are no numbers, or else "name". Returns null if
+// there is none, and for pipes, which can be read only once.
 Identifiers read_identifiers(const config::CsvColumn::Options& stakes) {
   if (!config::FileStamp::of(stakes.path.path).is_regular) return nullptr;
   config::TableReader table{
       stakes.path.path, {.text = {.format = stakes.format.value_or(config::TableFormat{}), .column = stakes.column}}};
   const auto& header = table.header();
-  const auto found = std::ranges::find(header, "id");
+  auto found = std::ranges::find(header, "id");
+  if (found == header.end() && !table.sample().empty() && table.parse(0, table.sample().front().front()))
+    found = std::ranges::find(header, "name", config::name_key);
   const std::size_t stake = table.column_index(stakes.column);
   std::size_t column = found == header.end() ? 0 : static_cast<std::size_t>(found - header.begin());
   while (column < stake && table.is_empty_column(column)) ++column;
@@ -36,7 +40,7 @@ Identifiers read_identifiers(const config::CsvColumn::Options& stakes) {
   constexpr std::size_t kDecidingRows = 1000;  // so that a long table without names is not read again
   std::size_t numbers = 0;
   const auto has_names = [&] { return found != header.end() || 2 * numbers < identifiers->size(); };
-  while (table.next()) {
+  for (config::RowFilter rows{table, stakes.where}; rows.next();) {
     if (table.text(stake).empty()) continue;  // as the rows that have a stake
     identifiers->emplace_back(table.text(column));
     if (table.parse(column, table.text(column))) ++numbers;
@@ -45,9 +49,11 @@ Identifiers read_identifiers(const config::CsvColumn::Options& stakes) {
   return has_names() ? identifiers : nullptr;
 }
 
-// The sheets of a workbook are different tables.
+// The sheets of a workbook, the lists of a JSON file and the choices of "where" are different tables.
 std::string table_name(const config::CsvColumn::Options& options) {
-  return options.path.path + '\0' + (options.format ? options.format->sheet.value_or("") : "");
+  const config::TableFormat format = options.format.value_or(config::TableFormat{});
+  return options.path.path + '\0' + format.sheet.value_or("") + format.list.value_or("") + '\0' +
+         (options.where ? config::to_json(*options.where) : "");
 }
 
 // A group that reads the column.

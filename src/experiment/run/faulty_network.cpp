@@ -18,7 +18,8 @@ FaultyNetwork::FaultyNetwork(const network::FaultsConfig& faults, const network:
   place_ = model.place_of_nodes(network::LinkColumns{.latency_s = population.latency_s,
                                                      .bandwidth_bps = population.bandwidth_bps,
                                                      .group = columns.group,
-                                                     .groups = columns.names});
+                                                     .groups = columns.names,
+                                                     .listed_place = columns.places});
   place_names_ = model.places();
   nodes_ = {.seed = population.seed, .group = group_, .names = names_, .place = place_, .place_names = place_names_};
   if (faults.concern_messages() || jitter_s_ != nullptr) messages_.emplace(message_faults());

@@ -7,6 +7,7 @@
 
 #include "experiment/run/joining_rows.hpp"
 #include "experiment/run/lone_trainings.hpp"
+#include "experiment/summary/design_effect.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -31,6 +32,7 @@ struct PairedRows {
   bool has_events = false;              ///< whether there are two classes
   std::vector<std::uint32_t> labels{};  ///< 1 for the positive class; empty without events
   std::vector<std::size_t> ends{};      ///< of the rows of each miner, if they are those of several
+  std::vector<std::uint32_t> groups{};  ///< empty if the data have none
 };
 
 std::optional<double> if_finite(std::optional<double> value) {
@@ -83,6 +85,26 @@ ModelGain gain_over(const MeasuredRows& model, const MeasuredRows& other, std::s
   return gain;
 }
 
+// Widens an interval that takes the rows for independent. One group gives no interval.
+void allow_for_groups(ModelGain& gain, const PairedRows& rows, const MeasuredRows& other, Measure measure) {
+  if (rows.groups.empty() || !gain.value || !gain.low || !gain.high) return;
+  if (std::ranges::min(rows.groups) == std::ranges::max(rows.groups)) {
+    gain.low = gain.high = std::nullopt;
+    return;
+  }
+  const auto terms = [&](const MeasuredRows& model) {
+    return measure == Measure::auc ? influences_on_auc(model.values, rows.labels) : model.values;
+  };
+  std::vector<double> differences = terms(rows.together);
+  std::ranges::transform(differences, terms(other), differences.begin(), std::minus<>{});
+  const double factor = std::sqrt(design_effect(differences, rows.groups)), middle = *gain.value;
+  const auto widened = [&](double end) {
+    end = middle + factor * (end - middle);
+    return measure == Measure::auc || measure == Measure::accuracy ? std::clamp(end, -1.0, 1.0) : end;
+  };
+  gain = {.value = middle, .low = widened(*gain.low), .high = widened(*gain.high)};
+}
+
 JoiningFigures joining_figures(const PairedRows& rows, Measure measure) {
   JoiningFigures figures{.test_rows = rows.together.values.size(),
                          .alone = rows.alone.figure,
@@ -90,6 +112,8 @@ JoiningFigures joining_figures(const PairedRows& rows, Measure measure) {
                          .pooled = rows.pooled.figure,
                          .joining = gain_over(rows.together, rows.alone, rows.labels, measure),
                          .pooling = gain_over(rows.pooled, rows.together, rows.labels, measure)};
+  allow_for_groups(figures.joining, rows, rows.alone, measure);
+  allow_for_groups(figures.pooling, rows, rows.pooled, measure);
   if (rows.has_events) figures.events = static_cast<double>(std::ranges::count(rows.labels, 1U));
   return figures;
 }
@@ -100,6 +124,7 @@ void append_paired(const PairedRows& part, PairedRows& all) {
     (all.*model).has_diverged = (part.*model).has_diverged;
   }
   all.labels.insert(all.labels.end(), part.labels.begin(), part.labels.end());
+  all.groups.insert(all.groups.end(), part.groups.begin(), part.groups.end());
   all.ends.push_back(all.together.values.size());
 }
 
@@ -117,6 +142,7 @@ void compare_within_miners(const PairedRows& all, JoiningFigures& figures) {
   if (!gain->interval) return;
   figures.joining.low = gain->interval->low;
   figures.joining.high = gain->interval->high;
+  allow_for_groups(figures.joining, all, all.alone, Measure::auc);
 }
 
 JoiningFigures figures_of_all(PairedRows all, Measure measure) {
@@ -215,6 +241,8 @@ void report_joining(const Network& network, RunResult& run, const SimulateOption
     if (positive)
       for (const std::uint32_t row : test_rows[miner])
         own.labels.push_back(data.labels[data.train_count + row] == *positive ? 1 : 0);
+    if (!data.groups.empty())
+      for (const std::uint32_t row : test_rows[miner]) own.groups.push_back(data.groups[data.train_count + row]);
     MinerJoining& joining = miners.joining[miner];
     joining = {lone.alone[miner].scores, lone.pooled[miner].scores, joining_figures(own, measure)};
     const bool is_named = miner < miners.names.size() && !miners.names[miner].empty();

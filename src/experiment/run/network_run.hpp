@@ -54,6 +54,7 @@ struct NetworkRun : protocol::RunOutcome {
   std::vector<std::string> warnings;           ///< as in the summary
   std::optional<TreeReport> tree;              ///< with the exchange "tree"
   std::string late_in_tree;                    ///< as explain_late_updates() words it
+  std::vector<std::uint64_t> bytes_to_nodes, bytes_from_nodes;  ///< as Network::bytes_of_nodes() counts them
 };
 /// [miners + validators] the region or place of each; empty if the network has none.
 [[nodiscard]] std::vector<std::uint32_t> places_of_nodes(const Network& network);

@@ -7,6 +7,9 @@
 #include "stakemine/core/tree_sum.hpp"
 #include "stakemine/engine/workers.hpp"
 
+#include "experiment/run/listed_nodes.hpp"
+#include "experiment/run/row_orders.hpp"
+
 #include <algorithm>
 #include <map>
 #include <memory>
@@ -59,40 +62,6 @@ void draw(std::vector<double>& column, const config::Quantity& quantity, const O
     }
     return [] {};
   });
-}
-
-// Random orders of the rows of CSV files, by their number of rows. They depend only on it and the seed. A group that
-// takes more rows therefore keeps those that it had, and so do the groups before it.
-class RowOrders {
- public:
-  explicit RowOrders(std::uint64_t seed) : seed_(seed) {}
-
-  [[nodiscard]] std::span<const std::uint32_t> rows(const TakenRows& taken, std::uint64_t first, std::uint64_t count) {
-    if (!taken.first_place) return {};
-    std::vector<std::uint32_t>& order = by_total_[taken.total];
-    if (order.empty() && taken.total > 0) {
-      order.resize(taken.total);
-      std::iota(order.begin(), order.end(), 0U);
-      KeyedRandom random{seed_, Purpose::stake, kRowOrderNode + taken.total};
-      shuffle(std::span{order}, random);
-    }
-    return std::span{order}.subspan(*taken.first_place + first, count);
-  }
-
- private:
-  static constexpr std::uint64_t kRowOrderNode = std::uint64_t{1} << 40;  // no owner's own draws use such keys
-
-  std::uint64_t seed_;
-  std::map<std::uint64_t, std::vector<std::uint32_t>> by_total_;
-};
-
-// Adds the identifiers of a group's owners, which may have several miners each.
-void add_names(const TakenRows& taken, const Owners& owners, std::size_t miners_before,
-               std::vector<std::string>& names) {
-  if (taken.names == nullptr) return;
-  names.resize(miners_before);
-  for (std::uint64_t owner = 0; owner < owners.count; ++owner)
-    names.insert(names.end(), owners.identities, (*taken.names)[owners.row(owner)]);
 }
 
 // The quantity that determines one direction of a group's links. If neither the group nor the network names the
@@ -382,7 +351,6 @@ protocol::Population build_population(const ExperimentConfig& config, const netw
   for (const MinerGroup& group : config.miners) {
     const std::uint64_t count = group.nodes();
     draw_holders(group, *group.stake, *group.count, group.identities);
-    add_names(group.rows, owners, population.group.size(), population.names);
     draw(population.speed_flops, group.speed, owners, {config.seed, Purpose::speed});
     capacity_draws.draw_group(group, owners);
     // Behaviours draw from round 1 on.
@@ -408,7 +376,8 @@ protocol::Population build_population(const ExperimentConfig& config, const netw
     validators.group.insert(validators.group.end(), group.count,
                             static_cast<std::uint32_t>(validators.groups.size() - 1));
   }
-  if (!population.names.empty()) population.names.resize(miners);
+  population.names = names_of_miners(config);
+  population.places = listed_places(config);
   register_stakes(config, std::move(stakes), population);
   return population;
 }
@@ -434,12 +403,12 @@ const config::Choice<adversary::Behavior>& MinerGroup::honest() {
   return choice;
 }
 
-NodeColumns::NodeColumns(const protocol::Population& population) {
+NodeColumns::NodeColumns(const protocol::Population& population) : places(population.places) {
   for (const protocol::PopulationGroup& each : population.groups) add(each.name, each.count);
   for (const protocol::ValidatorGroup& each : population.validators.groups) add(each.name, each.count);
 }
 
-NodeColumns::NodeColumns(const ExperimentConfig& config) {
+NodeColumns::NodeColumns(const ExperimentConfig& config) : places(listed_places(config)) {
   for (const MinerGroup& each : config.miners) add(each.name, each.nodes());
   for (const ValidatorGroupConfig& each : config.validators) add(each.name, each.count);
 }

@@ -22,6 +22,7 @@
 #include "experiment/run/streaming.hpp"
 #include "experiment/run/tcp_pauses.hpp"
 #include "experiment/run/tree_run.hpp"
+#include "experiment/summary/places.hpp"
 
 #include <algorithm>
 
@@ -77,6 +78,7 @@ std::unique_ptr<network::Network> build_links(const Network& network, const netw
   const NodeColumns nodes{population};
   links.group = nodes.group;
   links.groups = nodes.names;
+  links.listed_place = nodes.places;
   return network.model->build(links);
 }
 
@@ -222,7 +224,8 @@ std::vector<std::uint32_t> places_of_nodes(const Network& network) {
   return network.model->place_of_nodes({.latency_s = network.population.latency_s,
                                         .bandwidth_bps = network.population.bandwidth_bps,
                                         .group = nodes.group,
-                                        .groups = nodes.names});
+                                        .groups = nodes.names,
+                                        .listed_place = nodes.places});
 }
 
 std::unique_ptr<protocol::Workload> build_workload(const Network& network, const SimulateOptions& options) {
@@ -319,6 +322,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
     run.report = engine::make_virtual_runtime(runtime, faulty_transport)->run(program);
     if (run.report.interrupted()) keeper.restore_latest(run.report);
     run.hub = links->traffic();
+    keep_bytes_of_nodes(*links, run);
   }
   const Interruptible to_the_end{nullptr};
   compare_ranks(*options.ranks, run.report);

@@ -13,6 +13,8 @@
 #include "experiment/run/network_run.hpp"
 #include "experiment/run/region_tally.hpp"
 #include "experiment/run/round_times.hpp"
+#include "experiment/run/tested_model.hpp"
+#include "experiment/summary/places.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -115,6 +117,7 @@ RunResult run_once(const Network& network, const SimulateOptions& options, const
   result.phases = phases_of(run, seconds_since(began));
   summarise(network, run, result);
   result.summary.regions = regions.report(result.miners.shards);
+  report_places(network, run, result);
   if (options.target_accuracy) {
     const protocol::AccuracyRecord* const reached = result.totals.first_with_accuracy(*options.target_accuracy);
     result.summary.time_to_target_s = reached ? std::optional{reached->virtual_time_s} : std::nullopt;
@@ -135,6 +138,11 @@ void report_model(const Network& network, RunResult& result) {
   if (result.parameters.empty()) return;
   tasks::FinalModel final =
       network.task->final_model(result.parameters, engine::block_runner(network.config.runtime.threads));
+  double independent_share = 1;
+  if (auto& rows = result.summary.test_rows; rows && rows->groups && final.trained) {
+    resample_groups(*network.task, *final.trained, *rows);
+    independent_share = rows->independent(rows->effective_for_auc) / static_cast<double>(rows->count);
+  }
   result.model = std::move(final.trained);
   result.summary.scores = std::move(final.scores);
   result.miners.holders = std::move(final.holders);
@@ -148,7 +156,8 @@ void report_model(const Network& network, RunResult& result) {
     if (!holder.auc) continue;
     const auto [rare, frequent] = std::ranges::minmax(holder.test_rows_of_class);
     const auto interval =
-        statistics::auc_interval(*holder.auc, static_cast<double>(rare), static_cast<double>(frequent));
+        statistics::auc_interval(*holder.auc, std::max(1.0, independent_share * static_cast<double>(rare)),
+                                 std::max(1.0, independent_share * static_cast<double>(frequent)));
     holder.auc_low = interval.low;
     holder.auc_high = interval.high;
   }

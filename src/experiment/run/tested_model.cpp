@@ -6,6 +6,8 @@
 #include "stakemine/learning/row_block.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
+#include "experiment/summary/design_effect.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <cstddef>
@@ -101,6 +103,25 @@ std::vector<TestedModel> test_by_miner(const tasks::LearningTask& task, const ta
                      .values = values_of_rows(applied, block.gather(data.test(), test_rows[miner]), measure)};
   }
   return tested;
+}
+
+void resample_groups(const tasks::Task& task, const learning::TrainedModel& trained, learning::TestRows& rows) {
+  const auto* const learner = dynamic_cast<const tasks::LearningTask*>(&task);
+  if (learner == nullptr || learner->data()->labels.empty()) return;
+  const learning::Dataset& data = *learner->data();
+  const auto made = trained.model.make();
+  const AppliedModel applied{.model = *made,
+                             .shape = {.features = data.features.columns, .classes = data.class_names.size()},
+                             .parameters = trained.parameters,
+                             .rule = rule_of_model(trained)};
+  const auto effective = [&](const std::vector<double>& values) {
+    return static_cast<double>(rows.count) / design_effect(values, std::span{data.groups}.subspan(data.train_count));
+  };
+  rows.effective_for_accuracy = effective(values_of_rows(applied, data.test(), Measure::accuracy));
+  if (data.class_names.size() != 2) return;
+  const std::span<const std::uint32_t> labels = data.test().labels;
+  rows.effective_for_auc = effective(influences_on_auc(values_of_rows(applied, data.test(), Measure::auc), labels));
+  rows.effective_for_risk = effective({labels.begin(), labels.end()});
 }
 
 std::vector<std::vector<std::uint32_t>> test_rows_by_miner(const learning::Partition& partition) {

@@ -39,4 +39,7 @@ struct TestedModel {
 /// The test rows of each miner, ascending.
 [[nodiscard]] std::vector<std::vector<std::uint32_t>> test_rows_by_miner(const learning::Partition& partition);
 
+/// Sets the effective numbers of test rows for a classifier. The data must have groups.
+void resample_groups(const tasks::Task& task, const learning::TrainedModel& trained, learning::TestRows& rows);
+
 }  // namespace stakemine::experiment

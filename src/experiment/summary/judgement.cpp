@@ -46,7 +46,8 @@ bool is_share_value(std::optional<double> value) {
 
 std::optional<statistics::Interval> interval_of_accuracy(const Summary& summary, std::optional<double> accuracy) {
   if (!is_share_value(accuracy) || !summary.test_rows || summary.test_rows->count == 0) return std::nullopt;
-  return statistics::share_interval(accuracy.value_or(0), static_cast<double>(summary.test_rows->count));
+  const learning::TestRows& rows = *summary.test_rows;
+  return statistics::share_interval(accuracy.value_or(0), rows.independent(rows.effective_for_accuracy));
 }
 
 std::optional<statistics::Interval> interval_of_auc(const Summary& summary, std::optional<double> auc) {
@@ -55,7 +56,9 @@ std::optional<statistics::Interval> interval_of_auc(const Summary& summary, std:
   const double frequent = std::round(rows * summary.test_rows->most_frequent_class);
   const bool has_both_outcomes = frequent >= 1 && rows - frequent >= 1;
   if (!has_both_outcomes) return std::nullopt;
-  return statistics::auc_interval(auc.value_or(0), rows - frequent, frequent);
+  const double part = summary.test_rows->independent(summary.test_rows->effective_for_auc) / rows;
+  return statistics::auc_interval(auc.value_or(0), std::max(1.0, part * (rows - frequent)),
+                                  std::max(1.0, part * frequent));
 }
 
 // Sets the measure, its value, and what the value is compared with.

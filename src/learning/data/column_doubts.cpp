@@ -5,6 +5,7 @@
 #include "stakemine/core/nearest_name.hpp"
 
 #include "learning/data/column_guesses.hpp"
+#include "learning/data/group_guess.hpp"
 
 #include <algorithm>
 #include <array>
@@ -255,7 +256,8 @@ std::string doubt_of_repeated_identifier(const config::TableReader& table, std::
   ColumnProfile named;
   named.name = table.header()[column];
   named.has_repeated_values = true;
-  if (named.name.empty() || !has_name_of_identifier(named)) return {};
+  const bool is_person = is_name_of_person(named.name);
+  if (named.name.empty() || (!is_person && !has_name_of_identifier(named))) return {};
   std::set<std::string_view> values;
   std::size_t rows = 0;
   for (const std::vector<std::string>& row : table.sample()) {
@@ -263,10 +265,10 @@ std::string doubt_of_repeated_identifier(const config::TableReader& table, std::
     values.insert(row[column]);
     ++rows;
   }
-  if (values.size() < kLeastValues || kRowsForEachRepeat * (rows - values.size()) < rows) return {};
+  if (values.size() < (is_person ? 1 : kLeastValues) || kRowsForEachRepeat * (rows - values.size()) < rows) return {};
   return fmt::format(R"(column "{}" has only {} different values in its first {} rows; if it names patients, the same )"
-                     "ones are trained on and tested, and the scores may be too good; mark whole patients as test "
-                     R"(rows in a "split_column")",
+                     "ones are trained on and tested, and the scores may be too good; name it as "
+                     R"("group_column")",
                      config::shown_text(named.name), values.size(), rows);
 }
 

@@ -121,6 +121,7 @@ void append_table(CsvTable part, CsvTable& all) {
   append_list(all.rows.targets, part.rows.targets);
   append_list(all.rows.is_test, part.rows.is_test);
   append_list(all.rows.placement_values, part.rows.placement_values);
+  append_list(all.rows.group_values, part.rows.group_values);
 }
 
 // Such as " and 2 more files".

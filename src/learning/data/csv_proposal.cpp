@@ -8,6 +8,7 @@
 #include "learning/data/column_doubts.hpp"
 #include "learning/data/column_guesses.hpp"
 #include "learning/data/csv_rows.hpp"
+#include "learning/data/group_guess.hpp"
 #include "learning/data/proposal_sample.hpp"
 #include "learning/data/proposal_trial.hpp"
 
@@ -232,7 +233,7 @@ void doubt_texts(CsvProposal& proposal) {
           fmt::format(R"(column "{}" is ignored, and the test rows are drawn at random; to use it )"
                       R"(as "split_column", write "train" and "test" in it)",
                       column.name));
-    if (column.kind != FieldKind::text) continue;
+    if (column.kind != FieldKind::text || i == proposal.group) continue;
     std::vector<std::string> texts;
     for (const auto& [text, count] : column.values) texts.push_back(text);
     proposal.doubts.push_back(doubt_of_numbers_as_texts(column, proposal.reasons_to_ignore[i] == kTooManyTexts));
@@ -321,6 +322,8 @@ CsvProposal propose_learning(const ProposalRequest& request) {
                                              : reason_to_ignore(profile.columns[i], profile.rows));
   if (files.size() > 1 && request.holder.empty()) place_by_files(files, proposal);
   ignore_lacking_columns(proposal);
+  proposal.group = guess_group(proposal, files, {.format = request.format, .column = request.label});
+  if (proposal.group) proposal.reasons_to_ignore[*proposal.group].clear();
   proposal.has_rare_outcome = is_rare_outcome(predicted);
   if (proposal.holder) proposal.miners = profile.columns[*proposal.holder].values.size();
   try {

@@ -108,6 +108,8 @@ class RecordReader {
       if (columns.split != kNoColumn)
         guard(columns.split, [&] { rows_.is_test.push_back(is_test_row(reader_, columns.split)); });
       if (columns.placement != kNoColumn) guard(columns.placement, [&] { read_holder(columns.placement); });
+      if (columns.group != kNoColumn)
+        rows_.group_values.emplace_back(is_missing(columns.group) ? "" : reader_.text(columns.group));
       if (rows_.classes.index.names().size() > CsvSource::kMostClasses) break;
     }
     return std::move(rows_);
@@ -281,6 +283,7 @@ std::optional<CsvRows> load_parts(const TableReader& whole, const CsvParts& part
     append(all.targets, rows.targets);
     append(all.is_test, rows.is_test);
     append(all.placement_values, rows.placement_values);
+    append(all.group_values, rows.group_values);
     all.ledger.add(rows.ledger);
   }
   fields.rows = all.count;

@@ -32,6 +32,7 @@ struct FieldColumn {
 struct CsvColumns {
   std::size_t label = kNoColumn, split = kNoColumn, placement = kNoColumn;
   std::vector<FieldColumn> features;
+  std::size_t group = kNoColumn;
 };
 
 /// Everything that is read from some rows, except the numbers of their fields. The rows that are left out have no
@@ -42,6 +43,7 @@ struct CsvRows {
   std::vector<double> targets;                ///< if numbers are predicted
   std::vector<bool> is_test;                  ///< if there is a split column
   std::vector<std::string> placement_values;  ///< if there is a placement column
+  std::vector<std::string> group_values;      ///< if there is a group column; empty for a missing value
   std::vector<LabelIndex> texts;              ///< [columns] the texts of each column of texts
   std::uint64_t total_line = 0;               ///< of the last row, if it is named like a total
   RowLedger ledger;                           ///< of all rows, also of those that are left out

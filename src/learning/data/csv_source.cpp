@@ -7,6 +7,7 @@
 
 #include "learning/data/column_doubts.hpp"
 #include "learning/data/csv_tables.hpp"
+#include "learning/data/row_groups.hpp"
 #include "learning/data/text_classes.hpp"
 
 #include <algorithm>
@@ -37,7 +38,8 @@ CsvColumns find_columns(const TableReader& reader, const CsvSource::Options& opt
   columns.label = reader.column_index(options.label);
   if (options.split_column) columns.split = reader.column_index(*options.split_column);
   if (!placement_column.empty()) columns.placement = reader.column_index(placement_column);
-  std::set<std::size_t> taken{columns.label, columns.split, columns.placement};
+  if (options.group_column) columns.group = reader.column_index(*options.group_column);
+  std::set<std::size_t> taken{columns.label, columns.split, columns.placement, columns.group};
   for (const std::string& name : options.ignore) taken.insert(reader.column_index(name));
   std::vector<FieldKind> kinds(reader.header().size(), FieldKind::number);
   for (const std::string& name : options.text_columns) kinds[reader.column_index(name)] = FieldKind::text;
@@ -71,6 +73,7 @@ void check_csv_columns(const CsvSource::Options& options, std::string_view path_
   };
   check("label", options.label);
   if (options.split_column) check("split_column", *options.split_column);
+  if (options.group_column) check("group_column", *options.group_column);
   for (const std::string& name : options.ignore) check("ignore", name);
   for (const std::string& name : options.text_columns) check("text_columns", name);
   for (const std::string& name : options.date_columns) check("date_columns", name);
@@ -89,6 +92,8 @@ void check_csv_options(const CsvSource::Options& options, const config::ReportEr
     if (options.missing_in_columns && !options.missing_in_columns->empty())
       report_error("missing_in_columns", kNoEffect);
   }
+  if (options.group_column == options.label)
+    report_error("group_column", "is the label; expected the column that names the patient of a row");
   if (!options.split_column) return;
   constexpr std::string_view kWhy = "has no effect with split_column, which marks the test rows; remove one of the two";
   if (options.test_share) report_error("test_share", kWhy);
@@ -187,7 +192,7 @@ CsvTable read_table(TableReader& reader, CsvColumns columns, const CsvSource::Op
   record_format(reader, load.format);
   if (options.date_order == DateOrder::year_first)
     load.format.date_order = find_date_order(reader, load.columns, DateOrder::year_first, "\"date_order\"");
-  if (!options.split_column) warn_of_repeated_identifiers(reader, options.ignore);
+  if (!options.split_column && !options.group_column) warn_of_repeated_identifiers(reader, options.ignore);
   table.rows = load_rows(reader, load, table.fields);
   return table;
 }
@@ -219,6 +224,8 @@ DataSource::Raw raw_of_table(CsvTable table, std::string name, const CsvSource::
   data.labels = std::move(rows.classes.labels);
   data.targets = std::move(rows.targets);
   data.placement_values = std::move(rows.placement_values);
+  data.groups = number_groups(table.place, rows.group_values);
+  raw.may_have_copies = true;
   if (options.split_column) raw.is_test = std::move(rows.is_test);
   if (load.target == Target::numbers) {
     if (data.rows() == 0) throw UserError(fmt::format("{}: has no rows", table.place));

@@ -61,6 +61,10 @@ config::Description<T>&& describe_csv_fields(config::Description<T>&& descriptio
                                            {.required = true})
               .template field<std::optional<std::string>>("split_column", &T::split_column,
                                                           "The column that marks test rows with 1, true or test.")
+              .template field<std::optional<std::string>>(
+                  "group_column", &T::group_column,
+                  "The column that names the patient, or another group of rows. All rows of a group fall on one side "
+                  "of the split, \"test_share\" counts groups, and intervals resample groups.")
               .template field<Names>("ignore", &T::ignore, "Columns that are not used."))
           .template field<Names>("text_columns", &T::text_columns,
                                  "Columns of texts, such as \"sex\". Each distinct text of the training rows becomes a "

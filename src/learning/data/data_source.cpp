@@ -10,8 +10,10 @@
 #include "stakemine/learning/make_classification_source.hpp"
 #include "stakemine/learning/make_regression_source.hpp"
 
+#include "learning/data/copied_rows.hpp"
 #include "learning/data/encode_columns.hpp"
 #include "learning/data/repeat_preparation.hpp"
+#include "learning/data/row_groups.hpp"
 #include "learning/data/stored_split.hpp"
 
 #include <algorithm>
@@ -36,6 +38,8 @@ Split split_by_mark(const std::vector<bool>& is_test) {
 }
 
 Split split_by_share(const Dataset& data, const Preparation& preparation, std::uint64_t seed) {
+  if (!data.groups.empty())
+    return split_of_rows(data, split_by_share(one_row_for_each_group(data), preparation, seed));
   const auto rows = static_cast<std::uint32_t>(data.rows());
   const auto classes = static_cast<std::uint32_t>(data.class_names.size());
   const std::uint32_t test_rows = test_row_count(rows, preparation.test_share.value_or(Preparation::kDefaultTestShare));
@@ -97,6 +101,8 @@ Dataset DataSource::prepare(Raw raw, const DataRequest& request) const {
   if (split.train.empty())
     throw UserError(
         fmt::format("{}: all {} rows are test rows, none is left for training", data.name, split.test.size()));
+  warn_of_divided_groups(data, split);
+  if (raw.may_have_copies) data.copied_test_rows = report_copied_rows(data, split);
   data.split = store_split(raw, split);
   apply_split(data, split);
   if (request.preparation != nullptr) {

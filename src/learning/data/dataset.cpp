@@ -87,6 +87,7 @@ void Dataset::reorder(std::span<const std::uint32_t> order) {
   if (!targets.empty()) permute_rows({targets.data(), rows(), targets.size() / rows()}, order);
   permute_items(std::span{source_rows}, order);
   if (!placement_values.empty()) permute_items(std::span{placement_values}, order);
+  if (!groups.empty()) permute_items(std::span{groups}, order);
 }
 
 void apply_split(Dataset& data, const Split& split) {

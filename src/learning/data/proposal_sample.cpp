@@ -70,6 +70,7 @@ CsvFilesSource::Options data_of_proposal(const ProposalRequest& request, const C
   data.format = request.format;
   data.label = profile.columns[proposal.label].name;
   if (proposal.split) data.split_column = profile.columns[*proposal.split].name;
+  if (proposal.group) data.group_column = profile.columns[*proposal.group].name;
   for (std::size_t i = 0; i < profile.columns.size(); ++i) {
     const ColumnProfile& column = profile.columns[i];
     if (!proposal.reasons_to_ignore[i].empty()) data.ignore.push_back(column.name);

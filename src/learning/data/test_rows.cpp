@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 #include <vector>
 
 namespace stakemine::learning {
@@ -22,6 +23,11 @@ double error_of_training_mean(const Dataset& data) {
 
 TestRows describe_test_rows(const Dataset& data) {
   TestRows rows{.count = data.rows() - data.train_count};
+  if (data.copied_test_rows > 0) rows.copies = static_cast<double>(data.copied_test_rows);
+  if (!data.groups.empty()) {
+    const auto tested = std::span{data.groups}.subspan(data.train_count);
+    rows.groups = static_cast<double>(std::set(tested.begin(), tested.end()).size());
+  }
   if (data.targets.size() == data.rows() && rows.count > 0) rows.rmse_of_mean = error_of_training_mean(data);
   if (data.labels.empty() || rows.count == 0) return rows;
   std::vector<std::uint64_t> by_class(data.class_names.size());

@@ -26,7 +26,7 @@ void find_other_pay(const JudgedRun& run, Findings& findings) {
 constexpr std::array kTopics{find_outcome,  find_leading_pay, find_model,       find_round_time, find_privacy,
                              find_warnings, find_joining,     find_predictions, find_leakage,    find_attack,
                              find_checks,   find_traffic,     find_cost,        find_work,       find_other_pay,
-                             find_basis, find_cards};
+                             find_busiest_link, find_basis, find_cards};
 
 }  // namespace
 

@@ -29,6 +29,18 @@ Clause close_guess(const JudgedRun& run) {
              run.at("judgement/guess", format_percent(*judgement.guess)));
 }
 
+const char* kind_of_test_rows(const experiment::Summary& summary) {
+  return summary.test_rows && summary.test_rows->copies ? "the test rows" : "new rows";
+}
+
+Clause copied_test_rows(const JudgedRun& run) {
+  constexpr double kNotable = 0.02;
+  const auto& rows = run.summary.test_rows;
+  if (!rows || rows->copies.value_or(0) <= kNotable * static_cast<double>(rows->count)) return {};
+  return say("Copies of training rows make up {} of the {}, so the scores may be too good.", run.at("test_rows/copies"),
+             run.count("test_rows/count", "test row"));
+}
+
 // States the measure that fits the task.
 Clause quality_of_model(const JudgedRun& run) {
   using experiment::Measure;
@@ -41,13 +53,15 @@ Clause quality_of_model(const JudgedRun& run) {
       return say("Training changed the loss from {} to {}.", run.at("first_train_loss"), run.measure());
     case Measure::accuracy:
       if (summary.test_accuracy > 1.0) return say("The task reports an accuracy of {}.", run.measure());
-      return say("The model is right on {} of new rows{}{}.", run.measure(), close_guess(run), relation_to_attack(run));
+      return say("The model is right on {} of {}{}{}.", run.measure(), kind_of_test_rows(summary), close_guess(run),
+                 relation_to_attack(run));
     case Measure::auc:
-      return say("The model orders new rows by their risk{} with an AUC of {} (a guess: 0.5).",
+      return say("The model orders {} by their risk{} with an AUC of {} (a guess: 0.5).", kind_of_test_rows(summary),
                  summary.scores ? say(" of \"{}\"", summary.scores->positive) : "", run.measure());
     case Measure::rmse:
-      return say("The model's predictions for new rows are typically wrong by {} (root mean squared error{}).",
-                 run.measure(), run.judgement.guess ? say("; a guess: {}", run.at("judgement/guess")) : "");
+      return say("The model's predictions for {} are typically wrong by {} (root mean squared error{}).",
+                 kind_of_test_rows(summary), run.measure(),
+                 run.judgement.guess ? say("; a guess: {}", run.at("judgement/guess")) : "");
   }
   return {};
 }
@@ -93,7 +107,7 @@ Clause wrong_risks(const JudgedRun& run, const learning::ClassifierScores& score
   constexpr double kWorthMentioning = 1.2;
   if (!scores.predicted_rate || !scores.observed_rate) return {};
   const double predicted = *scores.predicted_rate, observed = *scores.observed_rate;
-  if (statistics::share_interval(observed, static_cast<double>(rows.count)).contains(predicted) ||
+  if (statistics::share_interval(observed, rows.independent(rows.effective_for_risk)).contains(predicted) ||
       std::max(predicted, observed) < kWorthMentioning * std::min(predicted, observed))
     return {};
   return say("The predicted risks are too {}: {} on average, but {} were observed.",
@@ -103,7 +117,8 @@ Clause wrong_risks(const JudgedRun& run, const learning::ClassifierScores& score
 // A model can order rows well although its accuracy is that of a guess.
 Clause poor_threshold(const JudgedRun& run, const learning::ClassifierScores& scores, const learning::TestRows& rows) {
   if (scores.threshold || scores.positive.empty() || !scores.figures.auc || !run.summary.test_accuracy) return {};
-  const auto accuracy = statistics::share_interval(*run.summary.test_accuracy, static_cast<double>(rows.count));
+  const auto accuracy =
+      statistics::share_interval(*run.summary.test_accuracy, rows.independent(rows.effective_for_accuracy));
   if (accuracy.low > rows.most_frequent_class) return {};
   // With class weights, a model gives up accuracy to get most rows of both classes right.
   constexpr double kMostRows = 0.6;
@@ -144,6 +159,7 @@ void find_model(const JudgedRun& run, Findings& findings) {
 void find_predictions(const JudgedRun& run, Findings& findings) {
   using enum FindingRank;
   const experiment::Summary& summary = run.summary;
+  findings.add("copies", warning, copied_test_rows(run));
   if (!summary.scores) return;
   const learning::ClassifierScores& scores = *summary.scores;
   const bool accuracy_misleads = run.judgement.measure == experiment::Measure::auc || scores.threshold;

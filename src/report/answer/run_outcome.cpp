@@ -69,6 +69,13 @@ Clause stop_of_run(const JudgedRun& run) {
   return say("{}; the last value was {}.", missed, run.at("stop_when/value", text));
 }
 
+Clause rows_of_test(const JudgedRun& run) {
+  Clause rows = run.count("test_rows/count", "test row");
+  if (run.summary.test_rows && run.summary.test_rows->groups)
+    rows += say(" in {}", run.count("test_rows/groups", "group"));
+  return rows;
+}
+
 }  // namespace
 
 void find_outcome(const JudgedRun& run, Findings& findings) {
@@ -99,13 +106,13 @@ void find_basis(const JudgedRun& run, Findings& findings) {
   constexpr std::uint64_t kFewHolders = 3, kManyMiners = 20;
   const experiment::Summary& summary = run.summary;
   if (summary.test_accuracy && summary.test_rows)
-    findings.add("basis", basis,
-                 say("One run. The 95 % intervals follow from {}; another seed may differ by more.",
-                     run.count("test_rows/count", "test row")));
+    findings.add(
+        "basis", basis,
+        say("One run. The 95 % intervals follow from {}; another seed may differ by more.", rows_of_test(run)));
   if (summary.test_rmse && summary.test_rows)
-    findings.add("basis", basis,
-                 say("One run. The error is that of {}; it may differ for other rows or another seed.",
-                     run.count("test_rows/count", "test row")));
+    findings.add(
+        "basis", basis,
+        say("One run. The error is that of {}; it may differ for other rows or another seed.", rows_of_test(run)));
   if (run.judgement.attack_success > 0.0)
     findings.add("basis", basis,
                  "The attack's success includes the model's ordinary errors; it was not measured without attackers.");

@@ -48,6 +48,7 @@ void find_outcome(const JudgedRun& run, Findings& findings);
 void find_pay(const JudgedRun& run, Findings& findings);
 void find_model(const JudgedRun& run, Findings& findings);
 void find_round_time(const JudgedRun& run, Findings& findings);
+void find_busiest_link(const JudgedRun& run, Findings& findings);
 void find_privacy(const JudgedRun& run, Findings& findings);
 void find_warnings(const JudgedRun& run, Findings& findings);
 void find_joining(const JudgedRun& run, Findings& findings);

@@ -10,6 +10,7 @@
 
 #include "core/printable.hpp"
 #include "core/text_stream.hpp"
+#include "report/job/network_inspection.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -60,6 +61,7 @@ std::string use_of_column(std::size_t column, const CsvProposal& proposal) {
   if (column == proposal.label) return "predicted";
   if (column == proposal.holder) return "names the miner";
   if (column == proposal.split) return "marks the test rows";
+  if (column == proposal.group) return "groups the rows";
   return proposal.is_feature(column) ? "feature" : "ignored: " + proposal.reasons_to_ignore[column];
 }
 
@@ -74,6 +76,9 @@ std::string describe_doubts(const CsvProposal& proposal, const InspectOptions& o
   if (options.miners.empty() && proposal.holder)
     text += fmt::format("It is a guess that \"{}\" says who holds a row; --miners names another column.\n",
                         printable(columns[*proposal.holder].name));
+  if (proposal.group)
+    text += fmt::format("Rows with the same \"{}\" are tested together; if they are unrelated, move it to \"ignore\".\n",
+                        printable(columns[*proposal.group].name));
   for (const std::string& doubt : proposal.doubts) text += fmt::format("Warning: {}.\n", printable(doubt));
   return text;
 }
@@ -144,7 +149,8 @@ std::string describe_columns(const CsvProposal& proposal, const InspectOptions& 
 }
 
 bool states_something(const config::TableFormat& format) {
-  return format.separator || format.decimal_comma || format.encoding || format.header_line || format.sheet;
+  return format.separator || format.decimal_comma || format.encoding || format.header_line || format.sheet ||
+         format.list;
 }
 
 // The section "data" of the config, on one line.
@@ -182,6 +188,7 @@ std::string data_section(const CsvProposal& proposal, const InspectOptions& opti
   }
   members.text("label", profile.columns[proposal.label].name);
   if (proposal.split) members.text("split_column", profile.columns[*proposal.split].name);
+  if (proposal.group) members.text("group_column", profile.columns[*proposal.group].name);
   list("ignore", ignore);
   list("text_columns", text_columns);
   list("date_columns", date_columns);
@@ -241,6 +248,7 @@ std::string proposed_config(const CsvProposal& proposal, const InspectOptions& o
 }  // namespace
 
 Inspection inspect(const InspectOptions& options) {
+  if (std::optional<Inspection> network = inspect_network(options)) return std::move(*network);
   CsvProposal proposal = learning::propose_learning({.file = options.file,
                                                      .label = options.label,
                                                      .holder = options.miners,

@@ -10,6 +10,7 @@
 #include "report/answer/findings_of.hpp"
 #include "report/answer/rules.hpp"
 #include "report/page_data/page_json.hpp"
+#include "report/store/graph_files.hpp"
 
 #include <functional>
 #include <utility>
@@ -52,6 +53,8 @@ void RunDirectory::write(const experiment::RunResult& result, std::string_view r
                      [&](std::ostream& out) { write_miners_csv(out, result.miners, engine::block_runner(threads)); });
   if (!result.validators.empty())
     files.emplace_back("validators.csv", [&](std::ostream& out) { write_validators_csv(out, result.validators); });
+  if (!result.links.empty())
+    files.emplace_back("links.csv", [&](std::ostream& out) { write_links_csv(out, result.links); });
   if (result.summary.attack && result.summary.attack->baselines.size() > 1)
     files.emplace_back("baselines.csv", [&](std::ostream& out) { write_baselines_csv(out, *result.summary.attack); });
   files.emplace_back(kAdviceName,

@@ -160,6 +160,7 @@ const kContents = [
   ['money', () => summary.delegation, addDelegation],
   ['money', () => summary.splitting, addSplitting],
   ['time', () => summary.tree, addTree],
+  ['time', () => summary.graph?.links.length, addGraph],
   ['time', () => summary.messages > 0, addTimeTables],
   ['time', () => data.timeline && varies(data.timeline.rows.map((row) => row.arrived_s ?? 0), 0.05), addTimeline],
   ['time', () => varies(rounds.duration_s), addDurations],

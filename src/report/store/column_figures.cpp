@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Describes the columns of a run's CSV files that hold numbers.
 #include "report/store/figure_table.hpp"
+#include "report/store/graph_files.hpp"
 #include "report/store/joining_columns.hpp"
 
 namespace stakemine::report {
@@ -76,6 +77,8 @@ void add_miner_columns(FigureTable& table) {
           {"speed_flops", "speed", number, neither, "Of one core, in flop/s."},
           {"latency_s", "latency", seconds, neither, "Of its link."},
           {"bandwidth_bps", "bandwidth", number, neither, "Of its link, in bit/s."},
+          {"upload_bps", "upload", number, neither, "From the miner, in bit/s, if the config names a direction."},
+          {"path_latency_s", "latency from the hub", seconds, neither, "In a graph: of its route and its own link."},
           {"shards", "assigned shards", count, neither, "Over all rounds."},
           {"quota", "quota", number, neither, "Shards to which its weight entitled it, over all rounds."},
           {"results", "computed updates", count, neither, "Over all rounds."},
@@ -102,6 +105,7 @@ void add_column_figures(FigureTable& table) {
   add_round_columns(table);
   add_miner_columns(table);
   add_joining_figures(table);
+  add_graph_figures(table);
   table.add("validators.csv/", {{"validator", "validator", FigureUnit::count, Better::neither, "Its index, from 0."}});
   table.repeat("validators.csv/", {.from = "miners.csv/", .whose = "", .remark = "for a validator"},
                {"stake", "reward"});

@@ -122,6 +122,8 @@ std::vector<MinerColumn> miner_columns(const MinerTable& miners) {
     if (!values->empty()) columns.push_back({name, *values});
   if (!miners.selected.empty()) columns.push_back({"selected", miners.selected});
   if (!miners.vesting.empty()) columns.push_back({"vesting", miners.vesting});
+  if (!miners.upload_bps.empty()) columns.push_back({"upload_bps", miners.upload_bps});
+  if (!miners.path_latency_s.empty()) columns.push_back({"path_latency_s", miners.path_latency_s});
   return columns;
 }
 
@@ -142,6 +144,7 @@ void write_miners_csv(std::ostream& out, const MinerTable& miners, const BlockRu
     for (const char* column : {"rows", "test_rows", "test_accuracy", "test_rmse", "test_loss", "test_auc"})
       csv.cell(column);
   if (!miners.joining.empty()) write_joining_header(csv);
+  if (!miners.place.empty()) csv.cell("place");
   csv.end_row();
   write_rows(out, count, runner, [&](CsvWriter& row, std::size_t i) {
     row.cell(i);
@@ -152,19 +155,27 @@ void write_miners_csv(std::ostream& out, const MinerTable& miners, const BlockRu
       std::visit([&](const auto& values) { row.cell(values[i]); }, column.values);
     if (!miners.holders.empty()) write_holder(row, miners.holders[i]);
     if (!miners.joining.empty()) write_joining_cells(row, miners.joining[i]);
+    if (!miners.place.empty()) row.cell(miners.place_names[miners.place[i]]);
     row.end_row();
   });
 }
 
 void write_validators_csv(std::ostream& out, std::span<const experiment::ValidatorRow> validators) {
   CsvWriter csv{out};
-  csv.header({"validator", "group", "behavior", "stake", "reward"});
+  const bool is_named = std::ranges::any_of(validators, [](const auto& row) { return !row.name.empty(); });
+  const bool is_placed = !validators.empty() && !validators.front().place.empty();
+  for (const char* column : {"validator", "group", "behavior", "stake", "reward"}) csv.cell(column);
+  if (is_named) csv.cell("name");
+  if (is_placed) csv.cell("place");
+  csv.end_row();
   for (std::size_t index = 0; index < validators.size(); ++index) {
     csv.cell(index);
     csv.cell(validators[index].group);
     csv.cell(validators[index].behavior);
     csv.cell(validators[index].stake);
     csv.cell(validators[index].reward);
+    if (is_named) csv.cell(validators[index].name);
+    if (is_placed) csv.cell(validators[index].place);
     csv.end_row();
   }
 }

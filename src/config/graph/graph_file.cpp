@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "config/graph/graph_file.hpp"
+
+#include "stakemine/config/input_file.hpp"
+#include "stakemine/config/json.hpp"
+#include "stakemine/config/table_reader.hpp"
+#include "stakemine/core/interruption.hpp"
+
+#include "config/table/json_table.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+namespace stakemine::config {
+namespace {
+
+// "graph [" at the beginning of a line.
+bool begins_like_gml(std::string head) {
+  constexpr std::string_view kWord = "graph";
+  for (char& byte : head)
+    if (byte >= 'A' && byte <= 'Z') byte = static_cast<char>(byte - 'A' + 'a');
+  for (std::size_t at = head.find(kWord); at != std::string::npos; at = head.find(kWord, at + 1)) {
+    const std::size_t next = head.find_first_not_of(" \t\r\n", at + kWord.size());
+    if ((at == 0 || head[at - 1] == '\n' || head[at - 1] == '\r') && next != std::string::npos && head[next] == '[')
+      return true;
+  }
+  return false;
+}
+
+using EndColumns = std::pair<std::size_t, std::size_t>;
+
+std::optional<EndColumns> named_end_columns(const std::vector<std::string>& header) {
+  const auto column = [&](std::string_view name) {
+    return static_cast<std::size_t>(std::ranges::find(header, name, name_key) - header.begin());
+  };
+  for (const auto& [from, to] : {std::pair{"source", "target"},
+                                 {"source", "destination"},
+                                 {"from", "to"},
+                                 {"src", "dst"},
+                                 {"src", "dest"},
+                                 {"node1", "node2"},
+                                 {"nodea", "nodeb"}})
+    if (column(from) < header.size() && column(to) < header.size()) return EndColumns{column(from), column(to)};
+  return std::nullopt;
+}
+
+// Both ends of links are nodes, so the two columns have texts in common. A first row of nodes is no header.
+bool has_common_ends(const TableReader& table, EndColumns ends) {
+  std::set<std::string_view> sources;
+  for (const auto& row : table.sample()) sources.insert(row[ends.first]);
+  return std::ranges::any_of(table.sample(), [&](const auto& row) { return sources.contains(row[ends.second]); });
+}
+
+bool has_link_as_header(const TableReader& table) {
+  if (table.header().size() < 2 || named_end_columns(table.header())) return false;
+  const auto is_in_header = [&](const std::string& text) {
+    return text == table.header()[0] || text == table.header()[1];
+  };
+  return std::ranges::any_of(table.sample(),
+                             [&](const auto& row) { return is_in_header(row[0]) || is_in_header(row[1]); });
+}
+
+void read_edge_list(TableFormat format, GraphFile& graph) {
+  if (!format.header_line && has_link_as_header(TableReader{graph.path, {.text = {.format = format}}}))
+    format.header_line = 0;
+  TableReader table{graph.path, {.text = {.format = format}}};
+  if (table.header().size() < 2)
+    graph.refuse(
+        1, R"(is no topology; expected GraphML, GML, node-link JSON, or a table with the columns "from" and "to")");
+  const auto [from, to] = named_end_columns(table.header()).value_or(EndColumns{0, 1});
+  graph.is_directed = true;
+  while (table.next()) {
+    GraphItem& link = graph.add_link(table.line());
+    graph.add_attribute(link, "source", table.text(from));
+    graph.add_attribute(link, "target", table.text(to));
+    for (std::size_t column = 0; column < table.header().size(); ++column) {
+      if (column == from || column == to) continue;
+      const std::string& name = table.header()[column];
+      const bool is_text = name_key(name) == "name" || name_key(name) == "id";
+      const auto number = is_text ? std::nullopt : table.number_with_unit(column);
+      graph.add_attribute(
+          link, name, number ? fmt::format("{} {}", number->number, number->unit) : std::string{table.text(column)});
+    }
+  }
+}
+
+bool looks_like_edge_list(const TableReader& table) {
+  constexpr std::size_t kMostColumns = 8;
+  const std::vector<std::string>& header = table.header();
+  if (header.size() < 2 || header.size() > kMostColumns || table.sample().empty()) return false;
+  if (const auto ends = named_end_columns(header)) {
+    const auto is_of_link = [](const std::string& name) {
+      return name_key(name).starts_with("latency") || name_key(name).starts_with("bandwidth");
+    };
+    // A table to learn from may have a "source" and a "target" that are both 0 or 1.
+    const auto loops =
+        std::ranges::count_if(table.sample(), [&](const auto& row) { return row[ends->first] == row[ends->second]; });
+    return std::ranges::any_of(header, is_of_link) ||
+           (has_common_ends(table, *ends) && 10 * loops < std::ssize(table.sample()));
+  }
+  const bool has_names = !table.parse(0, table.sample().front()[0]);
+  return header.size() <= 3 && has_names && (header[0] == "column_1" || has_link_as_header(table)) &&
+         has_common_ends(table, {0, 1});
+}
+
+const Value* links_of_document(const Value& document) {
+  const Value* const links = document.find("links") != nullptr ? document.find("links") : document.find("edges");
+  const Value* const nodes = document.find("nodes");
+  return links != nullptr && links->is_array() && nodes != nullptr && nodes->is_array() ? links : nullptr;
+}
+
+void copy_json_item(const Value& value, GraphItem& item, GraphFile& graph) {
+  if (!value.is_object())
+    graph.refuse(value.line, fmt::format("a node or link is {}; expected an object", value.kind()));
+  for (const Entry& entry : value.object()) {
+    if (entry.key == "pos" && entry.value.is_array() && entry.value.array().size() >= 2) {
+      graph.add_attribute(item, "x", text_of_value(entry.value.array()[0]));
+      graph.add_attribute(item, "y", text_of_value(entry.value.array()[1]));
+    } else if (!entry.value.is_object()) {
+      graph.add_attribute(item, entry.key, text_of_value(entry.value));
+    }
+  }
+}
+
+}  // namespace
+
+std::string_view GraphItem::text(std::string_view name) const {
+  for (const auto& [own, value] : attributes)
+    if (own == name) return value;
+  const std::string key = name_key(name);
+  // The first letter spares most comparisons.
+  for (const auto& [own, value] : attributes)
+    if (!key.empty() && (own[0] | ' ') == (name[0] | ' ') && name_key(own) == key) return value;
+  return {};
+}
+
+void GraphFile::refuse(std::uint64_t line, std::string_view what) const {
+  throw UserError(fmt::format("{}:{}: {}", path, std::max<std::uint64_t>(line, 1), what));
+}
+
+GraphItem& GraphFile::add_node(std::uint64_t line) {
+  if (nodes.size() == kMostNodes)
+    refuse(line, fmt::format("has more than {} nodes, the limit; join nodes that are close", kMostNodes));
+  return nodes.emplace_back(GraphItem{.line = line});
+}
+
+GraphItem& GraphFile::add_link(std::uint64_t line) {
+  interruption_point();
+  if (links.size() == kMostLinks)
+    refuse(line, fmt::format("has more than {} links, the limit; remove links that no route needs", kMostLinks));
+  return links.emplace_back(GraphItem{.line = line});
+}
+
+void GraphFile::add_attribute(GraphItem& item, std::string_view name, std::string_view text) {
+  constexpr std::string_view kSpace = " \t\r\n";
+  text = text.substr(0, text.find_last_not_of(kSpace) + 1);
+  if (text.empty()) return;
+  attribute_bytes += name.size() + text.size() + 2 * sizeof(std::string);
+  if (item.attributes.size() == kMostAttributes || attribute_bytes > kMostAttributeBytes)
+    refuse(item.line, fmt::format("passes the limit of {} attributes for a node or link, or of {} MiB for all; remove "
+                                  "those that you do not need",
+                                  kMostAttributes, kMostAttributeBytes >> 20));
+  item.attributes.emplace_back(name, text.substr(text.find_first_not_of(kSpace)));
+}
+
+void read_node_link(const Value& document, GraphFile& graph) {
+  const Value* const links = links_of_document(document);
+  if (links == nullptr)
+    graph.refuse(document.line, R"(is not node-link JSON; expected the lists "nodes", and "links" or "edges")");
+  const Value* const directed = document.find("directed");
+  graph.is_directed = directed != nullptr && directed->is_bool() && directed->boolean();
+  for (const Value& value : document.find("nodes")->array()) {
+    GraphItem& node = graph.add_node(value.line);
+    copy_json_item(value, node, graph);
+    if (node.text("id").empty()) graph.add_attribute(node, "id", std::to_string(graph.nodes.size() - 1));  // as in D3
+  }
+  for (const Value& value : links->array()) copy_json_item(value, graph.add_link(value.line), graph);
+}
+
+GraphFile read_graph_file(const std::string& path, const TableFormat& format) {
+  GraphFile graph{.path = path};
+  const TextFile file = open_text_file(path, {.format = format});
+  if (!FileStamp::of(path).is_regular)
+    graph.refuse(1, "is a pipe, which can be read only once; save the topology as a file");
+  const std::string head = document_head(*file.bytes);
+  if (head.starts_with('<')) {
+    read_graphml(document_text(*file.bytes), graph);
+  } else if (head.starts_with('{') && !format.list) {
+    read_node_link(parse_json(document_text(*file.bytes), path), graph);
+  } else if (begins_like_gml(head)) {
+    read_gml(document_text(*file.bytes), graph);
+  } else {
+    read_edge_list(format, graph);
+  }
+  return graph;
+}
+
+bool looks_like_graph_file(const std::string& path, const TableFormat& format) {
+  const TextRequest request{.format = format, .extent = TextRequest::Extent::head};
+  const std::string head = document_head(*open_text_file(path, request).bytes);
+  if (head.starts_with('<'))
+    return head.find("<graphml") != std::string::npos || head.find("<platform") != std::string::npos;
+  if (head.starts_with('{') && !format.list) {
+    const std::string text = document_text(*open_text_file(path, {.format = format}).bytes);
+    return text.find(R"("nodes")") != std::string::npos && text.find(R"("source")") != std::string::npos &&
+           links_of_document(parse_json(text, path)) != nullptr;
+  }
+  return begins_like_gml(head) || looks_like_edge_list(TableReader{path, {.text = request}});
+}
+
+}  // namespace stakemine::config

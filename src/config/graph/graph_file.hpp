@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Reads the nodes and links of GraphML, GML, node-link JSON and edge lists as texts, without giving them a meaning.
+#pragma once
+
+#include "stakemine/config/table_format.hpp"
+#include "stakemine/config/value.hpp"
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace stakemine::config {
+
+/// A node with "id", or a link with "source" and "target".
+struct GraphItem {
+  std::uint64_t line = 0;
+  std::vector<std::pair<std::string, std::string>> attributes{};  ///< the names as in the file, with their texts
+
+  /// The text of the first attribute with the same name_key(); empty if there is none.
+  [[nodiscard]] std::string_view text(std::string_view name) const;
+};
+
+struct GraphFile {
+  static constexpr std::size_t kMostNodes = 100'000, kMostLinks = 500'000, kMostDepth = 64, kMostAttributes = 256;
+  static constexpr std::size_t kMostAttributeBytes = std::size_t{512} << 20;
+
+  std::string path{};
+  std::vector<GraphItem> nodes{}, links{};  ///< an edge list has no nodes
+  bool is_directed = false;                 ///< a link may be listed once for each direction
+  std::size_t attribute_bytes = 0;          ///< the memory of all attributes
+
+  // These three throw a UserError at the limits above.
+  GraphItem& add_node(std::uint64_t line);
+  GraphItem& add_link(std::uint64_t line);
+  void add_attribute(GraphItem& item, std::string_view name, std::string_view text);
+  [[noreturn]] void refuse(std::uint64_t line, std::string_view what) const;
+};
+
+/// Finds the format from the content. \throws UserError `file:line: …`
+[[nodiscard]] GraphFile read_graph_file(const std::string& path, const TableFormat& format);
+
+/// Whether a regular file is meant as a graph, and not as rows to learn from.
+[[nodiscard]] bool looks_like_graph_file(const std::string& path, const TableFormat& format);
+
+void read_graphml(std::string_view text, GraphFile& graph);
+void read_gml(std::string_view text, GraphFile& graph);
+void read_node_link(const Value& document, GraphFile& graph);
+
+}  // namespace stakemine::config

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Reads a JSON list of objects as a table.
+#pragma once
+
+#include "stakemine/config/text_file.hpp"
+#include "stakemine/config/value.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace stakemine::config {
+
+/// The most bytes of a JSON table or a topology. They are held in memory, where they take up to 30 times as much.
+inline constexpr std::uint64_t kMostDocumentBytes = std::uint64_t{64} << 20;
+
+/// The whole text in UTF-8, without a byte order mark. \throws UserError beyond kMostDocumentBytes.
+[[nodiscard]] std::string document_text(const ByteSource& bytes);
+/// Its first bytes, without white space before them.
+[[nodiscard]] std::string document_head(const ByteSource& bytes);
+
+/// A string as it is, nothing for null, and JSON for any other value.
+[[nodiscard]] std::string text_of_value(const Value& value);
+
+[[nodiscard]] bool begins_like_json_table(const ByteSource& bytes);
+
+/// Makes CSV of a list of objects at any depth, or of a file with one object in each line. Nested keys are joined by
+/// full stops. \param list as in TableFormat. \throws UserError unless exactly one list fits.
+[[nodiscard]] TextFile csv_of_json(const ByteSource& bytes, const std::optional<std::string>& list);
+
+}  // namespace stakemine::config

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/config/node_table.hpp"
+
+#include "stakemine/config/json.hpp"
+#include "stakemine/core/input_notes.hpp"
+
+#include "config/table/row_filter.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace stakemine::experiment {
+namespace {
+
+using NodeColumn = std::pair<const char*, std::optional<config::Value> NodeTable::*>;
+constexpr std::array kNodeColumns{
+    NodeColumn{"stake", &NodeTable::stake},         NodeColumn{"speed", &NodeTable::speed},
+    NodeColumn{"latency", &NodeTable::latency},     NodeColumn{"bandwidth", &NodeTable::bandwidth},
+    NodeColumn{"upload", &NodeTable::upload},       NodeColumn{"download", &NodeTable::download},
+    NodeColumn{"work_cost", &NodeTable::work_cost}, NodeColumn{"capacity", &NodeTable::capacity},
+    NodeColumn{"confirmed", &NodeTable::confirmed}};
+
+void read_names_and_places(NodeTable& nodes) {
+  if (!config::FileStamp::of(nodes.path.path).is_regular)
+    throw UserError(
+        fmt::format("{}: is a pipe, which can be read only once; save the table as a file", nodes.path.path));
+  config::TableReader table{
+      nodes.path.path,
+      {.text = {.format = nodes.format.value_or(config::TableFormat{}), .column = nodes.name.value_or("")}}};
+  const std::optional<std::size_t> name = nodes.name ? table.column_index(*nodes.name) : table.find_column("name");
+  const std::size_t place = nodes.place ? table.column_index(*nodes.place) : 0;
+  std::uint64_t unplaced = 0, total_line = 0;
+  for (config::RowFilter rows{table, nodes.where}; rows.next();) {
+    if (table.header().size() == 1 && table.text(0).empty()) continue;
+    // The reader of a column skips such a row, so names and values would no longer belong together.
+    if (total_line != 0)
+      throw UserError(
+          fmt::format(R"({}:{}: looks like a total of other rows; remove it, or choose the rows with "where")",
+                      table.path(), total_line));
+    if (table.is_named_total() && std::ranges::any_of(table.records().row(), &std::string_view::empty))
+      total_line = table.line();
+    ++nodes.rows;
+    if (name && !nodes.draw) nodes.names.emplace_back(table.text(*name));
+    if (nodes.place && nodes.places.emplace_back(table.text(place)).empty()) ++unplaced;
+  }
+  if (nodes.rows == 0) throw UserError(fmt::format("{}: has no rows; expected one for each node", table.path()));
+  if (unplaced > 0)
+    note_input(table.path(),
+               fmt::format("{} of {} rows have no place, so the network places them", unplaced, nodes.rows));
+}
+
+// The distribution that reads a column of the table.
+config::Value distribution_of_column(const config::Value& column, const config::Value& table) {
+  config::Value distribution = column.is_object() ? column : config::Value::make_object({{"column", column}});
+  distribution.line = column.line;
+  const config::Value* const draw = table.find("draw");
+  if (distribution.find("type") == nullptr)
+    distribution.set("type", draw != nullptr && draw->boolean() ? "empirical" : "csv");
+  for (const char* key : {"path", "format", "where"})
+    if (const config::Value* const value = table.find(key); value != nullptr && distribution.find(key) == nullptr)
+      distribution.set(key, *value);
+  return distribution;
+}
+
+}  // namespace
+
+const config::ObjectDescription& NodeTable::description() {
+  constexpr std::string_view kColumn =
+      R"(A column's name, or an object with "column" and other options of the distribution "csv".)";
+  static const auto described =
+      config::Description<NodeTable>("node_table", "A table with one row for each node of a group.")
+          .field("path", &NodeTable::path, "CSV, xlsx, or JSON with a list of objects.", {.required = true})
+          .field("format", &NodeTable::format, "How the table is written. Default: as the file shows.")
+          .field("where", &NodeTable::where, config::kWhereText)
+          .field("draw", &NodeTable::draw,
+                 "Whether nodes draw their values, each column by itself. They then have no names, and may be more "
+                 "than the rows.")
+          .field("name", &NodeTable::name, R"(The column with the nodes' names. Default: "name", if there is one.)")
+          .field("place", &NodeTable::place, "The column with each node's region, or its node of a graph.")
+          .field("stake", &NodeTable::stake, kColumn)
+          .field("speed", &NodeTable::speed, kColumn)
+          .field("latency", &NodeTable::latency, kColumn)
+          .field("bandwidth", &NodeTable::bandwidth, kColumn)
+          .field("upload", &NodeTable::upload, kColumn)
+          .field("download", &NodeTable::download, kColumn)
+          .field("work_cost", &NodeTable::work_cost, kColumn)
+          .field("capacity", &NodeTable::capacity, kColumn)
+          .field("confirmed", &NodeTable::confirmed, kColumn);
+  return described;
+}
+
+std::shared_ptr<const NodeTable> read_node_table(const config::ObjectDescription& description, void* group,
+                                                 const config::Value& document, config::Reader& reader) {
+  const config::Value* const written = document.find("table");
+  if (written == nullptr) return nullptr;
+  const auto in_table = reader.enter("table");
+  const std::size_t errors = reader.error_count();
+  auto table = std::make_shared<NodeTable>();
+  NodeTable::description().read(table.get(), *written, reader);
+  try {
+    if (reader.error_count() == errors) read_names_and_places(*table);
+  } catch (const UserError& error) {
+    reader.error(*written, error.lines().front());
+  }
+  for (const auto& [key, member] : kNodeColumns) {
+    const std::optional<config::Value>& column = (*table).*member;
+    if (!column || reader.error_count() > errors) continue;
+    const auto in_column = reader.enter(key);
+    const config::Field* const field = description.find(key);
+    if (field == nullptr) {
+      reader.error(*column, "is only for miners; remove it");
+    } else if (document.find(key) != nullptr) {
+      note_input(table->path.path, fmt::format(R"(a group's own "{}" replaces the column of its table)", key));
+    } else {
+      field->read(group, distribution_of_column(*column, *written), reader);
+      config::ValueBuilder resolved;
+      field->write(group, resolved);
+      table->derived[key] = config::to_json(resolved.take());
+    }
+  }
+  if (document.find("count") == nullptr) table->derived["count"] = std::to_string(table->rows);
+  return reader.error_count() == errors ? table : nullptr;
+}
+
+void write_group(const config::ObjectDescription& description, const void* group, const NodeTable* table,
+                 config::JsonWriter& writer) {
+  if (table == nullptr) return description.write(group, writer);
+  config::ValueBuilder builder;
+  description.write(group, builder);
+  config::Value document = builder.take();
+  std::erase_if(document.object(), [&](const config::Entry& entry) {
+    const auto found = table->derived.find(entry.key);
+    return found != table->derived.end() && found->second == config::to_json(entry.value);
+  });
+  writer.value(document);
+}
+
+}  // namespace stakemine::experiment

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/run/listed_nodes.hpp"
+
+#include "stakemine/network/graph.hpp"
+#include "stakemine/network/regions.hpp"
+#include "stakemine/stake/apportionment.hpp"
+
+#include "experiment/config/node_table.hpp"
+#include "experiment/run/row_orders.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <set>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace stakemine::experiment {
+namespace {
+
+using ListedTexts = std::span<const std::string>;
+
+// Collects a text for each node, group by group. It allocates nothing for the nodes after the last text.
+class NodeTexts {
+ public:
+  enum class BeyondRows : std::uint8_t { empty, repeated };
+  NodeTexts(std::uint64_t seed, BeyondRows beyond) : orders_(seed), beyond_(beyond) {}
+
+  void add(const MinerGroup& group, ListedTexts of_rows) {
+    add(group, group.count.value_or(0), group.identities, of_rows);
+  }
+  void add(const ValidatorGroupConfig& group, ListedTexts of_rows) { add(group, group.count, 1, of_rows); }
+
+  std::vector<std::string> take() {
+    if (!texts_.empty()) texts_.resize(nodes_);
+    return std::move(texts_);
+  }
+
+ private:
+  void add(const auto& group, std::uint64_t owners, std::uint64_t identities, ListedTexts of_rows) {
+    const std::uint64_t before = std::exchange(nodes_, nodes_ + owners * identities);
+    if (of_rows.empty()) return;
+    texts_.resize(before);
+    const std::span<const std::uint32_t> rows = orders_.rows(group.rows, group.first_member, owners);
+    for (std::uint64_t owner = 0; owner < owners; ++owner) {
+      const std::uint64_t row = rows.empty() ? group.first_member + owner : rows[owner];
+      const bool has_text = row < of_rows.size() || beyond_ == BeyondRows::repeated;
+      texts_.insert(texts_.end(), identities, has_text ? of_rows[row % of_rows.size()] : "");
+    }
+  }
+
+  RowOrders orders_;
+  BeyondRows beyond_;
+  std::uint64_t nodes_ = 0;
+  std::vector<std::string> texts_;
+};
+
+ListedTexts names_of_rows(const auto& group) {
+  if (group.table != nullptr && !group.table->names.empty()) return group.table->names;
+  return group.rows.names != nullptr ? *group.rows.names : ListedTexts{};
+}
+
+ListedTexts places_of_rows(const auto& group) {
+  return group.table != nullptr ? group.table->places : ListedTexts{};
+}
+
+template <class Base, class Options>
+void replace_options(config::Choice<Base>& choice, Options options) {
+  const auto& family = Base::family();
+  choice = {family.members()[family.index_of(choice.name())], std::make_shared<const Options>(std::move(options))};
+}
+
+// The nodes that neither their group nor their table places.
+std::uint64_t count_unplaced(const ExperimentConfig& config, const std::set<std::string>& placed_groups) {
+  const std::vector<std::string> listed = listed_places(config);
+  std::uint64_t first = 0, unplaced = 0;
+  const auto add = [&](const std::string& group, std::uint64_t nodes) {
+    if (!placed_groups.contains(group))
+      unplaced += listed.empty()
+                      ? nodes
+                      : static_cast<std::uint64_t>(std::ranges::count(std::span{listed}.subspan(first, nodes), ""));
+    first += nodes;
+  };
+  for (const MinerGroup& group : config.miners) add(group.name, group.nodes());
+  for (const ValidatorGroupConfig& group : config.validators) add(group.name, group.count);
+  return unplaced;
+}
+
+template <class Options, class Place>
+void fit_counts_of(ExperimentConfig& config, std::vector<Place> Options::*list) {
+  if (config.network.options_as<Options>() == nullptr) return;
+  Options options = *config.network.options_as<Options>();
+  std::vector<std::uint64_t> counts;
+  std::set<std::string> placed_groups;
+  for (const Place& place : options.*list) {
+    counts.push_back(place.count.value_or(0));
+    placed_groups.insert(place.groups.begin(), place.groups.end());
+  }
+  if (counts.empty() || std::ranges::max(counts) == 0) return;
+  const std::uint64_t nodes = count_unplaced(config, placed_groups);
+  if (nodes == 0) return;
+  std::vector<std::uint64_t> fitted(counts.size());
+  stake::Apportionment::family().choose("largest_remainder").make()->apportion(nodes, counts, {}, fitted);
+  for (std::size_t i = 0; i < counts.size(); ++i)
+    if (counts[i] > 0) (options.*list)[i].count = fitted[i];
+  replace_options(config.network, std::move(options));
+}
+
+}  // namespace
+
+std::vector<std::string> names_of_miners(const ExperimentConfig& config) {
+  NodeTexts names{config.seed, NodeTexts::BeyondRows::empty};
+  for (const MinerGroup& group : config.miners) names.add(group, names_of_rows(group));
+  return names.take();
+}
+
+std::vector<std::string> names_of_validators(const ExperimentConfig& config) {
+  NodeTexts names{config.seed, NodeTexts::BeyondRows::empty};
+  for (const ValidatorGroupConfig& group : config.validators)
+    names.add(group, group.table != nullptr ? names_of_rows(group) : ListedTexts{});
+  return names.take();
+}
+
+std::vector<std::string> listed_places(const ExperimentConfig& config) {
+  NodeTexts places{config.seed, NodeTexts::BeyondRows::repeated};
+  for (const MinerGroup& group : config.miners) places.add(group, places_of_rows(group));
+  for (const ValidatorGroupConfig& group : config.validators) places.add(group, places_of_rows(group));
+  return places.take();
+}
+
+void name_miners_in_traces(ExperimentConfig& config) {
+  constexpr std::uint64_t kMostNamedMiners = 10'000'000;  // Nothing has checked the memory yet.
+  for (network::ChurnConfig& churn : config.faults.churn) {
+    const auto* const trace = churn.process.options_as<network::TraceOutages::Options>();
+    if (trace == nullptr || churn.aggregators || config.miner_count() > kMostNamedMiners) continue;
+    NodeTexts names{config.seed, NodeTexts::BeyondRows::empty};
+    for (const MinerGroup& group : config.miners)
+      names.add(group, group.rows.first_place ? ListedTexts{} : names_of_rows(group));
+    network::TraceOutages::Options named = *trace;
+    named.names = std::make_shared<const std::vector<std::string>>(names.take());
+    replace_options(churn.process, std::move(named));
+  }
+}
+
+void fit_counts_of_places(ExperimentConfig& config) {
+  fit_counts_of(config, &network::Regions::Options::regions);
+  fit_counts_of(config, &network::Graph::Options::nodes);
+}
+
+}  // namespace stakemine::experiment

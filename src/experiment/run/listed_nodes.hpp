@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The names and places that files give to the nodes of a config.
+#pragma once
+
+#include "stakemine/experiment/config.hpp"
+
+#include <string>
+#include <vector>
+
+namespace stakemine::experiment {
+
+/// [miners], or empty if no file names any.
+[[nodiscard]] std::vector<std::string> names_of_miners(const ExperimentConfig& config);
+/// [validators], or empty if no "table" names any.
+[[nodiscard]] std::vector<std::string> names_of_validators(const ExperimentConfig& config);
+/// [miners + validators], or empty. A group with more nodes than rows repeats their places.
+[[nodiscard]] std::vector<std::string> listed_places(const ExperimentConfig& config);
+
+/// Gives the traces of outages the miners' names. Those that the seed assigns are left out. Call it whenever counts
+/// change.
+void name_miners_in_traces(ExperimentConfig& config);
+
+/// Changes the counts of regions, or of a graph's nodes, in proportion, so that they hold the nodes of the groups.
+void fit_counts_of_places(ExperimentConfig& config);
+
+}  // namespace stakemine::experiment

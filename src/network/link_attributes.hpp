@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Reads bandwidths, latencies and lengths from the attributes of the links in a file.
+#pragma once
+
+#include "stakemine/config/units.hpp"
+#include "stakemine/network/topology_config.hpp"
+
+#include "config/graph/graph_file.hpp"
+
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace stakemine::network {
+
+/// A number, or nothing if the text is not only a finite number.
+[[nodiscard]] std::optional<double> attribute_number(std::string_view text);
+
+/// Each function returns nothing if the link lacks the value, and throws a UserError if it is not legal.
+class LinkAttributes {
+ public:
+  /// Finds the attributes. \param file must outlive this. \throws UserError if no link has one that the options name.
+  LinkAttributes(const config::GraphFile& file, const TopologyConfig& options);
+
+  [[nodiscard]] std::optional<double> bandwidth_bps(const config::GraphItem& link) const;
+  [[nodiscard]] std::optional<double> latency_s(const config::GraphItem& link) const;
+  [[nodiscard]] std::optional<double> length_km(const config::GraphItem& link) const;
+  /// Clauses about assumed units, and about attributes that have no effect.
+  [[nodiscard]] const std::vector<std::string>& remarks() const { return remarks_; }
+
+ private:
+  struct Attribute {
+    std::string_view quantity;                              ///< such as "latency"
+    config::Dimension dimension = config::Dimension::none;  ///< none: a length
+    std::string name{}, unit{};                             ///< an empty name: no link has it
+  };
+  void find_name(Attribute& attribute, const std::optional<std::string>& given,
+                 std::initializer_list<std::string_view> usual) const;
+  void find_unit(Attribute& attribute, const std::optional<std::string>& given, std::string_view usual);
+  [[nodiscard]] std::optional<double> read(const config::GraphItem& link, const Attribute& attribute) const;
+
+  const config::GraphFile& file_;
+  std::set<std::string_view> names_;
+  Attribute bandwidth_{"bandwidth", config::Dimension::bandwidth}, latency_{"latency", config::Dimension::duration},
+      length_{"length"};
+  bool is_round_trip_ = false;
+  std::vector<std::string> remarks_;
+};
+
+}  // namespace stakemine::network

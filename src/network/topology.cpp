@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "network/topology.hpp"
+
+#include "stakemine/config/cell_text.hpp"
+
+#include "network/link_attributes.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <memory>
+#include <numbers>
+#include <numeric>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace stakemine::network {
+namespace {
+
+constexpr double kLightInFibre_km_per_s = 200'000, kEarthRadius_km = 6371;
+
+// The haversine formula.
+double great_circle_km(const TopologyNode& a, const TopologyNode& b) {
+  const auto radians = [](std::optional<double> degrees) { return degrees.value_or(0) * std::numbers::pi / 180; };
+  const double north = std::sin((radians(b.y) - radians(a.y)) / 2), east = std::sin((radians(b.x) - radians(a.x)) / 2);
+  const double square = north * north + std::cos(radians(a.y)) * std::cos(radians(b.y)) * east * east;
+  return 2 * kEarthRadius_km * std::asin(std::sqrt(std::clamp(square, 0.0, 1.0)));
+}
+
+std::string_view first_text_of(const config::GraphItem& item, std::initializer_list<std::string_view> names) {
+  for (const std::string_view name : names)
+    if (const std::string_view text = item.text(name); !text.empty()) return text;
+  return {};
+}
+
+// Gives a repeated name the end " (2)", " (3)" and so on.
+class UniqueNames {
+ public:
+  std::string operator()(std::string name) {
+    for (std::size_t uses = ++uses_[name]; uses > 1; uses = ++uses_[name]) name += fmt::format(" ({})", uses);
+    return name;
+  }
+
+ private:
+  std::map<std::string, std::size_t> uses_;
+};
+
+class TopologyBuilder {
+ public:
+  TopologyBuilder(config::GraphFile& file, const TopologyConfig& options)
+      : file_(file), options_(options), attributes_(file, options) {}
+
+  Topology build() {
+    made_.source = file_.path;
+    if (file_.nodes.empty()) list_ends_as_nodes();
+    if (file_.nodes.empty()) file_.refuse(1, "has no nodes; expected at least one");
+    add_nodes();
+    for (const config::GraphItem& link : file_.links) add_link(link);
+    UniqueNames unique;
+    for (auto& [ends, link] : links_) {
+      link.name = unique(link.name);
+      made_.links.push_back(std::move(link));
+    }
+    add_remarks();
+    return std::move(made_);
+  }
+
+ private:
+  using Ends = std::pair<std::size_t, std::size_t>;
+
+  void list_ends_as_nodes() {
+    std::set<std::string_view> seen{""};
+    for (const config::GraphItem& link : file_.links)
+      for (const std::string_view id : {link.text("source"), link.text("target")})
+        if (seen.insert(id).second) file_.add_attribute(file_.add_node(link.line), "id", id);
+  }
+
+  void add_nodes() {
+    constexpr std::size_t kLongestName = 256;
+    const auto label_of = [](const config::GraphItem& item) { return first_text_of(item, {"label", "name", "id"}); };
+    std::map<std::string_view, std::size_t> uses;
+    for (const config::GraphItem& item : file_.nodes) ++uses[label_of(item)];
+    UniqueNames unique;
+    for (const config::GraphItem& item : file_.nodes) {
+      const std::string_view id = item.text("id"), label = label_of(item);
+      if (id.empty() || !index_.emplace(id, made_.nodes.size()).second)
+        file_.refuse(item.line, fmt::format(R"(the id "{}" is empty or repeated; give each node an "id" of its own)",
+                                            config::shown_text(id)));
+      if (std::max(id.size(), label.size()) > kLongestName)
+        file_.refuse(item.line, fmt::format("a node's name has more than {} bytes; shorten it", kLongestName));
+      TopologyNode& node = made_.nodes.emplace_back();
+      node.name = unique(uses[label] > 1 ? fmt::format("{} #{}", label, id) : std::string{label});
+      node.is_waypoint = config::name_key(item.text("type")).ends_with("waypoint");
+      locate(item, node);
+    }
+  }
+
+  void locate(const config::GraphItem& item, TopologyNode& node) {
+    const std::string_view longitude = first_text_of(item, {"Longitude", "lon", "lng", "long"});
+    node.x = attribute_number(longitude);
+    node.y = attribute_number(first_text_of(item, {"Latitude", "lat"}));
+    node.has_degrees = node.x && node.y && std::abs(*node.x) <= 360 && std::abs(*node.y) <= 90;
+    if (node.has_degrees) return;
+    if (!longitude.empty()) ++bad_coordinates_;
+    node.x = attribute_number(item.text("x"));
+    node.y = attribute_number(item.text("y"));
+  }
+
+  [[nodiscard]] std::size_t end_of(const config::GraphItem& link, std::string_view end) const {
+    const auto found = index_.find(link.text(end));
+    if (found != index_.end()) return found->second;
+    file_.refuse(link.line, fmt::format(R"(the {} of a link is "{}", which is no node; expected the id of a node)", end,
+                                        config::shown_text(link.text(end))));
+  }
+
+  [[nodiscard]] std::optional<double> latency_of(const config::GraphItem& link, const TopologyNode& a,
+                                                 const TopologyNode& b) const {
+    if (const auto latency_s = attributes_.latency_s(link)) return latency_s;
+    if (const auto length_km = attributes_.length_km(link)) return *length_km / kLightInFibre_km_per_s;
+    if (a.has_degrees && b.has_degrees) return great_circle_km(a, b) / kLightInFibre_km_per_s;
+    return std::nullopt;
+  }
+
+  void add_link(const config::GraphItem& item) {
+    const std::size_t source = end_of(item, "source"), target = end_of(item, "target");
+    if (source == target) {
+      ++loops_;
+      return;
+    }
+    const Ends ends = std::minmax(source, target);
+    const TopologyNode &from = made_.nodes[ends.first], &to = made_.nodes[ends.second];
+    const std::optional<double> bandwidth_bps = attributes_.bandwidth_bps(item), latency_s = latency_of(item, from, to);
+    GraphLinkConfig link{.name = std::string{item.text("name")},
+                         .from = from.name,
+                         .to = to.name,
+                         .bandwidth_bps = bandwidth_bps.value_or(options_.bandwidth_bps),
+                         .latency_s = latency_s.value_or(options_.latency_s)};
+    if (link.name.empty()) link.name = fmt::format("{}–{}", from.name, to.name);
+    if (joins_opposite({target, source}, link)) return;
+    if (!bandwidth_bps) ++without_bandwidth_;
+    if (!latency_s) ++without_latency_;
+    GraphLinkConfig& added = links_.emplace(ends, std::move(link))->second;
+    if (file_.is_directed) one_way_.emplace(Ends{source, target}, &added);
+  }
+
+  // The two directions become one link with their round trip.
+  bool joins_opposite(const Ends& opposite, const GraphLinkConfig& link) {
+    const auto found = one_way_.lower_bound(opposite);
+    if (found == one_way_.end() || found->first != opposite) return false;
+    GraphLinkConfig& first = *found->second;
+    if (first.latency_s != link.latency_s || first.bandwidth_bps != link.bandwidth_bps) ++unequal_;
+    first.latency_s = std::midpoint(first.latency_s, link.latency_s);
+    first.bandwidth_bps = std::min(first.bandwidth_bps, link.bandwidth_bps);
+    one_way_.erase(found);
+    return true;
+  }
+
+  void add_remarks() {
+    const auto of_links = [&](std::size_t count, const std::string& what) {
+      if (count > 0) made_.remarks.push_back(fmt::format("{} of {} links took {}", count, made_.links.size(), what));
+    };
+    of_links(without_bandwidth_, "the default bandwidth of " +
+                                     config::format_quantity(options_.bandwidth_bps, config::Dimension::bandwidth));
+    of_links(without_latency_,
+             "the default latency of " + config::format_quantity(options_.latency_s, config::Dimension::duration));
+    of_links(unequal_, "the mean latency and the lower bandwidth of two unequal directions");
+    if (loops_ > 0) made_.remarks.push_back(fmt::format("links from a node to itself are left out ({})", loops_));
+    if (bad_coordinates_ > 0)
+      made_.remarks.push_back(fmt::format("coordinates that are no degrees are left out ({})", bad_coordinates_));
+    if (!file_.nodes.front().text("host_bandwidth_up").empty())
+      made_.remarks.emplace_back(R"(the miners' bandwidths come from "link", not from "host_bandwidth_up")");
+    made_.remarks.insert(made_.remarks.end(), attributes_.remarks().begin(), attributes_.remarks().end());
+  }
+
+  config::GraphFile& file_;
+  const TopologyConfig& options_;
+  LinkAttributes attributes_;
+  Topology made_;
+  std::map<std::string_view, std::size_t> index_;  // of the nodes, by id
+  std::multimap<Ends, GraphLinkConfig> links_;
+  std::multimap<Ends, GraphLinkConfig*> one_way_;
+  std::size_t without_bandwidth_ = 0, without_latency_ = 0, unequal_ = 0, loops_ = 0, bad_coordinates_ = 0;
+};
+
+}  // namespace
+
+std::shared_ptr<const Topology> load_topology(const TopologyConfig& options) {
+  if (options.content != nullptr) return options.content;
+  config::GraphFile file{.path = "graph"};
+  if (options.path) {
+    file = config::read_graph_file(options.path->path, options.format.value_or(config::TableFormat{}));
+  } else if (options.graph) {
+    config::read_node_link(*options.graph, file);
+  }
+  return std::make_shared<const Topology>(TopologyBuilder{file, options}.build());
+}
+
+}  // namespace stakemine::network

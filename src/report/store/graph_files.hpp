@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+/// What a folder stores about a graph.
+#pragma once
+
+#include "stakemine/experiment/graph_report.hpp"
+
+#include "report/store/figure_table.hpp"
+
+#include <iosfwd>
+#include <span>
+
+namespace stakemine::report {
+
+void write_links_csv(std::ostream& out, std::span<const experiment::LinkReport> links);
+
+/// Describes the columns of links.csv, and "graph" in summary.json.
+void add_graph_figures(FigureTable& table);
+
+}  // namespace stakemine::report
