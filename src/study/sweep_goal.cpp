@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The parts of a Sweep that `least` and `most` need: the metrics of the goal, and cells that the config refuses.
 #include "stakemine/config/condition.hpp"
+#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/study/sweep.hpp"
+
+#include "experiment/run/listed_nodes.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -28,8 +31,15 @@ std::vector<config::Override> Sweep::axis_changes(std::uint64_t cell) const {
 experiment::ExperimentConfig Sweep::config_with(const std::vector<config::Override>& of_axes) const {
   config::Value document = base_;
   for (const config::Override& change : of_axes) config::apply_override(document, change);
-  experiment::ExperimentConfig made = experiment::read_config_value(
-      document, config_.base.path, std::filesystem::path{config_.base.path}.parent_path());
+  const std::string folder = std::filesystem::path{config_.base.path}.parent_path();
+  // Only a reader that sees the changes resizes the counts of places.
+  const config::Value* const network = document.find("network");
+  const bool has_places =
+      network != nullptr && (network->find("regions") != nullptr || network->find("nodes") != nullptr);
+  experiment::ExperimentConfig made =
+      has_places && experiment::resizes_only_groups(of_axes)
+          ? experiment::read_config_text(config::to_json(base_), config_.base.path, folder, of_axes)
+          : experiment::read_config_value(document, config_.base.path, folder);
   if (!attack_baselines_) made.report.attack_baselines = false;
   return made;
 }

@@ -153,7 +153,7 @@ TEST_F(Tables, OtherFormatsAreNamed) {
            {"\x80\x04\x95", "pickle"},
            {"\x93NUMPY\x01", "NumPy"},
            {"BZh91AY&SY", "bzip2"},
-           {"[\n {\"stake\": 1}]", "JSON"},
+           {"[\n [1, 2]]", "JSON"},
            {"<!DOCTYPE html>", "HTML"},
            {"% iris\n@RELATION iris\n", "ARFF"},
            {"+1 1:0.5 3:2\n", "LIBSVM"},

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Each target has a file, and its seeds are in corpus/<target>.
-set(targets aggregate apportion calc checkpoint config csv flows idx journal json libsvm request table trace workbook yuma)
+set(targets aggregate apportion calc checkpoint config csv flows idx journal json json_table
+  libsvm request table topology trace workbook yuma)
 list(TRANSFORM targets APPEND .cpp OUTPUT_VARIABLE sources)
 stakemine_test(NAME fuzz_corpus_test
   SOURCES corpus_test.cpp ${sources}

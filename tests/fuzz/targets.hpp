@@ -42,12 +42,16 @@ void idx(Bytes bytes);
 void journal(Bytes bytes);
 /// Accepted JSON gives the same text after writing, reading and writing it again.
 void json(Bytes bytes);
+/// Each object of a JSON list becomes one line with all columns.
+void json_table(Bytes bytes);
 /// An accepted LIBSVM file has at least one row for training and one feature.
 void libsvm(Bytes bytes);
 /// The hub answers nothing without its token, whatever the request; with it, every request gets a response.
 void request(Bytes bytes);
 /// The parts of a table have the rows of the whole, its texts are clean and its numbers finite.
 void table(Bytes bytes);
+/// The nodes and links of a topology in any format have unique names and legal values.
+void topology(Bytes bytes);
 /// The outages of a miner in a churn trace do not overlap.
 void trace(Bytes bytes);
 /// No setting changes a number that a workbook stores, and its texts are clean.
@@ -73,6 +77,7 @@ inline constexpr std::array kTargets{
     Target{"libsvm", libsvm},       Target{"request", request},
     Target{"table", table},         Target{"trace", trace},
     Target{"workbook", workbook},   Target{"yuma", yuma},
+    Target{"topology", topology},   Target{"json_table", json_table},
 };
 
 }  // namespace stakemine::fuzz

@@ -108,6 +108,8 @@ TEST(Limits, OfEveryNetworkModelCanBeLifted) {
     for (const Limit limit : {Limit::links, Limit::latency}) {
       experiment::ExperimentConfig lifted = config;
       lift(limit, lifted);
+      if (limit == Limit::links)
+        for (const Limit shared : {Limit::graph, Limit::regions}) lift(shared, lifted);
       EXPECT_LT(experiment::simulate(lifted).summary.virtual_time_s, usual_s) << network << name_of(limit);
     }
   }

@@ -174,12 +174,14 @@ class Proposals(InFolder):
         for i, row in enumerate(ROWS[:40]):
             weight, discharge = round(55 + 0.7 * (i * 7 % 40), 1), 2 * (i % 3) + (row[3] == "ill")
             rows += [[f"P{i}", weight, discharge, 55 + (i * 31 + visit * 17) % 44, row[3]] for visit in range(4)]
-        self.assertEqual(self.data(rows)["ignore"], ["patient_id", "discharge"])
+        self.assertEqual(self.data(rows)["ignore"], ["discharge"])
 
-    def test_both_commands_warn_of_patients_with_several_rows_until_they_are_split_whole(self):
-        warning = 'column "patient_id" has only 30 different values in its first 60 rows.*"split_column"'
+    def test_a_run_warns_of_patients_with_several_rows_until_they_are_split_whole(self):
+        warning = 'column "patient_id" has only 30 different values in its first 60 rows.*"group_column"'
         rows = with_column("patient_id", lambda i, _: f"P{i // 2}")
-        self.assertEqual(len(re.findall(warning, self.learn(write_csv("a.csv", rows))[1])), 2)
+        config, _ = self.inspect(write_csv("a.csv", rows))
+        config["task"]["data"]["ignore"] = [config["task"]["data"].pop("group_column")]
+        self.assertRegex(self.run_config({**config, "rounds": 1}).stderr, warning)
         marked = [[*row, "is_test" if i < 0 else int(i % 8 < 2)] for i, row in enumerate(rows, -1)]
         for harmless in (marked, with_column("patient_id", lambda i, _: f"P{i % 58}")):
             self.assertNotIn("different values in", self.learn(write_csv("a.csv", harmless))[1])

@@ -17,6 +17,11 @@ from xml.sax.saxutils import escape, quoteattr
 
 PROGRAM = os.path.abspath(os.environ.get("STAKEMINE_PROGRAM", "stakemine"))
 HEADER = ["hospital", "age", "pressure", "outcome"]
+TIMING = {"seed": 1, "rounds": 1, "task": {"type": "timing", "parameters": 2_500_000, "step_time": "1 s"}}
+
+
+def column_of(path, name, kind=str):
+    return [kind(row[name]) for row in csv.DictReader(Path(path).read_text().splitlines())]
 
 
 class Stored(str):

@@ -95,7 +95,7 @@ void complete(ExperimentConfig& config, config::Reader& reader) {
     if (group.name.empty()) group.name = fmt::format("group{}", index);
     group.count = count_of(group);
   }
-  name_miners_in_traces(config);
+  if (reader.error_count() == 0) name_miners_in_traces(config);
   config.aggregation.assume_hostile_share(updates_at_once(config).fewest);
 }
 
@@ -152,7 +152,8 @@ std::vector<config::NamedFile> joined_files(std::vector<config::NamedFile> files
 
 template <class Read>
 ExperimentConfig read_with(const std::string& name, const std::string& directory, const Read& read,
-                           SectionCheck check = SectionCheck::by_reader) {
+                           SectionCheck check = SectionCheck::by_reader,
+                           std::span<const config::Override> overrides = {}) {
   ExperimentConfig config;
   config.file = name;
   config::Reader reader{name, directory};
@@ -160,6 +161,7 @@ ExperimentConfig read_with(const std::string& name, const std::string& directory
   if (reader.error_count() == 0) check_conflicts(ConflictStep::reading, config, reader);
   if (reader.error_count() == 0) {
     complete(config, reader);
+    if (reader.error_count() == 0 && resizes_only_groups(overrides)) fit_counts_of_places(config);
     if (check == SectionCheck::by_reader) check_sections(config, reader);
   }
   reader.throw_if_errors();
@@ -380,7 +382,7 @@ ExperimentConfig read_config(const std::string& file, const std::vector<config::
   const auto read = [&](ExperimentConfig& config, config::Reader& reader) {
     config::read_document_file(file, overrides, ExperimentConfig::description(), &config, reader);
   };
-  return read_with(file, std::filesystem::path{file}.parent_path(), read, check);
+  return read_with(file, std::filesystem::path{file}.parent_path(), read, check, overrides);
 }
 
 ExperimentConfig read_config_text(std::string_view text, const std::string& name, const std::string& directory,
@@ -388,7 +390,7 @@ ExperimentConfig read_config_text(std::string_view text, const std::string& name
   const auto read = [&](ExperimentConfig& config, config::Reader& reader) {
     config::read_document_text(text, overrides, ExperimentConfig::description(), &config, reader);
   };
-  return read_with(name, directory, read, check);
+  return read_with(name, directory, read, check, overrides);
 }
 
 ExperimentConfig read_config_value(const config::Value& document, const std::string& name,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/run/listed_nodes.hpp"
 
+#include "stakemine/core/ids.hpp"
 #include "stakemine/network/graph.hpp"
 #include "stakemine/network/regions.hpp"
 #include "stakemine/stake/apportionment.hpp"
@@ -98,9 +99,9 @@ void fit_counts_of(ExperimentConfig& config, std::vector<Place> Options::*list) 
     counts.push_back(place.count.value_or(0));
     placed_groups.insert(place.groups.begin(), place.groups.end());
   }
-  if (counts.empty() || std::ranges::max(counts) == 0) return;
+  if (counts.empty() || std::ranges::max(counts) == 0 || std::ranges::max(counts) > kMaximumMiners) return;
   const std::uint64_t nodes = count_unplaced(config, placed_groups);
-  if (nodes == 0) return;
+  if (nodes == 0 || nodes > kMaximumMiners) return;
   std::vector<std::uint64_t> fitted(counts.size());
   stake::Apportionment::family().choose("largest_remainder").make()->apportion(nodes, counts, {}, fitted);
   for (std::size_t i = 0; i < counts.size(); ++i)
@@ -142,6 +143,19 @@ void name_miners_in_traces(ExperimentConfig& config) {
     named.names = std::make_shared<const std::vector<std::string>>(names.take());
     replace_options(churn.process, std::move(named));
   }
+}
+
+bool resizes_only_groups(std::span<const config::Override> changes) {
+  bool resizes = false;
+  for (const config::Override& change : changes) {
+    const std::vector<std::string>& path = change.path;
+    if (path.empty()) return false;
+    const std::string& key = path.back();
+    if (path[0] == "network" && (path.size() == 1 || key == "count" || key == "regions" || key == "nodes"))
+      return false;
+    resizes = resizes || (path.size() == 3 && (path[0] == "miners" || path[0] == "validators") && key == "count");
+  }
+  return resizes;
 }
 
 void fit_counts_of_places(ExperimentConfig& config) {

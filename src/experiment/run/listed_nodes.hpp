@@ -4,6 +4,7 @@
 
 #include "stakemine/experiment/config.hpp"
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -22,5 +23,8 @@ void name_miners_in_traces(ExperimentConfig& config);
 
 /// Changes the counts of regions, or of a graph's nodes, in proportion, so that they hold the nodes of the groups.
 void fit_counts_of_places(ExperimentConfig& config);
+
+/// Whether the changes set the count of a group, and leave the places as they are. The places then follow the groups.
+[[nodiscard]] bool resizes_only_groups(std::span<const config::Override> changes);
 
 }  // namespace stakemine::experiment

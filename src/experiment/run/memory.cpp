@@ -105,6 +105,8 @@ std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, cons
   if (const auto* const regions = config.network.options_as<network::Regions::Options>())
     needs.push_back({"/network/regions", kBytesPerRegion * static_cast<double>(regions->regions.size()) +
                                              kRegionMatrixCopies * network::RegionPairs::memory_bytes(*regions)});
+  constexpr double kBytesPerRoute = 1000;  // in both directions, over a few links
+  if (config.network.name() == "graph") needs.push_back({"/network", kBytesPerRoute * miners});
   const double workers = std::min(
       {miners, task.clients.value_or(task.drawn_share * miners), task.most_updates > 0 ? task.most_updates : miners});
   if (copies > 1) needs.push_back({"/protocol", (copies - 1) * workers * kBytesPerCopy});
