@@ -143,7 +143,7 @@ py::dict describe(report::RunJobResult&& job, const experiment::ExperimentConfig
           std::visit([&](const auto& values) { return view_of(values, owner); }, column.values);
     made["miners"] = py::dict("names"_a = miners.names, "group"_a = view_of(std::span{miners.group}, owner),
                               "group_names"_a = miners.group_names, "behavior_names"_a = miners.behavior_names,
-                              "columns"_a = columns);
+                              "columns"_a = columns, "place"_a = miners.place, "place_names"_a = miners.place_names);
   } else {
     made["miners"] = text_of([&](auto& out) { report::write_miners_csv(out, miners); });
   }

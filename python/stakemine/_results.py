@@ -325,7 +325,7 @@ def _is_unfinished(folder: pathlib.Path) -> bool:
 def _frame(text: str) -> pandas.DataFrame:
     import pandas
 
-    texts = dict.fromkeys(("digest", "group", "name"), str)  # also if they look like numbers
+    texts = dict.fromkeys(("digest", "group", "name", "place"), str)  # also if they look like numbers
     frame = pandas.read_csv(
         io.StringIO(text), float_precision="round_trip", dtype=texts, keep_default_na=False, na_values=["", "nan"]
     )

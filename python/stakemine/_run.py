@@ -80,6 +80,7 @@ class Run:
                 "group": _categories(group, table["group_names"]),
                 "behavior": _categories(group, behaviors, of_group),
                 **table["columns"],
+                **({"place": [table["place_names"][index] for index in table["place"]]} if table["place"] else {}),
             },
             copy=False,
         )
@@ -147,7 +148,7 @@ def text_of_cell(cell: str) -> str:
 def _read_csv(text, index):
     import pandas
 
-    texts = {"name": text_of_cell, "group": text_of_cell, "digest": str}  # They stay texts, even "NA" or "007".
+    texts = {"name": text_of_cell, "group": text_of_cell, "place": text_of_cell, "digest": str}  # They stay texts, even "NA" or "007".
     return pandas.read_csv(io.StringIO(text), index_col=index, float_precision="round_trip", converters=texts)
 
 

@@ -33,8 +33,8 @@ bool adds_nothing_to(const Change& change, const Change& earlier) {
 void name_links(const Change& change, const experiment::ExperimentConfig& config, std::vector<std::string>& limits) {
   const std::string_view of_nodes = name_of(Limit::links);
   if (std::erase(limits, of_nodes) == 0) return;
-  const Candidates links = of_limit(change.complete, of_nodes);
-  for (const Candidate& field : links) {
+  const Candidates links = of_limit(change.moderate, of_nodes);
+  for (const Candidate& field : of_limit(change.complete, of_nodes)) {
     const std::string name = name_of_links(limit_of_link(field), links, config);
     if (std::ranges::count(limits, name) == 0) limits.emplace_back(name);
   }

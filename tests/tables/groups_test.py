@@ -46,7 +46,7 @@ class Groups(InFolder):
             self.run_config({**config, "rounds": 3})
             # 40 patients, times (1.960 / 2.023)² for Student's quantile; 39 if the rows were very many.
             self.assertAlmostEqual(self.summary()["test_rows"]["effective_for_accuracy"], 37, delta=0.6)
-            gain = self.summary()["joining"]["all"]["joining"]
+            gain = self.summary()["compare"]["all"]["joining"]
             widths.append(gain["high"] - gain["low"])
         self.assertGreater(widths[1], 0.7 * widths[0])
 

@@ -88,18 +88,15 @@ class JsonRows {
   std::vector<std::string> cells_;
 };
 
-// In one JSON document, "{" never follows "}" on the next line. Where it does, the file is JSON Lines.
+// If the first line ends with "}" and the second begins with "{", the file is JSON Lines, and becomes one list.
 std::string list_of_json_lines(std::string text) {
-  bool has_lines = false;
-  for (std::size_t end = text.find('}'); end != std::string::npos; end = text.find('}', end + 1)) {
-    const std::size_t next = text.find_first_not_of("\r\n", end + 1);
-    if (next == std::string::npos || next == end + 1 || text[next] != '{' || text.front() != '{') continue;
-    text[end] = '\0';
-    has_lines = true;
-  }
-  if (!has_lines) return text;
+  const std::size_t end = text.find_first_of("\r\n"), next = text.find_first_not_of("\r\n", end);
+  if (next == std::string::npos || text.front() != '{' || text[end - 1] != '}' || text[next] != '{') return text;
   std::string list = "[";
-  for (const char byte : text) list += byte == '\0' ? std::string_view{"},"} : std::string_view{&byte, 1};
+  for (const char byte : text) {
+    if (byte == '{' && (list.back() == '\n' || list.back() == '\r')) list += ',';
+    list += byte;
+  }
   return list + "]";
 }
 

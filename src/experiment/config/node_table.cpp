@@ -115,6 +115,8 @@ std::shared_ptr<const NodeTable> read_node_table(const config::ObjectDescription
     const config::Field* const field = description.find(key);
     if (field == nullptr) {
       reader.error(*column, "is only for miners; remove it");
+    } else if (column->find("path") != nullptr || column->find("where") != nullptr) {
+      reader.error(*column, R"(would have other rows than its table; move "path" and "where" to the table)");
     } else if (document.find(key) != nullptr) {
       note_input(table->path.path, fmt::format(R"(a group's own "{}" replaces the column of its table)", key));
     } else {

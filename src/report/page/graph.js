@@ -47,9 +47,10 @@ function pointsInColumns(graph) {
 function graphOption(colours, graph, points) {
   const kMostLabels = 60, named = [graph.hub, graph.links[0].from, graph.links[0].to];
   const hidden = {type: 'value', show: false, min: 'dataMin', max: 'dataMax'};
+  const [xAxis, yAxis] = ['x', 'y'].map((name) => ({...hidden, name}));
   const describe = (place) => hint(colours, place.name, [{name: 'miners', text: count(place.miners)}]);
   return {
-    ...baseOption(colours), grid: {left: 44, right: 44, top: 28, bottom: 12}, xAxis: hidden, yAxis: hidden,
+    ...baseOption(colours), grid: {left: 44, right: 44, top: 28, bottom: 12}, xAxis, yAxis,
     tooltip: {...baseOption(colours).tooltip, trigger: 'item',
               formatter: ({dataIndex}) => describe(graph.places[dataIndex])},
     series: [
@@ -57,7 +58,7 @@ function graphOption(colours, graph, points) {
         type: 'line', name: load.name, symbol: 'none', silent: true, clip: false, color: colours[load.colour],
         lineStyle: {width: load.width},
         data: graph.links.filter((link) => loadOfLink(link) === load)
-          .flatMap((link) => [points.get(link.from), points.get(link.to), ['-', '-']])})),
+          .flatMap((link) => [points.get(link.from), points.get(link.to), [null, null]])})),
       {type: 'scatter', z: 5, clip: false, itemStyle: {color: colours.ink, opacity: 1},
        labelLayout: {hideOverlap: true},
        label: {position: 'top', color: colours.ink, textBorderColor: colours.paper, textBorderWidth: 2,
