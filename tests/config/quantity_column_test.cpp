@@ -31,6 +31,7 @@ class QuantityColumns : public ::testing::Test {
 };
 
 TEST_F(QuantityColumns, BareNumbersHaveTheUnitOfTheKeyOrOfTheName) {
+  options.round_trip = false;
   EXPECT_THAT(read("ping_ms\n104\n2 s\n", "latency", Dimension::duration), ElementsAre(0.104, 2));
   EXPECT_THAT(input.notes(), HasSubstr(R"(column "ping_ms": its numbers are read in ms)"));
   EXPECT_THAT(read("ping\n104\n", "latency", Dimension::duration), ElementsAre(104));

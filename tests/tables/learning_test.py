@@ -210,9 +210,11 @@ class Proposals(InFolder):
         self.assertIn('column "admitted" has times without a date, such as "10:', said)
         self.assertNotIn("in one form", said)
 
-    def test_identifiers_are_ignored(self):
+    def test_identifiers_group_the_rows_or_are_ignored(self):
         for name in ("uniquepid", "PATIENT_IDENTIFIER", "patientunitstayid", "patient_nbr", "uricacid"):
             data = self.data(with_column(name, lambda i, _: 500 + i * 17 % 45))
+            self.assertEqual(data.get("group_column"), None if name == "uricacid" else name)
+            data = self.data(with_column(name, lambda i, _: 500 + i * 17 % 67))
             self.assertEqual(data.get("ignore", []), [] if name == "uricacid" else [name])
 
     def test_the_outcome_with_two_classes_is_the_label(self):

@@ -66,6 +66,11 @@ class Topologies(InFolder):
         nodes[0]["count"], nodes[1]["count"] = 2, 8
         self.run_config(config, "--set=/miners/0/count=5")
         self.assertEqual(column_of("run/miners.csv", "place"), list("abbbb"))
+        axis = {"name": "size", "pointer": "/miners/0/count", "values": [5, 20]}
+        sweep = {"base": "config.json", "axes": [axis], "metrics": ["round_s"]}
+        Path("sweep.json").write_text(json.dumps(sweep))
+        self.command("sweep", "sweep.json", "--out=sweep")
+        self.assertEqual(len(set(column_of("sweep/sweep.csv", "round_s"))), 2)
 
     def test_late_updates_are_no_load(self):
         config = graph(topology={"path": str(SAMPLES / "coast.gml")})

@@ -17,7 +17,7 @@ struct Topology;
 /// Members that end in `_key` name an attribute of the links. If one is absent, the usual names are tried.
 struct TopologyConfig {
   std::optional<config::InputFile> path{};
-  std::optional<config::Value> graph{};  ///< node-link JSON in place of a file
+  std::optional<config::Value> graph{};          ///< node-link JSON in place of a file
   double bandwidth_bps = 1e9, latency_s = 1e-3;  ///< of links for which the file has none
   std::optional<std::string> bandwidth_key{}, latency_key{}, length_key{};
   std::optional<std::string> bandwidth_unit{}, latency_unit{}, length_unit{};  ///< of numbers that have none

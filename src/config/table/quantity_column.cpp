@@ -21,11 +21,10 @@ struct PlausibleValues {
   double least, greatest;
   std::string_view likely_unit;
 };
-constexpr std::array kPlausibleValues{PlausibleValues{"latency", 0, 0.999, "ms"},
-                                      PlausibleValues{"bandwidth", 1e5, 1e14, "Mbit/s"},
-                                      PlausibleValues{"upload", 1e5, 1e14, "Mbit/s"},
-                                      PlausibleValues{"download", 1e5, 1e14, "Mbit/s"},
-                                      PlausibleValues{"speed", 1e6, 1e20, "Gflop/s"}};
+constexpr std::array kPlausibleValues{
+    PlausibleValues{"latency", 0, 0.999, "ms"}, PlausibleValues{"bandwidth", 1e5, 1e14, "Mbit/s"},
+    PlausibleValues{"upload", 1e5, 1e14, "Mbit/s"}, PlausibleValues{"download", 1e5, 1e14, "Mbit/s"},
+    PlausibleValues{"speed", 1e6, 1e20, "Gflop/s"}};
 
 class QuantityReader {
  public:
@@ -144,8 +143,8 @@ class QuantityReader {
     warn_of_input(table_.path(),
                   fmt::format(R"(column "{}" has no unit, so its median is read as {} {}, which is unlikely for a {}; )"
                               R"(add the unit beside "column", such as "unit": "{}")",
-                              name_, *middle, base_unit(cell_.dimension), field_.ends_with("load") ? "bandwidth" : field_,
-                              plausible->likely_unit));
+                              name_, *middle, base_unit(cell_.dimension),
+                              field_.ends_with("load") ? "bandwidth" : field_, plausible->likely_unit));
   }
 
   const CsvColumn::Options& options_;

@@ -77,8 +77,9 @@ std::string describe_doubts(const CsvProposal& proposal, const InspectOptions& o
     text += fmt::format("It is a guess that \"{}\" says who holds a row; --miners names another column.\n",
                         printable(columns[*proposal.holder].name));
   if (proposal.group)
-    text += fmt::format("Rows with the same \"{}\" are tested together; if they are unrelated, move it to \"ignore\".\n",
-                        printable(columns[*proposal.group].name));
+    text +=
+        fmt::format("Rows with the same \"{}\" are tested together; if they are unrelated, move it to \"ignore\".\n",
+                    printable(columns[*proposal.group].name));
   for (const std::string& doubt : proposal.doubts) text += fmt::format("Warning: {}.\n", printable(doubt));
   return text;
 }

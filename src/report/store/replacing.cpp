@@ -25,10 +25,9 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::string_view kFilesOfAllKinds[] = {"config.json", "manifest.json", "report.html"};
-constexpr std::string_view kRunFiles[] = {"summary.json", "timeline.json", "rounds.csv",     "miners.csv",
-                                          "results.csv",  "baselines.csv", "stress.csv",     "trace.json",
-                                          "model.json",   kAdviceName,     "validators.csv", kFindingsName,
-                                          "links.csv"};
+constexpr std::string_view kRunFiles[] = {"summary.json",   "timeline.json", "rounds.csv", "miners.csv", "results.csv",
+                                          "baselines.csv",  "stress.csv",    "trace.json", "model.json", kAdviceName,
+                                          "validators.csv", kFindingsName,   "links.csv"};
 constexpr std::string_view kSweepFiles[] = {"sweep.json",   "sweep.csv", "summary.csv", "times.csv",
                                             "failures.csv", kAdviceName, kFindingsName};
 constexpr std::string_view kScaleFiles[] = {"scale.json",   "scale.csv", "summary.csv",       "limits.csv",
