@@ -2,6 +2,7 @@
 #include "network/topology.hpp"
 
 #include "stakemine/config/cell_text.hpp"
+#include "stakemine/core/input_notes.hpp"
 
 #include "network/link_attributes.hpp"
 
@@ -78,6 +79,12 @@ class TopologyBuilder {
     for (const config::GraphItem& link : file_.links)
       for (const std::string_view id : {link.text("source"), link.text("target")})
         if (seen.insert(id).second) file_.add_attribute(file_.add_node(link.line), "id", id);
+    std::map<std::string, std::string_view> spellings;
+    for (const std::string_view id : seen)
+      if (const auto [other, is_new] = spellings.emplace(config::spelling_key(id), id); !is_new)
+        return warn_of_input(file_.path,
+                             fmt::format(R"("{}" and "{}" count as two nodes; if they are one, spell it alike)",
+                                         config::shown_text(other->second), config::shown_text(id)));
   }
 
   void add_nodes() {

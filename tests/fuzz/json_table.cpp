@@ -29,7 +29,8 @@ void json_table(Bytes bytes) {
     if (byte == ',' && !is_quoted) ++commas;
     if (byte == '\n') widths.insert(std::exchange(commas, 0));
   }
-  STAKEMINE_ASSERT(!is_quoted && widths.size() <= 1, "each line has all columns");
+  STAKEMINE_ASSERT(!is_quoted);
+  STAKEMINE_ASSERT(widths.size() <= 1, "each line has all columns");
 }
 
 }  // namespace stakemine::fuzz

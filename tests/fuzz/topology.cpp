@@ -25,7 +25,8 @@ void topology(Bytes bytes) {
       STAKEMINE_ASSERT(link.bandwidth_bps > 0 && link.latency_s >= 0 && std::isfinite(link.bandwidth_bps) &&
                        std::isfinite(link.latency_s));
     }
-    STAKEMINE_ASSERT(nodes.size() == graph->nodes.size() && links.size() == graph->links.size(), "names are unique");
+    STAKEMINE_ASSERT(nodes.size() == graph->nodes.size(), "names are unique");
+    STAKEMINE_ASSERT(links.size() == graph->links.size(), "names are unique");
   } catch (const UserError&) {
     return;
   }

@@ -40,6 +40,10 @@ class Topologies(InFolder):
         self.assertRegex(said, '3 of 3 links took the default bandwidth.*cannot reach 2 of 5 nodes: "x"')
         self.assertEqual(column_of("run/miners.csv", "place"), list("abcabc"))
 
+    def test_two_spellings_of_a_node_get_a_warning(self):
+        Path("net").write_text("from,to,latency\nOslo,Lima,1\nLIMA,Pune,2\n")
+        self.assertIn('"LIMA" and "Lima" count as two nodes', self.inspect("net")[1])
+
     def test_a_bad_file_gets_one_line(self):
         for text, expected in {
             "graph [\nnode [ id 0 ]\nedge [ source 0 target 7 ] ]": 'net:3: the target of a link is "7"',

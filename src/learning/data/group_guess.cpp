@@ -42,10 +42,11 @@ bool is_name_of_person(std::string_view column) {
   std::string key = config::name_key(column);
   for (const std::string_view start : {"unique", "id"})
     if (key.starts_with(start)) key.erase(0, start.size());
-  for (const std::string_view person : {"patient", "patienten", "pat", "pid", "mrn", "subject", "subj", "usubj",
-                                        "participant", "person", "user", "customer"})
-    if (key.starts_with(person) && std::ranges::count(kEnds, key.substr(person.size())) > 0) return true;
-  return false;
+  constexpr std::array kPersons{"patient", "patienten", "pat",         "pid",    "mrn",  "subject",
+                                "subj",    "usubj",     "participant", "person", "user", "customer"};
+  return std::ranges::any_of(kPersons, [&](std::string_view person) {
+    return key.starts_with(person) && std::ranges::count(kEnds, key.substr(person.size())) > 0;
+  });
 }
 
 std::optional<std::size_t> guess_group(const CsvProposal& proposal, std::span<const std::string> files,
