@@ -82,6 +82,7 @@ class Run:
                 "group": _categories(group, table["group_names"]),
                 "behavior": _categories(group, behaviors, of_group),
                 **table["columns"],
+                **({"place": [table["place_names"][index] for index in table["place"]]} if table["place"] else {}),
             },
             copy=False,
         )
@@ -159,7 +160,7 @@ def _history_in(folder: "str | pathlib.Path") -> "pathlib.Path | None":
 def _read_csv(text, index):
     import pandas
 
-    texts = {"name": text_of_cell, "group": text_of_cell, "digest": str}  # They stay texts, even "NA" or "007".
+    texts = {"name": text_of_cell, "group": text_of_cell, "place": text_of_cell, "digest": str}  # They stay texts, even "NA" or "007".
     return pandas.read_csv(io.StringIO(text), index_col=index, float_precision="round_trip", converters=texts)
 
 

@@ -59,5 +59,9 @@ stakemine_module(NAME experiment
     summary/privacy_warnings.cpp
     config/emission_limit.cpp
     summary/offence_warnings.cpp
+    config/node_table.cpp
+    run/listed_nodes.cpp
+    summary/design_effect.cpp
+    summary/places.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy protocol statistics
           tasks)

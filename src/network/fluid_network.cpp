@@ -5,6 +5,7 @@
 
 #include "network/carried_bytes.hpp"
 #include "network/fluid_units.hpp"
+#include "network/link_tree.hpp"
 #include "network/tcp_network.hpp"
 
 #include <algorithm>
@@ -90,6 +91,7 @@ FluidNetwork::DirectionState FluidNetwork::routes_of(const Platform& platform, c
                                                      Direction direction) {
   DirectionState state;
   state.routes.reserve(ends.nodes.size());
+  state.of_nodes = NodeBytes{ends.nodes.size()};
   for (const Platform::Host node : ends.nodes) {
     const bool to_node = direction == Direction::to_node;
     const Platform::Transfer transfer = platform.transfer(to_node ? ends.hub : node, to_node ? node : ends.hub,
@@ -144,6 +146,7 @@ void FluidNetwork::do_advance(VirtualTime until, std::vector<Arrival>& arrivals)
     DirectionState& state = state_of(transfer.direction);
     state.bytes += static_cast<double>(transfer.bytes);
     --state.in_transit;
+    state.of_nodes.add(transfer.node, transfer.bytes);
     free_.push_back(arrived->handle);
   }
   ended_.erase(ended_.begin(), held);
@@ -159,7 +162,8 @@ void FluidNetwork::note_next() {
 bool FluidNetwork::carry(const TransferBatch& batch, VirtualTime before, std::span<VirtualTime> arrivals) {
   DirectionState& state = state_of(batch.direction);
   if (!directions_independent_ || state.in_transit > 0) return false;
-  FluidTraffic traffic{capacities_};
+  std::vector<Flow> flows;
+  flows.reserve(batch.nodes.size());
   double bytes = 0;
   std::size_t departed = 0;
   for (std::uint32_t i = 0; i < batch.nodes.size(); ++i) {
@@ -171,19 +175,20 @@ bool FluidNetwork::carry(const TransferBatch& batch, VirtualTime before, std::sp
     bytes += static_cast<double>(batch.bytes[i]);
     if (made.begins == kNever) continue;
     made.source = made.handle = i;
-    traffic.add(made);
+    flows.push_back(made);
   }
   batch_ended_.clear();
-  traffic.run_until(kNever, batch_ended_);
+  finish_flows(capacities_, flows, batch.direction, batch_ended_);
   for (const FlowEnd& end : batch_ended_) arrivals[end.handle] = end.time;
   const bool in_time = batch_ended_.size() == departed &&
                        std::ranges::all_of(batch_ended_, [&](const FlowEnd& end) { return end.time < before; });
   if (in_time) state.bytes += bytes;
+  if (in_time) state.of_nodes.add(batch, arrivals);
   return in_time;
 }
 
 HubTraffic FluidNetwork::traffic() const {
-  return hub_traffic(down_.bytes, up_.bytes, hub_link_);
+  return hub_traffic(down_.bytes, up_.bytes, down_.of_nodes, up_.of_nodes, hub_link_);
 }
 
 void FluidNetwork::do_rewind() {

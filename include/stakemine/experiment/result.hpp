@@ -4,6 +4,7 @@
 
 #include "stakemine/core/archive.hpp"
 #include "stakemine/core/ids.hpp"
+#include "stakemine/experiment/graph_report.hpp"
 #include "stakemine/experiment/joining.hpp"
 #include "stakemine/experiment/prices.hpp"
 #include "stakemine/experiment/region_report.hpp"
@@ -59,6 +60,10 @@ struct MinerTable {
   /// [n] number of rounds in which a step of the aggregation selected its update; empty without such a step
   std::vector<std::uint64_t> selected{};
   std::vector<std::uint64_t> vesting{};  ///< [n] the part of `reward` that is still locked; empty without vesting
+  std::vector<std::string> place_names{};  ///< the regions, or the nodes of a graph
+  std::vector<std::uint32_t> place{};      ///< [n] index into place_names; empty without places
+  std::vector<double> path_latency_s{};    ///< [n] from the hub, with its own link; empty without a graph
+  std::vector<double> upload_bps{};        ///< [n] empty unless the config names a direction
 
   [[nodiscard]] std::size_t size() const { return group.size(); }
 };
@@ -68,6 +73,7 @@ struct ValidatorRow {
   std::string group, behavior;
   double stake = 0;          ///< at the beginning, in tokens, including delegated stake
   std::uint64_t reward = 0;  ///< in units of money
+  std::string name{}, place{};  ///< empty if it has none
 };
 
 /// What the run brought each miner and, after them, each validator. Amounts are in units of money.
@@ -456,6 +462,7 @@ struct Summary {
   std::string currency{};                   ///< of the cost; may be empty
   std::optional<protocol::OutcomeShards> outcomes{};  ///< absent in runs of releases before 0.6.0
   std::optional<double> huge_bytes{};                 ///< `bytes`, if it exceeds 2^63
+  std::optional<GraphReport> graph{};       ///< with the network "graph" and the virtual clock
 };
 
 /// The simulator's real time in one phase of the run.
@@ -483,6 +490,7 @@ struct RunResult {
   std::vector<ValidatorRow> validators{};       ///< in the order of their indices
   std::function<void(std::ostream&)> history{};  ///< writes history.csv; null unless a RunJob was asked for it
   std::optional<learning::StoredPrivacy> privacy_account{};  ///< as `model` has it
+  std::vector<LinkReport> links{};              ///< all links of a graph, in its order
 };
 
 }  // namespace stakemine::experiment

@@ -12,10 +12,12 @@
 #include "experiment/config/check_config.hpp"
 #include "experiment/config/check_tree.hpp"
 #include "experiment/config/conflicts.hpp"
+#include "experiment/config/node_table.hpp"
 #include "experiment/config/outside_behaviors.hpp"
 #include "experiment/config/rare_quantity_codec.hpp"
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/config/validator_codec.hpp"
+#include "experiment/run/listed_nodes.hpp"
 
 #include <algorithm>
 #include <array>
@@ -53,7 +55,7 @@ std::uint64_t count_of(const MinerGroup& group) {
   for (const auto& [field, quantity] : quantities_of(group))
     if (const auto length = quantity.length())
       return static_cast<std::uint64_t>(std::llround(group.share.value_or(1) * static_cast<double>(*length)));
-  return 1;
+  return group.table != nullptr ? group.table->rows : 1;
 }
 
 void check_group(const MinerGroup& group, const ReportError& report_error) {
@@ -93,6 +95,7 @@ void complete(ExperimentConfig& config, config::Reader& reader) {
     if (group.name.empty()) group.name = fmt::format("group{}", index);
     group.count = count_of(group);
   }
+  if (reader.error_count() == 0) name_miners_in_traces(config);
   config.aggregation.assume_hostile_share(updates_at_once(config).fewest);
 }
 
@@ -149,7 +152,8 @@ std::vector<config::NamedFile> joined_files(std::vector<config::NamedFile> files
 
 template <class Read>
 ExperimentConfig read_with(const std::string& name, const std::string& directory, const Read& read,
-                           SectionCheck check = SectionCheck::by_reader) {
+                           SectionCheck check = SectionCheck::by_reader,
+                           std::span<const config::Override> overrides = {}) {
   ExperimentConfig config;
   config.file = name;
   config::Reader reader{name, directory};
@@ -157,6 +161,7 @@ ExperimentConfig read_with(const std::string& name, const std::string& directory
   if (reader.error_count() == 0) check_conflicts(ConflictStep::reading, config, reader);
   if (reader.error_count() == 0) {
     complete(config, reader);
+    if (reader.error_count() == 0 && resizes_only_groups(overrides)) fit_counts_of_places(config);
     if (check == SectionCheck::by_reader) check_sections(config, reader);
   }
   reader.throw_if_errors();
@@ -205,6 +210,7 @@ const config::ObjectDescription& MinerGroup::description() {
                  "Share of the rows of the CSV file with the stakes, drawn at random. Groups that read the same column "
                  "divide its rows; one of them may have neither \"share\" nor \"count\" and gets the rest.",
                  {.dimension = Dimension::share, .range = {.minimum = 0, .maximum = 1, .open_minimum = true}})
+          .field("table", &MinerGroup::table, kNodeTableText)
           .field("stake", &MinerGroup::stake,
                  "Stake of each, in tokens. Default: 1. If miners hold the data and a group has this field, updates "
                  "count by stake.",
@@ -385,7 +391,7 @@ ExperimentConfig read_config(const std::string& file, const std::vector<config::
   const auto read = [&](ExperimentConfig& config, config::Reader& reader) {
     config::read_document_file(file, overrides, ExperimentConfig::description(), &config, reader);
   };
-  return read_with(file, std::filesystem::path{file}.parent_path(), read, check);
+  return read_with(file, std::filesystem::path{file}.parent_path(), read, check, overrides);
 }
 
 ExperimentConfig read_config_text(std::string_view text, const std::string& name, const std::string& directory,
@@ -393,7 +399,7 @@ ExperimentConfig read_config_text(std::string_view text, const std::string& name
   const auto read = [&](ExperimentConfig& config, config::Reader& reader) {
     config::read_document_text(text, overrides, ExperimentConfig::description(), &config, reader);
   };
-  return read_with(name, directory, read, check);
+  return read_with(name, directory, read, check, overrides);
 }
 
 ExperimentConfig read_config_value(const config::Value& document, const std::string& name,

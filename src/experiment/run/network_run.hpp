@@ -55,6 +55,7 @@ struct NetworkRun : protocol::RunOutcome {
   std::optional<TreeReport> tree;              ///< with the exchange "tree"
   std::string late_in_tree;                    ///< as explain_late_updates() words it
   double absent_s = 0;                         ///< with prices: the sum of the times for which miners had left
+  std::vector<std::uint64_t> bytes_to_nodes, bytes_from_nodes;  ///< as Network::bytes_of_nodes() counts them
 };
 /// [miners + validators] the region or place of each; empty if the network has none.
 [[nodiscard]] std::vector<std::uint32_t> places_of_nodes(const Network& network);

@@ -49,6 +49,7 @@ void find_pay(const JudgedRun& run, Findings& findings);
 void find_unearned_pay(const JudgedRun& run, Findings& findings);
 void find_model(const JudgedRun& run, Findings& findings);
 void find_round_time(const JudgedRun& run, Findings& findings);
+void find_busiest_link(const JudgedRun& run, Findings& findings);
 void find_privacy(const JudgedRun& run, Findings& findings);
 void find_warnings(const JudgedRun& run, Findings& findings);
 void find_joining(const JudgedRun& run, Findings& findings);
