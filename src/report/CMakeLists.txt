@@ -122,6 +122,9 @@ stakemine_module(NAME report
     page_data/joining_data.cpp
     store/joining_columns.cpp
     text/joining_words.cpp
+    job/conclusions.cpp
+    job/old_conclusions.cpp
+    job/stored_base.cpp
   DEPENDS core config engine experiment statistics study game stress
   PRIVATE_LIBRARIES fmt::fmt)
 target_include_directories(stakemine_report PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)

@@ -2,7 +2,7 @@
 stakemine_module(NAME study
   SOURCES cell_summary.cpp check_cells.cpp estimate.cpp journal.cpp process_meter.cpp scale.cpp scale_fits.cpp
           limits.cpp study.cpp sweep.cpp sweep_config.cpp candidates.cpp change_judge.cpp limit_search.cpp probes.cpp
-          design_search.cpp levelling.cpp old_advice.cpp relief_search.cpp
+          design_search.cpp levelling.cpp relief_search.cpp
           old_formats.cpp plan.cpp
           design_guide.cpp design_runs.cpp design_space.cpp goal.cpp sizing_search.cpp surrogate.cpp sweep_goal.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

@@ -334,16 +334,6 @@ Candidates moderated(Candidates candidates, double factor) {
   return candidates;
 }
 
-std::pair<std::size_t, double> size_of(std::span<const Candidate> candidates) {
-  constexpr double kSwitch = 100;
-  double distance = 0;
-  for (const Candidate& candidate : candidates) {
-    const bool moves = candidate.current > 0 && candidate.target != candidate.current;
-    distance += moves ? std::abs(std::log(candidate.target / candidate.current)) : kSwitch;
-  }
-  return {candidates.size(), distance};
-}
-
 std::vector<config::Override> overrides_of(std::span<const Candidate> candidates) {
   std::vector<config::Override> overrides;
   std::vector<const config::Value*> lists;

@@ -72,9 +72,6 @@ struct Peer {
 /// The last step whose number is at most `value`, which is positive.
 [[nodiscard]] int step_at_most(double value);
 
-/// Orders changes by size: by the number of fields, then by how far their numbers move. A switch moves furthest.
-[[nodiscard]] std::pair<std::size_t, double> size_of(std::span<const Candidate> candidates);
-
 /// The values for `--set`.
 [[nodiscard]] std::vector<config::Override> overrides_of(std::span<const Candidate> candidates);
 /// The config that `--set` makes of the resolved text of `base`. \throws UserError if it is not legal.

@@ -6,7 +6,6 @@
 
 #include "study/design_search.hpp"
 #include "study/levelling.hpp"
-#include "study/old_advice.hpp"
 #include "study/old_formats.hpp"
 #include "study/probes.hpp"
 #include "study/relief_search.hpp"
@@ -140,7 +139,6 @@ class SizeSearch {
 
 LimitSearch search_all_sizes(const ScaleStudy& study, std::span<const TrialRecord> records,
                              const Probes::Simulator* simulator) {
-  const bool is_old = has_old_advice(records);
   Probes probes{study, records, simulator};
   LimitSearch search;
   for (auto nodes = study.sizes().rbegin(); nodes != study.sizes().rend(); ++nodes) {
@@ -157,12 +155,8 @@ LimitSearch search_all_sizes(const ScaleStudy& study, std::span<const TrialRecor
     if (base->outcome == experiment::Outcome::diverged) continue;
     const experiment::ExperimentConfig config = base_of_size(study, *nodes);
     ChangeJudge judge{probes, *nodes, *base, is_largest ? study.repetitions(*nodes) : 1};
-    if (is_old) {
-      find_old_advice(config, probes, judge, found, is_largest);
-    } else {
-      SizeSearch{config, judge}.run(is_largest, found);
-      found.is_complete = probes.missing() == missing_before;
-    }
+    SizeSearch{config, judge}.run(is_largest, found);
+    found.is_complete = probes.missing() == missing_before;
   }
   return search;
 }

@@ -18,11 +18,6 @@ bool has_limit_search(std::span<const TrialRecord> records) {
   return std::ranges::any_of(records, has_probe_values);
 }
 
-// This holds for 0.3.0 and 0.4.0.
-bool has_old_advice(std::span<const TrialRecord> records) {
-  return has_limit_search(records) && std::ranges::none_of(records, has_all_probe_values);
-}
-
 // 0.1.0 ran only the grid.
 bool is_finished_grid(const ScaleStudy& study, std::span<const TrialRecord> records) {
   const auto is_trial = [&](const TrialRecord& record) { return record.trial < study.trial_count(); };

@@ -13,7 +13,5 @@ namespace stakemine::study {
 [[nodiscard]] bool has_head_checksum(std::uint64_t format);
 /// Whether the records belong to a scaling study that searches for limits.
 [[nodiscard]] bool has_limit_search(std::span<const TrialRecord> records);
-/// Whether that search ranked its advice by gain alone, and had no limit on what it asked for (old_advice.hpp).
-[[nodiscard]] bool has_old_advice(std::span<const TrialRecord> records);
 
 }  // namespace stakemine::study

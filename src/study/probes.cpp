@@ -107,10 +107,6 @@ bool has_probe_values(const TrialRecord& record) {
   return record.values.size() >= kProbeLoss;
 }
 
-bool has_all_probe_values(const TrialRecord& record) {
-  return record.values.size() >= kProbeEnd;
-}
-
 experiment::ExperimentConfig base_of_size(const ScaleStudy& study, std::uint64_t nodes) {
   experiment::ExperimentConfig sized = study.base();
   rescale(sized, nodes);

@@ -31,8 +31,6 @@ void append_probe_values(const experiment::RunResult& result, const ScaleOptions
                          std::vector<std::optional<double>>& values);
 /// Whether a record has them.
 [[nodiscard]] bool has_probe_values(const TrialRecord& record);
-/// Whether it also has those that Probe marks as newer.
-[[nodiscard]] bool has_all_probe_values(const TrialRecord& record);
 
 class Probes {
  public:

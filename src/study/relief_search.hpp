@@ -46,8 +46,6 @@ class ReliefSearch {
   /// those that gain much less than the best one.
   void search(bool is_largest);
   [[nodiscard]] const std::vector<Change>& changes() const { return changes_; }
-  /// The largest gain of search(), with fields that are relieved completely.
-  [[nodiscard]] double best_gain() const { return best_gain_; }
 
   /// Makes a change as small as its gain allows: first fewer fields, then values nearer to the present ones.
   [[nodiscard]] Change smallest(const Candidates& all, double most_factor);

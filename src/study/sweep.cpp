@@ -49,6 +49,7 @@ Sweep::Sweep(SweepConfig config, config::Value base, CellMaker make_cell)
     : config_(std::move(config)), base_(std::move(base)), make_cell_(std::move(make_cell)) {
   if (!base_.is_object())
     throw UserError(fmt::format("{}: found {}; expected an object", config_.base.path, base_.kind()));
+  if (!config_.set.list.empty()) unchanged_base_ = base_;
   for (const config::Override& change : config_.set.list) config::apply_override(base_, change);
   std::set<std::string> names;
   for (std::size_t i = 0; i < config_.axes.size(); ++i) {

@@ -203,14 +203,6 @@ class AllCommands(ProgramTest):
             self.assertEqual(self.files(old), before)
         self.assertIn("another command", self.make("sweep", "--part", "1/2", out="plan", status=2).stderr)
 
-    def test_the_answer_to_a_goal_is_not_written_again_for_another_network(self):
-        for command in self.each(("sweep", "plan")):
-            self.call(command, "goal.json", "--out", "out", status=0)
-            before = self.files()
-            self.write("network.json", network("plain") | {"miners": [{"name": "plain", "count": 8}]})
-            self.assertIn("network.json: was changed after the runs", self.call("report", "out", status=2).stderr)
-            self.assertEqual(self.files(), before)
-
     def test_a_plan_does_not_replace_its_base(self):
         self.begin()
         self.make("plan FILE")

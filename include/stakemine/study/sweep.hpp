@@ -35,6 +35,8 @@ class Sweep final : public Study {
   Sweep(SweepConfig config, config::Value base, CellMaker make_cell);
 
   [[nodiscard]] const SweepConfig& sweep_config() const { return config_; }
+  /// The base config as it was read, without the changes of SweepConfig::set.
+  [[nodiscard]] const config::Value& base_document() const { return unchanged_base_ ? *unchanged_base_ : base_; }
   [[nodiscard]] const std::vector<config::Axis>& axes() const { return axes_; }
   /// [axes] indices of the cell's points.
   [[nodiscard]] std::vector<std::size_t> points(std::uint64_t cell) const;
@@ -89,6 +91,7 @@ class Sweep final : public Study {
 
   SweepConfig config_;
   config::Value base_;
+  std::optional<config::Value> unchanged_base_;  ///< absent if nothing has changed it
   std::vector<config::Axis> axes_;
   std::uint64_t cell_count_ = 1;
   std::uint64_t baseline_ = 0;

@@ -8,6 +8,7 @@
 #include "stakemine/report/csv_writer.hpp"
 
 #include "report/answer/findings_of.hpp"
+#include "report/job/conclusions.hpp"
 #include "report/store/incentives_json.hpp"
 #include "report/text/incentives_words.hpp"
 
@@ -216,9 +217,8 @@ void write_incentives_files(const StudyDirectory& directory, const game::Report&
       {"path.csv", write_path_csv},
       {"repairs.csv", write_repairs_csv}};
   for (const auto& [name, table] : kTables) write(name, [&, table = table](std::ostream& out) { table(out, report); });
-  (void)directory.write("manifest.json", [&](std::ostream& out) { write_manifest(out, whole); });
-  (void)directory.write("report.html",
-                        [&](std::ostream& out) { render_incentives_page(out, report, resolved_config, whole); });
+  conclude_study(directory, whole,
+                 [&](std::ostream& out) { render_incentives_page(out, report, resolved_config, whole); });
 }
 
 }  // namespace stakemine::report

@@ -11,6 +11,7 @@
 
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
+#include "report/job/conclusions.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -132,8 +133,8 @@ void write_plan_files(const StudyDirectory& directory, const PlanReport& report,
   write("plan.csv", [&](std::ostream& out) { write_plan_csv(out, report); });
   write("summary.json", [&](std::ostream& out) { write_plan_summary(out, report); });
   write(kFindingsName, [&](std::ostream& out) { findings_of(report).write_file(out); });
-  directory.write("manifest.json", [&](std::ostream& out) { write_manifest(out, manifest); });
-  directory.write("report.html", [&](std::ostream& out) { render_plan_page(out, report, resolved_config, manifest); });
+  conclude_study(directory, manifest,
+                 [&](std::ostream& out) { render_plan_page(out, report, resolved_config, manifest); });
 }
 
 PlanReport read_plan_report(const std::filesystem::path& folder) {

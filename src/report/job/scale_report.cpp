@@ -9,6 +9,7 @@
 #include "stakemine/report/scale_page.hpp"
 
 #include "report/answer/findings_of.hpp"
+#include "report/job/conclusions.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -320,8 +321,8 @@ void write_scale_files(const StudyDirectory& directory, const ScaleStudy& study,
   } else {
     directory.remove("failures.csv");
   }
-  directory.write("manifest.json", [&](std::ostream& out) { write_manifest(out, whole); });
-  directory.write("report.html", [&](std::ostream& out) { render_scale_page(out, report, resolved_config, manifest); });
+  conclude_study(directory, whole,
+                 [&](std::ostream& out) { render_scale_page(out, report, resolved_config, manifest); });
 }
 
 }  // namespace stakemine::report

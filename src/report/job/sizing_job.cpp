@@ -8,6 +8,7 @@
 
 #include "report/answer/goal.hpp"
 #include "report/job/sizing_report.hpp"
+#include "report/job/stored_base.hpp"
 #include "report/job/study_session.hpp"
 
 #include <algorithm>
@@ -116,6 +117,7 @@ SizingJobResult SizingJob::run(const std::stop_token& stop) {
     options_.notify(definition.file + ": /keep_runs: is for the sweep; a plan keeps only the run of its answer");
   session.manifest().seed = sweep_.first_seed();
   if (options_.out) {  // With these files, a killed plan can be opened.
+    store_base(session.directory(), sweep_.base_document());
     study::DesignRuns stored{sweep_, journal.records()};
     write_sizing_files(session.directory(), follow_sizing(sweep_, stored), session.manifest());
   }

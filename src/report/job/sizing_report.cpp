@@ -9,6 +9,8 @@
 #include "stakemine/report/metrics.hpp"
 
 #include "report/answer/goal.hpp"
+#include "report/job/conclusions.hpp"
+#include "report/job/stored_base.hpp"
 #include "report/page_data/design_page.hpp"
 #include "report/text/judgement_words.hpp"
 
@@ -162,30 +164,19 @@ void write_sizing_files(const StudyDirectory& directory, const DesignStudy& desi
     study::write_sweep_config(sweep.sweep_config(), json);
     out << '\n';
   });
+  list_stored_base(directory, manifest);
   write("plan.csv", [&](std::ostream& out) { write_designs_csv(out, designs); });
   write("summary.json", [&](std::ostream& out) {
     out << config::to_json(sizing_summary(designs, findings), config::Layout::indented) << '\n';
   });
   write(kFindingsName, [&](std::ostream& out) { findings.write_file(out); });
-  directory.write("manifest.json", [&](std::ostream& out) { write_manifest(out, manifest); });
-  directory.write("report.html", [&](std::ostream& out) { render_sizing_page(out, designs, manifest); });
-}
-
-void check_stored_goal(const study::Sweep& sweep, const std::vector<NamedHash>& stored,
-                       const std::filesystem::path& folder) {
-  const study::SweepConfig& definition = sweep.sweep_config();
-  for (const NamedHash& part : sweep.identity())
-    if (!stored.empty() && std::ranges::count(stored, part) == 0)
-      throw UserError(fmt::format(
-          "{}: was changed after the runs in {} (changed since: {}); undo the change, or run the study again",
-          part.name == "base config" ? definition.base.path : definition.file, folder.string(), part.name));
+  conclude_study(directory, manifest, [&](std::ostream& out) { render_sizing_page(out, designs, manifest); });
 }
 
 void write_stored_sizing(const std::filesystem::path& folder, const StudyDirectory& directory,
                          const Manifest& manifest) {
   const study::StoredTrials stored = study::Journal::read(folder / kJournalName);  // refuses a newer format
-  const study::Sweep sweep{study::read_sweep_config(folder / "plan.json")};
-  check_stored_goal(sweep, stored.identity, folder);
+  const study::Sweep sweep = read_stored_sweep(folder / "plan.json");
   study::DesignRuns runs{sweep, stored.records};
   write_sizing_files(directory, follow_sizing(sweep, runs), manifest);
 }

@@ -20,13 +20,8 @@ namespace stakemine::report {
 /// The means of the objective and of the conditions' figures, by their names in the file.
 [[nodiscard]] std::map<std::string, double> goal_figures_of(const study::Goal& goal, const study::Design& design);
 
-/// Writes plan.json, plan.csv, summary.json, findings.json, manifest.json and report.html.
+/// Writes plan.json, plan.csv, summary.json, findings.json, conclusions.json, manifest.json and report.html.
 void write_sizing_files(const StudyDirectory& directory, const DesignStudy& designs, Manifest manifest);
-
-/// The answer to a goal takes the miners, the servers and the currency from the base config, so that must still be the
-/// one of the runs. \param stored the identity in the folder's journal. \throws UserError
-void check_stored_goal(const study::Sweep& sweep, const std::vector<NamedHash>& stored,
-                       const std::filesystem::path& folder);
 
 /// Makes the files of a plan from the definition and the journal in a folder. \throws UserError if they do not fit.
 void write_stored_sizing(const std::filesystem::path& folder, const StudyDirectory& directory,

@@ -15,7 +15,13 @@
 #include "stakemine/report/sweep_report.hpp"
 #include "stakemine/study/sweep.hpp"
 
+#include "core/text_stream.hpp"
+#include "report/job/conclusions.hpp"
+#include "report/job/old_conclusions.hpp"
 #include "report/job/sizing_report.hpp"
+#include "report/job/stored_base.hpp"
+#include "report/page_data/page_json.hpp"
+#include "report/store/old_formats.hpp"
 #include "report/store/replacing.hpp"
 #include "report/store/stored_summary.hpp"
 
@@ -36,18 +42,17 @@ class FolderPage {
   [[nodiscard]] std::filesystem::path path() const { return folder_ / "report.html"; }
 
   void write() const {
+    if (const std::optional<PageKind> kind = page_of_study(); kind && write_from_conclusions(*kind)) return;
     if (is_study_of_python_objects()) return;  // Its config cannot be read without them, so its page stays.
     if (const std::vector<std::filesystem::path> parts = part_folders(folder_); !parts.empty()) {
       join_sweep(parts);
-    } else if (holds(FolderKind::sweep, "sweep.json")) {
-      write_sweep();
-    } else if (holds(FolderKind::scale, "scale.json")) {
-      write_scale();
-    } else if (holds_plan(folder_)) {
-      write_file_atomically(path(), [&](std::ostream& out) { out << files_from_journal().at("report.html"); });
+    } else if (holds(FolderKind::sweep, "sweep.json") || holds(FolderKind::scale, "scale.json") ||
+               holds_plan(folder_)) {
+      const std::string page = page_from_journal();
+      write_file_atomically(path(), [&](std::ostream& out) { out << page; });
     } else if (is_stress_directory(folder_)) {
       write_file_atomically(path(), [&](std::ostream& out) { render_stored_stress_page(out, folder_); });
-    } else if (!has("deviations.csv") || !has("report.html")) {  // Only `incentives` itself can create its page.
+    } else if (!has("deviations.csv") || !has("report.html")) {  // Only `incentives` itself can follow its journal.
       refuse_study_without_definition(folder_);
       write_run();
     }
@@ -58,7 +63,7 @@ class FolderPage {
     const std::filesystem::path defined_in = parts.empty() ? folder_ : parts.front();
     StudyDirectory memory = StudyDirectory::in_memory();
     if (!parts.empty() || holds(FolderKind::sweep, "sweep.json")) {
-      const study::Sweep sweep{study::read_sweep_config(defined_in / "sweep.json")};
+      const study::Sweep sweep = read_stored_sweep(defined_in / "sweep.json");
       write_sweep_files(memory, report_of(sweep), read_manifest(defined_in / "manifest.json"));
     } else if (holds(FolderKind::scale, "scale.json")) {
       const study::ScaleStudy study = scale_study();
@@ -106,10 +111,6 @@ class FolderPage {
   }
 
   [[nodiscard]] SweepReport report_of(const study::Sweep& sweep) const {
-    // The identity of a sweep with objects of Python on an axis does not follow from its files.
-    if (const std::filesystem::path file = sweep.sweep_config().file;
-        sweep.sweep_config().has_goal() && report::text_of(file).find(config::kPythonMark) == std::string::npos)
-      check_stored_goal(sweep, study::Journal::read(file.parent_path() / kJournalName).identity, folder_);
     const Metrics metrics{sweep.sweep_config()};
     return make_sweep_report(sweep, metrics.names(), records_of(sweep, "sweep.json"));
   }
@@ -123,14 +124,16 @@ class FolderPage {
   // Writes the tables and the page of a sweep whose parts ran in several processes.
   void join_sweep(const std::vector<std::filesystem::path>& parts) const {
     const std::filesystem::path file = parts.front() / "sweep.json";
-    const study::Sweep sweep{study::read_sweep_config(file)};
+    const study::Sweep sweep = read_stored_sweep(file);
     const SweepReport report = report_of(sweep);
     Manifest manifest = read_manifest(parts.front() / "manifest.json");
     for (const std::filesystem::path& part : parts)
       for (const NamedHash& input : read_manifest(part / "manifest.json").inputs)
         if (std::ranges::find(manifest.inputs, input) == manifest.inputs.end()) manifest.inputs.push_back(input);
     manifest.finished = current_time_utc();
-    write_sweep_files({folder_, StudyStart::resume}, report, manifest);
+    const StudyDirectory directory{folder_, StudyStart::resume};
+    store_base(directory, sweep.base_document());
+    write_sweep_files(directory, report, manifest);
     if (!report.is_complete)
       notify_(
           fmt::format("{0}: some runs have no result yet; repeat the commands of their parts, or run the rest with "
@@ -139,24 +142,75 @@ class FolderPage {
                       shell_command({"stakemine", "sweep", file.string(), "--resume", "--out", folder_.string()})));
   }
 
-  void write_sweep() const {
-    const study::Sweep sweep{study::read_sweep_config(folder_ / "sweep.json")};
-    const SweepReport report = report_of(sweep);
-    const Manifest manifest = read_manifest(folder_ / "manifest.json");
-    write_file_atomically(path(), [&](std::ostream& out) { render_sweep_page(out, report, manifest); });
-  }
-
   [[nodiscard]] study::ScaleStudy scale_study() const {
     return {experiment::read_config(folder_ / "config.json"), read_scale_options(folder_ / "scale.json")};
   }
 
-  void write_scale() const {
-    const study::ScaleStudy study = scale_study();
-    const ScaleReport report = make_scale_report(study, records_of(study, "scale.json"));
+  [[nodiscard]] std::string page_from_journal() const {
+    if (holds_plan(folder_)) return files_from_journal().at("report.html");
+    TextStream page;
+    if (holds(FolderKind::sweep, "sweep.json")) {
+      const study::Sweep sweep = read_stored_sweep(folder_ / "sweep.json");
+      const SweepReport report = report_of(sweep);
+      render_sweep_page(page, report, read_manifest(folder_ / "manifest.json"));
+    } else {
+      const study::ScaleStudy study = scale_study();
+      ScaleReport report = make_scale_report(study, records_of(study, "scale.json"));
+      const Manifest manifest = read_manifest(folder_ / "manifest.json");
+      if (lacks_conclusions(manifest)) restore_limit_search(folder_, report);
+      render_scale_page(page, report, experiment::resolved_text(study.base()), manifest);
+    }
+    return std::move(page).str();
+  }
+
+  [[nodiscard]] std::optional<PageKind> page_of_study() const {
+    const FolderKind kind = kind_of_folder(folder_ / "");
+    if (!is_study(kind) || !has("manifest.json")) return std::nullopt;
+    if (kind == FolderKind::plan)
+      return study::is_sweep_file(folder_ / "plan.json") ? PageKind::sizing : PageKind::plan;
+    if (kind == FolderKind::incentives) return PageKind::incentives;
+    return kind == FolderKind::scale ? PageKind::scale : PageKind::sweep;
+  }
+
+  void draw(PageKind kind, const std::string& data) const {
+    write_file_atomically(path(), [&](std::ostream& out) { assemble_page(out, kind, without_markup(data)); });
+  }
+
+  // Parts are joined again until the sweep has all its results and tables.
+  [[nodiscard]] bool has_parts_to_join(const std::string& data) const {
+    return !part_folders(folder_).empty() &&
+           (data.find(R"("notice":false)") == std::string::npos || !describe_changes(folder_).empty());
+  }
+
+  // Returns false if the page must come from the journal.
+  [[nodiscard]] bool write_from_conclusions(PageKind kind) const {
     const Manifest manifest = read_manifest(folder_ / "manifest.json");
-    write_file_atomically(path(), [&](std::ostream& out) {
-      render_scale_page(out, report, experiment::resolved_text(study.base()), manifest);
-    });
+    if (lacks_conclusions(manifest)) return write_from_old_files(kind, manifest);
+    const std::optional<std::string> data = read_conclusions(folder_, manifest, kind);
+    if (!data || has_parts_to_join(*data)) return false;
+    if (kind == PageKind::sweep)
+      if (const std::string line = describe_edited_base(folder_ / "sweep.json"); !line.empty()) notify_(line);
+    draw(kind, *data);
+    return true;
+  }
+
+  [[nodiscard]] bool write_from_old_files(PageKind kind, const Manifest& manifest) const {
+    const std::string stored = has("report.html") ? data_of_page(report::text_of(path())) : "";
+    if (has_parts_to_join(stored)) return false;
+    if (!stored.empty() && has_findings(manifest)) {
+      draw(kind, stored);
+      return true;
+    }
+    if (kind == PageKind::incentives || is_study_of_python_objects()) return false;
+    try {
+      const std::string page = has_journal(folder_) ? page_from_journal() : files_from_journal().at("report.html");
+      draw(kind, with_stored_answer(data_of_page(page), stored, folder_, manifest));
+    } catch (const UserError& error) {
+      if (stored.empty()) throw;
+      notify_(fmt::format("{}: stays as it is, because it cannot be drawn again: {}", path().string(),
+                          error.lines().front()));
+    }
+    return true;
   }
 
   std::filesystem::path folder_;

@@ -9,6 +9,7 @@
 #include "stakemine/report/run_directory.hpp"
 
 #include "report/answer/goal.hpp"
+#include "report/job/stored_base.hpp"
 #include "report/job/study_session.hpp"
 #include "report/page_data/learning_curves.hpp"
 
@@ -243,6 +244,7 @@ SweepJobResult SweepJob::run(std::stop_token stop) {
   const StudyDirectory& directory = session.directory();
   if (options_.out) {
     write_base(directory);
+    store_base(directory, how_.base);
     // With its definition, a killed sweep can be opened.
     if (how_.part || !directory.has("sweep.json")) write_definition(directory, sweep_, session.manifest());
   }

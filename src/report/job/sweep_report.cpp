@@ -9,6 +9,8 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/findings_of.hpp"
+#include "report/job/conclusions.hpp"
+#include "report/job/stored_base.hpp"
 #include "report/job/sweep_advice.hpp"
 #include "report/page_data/learning_curves.hpp"
 
@@ -96,6 +98,7 @@ void write_definition(const StudyDirectory& directory, const study::Sweep& sweep
     study::write_sweep_config(sweep.sweep_config(), json);
     out << '\n';
   })};
+  list_stored_base(directory, manifest);
   directory.write("manifest.json", [&](std::ostream& out) { write_manifest(out, manifest); });
 }
 
@@ -122,8 +125,7 @@ void write_sweep_files(const StudyDirectory& directory, const SweepReport& repor
   }
   write(kAdviceName, [&](std::ostream& out) { write_advice_json(out, advice); });
   write(kFindingsName, [&](std::ostream& out) { findings_of(report).write_file(out); });
-  directory.write("manifest.json", [&](std::ostream& out) { write_manifest(out, whole); });
-  directory.write("report.html", [&](std::ostream& out) { render_sweep_page(out, report, manifest); });
+  conclude_study(directory, whole, [&](std::ostream& out) { render_sweep_page(out, report, manifest); });
 }
 
 }  // namespace stakemine::report

@@ -5,8 +5,10 @@
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/report/difference.hpp"
 
+#include "report/store/findings_name.hpp"
 #include "report/store/stored_summary.hpp"
 
+#include <algorithm>
 #include <cmath>
 
 namespace stakemine::report {
@@ -25,6 +27,17 @@ void upgrade(experiment::RunResult& result) {
 experiment::Outcome outcome_from_metrics(const std::vector<std::optional<double>>& values) {
   const bool has_diverged = !values.empty() && std::isnan(values.front().value_or(0));
   return has_diverged ? experiment::Outcome::diverged : experiment::Outcome::completed;
+}
+
+bool has_findings(const Manifest& manifest) {
+  return std::ranges::count(manifest.files, kFindingsName, &NamedHash::name) > 0;
+}
+
+// While a sweep writes its tables, its manifest lists only its definition.
+bool lacks_conclusions(const Manifest& manifest) {
+  return !manifest.finished.empty() && std::ranges::none_of(manifest.files, [](const NamedHash& file) {
+    return file.name == kConclusionsName || file.name == kStoredBaseName;
+  });
 }
 
 bool has_input_hashes(const Manifest& manifest) {

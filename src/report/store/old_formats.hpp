@@ -16,6 +16,10 @@ void upgrade(experiment::RunResult& result);
 [[nodiscard]] experiment::Outcome outcome_from_metrics(const std::vector<std::optional<double>>& values);
 
 [[nodiscard]] bool has_input_hashes(const Manifest& manifest);
+/// Whether the folder was written with findings.json. Today's scripts can then draw the data of its page.
+[[nodiscard]] bool has_findings(const Manifest& manifest);
+/// Whether a study ended without writing conclusions.json, as all did up to 0.5.0.
+[[nodiscard]] bool lacks_conclusions(const Manifest& manifest);
 /// Whether manifest.json was written with a hash of itself.
 [[nodiscard]] bool has_own_hash(const config::Value& document, const Manifest& manifest);
 

@@ -12,6 +12,7 @@
 #include "report/store/findings_name.hpp"
 
 #include <algorithm>
+#include <array>
 #include <fstream>
 #include <string>
 #include <system_error>
@@ -29,11 +30,11 @@ constexpr std::string_view kRunFiles[] = {"summary.json", "timeline.json", "roun
                                           "results.csv",  "baselines.csv", "stress.csv",     "trace.json",
                                           "model.json",   kAdviceName,     "validators.csv", kFindingsName};
 constexpr std::string_view kSweepFiles[] = {"sweep.json",   "sweep.csv", "summary.csv", "times.csv",
-                                            "failures.csv", kAdviceName, kFindingsName};
+                                            "failures.csv", kAdviceName, kFindingsName, kStoredBaseName};
 constexpr std::string_view kScaleFiles[] = {"scale.json",   "scale.csv", "summary.csv",       "limits.csv",
                                             "fits.csv",     "times.csv", "times_summary.csv", "times_fits.csv",
                                             "failures.csv", kAdviceName, kFindingsName};
-constexpr std::string_view kPlanFiles[] = {"plan.json", "plan.csv", "summary.json", kFindingsName};
+constexpr std::string_view kPlanFiles[] = {"plan.json", "plan.csv", "summary.json", kFindingsName, kStoredBaseName};
 constexpr std::string_view kIncentivesFiles[] = {"summary.json", "deviations.csv", "pairs.csv", "coalitions.csv",
                                                  "path.csv",     "repairs.csv",    kAdviceName, kFindingsName};
 constexpr std::string_view kPlanRuns[] = {"meets", "fails"};
@@ -210,6 +211,30 @@ void refuse_findings_of_user(const fs::path& study) {
     refuse_file_of_user(study / kFindingsName);
 }
 
+// A killed study may have written these files and not yet its manifest, so their content must tell whose they are.
+void refuse_results_of_user(const fs::path& study, FolderKind kind) {
+  constexpr std::size_t kLongestHeader = std::size_t{1} << 16U;
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 8> kMarks{
+      {{"failures.csv", "repetition,seed,failure\n"},
+       {"summary.csv", "measure,count,mean,median,"},
+       {"sweep.csv", "repetition,seed,digest"},
+       {"scale.csv", "repetition,seed,digest"},
+       {"times.csv", "repetition,wall_s,"},
+       {"limits.csv", "without,times_as_fast,"},
+       {"fits.csv", "law,parameter,"},
+       {kConclusionsName, R"({"drawn_from":)"}}};
+  const Manifest manifest = manifest_in(study);
+  // A damaged manifest, or one of 0.1.0, lists nothing. The usual tables beside it are still those of the study.
+  const bool lacks_list = manifest.files.empty() && path_exists(study / "manifest.json");
+  for (const auto& [name, mark] : kMarks) {
+    const bool is_own =
+        name != "failures.csv" && (lacks_list || std::ranges::count(manifest.files, name, &NamedHash::name) > 0);
+    if (!is_own && is_file_of(kind, name) && path_exists(study / name) &&
+        !has_near_beginning(study / name, mark, kLongestHeader))
+      refuse_file_of_user(study / name);
+  }
+}
+
 }  // namespace
 
 FolderKind kind_of_folder(const fs::path& folder) {
@@ -230,6 +255,7 @@ bool is_study(FolderKind kind) {
 bool is_file_of(FolderKind kind, std::string_view name) {
   const std::span<const std::string_view> own = own_files_of(kind);
   if (own.empty()) return false;
+  if (name == kConclusionsName) return is_study(kind);
   const bool advises = is_study(kind) && has_name(own, kAdviceName);
   return has_name(kFilesOfAllKinds, name) || has_name(own, name) || (advises && is_advice_base(name));
 }
@@ -246,14 +272,10 @@ std::vector<fs::path> kept_run_folders(const fs::path& study, FolderKind kind) {
 }
 
 void check_continuation(const fs::path& study) {
-  constexpr std::size_t kLongestHeader = std::size_t{1} << 16;
   const FolderKind kind = kind_of_folder(study);
   if (kind == FolderKind::plan) refuse_runs_of_user(study, kind);
   refuse_findings_of_user(study);
-  const fs::path file = study / "failures.csv";
-  if (!path_exists(file) || !is_file_of(kind, "failures.csv")) return;
-  // The manifest cannot tell, because a killed study may have written this file and not yet its manifest.
-  if (!has_near_beginning(file, "repetition,seed,failure\n", kLongestHeader)) refuse_file_of_user(file);
+  refuse_results_of_user(study, kind);
 }
 
 void check_same_kind(const fs::path& study, FolderKind wanted) {

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/job/stored_base.hpp"
+
+#include "stakemine/config/json.hpp"
+#include "stakemine/config/json_writer.hpp"
+#include "stakemine/config/python_name.hpp"
+#include "stakemine/core/error.hpp"
+
+#include "report/store/findings_name.hpp"
+#include "report/store/stored_summary.hpp"
+
+#include <algorithm>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+namespace fs = std::filesystem;
+
+fs::path base_named_in(const fs::path& definition) {
+  const config::Value sweep = config::parse_json_file(definition);
+  const config::Value* const base = sweep.is_object() ? sweep.find("base") : nullptr;
+  return base != nullptr && base->is_string() ? fs::absolute(definition).parent_path() / base->string() : fs::path{};
+}
+
+bool holds_document(const fs::path& file, const config::Value& document) {
+  try {
+    std::error_code ignored;
+    return fs::is_regular_file(file, ignored) &&
+           config::to_json(config::parse_json_file(file)) == config::to_json(document);
+  } catch (const UserError&) {
+    return false;
+  }
+}
+
+// The file that commands name, and at which the paths of data begin. If the study has moved together with its project,
+// the base is below one of the folders above it.
+fs::path present_place_of_base(const fs::path& definition, const config::Value& base) {
+  fs::path named = base_named_in(definition);
+  if (holds_document(named, base)) return named;
+  const fs::path folder = fs::absolute(definition).lexically_normal().parent_path();
+  for (fs::path above = folder; above.has_relative_path(); above = above.parent_path())
+    for (fs::path old = named.parent_path(); old.has_relative_path(); old = old.parent_path())
+      if (fs::path moved = above / named.lexically_relative(old); holds_document(moved, base)) return moved;
+  return path_exists(named) && !read_manifest(folder / "manifest.json").inputs.empty() ? named
+                                                                                       : folder / kStoredBaseName;
+}
+
+study::Sweep sweep_with_stored_base(const fs::path& definition, const fs::path& copy) {
+  const config::Value base = config::parse_json_file(copy);
+  return {study::read_sweep_config(definition, {{{"base"}, present_place_of_base(definition, base).string()}}), base};
+}
+
+}  // namespace
+
+void store_base(const StudyDirectory& directory, const config::Value& base) {
+  directory.write(kStoredBaseName,
+                  [&](std::ostream& out) { out << config::to_json(base, config::Layout::indented) << '\n'; });
+}
+
+void list_stored_base(const StudyDirectory& directory, Manifest& manifest) {
+  if (!directory.path().empty() && directory.has(kStoredBaseName))
+    manifest.files.push_back({kStoredBaseName, hash_file(directory.path() / kStoredBaseName)});
+}
+
+study::Sweep read_stored_sweep(const fs::path& definition) {
+  const fs::path folder = definition.parent_path(), copy = folder / kStoredBaseName;
+  const std::vector<NamedHash> stored = study::Journal::read(folder / kJournalName).identity;  // refuses a newer format
+  study::Sweep sweep =
+      path_exists(copy) ? sweep_with_stored_base(definition, copy) : study::Sweep{study::read_sweep_config(definition)};
+  // The identity of a sweep with objects of Python on an axis does not follow from its files.
+  if (text_of(definition).find(config::kPythonMark) != std::string::npos) return sweep;
+  const std::string base = path_exists(copy) ? copy.string() : sweep.sweep_config().base.path;
+  for (const NamedHash& part : sweep.identity()) {
+    const bool is_base = part.name == "base config";
+    const auto known = std::ranges::find(stored, part.name, &NamedHash::name);
+    // read_trials() checks the grid of a sweep.
+    if (known != stored.end() && *known != part && (is_base || sweep.sweep_config().has_goal()))
+      throw UserError(fmt::format(
+          "{}: was changed after the runs in {} (changed since: {}); undo the change, or run the study again",
+          is_base ? base : definition.string(), folder.string(), part.name));
+  }
+  return sweep;
+}
+
+std::string describe_edited_base(const fs::path& definition) {
+  const fs::path copy = definition.parent_path() / kStoredBaseName;
+  if (!path_exists(copy)) return {};
+  const fs::path named = base_named_in(definition);
+  if (!path_exists(named) || holds_document(named, config::parse_json_file(copy))) return {};
+  return fmt::format("{}: was changed after the runs; to repeat one of them, use the config in {}", named.string(),
+                     copy.string());
+}
+
+}  // namespace stakemine::report

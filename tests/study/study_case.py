@@ -1,0 +1,40 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs the program, which is the first argument, in a scratch folder."""
+
+import csv
+import json
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+PROGRAM = str(Path(sys.argv.pop(1)).resolve())
+
+
+class StudyCase(unittest.TestCase):
+    def setUp(self):
+        scratch = tempfile.TemporaryDirectory()
+        self.addCleanup(scratch.cleanup)
+        self.folder = Path(scratch.name) / "project"
+        self.folder.mkdir()
+
+    def call(self, *words, status=0):
+        done = subprocess.run([PROGRAM, *words], cwd=self.folder, capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, status, done.stderr)
+        return " ".join((done.stdout + done.stderr).split())
+
+    def write(self, name, content):
+        (self.folder / name).write_text(content if isinstance(content, str) else json.dumps(content))
+
+    def text(self, name):
+        return (self.folder / name).read_text()
+
+    def read(self, name):
+        return json.loads(self.text(name))
+
+    def rows(self, name):
+        return list(csv.DictReader(self.text(name).splitlines()))
+
+    def page_data(self, out):
+        return json.loads(self.text(f"{out}/report.html").partition('id="data">')[2].partition("<")[0])
