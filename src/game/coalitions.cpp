@@ -27,11 +27,13 @@ class CoalitionSearch {
   CoalitionReport run(const Candidate& best) {
     const auto size = static_cast<std::uint64_t>(shares_.size() - 1);
     const bool largest_gains = best.deviation.who == Deviators::largest && is_profitable(best);
-    if (best.any_member_gains || (largest_gains && deviation_.who == Deviators::largest_first)) {
+    if (best.any_member_gains || (largest_gains && (deviation_.who == Deviators::largest_first ||
+                                                    judge(1) == statistics::Verdict::profitable))) {
       report_.high = best.any_member_gains ? 1 / static_cast<double>(size) : shares_[1];
       report_.members = 1;
       return report_;
     }
+    report_.tests.clear();
     // Single members are judged by the table of deviations alone, so that the two cannot disagree.
     std::uint64_t losing = best.measured.gain.verdict == statistics::Verdict::not_profitable ? 1 : 0;
     std::uint64_t last = 0;

@@ -41,12 +41,13 @@ std::optional<Deviators> difference_of(const ExperimentConfig& config, std::stri
   }
   for (const experiment::MinerGroup& group : config.miners) {
     if (group.name != name) continue;
-    if (is_drawn(group.stake)) return Deviators::by_stake;
-    if (!group.work_cost.is_constant() && (is_drawn(group.work_cost) || *group.count > kMostSingleMembers))
-      return Deviators::by_cost;
     const std::initializer_list<MaybeQuantity> columns{group.stake,    group.work_cost,     group.speed,
                                                        group.latency,  group.bandwidth,     group.upload,
                                                        group.download, group.capacity.get()};
+    // The search itself tries the largest and the smallest stake, so any other difference comes first.
+    if (!group.work_cost.is_constant() && (is_drawn(group.work_cost) || *group.count > kMostSingleMembers))
+      return Deviators::by_cost;
+    if (is_drawn(group.stake) && std::ranges::none_of(columns, is_listed)) return Deviators::by_stake;
     if (std::ranges::any_of(columns, is_listed) || std::ranges::any_of(config.validators, has_recorded_weights) ||
         config.task.make()->miners_hold_data())
       return Deviators::listed;

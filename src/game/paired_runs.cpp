@@ -388,6 +388,15 @@ std::optional<RuleCosts> PairedRuns::costs(const Setting& setting, std::uint64_t
       .extra_work = statistics::mean(extra_work), .profit = statistics::mean(profit), .pay = statistics::mean(pay)};
 }
 
+std::uint64_t PairedRuns::miners_below(const Setting& setting, double stake, std::uint64_t number) {
+  const auto honest = honest_runs(setting, number, number + 1).front();
+  std::uint64_t below = 0;
+  for (const experiment::MinerGroup& group : setting.config.miners)
+    if (const auto found = honest->groups.find(group.name); found != honest->groups.end())
+      for (const double own : found->second.stake) below += own < stake ? 1 : 0;
+  return below;
+}
+
 double PairedRuns::median_stake(const Setting& setting, std::string_view group, std::uint64_t number) {
   return statistics::median(honest_runs(setting, number, number + 1).front()->groups.find(group)->second.stake);
 }

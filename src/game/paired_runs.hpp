@@ -120,6 +120,8 @@ class PairedRuns {
   [[nodiscard]] std::optional<RuleCosts> costs(const Setting& setting, std::uint64_t first, std::uint64_t last);
   /// The median stake of a group's owners in tokens, under the seed with this number. \pre the group has owners.
   [[nodiscard]] double median_stake(const Setting& setting, std::string_view group, std::uint64_t number);
+  /// The number of owners of miners with less than this stake in tokens, under the seed with this number.
+  [[nodiscard]] std::uint64_t miners_below(const Setting& setting, double stake, std::uint64_t number);
 
   /// Number of runs so far, including those of earlier processes.
   [[nodiscard]] std::uint64_t count() const { return deviating_runs_ - unfinished_runs_ + honest_runs_.size(); }

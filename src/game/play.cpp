@@ -20,7 +20,7 @@ namespace stakemine::game {
 namespace {
 
 // The journal numbers the runs in the order in which a study asks for them. Raise this number if that order changes.
-constexpr int kOrderOfRuns = 5;
+constexpr int kOrderOfRuns = 6;
 
 Honesty honesty_of(const std::vector<Candidate>& best) {
   if (std::ranges::any_of(best, is_profitable)) return Honesty::exploitable;

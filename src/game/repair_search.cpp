@@ -121,6 +121,11 @@ Verdict RepairSearch::accept_if_enough(const Value& value) {
   }
   report_.high = value;
   report_.undecided = undecided;
+  const auto below = [&](double stake) {
+    return study_.runs.miners_below(*study_.honest, stake, kFirstCertifyingSeed);
+  };
+  const double minimum = study_.rules.identity.minimum_stake;
+  report_.shut_out = below(std::max(minimum, setting->config.identity.minimum_stake)) - below(minimum);
   report_.largest_gain = found.empty() ? std::nullopt : std::optional{row_of(found.front())};
   const std::uint64_t seeds = seeds_of_costs(setting->config);
   report_.costs_before = costs_of(*study_.honest, seeds).value_or(RuleCosts{});

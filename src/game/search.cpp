@@ -44,6 +44,8 @@ class Search {
     if (task_.derives_options) add_identities();
     measure_new();
     measure_rivals();
+    widen_identities(0);
+    try_extremes();
     for (const Candidate& candidate : others_) log_search(candidate, tried_);
     std::vector<Candidate> best;
     for (const Entry& entry : entries_) {
@@ -52,6 +54,8 @@ class Search {
     }
     std::vector<Candidate> chosen = certify(task_, std::move(best), runs_, tried_);
     drop_impossible(chosen);
+    for (Candidate& one : chosen)
+      if (one.deviation.has_place() && is_profitable(one) && one.gaining.empty()) one.gaining = {one.deviation};
     report_impossible(chosen);
     return chosen;
   }
@@ -118,6 +122,8 @@ class Search {
                      .parts = parts,
                      .axes = options_[option].is_derived ? std::vector<config::AxisConfig>{} : change.axes,
                      .is_derived = options_[option].is_derived});
+    if (Deviation& added = entry.back().deviation; who == Deviators::by_stake)
+      added = for_smallest_miner(*task_.rules, added).value();
   }
 
   // A single candidate needs no search, unless it is compared with other deviations.
@@ -224,32 +230,110 @@ class Search {
     for (const auto& points : added) add(entry, best.option, points, best.deviation.who);
   }
 
+  [[nodiscard]] bool takes_identities(const Candidate& candidate) const {
+    const Option& option = options_[candidate.option];
+    return option.is_built_in && !option.is_derived && !option.attacks && option.base.empty() &&
+           changes_behavior(candidate) &&
+           std::ranges::count(task_.rules->miners, option.change.group, &experiment::MinerGroup::name) > 0;
+  }
+
+  [[nodiscard]] Option with_identities(const Candidate& candidate, std::vector<config::Value> numbers) const {
+    Option option = options_[candidate.option];
+    option.change.name += "_with_identities";
+    option.is_derived = true;
+    for (std::size_t axis = 0; axis < candidate.points.size(); ++axis) {
+      option.change.axes[axis].range.reset();
+      option.change.axes[axis].values = {candidate.points[axis].changes.front().value};
+    }
+    option.change.axes.emplace_back().pointer = "/identities";
+    option.change.axes.back().values = std::move(numbers);
+    return option;
+  }
+
+  // A built-in range of identities ends where we have chosen. It grows while its end does best without a gain.
+  void widen_identities(std::size_t first_entry) {
+    constexpr std::uint64_t kFactor = 4, kMostIdentities = 512;
+    const auto identities = [](const Candidate& one) { return identities_of(one.deviation); };
+    for (Entry& entry : std::span{entries_}.subspan(first_entry))
+      for (std::size_t known = 0; entry.size() > known && !has_gain(entry.front().deviation.group);) {
+        known = entry.size();
+        const Candidate end = *std::ranges::max_element(entry, {}, identities);
+        const std::vector<config::AxisConfig>& axes = options_[end.option].change.axes;
+        const auto is_as_good = [&](const Candidate& one) { return gain_of(one) + task_.tolerance >= gain_of(end); };
+        if (!options_[end.option].is_built_in || axes.empty() || axes.back().pointer != "/identities" ||
+            identities(end) * kFactor > kMostIdentities || std::ranges::count_if(entry, is_as_good) > 1)
+          break;
+        config::AxisConfig more;
+        more.pointer = "/identities";
+        more.values = {identities(end) * kFactor};
+        std::vector<AxisPoint> points = end.points;
+        points.back() = config::make_axis(more, place_of(end.option)).points.front();
+        add(entry, end.option, points, end.deviation.who);
+        extend_all({&entry}, kFirstPairs);
+        if (!entry.empty() && !clearly_loses(entry.back())) extend_all({&entry}, kSecondPairs);
+      }
+  }
+
+  // Whether a strategy of the group, or of this option of it, gains so clearly that others cannot change the verdict.
+  [[nodiscard]] bool has_gain(const std::string& group, std::optional<std::size_t> option = {}) const {
+    for (const Entry& entry : entries_)
+      for (const Candidate& one : entry) {
+        const statistics::Interval& interval = one.measured.gain.interval;
+        const bool is_sure = one.pairs.size() >= kSecondPairs / 2 || interval.low > interval.high / 2;
+        if (one.deviation.group == group && option.value_or(one.option) == one.option && is_profitable(one) && is_sure)
+          return true;
+      }
+    return false;
+  }
+
+  // A slash costs the smallest miner least, and less still if it splits its stake. So it tries each behaviour, alone
+  // and with identities.
+  void add_extremes_of(const Entry entry) {
+    if (entry.empty() || entry.front().deviation.who != Deviators::random || !changes_behavior(entry.front())) return;
+    const Candidate& best = *std::ranges::max_element(entry, {}, gain_of);
+    const std::string& group = best.deviation.group;
+    if (options_[best.option].attacks || (task_.goal == SearchGoal::any_gain && has_gain(group))) return;
+    const bool has_smallest = best.deviation.eligible.empty() && for_smallest_miner(*task_.rules, best.deviation);
+    if (has_smallest && !has_gain(group, best.option)) add_entry(best.option, Deviators::by_stake);
+    if (!task_.derives_options || !takes_identities(best) || has_gain(group)) return;
+    options_.push_back(with_identities(best, {4, 32}));
+    add_entry(options_.size() - 1, has_smallest ? Deviators::by_stake : Deviators::random);
+  }
+
+  // Only those that seem to gain are certified.
+  void try_extremes() {
+    const std::size_t usual = entries_.size();
+    for (std::size_t index = 0; index < usual; ++index)
+      if (!entries_[index].empty() && !entries_[index].front().is_derived) add_extremes_of(entries_[index]);
+    std::vector<Entry*> added;
+    for (Entry& entry : std::span{entries_}.subspan(usual)) added.push_back(&entry);
+    extend_all(added, kFirstPairs);
+    widen_identities(usual);
+    const auto keep_gaining = [&] {
+      const auto loses = [&](const Candidate& one) { return gain_of(one) <= task_.tolerance; };
+      for (Entry* entry : added) {
+        std::ranges::copy_if(*entry, std::back_inserter(others_), loses);
+        std::erase_if(*entry, loses);
+      }
+    };
+    keep_gaining();
+    extend_all(added, kSecondPairs);
+    keep_gaining();
+  }
+
   // Tries the best built-in behaviour of each group also under several identities.
   void add_identities() {
     std::map<std::pair<std::string, Deviators>, const Candidate*> best;
     for (const Entry& entry : entries_)
       for (const Candidate& candidate : entry) {
         const Option& option = options_[candidate.option];
-        if (!option.is_built_in || option.attacks || !option.base.empty() || !changes_behavior(candidate)) continue;
+        if (!takes_identities(candidate)) continue;
         const Candidate*& most = best[{option.change.group, candidate.deviation.who}];
         if (most == nullptr || gains_more(&candidate, most)) most = &candidate;
       }
     std::vector<std::pair<Option, Deviators>> more;
     for (const auto& [key, candidate] : best) {
-      if (std::ranges::find(task_.rules->miners, key.first, &experiment::MinerGroup::name) == task_.rules->miners.end())
-        continue;
-      Option option = options_[candidate->option];
-      option.change.name += "_with_identities";
-      option.is_derived = true;
-      for (std::size_t axis = 0; axis < candidate->points.size(); ++axis) {
-        option.change.axes[axis].range.reset();
-        option.change.axes[axis].values = {candidate->points[axis].changes.front().value};
-      }
-      config::AxisConfig identities;
-      identities.pointer = "/identities";
-      identities.values = {2, 8, 32};
-      option.change.axes.push_back(std::move(identities));
-      more.emplace_back(std::move(option), key.second);
+      more.emplace_back(with_identities(*candidate, {2, 8, 32}), key.second);
     }
     for (auto& [option, who] : more) {
       options_.push_back(std::move(option));

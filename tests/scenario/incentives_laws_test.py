@@ -238,7 +238,7 @@ class Cases(unittest.TestCase):
         text = words(play(network({"stake": listed(1, 10, 10, 10)}, [SPLIT], game={"repairs": [rule]})))
         self.assertNotIn("costs honest members nothing", text)
         self.assertIn("miners with less stake get no work", text)
-        self.assertIn("=6 It also shuts out any honest miner with less stake.", text)
+        self.assertIn("=6 It also shuts out 1 honest miner with less stake.", text)
 
     # A slash of 2 % stops the two large miners, and so a random one. Each small one still gains.
     def test_a_repair_also_stops_the_smallest_miner(self):

@@ -172,6 +172,8 @@ struct RepairReport {
   /// A strategy of which the runs cannot tell whether it gains, where no other certainly does: at `high`, or without
   /// `high` at the end of the range.
   std::optional<StrategyReport> undecided{};
+  /// The honest miners whose stake is enough now, and below the new minimum, under one seed.
+  std::uint64_t shut_out = 0;
 
   /// All changes of the config that make this repair. \pre `high` is present.
   [[nodiscard]] std::vector<config::Override> changes() const;

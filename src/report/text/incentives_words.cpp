@@ -344,7 +344,11 @@ std::string describe_limits(const game::RepairReport& repair, const game::Report
   if (causes_losses(repair))
     text +=
         "With it, honest members lose money in these rounds, so they would leave unless they earn more or for longer. ";
-  if (changes_rule(repair, "minimum_stake")) text += "It also shuts out any honest miner with less stake. ";
+  if (repair.shut_out > 0) {
+    text += fmt::format("It also shuts out {} with less stake. ", plural(repair.shut_out, "honest miner"));
+  } else if (changes_rule(repair, "minimum_stake")) {
+    text += "It also shuts out any honest miner with less stake. ";
+  }
   if (changes_rule(repair, "registration_cost"))
     text += "Registration is paid once, so an owner that stays for more rounds may gain again. ";
   return text + coalitions_after_text(repair);
@@ -374,7 +378,8 @@ std::string describe_honesty(const game::Report& report) {
       return "is not the best response: " + largest_gain_text(*most_profitable(report));
     case game::Honesty::best_response:
       return tried == 1
-                 ? fmt::format("is the best response: {} does not gain", report.deviations.front().strategy.text())
+                 ? fmt::format("is the best response of the two that were tried: {} does not gain",
+                               report.deviations.front().strategy.text())
                  : fmt::format("is the best response: none of the {} deviations that were tried gains", tried);
     case game::Honesty::undecided:
       break;
@@ -480,6 +485,7 @@ std::vector<const game::RepairReport*> advised_repairs(const game::Report& repor
     const game::RuleCosts& costs = repair->costs_after;
     return std::tuple{-std::ssize(repair->against),
                       causes_losses(*repair),
+                      repair->shut_out,
                       smallest_coalition(repair->coalitions) != nullptr,
                       std::max(costs.pay, repair->costs_before.pay),
                       costs.extra_work,
