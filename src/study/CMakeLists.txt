@@ -5,4 +5,5 @@ stakemine_module(NAME study
           design_search.cpp levelling.cpp relief_search.cpp
           old_formats.cpp plan.cpp
           design_guide.cpp design_runs.cpp design_space.cpp goal.cpp sizing_search.cpp surrogate.cpp sweep_goal.cpp
+          useful_work.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

@@ -77,15 +77,30 @@ double ChangeJudge::gain(const Candidates& change) {
   if (changes_design(change) && lost_quality(base_, *after) > kSameQuality) return 0;
   const bool moves_time_limit = std::ranges::any_of(
       change, [](const Candidate& candidate) { return candidate.kind() == config::Relief::Kind::shortens; });
-  const bool keeps_work =
-      moves_time_limit ? keeps_everything(base_, *after) : after->work >= (kLeastWorkKept - kWorkRounding) * base_.work;
+  const bool keeps_work = moves_time_limit ? keeps_everything(base_, *after)
+                                           : after->work * after->committed_share >=
+                                                 (kLeastWorkKept - kWorkRounding) * base_.work * base_.committed_share;
   return keeps_work ? times_as_fast(base_, *after) : 0;
 }
 
+// The search has chosen the change for its gain under the first seed, so that one is left out.
 std::optional<SpeedFactor> ChangeJudge::factor(const Candidates& change) {
+  constexpr std::uint64_t kSeedsInDoubt = 12;
   if (is_stalled()) return std::nullopt;
+  if (seeds_ == 1) return mean_factor(change, 0, 0);
+  const std::optional<SpeedFactor> found = mean_factor(change, 1, std::max<std::uint64_t>(2, seeds_ - 1));
+  const bool is_in_doubt = found && found->value >= kLeastGain && found->interval && found->interval->low <= 1;
+  return is_in_doubt && seeds_ <= kSeedsInDoubt ? mean_factor(change, 1, kSeedsInDoubt) : found;
+}
+
+bool ChangeJudge::gains_surely(const Candidates& change) {
+  const std::optional<SpeedFactor> found = factor(change);
+  return !found || (found->interval ? found->interval->low : found->value) > 1;
+}
+
+std::optional<SpeedFactor> ChangeJudge::mean_factor(const Candidates& change, std::uint64_t first, std::uint64_t last) {
   std::vector<double> factors;
-  for (std::uint64_t seed = 0; seed < seeds_; ++seed) {
+  for (std::uint64_t seed = first; seed <= last; ++seed) {
     const std::optional<Probe> before = run({}, seed), after = before ? run(change, seed) : std::nullopt;
     if (!before || !after || before->work <= 0 || after->work <= 0) continue;
     if (const double times = times_as_fast(*before, *after); times > 0) factors.push_back(times);

@@ -21,8 +21,11 @@ class ChangeJudge {
 
   /// Returns the factor that the change gains under the first seed; 0 if it must not be advised.
   [[nodiscard]] double gain(const Candidates& change);
-  /// The same over all seeds; absent if no run has a result, or if the network is stalled.
+  /// The same over the other seeds, if there are any; absent if no run has a result, or if the network is stalled.
   [[nodiscard]] std::optional<SpeedFactor> factor(const Candidates& change);
+  /// False if the interval of that factor includes no gain.
+  [[nodiscard]] bool gains_surely(const Candidates& change);
+  [[nodiscard]] const Probe& base() const { return base_; }
   /// Whether the change loses few enough shards under every seed, and learns as well as before in their mean.
   [[nodiscard]] bool holds_under_all_seeds(const Candidates& change);
   /// The share of the shards that the changed network loses under the first seed.
@@ -36,6 +39,8 @@ class ChangeJudge {
   [[nodiscard]] Remedy remedy(const Candidates& change, const Candidates& complete);
 
  private:
+  [[nodiscard]] std::optional<SpeedFactor> mean_factor(const Candidates& change, std::uint64_t first,
+                                                       std::uint64_t last);
   [[nodiscard]] std::optional<Probe> run(const Candidates& change, std::uint64_t seed);
   [[nodiscard]] bool loses_nothing(const Candidate& time_limit, std::uint64_t seed);
   [[nodiscard]] std::optional<Candidate> ending_the_loss(Candidate time_limit);

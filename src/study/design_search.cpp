@@ -30,6 +30,7 @@ class DesignSearch {
     add_settings();
     add_servers();
     add_tree();
+    add_wait();
     add_compression();
     add_quorum();
   }
@@ -37,11 +38,13 @@ class DesignSearch {
   std::vector<Change> run() {
     std::vector<Change> found;
     std::size_t best = 0, best_option = 0;
+    // Of two changes that gain about the same, the one that loses less is combined with others.
+    const auto merit = [&](const Change& one) { return one.gain * (1 - judge_.lost_share(one.moderate)); };
     for (std::size_t index = 0; index < options_.size(); ++index) {
       const std::optional<Change> alone = try_alone(options_[index]);
       if (!alone) continue;
       found.push_back(*alone);
-      if (found.size() > 1 && alone->gain <= found[best].gain) continue;
+      if (found.size() > 1 && merit(*alone) <= merit(found[best])) continue;
       best = found.size() - 1;
       best_option = index;
     }
@@ -110,6 +113,24 @@ class DesignSearch {
         option.variants.push_back(with_addition(type, {balanced(number, config_.miner_count(), twelfths)}));
       }
     if (!option.variants.empty()) options_.push_back(std::move(option));
+  }
+
+  // Without a wait, one lost message holds back all updates of its aggregator until the deadline.
+  void add_wait() {
+    static const config::FieldOptions kWait{.dimension = config::Dimension::duration,
+                                            .relief = config::shortens("time limits")};
+    const Candidate wait{.path = {"exchange", "wait"}, .field = &kWait, .current = judge_.base().round_s.value_or(0)};
+    if (!config_.exchange.is_tree() || judge_.base().lost_share == 0 || judge_.is_stalled() || wait.current <= 0 ||
+        std::ranges::count(candidates_of(config_), wait.path, &Candidate::path) > 0)
+      return;
+    // Shorter waits are faster until they lose work, so the longest is the mildest.
+    constexpr int kSteps = 16;
+    DesignOption option;
+    for (int step = 0; step < kSteps; ++step) {
+      option.variants.push_back({wait});
+      option.variants.back().front().target = round_number(step_at_most(wait.current) - step);
+    }
+    options_.push_back(std::move(option));
   }
 
   void add_compression() {

@@ -21,7 +21,7 @@ bool Requirement::is_upper_limit() const {
 }
 
 bool Requirement::holds(double value) const {
-  return is_implied ? experiment::judge_loss(value) != experiment::Loss::excessive : condition.holds(value);
+  return condition.holds(value);
 }
 
 double Requirement::distance(double value) const {
@@ -53,15 +53,6 @@ double Goal::gain(double value, double other) const {
   return (direction == PlanGoal::least ? other - value : value - other) / std::abs(other == 0 ? value : other);
 }
 
-bool needs_loss_rule(std::span<const config::Condition> conditions, std::string_view objective) {
-  bool gains = experiment::gains_from_loss(objective);
-  for (const config::Condition& condition : conditions) {
-    if (condition.figure == "lost_share" && config::is_upper_limit(condition)) return false;
-    gains = gains || experiment::gains_from_loss(condition.figure);
-  }
-  return gains;
-}
-
 bool DesignRun::has_worked() const {
   using enum experiment::Outcome;
   return failure.empty() && outcome != no_updates && outcome != diverged && outcome != cut_short;
@@ -82,17 +73,32 @@ std::optional<double> Design::mean(std::size_t metric) const {
   return are_equal ? first : sum / static_cast<double>(runs.size());
 }
 
+double Design::mean_work(const WorkMeasure& measure) const {
+  double sum = 0;
+  for (const DesignRun& run : runs) {
+    const std::optional<RunWork> work = work_in(run.values);
+    sum += work ? measure.of(*work) : 1 - run.lost_share;
+  }
+  return sum / static_cast<double>(runs.size());
+}
+
+void find_most_work(Goal& goal, std::span<const Design> designs) {
+  for (const Requirement& requirement : goal.requirements)
+    for (const Design& design : designs)
+      if (requirement.work && design.has_all_seeds && criteria_of(goal, design))
+        *requirement.most_work = std::max(*requirement.most_work, design.mean_work(*requirement.work));
+}
+
 std::optional<Criteria> criteria_of(const Goal& goal, const Design& design) {
   const std::optional<double> objective = design.mean(goal.objective.metric);
   if (!objective || !std::ranges::all_of(design.runs, &DesignRun::has_worked)) return std::nullopt;
   Criteria criteria{*objective};
   for (const Requirement& requirement : goal.requirements) {
-    const std::optional<double> mean = design.mean(requirement.figure.metric);
+    const std::optional<double> mean = requirement.work
+                                           ? shortfall_of(design.mean_work(*requirement.work), *requirement.most_work)
+                                           : design.mean(requirement.figure.metric);
     if (!mean) return std::nullopt;
     criteria.push_back(*mean);
-    if (!requirement.is_implied) continue;
-    for (const DesignRun& run : design.runs)
-      criteria.back() = std::max(criteria.back(), run.values[requirement.figure.metric].value_or(0));
   }
   return criteria;
 }

@@ -8,9 +8,12 @@
 #include "stakemine/experiment/judgement.hpp"
 #include "stakemine/study/plan.hpp"
 
+#include "study/useful_work.hpp"
+
 #include <compare>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -28,8 +31,10 @@ struct Requirement {
   GoalFigure figure{};
   std::string text{};  ///< as in the file
   config::Condition condition{};
-  /// The rule for lost shards (experiment::judge_loss()), which holds for each run. Others hold for the mean.
-  bool is_implied = false;
+  bool is_implied = false;  ///< the user has not written it
+  /// If present, the figure is the share by which a design does less of this work than `most_work`.
+  std::optional<WorkMeasure> work{};
+  std::shared_ptr<double> most_work{};  ///< all variants of a goal share it
 
   [[nodiscard]] bool is_upper_limit() const;
   [[nodiscard]] bool holds(double value) const;
@@ -53,15 +58,13 @@ struct Goal {
 /// The answer says what a limit costs that is this much looser or tighter.
 inline constexpr double kLimitStep = 0.1;
 
-/// Whether runs that lose too much must be set aside: a figure gains from losses, and no condition limits them.
-[[nodiscard]] bool needs_loss_rule(std::span<const config::Condition> conditions, std::string_view objective);
-
 struct DesignRun {
   std::uint64_t seed = 0;
   std::string failure{};  ///< empty if the run has a result
   experiment::Outcome outcome = experiment::Outcome::completed;
   std::vector<std::optional<double>> values{};  ///< begins with the sweep's metrics
   std::uint64_t row = 0;                        ///< in the study's table, from 0
+  double lost_share = 0;                        ///< stands in for the useful work that older journals lack
 
   /// Whether it finished its rounds with updates, and did not diverge.
   [[nodiscard]] bool has_worked() const;
@@ -77,7 +80,11 @@ struct Design {
 
   /// Absent without runs, or if one of them has no finite value.
   [[nodiscard]] std::optional<double> mean(std::size_t metric) const;
+  [[nodiscard]] double mean_work(const WorkMeasure& measure) const;
 };
+
+/// Sets Requirement::most_work from the designs that have a result under all seeds.
+void find_most_work(Goal& goal, std::span<const Design> designs);
 
 /// The objective, followed by the figure of each requirement.
 using Criteria = std::vector<double>;

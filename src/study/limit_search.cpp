@@ -14,6 +14,7 @@
 #include <array>
 #include <functional>
 #include <limits>
+#include <set>
 
 namespace stakemine::study {
 namespace {
@@ -78,14 +79,39 @@ class SizeSearch {
     return std::ranges::any_of(advice_, [&](const Change& change) { return gains_clearly(change); });
   }
 
+  // Halving can leave a field without an effect, and moderate values can take the effect of another away.
+  void drop_idle_fields(Change& change) {
+    constexpr std::size_t kMostFields = 6;
+    constexpr double kKept = 0.99;
+    if (change.gain < kLeastGain) return;
+    const double wanted = std::max(kLeastGain, kKept * change.gain);
+    const auto try_without = [&](const auto& is_dropped) {
+      Candidates fewer = change.moderate;
+      if (std::erase_if(fewer, is_dropped) == 0 || fewer.empty() || judge_.gain(fewer) < wanted) return;
+      std::erase_if(change.complete, is_dropped);
+      if (change.complete.empty()) change = {.complete = fewer, .moderate = {}, .kind = change.kind};
+      if (change.kind == AdviceKind::purchase) change.kind = advice_kind_of(fewer);
+      change.gain = judge_.gain(fewer);
+      change.moderate = std::move(fewer);
+    };
+    const Candidates all = change.moderate;
+    std::set<std::string_view> limits;
+    for (const Candidate& field : all) limits.insert(field.limit());
+    for (const std::string_view limit : limits) try_without([&](const Candidate& one) { return one.limit() == limit; });
+    if (change.moderate.size() > kMostFields) return;
+    for (const Candidate& field : all) try_without([&](const Candidate& one) { return one.path == field.path; });
+  }
+
   // Keeps the best few of each kind.
   void advise(std::vector<Change> changes) {
     constexpr std::ptrdiff_t kMostOfAKind = 4;
     std::ranges::stable_sort(changes, std::greater<>{}, &Change::gain);
     for (Change& change : changes) {
+      drop_idle_fields(change);
       const auto is_repeated = [&](const Change& earlier) { return adds_nothing_to(change, earlier); };
       if (change.gain >= kLeastGain && std::ranges::count(advice_, change.kind, &Change::kind) < kMostOfAKind &&
-          std::ranges::none_of(advice_, is_repeated) && judge_.holds_under_all_seeds(change.moderate))
+          std::ranges::none_of(advice_, is_repeated) && judge_.holds_under_all_seeds(change.moderate) &&
+          judge_.gains_surely(change.moderate))
         advice_.push_back(std::move(change));
     }
   }
@@ -137,6 +163,18 @@ class SizeSearch {
   std::vector<Change> advice_;
 };
 
+void measure_advice(const std::vector<config::Override>& set, std::uint64_t seeds, Probes& probes, SizeLimits& size) {
+  double time_s = 0, work = 0;
+  for (std::uint64_t seed = 0; seed < seeds; ++seed) {
+    const std::optional<Probe> probe = probes.run(size.nodes, seed, set);
+    if (!probe || !probe->round_s) return;
+    time_s += *probe->round_s;
+    work += *probe->round_s * probe->speed_up.value_or(0);
+  }
+  size.advised_round_s = time_s / static_cast<double>(seeds);
+  if (work > 0) size.advised_speed_up = work / time_s;
+}
+
 LimitSearch search_all_sizes(const ScaleStudy& study, std::span<const TrialRecord> records,
                              const Probes::Simulator* simulator) {
   Probes probes{study, records, simulator};
@@ -151,11 +189,14 @@ LimitSearch search_all_sizes(const ScaleStudy& study, std::span<const TrialRecor
     if (!base) continue;
     found.outcome = base->outcome;
     found.lost_share = base->lost_share;
+    found.is_decided_by_start = base->is_decided_by_start;
     // No change of the timing mends a training that diverges.
     if (base->outcome == experiment::Outcome::diverged) continue;
     const experiment::ExperimentConfig config = base_of_size(study, *nodes);
     ChangeJudge judge{probes, *nodes, *base, is_largest ? study.repetitions(*nodes) : 1};
     SizeSearch{config, judge}.run(is_largest, found);
+    if (const std::vector<Remedy>& advised = search.sizes.front().remedies; !advised.empty())
+      measure_advice(advised.front().set, study.repetitions(*nodes), probes, found);
     found.is_complete = probes.missing() == missing_before;
   }
   return search;

@@ -103,10 +103,28 @@ std::vector<Limit> limits_of(const ExperimentConfig& config) {
   return limits;
 }
 
+std::vector<config::Override> changes_without(Limit limit, const ExperimentConfig& config) {
+  if (limit != Limit::speed) return overrides_of(of_limit(candidates_of(config), name_of(limit)));
+  ExperimentConfig equal = config;
+  give_equal_speeds(equal);
+  std::vector<config::Override> changes;
+  for (std::size_t index = 0; index < config.miners.size(); ++index) {
+    const MinerGroup& group = config.miners[index];
+    const auto set = [&](const char* key, config::Value value) {
+      changes.push_back({{"miners", std::to_string(index), key}, std::move(value)});
+    };
+    set("speed", equal.miners[index].speed.constant());
+    if (group.cores != 1) set("cores", 1);
+    if (group.background != 0) set("background", 0);
+    if (!group.slowdown.make()->keeps_speed()) set("slowdown", "none");
+  }
+  return changes;
+}
+
 void lift(Limit limit, ExperimentConfig& config) {
   // Every other limit is lifted by its relief. This one also slows down the miners that are faster than the median.
   if (limit == Limit::speed) return give_equal_speeds(config);
-  config = with_overrides(config, overrides_of(of_limit(candidates_of(config), name_of(limit))));
+  config = with_overrides(config, changes_without(limit, config));
 }
 
 }  // namespace stakemine::study

@@ -7,6 +7,7 @@
 #include "stakemine/core/digest.hpp"
 #include "stakemine/study/journal.hpp"
 
+#include "config/upper_limit.hpp"
 #include "config/value_like.hpp"
 #include "study/goal.hpp"
 #include "study/search_trials.hpp"
@@ -84,11 +85,22 @@ class PlanSearch {
   PlanSearch(const PlanConfig& plan, const config::Condition& condition, std::span<const TrialRecord> records)
       : plan_(plan), condition_(condition), conditions_(plan.further_conditions) {
     conditions_.insert(conditions_.begin(), condition);
+    std::vector<JudgedFigure> figures;
+    figures.reserve(conditions_.size());
+    for (const config::Condition& one : conditions_)
+      figures.push_back({one.figure, figures.size(), config::is_upper_limit(one)});
+    for (WorkMeasure& measure : implied_measures(figures, ProblemSize::varies))
+      most_work_.emplace_back(std::move(measure), 0);
+    result_.compares_work = !most_work_.empty();
     for (const TrialRecord& record : records) records_[record.trial] = &record;
   }
 
   PlanResult follow() && {
     for (const config::Value& value : first_values(plan_)) attempt(value);
+    for (auto& [measure, most] : most_work_)
+      for (const PlanAttempt& one : result_.attempts)
+        if (one.mean) most = std::max(most, further_figures_of(one).mean_work(measure));
+    for (PlanAttempt& one : result_.attempts) judge(one);
     if (!result_.wanted.empty()) return std::move(result_);
     const std::vector<PlanAttempt>& first = result_.attempts;
     result_.monotonic = !rises_and_falls(first);
@@ -101,17 +113,48 @@ class PlanSearch {
     } else {
       bisect(*success, *std::prev(success));
     }
+    if (result_.meets && result_.wanted.empty()) check(*result_.meets);
     return std::move(result_);
   }
 
  private:
-  // Adds the attempt with this value. Returns false if a run is missing.
-  bool attempt(const config::Value& value) {
+  [[nodiscard]] static Design further_figures_of(const PlanAttempt& one) {
+    Design further;
+    for (const PlanRun& run : one.runs)
+      further.runs.push_back({.values = run.further_figures, .lost_share = run.lost_share});
+    return further;
+  }
+
+  void judge(PlanAttempt& one) const {
+    one.loses_too_much =
+        one.mean && std::ranges::any_of(most_work_, [&](const auto& most) {
+          return shortfall_of(further_figures_of(one).mean_work(most.first), most.second) > kToleratedShortfall;
+        });
+    one.meets = misses_of(one) == 0;
+  }
+
+  // New seeds tell nothing if all seeds agree. The runs of releases without this check have no useful work.
+  void check(const PlanAttempt& answer) {
+    const PlanRun& first = answer.runs.front();
+    const auto agrees = [&](const PlanRun& run) {
+      return run.figure == first.figure && run.further_figures == first.further_figures;
+    };
+    if (!work_in(first.further_figures) || (plan_.seeds > 1 && std::ranges::all_of(answer.runs, agrees))) return;
+    if (attempt(answer.value, plan_.seeds)) {
+      result_.check = std::move(result_.attempts.back());
+      result_.attempts.pop_back();
+    } else {
+      result_.outcome = PlanOutcome::unfinished;
+    }
+  }
+
+  // Adds the attempt with this value, from the repetition `begin` on. Returns false if a run is missing.
+  bool attempt(const config::Value& value, std::uint64_t begin = 0) {
     PlanAttempt made;
     made.value = value;
     made.number = config::number_in_base_unit(value);
     std::vector<EarlyPlanRun> known;
-    for (std::uint64_t repetition = 0; repetition < plan_.seeds; ++repetition)
+    for (std::uint64_t repetition = begin; repetition < begin + plan_.seeds; ++repetition)
       if (const auto found = records_.find(plan_trial_number(value, repetition)); found != records_.end())
         known.push_back({.number = made.number, .repetition = repetition, .run = plan_run_of(*found->second)});
     if (known.size() < plan_.seeds) {
@@ -128,12 +171,9 @@ class PlanSearch {
     const std::optional<double> first = made.runs.front().figure;
     const bool are_equal = std::ranges::count(made.runs, first, &PlanRun::figure) == std::ssize(made.runs);
     if (!std::isnan(sum)) made.mean = are_equal ? first : sum / static_cast<double>(plan_.seeds);
-    Design further;
-    for (const PlanRun& run : made.runs) further.runs.push_back({.values = run.further_figures});
+    const Design further = further_figures_of(made);
     for (std::size_t i = 0; i < plan_.further_conditions.size(); ++i) made.further_means.push_back(further.mean(i));
-    made.loses_too_much =
-        needs_loss_rule(conditions_, "") && experiment::judge_loss(made.lost_share()) == experiment::Loss::excessive;
-    made.meets = misses_of(made) == 0;
+    judge(made);
     result_.attempts.push_back(std::move(made));
     return true;
   }
@@ -221,6 +261,7 @@ class PlanSearch {
   const config::Condition& condition_;
   std::vector<config::Condition> conditions_;  // this one and the further ones
   std::map<std::uint64_t, const TrialRecord*> records_;
+  std::vector<std::pair<WorkMeasure, double>> most_work_;
   PlanResult result_;
 };
 
@@ -228,12 +269,12 @@ class PlanSearch {
 class PlanRuns final : public Study {
  public:
   PlanRuns(const PlanConfig& plan, const PlanSubject& subject, std::vector<config::Value> values,
-           std::span<const TrialRecord> records)
+           std::span<const TrialRecord> records, std::uint64_t begin = 0)
       : subject_(subject), values_(std::move(values)) {
     std::set<std::uint64_t> known;
     for (const TrialRecord& record : records) known.insert(record.trial);
     for (std::uint64_t cell = 0; cell < values_.size(); ++cell)
-      for (std::uint64_t repetition = 0; repetition < plan.seeds; ++repetition)
+      for (std::uint64_t repetition = begin; repetition < begin + plan.seeds; ++repetition)
         if (!known.contains(plan_trial_number(values_[cell], repetition)))
           trials_.push_back({.cell = cell, .repetition = repetition, .seed = plan.first_seed + repetition});
   }
@@ -363,7 +404,8 @@ PlanResult run_plan(const PlanConfig& plan, const config::Condition& condition, 
   recorded.observer = &recorder;
   PlanResult result = follow_plan(plan, condition, recorder.records());
   for (bool goes_on = true; goes_on && !result.wanted.empty();) {
-    const PlanRuns runs{plan, subject, result.wanted, recorder.records()};
+    const bool is_check = result.meets && config::number_in_base_unit(result.wanted.front()) == result.meets->number;
+    const PlanRuns runs{plan, subject, result.wanted, recorder.records(), is_check ? plan.seeds : 0};
     recorder.watch(runs);
     Journal own = Journal::in_memory();
     goes_on = run_study(runs, estimate_cells(runs), own, recorded);

@@ -9,6 +9,7 @@
 #include "experiment/summary/lost_work.hpp"
 #include "study/candidates.hpp"
 #include "study/search_trials.hpp"
+#include "study/useful_work.hpp"
 
 #include <algorithm>
 #include <numeric>
@@ -29,6 +30,8 @@ enum ProbeValue : std::size_t {
   kProbeCost,
   kProbeMeasure,
   kProbeQuality,
+  kProbeStart,
+  kProbeUseful,
   kProbeEnd
 };
 
@@ -53,7 +56,9 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
                .round_s = values[kProbeRound],
                .cost = values[kProbeCost],
                .measure = stored_measure(value(kProbeMeasure)),
-               .quality = values[kProbeQuality]};
+               .quality = values[kProbeQuality],
+               .is_decided_by_start = values[kProbeStart] == 1.0,
+               .committed_share = values[kProbeUseful].value_or(1)};
 }
 
 // One run, with the measures of a scaling study.
@@ -101,6 +106,8 @@ void append_probe_values(const experiment::RunResult& result, const ScaleOptions
   if (options.cost) values[kProbeCost] = options.cost(summary);
   values[kProbeMeasure] = static_cast<int>(judgement.measure);
   values[kProbeQuality] = judgement.value;
+  values[kProbeStart] = is_decided_by_start(result) ? 1 : 0;
+  if (shards > 0) values[kProbeUseful] = summary.useful_shards.value_or(shards) / shards;
 }
 
 bool has_probe_values(const TrialRecord& record) {

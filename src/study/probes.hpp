@@ -24,6 +24,8 @@ struct Probe {
   std::optional<double> round_s{}, cost{};
   experiment::Measure measure = experiment::Measure::time;
   std::optional<double> quality{};  ///< the value of the measure
+  bool is_decided_by_start = false;
+  double committed_share = 1;  ///< of `work`
 };
 
 /// The values that a trial stores for the search, behind those of ScaleMeasure.

@@ -95,7 +95,7 @@ std::vector<LimitGain> ReliefSearch::measure_limits() {
   for (const Candidates& limit : limits_) {
     const std::string_view name = limit.front().limit();
     if (std::ranges::any_of(released, [&](Limit other) { return name_of(other) == name; })) continue;
-    if (const auto factor = judge_.factor(limit)) gains.push_back({std::string{name}, *factor});
+    if (const auto factor = judge_.factor(limit)) gains.push_back({std::string{name}, *factor, overrides_of(limit)});
   }
   return gains;
 }

@@ -213,7 +213,12 @@ std::vector<Gain> gains_without_limits(const ScaleStudy& study, std::span<const 
     constexpr auto kPlace = static_cast<std::size_t>(ScaleMeasure::round_time_s);
     return record.failure.empty() && record.values.size() > kPlace ? record.values[kPlace].value_or(0) : 0.0;
   };
-  std::map<std::uint64_t, double> usual_s;  // by repetition
+  // Under a deadline, a limit costs work instead of time.
+  const auto work_flop = [](const TrialRecord& record) {
+    constexpr auto kWorkPlace = static_cast<std::size_t>(ScaleMeasure::work_flop);
+    return record.values.size() > kWorkPlace ? record.values[kWorkPlace].value_or(0) : 0.0;
+  };
+  std::map<std::uint64_t, double> usual_s, usual_flop;  // by repetition
   std::map<Limit, std::vector<double>> factors;
   for (const TrialRecord& record : records) {
     if (record.trial >= study.trial_count()) continue;
@@ -223,8 +228,10 @@ std::vector<Gain> gains_without_limits(const ScaleStudy& study, std::span<const 
     if (cell.nodes != study.sizes().back() || time_s <= 0) continue;
     if (!cell.without) {
       usual_s[trial.repetition] = time_s;
+      usual_flop[trial.repetition] = work_flop(record);
     } else if (const auto usual = usual_s.find(trial.repetition); usual != usual_s.end()) {
-      factors[*cell.without].push_back(usual->second / time_s);
+      const double before = usual_flop[trial.repetition], after = work_flop(record);
+      factors[*cell.without].push_back(usual->second / time_s * (before > 0 && after > 0 ? after / before : 1));
     }
   }
   std::vector<Gain> gains;

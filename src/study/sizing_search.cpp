@@ -113,8 +113,33 @@ class SizingSearch {
     return points_.size() > before;
   }
 
-  // Gives all seeds to each design that may be better than the best one that has them, the most likely first.
+  // All designs are compared with the one that does most work, so it needs all seeds. The first seed chooses it.
+  void measure_most_work() {
+    constexpr double kLeastLead = 1.01;
+    for (const Requirement& requirement : goal_.requirements) {
+      if (!requirement.work || result_.designs.empty()) continue;
+      const auto first_work = [&, &measure = *requirement.work](const Design& design) {
+        if (!criteria_of(goal_, design)) return 0.0;
+        return Design{.runs = {design.runs.front()}}.mean_work(measure) * (design.has_all_seeds ? kLeastLead : 1);
+      };
+      Design& most = *std::ranges::max_element(result_.designs, {}, first_work);
+      if (most.has_all_seeds || first_work(most) == 0) continue;
+      fill({{.design = &most, .first = 1, .count = seeds_ - 1}});
+      most.has_all_seeds = true;
+    }
+    find_most_work(goal_, result_.designs);
+  }
+
+  // The measure of work stays once a design is chosen.
   void confirm(const Goal& goal) {
+    confirm_likely_designs(goal);
+    if (result_.chosen) return;
+    measure_most_work();
+    confirm_likely_designs(goal);
+  }
+
+  // Gives all seeds to each design that may be better than the best one that has them, the most likely first.
+  void confirm_likely_designs(const Goal& goal) {
     constexpr double kDeviations = 2;
     while (seeds_ > 1) {
       const SeedCorrection correction{goal_, result_.designs};
@@ -248,12 +273,28 @@ class SizingSearch {
     }
   }
 
+  // The models are rough away from the best design. Another limit is often met by moving one range about as far.
+  void try_nearby_designs(const std::vector<Goal>& goals) {
+    const std::optional<std::size_t> leader = best(goal_);
+    if (!leader || goals.empty()) return;
+    std::vector<DesignPoint> points;
+    for (std::size_t axis = 0; axis < space_.axes().size(); ++axis)
+      for (const double share : {-1.5 * kLimitStep, -kLimitStep, kLimitStep, 1.5 * kLimitStep})
+        if (const SearchAxis& range = space_.axes()[axis]; range.is_range())
+          points.emplace_back(points_[*leader])[axis] =
+              range.value_at(range.position(points_[*leader][axis] * (1 + share)));
+    try_points(points);
+    for (const Goal& goal : goals) confirm(goal);
+    confirm(goal_);
+  }
+
   void try_other_limits() {
     std::vector<Goal> goals;
     for (std::size_t i = 0; i < goal_.requirements.size(); ++i)
       for (const double share : {kLimitStep, -kLimitStep})
         if (!goal_.requirements[i].is_implied) goals.push_back(goal_.loosened(i, share));
     search_briefly(goals);
+    try_nearby_designs(goals);
   }
 
   // The goal whose limits leave room for the difference that a failed check has shown. Absent if a run of it failed.
@@ -263,8 +304,8 @@ class SizingSearch {
     if (!fresh || !searched) return std::nullopt;
     for (const std::size_t i : missed_requirements(goal_, *fresh)) {
       const Requirement& requirement = goal_.requirements[i];
-      const double room =
-          std::abs((*fresh)[i + 1] - (*searched)[i + 1]) + error_of_mean(failed.design, requirement.figure.metric);
+      const double room = std::abs((*fresh)[i + 1] - (*searched)[i + 1]) +
+                          (requirement.work ? 0 : error_of_mean(failed.design, requirement.figure.metric));
       goal = goal.with_limit(i, requirement.condition.limit + (requirement.is_upper_limit() ? -room : room));
     }
     return goal;

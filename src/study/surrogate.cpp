@@ -71,6 +71,10 @@ void Surrogate::fit(std::vector<Position> positions, std::vector<double> values)
   values_ = std::move(values);
   mean_ = std::accumulate(values_.begin(), values_.end(), 0.0) / static_cast<double>(values_.size());
   double best = factorise();
+  // A few more observations hardly move the lengths, and trying others takes most of the time of a large search.
+  constexpr std::size_t kFewObservations = 80;
+  if (values_.size() > kFewObservations && 4 * values_.size() < 5 * tuned_with_) return;
+  tuned_with_ = values_.size();
   const auto improve = [&](double& parameter, double step, double least, double most) {
     const double before = parameter;
     for (const double tried : {before * step, before / step}) {

@@ -41,6 +41,7 @@ class Surrogate {
   std::vector<Position> positions_;
   std::vector<double> values_;
   double mean_ = 0, variance_ = 0;
+  std::size_t tuned_with_ = 0;               // so many observations
   std::vector<std::vector<double>> factor_;  // the rows of the Cholesky factor L
   std::vector<double> residuals_;            // L⁻¹ (values − mean)
 };

@@ -59,8 +59,12 @@ Sweep::Sweep(SweepConfig config, config::Value base, CellMaker make_cell)
     if (!names.insert(axes_.back().name).second)
       throw UserError(fmt::format("{}/name: another axis also has the name \"{}\"; names must be unique", place,
                                   axes_.back().name));
+    // A plan never runs its grid, and must only be able to number the cells. SweepJob refuses to run it.
+    constexpr std::uint64_t kMostNumberedCells = 1'000'000'000'000'000;
+    if (cell_count_ > kMostNumberedCells / axes_.back().points.size())
+      throw UserError(fmt::format("{}: the grid has more than 10^15 cells; lower the \"count\" of its ranges", place));
     cell_count_ *= axes_.back().points.size();
-    if (cell_count_ * config_.repetitions > kMostTrials)
+    if (!config_.has_goal() && cell_count_ * config_.repetitions > kMostTrials)
       throw UserError(
           fmt::format("{}: the grid has more than {} runs; expected fewer values or repetitions", place, kMostTrials));
   }

@@ -179,7 +179,7 @@ class Losses(Commands):
     def test_a_sweep_chooses_the_shortest_deadline_that_loses_little(self):
         self.deadlines()
         self.assertRegex(self.answer, r"^Choose `deadline 2.6 s`: time of a round .* of the shards lost\)")
-        self.assertIn("`deadline 1.2 s` lost", self.answer)
+        self.assertIn("`deadline 1.2 s` did", self.answer)
         self.assertIn("shards lost", self.text.split("to baseline")[1].splitlines()[0])
         self.assertRegex(self.findings_of("card")[-1], "^2 of 4")
 
@@ -344,7 +344,7 @@ class Averages(Commands):
     def test_miners_do_not_seem_busy_because_their_work_is_lost(self):
         axis = {"pointer": "/protocol/quorum", "values": [0.3, 0.95]}
         self.sweep(HOMES, {"axes": [axis], "repetitions": 2, "metrics": ["compute_utilisation"]})
-        self.assertRegex(self.answer, "^Choose `quorum 0.95`.* `quorum 0.3` lost 70.0 % of the shards")
+        self.assertRegex(self.answer, "^Choose `quorum 0.95`.* `quorum 0.3` did 68.4 % less useful work")
 
     def test_equal_cells_of_a_shipped_base_are_called_equal(self):
         axis = {"pointer": "/network/hub/bandwidth", "values": [1e9, 2e9]}

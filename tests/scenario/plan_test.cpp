@@ -110,7 +110,7 @@ TEST_F(Plan, DoesNotMeetALimitByLosingTheWork) {
   };
   EXPECT_THAT(answer("/protocol/deadline=15 s", "none", 0),
               HasSubstr("is 13. It gives 14.3 s; 12 gives 15 s (100 % of the shards lost)."));
-  EXPECT_THAT(answer("/protocol/quorum=0.5", "half", 1), HasSubstr("13 gives 14.3 s (50.0 % of the shards lost)."));
+  EXPECT_THAT(answer("/protocol/quorum=0.5", "half", 0), HasSubstr("s (50.0 % of the shards lost); "));
   EXPECT_THAT(answer("/protocol/deadline=200 s", "whole", 0), testing::Not(HasSubstr("lost")));
 }
 

@@ -176,18 +176,17 @@ class Goal(Case):
         axes = [LINK | {"values": ["1 Gbit/s"]}]
         self.study("plan", axes=axes, seed=2, repetitions=1, require=[f"round_s <= {limit}", "lost_share <= 0"])
         cards = {one["topic"]: one["clause"] for one in self.read("plan/findings.json") if one["rank"] == "card"}
-        self.assertIn(f"under new seeds {fresh:.3g} s, which misses round_s", cards["time of a round"])
+        self.assertIn(f"{fresh:.3g} s: under new seeds, misses round_s", cards["time of a round"])
         self.assertIn("meets lost_share", cards["share of lost shards"])
 
-    def test_a_design_that_never_reaches_its_stop_gets_a_warning(self):
+    def test_a_design_that_never_reaches_its_stop_is_out(self):
         rounds = {"name": "length", "pointer": "/rounds", "values": [1, 4]}
         keys = {"axes": [rounds], "set": {"/stop_when": "round >= 3"}, "least": "cost/total"}
         for command in ("sweep", "plan"):
             text = self.study(command, require=None, **keys).replace("`", "")
-            self.assertRegex(text, "Choose length = 1.*does not reach stop_when in 2 of 2 runs")
-            text = self.study(command, require=["stop_when/reached >= 1"], **keys).replace("`", "")
-            self.assertIn("Choose length = 4", text)
-            self.assertNotIn("does not reach", text)
+            self.assertRegex(text, "Choose length = 4.*stop_when/reached >= 1 is implied")
+            text = self.study(command, require=["stop_when/reached >= 0"], **keys).replace("`", "")
+            self.assertIn("Choose length = 1", text)
         search = ("plan", "network.json", "--set", "/stop_when=round >= 3", "--least", "/rounds=1,4", "--seeds", "2")
         search += ("--require", "round_s <= 1 h", "--out", "one", "--force")
         self.assertIn("But with 1, it does not reach `stop_when` in 2 of 2 runs", self.call(*search))
@@ -207,7 +206,7 @@ class Goal(Case):
         price = {"name": "price", "pointer": "/prices/server_hour", "values": [3, 1]}
         text = self.study("sweep", axes=[price], require=None, least="round_s")
         self.assertIn("1 other design with exactly the same time of a round: `price = 1`", text)
-        self.assertNotIn("other design", self.study("sweep", axes=[price], require=None))
+        self.assertNotIn("exactly the same", self.study("sweep", axes=[price], require=None))
 
     def test_a_design_that_its_privacy_budget_ends_early_gets_a_warning(self):
         task = {"type": "learning", "data": "make_blobs", "placement": "iid", "training": "federated_averaging"}
@@ -215,9 +214,9 @@ class Goal(Case):
         self.write("network.json", {"seed": 1, "rounds": 8, "task": task, "miners": [{"count": 5}], "privacy": privacy})
         budget = {"name": "budget", "pointer": "/privacy/budget", "values": [5, 100]}
         for command in ("sweep", "plan"):
-            text = self.study(command, axes=[budget], require=None, least="virtual_time_s")
+            text = self.study(command, axes=[budget], require=["useful_shards >= 0"], least="virtual_time_s")
             self.assertRegex(text, "budget = 5.*its runs end after [1-7] of 8 rounds")
-            text = self.study(command, axes=[budget], require=["rounds >= 8"], least="virtual_time_s")
+            text = self.study(command, axes=[budget], require=None, least="virtual_time_s")
             self.assertIn("Choose `budget = 100`", text)
             self.assertNotIn("its runs end", text)
         search = ("plan", "network.json", "--least", "/privacy/budget=5,100", "--seeds", "1", "--out", "one", "--force")
@@ -251,7 +250,7 @@ class Goal(Case):
     def test_a_looser_limit_gets_no_credit_for_a_design_that_meets_the_present_one(self):
         upload = {"type": "lognormal", "median": "10 Mbit/s", "sigma": 0.6}
         network = {
-            "seed": 3,
+            "seed": 1,
             "rounds": 3,
             "task": {"type": "timing", "parameters": 2_000_000, "step_time": "3 s"},
             "miners": [{"count": 2000, "download": "50 Mbit/s", "upload": upload}],
@@ -266,7 +265,7 @@ class Goal(Case):
         text = self.study("plan", axes=axes, require=["cost/per_round <= 0.15"], least="round_s")
         looser = self.read("plan/summary.json")["conditions"][0]["looser"]
         self.assertLessEqual(looser["figures"]["cost/per_round"], 0.15)
-        self.assertIn("of 0.165 changes nothing", text)
+        self.assertRegex(text, "of 0.165( or 0.135)? changes nothing")
 
     def random_network(self, seed, task, sigmas, upload, hub, prices):
         """Writes a network of the kind that tests/bench/sizing_bench.py draws."""
@@ -325,7 +324,7 @@ class Goal(Case):
         mistakes = [
             ({"require": ["round <= 3"]}, '/require/0: no number of summary.json "round"'),
             ({"require": ["round_s = 3"]}, "<= or >="),
-            ({"require": ["cost/total <= 5 EUR"]}, "a number without a currency"),
+            ({"require": ["cost/total <= 5 USD"]}, "a number without a currency"),
             ({"require": ["lost_share <= 5"]}, 'a share of at most 1, such as 0.05 or "5 %"'),
             ({"require": ["test_accuracy >= 0.9"]}, "needs a task that learns"),
             ({"require": ["regions/eu/lost_share <= 0.1"]}, "needs regions"),

@@ -6,8 +6,12 @@ stakemine_test(NAME study_test
 # Whole studies on several threads, by themselves: ThreadSanitizer watches these.
 stakemine_test(NAME study_threads_test SOURCES study_test.cpp LIBRARIES stakemine::study fmt::fmt)
 if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the program.
-  foreach(script folders)
+  foreach(script folders answers brute_force)
     add_test(NAME study.${script} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${script}_test.py $<TARGET_FILE:stakemine>)
     set_tests_properties(study.${script} PROPERTIES TIMEOUT 300)
   endforeach()
+  add_test(NAME study.brute_force_of_hundreds CONFIGURATIONS long
+    COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/brute_force_test.py $<TARGET_FILE:stakemine>)
+  set_tests_properties(study.brute_force_of_hundreds PROPERTIES LABELS long TIMEOUT 1800
+    ENVIRONMENT "STAKEMINE_STUDIES=200;STAKEMINE_GAMES=20")
 endif()

@@ -442,6 +442,8 @@ struct Summary {
   std::vector<RegionReport> regions{};      ///< with the network "regions", in the order of the config
   std::optional<CostReport> cost{};         ///< with prices and the virtual clock
   std::string currency{};                   ///< of the cost; may be empty
+  /// The accepted shards of the rounds that changed the model and were committed. Absent before 0.6.0.
+  std::optional<double> useful_shards{};
 };
 
 /// The simulator's real time in one phase of the run.

@@ -29,6 +29,8 @@ class Metrics {
   [[nodiscard]] std::vector<std::optional<double>> measure(const experiment::RunResult& result) const;
   /// The values for the journal: those of measure(), followed by the judgement of the run (judgement_in()).
   [[nodiscard]] std::vector<std::optional<double>> record(const experiment::RunResult& result) const;
+  /// Appends the useful work of the run, by which studies tell whether runs can be compared.
+  void append_work(const experiment::RunResult& result, std::vector<std::optional<double>>& values) const;
 
  private:
   std::vector<study::MetricConfig> metrics_;

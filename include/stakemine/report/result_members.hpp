@@ -442,6 +442,7 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
   io.unless_empty("warnings", summary.warnings);
   io("not_modelled", summary.not_modelled);
   io("longest_round_s", summary.longest_round_s);
+  io("useful_shards", summary.useful_shards);
 }
 
 template <class Io>

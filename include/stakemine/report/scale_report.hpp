@@ -27,6 +27,7 @@ struct ScaleReport {
   std::vector<std::uint64_t> diverged;
   study::LimitSearch search = {};
   std::vector<study::LimitGain> limits = {};  ///< `gains` and those of the search, the largest first
+  bool outgrows_trace = false;                ///< whether it has more miners than a trace of outages was written for
 };
 
 [[nodiscard]] ScaleReport make_scale_report(const study::ScaleStudy& study, std::vector<study::TrialRecord> records);

@@ -57,7 +57,8 @@ struct Remedy {
   /// "virtual_time_s", or "speed_up" if the change lets a round do more work; and its values under the first seed.
   std::string metric;
   double before = 0, after = 0;
-  /// Only the largest size has several seeds. Absent if no work was done before the change.
+  /// Only the largest size has several seeds, which then leave out the first. Absent if no work was done before the
+  /// change.
   std::optional<SpeedFactor> factor;
   /// The share of the time that vanishes if these fields are relieved completely; absent for the metric "speed_up".
   std::optional<double> time_share;
@@ -72,6 +73,7 @@ struct Remedy {
 struct LimitGain {
   std::string limit;
   SpeedFactor factor;
+  std::vector<config::Override> set{};  ///< gives this gain
 };
 
 struct SizeLimits {
@@ -83,7 +85,10 @@ struct SizeLimits {
   /// others follow by kind, and then by gain. Only the largest size has these others.
   std::vector<Remedy> remedies;
   bool only_faster_miners_help = false;
-  double lost_share = 0;  ///< of the unchanged network, under the first seed
+  double lost_share = 0;             ///< of the unchanged network, under the first seed
+  bool is_decided_by_start = false;  ///< whether more rounds would change its figures
+  /// The means of this size with the first remedy of the largest size; absent if a run of it fails.
+  std::optional<double> advised_round_s{}, advised_speed_up{};
 };
 
 struct LimitSearch {

@@ -30,5 +30,7 @@ enum class Limit {
 /// sample of 10,000). Links:
 /// unlimited bandwidth. Latency: 1 ns, the shortest. Audits: they take no time.
 void lift(Limit limit, experiment::ExperimentConfig& config);
+/// The same as values for `--set`.
+[[nodiscard]] std::vector<config::Override> changes_without(Limit limit, const experiment::ExperimentConfig& config);
 
 }  // namespace stakemine::study

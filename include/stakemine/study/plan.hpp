@@ -62,8 +62,8 @@ struct PlanAttempt {
   std::vector<PlanRun> runs;   ///< [seeds]
   std::optional<double> mean;  ///< absent if a figure is absent
   bool meets = false;
-  /// Whether the condition is on a time, bytes or a cost, and a run lost too many shards (experiment::judge_loss()).
-  /// The attempt then does not meet it.
+  /// Whether a condition is on a time, bytes or a cost, and the useful share of the work is over a tenth less than with
+  /// the best of the first values. The attempt then does not meet it.
   bool loses_too_much = false;
   std::vector<std::optional<double>> further_means{};  ///< [further conditions]
 
@@ -97,7 +97,9 @@ struct PlanResult {
   bool monotonic = true;                   ///< false if the means of the nine values both rise and fall by over 1 %
   std::vector<config::Value> wanted;       ///< the values that the search needs next; empty if it has ended
   std::vector<EarlyPlanRun> early_runs{};  ///< the runs that these values have already
-  bool gave_up = false;  ///< whether the search ended although `meets` and `fails` differ by more than 1 %
+  bool gave_up = false;        ///< whether the search ended although `meets` and `fails` differ by more than 1 %
+  bool compares_work = false;  ///< whether the conditions imply one on useful work
+  std::optional<PlanAttempt> check{};  ///< the value of `meets` under the next seeds, which the search has not used
 };
 
 /// The nine values, from the preferred end on. They are fewer if whole numbers repeat.

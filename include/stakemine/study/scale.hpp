@@ -96,7 +96,7 @@ class ScaleStudy final : public Study {
 /// What the largest network of a study would gain without one of its limits.
 struct Gain {
   Limit limit = Limit::hub;
-  double factor = 1;  ///< duration of a round divided by its duration without the limit; geometric mean over the seeds
+  double factor = 1;  ///< accepted work per second without the limit, divided by that with it; a geometric mean
   std::optional<statistics::Interval> interval;  ///< 95 %, over the seeds; absent for a single one
 };
 /// The gains that the records support, the largest first.

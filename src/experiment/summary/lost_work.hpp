@@ -2,11 +2,16 @@
 /// Counts the work against which lost shards are measured. stakemine/experiment/judgement.hpp judges the loss.
 #pragma once
 
-namespace stakemine::experiment {
+#include "stakemine/experiment/result.hpp"
 
-struct Summary;
+#include <span>
+
+namespace stakemine::experiment {
 
 /// The shards of all assignments that have ended, with or without an accepted update.
 [[nodiscard]] double ended_shards(const Summary& summary);
+
+/// Summary::useful_shards. \param rounds if a long run has kept only some, these stand for all.
+[[nodiscard]] double useful_shards(const Summary& summary, std::span<const RoundRecord> rounds);
 
 }  // namespace stakemine::experiment

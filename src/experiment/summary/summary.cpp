@@ -9,6 +9,7 @@
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/summary/cost.hpp"
+#include "experiment/summary/lost_work.hpp"
 
 #include <algorithm>
 #include <array>
@@ -201,6 +202,7 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   summary.bytes = run.totals["bytes"].count();
   summary.work_total = run.totals["shards"].count();
   if (!run.parameters.empty()) summary.rounds_without_update = summary.rounds - run.totals["updated"].nonzero;
+  summary.useful_shards = useful_shards(summary, run.rounds);
   if (!run.rounds.empty()) {
     summary.virtual_time_s = run.rounds.back()["virtual_time_s"].value_or(0);
     summary.longest_round_s = run.totals["duration_s"].maximum;

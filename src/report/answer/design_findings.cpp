@@ -61,20 +61,22 @@ class DesignFindings {
   // "time of a round 58.1 s"
   [[nodiscard]] Clause figure_of_requirement(const study::Design& design, std::size_t index) const {
     const study::Requirement& one = goal_->requirements[index];
-    if (!one.is_implied)
-      return say("{} {}", label_of_goal_figure(one.figure), mean(design, one.figure, one.condition.limit));
-    const double most = study::criteria_of(*goal_, design).value_or(study::Criteria(index + 2))[index + 1];
-    return is_loss_shown(most) ? (design.runs.size() > 1 ? "up to " : "") + loss_words(most) : "";
+    if (!one.work) return say("{} {}", label_of_goal_figure(one.figure), mean(design, one.figure, one.condition.limit));
+    const double missing = study::criteria_of(*goal_, design).value_or(study::Criteria(index + 2))[index + 1];
+    return missing == 1 ? "no useful work" : format_loss(missing) + " less useful work";
   }
 
   [[nodiscard]] Clause figures_of(const study::Design& design) const {
     std::vector<Clause> parts{say("{} {}", label_of_goal_figure(goal_->objective), mean(design, goal_->objective))};
     std::vector<std::string> shown{goal_->objective.path};
     for (std::size_t i = 0; i < goal_->requirements.size(); ++i) {
-      if (std::ranges::count(shown, goal_->requirements[i].figure.path) > 0) continue;
+      if (goal_->requirements[i].is_implied || std::ranges::count(shown, goal_->requirements[i].figure.path) > 0)
+        continue;
       shown.push_back(goal_->requirements[i].figure.path);
       parts.push_back(figure_of_requirement(design, i));
     }
+    if (std::ranges::count(shown, "lost_share") == 0)
+      parts.emplace_back(loss_words(design.mean(study_->metric_of("lost_share").value_or(0)).value_or(0)));
     return join_clauses(parts, ", ");
   }
 
@@ -94,6 +96,13 @@ class DesignFindings {
     if (chosen == 0) return own;
     return say("{} ({} {})", own, format_percent(std::abs((value - chosen) / chosen)),
                value < chosen ? "less" : "more");
+  }
+
+  // The search has chosen its design for doing well under its own seeds, so only new ones give fair figures.
+  [[nodiscard]] const study::Design& measured_choice() const {
+    const std::vector<study::DesignCheck>& checks = study_->result.checks;
+    return !checks.empty() && study::criteria_of(*goal_, checks.back().design) ? checks.back().design
+                                                                               : study_->chosen_design();
   }
 
   void find_no_result() {
@@ -119,13 +128,13 @@ class DesignFindings {
     const study::Design& chosen = study_->chosen_design();
     const bool has_ended = study_->result.outcome != study::PlanOutcome::unfinished;
     answer("choice", say("{} `{}`: {}.", has_ended ? "Choose" : "The best so far is", study_->name_of(chosen),
-                         figures_of(chosen)));
+                         figures_of(measured_choice())));
     if (std::ranges::count(chosen.runs, experiment::Outcome::not_learned, &study::DesignRun::outcome) > 0)
       findings_.add(
           "outcome", FindingRank::warning,
           say("But a run of it {}; add a condition on the model.", outcome_words(experiment::Outcome::not_learned)));
     find_early_end();
-    find_missed_stop();
+    find_start();
     find_check(criteria);
     answer("machines", say("It needs {} for {}.", machines(), plural(study_->miners, "miner")));
     find_ties(criteria);
@@ -144,19 +153,12 @@ class DesignFindings {
                       plural(study_->due_rounds, "round"), std::to_string(study_->due_rounds)));
   }
 
-  // A run that ends without reaching its aim may be shorter and cheaper than one that reaches it.
-  void find_missed_stop() {
-    constexpr std::string_view kReached = "stop_when/reached";
-    const std::optional<std::size_t> metric = study_->metric_of(kReached);
-    const auto is_on_stop = [&](const study::Requirement& one) { return one.figure.path == kReached; };
-    if (!metric || std::ranges::any_of(goal_->requirements, is_on_stop)) return;
-    const std::vector<study::DesignRun>& runs = study_->chosen_design().runs;
-    const auto missed = static_cast<std::uint64_t>(
-        std::ranges::count_if(runs, [&](const study::DesignRun& run) { return run.values[*metric] == 0.0; }));
-    if (missed == 0) return;
-    findings_.add("outcome", FindingRank::warning,
-                  say("But it does not reach `stop_when` in {} of {}; add the condition `{} >= 1`.",
-                      format_count(missed), plural(runs.size(), "run"), kReached));
+  void find_start() {
+    const auto is_short = [](const study::DesignRun& run) {
+      return study::work_in(run.values).value_or(study::RunWork{}).is_decided_by_start;
+    };
+    if (std::ranges::all_of(study_->chosen_design().runs, is_short))
+      findings_.add("start", FindingRank::warning, kStartWarning);
   }
 
   void find_ties(const study::Criteria& criteria) {
@@ -186,9 +188,10 @@ class DesignFindings {
     const study::Design& fresh = checks.back().design;
     const std::string seeds = plural(fresh.runs.size(), "new seed");
     const std::optional<study::Criteria> figures = study::criteria_of(*goal_, fresh);
-    if (study::standing_of(*goal_, figures).meets()) {
-      basis("check", say("Under {}, it meets the conditions too: {}.", seeds, figures_of(fresh)));
-    } else {
+    if (figures)
+      basis("check", say("These figures are from {}. The search's own, on which the rest is based, gave: {}.", seeds,
+                         figures_of(study_->chosen_design())));
+    if (!study::standing_of(*goal_, figures).meets()) {
       findings_.add("check", FindingRank::warning,
                     say("But under {}, it {}.", seeds,
                         figures ? say("misses {}", misses_of(fresh, *figures)) : Clause{study_->fault_of(fresh)}));
@@ -198,7 +201,7 @@ class DesignFindings {
       basis("check", say("`{}` leaves more room, and gives {}.", study_->name_of(study_->result.designs[*safer]),
                          objective_beside_chosen(*safer, criteria.front())));
     if (checks.size() > 1)
-      basis("check", say("`{}` was the search's best, but missed a condition under new seeds.",
+      basis("check", say("`{}` was checked first, but missed a condition under new seeds.",
                          study_->name_of(checks.front().design)));
   }
 
@@ -215,16 +218,13 @@ class DesignFindings {
     if (study::standing_of(goal_->loosened(index, share), criteria).meets() &&
         (share < 0 || needs_no_change || goal_->gain(objective, criteria.front()) < kNegligible))
       return {};
-    return say("gives {}", objective_beside_chosen(*best, criteria.front()));
+    return say("gives {}{}", objective_beside_chosen(*best, criteria.front()), study_->is_plan ? " or better" : "");
   }
 
   void find_trade_off(std::size_t index, const study::Criteria& criteria) {
     const study::Requirement& requirement = goal_->requirements[index];
     const bool binds = study_->trade_offs[index].binds;
-    if (requirement.is_implied) {
-      if (binds) basis("loss", say("{} A condition on `lost_share` would allow more.", kLossRule));
-      return;
-    }
+    if (requirement.is_implied) return;
     const Clause verdict = say("`{}` {}", requirement.text, binds ? "binds" : "does not bind");
     const statistics::Interval possible = range_of(figure_of(requirement.figure.path).unit);
     std::vector<Clause> effects, without_effect;
@@ -255,11 +255,11 @@ class DesignFindings {
     const std::optional<study::Criteria> checked = study::criteria_of(*goal_, fresh);
     if (!checked) return say("under new seeds, no result for {}", one.text);
     if (one.holds((*checked)[index + 1])) return say("meets {}", one.text);
-    return say("under new seeds {}, which misses {}", mean(fresh, one.figure, one.condition.limit), one.text);
+    return say("under new seeds, misses {}", one.text);
   }
 
   void find_cards(const study::Criteria& criteria) {
-    const study::Design& chosen = study_->chosen_design();
+    const study::Design& chosen = measured_choice();
     findings_.add(label_of_goal_figure(goal_->objective), FindingRank::card,
                   say("{}: of the {} design", mean(chosen, goal_->objective), study_->is_met() ? "chosen" : "closest"));
     for (std::size_t i = 0; i < goal_->requirements.size(); ++i) {
@@ -279,9 +279,16 @@ class DesignFindings {
     const auto has_no_result = [&](const study::Design& one) {
       return !one.runs.empty() && !study::criteria_of(*goal_, one);
     };
-    if (!study_->is_met() && study_->chosen && !goal_->requirements.empty() && goal_->requirements.back().is_implied &&
-        !goal_->requirements.back().holds(study_->chosen->back()))
-      basis("loss", kLossRule);
+    for (const study::Requirement& one : goal_->requirements) {
+      if (!one.is_implied || !study_->chosen) continue;
+      if (!one.work) {
+        basis("implied", say("`{}` is implied; the condition `{} >= 0` lifts it.", one.text, one.figure.path));
+      } else if (one.work->region.empty()) {
+        basis("loss", kWorkRule);
+      } else {
+        basis("loss", say("The same holds within `{}`, unless a condition limits its `lost_share`.", one.work->region));
+      }
+    }
     if (const std::uint64_t seeds = study_->sweep->sweep_config().repetitions; seeds > 1 && study_->chosen)
       basis("basis", say("Means of {}.", plural(seeds, "seed")));
     if (study_->is_plan)

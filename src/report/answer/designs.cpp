@@ -116,6 +116,18 @@ std::string_view DesignStudy::verdict_on(const study::Design& design) const {
   return standing < study::standing_of(goal, chosen) ? kTooClose : "meets";
 }
 
+std::vector<std::size_t> DesignStudy::telling_requirements() const {
+  std::vector<std::size_t> telling;
+  for (std::size_t i = 0; i < goal.requirements.size(); ++i) {
+    const auto falls_short = [&](const study::Design& design) {
+      const std::optional<study::Criteria> criteria = study::criteria_of(goal, design);
+      return criteria && (*criteria)[i + 1] > 0;
+    };
+    if (i == 0 || !goal.requirements[i].work || std::ranges::any_of(result.designs, falls_short)) telling.push_back(i);
+  }
+  return telling;
+}
+
 void complete_study(DesignStudy& designs) {
   if (!designs.result.chosen) return;
   designs.chosen = study::criteria_of(designs.goal, designs.chosen_design());
@@ -132,7 +144,7 @@ void complete_study(DesignStudy& designs) {
 
 DesignStudy designs_of_sweep(const SweepReport& report) {
   const study::Sweep& sweep = *report.sweep;
-  DesignStudy designs{.sweep = &sweep, .goal = read_goal(sweep.sweep_config()), .metrics = report.result.measures};
+  DesignStudy designs{.sweep = &sweep, .goal = read_goal(sweep), .metrics = report.result.measures};
   std::vector<study::Design>& cells = designs.result.designs;
   for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell)
     cells.push_back({.labels = report.result.cells[cell], .changes = sweep.axis_changes(cell)});
@@ -144,12 +156,16 @@ DesignStudy designs_of_sweep(const SweepReport& report) {
       design.refusal = sweep.refusal_of(design.changes);
     } else {
       design.runs.push_back({.seed = trial.seed, .failure = record.failure, .values = record.values, .row = row});
-      if (record.failure.empty())
-        design.runs.back().outcome = judgement_in(record.values, designs.metrics.size()).outcome;
+      if (record.failure.empty()) {
+        const TrialJudgement judgement = judgement_in(record.values, designs.metrics.size());
+        design.runs.back().outcome = judgement.outcome;
+        design.runs.back().lost_share = judgement.lost_share.value_or(0);
+      }
       design.has_all_seeds = design.runs.size() == sweep.sweep_config().repetitions;
     }
     ++row;
   }
+  study::find_most_work(designs.goal, cells);
   designs.result.chosen = study::best_design(designs.goal, cells);
   complete_study(designs);
   if (report.is_complete)
@@ -162,14 +178,17 @@ std::string design_table(const DesignStudy& designs) {
   std::vector<std::vector<std::string>> rows(1);
   for (const config::Axis& axis : designs.sweep->axes()) rows.front().push_back(axis.name);
   rows.front().push_back(designs.goal.objective.path);
-  for (const study::Requirement& requirement : designs.goal.requirements)
-    rows.front().push_back(requirement.figure.path);
+  const std::vector<std::size_t> shown = designs.telling_requirements();
+  for (const std::size_t i : shown) {
+    const study::Requirement& requirement = designs.goal.requirements[i];
+    rows.front().push_back(requirement.work ? requirement.figure.name : requirement.figure.path);
+  }
   rows.front().emplace_back();
   for (const study::Design* design : designs_worth_showing(designs)) {
     const study::Criteria criteria = study::criteria_of(designs.goal, *design).value_or(study::Criteria{});
     std::vector<std::string> row = design->labels;
     row.push_back(designs.value_text(designs.goal.objective.path, criteria.front()));
-    for (std::size_t i = 0; i + 1 < criteria.size(); ++i) {
+    for (const std::size_t i : shown) {
       const study::Requirement& requirement = designs.goal.requirements[i];
       row.push_back(designs.value_text(requirement.figure.path, criteria[i + 1], requirement.condition.limit));
     }

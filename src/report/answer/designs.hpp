@@ -47,6 +47,8 @@ struct DesignStudy {
   [[nodiscard]] std::string value_text(const std::string& path, double value, std::optional<double> limit = {}) const;
   /// Why a design does not meet the goal, such as "misses round_s <= 60 s"; empty if it does.
   [[nodiscard]] std::string fault_of(const study::Design& design) const;
+  /// The requirements that tables and charts show: the first, and all others except those on work that no design lacks.
+  [[nodiscard]] std::vector<std::size_t> telling_requirements() const;
   /// A word or a few for a table, such as "chosen".
   [[nodiscard]] std::string_view verdict_on(const study::Design& design) const;
 };

@@ -93,6 +93,34 @@ std::string place_of_requirement(const study::SweepConfig& sweep, std::size_t in
   return fmt::format("{}: /require/{}", sweep.file, index);
 }
 
+void add_implied_requirements(const study::Sweep& sweep, study::Goal& goal) {
+  using Comparison = config::Condition::Comparison;
+  std::vector<study::JudgedFigure> figures{{goal.objective.path, goal.objective.metric}};
+  for (const study::Requirement& one : goal.requirements)
+    figures.push_back({one.figure.path, one.figure.metric, one.is_upper_limit()});
+  // A run that ends without reaching its aim may be shorter and cheaper than one that reaches it.
+  const study::GoalFigure stop = goal_figure_of(sweep.sweep_config(), "stop_when/reached");
+  if (stop.metric < sweep.sweep_config().metrics.size() && sweep.config(sweep.valid_cell()).stop_when &&
+      std::ranges::count(figures, stop.path, &study::JudgedFigure::path) == 0) {
+    goal.requirements.push_back({.figure = stop,
+                                 .text = stop.path + " >= 1",
+                                 .condition = {stop.path, Comparison::at_least, 1},
+                                 .is_implied = true});
+    figures.push_back({stop.path, stop.metric});
+  }
+  for (const study::WorkMeasure& measure : study::implied_measures(figures, study::problem_size_of(sweep.axes()))) {
+    // The missing work is written like a lost share.
+    study::GoalFigure figure = goal_figure_of(sweep.sweep_config(), "lost_share");
+    figure.name = measure.region.empty() ? "missing work" : "missing work in " + measure.region;
+    goal.requirements.push_back({.figure = figure,
+                                 .text = fmt::format("{} <= {:g} %", figure.name, 100 * study::kToleratedShortfall),
+                                 .condition = {figure.path, Comparison::at_most, study::kToleratedShortfall},
+                                 .is_implied = true,
+                                 .work = measure,
+                                 .most_work = std::make_shared<double>(0)});
+  }
+}
+
 // One cell that can have the figure is enough. Of a large grid, only a sample is asked.
 void check_available(const study::Sweep& sweep, const std::string& path, const std::string& place) {
   constexpr std::uint64_t kMostAsked = 256;
@@ -115,7 +143,8 @@ std::string why_unavailable(const std::string& path, const ExperimentConfig& con
   return tokens.front() == "regions" && tokens.size() > 1 ? why_no_such_region(tokens[1], config) : "";
 }
 
-study::Goal read_goal(const study::SweepConfig& sweep) {
+study::Goal read_goal(const study::Sweep& whole) {
+  const study::SweepConfig& sweep = whole.sweep_config();
   study::Goal goal{.direction = sweep.least ? study::PlanGoal::least : study::PlanGoal::most,
                    .objective = goal_figure_of(sweep, sweep.least.value_or(sweep.most.value_or("")))};
   if (goal.objective.path == "wall_time_s")
@@ -128,23 +157,34 @@ study::Goal read_goal(const study::SweepConfig& sweep) {
                                  .text = text,
                                  .condition = conditions.back()});
   }
-  if (study::needs_loss_rule(conditions, goal.objective.path))
-    goal.requirements.push_back({.figure = goal_figure_of(sweep, "lost_share"),
-                                 .text = fmt::format("lost_share <= {:g} %", 100 * experiment::kToleratedLoss),
-                                 .condition = {.figure = "lost_share",
-                                               .comparison = config::Condition::Comparison::at_most,
-                                               .limit = experiment::kToleratedLoss},
-                                 .is_implied = true});
+  add_implied_requirements(whole, goal);
   return goal;
+}
+
+std::string currency_in(const std::string& condition) {
+  if (!without_first_slash(config::figure_of_condition(condition)).starts_with("cost/")) return {};
+  const std::size_t digit = condition.find_last_of("0123456789");
+  const std::size_t begin = digit == std::string::npos ? digit : condition.find_first_not_of(". ", digit + 1);
+  return begin == std::string::npos ? "" : condition.substr(begin);
+}
+
+void check_currency(const std::string& condition, const ExperimentConfig& config, const std::string& place) {
+  const std::string written = currency_in(condition), own = config.prices ? config.prices->currency : "";
+  if (!written.empty() && written != own)
+    throw UserError(fmt::format(R"({}: "{}" is not in the currency of /prices; expected {}a number without a currency)",
+                                place, condition, own.empty() ? "" : own + ", or "));
 }
 
 void check_goal(const study::Sweep& sweep) {
   const study::SweepConfig& definition = sweep.sweep_config();
   if (!definition.has_goal()) return;
-  const study::Goal goal = read_goal(definition);
+  const study::Goal goal = read_goal(sweep);
   check_available(sweep, goal.objective.path, place_of_objective(definition));
-  for (std::size_t i = 0; i < goal.requirements.size(); ++i)
+  for (std::size_t i = 0; i < goal.requirements.size(); ++i) {
+    if (goal.requirements[i].is_implied) continue;
     check_available(sweep, goal.requirements[i].figure.path, place_of_requirement(definition, i));
+    check_currency(goal.requirements[i].text, sweep.config(sweep.valid_cell()), place_of_requirement(definition, i));
+  }
 }
 
 }  // namespace stakemine::report

@@ -11,7 +11,12 @@
 namespace stakemine::report {
 
 /// Requires a sweep that has a goal. \throws UserError if a figure is unknown or a condition is not legal.
-[[nodiscard]] study::Goal read_goal(const study::SweepConfig& sweep);
+[[nodiscard]] study::Goal read_goal(const study::Sweep& whole);
+
+/// What follows the number in a condition on a cost; else empty.
+[[nodiscard]] std::string currency_in(const std::string& condition);
+/// \throws UserError if the condition names another currency than the config.
+void check_currency(const std::string& condition, const experiment::ExperimentConfig& config, const std::string& place);
 
 /// Does nothing without a goal. \throws UserError as read_goal(), and if no cell has one of the goal's figures.
 void check_goal(const study::Sweep& sweep);

@@ -9,6 +9,7 @@
 #include "report/answer/findings_of.hpp"
 #include "report/answer/plan_endings.hpp"
 #include "report/text/judgement_words.hpp"
+#include "study/useful_work.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -94,6 +95,16 @@ std::string ending_of_answer(const PlanReport& report, PlanEnding ending, std::s
                      plural(report.plan.seeds, "run"), figure, limit);
 }
 
+// Empty if new seeds change nothing.
+Clause check_of_plan(const PlanReport& report) {
+  const std::optional<PlanAttempt>&check = report.result.check, &answer = report.result.meets;
+  if (!check || !answer || (check->meets && check->mean == answer->mean)) return {};
+  Clause mean = "no result";
+  if (check->mean) mean = figure_in_summary("check/mean", *check->mean, mean_of_attempt(report, *check).text);
+  return say("Under {}, {} gives {}{}{}.", plural(check->runs.size(), "new seed"), value_of_attempt(check->value), mean,
+             beside_mean(report, *check), check->meets ? "" : ", which misses a condition; leave some room");
+}
+
 Clause outcome_of_plan(const PlanReport& report) {
   const study::PlanConfig& plan = report.plan;
   const study::PlanResult& result = report.result;
@@ -107,7 +118,7 @@ Clause outcome_of_plan(const PlanReport& report) {
   if (!result.meets)
     return say("None of the {} of `{}` from {} to {} meets `{}`{}{} {}.", plural(result.attempts.size(), "value"),
                plan.pointer, value_of_attempt(plan.from), value_of_attempt(plan.to), require,
-               std::ranges::any_of(result.attempts, &PlanAttempt::loses_too_much) ? " without losing too much" : "",
+               std::ranges::any_of(result.attempts, &PlanAttempt::loses_too_much) ? " with enough useful work" : "",
                result.fails->mean ? ". The closest is:" : ":", result_of_attempt(report, *result.fails));
   const std::string meets = value_of_attempt(result.meets->value);
   const Clause mean = say("{}{}", mean_of_attempt(report, *result.meets), beside_mean(report, *result.meets));
@@ -125,11 +136,16 @@ Findings findings_of(const PlanReport& report) {
   const study::PlanResult& result = report.result;
   Findings findings;
   findings.add("plan", answer, outcome_of_plan(report));
+  findings.add("check", result.check && !result.check->meets ? warning : answer, check_of_plan(report));
   if (result.gave_up)
     findings.add("plan", warning, "The search gave up there, so better values may lie between these two.");
   if (const std::string defect = result.meets ? defect_of_attempt(*result.meets) : ""; !defect.empty())
     findings.add("outcome", warning, say("But with {}, {}.", value_of_attempt(result.meets->value), defect));
   if (result.meets) {
+    const auto is_short = [](const study::PlanRun& run) {
+      return study::work_in(run.further_figures).value_or(study::RunWork{}).is_decided_by_start;
+    };
+    if (std::ranges::all_of(result.meets->runs, is_short)) findings.add("start", warning, kStartWarning);
     findings.add("outcome", warning,
                  ending_of_answer(report, kMissesItsStop, "stop_when/reached", "it does not reach `stop_when`"));
     findings.add("outcome", warning,
@@ -139,7 +155,7 @@ Findings findings_of(const PlanReport& report) {
     findings.add("plan", warning,
                  say("The {} both rises and falls in this range, so better values may lie between those tried.",
                      figure_of(report.condition.figure).label));
-  if (std::ranges::any_of(result.attempts, &PlanAttempt::loses_too_much)) findings.add("loss", basis, kLossRule);
+  if (result.compares_work) findings.add("loss", basis, kWorkRule);
   if (report.plan.seeds > 1)
     findings.add("basis", basis, say("Means of the same {}.", plural(report.plan.seeds, "seed")));
   if (!result.meets) return findings;

@@ -88,9 +88,9 @@ std::string seeds_sentence(const Remedy& remedy) {
   const std::string low = factor_text(remedy.factor->interval->low), high = factor_text(remedy.factor->interval->high);
   if (low == high) return "The factor is the same under every seed.";
   return fmt::format(
-      "The factor is the geometric mean over the seeds, and its 95 % interval is {} to {}; the first seed gives {}.{}",
-      low, high, factor_text(first_seed_factor(remedy)),
-      remedy.factor->interval->low <= 1 ? " The gain is uncertain; more seeds (--repetitions) would tell." : "");
+      "The factor is the geometric mean over the seeds, and its 95 % interval is {} to {}. It leaves out the first seed, "
+      "which the search has used, and which gives {}.",
+      low, high, factor_text(first_seed_factor(remedy)));
 }
 
 // "With 10 to 1,000 nodes, the limit is unequal stake." for each range of sizes with another limit than the largest.
@@ -114,9 +114,7 @@ std::vector<std::string> smaller_sizes_sentences(const std::vector<SizeLimits>& 
 
 Answer name_bottleneck(const SizeLimits& size) {
   const Remedy& best = size.remedies.front();
-  const std::string cost =
-      best.time_share ? fmt::format(", for {:.0f} % of each round", std::min(99.0, 100 * *best.time_share)) : "";
-  return {fmt::format("{}{}. {}", holds_back(best.limits), cost, effect_sentence(best, size.nodes)),
+  return {fmt::format("{}. {}", holds_back(best.limits), effect_sentence(best, size.nodes)),
           fmt::format("{}{}{}{} After the change, run scale again: another limit may take its place.",
                       round_and_cost_sentence(best), best.caution,
                       best.caution.empty() ? "" : " ", seeds_sentence(best))};
@@ -133,7 +131,7 @@ Answer without_bottleneck(const ScaleReport& report, const SizeLimits& size) {
   const Remedy& faster = size.remedies.front();
   return {fmt::format("No single limit holds this network back: with {}, computing takes {:.0f} % of each round. Only "
                       "faster miners help.",
-                      plural(size.nodes, "node"), 100 * faster.time_share.value_or(computing)),
+                      plural(size.nodes, "node"), 100 * computing),
           fmt::format("{} {}{}", effect_sentence(faster, size.nodes), round_and_cost_sentence(faster),
                       seeds_sentence(faster))};
 }
@@ -187,6 +185,9 @@ Findings findings_of(const ScaleReport& report) {
   if (!sizes.empty()) findings.add("outcome", answer, failure_sentence(sizes.front()));
   const Answer limit = sizes.empty() ? without_search(report) : of_largest_size(report, sizes.front());
   findings.add("limit", answer, limit.text);
+  if (!sizes.empty() && sizes.front().is_decided_by_start) findings.add("start", warning, kStartWarning);
+  if (report.outgrows_trace)
+    findings.add("trace", warning, "But added miners never fail unless the trace of outages lists them.");
   findings.add("time", answer, round_of_largest(report));
   if (!sizes.empty()) findings.add("loss", basis, remaining_loss_sentence(sizes.front()));
   findings.add("limit", basis, limit.basis);

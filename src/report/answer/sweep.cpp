@@ -90,6 +90,12 @@ class SweepFindings {
     has_tie_ = std::ranges::count(ranking.ranked, false, &Candidate::is_clearly_worse) > 1;
     answer("choice", choice_sentence(ranking));
     find_failed_options(ranking);
+    const auto is_short = [&](std::uint64_t row) {
+      return study::work_in(report_.result.records[row].values).value_or(study::RunWork{}).is_decided_by_start;
+    };
+    if ((judged_.gains_from_loss() || judged_.figure().path == "useful_rate") &&
+        std::ranges::all_of(chosen.rows, is_short))
+      findings_.add("start", FindingRank::warning, kStartWarning);
     answer("price", price_sentence(report_, judged_, ranking));
     answer("lead", largest_lead_sentence(report_, judged_, ranking));
     answer("exception", exception_sentence(report_, judged_, ranking));
@@ -284,7 +290,10 @@ class SweepFindings {
     constexpr FindingRank kBasis = FindingRank::basis;
     bool has_lossy_runs = false;
     for_each_trial([&](const JudgedSweep::Trial& trial) { has_lossy_runs = has_lossy_runs || trial.loses_too_much; });
-    if (has_lossy_runs) findings_.add("loss", kBasis, kLossRule);
+    if (has_lossy_runs)
+      findings_.add("loss", kBasis,
+                    "An option with over a tenth less useful work than another is not the best by time, bytes or cost. "
+                    "To compare all, make `useful_rate` or a time to a `target` the first metric.");
     if (seeds_ > 1)
       findings_.add("basis", kBasis,
                     say("Means over {}, with their 95 % interval. Differences are judged by runs with the same seed.",

@@ -2,6 +2,7 @@
 #include "report/answer/sweep_caveats.hpp"
 
 #include "report/answer/sweep_figures.hpp"
+#include "study/goal.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -45,6 +46,21 @@ std::optional<Candidate> by_other_metric(const SweepReport& report, Candidate on
   return one;
 }
 
+bool does_less_work(const SweepReport& report, const study::JudgedFigure& figure, const Candidate& one,
+                    const Candidate& other) {
+  const auto is_less = [&](const study::WorkMeasure& measure) {
+    const auto work_of = [&](const Candidate& candidate) {
+      study::Design design;
+      for (const std::uint64_t row : candidate.rows)
+        design.runs.push_back({.values = report.result.records[row].values, .lost_share = candidate.lost_share});
+      return design.mean_work(measure);
+    };
+    return study::shortfall_of(work_of(one), work_of(other)) > study::kToleratedShortfall;
+  };
+  return std::ranges::any_of(study::implied_measures({&figure, 1}, study::problem_size_of(report.sweep->axes())),
+                             is_less);
+}
+
 Clause price_in_metric(const SweepReport& report, const JudgedSweep& judged, const AxisRanking& ranking,
                        std::size_t metric) {
   const std::string path = figure_path_of(judged.sweep().sweep_config().metrics[metric]);
@@ -57,8 +73,7 @@ Clause price_in_metric(const SweepReport& report, const JudgedSweep& judged, con
   for (const Candidate& option : ranking.ranked) {
     std::optional<Candidate> other = by_other_metric(report, option, metric);
     if (!other || !has_clear_lead(better, *other, *chosen)) continue;
-    if (experiment::gains_from_loss(path) && experiment::judge_loss(other->lost_share) == experiment::Loss::excessive)
-      continue;
+    if (does_less_work(report, {path, metric}, *other, *chosen)) continue;
     if (!best || std::abs(other->mean - chosen->mean) > std::abs(best->mean - chosen->mean)) best = std::move(other);
   }
   // A small gap is ignored, unless the figure is a share such as an accuracy, where a few points matter.

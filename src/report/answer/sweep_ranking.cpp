@@ -200,10 +200,39 @@ JudgedSweep::JudgedSweep(const SweepReport& report)
         trial.judgement.outcome != experiment::Outcome::diverged || std::isfinite(range_of(figure_.unit).high);
     if (value && std::isfinite(*value) && is_meaningful) trial.value = value;
     trial.is_failed |= trial.has_record && (!is_usable_outcome(trial.judgement.outcome) || (needs_target_ && !value));
-    trial.loses_too_much =
-        !trial.is_failed && gains_from_loss() &&
-        experiment::judge_loss(trial.judgement.lost_share.value_or(0)) == experiment::Loss::excessive;
-    trial.is_failed |= trial.loses_too_much;
+  }
+  std::vector<study::JudgedFigure> figures{{figure_.path}};
+  if (stop < metrics.size()) figures.push_back({"stop_when/reached", stop});
+  std::vector<config::Axis> choices;
+  for (const std::size_t axis : choice_axes(*sweep_)) choices.push_back(sweep_->axes()[axis]);
+  const study::ProblemSize size = choices.empty() ? study::ProblemSize::varies : study::problem_size_of(choices);
+  for (const study::WorkMeasure& measure : study::implied_measures(figures, size)) compare_work(report, measure);
+}
+
+// Compares each cell with those under the same circumstances; without choices, with all.
+void JudgedSweep::compare_work(const SweepReport& report, const study::WorkMeasure& measure) {
+  const std::vector<std::size_t> choices = choice_axes(*sweep_);
+  const auto first_of = [&](std::uint64_t cell) {
+    return choices.empty() ? 0 : cell - cell_on_axes(*sweep_, cell, choices);
+  };
+  std::vector<double> means(sweep_->cell_count()), runs(means), most(means);
+  for (const study::TrialRecord& record : report.result.records) {
+    const Trial& one = trials_[record.trial];
+    if (one.is_failed && !one.loses_too_much) continue;
+    const std::optional<study::RunWork> work = study::work_in(record.values);
+    means[record.trial / repetitions()] += work ? measure.of(*work) : 1 - one.judgement.lost_share.value_or(0);
+    ++runs[record.trial / repetitions()];
+  }
+  for (std::uint64_t cell = 0; cell < means.size(); ++cell) {
+    means[cell] /= std::max(1.0, runs[cell]);
+    most[first_of(cell)] = std::max(most[first_of(cell)], means[cell]);
+  }
+  for (const study::TrialRecord& record : report.result.records) {
+    Trial& one = trials_[record.trial];
+    if (one.is_failed) continue;
+    const std::uint64_t cell = record.trial / repetitions();
+    one.shortfall = study::shortfall_of(means[cell], most[first_of(cell)]);
+    one.is_failed = one.loses_too_much = one.shortfall > study::kToleratedShortfall;
   }
 }
 
@@ -214,7 +243,7 @@ void FailedRuns::add(const JudgedSweep::Trial& trial) {
   ++failed;
   if (trial.loses_too_much) {
     ++lossy;
-    lost_sum_of_lossy += trial.judgement.lost_share.value_or(0);
+    shortfall_sum += trial.shortfall;
     return;
   }
   has_model = has_model || trial.judgement.measure != experiment::Measure::time;
@@ -224,10 +253,11 @@ void FailedRuns::add(const JudgedSweep::Trial& trial) {
 std::string FailedRuns::text() const {
   const auto usual = std::ranges::max_element(by_outcome, {}, [](const auto& entry) { return entry.second; });
   const std::string all = plural(runs, "run");
-  if (usual == by_outcome.end() || lossy > usual->second)
-    return fmt::format("lost {} of the shards{} in {} of {}",
-                       format_loss(lost_sum_of_lossy / static_cast<double>(lossy)),
+  if (usual == by_outcome.end() || lossy > usual->second) {
+    const double shortfall = shortfall_sum / static_cast<double>(lossy);
+    return fmt::format("did {} useful work{} in {} of {}", shortfall == 1 ? "no" : format_loss(shortfall) + " less",
                        lossy == failed ? "" : " or failed otherwise", format_count(failed), all);
+  }
   if (is_usable_outcome(usual->first))
     return fmt::format("reached the target in {} of {}", format_count(runs - failed + lossy), all);
   std::string words{outcome_words(usual->first)};

@@ -6,6 +6,8 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/sweep_report.hpp"
 
+#include "study/useful_work.hpp"
+
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -21,7 +23,8 @@ class JudgedSweep {
   struct Trial {
     bool has_record = false;
     bool is_failed = false;       ///< it is not usable, it did not reach the target, or it loses too much
-    bool loses_too_much = false;  ///< for the figure by which the sweep is judged (experiment::judge_loss())
+    bool loses_too_much = false;  ///< its cell does too little useful work (study/useful_work.hpp)
+    double shortfall = 0;         ///< of that work
     std::uint64_t row = 0;        ///< in sweep.csv, from 0
     TrialJudgement judgement;
     std::optional<double> value;  ///< of the figure; absent if it is not finite or the run diverged
@@ -45,6 +48,8 @@ class JudgedSweep {
   }
 
  private:
+  void compare_work(const SweepReport& report, const study::WorkMeasure& measure);
+
   const study::Sweep* sweep_;
   ResultFigure figure_;
   std::string replacement_;
@@ -58,7 +63,8 @@ struct FailedRuns {
   bool has_model = false;
   std::map<experiment::Outcome, std::uint64_t> by_outcome;  ///< of those that failed; a usable one missed the target
   std::uint64_t lossy = 0;                                  ///< those that failed only because they lose too much
-  double lost_sum = 0, lost_sum_of_lossy = 0;               ///< of the runs' lost shares
+  double lost_sum = 0;                                      ///< of the runs' lost shares
+  double shortfall_sum = 0;                                 ///< of the lossy ones
 
   void add(const JudgedSweep::Trial& trial);
   /// The mean of all runs.

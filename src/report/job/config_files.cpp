@@ -44,7 +44,12 @@ void validate_sweep(const ConfigInput& input, const std::function<void(const std
   check_goal(sweep);
   (void)Metrics{sweep.sweep_config()};
   std::vector<std::uint64_t> skipped;
-  for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell) {
+  // With a goal, no single cell can make the file invalid, so a sample is enough.
+  constexpr std::uint64_t kSample = 1000;
+  const bool is_sampled = sweep.sweep_config().has_goal() && sweep.cell_count() > kSample;
+  const std::uint64_t checked = is_sampled ? kSample : sweep.cell_count();
+  for (std::uint64_t index = 0; index < checked; ++index) {
+    const std::uint64_t cell = is_sampled ? sweep.spread_cell(index) : index;
     try {
       (void)sweep.config(cell);
     } catch (const UserError&) {
@@ -53,8 +58,9 @@ void validate_sweep(const ConfigInput& input, const std::function<void(const std
     }
   }
   if (notify && !skipped.empty())
-    notify(fmt::format("warning: {} of {} cells will be skipped, such as {}: {}", skipped.size(), sweep.cell_count(),
-                       sweep.name(skipped.front()), sweep.refusal_of(sweep.axis_changes(skipped.front()))));
+    notify(fmt::format("warning: {} of {} {}cells will be skipped, such as {}: {}", skipped.size(), checked,
+                       is_sampled ? "sampled " : "", sweep.name(skipped.front()),
+                       sweep.refusal_of(sweep.axis_changes(skipped.front()))));
 }
 
 void validate_network(const ConfigInput& input, const std::function<void(const std::string&)>& notify) {

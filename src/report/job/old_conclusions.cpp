@@ -102,6 +102,7 @@ void restore_limit_search(const std::filesystem::path& folder, ScaleReport& repo
     size.is_complete = report.is_complete;
     size.only_faster_miners_help = false;
     size.remedies.clear();
+    size.advised_round_s = size.advised_speed_up = std::nullopt;
     for (const config::Value& one : advice) {
       std::uint64_t nodes = 0;
       MembersReader{one, file}("nodes", nodes);

@@ -141,6 +141,8 @@ PlanJob::PlanJob(PlanQuestion question, StudyJobOptions options)
     if (const std::string reason = why_unavailable(metric.field, config_with(plan.from));
         !reason.empty() && !why_unavailable(metric.field, config_with(plan.to)).empty())
       throw UserError(fmt::format(R"(--require: "{}" {})", metric.field, reason));
+  check_currency(plan.require, config_with(plan.from), "--require");
+  for (const std::string& text : question_.also_require) check_currency(text, config_with(plan.from), "--require");
   plan.whole = takes_only_whole_numbers();
   study::check_plan(plan, subject(), inputs_);
 }
@@ -168,6 +170,7 @@ study::PlanSubject PlanJob::subject() const {
     const bool is_cut_off = !run.stop_when && run.failure.empty() && !experiment::has_all_rounds(run);
     figures.emplace_back(run.stop_when && !run.stop_when->reached ? 1.0 : 0.0);
     figures.emplace_back(is_cut_off ? static_cast<double>(run.rounds_configured) : 0.0);
+    metrics_.append_work(result, figures);
     return figures;
   };
   return {.config = config,

@@ -11,6 +11,7 @@
 
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
+#include "report/answer/goal.hpp"
 #include "report/job/conclusions.hpp"
 
 #include <algorithm>
@@ -77,6 +78,7 @@ void write_plan_summary(std::ostream& out, const PlanReport& report) {
   members.text("outcome", study::name_of(report.result.outcome));
   write_end_of_bracket(json, "meets", report.result.meets);
   write_end_of_bracket(json, "fails", report.result.fails);
+  write_end_of_bracket(json, "check", report.result.check);
   members.flag("monotonic", report.result.monotonic);
   members.text("pointer", report.plan.pointer);
   members.text("require", report.plan.require);
@@ -95,9 +97,10 @@ config::Condition read_requirement(const std::string& text, const std::string& p
   if (figure == "wall_time_s")
     throw UserError(fmt::format("{}: wall_time_s is no result of the simulation; did you mean virtual_time_s?", place));
   if (!figure.empty()) check_summary_number(figure, place);
-  std::optional<config::Condition> condition = config::parse_condition(text, dimension_of_figure(figure));
+  std::optional<config::Condition> condition =
+      config::parse_condition(text.substr(0, text.size() - currency_in(text).size()), dimension_of_figure(figure));
   if (!condition && figure.starts_with("cost/"))
-    throw UserError(fmt::format(R"({}: "{}" is not legal; expected <= or >=, and a number without a currency, such as )"
+    throw UserError(fmt::format(R"({}: "{}" is not legal; expected <= or >=, and a number, such as )"
                                 R"("{} <= 20")",
                                 place, text, figure));
   if (figure.empty() || !condition)

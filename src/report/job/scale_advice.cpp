@@ -16,7 +16,7 @@ namespace {
 void write_limit_rows(std::ostream& out, const std::vector<study::LimitGain>& rows) {
   CsvWriter csv{out};
   csv.header({"without", "times_as_fast", "low", "high"});
-  for (const auto& [limit, factor] : rows) {
+  for (const auto& [limit, factor, set] : rows) {
     csv.cell(limit);
     csv.cell(factor.value);
     factor.interval ? csv.cell(factor.interval->low) : csv.cell("");

@@ -193,6 +193,12 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   report.whole = report.is_complete;
   report.gains = study::gains_without_limits(study, records);
   report.limits = named_gains(report.gains);
+  const experiment::ExperimentConfig largest_config = study::base_of_size(study, study.sizes().back());
+  for (std::size_t i = 0; i < report.gains.size(); ++i)
+    report.limits[i].set = study::changes_without(report.gains[i].limit, largest_config);
+  const auto is_trace = [](const network::ChurnConfig& churn) { return churn.process.name() == "trace"; };
+  report.outgrows_trace =
+      study.sizes().back() > study.base().miner_count() && std::ranges::any_of(study.base().faults.churn, is_trace);
   if (!report.search.sizes.empty())
     for (const study::LimitGain& gain : report.search.sizes.front().gains) report.limits.push_back(gain);
   std::ranges::stable_sort(report.limits, std::greater<>{},

@@ -70,7 +70,11 @@ bool keep_chosen_run(const DesignStudy& designs, const std::filesystem::path& fo
   experiment::ExperimentConfig config = designs.sweep->config_with(designs.chosen_design().changes);
   config.seed = designs.sweep->first_seed();
   if (how.threads > 0) config.runtime.threads = how.threads;
-  RunJob job{config, {.out = folder / name, .start = RunStart::replace, .command_line = options.command_line}};
+  RunJob job{config,
+             {.out = folder / name,
+              .start = RunStart::replace,
+              .target_accuracy = designs.sweep->sweep_config().target,
+              .command_line = options.command_line}};
   return !job.run(stop).result.summary.interrupted;
 }
 
@@ -129,8 +133,12 @@ SizingJobResult SizingJob::run(const std::stop_token& stop) {
   trials.observer = &progress;
   trials.target_accuracy = definition.target;
   trials.inputs = &inputs_;
-  study::DesignRuns runs{sweep_, journal, [this](const experiment::RunResult& one) { return metrics_.measure(one); },
-                         trials};
+  const auto measure = [this](const experiment::RunResult& one) {
+    std::vector<std::optional<double>> values = metrics_.measure(one);
+    metrics_.append_work(one, values);
+    return values;
+  };
+  study::DesignRuns runs{sweep_, journal, measure, trials};
   const DesignStudy designs = follow_sizing(sweep_, runs);
   journal.sync();
 

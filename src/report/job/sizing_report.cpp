@@ -134,7 +134,7 @@ Value sizing_summary(const DesignStudy& designs, const Findings& findings) {
 }  // namespace
 
 DesignStudy follow_sizing(const study::Sweep& sweep, study::DesignRuns& runs) {
-  DesignStudy designs{.sweep = &sweep, .goal = read_goal(sweep.sweep_config()), .is_plan = true};
+  DesignStudy designs{.sweep = &sweep, .goal = read_goal(sweep), .is_plan = true};
   designs.metrics = Metrics{sweep.sweep_config()}.names();
   designs.result = study::search_designs(sweep, designs.goal, runs);
   number_design_rows(designs.result);

@@ -114,7 +114,9 @@ study::Meter meter_of(const Metrics& metrics, study::KeepRuns keep, const std::f
       write_run_directory(folder / kept_run(trial), Overwrite::replace, result, experiment::resolved_text(config),
                           manifest);
     }
-    return metrics.record(result);
+    std::vector<std::optional<double>> values = metrics.record(result);
+    metrics.append_work(result, values);
+    return values;
   };
 }
 
@@ -171,7 +173,7 @@ std::vector<std::string> usual_metrics() {
   for (const std::string& path : summary_patterns()) {
     const bool is_of_machine = path == "seed" || path == "threads" || path == "wall_time_s";
     if (path.find('/') == std::string::npos && !is_of_machine && path.find("_to_target") == std::string::npos &&
-        figure_of(path).unit != FigureUnit::flag)
+        figure_of(path).unit != FigureUnit::flag && !path.starts_with("useful_"))
       fields.push_back(path);
   }
   return fields;
@@ -196,6 +198,10 @@ SweepJob::SweepJob(study::SweepConfig sweep, SweepOptions how, StudyJobOptions o
 }
 
 void SweepJob::check_cells() {
+  if (sweep_.cell_count() > study::kMostTrials / sweep_.sweep_config().repetitions)
+    throw UserError(fmt::format(
+        "{}: /axes: the grid has more than {} runs; expected fewer values or repetitions, or the command `plan`",
+        sweep_.sweep_config().file, study::kMostTrials));
   if (!how_.make_cell && !metrics_.need_attack_baselines()) sweep_.leave_out_attack_baselines();
   inputs_ = {};
   estimates_.clear();

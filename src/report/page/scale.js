@@ -62,13 +62,21 @@ function addLimits() {
   const text = ({value, low, high}) => `${significant(value)}${significant(low) !== significant(high) ? ` [${significant(low)}, ${significant(high)}]` : ''}`;
   // A bar shows the gain beyond a factor of 1, and only one that matters.
   byId('limits-tables').append(table({caption: `${nodeCount(largest)} with one limit removed completely`, rows: gains, columns: [{head: 'Without', cell: (row) => row.without},
-    {head: 'Times as fast', cell: ({factor}) => factor.value < 1.1 ? text(factor) : bar(text(factor), (factor.value - 1) / (most - 1), 'run')}]}));
+    {head: 'Times as fast', cell: ({factor, is_idle: isIdle}) => isIdle ? 'no clear gain' : factor.value < 1.1 ? text(factor) : bar(text(factor), (factor.value - 1) / (most - 1), 'run')},
+    {head: 'Change', cell: (row) => (row.change && !row.is_idle ? element('code', {}, row.change) : '')}]}));
+}
+
+// The curve of the network with the first advice, as a list that is empty if there is none.
+function advisedCurves(key) {
+  const points = (data.advised ?? []).filter((size) => size[key] > 0).map((size) => ({x: size.nodes, y: size[key]}));
+  return points.length ? [{name: 'with the advice', colour: 'good', dash: 'solid', symbol: 'rect', points}] : [];
 }
 
 function addNetwork() {
   const id = addPart('network', 'The simulated network', data.kind_text);
+  byId('cards').parentNode.before(byId('network'));
   if (speedUps.length) {
-    const series = [{name: 'simulated', colour: 'run', dash: 'solid', points: speedUps}, ...lawCurves()];
+    const series = [{name: 'simulated', colour: 'run', dash: 'solid', points: speedUps}, ...advisedCurves('speed_up'), ...lawCurves()];
     const limit = known(ofNetwork('hub_limit_speed_up')).filter(({y}) => y > 0).map(({x, y}) => ({x, y}));
     if (limit.length > 1) series.push({name: 'limit set by the coordinator’s link', colour: 'fifth', dash: 'long', symbol: 'none', points: limit});
     series.push({name: 'linear', colour: 'soft', dash: 'mixed', symbol: 'none', points: grid().map((x) => ({x, y: x}))});
@@ -78,11 +86,13 @@ function addNetwork() {
       option: (colours) => pointsOption(colours, {series, xName: 'nodes', logX: true, logY: true, writeX: axisCount, writeY: (y) => significant(y), xTitle: (x) => nodeCount(Math.round(x))})});
   }
   const times = known(withLosses('round_time_s'));
-  addChart(id, {title: 'Duration of a round', gist: `${withLoss(duration(times[0].y), times[0].loss)} with ${nodeCount(times[0].x)}, ${withLoss(duration(times.at(-1).y), times.at(-1).loss)} with ${nodeCount(times.at(-1).x)}, in simulated time.${lossNote(times)}`,
-    option: (colours) => pointsOption(colours, {series: [{name: 'duration', colour: 'run', points: withLosses('round_time_s')}], xName: 'nodes', logX: true, logY: true,
+  const durations = [{name: 'duration', colour: 'run', points: withLosses('round_time_s')}, ...advisedCurves('round_s')];
+  addChart(id, {title: 'Duration of a round', key: lineKeys(durations), gist: `${withLoss(duration(times[0].y), times[0].loss)} with ${nodeCount(times[0].x)}, ${withLoss(duration(times.at(-1).y), times.at(-1).loss)} with ${nodeCount(times.at(-1).x)}, in simulated time.${lossNote(times)}`,
+    option: (colours) => pointsOption(colours, {series: durations, xName: 'nodes', logX: true, logY: true,
       writeX: axisCount, writeY: duration, xTitle: (x) => nodeCount(x)})});
-  addParts(id);
-  addHub(id);
+  const causes = addPart('causes', 'Where the time goes');
+  addParts(causes);
+  addHub(causes);
 }
 
 function addParts(id) {

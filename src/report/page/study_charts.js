@@ -56,7 +56,7 @@ function pointsOption(colours, {series, xName, writeX, writeY, writeAxis = write
     const line = one.line !== false;
     drawn.push({
       type: 'line', name: one.name, z: 20 - i, color: colours[one.colour], data: one.points.map((p) => [p.x, isDrawn(p) ? p.y : null]),
-      showSymbol: one.symbol !== 'none', symbol: one.symbol || 'circle', symbolSize: 7,
+      showSymbol: one.symbol !== 'none', symbol: one.symbol || 'circle', symbolSize: one.size || 7,
       lineStyle: {width: line ? 2.2 : 0, type: kDashes[one.dash || 'solid'].length ? kDashes[one.dash] : 'solid'},
     });
     if (known.some((p) => p.loss)) drawn.push(lossMarks(colours, known.filter((p) => p.loss)));

@@ -22,7 +22,7 @@ function frontierOf(points, xSign, ySign) {
 
 function addTradeOffChart(id, goal, index) {
   const kMostFactor = 4;
-  const {figure, text, limit, is_upper: isUpper} = goal.requirements[index];
+  const {figure, text, limit, is_upper: isUpper, label = goalLabel(figure)} = goal.requirements[index];
   const all = goal.designs.filter((one) => one.figures)
       .map((design) => ({x: design.figures[index + 1], y: design.figures[0], design}));
   const chosen = all.find((p) => p.design.chosen);
@@ -33,7 +33,7 @@ function addTradeOffChart(id, goal, index) {
   const [across, heights] = [[limit, ...points.map((p) => p.x)], points.map((p) => p.y)];
   const marks = (name, colour, symbol, keep) => ({name, colour, symbol, line: false, points: points.filter(keep)});
   const series = [
-    marks(chosen.design.fault ? 'closest' : 'chosen', 'run', 'rect', (p) => p === chosen),
+    {...marks(chosen.design.fault ? 'closest' : 'chosen', 'run', 'rect', (p) => p === chosen), size: 13},
     marks('meets all conditions', 'good', 'circle', (p) => p !== chosen && !p.design.fault),
     marks('misses only this one', 'bad', 'triangle', (p) => p !== chosen && p.design.fault && meetsOthers(p)),
     marks('misses another one', 'soft', 'triangle', (p) => p !== chosen && !meetsOthers(p)),
@@ -45,7 +45,7 @@ function addTradeOffChart(id, goal, index) {
   const nameAt = (x) => points.filter((p) => p.x === x).slice(0, 1).map((p) => `: ${designName(goal, p.design)}`);
   const hidden = all.length - points.length;
   addChart(id, {
-    title: `${capitalised(goalLabel(goal.objective))} against ${goalLabel(figure)}`,
+    title: `${capitalised(goalLabel(goal.objective))} against ${label}`,
     quantity: goalLabel(goal.objective),
     gist: `The condition is ${text}. ` +
       'The frontier joins the best designs for each limit that meet the other conditions.' +
@@ -53,7 +53,7 @@ function addTradeOffChart(id, goal, index) {
     key: series.map(({name, colour, symbol, dash, line}) =>
       (line === false ? {name, colour, symbol} : {name, colour, dash})),
     option: (colours) => pointsOption(colours, {
-      series, xName: goalLabel(figure), writeX, writeY, xTitle: (x) => writeX(x) + nameAt(x),
+      series, xName: label, writeX, writeY, xTitle: (x) => writeX(x) + nameAt(x),
       logX: across.every((x) => x > 0) && isWide(across, 10), logY: heights.every((y) => y > 0) && isWide(heights, 30),
       ...axisEnds(data.figures[goal.objective], heights)}),
   });
@@ -69,7 +69,8 @@ function addTradeOff(goal) {
 
 function designTable(goal) {
   const figureColumn = (path, place) => ({
-    head: capitalised(goalLabel(path)), number: true, by: (one) => one.figures?.[place] ?? null,
+    head: capitalised(goal.requirements[place - 1]?.label ?? goalLabel(path)), number: true,
+    by: (one) => one.figures?.[place] ?? null,
     cell: (one) => (one.figures ? goalWriter(goal, path)(one.figures[place]) : '–')});
   const verdict = (one) => one.fault || one.verdict.replace('too close', 'too close to a limit for new seeds');
   return sortableTable({

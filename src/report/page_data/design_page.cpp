@@ -16,11 +16,12 @@ namespace stakemine::report {
 namespace {
 
 // The requirements, the tightest first: those that bind or are missed, by what a looser limit gains, and then by the
-// distance of the chosen design from the limit. The rule for lost shards is last.
+// distance of the chosen design from the limit. Implied ones are last.
 std::vector<std::size_t> requirements_by_tightness(const DesignStudy& designs) {
   const study::Goal& goal = designs.goal;
   std::vector<std::tuple<bool, bool, double, double, std::size_t>> keys;
-  for (std::size_t i = 0; designs.chosen && i < goal.requirements.size(); ++i) {
+  if (!designs.chosen) return {};
+  for (const std::size_t i : designs.telling_requirements()) {
     const study::Requirement& one = goal.requirements[i];
     const double value = (*designs.chosen)[i + 1];
     const study::TradeOff trade_off =
@@ -69,6 +70,7 @@ void write_trade_off(config::JsonWriter& json, const DesignStudy& designs) {
     json.begin_object();
     members.text("figure", requirement.figure.path);
     members.text("text", requirement.text);
+    if (requirement.work) members.text("label", requirement.figure.name);
     members.number("limit", requirement.condition.limit);
     members.flag("is_upper", requirement.is_upper_limit());
     json.end_object();

@@ -103,11 +103,24 @@ void write_limits(JsonTextWriter& json, const ScaleReport& report) {
   JsonMembers members{json};
   json.key("gains");
   json.begin_array();
-  for (const auto& [limit, factor] : report.limits) {
+  for (const study::LimitGain& gain : report.limits) {
+    const study::SpeedFactor& factor = gain.factor;
     json.begin_object();
-    members.text("without", limit);
+    members.text("without", limit_name(gain));
+    members.text("change", limit_change(gain));
+    members.flag("is_idle", !is_clear_gain(factor));
     write_estimate(json, "factor",
                    {factor.value, factor.interval.value_or(statistics::Interval{factor.value, factor.value})});
+    json.end_object();
+  }
+  json.end_array();
+  json.key("advised");
+  json.begin_array();
+  for (auto size = report.search.sizes.rbegin(); size != report.search.sizes.rend(); ++size) {
+    json.begin_object();
+    members.count("nodes", size->nodes);
+    members.number("round_s", size->advised_round_s);
+    members.number("speed_up", size->advised_speed_up);
     json.end_object();
   }
   json.end_array();

@@ -11,6 +11,7 @@
 #include "report/store/old_formats.hpp"
 #include "report/store/summary_pointer.hpp"
 #include "study/search_trials.hpp"
+#include "study/useful_work.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -170,6 +171,12 @@ std::vector<std::optional<double>> Metrics::record(const RunResult& result) cons
   return values;
 }
 
+void Metrics::append_work(const RunResult& result, std::vector<std::optional<double>>& values) const {
+  std::vector<std::string> figures;
+  for (const MetricConfig& metric : metrics_) figures.push_back(without_slash(metric.field));
+  study::append_work(result, figures, values);
+}
+
 TrialJudgement judgement_in(const std::vector<std::optional<double>>& values, std::size_t metrics) {
   constexpr std::size_t kValuesOfJudgement = 4;
   if (values.size() < metrics + kValuesOfJudgement)
@@ -179,9 +186,10 @@ TrialJudgement judgement_in(const std::vector<std::optional<double>>& values, st
                            .value = values[metrics + 2],
                            .guess_accuracy = values[metrics + 3]};
   const auto further = values.begin() + static_cast<std::ptrdiff_t>(metrics + kValuesOfJudgement);
-  if (further != values.end()) {
+  const auto end = values.begin() + static_cast<std::ptrdiff_t>(study::values_before_work(values));
+  if (further < end) {
     judgement.lost_share = *further;
-    judgement.subjects.assign(further + 1, values.end());
+    judgement.subjects.assign(further + 1, end);
   }
   return judgement;
 }

@@ -21,18 +21,20 @@ void axis_cells(CsvWriter& csv, const StudyResult& study, std::uint64_t cell) {
   for (const std::string& value : study.cells[cell]) csv.cell(value);
 }
 
-void names(CsvWriter& csv, const std::vector<std::string>& list) {
-  for (const std::string& name : list) csv.cell(name);
+// An axis with the name of another column gets a suffix, as in plan.csv.
+void head_with_axes(CsvWriter& csv, const StudyResult& study, const std::vector<std::string>& others) {
+  for (const std::string& axis : study.axes) csv.cell(std::ranges::count(others, axis) > 0 ? axis + "_axis" : axis);
+  for (const std::string& name : others) csv.cell(name);
+  csv.end_row();
 }
 
 }  // namespace
 
 void write_trials_csv(std::ostream& out, const StudyResult& study) {
   CsvWriter csv{out};
-  names(csv, study.axes);
-  for (const char* name : {"repetition", "seed", "digest"}) csv.cell(name);
-  names(csv, study.measures);
-  csv.end_row();
+  std::vector<std::string> columns{"repetition", "seed", "digest"};
+  columns.insert(columns.end(), study.measures.begin(), study.measures.end());
+  head_with_axes(csv, study, columns);
   for (const TrialRecord& record : study.records) {
     const study::Trial& trial = study.trials[record.trial];
     axis_cells(csv, study, trial.cell);
@@ -47,15 +49,12 @@ void write_trials_csv(std::ostream& out, const StudyResult& study) {
 
 void write_summary_csv(std::ostream& out, const StudyResult& study) {
   CsvWriter csv{out};
-  names(csv, study.axes);
-  for (const char* name : {"measure", "count", "mean", "median", "deviation", "student_low", "student_high",
-                           "bootstrap_low", "bootstrap_high"})
-    csv.cell(name);
+  std::vector<std::string> columns{"measure",     "count",        "mean",          "median",        "deviation",
+                                   "student_low", "student_high", "bootstrap_low", "bootstrap_high"};
   if (study.baseline)
-    for (const char* name : {"pairs", "difference", "difference_student_low", "difference_student_high",
-                             "difference_bootstrap_low", "difference_bootstrap_high"})
-      csv.cell(name);
-  csv.end_row();
+    columns.insert(columns.end(), {"pairs", "difference", "difference_student_low", "difference_student_high",
+                                   "difference_bootstrap_low", "difference_bootstrap_high"});
+  head_with_axes(csv, study, columns);
   for (std::uint64_t cell = 0; cell < study.cells.size(); ++cell) {
     for (std::size_t measure = 0; measure < study.measures.size(); ++measure) {
       const MeasureSummary& summary = study.summary(cell, measure);
@@ -81,8 +80,7 @@ void write_summary_csv(std::ostream& out, const StudyResult& study) {
 
 void write_times_csv(std::ostream& out, const StudyResult& study) {
   CsvWriter csv{out};
-  names(csv, study.axes);
-  csv.header({"repetition", "wall_s", "cpu_s", "peak_memory_bytes"});
+  head_with_axes(csv, study, {"repetition", "wall_s", "cpu_s", "peak_memory_bytes"});
   for (const TrialRecord& record : study.records) {
     const study::Trial& trial = study.trials[record.trial];
     axis_cells(csv, study, trial.cell);
@@ -96,8 +94,7 @@ void write_times_csv(std::ostream& out, const StudyResult& study) {
 
 void write_failures_csv(std::ostream& out, const StudyResult& study) {
   CsvWriter csv{out};
-  names(csv, study.axes);
-  csv.header({"repetition", "seed", "failure"});
+  head_with_axes(csv, study, {"repetition", "seed", "failure"});
   for (const TrialRecord& record : study.records) {
     if (record.failure.empty()) continue;
     const study::Trial& trial = study.trials[record.trial];

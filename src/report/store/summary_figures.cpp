@@ -22,6 +22,8 @@ void add_run_figures(FigureTable& table) {
           {"round_s", "time of a round", seconds, lower, "`virtual_time_s` divided by `rounds`."},
           {"longest_round_s", "longest round", seconds, lower, "The largest `duration_s` of all rounds."},
           {"lost_share", "share of lost shards", share, lower, "Assigned shards without an accepted update."},
+          {"useful_shards", "useful work", count, higher, "Shards that reached the model in committed rounds."},
+          {"useful_rate", "useful shards per second", number, higher, "`useful_shards` divided by `virtual_time_s`."},
           {"wall_time_s", "real time", seconds, neither, "Time that the simulator needed."},
           {"messages", "messages", count, lower, "Messages sent."},
           {"bytes", "traffic", bytes, lower, "Size of all messages."},

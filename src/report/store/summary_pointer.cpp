@@ -23,9 +23,10 @@ std::string name_of_element(const config::Value& element) {
 const config::Value* element_of_list(const config::Value::Array& list, std::string_view token, std::string& subject) {
   if (!token.empty() && token.find_first_not_of("0123456789") == std::string_view::npos) {
     const auto index = std::strtoull(std::string{token}.c_str(), nullptr, 10);
-    if (index >= list.size()) return nullptr;
-    subject += name_of_element(list[index]);
-    return &list[index];
+    if (index < list.size()) {
+      subject += name_of_element(list[index]);
+      return &list[index];
+    }
   }
   constexpr std::string_view kByName = "name=";
   if (token.starts_with(kByName)) token.remove_prefix(kByName.size());
@@ -45,6 +46,10 @@ std::optional<double> number_in_summary(const config::Value& value) {
   if (value.is_number()) return value.number();
   if (value.is_bool()) return value.boolean() ? 1.0 : 0.0;
   if (!value.is_string()) return std::nullopt;
+  // Money beyond 64 bits is written as a text of digits.
+  constexpr std::size_t kDigitsOf64Bits = 20;
+  if (value.string().size() >= kDigitsOf64Bits && value.string().find_first_not_of("0123456789") == std::string::npos)
+    return std::strtod(value.string().c_str(), nullptr);
   // JSON has no numbers for these.
   if (value.string() == "inf") return std::numeric_limits<double>::infinity();
   if (value.string() == "-inf") return -std::numeric_limits<double>::infinity();

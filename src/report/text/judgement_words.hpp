@@ -18,6 +18,11 @@ namespace stakemine::report {
 [[nodiscard]] std::string loss_words(double lost_share);
 /// The same in brackets after a space, to follow a figure.
 [[nodiscard]] std::string loss_beside(double lost_share);
+/// Names the implied condition on useful work (study/useful_work.hpp), and the way to lift it.
+inline constexpr const char* kWorkRule =
+    "It is implied that the answer does at most a tenth less useful work than any other design; the condition "
+    "`useful_shards >= 0` lifts this.";
+inline constexpr const char* kStartWarning = "But the start of the run decides its time and cost; set more `/rounds`.";
 /// Says which runs are not compared by their time.
 inline constexpr const char* kLossRule =
     "A run that loses more than a tenth of its shards is never the best by time, bytes or cost.";

@@ -2,6 +2,7 @@
 #include "report/text/limit_words.hpp"
 
 #include "stakemine/report/advice.hpp"
+#include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/scale_report.hpp"
 #include "stakemine/report/wording.hpp"
 
@@ -78,6 +79,26 @@ std::vector<AdviceRow> advice_rows(const study::LimitSearch& search) {
   return rows;
 }
 
+bool is_clear_gain(const study::SpeedFactor& factor) {
+  constexpr double kLeastShown = 1.01;
+  return factor.value >= kLeastShown && (!factor.interval || factor.interval->low > 1);
+}
+
+std::string limit_name(const study::LimitGain& gain) {
+  const auto is_between = [](const config::Override& change) {
+    return change.path[0] == "network" && change.path[1] != "link";
+  };
+  const bool has_others =
+      gain.limit == study::name_of(study::Limit::links) && std::ranges::any_of(gain.set, is_between);
+  return gain.limit + (has_others ? " and those between regions or places" : "");
+}
+
+std::string limit_change(const study::LimitGain& gain) {
+  constexpr std::size_t kMostPrinted = 40;
+  if (gain.set.size() <= kMostPrinted) return set_arguments(gain.set);
+  return fmt::format("{} and {}", set_arguments({gain.set.data(), 1}), plural(gain.set.size() - 1, "similar field"));
+}
+
 std::string limits_table(const ScaleReport& report) {
   constexpr std::size_t kLongestLine = 120;
   std::vector<AdviceRow> rows = advice_rows(report.search);
@@ -97,9 +118,17 @@ std::string limits_table(const ScaleReport& report) {
   if (report.limits.empty()) return text;
   text += fmt::format("\nWith {} and one limit removed completely:\n",
                       plural(std::stoull(report.network.cells.back()[0]), "node"));
-  for (const study::LimitGain& gain : report.limits)
-    text += fmt::format("{:>10.2f} times as fast without {}\n", gain.factor.value, gain.limit);
-  if (report.limits.back().factor.value < 0.995) text += "A factor below 1 means slower.\n";
+  std::vector<std::string> idle;
+  for (const study::LimitGain& gain : report.limits) {
+    if (!is_clear_gain(gain.factor)) {
+      idle.push_back(gain.limit);
+      continue;
+    }
+    text += fmt::format("{:>10.2f} times as fast without {}\n", gain.factor.value, limit_name(gain));
+    if (!gain.set.empty()) text += change_below_row(limit_change(gain));
+  }
+  if (!idle.empty()) text += wrapped_text(fmt::format("No clear gain: {}.", listed_words(idle)));
+  if (!text.ends_with('\n')) text += '\n';
   return text;
 }
 

@@ -27,4 +27,10 @@ struct AdviceRow {
 /// A row for each remedy, and one for each size without a remedy; the largest size first.
 [[nodiscard]] std::vector<AdviceRow> advice_rows(const study::LimitSearch& search);
 
+/// Whether the factor is worth showing, and its interval is above 1.
+[[nodiscard]] bool is_clear_gain(const study::SpeedFactor& factor);
+[[nodiscard]] std::string limit_name(const study::LimitGain& gain);
+/// The arguments that remove the limit.
+[[nodiscard]] std::string limit_change(const study::LimitGain& gain);
+
 }  // namespace stakemine::report

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/useful_work.hpp"
+
+#include "stakemine/config/changes.hpp"
+#include "stakemine/experiment/judgement.hpp"
+
+#include "experiment/summary/lost_work.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+namespace stakemine::study {
+namespace {
+
+// The values of the regions come first. Then come the other five of RunWork, the number of the first, and this mark.
+constexpr double kWorkMark = -0x1.776f726bp+40;
+constexpr std::size_t kValuesOfWork = 7;
+
+std::string region_of_figure(const std::string& path) {
+  return path.starts_with("regions/") ? path.substr(0, path.rfind('/')) : "";
+}
+
+std::optional<double> lost_in_region_of(const std::string& path, const experiment::Summary& summary) {
+  if (region_of_figure(path).empty()) return std::nullopt;
+  const std::string name = config::pointer_tokens("/" + path).at(1);
+  for (std::size_t i = 0; i < summary.regions.size(); ++i)
+    if (name == std::to_string(i)) return summary.regions[i].lost_share;
+  for (const experiment::RegionReport& region : summary.regions)
+    if (name == region.name || name == "name=" + region.name) return region.lost_share;
+  return std::nullopt;
+}
+
+bool tells_quality(const JudgedFigure& figure) {
+  const std::string& path = figure.path;
+  const std::string name = path.substr(path.rfind('/') + 1);
+  return name.find("_to_target") != std::string::npos || name.starts_with("test_") || name == "train_loss" ||
+         name == "error_rate" || path.starts_with("scores/") || path == "stop_when/time_s" ||
+         path.starts_with("useful_");
+}
+
+WorkMeasure::Basis basis_of_figure(const std::string& path) {
+  using enum WorkMeasure::Basis;
+  if (path == "speed_up" || path.ends_with("utilisation")) return assigned;
+  const bool is_column = path.starts_with("rounds.csv/");
+  const bool is_of_round = is_column ? !path.ends_with("virtual_time_s")
+                                     : path.find("round") != std::string::npos || path.starts_with("regions/") ||
+                                           path.find("latency") != std::string::npos;
+  return is_of_round ? round : run;
+}
+
+}  // namespace
+
+bool is_decided_by_start(const experiment::RunResult& result) {
+  constexpr double kMuchMore = 1.25, kNotable = 1.05;
+  const protocol::RoundTotals& totals = result.totals;
+  if (totals["staleness_mean"].rounds > 0) return totals["results"].count() < 2 * result.summary.miners;
+  if (result.rounds.size() < 2 || result.rounds.size() < result.summary.rounds) return false;
+  const experiment::RoundRecord& first = result.rounds.front();
+  const double first_s = first["duration_s"].value_or(0), first_bytes = first["bytes"].value_or(0);
+  const auto is_smaller = [&](const experiment::RoundRecord& later) {
+    return later["duration_s"] < first_s && later["bytes"] < first_bytes / kMuchMore;
+  };
+  const double all_s = totals["duration_s"].sum.value(), count = static_cast<double>(result.rounds.size());
+  return all_s / count > kNotable * (all_s - first_s) / (count - 1) &&
+         std::all_of(result.rounds.begin() + 1, result.rounds.end(), is_smaller);
+}
+
+void append_work(const experiment::RunResult& result, std::span<const std::string> figures,
+                 std::vector<std::optional<double>>& values) {
+  const experiment::Summary& summary = result.summary;
+  const std::size_t regional = summary.regions.empty() ? 0 : figures.size();
+  for (const std::string& path : figures.first(regional)) values.push_back(lost_in_region_of(path, summary));
+  values.insert(values.end(), {summary.useful_shards, experiment::ended_shards(summary),
+                               static_cast<double>(summary.rounds), experiment::lost_share(summary),
+                               is_decided_by_start(result) ? 1.0 : 0.0, static_cast<double>(regional), kWorkMark});
+}
+
+std::size_t values_before_work(std::span<const std::optional<double>> values) {
+  if (values.size() < kValuesOfWork || values.back() != kWorkMark) return values.size();
+  const std::size_t end = values.size() - kValuesOfWork;
+  const double regional = values[values.size() - 2].value_or(-1);
+  return regional >= 0 && regional <= static_cast<double>(end) ? end - static_cast<std::size_t>(regional)
+                                                               : values.size();
+}
+
+std::optional<RunWork> work_in(std::span<const std::optional<double>> values) {
+  const auto all = values.subspan(values_before_work(values));
+  if (all.empty()) return std::nullopt;
+  const auto own = all.last(kValuesOfWork), regional = all.first(all.size() - kValuesOfWork);
+  return RunWork{.useful = own[0].value_or(0),
+                 .assigned = own[1].value_or(0),
+                 .rounds = own[2].value_or(0),
+                 .lost_share = own[3].value_or(0),
+                 .is_decided_by_start = own[4] == 1.0,
+                 .lost_in_region = {regional.begin(), regional.end()}};
+}
+
+double WorkMeasure::of(const RunWork& work) const {
+  if (basis == Basis::region)
+    return figure < work.lost_in_region.size() ? 1 - work.lost_in_region[figure].value_or(0) : 1;
+  const double done = work.useful + (allows_loss ? work.lost_share * work.assigned : 0);
+  return basis == Basis::run ? done : done / std::max(1.0, basis == Basis::round ? work.rounds : work.assigned);
+}
+
+ProblemSize problem_size_of(std::span<const config::Axis> axes) {
+  bool varies = false;
+  for (const config::Axis& axis : axes)
+    for (const config::Override& change : axis.points.front().changes) {
+      const std::vector<std::string>& path = change.path;
+      if (axis.points.size() < 2) continue;
+      // The mode decides how much a round assigns, so shares would hide the difference.
+      if (path.size() > 1 && path[0] == "protocol" && path[1] == "mode") return ProblemSize::fixed;
+      varies = varies || (path[0] == "miners" && (path.size() < 3 || path[2] == "count" || path[2] == "identities")) ||
+               (path[0] == "task" && (path.size() == 1 || path[1] == "placement" || path[1].starts_with("shards")));
+    }
+  return varies ? ProblemSize::varies : ProblemSize::fixed;
+}
+
+std::vector<WorkMeasure> implied_measures(std::span<const JudgedFigure> figures, ProblemSize size) {
+  using enum WorkMeasure::Basis;
+  const auto gains = [](const JudgedFigure& one) { return experiment::gains_from_loss(one.path); };
+  const auto has = [&](const char* path) { return std::ranges::count(figures, path, &JudgedFigure::path) > 0; };
+  const auto limits = [&](const std::string& path) {
+    return std::ranges::any_of(figures,
+                               [&](const JudgedFigure& one) { return one.path == path && one.has_upper_limit; });
+  };
+  const auto first = std::ranges::find_if(figures, gains);
+  if (first == figures.end() || std::ranges::any_of(figures, tells_quality)) return {};
+  WorkMeasure::Basis basis = basis_of_figure(first->path);
+  if (basis == run && has("stop_when/reached")) return {};  // The figure is then that of reaching a target.
+  if (basis == run && has("rounds")) basis = round;
+  if (size == ProblemSize::varies || has("speed_up")) basis = assigned;
+  std::vector<WorkMeasure> measures{{.basis = basis, .allows_loss = limits("lost_share")}};
+  for (const JudgedFigure& one : figures) {
+    const std::string name = region_of_figure(one.path);
+    if (!name.empty() && gains(one) && !limits(name + "/lost_share") &&
+        std::ranges::count(measures, name, &WorkMeasure::region) == 0)
+      measures.push_back({.basis = region, .figure = one.place, .region = name});
+  }
+  return measures;
+}
+
+// Nine of ten shards must not fall short by more than a tenth through rounding.
+double shortfall_of(double work, double most) {
+  constexpr double kSteps = 1e9;
+  return work > 0 ? std::round(kSteps * (1 - work / std::max(work, most))) / kSteps : 1;
+}
+
+}  // namespace stakemine::study

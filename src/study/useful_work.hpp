@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Keeps a design from being the best by time, bytes or cost because it does less than the others.
+#pragma once
+
+#include "stakemine/config/axis.hpp"
+#include "stakemine/experiment/result.hpp"
+
+#include <optional>
+#include <span>
+#include <vector>
+
+namespace stakemine::study {
+
+/// A design may do this share less useful work than the one that does most.
+inline constexpr double kToleratedShortfall = 0.1;
+
+/// What a run has done. A journal keeps it behind the other values of the run.
+struct RunWork {
+  double useful = 0, assigned = 0, rounds = 0, lost_share = 0;
+  bool is_decided_by_start = false;
+  /// [figures] or empty: the lost share of the region that each figure is about.
+  std::vector<std::optional<double>> lost_in_region{};
+};
+
+/// Whether more rounds would change the time of a round: the first one sends much more and takes longer than any other,
+/// or an asynchronous run ends before each miner has had two turns.
+[[nodiscard]] bool is_decided_by_start(const experiment::RunResult& result);
+
+/// \param figures the paths in summary.json of what the study measures.
+void append_work(const experiment::RunResult& result, std::span<const std::string> figures,
+                 std::vector<std::optional<double>>& values);
+/// The number of values before those that append_work() has added.
+[[nodiscard]] std::size_t values_before_work(std::span<const std::optional<double>> values);
+/// Absent for a failed run, and in the journals of releases before 0.6.0.
+[[nodiscard]] std::optional<RunWork> work_in(std::span<const std::optional<double>> values);
+
+/// One way in which the work of designs is compared.
+struct WorkMeasure {
+  enum class Basis : std::uint8_t { run, round, assigned, region };
+  Basis basis = Basis::run;
+  bool allows_loss = false;  ///< a condition of the user limits lost shards, so they count as done
+  std::size_t figure = 0;    ///< for a region: the place of a figure about it
+  std::string region{};      ///< such as "regions/asia"
+
+  [[nodiscard]] double of(const RunWork& work) const;
+};
+
+/// A figure that a study judges by.
+struct JudgedFigure {
+  std::string path;
+  std::size_t place = 0;  ///< among the figures of append_work()
+  bool has_upper_limit = false;
+};
+
+enum class ProblemSize : std::uint8_t { fixed, varies };
+/// The size varies with the number of miners or shards. Work is then compared as a share of what was assigned.
+[[nodiscard]] ProblemSize problem_size_of(std::span<const config::Axis> axes);
+
+/// The comparisons that these figures imply; none if one of them tells the quality of the result.
+/// \param figures the objective first.
+[[nodiscard]] std::vector<WorkMeasure> implied_measures(std::span<const JudgedFigure> figures, ProblemSize size);
+
+/// The share by which `work` is less than `most`; 1 if there is no work.
+[[nodiscard]] double shortfall_of(double work, double most);
+
+}  // namespace stakemine::study
