@@ -188,7 +188,7 @@ bool FluidNetwork::carry(const TransferBatch& batch, VirtualTime before, std::sp
 }
 
 HubTraffic FluidNetwork::traffic() const {
-  return hub_traffic(down_.bytes, up_.bytes, down_.of_nodes, up_.of_nodes, hub_link_);
+  return hub_traffic(down_.bytes, up_.bytes, hub_link_);
 }
 
 void FluidNetwork::do_rewind() {
@@ -199,6 +199,7 @@ void FluidNetwork::do_rewind() {
 
 void FluidNetwork::serialize(Archive& archive) {
   archive(down_.bytes, up_.bytes, down_.in_transit, up_.in_transit, in_transit_, free_, ended_, until_, next_);
+  archive(down_.of_nodes, up_.of_nodes);
   if (in_transit_.empty()) return;  // There have been only batches.
   singles_.serialize(archive, [&](std::uint32_t handle) {
     const InTransit& transfer = in_transit_.at(handle);

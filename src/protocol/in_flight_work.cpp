@@ -117,6 +117,7 @@ void InFlightWork::make_idle(MinerIndex miner) {
 }
 
 void InFlightWork::enter_ended(RoundState& round) {
+  round.accepted_work.resize(parts_.population.size());
   for (const Ended& ended : ended_) {
     parts_.book.count_effort(ended.record.miner, ended.effort, ended.share_done);
     parts_.book.enter(round, ended.record);

@@ -165,11 +165,24 @@ AssignedWork WorkExchange::work_of(const RoundState& round, std::size_t assignme
   if (!assignments.began.empty()) assignments.began[assignment] = now;
   if (!work_.empty()) work_[assignment] = {times, effort};
   if (times.done == kNever) return std::nullopt;
-  const VirtualTime departure = setup_.clocks != nullptr ? setup_.clocks->departure(miner) : times.done;
+  const VirtualTime departure = setup_.clocks != nullptr ? early_departure(miner, times.done) : times.done;
+  if (departure == kNever) return std::nullopt;
   if (!assignments.done.empty()) assignments.done[assignment] = departure;
   if (work_.empty()) setup_.book->count_effort(miner, effort, 1);
   if (!request_.may_end_early()) compute(round, assignment);
   return departure - now;
+}
+
+// An upload may begin during the backward pass, but no update is complete before its miner is done.
+VirtualTime WorkExchange::early_departure(MinerIndex miner, VirtualTime done) const {
+  const VirtualTime departure = setup_.clocks->departure(miner);
+  if (departure >= done) return departure;
+  if (request_.timeout && done >= later(sent_at_, *request_.timeout)) return kNever;
+  if (!request_.required) return departure;
+  if (!engine::responses_travel(setup_.travelling)) return done;
+  const auto bytes = static_cast<double>(setup_.workload->update_message_bytes());
+  const double upload_s = own_link_s(*setup_.population, {}, miner, {.from_node = bytes});
+  return std::max(departure, done - duration_from_seconds(upload_s));
 }
 
 void WorkExchange::compute(RoundState& round, std::size_t assignment) const {

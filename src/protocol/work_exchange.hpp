@@ -81,6 +81,7 @@ class WorkExchange {
  private:
   /// The total work of an assignment, and the share of it that the miner does.
   [[nodiscard]] AssignedWork work_of(const RoundState& round, std::size_t assignment) const;
+  [[nodiscard]] VirtualTime early_departure(MinerIndex miner, VirtualTime done) const;
   void begin_round_of_tree() const;
   void compute(RoundState& round, std::size_t assignment) const;
   void compute_finished(RoundState& round, engine::Context& context) const;

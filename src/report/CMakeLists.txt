@@ -126,6 +126,9 @@ stakemine_module(NAME report
     answer/run_graph.cpp
     job/network_inspection.cpp
     store/graph_files.cpp
+    job/conclusions.cpp
+    job/old_conclusions.cpp
+    job/stored_base.cpp
   DEPENDS core config engine experiment statistics study game stress
   PRIVATE_LIBRARIES fmt::fmt)
 target_include_directories(stakemine_report PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)

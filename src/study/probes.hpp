@@ -24,6 +24,8 @@ struct Probe {
   std::optional<double> round_s{}, cost{};
   experiment::Measure measure = experiment::Measure::time;
   std::optional<double> quality{};  ///< the value of the measure
+  bool is_decided_by_start = false;
+  double committed_share = 1;  ///< of `work`
 };
 
 /// The values that a trial stores for the search, behind those of ScaleMeasure.
@@ -31,8 +33,6 @@ void append_probe_values(const experiment::RunResult& result, const ScaleOptions
                          std::vector<std::optional<double>>& values);
 /// Whether a record has them.
 [[nodiscard]] bool has_probe_values(const TrialRecord& record);
-/// Whether it also has those that Probe marks as newer.
-[[nodiscard]] bool has_all_probe_values(const TrialRecord& record);
 
 class Probes {
  public:

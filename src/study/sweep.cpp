@@ -49,6 +49,7 @@ Sweep::Sweep(SweepConfig config, config::Value base, CellMaker make_cell)
     : config_(std::move(config)), base_(std::move(base)), make_cell_(std::move(make_cell)) {
   if (!base_.is_object())
     throw UserError(fmt::format("{}: found {}; expected an object", config_.base.path, base_.kind()));
+  if (!config_.set.list.empty()) unchanged_base_ = base_;
   for (const config::Override& change : config_.set.list) config::apply_override(base_, change);
   std::set<std::string> names;
   for (std::size_t i = 0; i < config_.axes.size(); ++i) {
@@ -58,8 +59,12 @@ Sweep::Sweep(SweepConfig config, config::Value base, CellMaker make_cell)
     if (!names.insert(axes_.back().name).second)
       throw UserError(fmt::format("{}/name: another axis also has the name \"{}\"; names must be unique", place,
                                   axes_.back().name));
+    // A plan never runs its grid, and must only be able to number the cells. SweepJob refuses to run it.
+    constexpr std::uint64_t kMostNumberedCells = 1'000'000'000'000'000;
+    if (cell_count_ > kMostNumberedCells / axes_.back().points.size())
+      throw UserError(fmt::format("{}: the grid has more than 10^15 cells; lower the \"count\" of its ranges", place));
     cell_count_ *= axes_.back().points.size();
-    if (cell_count_ * config_.repetitions > kMostTrials)
+    if (!config_.has_goal() && cell_count_ * config_.repetitions > kMostTrials)
       throw UserError(
           fmt::format("{}: the grid has more than {} runs; expected fewer values or repetitions", place, kMostTrials));
   }

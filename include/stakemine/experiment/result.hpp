@@ -463,6 +463,8 @@ struct Summary {
   std::optional<protocol::OutcomeShards> outcomes{};  ///< absent in runs of releases before 0.6.0
   std::optional<double> huge_bytes{};                 ///< `bytes`, if it exceeds 2^63
   std::optional<GraphReport> graph{};       ///< with the network "graph" and the virtual clock
+  /// The accepted shards of the rounds that changed the model and were committed. Absent before 0.6.0.
+  std::optional<double> useful_shards{};
 };
 
 /// The simulator's real time in one phase of the run.

@@ -43,7 +43,6 @@ std::optional<Request> ReduceUpdates::begin(RoundState& round, engine::Context& 
   if (kept.size() == miners.size()) return std::nullopt;
   std::ranges::sort(kept);
   keep_updates(round.plan, round.updates, kept);
-  round.record.metrics.set(kResults, kept.size());
   return std::nullopt;
 }
 

@@ -8,6 +8,7 @@
 
 #include "report/answer/goal.hpp"
 #include "report/job/sizing_report.hpp"
+#include "report/job/stored_base.hpp"
 #include "report/job/study_session.hpp"
 
 #include <algorithm>
@@ -69,7 +70,11 @@ bool keep_chosen_run(const DesignStudy& designs, const std::filesystem::path& fo
   experiment::ExperimentConfig config = designs.sweep->config_with(designs.chosen_design().changes);
   config.seed = designs.sweep->first_seed();
   if (how.threads > 0) config.runtime.threads = how.threads;
-  RunJob job{config, {.out = folder / name, .start = RunStart::replace, .command_line = options.command_line}};
+  RunJob job{config,
+             {.out = folder / name,
+              .start = RunStart::replace,
+              .target_accuracy = designs.sweep->sweep_config().target,
+              .command_line = options.command_line}};
   return !job.run(stop).result.summary.interrupted;
 }
 
@@ -116,6 +121,7 @@ SizingJobResult SizingJob::run(const std::stop_token& stop) {
     options_.notify(definition.file + ": /keep_runs: is for the sweep; a plan keeps only the run of its answer");
   session.manifest().seed = sweep_.first_seed();
   if (options_.out) {  // With these files, a killed plan can be opened.
+    store_base(session.directory(), sweep_.base_document());
     study::DesignRuns stored{sweep_, journal.records()};
     write_sizing_files(session.directory(), follow_sizing(sweep_, stored), session.manifest());
   }
@@ -127,8 +133,12 @@ SizingJobResult SizingJob::run(const std::stop_token& stop) {
   trials.observer = &progress;
   trials.target_accuracy = definition.target;
   trials.inputs = &inputs_;
-  study::DesignRuns runs{sweep_, journal, [this](const experiment::RunResult& one) { return metrics_.measure(one); },
-                         trials};
+  const auto measure = [this](const experiment::RunResult& one) {
+    std::vector<std::optional<double>> values = metrics_.measure(one);
+    metrics_.append_work(one, values);
+    return values;
+  };
+  study::DesignRuns runs{sweep_, journal, measure, trials};
   const DesignStudy designs = follow_sizing(sweep_, runs);
   journal.sync();
 
