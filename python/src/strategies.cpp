@@ -72,8 +72,7 @@ class PythonAggregator final : public aggregation::Aggregator {
           updates.round, updates.random,
           py::dict("updates"_a = rows, "weights"_a = copy(weights), "parameters"_a = copy(updates.parameters),
                    "miners"_a = copy_integers(std::span<const MinerIndex>{miners}),
-                   "byzantine_weight"_a = updates.hostile_weight,
-                   "state"_a = state_array(memory.numbers, columns)));
+                   "byzantine_weight"_a = updates.hostile_weight, "state"_a = state_array(memory.numbers, columns)));
       const py::object answer = function_.callable(call);
       if (answer.is_none()) {
         out.refusal = "the function returned None";

@@ -17,4 +17,11 @@ std::vector<MinerIndex> Downtime::end_epoch() {
   return down;
 }
 
+std::vector<MinerIndex> Downtime::still_silent() const {
+  std::vector<MinerIndex> miners;
+  for (MinerIndex miner = 0; miner < silent_.size(); ++miner)
+    if (silent_[miner] != 0 && assigned_[miner] == 0) miners.push_back(miner);
+  return miners;
+}
+
 }  // namespace stakemine::protocol

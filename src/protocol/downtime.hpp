@@ -19,14 +19,22 @@ class Downtime {
   void count_asked(MinerIndex miner, std::uint64_t shards) { assigned_[miner] += shards; }
   /// Counts some of those shards as missed (AssignmentRecord::is_missed).
   void count_missed(MinerIndex miner, std::uint64_t shards) { missed_[miner] += shards; }
+  /// Asynchronous: whether the miner has missed its last assignment. The next time limit may be many epochs away.
+  void set_silent(MinerIndex miner, bool is_silent) {
+    silent_.resize(missed_.size());
+    silent_[miner] = is_silent ? 1 : 0;
+  }
+  /// Returns the silent miners of which no assignment has ended in this epoch.
+  [[nodiscard]] std::vector<MinerIndex> still_silent() const;
   /// Returns the miners that were down, ascending, and begins the next epoch.
   [[nodiscard]] std::vector<MinerIndex> end_epoch();
 
-  void serialize(Archive& archive) { archive(assigned_, missed_); }
+  void serialize(Archive& archive) { archive(assigned_, missed_, silent_); }
 
  private:
   double missed_share_;
   std::vector<std::uint64_t> assigned_, missed_;  // [miners] shards of this epoch
+  std::vector<std::uint8_t> silent_;              // [miners]; empty in synchronous mode
 };
 
 }  // namespace stakemine::protocol

@@ -121,6 +121,7 @@ void InFlightWork::enter_ended(RoundState& round) {
   for (const Ended& ended : ended_) {
     parts_.book.count_effort(ended.record.miner, ended.effort, ended.share_done);
     parts_.book.enter(round, ended.record);
+    if (parts_.downtime) parts_.downtime->set_silent(ended.record.miner, ended.record.is_missed);
   }
   ended_.clear();
 }

@@ -3,6 +3,7 @@
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/stress/stress.hpp"
 
+#include "stress/checked_history.hpp"
 #include "stress/delivery_record.hpp"
 #include "stress/random_faults.hpp"
 #include "stress/result_checks.hpp"
@@ -47,6 +48,16 @@ bool has_one_exchange_per_round(const experiment::ExperimentConfig& config) {
   return !config.protocol.is_asynchronous() && !(config.privacy && config.privacy->secure_aggregation);
 }
 
+// Runs the first rounds in virtual time, with the faults of the config, and tests them against the laws of a round.
+void check_first_rounds(experiment::ExperimentConfig config, experiment::SimulateOptions options, Verdicts& verdicts) {
+  const std::uint64_t fitting = std::max<std::uint64_t>(1, CheckedHistory::kMostRows / 10 / config.miner_count());
+  config.rounds = std::min({config.rounds, kMostFaultyRounds, fitting});
+  config.runtime.clock = experiment::Clock::simulated;
+  CheckedHistory history;
+  options.history = &history;
+  history.check(config, experiment::simulate(config, options), verdicts);
+}
+
 // Runs the network with random faults in virtual time. The results must agree with the delivered messages and must not
 // depend on the number of threads.
 void check_under_faults(experiment::ExperimentConfig config, double longest_round_s, std::uint64_t seed,
@@ -58,11 +69,14 @@ void check_under_faults(experiment::ExperimentConfig config, double longest_roun
   DeliveryRecord deliveries;
   experiment::SimulateOptions recorded = options;
   recorded.events = &deliveries;
+  CheckedHistory history;
+  recorded.history = &history;
   config.runtime.threads = 1;
   const experiment::RunResult alone = experiment::simulate(config, recorded);
   config.runtime.threads = threads;
   const experiment::RunResult together = experiment::simulate(config, options);
   if (alone.summary.interrupted || together.summary.interrupted) return;
+  history.check(config, alone, verdicts);
   if (has_one_exchange_per_round(config)) deliveries.compare_with(alone, verdicts);
   verdicts.expect(Invariant::stake_conserved, alone.summary.money.ledger.conserved(),
                   [] { return std::string{"the sums of the ledger do not agree in a run with faults"}; });
@@ -86,6 +100,7 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   config.runtime.clock = experiment::Clock::wall;
 
   Verdicts verdicts;
+  check_first_rounds(whole, {.stop = options.stop}, verdicts);
   RoundClock clock, faulty_rounds;
   double longest_round_s = 0;
   for (const protocol::RoundRecord& round : simulated.rounds)

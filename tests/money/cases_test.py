@@ -48,6 +48,13 @@ class Claims(unittest.TestCase):
         run = Run(miners=[group("a")], protocol=ASYNCHRONOUS, incentives=incentives, stop_when="round >= 7")
         self.assertEqual((run.ledger["paid"], run.ledger["vesting"]), (7 * TOKEN, 2.5 * TOKEN))
 
+    def test_weight_does_not_pay_the_epochs_between_timeouts(self) -> None:
+        incentives = {"reward": "weight", "rounds_per_epoch": 40}
+        config = {"miners": [group("a", 4), group("dead")], "faults": DEAD, "incentives": incentives}
+        run = Run(rounds=4000, protocol=ASYNCHRONOUS | {"deadline": "10 s"}, **config)
+        self.assertEqual(run.pay[4], 0)
+        self.assertGreater(run.pay[0], 0)
+
     def test_weight_does_not_pay_the_epochs_before_a_timeout(self) -> None:
         config = {"miners": [group("a", 4), group("dead")], "faults": DEAD, "incentives": {"reward": "weight"}}
         protocol = ASYNCHRONOUS | {"deadline": "10 s"}

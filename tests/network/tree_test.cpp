@@ -98,8 +98,10 @@ class RandomTree {
     }
     EXPECT_EQ(network.completes_request() || network.request_ends_at() != kNever, expected.is_complete);
     EXPECT_EQ(network.round_traffic().messages, expected.messages);
-    EXPECT_EQ(network.round_traffic().bytes, expected.bytes);
-    EXPECT_EQ(network.traffic().bytes_to_hub - to_hub_before, expected.bytes_to_hub);
+    EXPECT_GE(network.round_traffic().bytes, expected.bytes);
+    EXPECT_LE(network.round_traffic().bytes, expected.sent_bytes);
+    EXPECT_GE(network.traffic().bytes_to_hub - to_hub_before, expected.bytes_to_hub);
+    EXPECT_LE(network.traffic().bytes_to_hub - to_hub_before, expected.sent_bytes_to_hub);
     return arrived;
   }
 

@@ -51,7 +51,9 @@ class PlainRound {
 
   std::vector<long double> arrival;  ///< [nodes] when a miner's update reaches the coordinator
   bool is_complete = false;          ///< whether all children of the coordinator have answered
-  std::uint64_t messages = 0, bytes = 0, bytes_to_hub = 0;
+  std::uint64_t messages = 0;
+  std::uint64_t bytes = 0, bytes_to_hub = 0;            ///< of the messages that have arrived
+  std::uint64_t sent_bytes = 0, sent_bytes_to_hub = 0;  ///< also of those that were cancelled
 
  private:
   struct Message {
@@ -90,6 +92,8 @@ class PlainRound {
     const std::size_t borders = 2 * tree_.nodes.size();
     if (a.region != b.region)
       flow.uses.insert(flow.uses.end(), {{borders + 2 * a.region, 1}, {borders + 2 * b.region + 1, 1}});
+    sent_bytes += size;
+    if (to == 0) sent_bytes_to_hub += size;
     in_transit_.push_back({from, to, size, std::move(updates), flow});
   }
 
@@ -99,11 +103,10 @@ class PlainRound {
       if (states_[node.parent].waits) send(index, node.parent, tree_.update_bytes, {index}, now_ + node.compute);
       return;
     }
-    if (node.down_from <= now_ && now_ < node.down_until) return;
     State& state = states_[index];
+    if (state.fails <= now_) return;
     state.waits = true;
     state.gives_up = now_ + node.wait;
-    state.fails = node.down_from > now_ ? node.down_from : kNoTime;
     for (std::size_t child = 1; child < tree_.nodes.size(); ++child) {
       const std::vector<std::size_t> miners = participants_below(child);
       if (tree_.nodes[child].parent != index || miners.empty()) continue;
@@ -112,14 +115,15 @@ class PlainRound {
       send(index, child, size, {}, now_);
       ++state.asked;
       ++messages;
-      bytes += size;
+      if (tree_.nodes[child].down_until > now_) states_[child].fails = std::max(now_, tree_.nodes[child].down_from);
     }
   }
 
   void receive_answer(const Message& message) {
+    if (states_[message.from].fails < now_) return;
+    bytes += message.bytes;
     State& state = states_[message.to];
     ++messages;
-    bytes += message.bytes;
     state.updates.insert(state.updates.end(), message.updates.begin(), message.updates.end());
     if (message.to == 0) {
       bytes_to_hub += message.bytes;
@@ -171,6 +175,7 @@ class PlainRound {
     if (first < flows.size()) {
       const Message message = in_transit_[first];
       in_transit_.erase(in_transit_.begin() + static_cast<std::ptrdiff_t>(first));
+      if (!is_answer(message)) bytes += message.bytes;
       is_answer(message) ? receive_answer(message) : receive_message(message.to);
     }
     for (std::size_t index = 0; index < states_.size(); ++index) {

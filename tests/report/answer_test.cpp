@@ -234,10 +234,9 @@ ScaleReport scale_report(const std::string& miners) {
 
 // One miner receives and computes all ten shards in 10.248 s. With one shard each, a round takes 1.068 s.
 TEST(ScaleAnswer, NamesTheBottleneckAndWhatItsRemovalBrings) {
-  EXPECT_EQ(
-      answer_of(scale_report(R"([{"count": 9, "stake": 1}, {"count": 1, "stake": 1e6}])")).text,
-      "Unequal stake holds this network back. With `/allocation/weighting=equal`, 10 nodes "
-      "are 9.6 times as fast. Without a change, a round of 10 nodes takes 10.2 s.");
+  EXPECT_EQ(answer_of(scale_report(R"([{"count": 9, "stake": 1}, {"count": 1, "stake": 1e6}])")).text,
+            "Unequal stake holds this network back. With `/allocation/weighting=equal`, 10 nodes "
+            "are 9.6 times as fast. Without a change, a round of 10 nodes takes 10.2 s.");
 }
 
 TEST(ScaleAnswer, NamesNoneIfThereIsNone) {

@@ -11,6 +11,7 @@ stakemine_add_counted_test(Round.RandomConfigsObeyTheLaws 100 $<IF:$<BOOL:${STAK
 
 set(round_python python3 -B ${CMAKE_CURRENT_SOURCE_DIR})
 add_test(NAME Round.ComparedRunsObeyTheLaws COMMAND ${round_python}/compared_runs_test.py $<TARGET_FILE:stakemine>)
+add_test(NAME Round.HasTheKnownAnswers COMMAND ${round_python}/known_answers_test.py $<TARGET_FILE:stakemine>)
 
 find_path(SIMGRID_INCLUDE_DIR simgrid/s4u.hpp)
 find_library(SIMGRID_LIBRARY simgrid)

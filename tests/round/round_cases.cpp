@@ -149,6 +149,7 @@ class CaseDrawer {
 Changes RoundCase::changes() const {
   Changes all = base;
   for (const Changes& part : parts) all.insert(all.end(), part.begin(), part.end());
+  std::erase(all, "/runtime/clock=wall");  // A history needs the virtual clock.
   return all;
 }
 

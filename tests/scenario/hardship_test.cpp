@@ -84,10 +84,9 @@ TEST_F(Hardship, AClosedStandardError) {
 }
 
 TEST_F(Hardship, TooLittleMemory) {
-  EXPECT_EQ(
-      shell("ulimit -v 600000; $P run $C --set /miners/0/count=3000000 --threads 2 --rounds 2 --quiet --out $D/r "
-            "--set /runtime/memory_limit=1e11"),
-      1);
+  EXPECT_EQ(shell("ulimit -v 600000; $P run $C --set /miners/0/count=3000000 --threads 2 --rounds 2 --quiet --out $D/r "
+                  "--set /runtime/memory_limit=1e11"),
+            1);
   EXPECT_THAT(said(), HasSubstr("memory"));
   EXPECT_THAT(left(), IsEmpty());
 }

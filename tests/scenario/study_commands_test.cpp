@@ -75,10 +75,9 @@ TEST_F(Scale, WritesTablesAndPage) {
   EXPECT_THAT(
       names_in(folder_ / "s"),
       testing::ElementsAre("advice-base-10.json", "advice-base-100.json", "advice-base-1000.json",
-                           "advice-base-30.json", "advice.json", "conclusions.json", "config.json",
-                           "findings.json", "fits.csv",
-                           "limits.csv", "manifest.json", "report.html", "scale.csv", "scale.json", "summary.csv",
-                           "times.csv", "times_fits.csv", "times_summary.csv", "trials.journal"));
+                           "advice-base-30.json", "advice.json", "conclusions.json", "config.json", "findings.json",
+                           "fits.csv", "limits.csv", "manifest.json", "report.html", "scale.csv", "scale.json",
+                           "summary.csv", "times.csv", "times_fits.csv", "times_summary.csv", "trials.journal"));
   const auto rows = rows_of(folder_ / "s" / "scale.csv");
   ASSERT_EQ(rows.size(), 20U) << "four sizes with five seeds each";
   EXPECT_EQ(rows[0].at("nodes"), "10");
@@ -197,8 +196,8 @@ TEST_F(Sweep, WritesTidyTablesAndAPage) {
   ASSERT_EQ(outcome.status, 0) << outcome.err;
   EXPECT_THAT(names_in(folder_ / "s"),
               testing::ElementsAre("advice.json", "conclusions.json", "findings.json", "manifest.json", "report.html",
-                                   "stored-base.json", "summary.csv",
-                                   "sweep.csv", "sweep.json", "times.csv", "trials.journal"));
+                                   "stored-base.json", "summary.csv", "sweep.csv", "sweep.json", "times.csv",
+                                   "trials.journal"));
   EXPECT_THAT(outcome.err, HasSubstr("4 cells (2 values of alpha × 2 values of hub) × 3 seeds = 12 runs"));
   const auto rows = rows_of(folder_ / "s" / "sweep.csv");
   ASSERT_EQ(rows.size(), 12U);

@@ -462,7 +462,7 @@ struct Summary {
   std::string currency{};                   ///< of the cost; may be empty
   std::optional<protocol::OutcomeShards> outcomes{};  ///< absent in runs of releases before 0.6.0
   std::optional<double> huge_bytes{};                 ///< `bytes`, if it exceeds 2^63
-  std::optional<GraphReport> graph{};       ///< with the network "graph" and the virtual clock
+  std::optional<GraphReport> graph{};                 ///< with the network "graph" and the virtual clock
   /// The accepted shards of the rounds that changed the model and were committed. Absent before 0.6.0.
   std::optional<double> useful_shards{};
 };
@@ -492,7 +492,7 @@ struct RunResult {
   std::vector<ValidatorRow> validators{};       ///< in the order of their indices
   std::function<void(std::ostream&)> history{};  ///< writes history.csv; null unless a RunJob was asked for it
   std::optional<learning::StoredPrivacy> privacy_account{};  ///< as `model` has it
-  std::vector<LinkReport> links{};              ///< all links of a graph, in its order
+  std::vector<LinkReport> links{};                           ///< all links of a graph, in its order
 };
 
 }  // namespace stakemine::experiment

@@ -95,10 +95,9 @@ std::vector<SplitGain> report_splits(const Network& network, const RunResult& ru
     const Variant variant{.name = groups.size() == 1 ? name : name + " in group " + index,
                           .edits = {no_baselines, {{"miners", index, key}, std::move(value)}}};
     Shares shares;
-    run_variants(config, network.task, {&variant, 1}, seeds, quiet,
-                 [&](std::size_t, std::uint64_t, const RunResult& other) {
-                   shares.push_back(share(other.miners, group));
-                 });
+    run_variants(
+        config, network.task, {&variant, 1}, seeds, quiet,
+        [&](std::size_t, std::uint64_t, const RunResult& other) { shares.push_back(share(other.miners, group)); });
     return shares;
   };
   std::vector<SplitGain> gains;

@@ -38,8 +38,7 @@ Split split_by_mark(const std::vector<bool>& is_test) {
 }
 
 Split split_by_share(const Dataset& data, const Preparation& preparation, std::uint64_t seed) {
-  if (!data.groups.empty())
-    return split_of_rows(data, split_by_share(one_row_for_each_group(data), preparation, seed));
+  if (!data.groups.empty()) return split_of_rows(data, split_by_share(one_row_for_each_group(data), preparation, seed));
   const auto rows = static_cast<std::uint32_t>(data.rows());
   const auto classes = static_cast<std::uint32_t>(data.class_names.size());
   const std::uint32_t test_rows = test_row_count(rows, preparation.test_share.value_or(Preparation::kDefaultTestShare));

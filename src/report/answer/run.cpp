@@ -23,10 +23,10 @@ void find_other_pay(const JudgedRun& run, Findings& findings) {
 }
 
 // The most important topic is first.
-constexpr std::array kTopics{find_outcome,  find_leading_pay, find_model,       find_round_time, find_privacy,
-                             find_warnings, find_joining,     find_predictions, find_leakage,    find_attack,
-                             find_checks,   find_traffic,     find_cost,        find_work,       find_other_pay,
-                             find_unearned_pay, find_busiest_link, find_basis, find_cards};
+constexpr std::array kTopics{find_outcome,      find_leading_pay,  find_model,       find_round_time, find_privacy,
+                             find_warnings,     find_joining,      find_predictions, find_leakage,    find_attack,
+                             find_checks,       find_traffic,      find_cost,        find_work,       find_other_pay,
+                             find_unearned_pay, find_busiest_link, find_basis,       find_cards};
 
 }  // namespace
 

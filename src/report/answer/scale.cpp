@@ -88,7 +88,8 @@ std::string seeds_sentence(const Remedy& remedy) {
   const std::string low = factor_text(remedy.factor->interval->low), high = factor_text(remedy.factor->interval->high);
   if (low == high) return "The factor is the same under every seed.";
   return fmt::format(
-      "The factor is the geometric mean over the seeds, and its 95 % interval is {} to {}. It leaves out the first seed, "
+      "The factor is the geometric mean over the seeds, and its 95 % interval is {} to {}. It leaves out the first "
+      "seed, "
       "which the search has used, and which gives {}.",
       low, high, factor_text(first_seed_factor(remedy)));
 }
@@ -114,10 +115,10 @@ std::vector<std::string> smaller_sizes_sentences(const std::vector<SizeLimits>& 
 
 Answer name_bottleneck(const SizeLimits& size) {
   const Remedy& best = size.remedies.front();
-  return {fmt::format("{}. {}", holds_back(best.limits), effect_sentence(best, size.nodes)),
-          fmt::format("{}{}{}{} After the change, run scale again: another limit may take its place.",
-                      round_and_cost_sentence(best), best.caution,
-                      best.caution.empty() ? "" : " ", seeds_sentence(best))};
+  return {
+      fmt::format("{}. {}", holds_back(best.limits), effect_sentence(best, size.nodes)),
+      fmt::format("{}{}{}{} After the change, run scale again: another limit may take its place.",
+                  round_and_cost_sentence(best), best.caution, best.caution.empty() ? "" : " ", seeds_sentence(best))};
 }
 
 Answer without_bottleneck(const ScaleReport& report, const SizeLimits& size) {

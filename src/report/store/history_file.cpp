@@ -27,12 +27,12 @@ void append_digits(std::string& text, std::uint64_t number) {
 
 // Writes the exact decimal number of seconds.
 void append_time(std::string& text, VirtualTime time) {
-  constexpr std::uint64_t kSecond = 1'000'000'000;
+  constexpr std::uint64_t kTicksOfSecond = 1'000'000'000;
   const auto nanoseconds = static_cast<std::uint64_t>(time.time_since_epoch().count());
-  append_digits(text, nanoseconds / kSecond);
-  if (nanoseconds % kSecond == 0) return;
+  append_digits(text, nanoseconds / kTicksOfSecond);
+  if (nanoseconds % kTicksOfSecond == 0) return;
   const std::size_t point = text.size();
-  append_digits(text, kSecond + nanoseconds % kSecond);  // The leading 1 keeps the zeros after the point.
+  append_digits(text, kTicksOfSecond + nanoseconds % kTicksOfSecond);  // The leading 1 keeps the zeros after the point.
   text[point] = '.';
   while (text.back() == '0') text.pop_back();
 }

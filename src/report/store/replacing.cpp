@@ -26,8 +26,8 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::string_view kFilesOfAllKinds[] = {"config.json", "manifest.json", "report.html"};
-constexpr std::string_view kRunFiles[] = {"summary.json",   "timeline.json", "rounds.csv", "miners.csv", "results.csv",
-                                          "baselines.csv",  "stress.csv",    "trace.json", "model.json", kAdviceName,
+constexpr std::string_view kRunFiles[] = {"summary.json",   "timeline.json", "rounds.csv",  "miners.csv", "results.csv",
+                                          "baselines.csv",  "stress.csv",    "trace.json",  "model.json", kAdviceName,
                                           "validators.csv", kFindingsName,   "history.csv", "links.csv"};
 constexpr std::string_view kSweepFiles[] = {"sweep.json",   "sweep.csv", "summary.csv", "times.csv",
                                             "failures.csv", kAdviceName, kFindingsName, kStoredBaseName};

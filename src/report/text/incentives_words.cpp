@@ -377,10 +377,9 @@ std::string describe_honesty(const game::Report& report) {
     case game::Honesty::exploitable:
       return "is not the best response: " + largest_gain_text(*most_profitable(report));
     case game::Honesty::best_response:
-      return tried == 1
-                 ? fmt::format("is the best response of the two that were tried: {} does not gain",
-                               report.deviations.front().strategy.text())
-                 : fmt::format("is the best response: none of the {} deviations that were tried gains", tried);
+      return tried == 1 ? fmt::format("is the best response of the two that were tried: {} does not gain",
+                                      report.deviations.front().strategy.text())
+                        : fmt::format("is the best response: none of the {} deviations that were tried gains", tried);
     case game::Honesty::undecided:
       break;
   }

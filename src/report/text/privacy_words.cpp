@@ -98,9 +98,10 @@ std::string protection_sentence(const experiment::Summary& summary) {
   const std::string costs = privacy.unprotected ? "costs " + costs_text(summary, *privacy.unprotected) : "";
   if (protects_nothing(privacy)) return costs.empty() ? "" : fmt::format("Protection {}.", costs);
   if (std::isinf(privacy.epsilon))
-    return fmt::format("Nothing is guaranteed, because {}{}.",
-                       privacy.noise_multiplier > 0 ? "the miners also send figures without noise" : "there is no noise",
-                       costs.empty() ? "" : "; protection " + costs);
+    return fmt::format(
+        "Nothing is guaranteed, because {}{}.",
+        privacy.noise_multiplier > 0 ? "the miners also send figures without noise" : "there is no noise",
+        costs.empty() ? "" : "; protection " + costs);
   return fmt::format("Protection gives epsilon {} for {}{}.", format_significant(privacy.epsilon), unit_name(privacy),
                      costs.empty() ? "" : " and " + costs);
 }

@@ -38,7 +38,9 @@ void check_pay(const CheckedRun& run, const LawCheck& law) {
   const std::string& reward = rules.reward.name();
   if (reward != "work" && reward != "work_times_quality") return;
   const std::uint64_t epoch_rounds = rules.rounds_per_epoch.value_or(1);
-  const bool is_exact = reward == "work" && pays_plain_emission(rules) && run.rounds.size() % epoch_rounds == 0;
+  // Asynchronous work is paid by windows of several epochs, which tests/money checks.
+  const bool is_exact = reward == "work" && !run.config.protocol.is_asynchronous() && pays_plain_emission(rules) &&
+                        run.rounds.size() % epoch_rounds == 0;
   const std::vector<double> shares = shares_of_epochs(run, epoch_rounds);
   for (std::uint32_t miner = 0; miner < shares.size(); ++miner) {
     const double paid = run.tables.miners[miner].reward;

@@ -4,6 +4,7 @@
 
 #include "protocol/stages/aggregate_updates.hpp"
 #include "protocol/stages/assign_work.hpp"
+#include "protocol/stages/close_collection.hpp"
 #include "protocol/stages/keep_budget.hpp"
 #include "protocol/stages/protect_aggregate.hpp"
 #include "protocol/stages/secure_aggregation.hpp"
@@ -49,6 +50,8 @@ class PrivateRounds : public testing::Test {
     round_.begin_next(run.context.time);
     StageRun{}.run(assign, round_);
     run.run(aggregation, round_);
+    CloseCollection close{network_.parts()};
+    StageRun{}.run(close, round_);
     StageRun{}.run(aggregate, round_);
     aggregation.report(round_, outcome_);
     ++round_.finished;

@@ -48,6 +48,7 @@ struct StageRun {
   void run(RoundStage& stage, RoundState& round) {
     for (std::optional<Request> request = stage.begin(round, context); request;) {
       round.request = *request;
+      round.request_sent = context.time;
       asked.push_back(request->targets.size());
       std::vector<VirtualTime> arrivals(request->targets.size(), kNever);
       std::uint64_t count = 0;
