@@ -158,7 +158,12 @@ struct TorchJob {
   JobInput input;
   std::optional<JobTraining> training{};  ///< absent: an evaluation
 
-  void serialize(Archive& archive) { archive(input, training); }
+  // If the archive assigns the optional, g++ 12 wrongly warns of uninitialised members.
+  void serialize(Archive& archive) {
+    bool trains = training.has_value();
+    archive(input, trains);
+    if (trains) archive(training ? *training : training.emplace());
+  }
 };
 
 struct TorchAnswer {
