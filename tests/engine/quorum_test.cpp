@@ -19,8 +19,13 @@ struct AsksForHalf final : ActorGroup {
     ask(context);
   }
   void ask(Context& context) {
-    context.scatter(
-        {.kind = 1, .response_kind = 2, .tag = ++requests, .targets = targets, .bytes = sizes, .quorum = 8});
+    context.scatter({.kind = 1,
+                     .response_kind = 2,
+                     .tag = ++requests,
+                     .targets = targets,
+                     .bytes = sizes,
+                     .deadline = {},
+                     .quorum = 8});
   }
   void receive(const Message&, Context&) override { ++late; }
   void on_gathered(const Responses& responses, Context& context) override {
@@ -41,7 +46,8 @@ TEST(QuorumWithoutDeadline, LeavesTheOtherResponsesLateUnderBothClocks) {
     program.add(1, asking, Placement::coordinator_thread);
     program.add(16, responding, Placement::arena);
     const ConstantDelay delay{std::chrono::microseconds{10}};
-    const RuntimeOptions options{.threads = 2};
+    RuntimeOptions options;
+    options.threads = 2;
     (void)(is_wall ? make_wall_runtime(options) : make_virtual_runtime(options, delay))->run(program);
     EXPECT_EQ(asking.in_time, 800U);
     EXPECT_EQ(asking.late, 800U);
