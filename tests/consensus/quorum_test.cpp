@@ -18,19 +18,21 @@ using ::testing::ElementsAre;
 using Stakes = std::vector<std::uint64_t>;
 using Integer = boost::multiprecision::cpp_int;
 
-TEST(QuorumTally, NeedsTwoThirdsExactly) {
-  QuorumTally tally(Stakes{2, 1, 3});
+TEST(QuorumTally, NeedsMoreThanTwoThirds) {
+  QuorumTally tally(Stakes{1, 1, 3, 1});
   EXPECT_EQ(tally.add(2, 7), VoteOutcome::counted);
   EXPECT_FALSE(tally.quorum());
   EXPECT_EQ(tally.add(1, 7), VoteOutcome::counted);  // 4 of 6
+  EXPECT_FALSE(tally.quorum());
+  EXPECT_EQ(tally.add(0, 7), VoteOutcome::counted);
   ASSERT_TRUE(tally.quorum());
   EXPECT_EQ(**tally.quorum(), 7U);
-  EXPECT_EQ(tally.held(7), 4U);
-  EXPECT_EQ(tally.voted(), 4U);
+  EXPECT_EQ(tally.held(7), 5U);
+  EXPECT_EQ(tally.voted(), 5U);
 }
 
 TEST(QuorumTally, NilCanHaveAQuorum) {
-  QuorumTally tally(Stakes{1, 1, 1});
+  QuorumTally tally(Stakes{2, 1, 1});
   tally.add(0, std::nullopt);
   tally.add(1, std::nullopt);
   ASSERT_TRUE(tally.quorum());
@@ -49,12 +51,12 @@ TEST(QuorumTally, CountsTheFirstVoteAndKeepsTheEvidence) {
 }
 
 TEST(QuorumTally, ClosesWhenNoBallotCanReachAQuorum) {
-  QuorumTally tally(Stakes{1, 1, 1, 1, 1, 1});
+  QuorumTally tally(Stakes{1, 1, 1, 1, 1, 1, 1});
   for (std::uint32_t voter = 0; voter < 4; ++voter) {
     EXPECT_TRUE(tally.is_open());
     tally.add(voter, voter % 2);
   }
-  EXPECT_TRUE(tally.is_open());  // 2 votes plus the 2 that are left
+  EXPECT_TRUE(tally.is_open());  // 2 votes plus the 3 that are left
   tally.add(4, 2);
   EXPECT_FALSE(tally.is_open());
   EXPECT_FALSE(QuorumTally(Stakes{0, 0}).is_open());

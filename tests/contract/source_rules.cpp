@@ -330,8 +330,9 @@ Violations guard_violations(const SourceFile& file) {
        std::regex(R"re((\b(fs|filesystem|platform)|[^\w]|std)::(remove_all|rename|unlink|unlinkat|rmdir)\()re"
                   R"re(|\b(fs|filesystem)::(remove|copy_file|resize_file)\(|\.remove_files\(|\bofstream\b|O_TRUNC)re"),
        {"src/core/", "src/experiment/run/checkpoints.cpp", "src/experiment/run/round_spool.cpp",
-        "src/report/store/create_parents.cpp", "src/report/store/run_directory.cpp",
-        "src/report/store/study_directory.cpp", "src/report/job/run_job.cpp", "tools/stakemine/browser.cpp"},
+        "src/report/store/history_file.cpp", "src/report/store/create_parents.cpp",
+        "src/report/store/run_directory.cpp", "src/report/store/study_directory.cpp", "src/report/job/run_job.cpp",
+        "tools/stakemine/browser.cpp"},
        "removes or overwrites a file (use RunDirectory or StudyDirectory, which ask report/store/replacing.hpp)"},
       {{"Directory"},
        std::regex(R"re(\bStudyDirectory\b[ \w]*[({][^)}]|make_unique<RunDirectory>|\bRunDirectory \w+[({])re"),

@@ -175,7 +175,7 @@ TEST(Asynchronous, RepeatedAssignmentsDoNotFillASlowLink) {
           "network": {"type": "star", "hub": {"bandwidth": "1 Mbit/s"}}})",
       "config"));
   EXPECT_EQ(result.rounds.size(), 20U);
-  EXPECT_GT(result.summary.faults->late_messages, 0U);
+  EXPECT_GT(result.summary.faults->lost_shards, 0U);
 }
 
 TEST(Asynchronous, RefusesOptionsWithoutEffect) {

@@ -55,10 +55,12 @@ TEST(DownloadCompression, SendsTheWholeModelToAMinerThatMissedARound) {
   EXPECT_THAT(column_of(timed() + misses_first_round(), "bytes"), ElementsAre(testing::_, 650e3, 600e3));
 }
 
-TEST(DownloadCompression, SendsTheWholeModelAgainIfItArrivedTooLate) {
+TEST(DownloadCompression, CountsAModelAsFarAsItHasArrived) {
   const Changes slow{"/miners/1/download=400 kbit/s", "/protocol/quorum=0.75"};
   // The model would take 2 s, and each round ends before that with three updates.
-  EXPECT_THAT(column_of(timed() + slow, "bytes"), ElementsAre(700e3, 550e3, 550e3));
+  // The slow link carries about 50 kB/s · 1.25 s in each.
+  EXPECT_THAT(column_of(timed() + slow, "bytes"),
+              ElementsAre(DoubleNear(662e3, 2e3), DoubleNear(510e3, 2e3), DoubleNear(510e3, 2e3)));
 }
 
 TEST(DownloadCompression, AnAggregatorGetsWhatItsMinersNeedOnce) {

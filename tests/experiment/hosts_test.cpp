@@ -41,7 +41,7 @@ TEST(Hosts, ComputeAtTheirSpeed) {
 }
 
 TEST(Hosts, ComputeOneShardPerCoreInParallel) {
-  EXPECT_NEAR(computing_s(R"("cores": 4)", 0), 0.75, 1e-6);
+  EXPECT_NEAR(computing_s(R"("cores": 4)", 0), 1, 1e-6) << "two of the cores compute two shards";
   EXPECT_NEAR(computing_s(R"("cores": 100)", 0), 0.5, 1e-6) << "a shard is computed by one core";
 }
 

@@ -97,17 +97,15 @@ TEST(Network, ObserversSeeTheLostMessagesOfEachRound) {
   EXPECT_EQ(result.totals["lost_messages"].count(), result.summary.lost_messages);
 }
 
-TEST(Network, CannotCancelMessagesOnLinksSharedByBothDirections) {
+TEST(Network, CancelsMessagesOnLinksSharedByBothDirections) {
   const std::string graph = R"({"type": "graph", "nodes": [{"name": "a"}, {"name": "b", "count": 6}],
     "links": [{"name": "ab", "from": "a", "to": "b", "bandwidth": "1 Mbit/s", "sharing": "shared"}]})";
   EXPECT_EQ(refusal(graph), "");
-  EXPECT_THAT(refusal(graph, R"(, "protocol": {"deadline": "10 s"})"),
-              HasSubstr("/network/links: deadline is not simulated"));
+  EXPECT_THAT(refusal(graph, R"(, "protocol": {"deadline": "10 s"})"), "");
   const std::string with_validator =
       R"({"type": "graph", "nodes": [{"name": "a"}, {"name": "b", "count": 7}],
           "links": [{"name": "ab", "from": "a", "to": "b", "bandwidth": "1 Mbit/s", "sharing": "shared"}]})";
-  EXPECT_THAT(refusal(with_validator, R"(, "validators": [{}], "consensus": "quorum")"),
-              HasSubstr("/network/links: a vote of validators is not simulated"));
+  EXPECT_THAT(refusal(with_validator, R"(, "validators": [{}], "consensus": "quorum")"), "");
 }
 
 TEST(Network, JitterDelaysEachMessageSeparately) {

@@ -67,9 +67,10 @@ TEST(Downtime, WithoutAPenaltyOnlyWithholdsPayByWeight) {
 }
 
 TEST(Downtime, IsFoundInEveryWayOfCollectingUpdates) {
-  for (const Changes& way : {Changes{"/protocol/reassign=1"}, Changes{"/protocol/replication/copies=2"},
-                             Changes{R"(/privacy={"secure_aggregation": {"dropout": 0.25, "colluding": 0}})"},
-                             asynchronous(4) + Changes{"/rounds=60"}}) {
+  for (const Changes& way :
+       {Changes{"/protocol/reassign=1"}, Changes{"/protocol/replication/copies=2", "/faults/churn/0/until=1 s"},
+        Changes{R"(/privacy={"secure_aggregation": {"dropout": 0.25, "colluding": 0}})"},
+        asynchronous(4) + Changes{"/rounds=60"}}) {
     const RunResult result = outage(way + Changes{"/incentives/reward=work"});
     EXPECT_THAT(result.miners.stake_at_end, ElementsAre(1, 1, 1, 0.5)) << way.front();
   }

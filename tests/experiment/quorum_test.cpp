@@ -61,7 +61,7 @@ TEST(Quorum, TheNextProposerTriesIfOneIsSilent) {
   EXPECT_EQ(report(result).committed, kRounds);
   // One of every four proposers is the silent one, and each commit needs an honest one.
   EXPECT_NEAR(static_cast<double>(report(result).attempts), kRounds * 4.0 / 3, 1);
-  EXPECT_GT(*report(result).latency_median_s, 0.2) << "the coordinator waits for prevotes until the timeout";
+  EXPECT_NEAR(*report(result).latency_median_s, 0.06, 1e-3) << "a quorum for one value ends each phase";
 }
 
 TEST(Quorum, TheModelStopsIfAThirdOfTheStakeIsSilent) {

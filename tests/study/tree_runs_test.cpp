@@ -109,10 +109,11 @@ TEST(Tree, AnAggregatorThatWasDownInBetweenStaysSilent) {
     const Changes window{"/rounds=1", "/faults/churn/0/from=" + from, "/faults/churn/0/until=" + until};
     return run_timed(failing("crash") + window).summary.faults.value().lost_shards;
   };
-  // It receives at 2.005 s, and answers at 10.455 s.
-  EXPECT_EQ(lost("1 s", "2 s"), 0U);
+  // It receives at 2.005 s, and answers from 10.455 s to 12.46 s. A crash also breaks these transfers.
+  EXPECT_EQ(lost("1 s", "2 s"), 40U);
   EXPECT_EQ(lost("6 s", "6.1 s"), 40U);
-  EXPECT_EQ(lost("10.5 s", "99 s"), 0U);
+  EXPECT_EQ(lost("10.5 s", "99 s"), 40U);
+  EXPECT_EQ(lost("12.5 s", "99 s"), 0U);
 }
 
 TEST(Tree, HasAnAggregatorInEachRegion) {
