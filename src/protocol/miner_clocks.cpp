@@ -39,6 +39,10 @@ WorkTimes MinerClocks::work(const MinerSteps& steps, VirtualTime now) {
       faults_.work(steps.miner, std::min(free, now), std::max(first.done, result), steps.takes - before);
   ended = rest.done;
   departed_[steps.miner] = std::max(now, ended - share_of(steps.takes, options_.backward / count));
+  if (ended < now && faults_.fails_at(steps.miner, ended) < now) {
+    ended = kNever;  // Its update was lost before the exchange began, so it begins again with everybody.
+    return work(steps, now);
+  }
   return {std::min(first.began, rest.began), ended};
 }
 

@@ -12,7 +12,7 @@ namespace stakemine::protocol {
 namespace {
 
 // The aggregation finds the invalid updates among the chosen ones. A miner has one such offence in a round.
-void note_invalid_copies(RoundState& round, std::span<const std::size_t> chosen) {
+void note_invalid_copies(RunParts& parts, RoundState& round, std::span<const std::size_t> chosen) {
   std::set<MinerIndex> offenders;
   for (std::size_t update = 0; update < round.plan.size(); ++update)
     if (!is_valid_update(round.updates.row(update))) offenders.insert(round.plan.miner[update]);
@@ -21,8 +21,11 @@ void note_invalid_copies(RoundState& round, std::span<const std::size_t> chosen)
     if (!is_valid_update(round.updates.row(update))) offenders.erase(round.plan.miner[update]);
   for (const MinerIndex miner : offenders) {
     round.offences.push_back({.kind = RoundOffence::Kind::invalid_update, .holder = miner});
-    round.accepted_work[miner] = 0;
   }
+  if (parts.setup.protocol.replication.take == Take::majority) return;  // They have been outvoted.
+  for (std::size_t update = 0; update < round.plan.size(); ++update)
+    if (offenders.contains(round.plan.miner[update]) && !is_valid_update(round.updates.row(update)))
+      parts.book.revise(round, update, {.outcome = WorkOutcome::rejected});
 }
 
 std::vector<std::size_t> agreeing_copies(const RunParts& parts, const RoundState& round,
@@ -53,8 +56,8 @@ DeliveredCopies merge_copies(const RunParts& parts, const RoundState& round, std
 
 }  // namespace
 
-void remove_spare_copies(const RunParts& parts, RoundState& round, std::span<const std::size_t> chosen) {
-  note_invalid_copies(round, chosen);
+void remove_spare_copies(RunParts& parts, RoundState& round, std::span<const std::size_t> chosen) {
+  note_invalid_copies(parts, round, chosen);
   const bool is_rated = parts.setup.consensus != nullptr && parts.setup.consensus->ratings();
   if (is_rated || parts.setup.payroll.rule->needs_single_updates())
     round.copies.emplace(merge_copies(parts, round, chosen));

@@ -126,6 +126,7 @@ void RandomConfig::place_nodes() {
   const std::string type = type_at(config_, "/network");
   if (type != "regions" && type != "graph") return;
   Json& network = config_["network"];
+  if (network.is_string()) network = draw_member("/network", type);  // A bare name has no places.
   Json& places = network[type == "regions" ? "regions" : "nodes"];
   const std::size_t count = places.size();
   std::vector<std::string> groups;

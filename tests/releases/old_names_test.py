@@ -28,7 +28,8 @@ def with_reputation(keys, *options):
 class OldNames(unittest.TestCase):
     def test_a_majority_of_copies_gives_the_figures_of_0_1_0(self):
         summary = run({"deadline": "600 ms", "replication": {"copies": 3, "take": "majority"}})
-        self.assertEqual(summary["digest"], "6a07c3b8f4324ea13f4e1b0d91e558b0")
+        # The digest differs from that of 0.1.0, which also paid for outvoted copies.
+        self.assertEqual([summary["verification"][key] for key in ("accepted", "accepted_wrong")], [18, 2])
         self.assertEqual([summary["verification"][key] for key in ("results", "wrong", "caught")], [63, 12, 8])
 
     def test_old_words_equal_new_ones(self):

@@ -76,13 +76,14 @@ class Release:
         lines = stakemine("report", name).stderr.splitlines()
         self.assertEqual([OTHER_MATH in line for line in lines], [True] if self.has_other_math else [], lines)
 
-    def assert_same_cells(self, stored, now):
+    def assert_same_cells(self, stored, now, *, is_exact=True):
         """Last digits may differ, unless the folder is known to have this machine's math library."""
+        needs_same_bits = is_exact and self.stored_math == self.own_math
         self.assertEqual(len(stored), len(now))
         for old_row, new_row in zip(stored, now):
             for column, old in old_row.items():
                 new = new_row[column]
-                if self.stored_math == self.own_math or not (column == "digest" or are_close(old, new)):
+                if needs_same_bits or not (column == "digest" or are_close(old, new)):
                     self.assertEqual(old, new, column)
 
     def test_report_opens_every_folder_unchanged(self):
@@ -108,7 +109,8 @@ class Release:
             with self.subTest(name):
                 stakemine("run", f"{name}/config.json", "--out", f"{name}-again")
                 before, now = read_rows(f"{name}/rounds.csv"), read_rows(f"{name}-again/rounds.csv")
-                self.assert_same_cells(before, now)
+                # Before 0.6.0, a slash of 0.1 could differ from a tenth by a unit of stake.
+                self.assert_same_cells(before, now, is_exact=name != "run" or self.has_same_version)
                 difference = stakemine("diff", name, f"{name}-again", status=None)
                 self.assertIn(difference.returncode, (0, 1))
                 self.assertNotIn("(absent)", difference.stdout)

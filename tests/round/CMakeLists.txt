@@ -6,7 +6,11 @@ target_link_libraries(random_rounds PRIVATE stakemine_test_program stakemine_tes
 target_compile_definitions(random_rounds PRIVATE STAKEMINE_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 stakemine_use_test_headers(random_rounds stakemine_run_test_headers)
 # 2,850 cases try each pair of features once. Sanitizers make that too slow.
-stakemine_add_counted_test(Round.RandomConfigsObeyTheLaws 100 $<IF:$<BOOL:${STAKEMINE_SANITIZE}>,100,2850>
+set(round_cases 2850)
+if(STAKEMINE_SANITIZE)
+  set(round_cases 100)
+endif()
+stakemine_add_counted_test(Round.RandomConfigsObeyTheLaws 100 ${round_cases}
   $<TARGET_FILE:random_rounds> --cases)
 
 set(round_python python3 -B ${CMAKE_CURRENT_SOURCE_DIR})

@@ -147,7 +147,7 @@ TEST(Faults, AnEmptySectionChangesNothing) {
 RunResult learn(const std::string& sections) {
   return run(fmt::format(R"({{"seed": 11, "rounds": 6,
     "task": {{"type": "learning", "data": {{"type": "make_classification", "n_samples": 240, "n_features": 5, "n_informative": 3}}}},
-    "miners": [{{"name": "kept", "count": 3, "stake": 10}}, {{"name": "lost", "count": 1, "stake": 10}}],
+    "miners": [{{"name": "kept", "count": 3, "stake": 10}}, {{"name": "lost", "count": 1, "stake": 10, "latency": 1}}],
     "allocation": "largest_remainder" {}}})",
                          sections));
 }

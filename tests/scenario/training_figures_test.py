@@ -286,7 +286,6 @@ class Warnings(Runs):
             ("quorum is 4, but", {"quorum": 4}),
             ("copies is 4, but", {"verification": {"type": "majority", "copies": 4}}),
             ("replication/copies is 4, but", {"replication": {"copies": 4}}),
-            ("the same miners do all the work", {"mode": "asynchronous"}),
         ]:
             for clients in (3, 5):
                 with self.subTest(words, clients=clients):

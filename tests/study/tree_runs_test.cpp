@@ -51,7 +51,7 @@ auto near(double value) {
 
 Changes failing(const std::string& effect) {
   return {"/rounds=4", "/protocol/deadline=20 s",
-          R"(/faults/churn=[{"type": "window", "from": "12 s", "until": "46 s", "aggregators": [0]}])",
+          R"(/faults/churn=[{"type": "window", "from": "12.46 s", "until": "46 s", "aggregators": [0]}])",
           "/faults/churn/0/effect=" + effect};
 }
 

@@ -88,8 +88,8 @@ class Topologies(InFolder):
         for network in ({"topology": {"path": "net"}}, {"links": links(*rows)}):
             Path("c.json").write_text(json.dumps(graph(40, nodes=nodes, **network)))
             said = self.command("scale", "c.json", "--nodes=40", "--repetitions=1").stdout
-            for factor, limit in (("1.00", "latency"), ("1.00", "the nodes' links"), ("10.30", "the graph's links")):
-                self.assertIn(f" {factor} times as fast without {limit}", said)
+            self.assertIn(" 10.30 times as fast without the graph's links", said)
+            self.assertIn("No clear gain: latency, the coordinator's link and the nodes' links.", said)
         self.assertIn('the link "cable"', said)
 
 

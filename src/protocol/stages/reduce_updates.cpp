@@ -63,7 +63,6 @@ std::vector<ReduceUpdates::Member> ReduceUpdates::members_of(const RoundState& r
     const VirtualTime pauses = outages->down_at(member.miner, network::WhenDown::pause, departure);
     if (pauses < member.fails && outages->after_pauses(member.miner, pauses, {}) == kNever) {
       member.fails = pauses;  // To the others, an endless pause looks like a crash.
-      member.failure = WorkOutcome::late;
     }
     member.noticed = std::max(earliest, std::min(outages->down_at(member.miner, network::WhenDown::leave, departure),
                                                  later(member.fails, *deadline)));
@@ -122,7 +121,10 @@ void ReduceUpdates::exchange_in_ring(RoundState& round, std::vector<Member> memb
     }
     const VirtualTime again = std::ranges::min(members, {}, &Member::noticed).noticed;
     for (Member& member : members) {
-      if (member.noticed == again) parts_.book.revise(round, member.update, {member.failure, kNever, again});
+      if (member.noticed == again) {
+        const bool is_down = parts_.faults.fails_at(member.miner, member.fails) <= again;
+        parts_.book.revise(round, member.update, {is_down ? WorkOutcome::down : WorkOutcome::late, kNever, again});
+      }
       member.ready = std::max(member.ready, again);
     }
     std::erase_if(members, [&](const Member& member) { return member.noticed == again; });

@@ -31,7 +31,6 @@ class ReduceUpdates final : public RoundStage {
     std::size_t update = 0;
     VirtualTime ready{};
     VirtualTime fails = kNever, noticed = kNever;  ///< its next failure, and when the others would know of it
-    WorkOutcome failure = WorkOutcome::down;
   };
 
   /// \param earliest no member begins before this time.

@@ -48,7 +48,7 @@ std::optional<Request> TakeMajority::begin(RoundState& round, engine::Context&) 
   });
   remove_spare_copies(parts_, round, accepted);
   parts_.workload.accept(round.plan);
-  round.record.metrics.set(kLostShards, parts_.workload.shards() - round.plan.shard_count());
+  round.record.metrics.set(kLostShards, parts_.lost_shards(round.plan));
   return std::nullopt;
 }
 

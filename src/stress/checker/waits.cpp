@@ -81,7 +81,12 @@ void check_wait_for_ring(const CheckedRun& run, const HistoryRow& row, double de
   law.expect(row.outcome != Outcome::not_needed, "a ring needs all updates", row);
   if (was_taken(row) && run.config.exchange.overlap.backward == 0)
     law.expect(not_after(row.done_s, deadline_s), "a ring's members are ready by the deadline", row, deadline_s);
-  if (row.outcome == Outcome::late)
+  // A ring also gives up a member that has paused for as long as the deadline.
+  const auto has_paused_too_long = [&] {
+    return !run.outages.empty() &&
+           not_after(run.deadline_s, run.outages[row.miner].paused.length_s(row.sent_s, row.ended_s));
+  };
+  if (row.outcome == Outcome::late && !has_paused_too_long())
     law.expect(same_time(row.ended_s, deadline_s) && not_after(deadline_s, row.done_s),
                "a miner is late for a ring if it computes at the deadline", row, deadline_s);
 }
