@@ -138,7 +138,8 @@ bool ChangeJudge::loses_nothing(const Candidate& time_limit, std::uint64_t seed)
 }
 
 std::optional<Candidate> ChangeJudge::tuned(Candidate time_limit) {
-  constexpr int kMostSteps = 64;  // of round_number()
+  constexpr int kMostSteps = 64;                     // of round_number()
+  if (time_limit.current <= 0) return std::nullopt;  // No factor changes it.
   if (is_stalled()) return lengthened(std::move(time_limit));
   if (std::optional<Candidate> longer = ending_the_loss(time_limit)) return longer;
   const auto at = [&](int step) -> const Candidate& {

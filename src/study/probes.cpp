@@ -8,6 +8,7 @@
 
 #include "experiment/summary/lost_work.hpp"
 #include "study/candidates.hpp"
+#include "study/graph_candidates.hpp"
 #include "study/search_trials.hpp"
 #include "study/useful_work.hpp"
 
@@ -132,7 +133,9 @@ Probes::Probes(const ScaleStudy& study, std::span<const TrialRecord> records, co
       const Trial trial = study.trial(record.trial);
       const ScaleStudy::Cell cell = study.cell(trial.cell);
       if (cell.without == Limit::speed) continue;  // This trial has equal speeds, which no relief gives.
-      const Candidates lifted = cell.without ? of_limit(of_largest, name_of(*cell.without)) : Candidates{};
+      Candidates lifted = cell.without ? of_limit(of_largest, name_of(*cell.without)) : Candidates{};
+      if (cell.without == Limit::links)  // The links of graphs and regions have their own trials.
+        std::erase_if(lifted, [](const Candidate& link) { return limit_of_link(link) != Limit::links; });
       if (!cell.without || !lifted.empty())
         known_[probe_number(cell.nodes, trial.repetition, overrides_of(lifted))] = probe_of(record);
     }

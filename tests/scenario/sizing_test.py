@@ -379,6 +379,10 @@ class Scale(Case):
         designs = {one["limit"] for one in self.read("scale/advice.json") if "/exchange/compression" in one["set"]}
         self.assertEqual(designs, {"the nodes' links or the regions' links"})
 
+    def test_a_time_limit_of_zero_is_left_alone(self):
+        text, _ = self.scale(validators=[{"count": 4}], consensus={"type": "quorum", "timeout_step": 0})
+        self.assertNotIn("timeout_step", text)
+
     def test_a_link_gets_no_blame_for_the_time_that_compression_saves_on_another(self):
         # In each direction, a message takes 3.2 s on an aggregator's link and as long on the hub's.
         tree = {"type": "tree", "aggregators": 40, "bandwidth": "10 Mbit/s"}
