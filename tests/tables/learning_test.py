@@ -4,7 +4,6 @@
 import csv
 import json
 import random
-import re
 import unittest
 from pathlib import Path
 
