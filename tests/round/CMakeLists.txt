@@ -33,4 +33,4 @@ else()
 endif()
 set_tests_properties(Round.AgreesWithSimGrid PROPERTIES SKIP_RETURN_CODE 77)
 set_tests_properties(Round.RandomConfigsObeyTheLaws Round.ComparedRunsObeyTheLaws Round.AgreesWithSimGrid
-  PROPERTIES LABELS random TIMEOUT 1800)
+  Round.HasTheKnownAnswers PROPERTIES LABELS random TIMEOUT 1800)
