@@ -103,6 +103,9 @@ void check_synchronous_waits(const CheckedRun& run, const CheckedRound& round, c
 
 void check_buffer(const CheckedRun& run, const CheckedRound& round, const LawCheck& law) {
   const auto buffer = run.config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{}).buffer;
+  // While all miners are in jail, rounds pass without any work.
+  const auto& slashing = run.config.incentives.slashing;
+  if (std::ranges::none_of(round.rows, was_taken) && slashing && slashing->jail_rounds > 0) return;
   // A rejected update takes a place in the buffer, unless its miner was no longer admitted.
   law.expect_between(static_cast<double>(buffer),
                      static_cast<double>(std::ranges::count(round.rows, Outcome::counted, &HistoryRow::outcome)),
