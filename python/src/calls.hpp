@@ -44,6 +44,8 @@ class Calls {
   /// Call it before serve(), with the interpreter's lock.
   void allow_concurrent_calls();
 
+  /// Runs `work` at once; a Python exception ends the simulation. Needs the interpreter's lock.
+  void perform(const std::function<void()>& work);
   /// Ends the simulation. Thread-safe.
   void request_stop() { stop_.request_stop(); }
   [[nodiscard]] std::stop_token stop_token() const { return stop_.get_token(); }
@@ -52,7 +54,6 @@ class Calls {
 
  private:
   void fail(const pybind11::error_already_set& error);
-  void perform(const std::function<void()>& work);
   void perform_with_note(const std::string& place, Round round, const std::function<void()>& work);
 
   std::stop_source stop_;

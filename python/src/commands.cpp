@@ -14,6 +14,7 @@
 #include "stakemine/report/stress_job.hpp"
 
 #include "library_call.hpp"
+#include "strategies.hpp"
 
 #include <mutex>
 #include <optional>
@@ -91,8 +92,11 @@ py::dict write_page_of(const Texts& folders, const std::string& out, const std::
   LibraryCall call;
   std::filesystem::path page;
   call.run([&] {
-    page = report::write_stored_page(
-        {.folders = folders, .out = out, .command_line = {"python"}, .notify = call.notify()});
+    page = report::write_stored_page({.folders = folders,
+                                      .out = out,
+                                      .command_line = {"python"},
+                                      .notify = call.notify(),
+                                      .runs_scripts = folder.has_value()});
     if (folder) (void)folder->save(page, call.stop());
   });
   return call.with_notes(py::dict("page"_a = page.string()));
@@ -156,8 +160,13 @@ report::StressJobOptions stress_options_of(const py::dict& given) {
 }
 
 py::dict stress_engine(const py::object& request, const py::dict& given, const py::object& show) {
-  const report::ConfigInput input = input_of(request);
+  report::ConfigInput input = input_of(request);
   LibraryCall call;
+  if (const py::dict functions = request.attr("functions"); !functions.empty()) {
+    const auto network = std::make_shared<experiment::ExperimentConfig>(input.read_network());
+    put_functions(*network, functions, call.calls());
+    input = {.file = input.file, .network = network};
+  }
   std::mutex mutex;  // guards the line
   std::string latest;
   report::StressJobOptions options = stress_options_of(given);

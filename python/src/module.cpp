@@ -19,6 +19,7 @@
 #include "calls.hpp"
 #include "commands.hpp"
 #include "core/printable.hpp"
+#include "python_work.hpp"
 #include "strategies.hpp"
 #include "study_call.hpp"
 #include "torch_jobs.hpp"
@@ -124,6 +125,7 @@ py::dict describe(report::RunJobResult&& job, const experiment::ExperimentConfig
   const auto kept = std::make_shared<experiment::RunResult>(std::move(job.result));
   const py::capsule owner{new std::shared_ptr{kept},
                           [](void* held) { delete static_cast<std::shared_ptr<experiment::RunResult>*>(held); }};
+  if (kept->work) kept->parameters.clear();  // They are only a hash of the state.
   py::dict made{"directory"_a = job.directory.string(),
                 "was_complete"_a = job.was_complete,
                 "config"_a = experiment::resolved_text(config),
@@ -132,6 +134,8 @@ py::dict describe(report::RunJobResult&& job, const experiment::ExperimentConfig
                 "validators"_a = text_of([&](auto& out) { report::write_validators_csv(out, kept->validators); }),
                 "parameters"_a = view_of(std::span<const double>{kept->parameters}, owner)};
   made["parameters"].attr("setflags")("write"_a = false);
+  made["state"] = state_of_work(*kept);
+  kept->work.reset();
   if (kept->history) made["history"] = text_of(std::exchange(kept->history, nullptr));
   made["results"] = is_table_of_rounds(kept->results)
                         ? text_of([&](auto& out) { report::write_results_csv(out, kept->results); })

@@ -10,6 +10,7 @@
 #include "array_source.hpp"
 #include "arrays.hpp"
 #include "own_task.hpp"
+#include "python_work.hpp"
 #include "torch_model.hpp"
 
 #include <algorithm>
@@ -404,6 +405,7 @@ void put_functions(experiment::ExperimentConfig& config, const py::dict& functio
   if (step || server) put_training(config.task, step, server);
   if (const Function task = at("/task"))
     config.task = make_own_task(py::reinterpret_borrow<py::dict>(task.callable), config, calls);
+  if (const Function work = at("/task/work")) put_work(config.task, work);
   experiment::check_lists(config);
 }
 

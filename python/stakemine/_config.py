@@ -6,7 +6,7 @@ import math
 import os
 import re
 
-from . import _core, _graphs, _learning, _task_object, _tree_rule
+from . import _core, _graphs, _learning, _shard_work, _task_object, _tree_rule
 from ._errors import ConfigError
 
 # Where functions are legal, and the built-in strategy that takes their place while the config is read.
@@ -43,7 +43,7 @@ class Request:
                 if f"{place}/".startswith(f"{pointer}/") or pointer == f"{place}/type":
                     del self.functions[place]
             self.changes.append(f"{pointer}={to_json(value, pointer, self.functions)}")
-        if "/aggregation" in self.functions and _learning.section_of(self.file or config, changes, "exchange").get("type") == "tree":
+        if "/aggregation" in self.functions and _learning.section_of(self.file or config, changes, "exchange").get("type") in ("tree", "gossip"):
             self.functions["/aggregation"] = _tree_rule.without_state(self.functions["/aggregation"])
         self.objects = {"": config, **changes} if self.functions else {}
         if "/task" in self.functions:
@@ -99,6 +99,9 @@ def _plain(value, pointer, functions):
     if functions is not None and pointer == "/task" and (task := _task_object.find(value)) is not None:
         functions[pointer] = _task_object.parts(task)
         value = _task_object.stand_in(value)
+    if functions is not None and pointer in ("/task", "/task/type") and _shard_work.is_work(value):
+        functions[_shard_work.PLACE] = _shard_work.WorkCode(value)
+        return "own"
     if _graphs.is_graph(value):
         return _graphs.section_of(value, pointer)
     if isinstance(value, collections.abc.Mapping):

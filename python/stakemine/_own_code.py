@@ -7,7 +7,7 @@ import contextlib
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
-from . import _config, _core
+from . import _config, _core, _shard_work
 from ._errors import ConfigError
 from ._learning import MODEL
 
@@ -21,6 +21,11 @@ _ONE_ROUND = {"/rounds": 1, "/report/attack_baselines": False, "/report/privacy_
 @contextlib.contextmanager
 def in_workers(functions: Mapping[str, Any], workers: object) -> Iterator[None]:
     """Lets `workers` compute the miners, unless it is None. `functions` are those of a Request."""
+    if _shard_work.PLACE in functions:
+        with _shard_work.session(workers) as session:
+            session.add(functions)
+            yield
+        return
     if workers is None:
         yield
         return
@@ -59,6 +64,8 @@ def notes_of(functions: Mapping[str, Any]) -> list[str]:
     notes: list[str] = []
     if "/task" in functions:
         notes = functions["/task"]["code"].notes
+    elif _shard_work.PLACE in functions:
+        notes = functions[_shard_work.PLACE].notes
     elif MODEL in functions:
         notes = functions[MODEL].notes
     return notes
@@ -83,6 +90,8 @@ def leading_metric(config: Config, changes: Mapping[str, Any]) -> str | None:
 
 def finish(functions: Mapping[str, Any], run: Any, *, is_interrupted: bool) -> list[str]:
     """Gives the Run its model, and checks that unless the user wants to stop. Returns the warnings."""
+    if _shard_work.PLACE in functions:
+        return list(notes_of(functions))
     if "/task" in functions:
         code = functions["/task"]["code"]
         code.finish(run.parameters, run.summary["rounds"])
@@ -94,7 +103,7 @@ def finish(functions: Mapping[str, Any], run: Any, *, is_interrupted: bool) -> l
     from ._torch.check import disagreements
 
     run.model = working.model.trained(run)
-    if working.skips_parameters and "adam" in str(run.config["task"]["training"].get("local_optimizer")):
+    if len(working.uses) > 1 and "adam" in str(run.config["task"]["training"].get("local_optimizer")):
         working.notes.append(
             "/task/model: some batches do not use all parameters, and Adam counts the steps of all together, so the "
             "model differs from PyTorch's; use every parameter in each batch, or choose another local_optimizer"

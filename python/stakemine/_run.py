@@ -33,6 +33,7 @@ class Run:
     validators  a DataFrame with the columns of validators.csv; without rows if the network has no validators
     history     a DataFrame with the columns of history.csv; None unless the run was asked for it
     parameters  of the final model; empty if nothing is learned
+    state       of your own work after the last round, or the content of state.json if the run was opened; else None
     buffers     by name, the buffers of a TorchModel that training has changed
     model       a trained copy of the module of a TorchModel, or the arrays of a FlowerTask; None for other models, and
                 if the run was opened
@@ -41,6 +42,7 @@ class Run:
     # Runs that earlier releases pickled have none of these.
     model, buffers, _metrics = None, types.MappingProxyType({}), ""
     _validators = ""
+    state = None
     _history = None  # the text of history.csv, or its path
     _page = None  # a function that returns the text of the page; it is not pickled
 
@@ -175,7 +177,7 @@ def run(config, *, seed=None, rounds=None, threads=None, set=None, out=None, for
     progress  whether to show a line of progress; default: on a terminal and in notebooks
     on_round  a function that is called after each round with its columns of `rounds` as attributes. If it raises
               StopIteration, the run ends
-    workers   the number of processes that compute the miners of a TorchModel, a task object or a FlowerTask, or a
+    workers   the number of processes that compute your own work, a TorchModel, a task object or a FlowerTask, or a
               concurrent.futures.Executor that does. The digest stays. Default: this process computes them
     history   whether to record the times and the outcome of every assignment
 
@@ -219,6 +221,7 @@ def execute(request, *, out=None, start="fresh", show=None, on_round=None, code=
         parts = ("summary", "config", "rounds", "miners", "validators", "parameters", "results")
         result = Run(**{key: made[key] for key in parts})
         result._page = made["page"]
+        result.state = made["state"]
         result._history = _history_in(made["directory"]) if made["directory"] else made.get("history")
         if working:
             result.parameters, result.buffers = working.split(result.parameters)
@@ -278,6 +281,8 @@ def open(directory):
         validators=read("validators.csv") if (folder / "validators.csv").exists() else "",
         parameters=numpy.array(model.get("parameters", []), dtype=float),
     )
+    if "own_work" in run.summary:
+        run.state = json.loads(read("state.json"))
     run._history = _history_in(folder)
     page = folder.absolute() / "report.html"
     run._page = lambda: page.read_text(encoding="utf-8", errors="replace") if page.is_file() else None

@@ -14,6 +14,7 @@ class Run:
     summary: dict[str, Any]
     parameters: NDArray[numpy.float64]
     buffers: Mapping[str, NDArray[numpy.float64]]
+    state: Any  # of your own work, or None
     model: Any  # a torch.nn.Module, the arrays of a FlowerTask, or None
     def __init__(
         self,

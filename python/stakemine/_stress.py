@@ -9,7 +9,7 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
-from . import _core, _page
+from . import _config, _core, _page, _shard_work
 from ._arguments import Config, Path, path_text, plain_request, real_number, warn_of, whole_number
 from ._errors import Interrupted
 from ._progress import Line
@@ -71,7 +71,10 @@ def stress(
 
     The other arguments are those of `run`. Ctrl-C raises Interrupted, whose `result` has what was measured.
     """
-    request = plain_request(config, {**(set or {}), **({} if seed is None else {"/seed": seed})})
+    changes = {**(set or {}), **({} if seed is None else {"/seed": seed})}
+    request = _config.Request(config, changes)
+    if request.functions.keys() - {_shard_work.PLACE}:
+        request = plain_request(config, changes)
     options = {
         "duration": None if duration is None else real_number("duration", duration),
         "messages": None if messages is None else whole_number("messages", messages),

@@ -8,14 +8,17 @@ import json
 import pathlib
 import warnings
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from . import _config, _core, _resuming
+from . import _config, _core, _resuming, _shard_work
 from ._arguments import Config, Path, path_text, plain_request, real_number, whole_number
 from ._errors import ConfigError, Interrupted
 from ._own_code import notes_of
 from ._progress import Line
 from ._results import AnyStudy, Incentives, Plan, Scale, WhatIf
+
+if TYPE_CHECKING:
+    from concurrent.futures import Executor
 
 Job = Callable[[dict[str, Any]], Mapping[str, Any]]
 _MOST_THREADS = 1024
@@ -83,7 +86,9 @@ def values_by_pointer(name: str, lists: Any) -> dict[str, list[Any]]:
         if len(checked[str(pointer)]) > _core.most_runs:
             raise ConfigError([f"{pointer}: has more than {_core.most_runs} values; expected fewer"])
         if not checked[str(pointer)]:
-            raise ConfigError([f"{pointer}: {values!r} is not legal as an axis; expected a list with at least one value"])
+            raise ConfigError(
+                [f"{pointer}: {values!r} is not legal as an axis; expected a list with at least one value"]
+            )
     return checked
 
 
@@ -131,12 +136,14 @@ def scale(
     force: bool = False,
     resume: bool = False,
     progress: bool | None = None,
+    workers: int | Executor | None = None,
 ) -> Scale:
     """Runs a network with different numbers of miners, and finds what limits it at each size.
 
     nodes        the numbers of miners, such as [10, 1000, 1e6]
     threads      the numbers of threads with which each size is simulated; default: the config's
     repetitions  number of seeds for each size; default: 5, and fewer for large networks
+    workers      as for `run`, but only for your own work
 
     The other arguments are those of `run`. Ctrl-C raises Interrupted, whose `result` has the completed runs.
     """
@@ -144,16 +151,18 @@ def scale(
     sizes = [whole_number("nodes", count) for count in _as_list(nodes)]
     counts = [] if threads is None else [thread_count(count) for count in _as_list(threads)]
     seeds = None if repetitions is None else whole_number("repetitions", repetitions)
-    return run_job(
-        Scale,
-        lambda given: _core.scale(given, request, sizes, counts, seeds),
-        objects=request.objects,
-        out=out,
-        force=force,
-        resume=resume,
-        progress=progress,
-        own_notes=[notes_of(request.functions)],
-    )
+    with _shard_work.session(workers) as session:
+        session.add(request.functions)
+        return run_job(
+            Scale,
+            lambda given: _core.scale(given, request, sizes, counts, seeds),
+            objects=request.objects,
+            out=out,
+            force=force,
+            resume=resume,
+            progress=progress,
+            own_notes=[notes_of(request.functions)],
+        )
 
 
 def plan(

@@ -5,14 +5,17 @@ from __future__ import annotations
 import itertools
 import math
 from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from . import _config, _core, _learning, _own_code, _task_object
+from . import _config, _core, _learning, _own_code, _shard_work, _task_object
 from ._arguments import Config, Path, real_number, whole_number
 from ._errors import ConfigError
 from ._labels import labels_of
 from ._results import Sweep
 from ._study import Job, goal_changes, goal_of, run_job, thread_count, values_by_pointer
+
+if TYPE_CHECKING:
+    from concurrent.futures import Executor
 
 
 def _names(pointers):
@@ -44,6 +47,7 @@ def sweep(
     require: str | Iterable[str] | None = None,
     least: str | None = None,
     most: str | None = None,
+    workers: int | Executor | None = None,
 ) -> Sweep:
     """Runs a network with all combinations of the `axes`, each with the same seeds, and returns a Sweep.
 
@@ -59,6 +63,7 @@ def sweep(
     part     such as "3/16": runs only this part, into `out`; report(out) joins the parts
     require  conditions, such as ["round_s <= 60 s"]; the answer is the best cell whose means meet them
     least    the number of summary.json by which a cell is best, such as "cost/per_round"; or else `most`
+    workers  as for run(), but only for your own work
 
     The other arguments are those of run(). Ctrl-C raises Interrupted, whose `result` has the completed runs.
     """
@@ -82,7 +87,10 @@ def sweep(
         how["labels"] = labels_of(values, labels, is_stored=out is not None)
         job = _job_of_axes(config, set or {}, values, how, notes)
         objects = {"": config, **(set or {}), **values} if how["has_objects"] else {}
-    return run_job(Sweep, job, out=out, force=force, resume=resume, progress=progress, own_notes=notes, objects=objects)
+    if workers is not None and not objects:
+        raise _shard_work.without_work()
+    with _shard_work.session(workers) as how["session"]:
+        return run_job(Sweep, job, out=out, force=force, resume=resume, progress=progress, own_notes=notes, objects=objects)
 
 
 def _job_of_file(file: Config, changes: Mapping[str, Any], fields: dict[str, Any], how: dict[str, Any]) -> Job:
@@ -110,6 +118,7 @@ def _job_of_axes(
 
     def request_of(cell: int) -> _config.Request:
         request = _config.Request(config, {**changes, **dict(zip(axes, cells[cell]))})
+        how["session"].add(request.functions)
         notes.append(_own_code.notes_of(request.functions))
         return request
 

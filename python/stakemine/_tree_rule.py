@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Refuses a rule that remembers earlier rounds under a tree, whose parents keep no state."""
+"""Refuses a rule that remembers earlier rounds in a tree or in gossip, where many nodes apply it."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ def without_state(rule: Callable[[Any], Any]) -> Callable[[Any], Any]:
         if numpy.any(call.state):
             raise ConfigError(
                 [
-                    "/aggregation: the function writes its `state`, which the parents of a tree do not keep; move that "
-                    "part to /task/training/server_optimizer, or use no tree"
+                    "/aggregation: the function writes its `state`, which the nodes of a tree or of gossip do not keep; "
+                    'choose the exchange "hub", or in a tree move that part to /task/training/server_optimizer'
                 ]
             )
         return result

@@ -48,6 +48,7 @@ class WithSteps final : public Aggregator {
  public:
   WithSteps(PreAggregation steps, std::unique_ptr<Aggregator> rule)
       : steps_(std::move(steps)), rule_(std::move(rule)) {}
+  [[nodiscard]] bool has_memory() const override { return rule_->has_memory(); }
   [[nodiscard]] bool uses_ratings() const override {
     return std::ranges::any_of(steps_, [](const auto& step) { return step->uses_ratings(); });
   }

@@ -235,8 +235,9 @@ Value value_like(double number, const Value& example) {
 
 Value in_large_unit(const Value& value) {
   const auto [number, dimension] = measured(value).value_or(Measured{});
-  if (dimension == Dimension::none || dimension == Dimension::share ||
-      !value.string().ends_with(fmt::format(" {}", base_unit(dimension))))
+  if (dimension == Dimension::none || dimension == Dimension::share) return value;
+  constexpr std::size_t kNoisyLength = 18;  // as in "596.1990000000001 ms"
+  if (value.string().size() < kNoisyLength && !value.string().ends_with(fmt::format(" {}", base_unit(dimension))))
     return value;
   // Some sizes must stay whole numbers of bytes.
   return dimension == Dimension::size ? format_quantity(number, dimension) : format_rounded_quantity(number, dimension);

@@ -95,7 +95,7 @@ void ObjectDescription::read_own(void* object, const Value& value, Reader& reade
     if (reader.was_read(field->name())) continue;
     if (const Entry* given = entry_of(*field, value)) {
       read_entry(*field, *given, value, object, reader);
-    } else if (field->options().required) {
+    } else if (field->options().required && !(reader.pointer().empty() && field->name() == reader.preset_key)) {
       reader.error_at(field->name(), value, required_text(*field, reader));
     }
   }

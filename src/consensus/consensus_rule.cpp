@@ -25,6 +25,21 @@ std::optional<RatingOptions> YumaRule::ratings() const {
   return terms;
 }
 
+const config::ObjectDescription& LeaderOptions::description() {
+  using Self = LeaderOptions;
+  static const auto described =
+      config::Description<Self>("leader", "Validators take turns as the coordinator, in proportion to their stake.")
+          .field("term", &Self::term, "Number of rounds in a leader's turn.", {.range = config::between(1, 1e12)})
+          .field("timeout", &Self::timeout_s, "Time after which the others give up a leader that is down.",
+                 {.dimension = config::Dimension::duration,
+                  .range = config::above(0),
+                  .relief = config::shortens("time limits")})
+          .field("check", &Self::check,
+                 "Probability with which an honest validator downloads the updates and recomputes the aggregate.",
+                 {.dimension = config::Dimension::share, .range = config::between(0, 1)});
+  return described;
+}
+
 const config::ObjectDescription& QuorumOptions::description() {
   using Self = QuorumOptions;
   static const auto described =
@@ -41,7 +56,9 @@ const config::ObjectDescription& QuorumOptions::description() {
           .field("attempts", &Self::attempts,
                  "Maximum number of proposers in a round. If none succeeds, the round is not committed and the model "
                  "does not change.",
-                 {.range = config::between(1, 1000)});
+                 {.range = config::between(1, 1000)})
+          .field("leader", &Self::leader,
+                 "Validators take turns as the coordinator. Default: one trusted coordinator.");
   return described;
 }
 

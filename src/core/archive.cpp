@@ -4,12 +4,15 @@
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
 
+#include <algorithm>
+
 #include <fmt/core.h>
 
 namespace stakemine {
 
 void Archive::raw(void* bytes, std::size_t count) {
   constexpr std::size_t kPieceBytes = std::size_t{1} << 20;
+  if (observer_ != nullptr) return;
   if (sink_ && count >= kPieceBytes) {  // Large arrays are passed on without a copy.
     sink_(bytes_);
     bytes_.clear();
@@ -34,9 +37,44 @@ void Archive::raw(void* bytes, std::size_t count) {
 
 void Archive::transfer(bool& flag) {
   std::uint8_t byte = flag ? 1 : 0;
-  raw(&byte, 1);
+  plain(Kind::boolean, &byte, 1);
   if (byte > 1) throw UserError(fmt::format("the saved state is invalid: it has {} instead of 0 or 1", byte));
-  flag = byte == 1;
+  if (reads_) flag = byte == 1;
+}
+
+void Archive::transfer(std::string& text) {
+  const std::size_t length = count(text.size(), 1);
+  if (reads_) text.resize(length);
+  plain(Kind::text, text.data(), length);
+}
+
+void Archive::transfer(std::vector<bool>& flags) {
+  std::deque<bool> each(flags.begin(), flags.end());
+  transfer(each);
+  if (reads_) flags.assign(each.begin(), each.end());
+}
+
+void Archive::plain(Kind kind, void* value, std::size_t size) {
+  observer_ != nullptr ? observer_->value(kind, {static_cast<const char*>(value), size}) : raw(value, size);
+}
+
+void Archive::open(Shape shape) {
+  if (observer_ != nullptr) observer_->open(shape);
+}
+
+void Archive::close() {
+  if (observer_ != nullptr) observer_->close();
+}
+
+void Archive::write_sorted(const std::vector<const void*>& entries, void (*write)(Archive&, const void*)) {
+  std::vector<std::pair<std::string, const void*>> sorted;
+  for (const void* entry : entries) {
+    Archive alone;
+    write(alone, entry);
+    sorted.emplace_back(std::move(alone).bytes(), entry);
+  }
+  std::sort(sorted.begin(), sorted.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
+  for (const auto& entry : sorted) write(*this, entry.second);
 }
 
 std::size_t Archive::count(std::size_t size, std::size_t minimum_bytes) {

@@ -6,9 +6,17 @@
 
 namespace stakemine {
 
+char DirectionFilter::apply(char byte) {
+  last_bytes_ = (last_bytes_ << 8U | static_cast<unsigned char>(byte)) & 0xFFFFFFU;
+  if (last_bytes_ >= 0xE280AA && last_bytes_ <= 0xE280AE) return '\x8B';  // U+200B, a space without width
+  if (last_bytes_ >= 0xE281A6 && last_bytes_ <= 0xE281A9) return '\xA0';  // U+2060, the word joiner
+  return byte;
+}
+
 std::size_t ControlFilter::apply(std::string_view piece, std::span<char> out) {
   std::size_t size = 0;
-  for (const char character : piece) {
+  for (const char given : piece) {
+    const char character = directions_.apply(given);
     const auto byte = static_cast<unsigned char>(character);
     const bool is_high_control = byte >= 0x80 && byte <= 0x9F, continues = byte >= 0x80 && byte <= 0xBF;
     if (std::exchange(holds_lead_, false) && !is_high_control) out[size++] = '\xC2';

@@ -212,7 +212,7 @@ void ScatterRunner::conclude(VirtualTime limit) {
       round_.last = index;
   }
   if (cancels_late(open) && arrived > 0 && transport_->completes_request()) open.request.quorum = arrived;
-  if (cancels_late(open) && transport_->request_ends_at() != kNever)
+  if (cancels_late(open) && arrived < open.quorum() && transport_->request_ends_at() < limit)
     lps_[run_.table->lp_of(open.requester)]->end_request_at(open, transport_->request_ends_at());
   if (cancels_late(open))
     open.cut = transport_->end_request(arrived == open.quorum() ? round_.arrivals[round_.last] : limit);

@@ -248,7 +248,8 @@ TimerId VirtualLp::set_deadline(Duration after, std::uint32_t kind, const Body& 
 }
 
 void VirtualLp::end_request_at(OpenRequest& open, VirtualTime time) {
-  STAKEMINE_ASSERT(!open.deadline && self() == open.requester);
+  STAKEMINE_ASSERT(self() == open.requester);
+  if (open.deadline) cancel(*open.deadline);
   open.deadline = set_deadline(time - now(), open.request.response_kind,
                                Body::of(ScatterItem{open.request.tag, open.request.targets.size()}));
 }

@@ -80,7 +80,7 @@ class VirtualLp final : public LogicalProcess {
   [[nodiscard]] OpenRequest* take_unsent_request() noexcept { return std::exchange(unsent_request_, nullptr); }
   /// Adds an event that does not come through the mailbox.
   void enqueue(const Message& event) { queue_.push(event); }
-  /// Gives a deadline to a request of this LP that has none.
+  /// Gives a request of this LP a deadline, or an earlier one.
   void end_request_at(OpenRequest& open, VirtualTime time);
 
   // Context:

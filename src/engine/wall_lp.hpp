@@ -58,6 +58,7 @@ struct WallRun {
   MailRoom room;
   const Delay* delay = nullptr;
   double delay_scale = 1;
+  std::atomic<bool> is_punctual{false};  ///< as in RuntimeOptions
 };
 
 /// When an LP should run after mail was handed over to it.
@@ -86,7 +87,6 @@ class WallLp final : public LogicalProcess {
       : LogicalProcess(slice, run.seed, run.mailbox),
         index_(index),
         start_due_(slice.starts_group),
-        is_small_(run.room.is_small),
         run_(run),
         delivery_(delivery) {}
   ~WallLp() override;
@@ -149,7 +149,7 @@ class WallLp final : public LogicalProcess {
   void receive_responses(const Slice& slice);
   void receive_requests(const Slice& slice, Chunk& chunk);
   /// Between two handlers: whether the turn must end, because the LP has filled a mailbox.
-  [[nodiscard]] bool is_paused() { return (has_filled_ || is_small_) && must_end_turn(); }
+  [[nodiscard]] bool is_paused() { return (has_filled_ || flushes_) && must_end_turn(); }
   [[nodiscard]] bool must_end_turn();
   void sort_mail();
   void sort_chunk(Chunk& chunk);
@@ -171,7 +171,7 @@ class WallLp final : public LogicalProcess {
 
   std::size_t index_;
   bool start_due_;
-  bool is_small_;              ///< a copy of MailRoom::is_small
+  bool flushes_ = false;       ///< messages are handed over after each handler
   bool has_filled_ = false;    ///< a mailbox, in this turn
   bool is_relieving_ = false;  ///< the backlog must shrink to one message for each actor
   WallRun& run_;

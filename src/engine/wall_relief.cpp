@@ -16,7 +16,7 @@ MailRoom MailRoom::of(const MailboxOptions& options, unsigned threads) {
 }
 
 bool WallLp::must_end_turn() {
-  if (is_small_) flush(Urgency::now);
+  if (flushes_) flush(Urgency::now);
   return has_filled_;
 }
 

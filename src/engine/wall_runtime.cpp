@@ -109,6 +109,7 @@ WallScheduler<Chaos>::WallScheduler(const RuntimeOptions& options, const Program
   if (run_.room.is_small) sequential_below_ = Duration{0};
   run_.delay = options.delay;
   run_.delay_scale = options.delay_scale;
+  run_.is_punctual = options.is_punctual;
   for (std::size_t slot = 0; slot < pool_.slot_count(); ++slot)
     pool_threads_.push_back(std::make_unique<WallThread>(table_.slices().size(), depot_));
   WallDelivery& delivery = *this;
@@ -415,6 +416,7 @@ bool WallScheduler<Chaos>::help() {
 
 template <class Chaos>
 bool WallScheduler<Chaos>::cheap(std::size_t lps) const {
+  if (run_.is_punctual.load(std::memory_order_relaxed)) return false;
   const double ns = ns_per_run_.load(std::memory_order_relaxed);
   return ns > 0 && ns * static_cast<double>(lps) < static_cast<double>(sequential_below_.count());
 }

@@ -33,7 +33,7 @@ stakemine_module(NAME experiment
     run/simulate.cpp
     run/splitting.cpp
     run/streaming.cpp
-    run/variants.cpp
+    run/variants.cpp run/wall_run.cpp
     summary/cost.cpp
     summary/delegation_report.cpp
     summary/judgement.cpp
@@ -63,5 +63,8 @@ stakemine_module(NAME experiment
     run/listed_nodes.cpp
     summary/design_effect.cpp
     summary/places.cpp
+    summary/approximation_warnings.cpp
+    config/check_conflicts.cpp config/conflict_advice.cpp config/leaders.cpp run/common_grid.cpp
+    run/coordinator_machine.cpp summary/coordinator_load.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy protocol statistics
           tasks)

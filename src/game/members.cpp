@@ -2,8 +2,10 @@
 #include "game/members.hpp"
 
 #include "stakemine/core/tree_sum.hpp"
+#include "stakemine/experiment/population.hpp"
 
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <numeric>
 #include <optional>
@@ -11,12 +13,39 @@
 #include <fmt/core.h>
 
 namespace stakemine::game {
+
+struct MemberProperty {
+  const char* name;
+  std::vector<double> protocol::Population::*column;
+};
+
 namespace {
 
 using experiment::ExperimentConfig;
 using MaybeQuantity = std::optional<config::Quantity>;
 
 constexpr std::uint64_t kStrata = 8;
+
+constexpr std::array<MemberProperty, 6> kMemberProperties{{{"speed", &protocol::Population::speed_flops},
+                                                           {"bandwidth", &protocol::Population::bandwidth_bps},
+                                                           {"upload", &protocol::Population::upload_bps},
+                                                           {"latency", &protocol::Population::latency_s},
+                                                           {"work cost", &protocol::Population::work_cost},
+                                                           {"capacity", &protocol::Population::capacity}}};
+
+protocol::Population population_under(ExperimentConfig config, std::uint64_t seed) {
+  config.seed = seed;
+  return experiment::build_population(config, config.network.make()->link());
+}
+
+// The mean over each owner's identities. Nodes that lack the property have 0.
+std::vector<double> mean_by_owner(const ExperimentConfig& config, std::string_view group, std::vector<double> nodes) {
+  nodes.resize(config.miner_count() + config.validator_count());
+  std::vector<double> means = experiment::sum_by_owner(config, group, nodes);
+  std::ranges::fill(nodes, 1);
+  std::ranges::transform(means, experiment::sum_by_owner(config, group, nodes), means.begin(), std::divides<>{});
+  return means;
+}
 
 bool is_listed(const MaybeQuantity& quantity) {
   return quantity && quantity->length().has_value();
@@ -84,6 +113,10 @@ void put_in_order(std::vector<std::uint64_t>& members, Deviators who, const Owne
     case Deviators::by_cost:
       std::ranges::stable_sort(members, std::greater<>{}, cost);
       break;
+    case Deviators::by_property:
+      std::ranges::stable_sort(members, std::greater<>{},
+                               [&](std::uint64_t member) { return owners.property[member]; });
+      break;
     case Deviators::random:
     case Deviators::listed:
       break;
@@ -138,12 +171,46 @@ std::optional<Deviation> for_smallest_miner(const ExperimentConfig& config, cons
   return std::move(each.back());
 }
 
+std::vector<Deviation> extreme_members(const ExperimentConfig& config, const std::string& group, std::uint64_t seed,
+                                       std::uint64_t other_seed) {
+  constexpr std::uint64_t kPartsOfLargeGroup = 100;  // Several of its members deviate in one run.
+  Deviation one;
+  one.group = group;
+  std::vector<Deviation> extremes;
+  if (auto smallest = for_smallest_miner(config, one)) extremes.push_back(std::move(*smallest));
+  const protocol::Population population = population_under(config, seed);
+  const protocol::Population redrawn = population_under(config, other_seed);
+  for (const MemberProperty& property : kMemberProperties) {
+    const std::vector<double> values = mean_by_owner(config, group, population.*property.column);
+    if (std::ranges::adjacent_find(values, std::not_equal_to<>{}) == values.end()) continue;
+    const bool keeps_numbers =
+        values.size() <= kMostSingleMembers && values == mean_by_owner(config, group, redrawn.*property.column);
+    one.who = keeps_numbers ? Deviators::listed : Deviators::by_property;
+    one.property = &property;
+    one.span = is_large(config, group) ? values.size() / kPartsOfLargeGroup : 1;
+    const auto [least, most] = std::ranges::minmax_element(values);
+    for (const auto end : {most, least}) {
+      const std::uint64_t rank = end == most ? 0 : values.size() - one.span;
+      one.place = keeps_numbers ? static_cast<std::uint64_t>(end - values.begin()) : rank;
+      if (std::ranges::count(extremes, member_name(one), member_name) == 0) extremes.push_back(one);
+    }
+  }
+  return extremes;
+}
+
+std::vector<double> property_of_owners(const Deviation& deviation, std::uint64_t seed) {
+  if (deviation.who != Deviators::by_property) return {};
+  const ExperimentConfig& config = deviation.setting->config;
+  return mean_by_owner(config, deviation.group, population_under(config, seed).*deviation.property->column);
+}
+
 std::string member_name(const Deviation& deviation) {
   if (!deviation.has_place()) return deviation.who == Deviators::largest ? "largest" : "random";
   const std::uint64_t first = deviation.place, last = first + deviation.span - 1;
   if (deviation.who == Deviators::listed)
     return first == last ? fmt::format("member {}", first) : fmt::format("members {} to {}", first, last);
-  const char* const order = deviation.who == Deviators::by_stake ? "stake" : "cost";
+  const char* order = deviation.who == Deviators::by_stake ? "stake" : "cost";
+  if (deviation.who == Deviators::by_property) order = deviation.property->name;
   return first == last ? fmt::format("rank {} by {}", first + 1, order)
                        : fmt::format("ranks {} to {} by {}", first + 1, last + 1, order);
 }

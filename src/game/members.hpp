@@ -34,12 +34,23 @@ inline constexpr std::uint64_t kMostSingleMembers = 64;
 [[nodiscard]] std::optional<Deviation> for_smallest_miner(const experiment::ExperimentConfig& config,
                                                           const Deviation& deviation);
 
+/// Returns the members at both ends of each property that differs within a group, such as speed or bandwidth, and the
+/// smallest miner. Only the fields that choose the members are set. A property counts as drawn if the two seeds give
+/// different values.
+[[nodiscard]] std::vector<Deviation> extreme_members(const experiment::ExperimentConfig& config,
+                                                     const std::string& group, std::uint64_t seed,
+                                                     std::uint64_t other_seed);
+
+/// [owners] the property by which a deviation chooses its members, under this seed; empty if it has none.
+[[nodiscard]] std::vector<double> property_of_owners(const Deviation& deviation, std::uint64_t seed);
+
 /// "random", "largest", "member 9", "rank 3 by stake" or "ranks 9 to 16 by cost".
 [[nodiscard]] std::string member_name(const Deviation& deviation);
 
 /// The owners of a group in the run without a deviation.
 struct OwnerFigures {
   std::span<const double> stake, pay, profit;
+  std::span<const double> property{};  ///< see property_of_owners()
 };
 
 struct ChosenMembers {

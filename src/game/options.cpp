@@ -13,6 +13,8 @@
 
 #include <fmt/core.h>
 
+#include "experiment/config/leaders.hpp"
+
 namespace stakemine::game {
 namespace {
 
@@ -114,6 +116,15 @@ void add_validators(const experiment::ValidatorGroupConfig& group, std::vector<O
   built_in.add_leave();
 }
 
+void add_leaders(const ExperimentConfig& config, std::vector<Option>& options) {
+  for (const experiment::ValidatorGroupConfig& group : config.validators) {
+    if (group.as_leader) continue;
+    BuiltIn built_in{options, group.name};
+    built_in.add("never_checks", {{{"as_leader"}, Value::make_object({})}});
+    built_in.add("forges", {{{"as_leader"}, Value::make_object({{"forges", "sign_flip"}})}});
+  }
+}
+
 // Returns null if the objects on the way do not have the keys.
 const Value* value_at(const Value& document, const std::string& pointer) {
   const Value* value = &document;
@@ -148,6 +159,7 @@ std::vector<Option> options_of(const ExperimentConfig& config) {
     if (*group.count > 0) add_miners(config, group, options);
   for (const experiment::ValidatorGroupConfig& group : config.validators)
     if (group.count > 0) add_validators(group, options);
+  if (experiment::leader_options(config)) add_leaders(config, options);
   return options;
 }
 
@@ -173,6 +185,10 @@ std::vector<AxisConfig> repairs_of(const ExperimentConfig& config, const RuleLim
       repairs.push_back(range("/protocol/verification/copies", std::uint64_t{majority->copies}, most, true));
   if (const auto& slashing = config.incentives.slashing; verification && (!slashing || slashing->wrong_result < 1))
     repairs.push_back(range("/incentives/slashing/wrong_result", slashing ? slashing->wrong_result : 0.0, 1));
+  if (experiment::leader_options(config))
+    if (const double penalty = config.incentives.slashing.value_or(incentive::SlashingConfig{}).forgery.value_or(0);
+        penalty < 1)
+      repairs.push_back(range("/incentives/slashing/forgery", penalty, 1));
   const double stake = limits.stake;
   if (stake / 2 > config.identity.registration_cost)
     repairs.push_back(range("/identity/registration_cost", config.identity.registration_cost, stake / 2));

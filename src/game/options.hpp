@@ -27,6 +27,7 @@ struct Option {
   bool attacks = false;              ///< the member may harm the model, and with it the pay of others
   bool is_derived = false;           ///< the search has made it from a built-in behaviour and several identities
   std::vector<StrategyPart> base{};  ///< what the member does besides
+  std::size_t varied_axes = 0;       ///< the number of last axes that vary_numbers() has added
 };
 
 /// The strategies that members may choose instead of their own.

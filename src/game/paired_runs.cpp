@@ -233,7 +233,7 @@ void PairedRuns::run_bundle(const Job& job, experiment::SeedRuns& runs, Bundle& 
     std::set<std::uint64_t>& others = taken[deviation->group];
     const std::uint64_t count = std::max(deviation->count, bundle.members_each);
     ChosenMembers chosen =
-        choose_members(*deviation, count, {own.stake, own.pay, own.profit},
+        choose_members(*deviation, count, {own.stake, own.pay, own.profit, property_of_owners(*deviation, job.seed)},
                        {options_.seed, Purpose::bootstrap, kMembersNode + job.seed, others.size()}, others);
     members.push_back(std::move(chosen.members));
     weights.push_back(chosen.weight);
@@ -266,9 +266,15 @@ void PairedRuns::run_bundle(const Job& job, experiment::SeedRuns& runs, Bundle& 
       pair.pay += tree_sum(job.paying->groups.at(partner).pay);
     }
     const double count = static_cast<double>(std::max<std::size_t>(1, members[i].size()));
-    pair.detection_cost =
-        detection_cost(config, sum_of(own.pay, members[i]) / count, sum_of(own.updates, members[i]) / count,
-                       pair.stake / count / static_cast<double>(identities_of(deviation)));
+    // With identities, the same pay is spread over more updates, and a detection takes only a part of it.
+    const double updates = sum_of(own.updates, members[i]);
+    double parts = 1;
+    if (result && updates > 0 && identities_of(deviation) > 1) {
+      const std::vector<double> sent = as_numbers(result->miners.results, result->holders.profit.size());
+      parts = std::max(1.0, sum_of(experiment::sum_by_owner(config, deviation.group, sent), members[i]) / updates);
+    }
+    pair.detection_cost = detection_cost(config, sum_of(own.pay, members[i]) / count / parts, updates / count,
+                                         pair.stake / count / static_cast<double>(identities_of(deviation)));
     if (!result) continue;
     const experiment::HolderTable& after = result->holders;
     pair.deviating = sum_of(experiment::sum_by_owner(config, deviation.group, after.profit), members[i]);

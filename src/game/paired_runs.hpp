@@ -34,9 +34,11 @@ struct Setting {
 
 /// Which members of a group deviate. Coalitions consist of the members with the smallest or the largest stakes. A
 /// single random member is drawn half of the time in proportion to stake, since large stakes determine most of the
-/// gain; its pair then counts less. The last three take a member from some places in the order of the config, of
-/// falling stakes, or of falling costs.
-enum class Deviators { random, largest, smallest_first, largest_first, listed, by_stake, by_cost };
+/// gain; its pair then counts less. The last four take a member from some places in the order of the config, of
+/// falling stakes, of falling costs, or of another falling property.
+enum class Deviators { random, largest, smallest_first, largest_first, listed, by_stake, by_cost, by_property };
+
+struct MemberProperty;
 
 struct Deviation {
   std::shared_ptr<const Setting> setting;
@@ -50,6 +52,7 @@ struct Deviation {
   bool leaves = false;                  ///< the members leave, with a profit of 0
   bool attacks = false;                 ///< shares runs only with other attacks, since it may change the pay of others
   std::uint64_t place = 0, span = 1;    ///< the first of the places from which members are taken, and their number
+  const MemberProperty* property = nullptr;  ///< for by_property
 
   [[nodiscard]] bool has_place() const { return who >= Deviators::listed; }
 };
@@ -123,6 +126,7 @@ class PairedRuns {
   /// The number of owners of miners with less than this stake in tokens, under the seed with this number.
   [[nodiscard]] std::uint64_t miners_below(const Setting& setting, double stake, std::uint64_t number);
 
+  [[nodiscard]] std::uint64_t seed_of(std::uint64_t number) const;
   /// Number of runs so far, including those of earlier processes.
   [[nodiscard]] std::uint64_t count() const { return deviating_runs_ - unfinished_runs_ + honest_runs_.size(); }
   [[nodiscard]] std::string digest() const { return digest_.text(); }
@@ -165,7 +169,6 @@ class PairedRuns {
     }
   };
 
-  [[nodiscard]] std::uint64_t seed_of(std::uint64_t number) const;
   /// If the runs without a deviation take much memory, frees those of settings that are not in use. The first one is
   /// always kept.
   void forget_settings_except(std::span<const Deviation> deviations);

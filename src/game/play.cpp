@@ -20,7 +20,7 @@ namespace stakemine::game {
 namespace {
 
 // The journal numbers the runs in the order in which a study asks for them. Raise this number if that order changes.
-constexpr int kOrderOfRuns = 6;
+constexpr int kOrderOfRuns = 7;
 
 Honesty honesty_of(const std::vector<Candidate>& best) {
   if (std::ranges::any_of(best, is_profitable)) return Honesty::exploitable;
@@ -136,7 +136,7 @@ class Play {
     report_.pay_without_work.clear();
     for (const Candidate& candidate : best) {
       if (!candidate.measured.failure.empty()) continue;
-      report_.deviations.push_back(row_of(candidate));
+      report_.deviations.push_back(candidate.widened.value_or(row_of(candidate)));
       const std::string& group = candidate.deviation.group;
       if (std::ranges::count(report_.pay_without_work, group, &PayWithoutWork::group) > 0) continue;
       if (const auto share = pay_without_work(candidate, rules_, runs_.rows()))

@@ -5,9 +5,11 @@
 
 #include "game/certify.hpp"
 #include "game/members.hpp"
+#include "game/range_ends.hpp"
 #include "game/strategies.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <map>
 #include <utility>
@@ -24,6 +26,18 @@ const std::vector<std::uint64_t> kAll;  // see Deviation::eligible
 
 bool gains_more(const Candidate* a, const Candidate* b) {
   return gain_of(*a) > gain_of(*b);
+}
+
+Deviation members_of_kind(Deviators who) {
+  Deviation members;
+  members.who = who;
+  return members;
+}
+
+bool differ_only_on(std::size_t axis, const Candidate& a, const Candidate& b) {
+  for (std::size_t other = 0; other < a.points.size(); ++other)
+    if ((a.points[other].label == b.points[other].label) == (other == axis)) return false;
+  return true;
 }
 
 class Search {
@@ -44,18 +58,22 @@ class Search {
     if (task_.derives_options) add_identities();
     measure_new();
     measure_rivals();
-    widen_identities(0);
-    try_extremes();
-    for (const Candidate& candidate : others_) log_search(candidate, tried_);
-    std::vector<Candidate> best;
-    for (const Entry& entry : entries_) {
-      for (const Candidate& candidate : entry) log_search(candidate, tried_);
-      if (!entry.empty()) best.push_back(*std::ranges::max_element(entry, {}, gain_of));
+    const std::size_t usual = entries_.size(), logged = tried_.size(), set_aside = others_.size();
+    std::vector<Candidate> chosen = widen_and_certify();
+    // A gain by chance must not be the reason why the rest was not searched.
+    const auto seemed_to_gain = [&](const Option& option) { return has_gain(option.change.group); };
+    if (std::ranges::none_of(chosen, is_profitable) && std::ranges::any_of(options_, seemed_to_gain)) {
+      trusts_first_pairs_ = false;
+      entries_.resize(usual);
+      others_.resize(set_aside);
+      tried_.resize(logged);
+      chosen = widen_and_certify();
     }
-    std::vector<Candidate> chosen = certify(task_, std::move(best), runs_, tried_);
     drop_impossible(chosen);
     for (Candidate& one : chosen)
       if (one.deviation.has_place() && is_profitable(one) && one.gaining.empty()) one.gaining = {one.deviation};
+    for (Candidate& one : chosen)
+      if (task_.goal == SearchGoal::table && task_.setting->id == 0 && is_profitable(one)) widen_gain(one);
     report_impossible(chosen);
     return chosen;
   }
@@ -64,17 +82,29 @@ class Search {
   // The candidates of an option for one kind of member.
   using Entry = std::vector<Candidate>;
 
-  void add_entry(std::size_t option, Deviators who) {
+  std::vector<Candidate> widen_and_certify() {
+    for (Entry& entry : entries_) widen(entry);
+    try_extremes();
+    for (const Candidate& candidate : others_) log_search(candidate, tried_);
+    std::vector<Candidate> best;
+    for (const Entry& entry : entries_) {
+      for (const Candidate& candidate : entry) log_search(candidate, tried_);
+      if (!entry.empty()) best.push_back(*std::ranges::max_element(entry, {}, gain_of));
+    }
+    return certify(task_, std::move(best), runs_, tried_);
+  }
+
+  void add_entry(std::size_t option, const Deviation& members) {
     Entry& entry = entries_.emplace_back();
-    for (const auto& points : grid_of(options_[option].change, place_of(option))) add(entry, option, points, who);
+    for (const auto& points : grid_of(options_[option].change, place_of(option))) add(entry, option, points, members);
   }
 
   void add_option(std::size_t option) {
     const experiment::ExperimentConfig& config = task_.setting->config;
     const std::string& group = options_[option].change.group;
-    add_entry(option, Deviators::random);
+    add_entry(option, members_of_kind(Deviators::random));
     if (stakes_differ(config, group) && !options_[option].leaves && !is_large(config, group))
-      add_entry(option, Deviators::largest);
+      add_entry(option, members_of_kind(Deviators::largest));
   }
 
   [[nodiscard]] std::string place_of(std::size_t option) const {
@@ -91,7 +121,7 @@ class Search {
     reasons_.emplace(option, reason);
   }
 
-  void add(Entry& entry, std::size_t option, const std::vector<AxisPoint>& points, Deviators who) {
+  void add(Entry& entry, std::size_t option, const std::vector<AxisPoint>& points, const Deviation& members) {
     const experiment::DeviationConfig& change = options_[option].change;
     const std::vector<StrategyPart> parts = parts_of(options_[option], points);
     const StrategyPart whole = joined(parts);
@@ -112,18 +142,19 @@ class Search {
                                    .strategy = whole.strategy,
                                    .group = change.group,
                                    .with = whole.with,
-                                   .who = who,
+                                   .who = members.who,
                                    .eligible = eligible == task_.eligible.end() ? kAll : eligible->second,
                                    .leaves = options_[option].leaves,
-                                   .attacks = options_[option].attacks},
+                                   .attacks = options_[option].attacks,
+.place = members.place,
+.span = members.span,
+.property = members.property},
                      .pairs = {},
                      .measured = {},
                      .any_member_gains = false,
                      .parts = parts,
                      .axes = options_[option].is_derived ? std::vector<config::AxisConfig>{} : change.axes,
                      .is_derived = options_[option].is_derived});
-    if (Deviation& added = entry.back().deviation; who == Deviators::by_stake)
-      added = for_smallest_miner(*task_.rules, added).value();
   }
 
   // A single candidate needs no search, unless it is compared with other deviations.
@@ -227,55 +258,92 @@ class Search {
         added.back()[axis] = config::make_axis(single, place_of(best.option)).points.front();
       }
     }
-    for (const auto& points : added) add(entry, best.option, points, best.deviation.who);
+    for (const auto& points : added) add(entry, best.option, points, best.deviation);
   }
 
   [[nodiscard]] bool takes_identities(const Candidate& candidate) const {
     const Option& option = options_[candidate.option];
-    return option.is_built_in && !option.is_derived && !option.attacks && option.base.empty() &&
+    return option.is_built_in && !option.is_derived && option.base.empty() &&
            changes_behavior(candidate) &&
            std::ranges::count(task_.rules->miners, option.change.group, &experiment::MinerGroup::name) > 0;
   }
 
-  [[nodiscard]] Option with_identities(const Candidate& candidate, std::vector<config::Value> numbers) const {
-    Option option = options_[candidate.option];
+  // The first axes keep the values of `fixed`.
+  [[nodiscard]] Option with_identities(std::size_t behavior, const std::vector<AxisPoint>& fixed,
+                                       std::vector<config::Value> numbers) const {
+    Option option = options_[behavior];
     option.change.name += "_with_identities";
     option.is_derived = true;
-    for (std::size_t axis = 0; axis < candidate.points.size(); ++axis) {
+    for (std::size_t axis = 0; axis < fixed.size(); ++axis) {
       option.change.axes[axis].range.reset();
-      option.change.axes[axis].values = {candidate.points[axis].changes.front().value};
+      option.change.axes[axis].values = {fixed[axis].changes.front().value};
     }
     option.change.axes.emplace_back().pointer = "/identities";
     option.change.axes.back().values = std::move(numbers);
     return option;
   }
 
-  // A built-in range of identities ends where we have chosen. It grows while its end does best without a gain.
-  void widen_identities(std::size_t first_entry) {
-    constexpr std::uint64_t kFactor = 4, kMostIdentities = 512;
-    const auto identities = [](const Candidate& one) { return identities_of(one.deviation); };
-    for (Entry& entry : std::span{entries_}.subspan(first_entry))
-      for (std::size_t known = 0; entry.size() > known && !has_gain(entry.front().deviation.group);) {
-        known = entry.size();
-        const Candidate end = *std::ranges::max_element(entry, {}, identities);
-        const std::vector<config::AxisConfig>& axes = options_[end.option].change.axes;
-        const auto is_as_good = [&](const Candidate& one) { return gain_of(one) + task_.tolerance >= gain_of(end); };
-        if (!options_[end.option].is_built_in || axes.empty() || axes.back().pointer != "/identities" ||
-            identities(end) * kFactor > kMostIdentities || std::ranges::count_if(entry, is_as_good) > 1)
-          break;
-        config::AxisConfig more;
-        more.pointer = "/identities";
-        more.values = {identities(end) * kFactor};
-        std::vector<AxisPoint> points = end.points;
-        points.back() = config::make_axis(more, place_of(end.option)).points.front();
-        add(entry, end.option, points, end.deviation.who);
-        extend_all({&entry}, kFirstPairs);
-        if (!entry.empty() && !clearly_loses(entry.back())) extend_all({&entry}, kSecondPairs);
+  // Returns the candidate one step beyond the end of an axis, with its first pairs.
+  std::optional<Candidate> step_beyond(const Candidate& end, std::size_t axis) {
+    Entry next;
+    if (const auto points = beyond_end(options_[end.option], end.points, axis))
+      add(next, end.option, *points, end.deviation);
+    extend_all({&next}, kFirstPairs);
+    return next.empty() ? std::nullopt : std::optional{std::move(next.front())};
+  }
+
+  // Returns the candidates at an end of the axis that beat the others along it.
+  [[nodiscard]] Entry leaders_at_end(const Entry& entry, std::size_t axis) const {
+    Entry leaders;
+    for (const Candidate& end : entry) {
+      const auto is_as_good = [&](const Candidate& other) {
+        return differ_only_on(axis, end, other) && gain_of(other) + task_.tolerance >= gain_of(end);
+      };
+      if (beyond_end(options_[end.option], end.points, axis) && std::ranges::none_of(entry, is_as_good))
+        leaders.push_back(end);
+    }
+    return leaders;
+  }
+
+  // While nothing gains, a range grows as long as its end does best. Only values that seem to gain join the entry.
+  void widen(Entry& entry) {
+    for (std::size_t axis = 0; !entry.empty() && axis < entry.front().points.size(); ++axis)
+      for (Candidate end : leaders_at_end(entry, axis))
+        for (bool rises = true; rises && !has_gain(end.deviation.group);) {
+          std::optional<Candidate> next = step_beyond(end, axis);
+          if (!next) break;
+          if (gain_of(*next) > task_.tolerance) extend(runs_, std::array{&*next}, kSecondPairs, task_.tolerance);
+          rises = gain_of(*next) > gain_of(end) + task_.tolerance;
+          (gain_of(*next) > task_.tolerance ? entry : others_).push_back(*next);
+          end = std::move(*next);
+        }
+  }
+
+  // A certain gain at the end of a range is followed as long as it grows by a tenth.
+  void widen_gain(Candidate& chosen) {
+    constexpr double kGrowth = 1.1;
+    constexpr std::uint64_t kMostPairs = 64;
+    std::optional<Candidate> widest;
+    double gain = gain_of(chosen);
+    for (std::size_t axis = 0; axis < chosen.points.size(); ++axis)
+      while (std::optional<Candidate> next = step_beyond(widest.value_or(chosen), axis)) {
+        log_search(*next, tried_);
+        if (gain_of(*next) <= kGrowth * gain) break;
+        gain = gain_of(*next);
+        widest = std::move(next);
       }
+    if (!widest) return;
+    SearchTask alone = task_;
+    alone.goal = SearchGoal::any_gain;
+    alone.most_pairs = std::min(task_.most_pairs, kMostPairs);
+    alone.found_so_far = {};
+    const Candidate certified = certify(alone, {*widest}, runs_, tried_).front();
+    if (is_profitable(certified) && gains_more(&certified, &chosen)) chosen.widened = row_of(certified);
   }
 
   // Whether a strategy of the group, or of this option of it, gains so clearly that others cannot change the verdict.
   [[nodiscard]] bool has_gain(const std::string& group, std::optional<std::size_t> option = {}) const {
+    if (!trusts_first_pairs_) return false;
     for (const Entry& entry : entries_)
       for (const Candidate& one : entry) {
         const statistics::Interval& interval = one.measured.gain.interval;
@@ -286,18 +354,28 @@ class Search {
     return false;
   }
 
-  // A slash costs the smallest miner least, and less still if it splits its stake. So it tries each behaviour, alone
-  // and with identities.
+  // A mean hides that the slowest or the dearest member gains. Identities make a slash smaller, so two members also try
+  // each behaviour with them: the smallest has least to lose, and the largest gets back most of the pay that it loses.
   void add_extremes_of(const Entry entry) {
-    if (entry.empty() || entry.front().deviation.who != Deviators::random || !changes_behavior(entry.front())) return;
+    if (entry.empty() || entry.front().deviation.who != Deviators::random) return;
     const Candidate& best = *std::ranges::max_element(entry, {}, gain_of);
     const std::string& group = best.deviation.group;
-    if (options_[best.option].attacks || (task_.goal == SearchGoal::any_gain && has_gain(group))) return;
-    const bool has_smallest = best.deviation.eligible.empty() && for_smallest_miner(*task_.rules, best.deviation);
-    if (has_smallest && !has_gain(group, best.option)) add_entry(best.option, Deviators::by_stake);
+    if (task_.goal == SearchGoal::any_gain && has_gain(group)) return;
+    const auto [known, is_new] = extremes_.try_emplace(group);
+    if (is_new && best.deviation.eligible.empty()) known->second = extreme_members(*task_.rules, group, runs_.seed_of(0), runs_.seed_of(1));
+    const std::vector<Deviation>& extremes = known->second;
+    if ((changes_behavior(best) || best.deviation.leaves) && !best.deviation.attacks && !has_gain(group, best.option))
+      for (const Deviation& members : extremes) add_entry(best.option, members);
     if (!task_.derives_options || !takes_identities(best) || has_gain(group)) return;
-    options_.push_back(with_identities(best, {4, 32}));
-    add_entry(options_.size() - 1, has_smallest ? Deviators::by_stake : Deviators::random);
+    options_.push_back(with_identities(best.option, {}, {4, 32}));
+    // The gain may stay flat until the identities outnumber the shards, so no trend need lead to large numbers.
+    if (!best.deviation.attacks) options_.back().change.axes.back().values.emplace_back(256);
+    // The ends of a range suffice beside identities.
+    for (config::AxisConfig& axis : options_.back().change.axes)
+      if (axis.range) axis.range->count = 2;
+    const bool has_smallest = !extremes.empty() && extremes.front().who == Deviators::by_stake;
+    add_entry(options_.size() - 1, has_smallest ? extremes.front() : best.deviation);
+    if (has_smallest && !is_large(*task_.rules, group)) add_entry(options_.size() - 1, members_of_kind(Deviators::largest));
   }
 
   // Only those that seem to gain are certified.
@@ -308,17 +386,19 @@ class Search {
     std::vector<Entry*> added;
     for (Entry& entry : std::span{entries_}.subspan(usual)) added.push_back(&entry);
     extend_all(added, kFirstPairs);
-    widen_identities(usual);
-    const auto keep_gaining = [&] {
-      const auto loses = [&](const Candidate& one) { return gain_of(one) <= task_.tolerance; };
-      for (Entry* entry : added) {
-        std::ranges::copy_if(*entry, std::back_inserter(others_), loses);
-        std::erase_if(*entry, loses);
-      }
-    };
-    keep_gaining();
-    extend_all(added, kSecondPairs);
-    keep_gaining();
+    const auto loses = [&](const Candidate& one) { return gain_of(one) <= task_.tolerance; };
+    std::vector<Candidate*> gaining;
+    for (Entry* entry : added)
+      for (Candidate& one : *entry)
+        if (!loses(one)) gaining.push_back(&one);
+    extend(runs_, gaining, kSecondPairs, task_.tolerance);
+    for (Entry* entry : added) {
+      // Attacks save no work, so more identities only bring their losses nearer to 0.
+      if (!std::ranges::all_of(*entry, [&](const Candidate& one) { return one.deviation.attacks && loses(one); }))
+        widen(*entry);
+      std::ranges::copy_if(*entry, std::back_inserter(others_), loses);
+      std::erase_if(*entry, loses);
+    }
   }
 
   // Tries the best built-in behaviour of each group also under several identities.
@@ -327,17 +407,17 @@ class Search {
     for (const Entry& entry : entries_)
       for (const Candidate& candidate : entry) {
         const Option& option = options_[candidate.option];
-        if (!takes_identities(candidate)) continue;
+        if (option.attacks || !takes_identities(candidate)) continue;
         const Candidate*& most = best[{option.change.group, candidate.deviation.who}];
         if (most == nullptr || gains_more(&candidate, most)) most = &candidate;
       }
     std::vector<std::pair<Option, Deviators>> more;
     for (const auto& [key, candidate] : best) {
-      more.emplace_back(with_identities(*candidate, {2, 8, 32}), key.second);
+      more.emplace_back(with_identities(candidate->option, candidate->points, {2, 8, 32}), key.second);
     }
     for (auto& [option, who] : more) {
       options_.push_back(std::move(option));
-      add_entry(options_.size() - 1, who);
+      add_entry(options_.size() - 1, members_of_kind(who));
     }
   }
 
@@ -348,7 +428,9 @@ class Search {
   std::vector<Entry> entries_;
   std::vector<Candidate> others_;  // candidates that were not among the best
   std::map<std::string, std::shared_ptr<const experiment::ExperimentConfig>> alternatives_;
+  std::map<std::string, std::vector<Deviation>> extremes_;  // by group
   std::map<std::size_t, std::string> reasons_;  // by option: why its first impossible candidate was left out
+  bool trusts_first_pairs_ = true;
 };
 
 }  // namespace

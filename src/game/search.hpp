@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,6 +31,9 @@ struct Candidate {
   bool is_derived = false;                 ///< see Option
   std::uint64_t members_tried = 0;         ///< see GainRow
   std::vector<Deviation> gaining{};
+  /// The same deviation beyond the end of a built-in range, if it certainly gains there too, and more. Only the table
+  /// shows it: the later parts of a study would take many times as long with hundreds of identities for each member.
+  std::optional<GainRow> widened{};
 };
 
 enum class SearchGoal {

@@ -89,6 +89,7 @@ std::vector<std::string> vary_numbers(Option& option) {
     axes.emplace_back().pointer = pointers.emplace_back(pointer);
     axes.back().values = values_around(number.value);
   }
+  option.varied_axes = pointers.size();
   return pointers;
 }
 

@@ -6,6 +6,6 @@ stakemine_module(NAME incentive
     reward.cpp reward/consensus.cpp reward/contribution.cpp reward/stake.cpp reward/work.cpp
     reward/work_times_quality.cpp slashing.cpp
     value/contribution.cpp value/gradient_similarity.cpp value/sampled_shapley.cpp value/table_game.cpp value/weighted_voting.cpp
-    vesting.cpp reward/weight.cpp claims.cpp floor_of_share.cpp
+    vesting.cpp reward/weight.cpp claims.cpp
   DEPENDS core config
   PRIVATE_LIBRARIES fmt::fmt)

@@ -47,6 +47,9 @@ const config::ObjectDescription& SlashingConfig::description() {
                  "For each epoch in which a validator misses its vote in more than \"missed_share\" of the rounds. "
                  "With 0, missed votes are not slashed and bring no jail.",
                  {.range = config::between(0, 1)})
+          .field("forgery", &SlashingConfig::forgery,
+                 "For a leader whose forged aggregate the validators reject. Default: 0.",
+                 {.range = config::between(0, 1)})
           .field("missed_share", &SlashingConfig::missed_share,
                  "A miner is down in an epoch if more than this share of its assigned shards did not arrive in time. "
                  "The reward \"weight\" then pays it nothing.",
@@ -59,7 +62,8 @@ const config::ObjectDescription& SlashingConfig::description() {
           .field("to", &SlashingConfig::to, "Destination of slashed stake.")
           .check([](const SlashingConfig& slashing, const ReportError& report_error) {
             const double penalties = slashing.invalid_result + slashing.wrong_result + slashing.equivocation +
-                                     slashing.downtime + slashing.missed_votes + slashing.correlated.correlation;
+                                     slashing.downtime + slashing.missed_votes + slashing.forgery.value_or(0) +
+                                     slashing.correlated.correlation;
             if (penalties == 0 && slashing.jail_rounds == 0 && slashing.missed_share == SlashingConfig{}.missed_share)
               report_error("", "has no effect; set a penalty above 0 for at least one offence");
           });

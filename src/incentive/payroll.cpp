@@ -23,6 +23,21 @@ std::vector<std::uint64_t> accounts_of(std::span<const std::uint64_t> stakes, st
 
 }  // namespace
 
+// The figures of the last kind are not stored, because they follow from the totals.
+void PayrollTotals::serialize(Archive& archive) {
+  std::array<std::uint64_t, kOffenceNames.size() - 1> counts{};
+  std::copy_n(offences_by_kind.begin(), counts.size(), counts.begin());
+  archive(epochs, offences, paid, fees, slashed, compounded, registration, counts);
+  offences_by_kind.back() = offences;
+  slashed_by_kind.back() = slashed;
+  for (std::size_t kind = 0; kind < counts.size(); ++kind) {
+    archive(slashed_by_kind[kind]);
+    offences_by_kind[kind] = counts[kind];
+    offences_by_kind.back() -= counts[kind];
+    slashed_by_kind.back() -= slashed_by_kind[kind];
+  }
+}
+
 Payroll::Payroll(PayrollSetup setup, std::span<const std::uint64_t> stakes, std::uint64_t stake_unit)
     : setup_(std::move(setup)),
       holders_(stakes.size()),
@@ -187,11 +202,10 @@ std::vector<std::uint64_t> Payroll::earned_with_window(const PayrollRound& last)
   return sums;
 }
 
-// The product is rounded to a double first, so that a factor such as 0.3 gives the round amount that users expect.
 std::uint64_t PayrollSetup::emission(std::uint64_t epoch) const {
   const std::uint64_t full = emission_per_epoch;
   const double factor = emission_schedule ? emission_schedule->factor(epoch) : 1;
-  return factor >= 1 ? full : std::min(full, static_cast<std::uint64_t>(static_cast<double>(full) * factor));
+  return factor >= 1 ? full : floor_of_factor(full, factor);
 }
 
 // Vesting and recycling go from epoch to epoch. Without them, the emissions of a window are paid as one sum.
@@ -223,7 +237,9 @@ void Payroll::pay(const PayrollRound& round, std::uint64_t emitted) {
   const std::uint64_t recycled = std::min(ledger_.recycled(), kMaxEmission - emitted);
   std::vector<std::uint64_t> by_account(ledger_.size());
   const std::span<std::uint64_t> pay{by_account.data(), holders_};
-  const std::uint64_t unpaid = divide(round, emitted + recycled, pay);
+  const auto withheld =
+      static_cast<std::uint64_t>(Money{emitted + recycled} * round.void_rounds / setup_.rounds_per_epoch);
+  const std::uint64_t unpaid = withheld + divide(round, emitted + recycled - withheld, pay);
   totals_.paid += emitted + recycled - unpaid;
   ledger_.pay(by_account, {unpaid, setup_.unpaid}, recycled);
   const DecimalShare fee_share{setup_.fee ? setup_.fee->share : 0};

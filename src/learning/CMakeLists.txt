@@ -35,6 +35,7 @@ stakemine_module(NAME learning
     training/local_optimizer.cpp
     training/scaffold.cpp
     model/panel_product.cpp
+    data/far_numbers.cpp
   SETUP_SOURCES
     config.cpp
     data/column_guesses.cpp

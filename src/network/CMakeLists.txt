@@ -6,6 +6,8 @@ stakemine_module(NAME network
     network.cpp node_shares.cpp region_hops.cpp ring.cpp single_batch.cpp slowdown.cpp slowdown/exponential.cpp
     slowdown/lognormal.cpp slowdown/share_of_rounds.cpp star_network.cpp tcp.cpp tcp_network.cpp tree_hops.cpp
     tree_network.cpp tree_state.cpp water_filling.cpp link_tree.cpp
+    tree_relay.cpp
+    message_queue.cpp tree_queues.cpp
   SETUP_SOURCES
     exchange_pattern.cpp faults_config.cpp full_mesh.cpp graph.cpp network_model.cpp outage.cpp outage/exponential.cpp
     outage/lifetime.cpp outage/trace.cpp outage/weibull.cpp outage/window.cpp pair_table.cpp placing.cpp platform.cpp

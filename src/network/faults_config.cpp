@@ -169,7 +169,7 @@ bool FaultsConfig::can_lose_messages() const {
 }
 
 bool ChurnConfig::can_lose() const {
-  if (effect == WhenDown::crash || aggregators) return true;
+  if (effect == WhenDown::crash || (aggregators && effect == WhenDown::leave)) return true;
   const auto loses = [&](const Outage& outage) {
     return effect == WhenDown::pause ? outage.until == kNever : outage.from > VirtualTime{};
   };

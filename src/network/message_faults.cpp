@@ -79,15 +79,19 @@ MessageFaults::Rate MessageFaults::rate_of(double usual, const std::vector<Fault
   for (const FaultWindow& window : windows)
     rate.windows.push_back({{at_s(window.from_s), window.until_s ? at_s(*window.until_s) : kNever},
                             window.rate,
-                            groups_named(window.groups, nodes.names)});
+                            groups_named(window.groups, nodes.names),
+                            window.groups.empty()});
   return rate;
 }
 
-double MessageFaults::Rate::at(VirtualTime time, std::uint32_t group) const {
+double MessageFaults::Rate::at(VirtualTime time, const MessageHop& hop) const {
   if (windows.empty()) return usual;
   double not_affected = 1 - usual;
-  for (const Window& window : windows)
-    if (time >= window.open.from && time < window.open.until && window.groups[group]) not_affected *= 1 - window.rate;
+  for (const Window& window : windows) {
+    const auto names = [&](const MessageEnd& end) { return end.group && window.groups[*end.group]; };
+    const bool is_open = time >= window.open.from && time < window.open.until;
+    if (is_open && (window.is_for_all || names(hop.one) || names(hop.other))) not_affected *= 1 - window.rate;
+  }
   return 1 - not_affected;
 }
 
@@ -102,13 +106,32 @@ Outage MessageFaults::Cut::at(VirtualTime time) {
   return *std::ranges::upper_bound(known, time, {}, &Outage::until);
 }
 
-bool MessageFaults::concerns(const Cut& cut, std::uint32_t node) const {
-  return cut.groups[nodes_.group[node]] ||
-         (!nodes_.place.empty() && !cut.places.empty() && cut.places[nodes_.place[node]]);
+MessageEnd MessageFaults::end_of(std::uint32_t node) const {
+  if (nodes_.place.empty()) return {.group = nodes_.group[node]};
+  return {.group = nodes_.group[node], .place = nodes_.place[node]};
 }
 
-bool MessageFaults::is_cut(VirtualTime time, std::uint32_t node) {
-  return std::ranges::any_of(cuts_, [&](Cut& cut) { return concerns(cut, node) && cut.at(time).from <= time; });
+bool MessageFaults::concerns(const Cut& cut, const MessageEnd& end) {
+  return (end.group && cut.groups[*end.group]) || (end.place && !cut.places.empty() && cut.places[*end.place]);
+}
+
+bool MessageFaults::is_cut(VirtualTime time, const MessageHop& hop) {
+  for (std::size_t index = 0; index < cuts_.size(); ++index) {
+    Cut& cut = cuts_[index];
+    const bool separates =
+        index < hub_cuts_ ? hop.one.is_hub || hop.other.is_hub : concerns(cut, hop.one) != concerns(cut, hop.other);
+    if (separates && cut.at(time).from <= time) return true;
+  }
+  return false;
+}
+
+bool MessageFaults::is_cut_off(std::uint32_t node, VirtualTime time) {
+  const MessageHop outwards{.one = end_of(node), .other = {}};
+  return is_cut(time, outwards) || loss_.at(time, outwards) >= 1;
+}
+
+bool MessageFaults::concern_peers() const {
+  return loss_.ever() || duplicates_.ever() || reordering_.ever() || jitter_s_ != nullptr || cuts_.size() > hub_cuts_;
 }
 
 VirtualTime MessageFaults::cut_until(std::uint32_t node, VirtualTime time) {
@@ -117,7 +140,7 @@ VirtualTime MessageFaults::cut_until(std::uint32_t node, VirtualTime time) {
     if (outage.from <= time) until = std::max(until, outage.until);
   };
   for (Cut& cut : cuts_)
-    if (concerns(cut, node)) include(cut.at(time));
+    if (concerns(cut, end_of(node))) include(cut.at(time));
   for (const Window& window : loss_.windows)
     if (window.rate >= 1 && window.groups[nodes_.group[node]]) include(window.open);
   return until;
@@ -157,14 +180,18 @@ std::vector<CutWindow> MessageFaults::cuts(VirtualTime begins, VirtualTime ends)
 }
 
 MessageFate MessageFaults::fate(std::uint32_t node, Direction direction, std::uint64_t message, VirtualTime departure) {
-  const std::uint32_t group = nodes_.group[node];
+  return fate_on({.one = end_of(node), .other = {.is_hub = true}, .key = node}, direction, message, departure);
+}
+
+MessageFate MessageFaults::fate_on(const MessageHop& hop, Direction direction, std::uint64_t message,
+                                   VirtualTime departure) {
   const std::uint64_t stream = 2 * message + (direction == Direction::to_hub ? 1 : 0);
-  KeyedRandom random{nodes_.seed, Purpose::message_fault, node, stream};
+  KeyedRandom random{nodes_.seed, Purpose::message_fault, hop.key, stream};
   MessageFate fate;
   double timeout_s = retransmit_ ? retransmit_->timeout_s : 0;
   for (std::uint32_t sent = 1;; ++sent) {
     const VirtualTime at = later(departure, fate.retransmission_delay);
-    if (!is_cut(at, node) && !(loss_.ever() && hits(loss_.at(at, group), random))) break;
+    if (!is_cut(at, hop) && !(loss_.ever() && hits(loss_.at(at, hop), random))) break;
     fate.lost = !retransmit_ || sent == retransmit_->attempts;
     if (fate.lost) return fate;
     const Duration timeout = duration_from_seconds(timeout_s);
@@ -177,11 +204,11 @@ MessageFate MessageFaults::fate(std::uint32_t node, Direction direction, std::ui
     ++fate.retransmissions;
   }
   const VirtualTime at = later(departure, fate.retransmission_delay);
-  fate.duplicated = duplicates_.ever() && hits(duplicates_.at(at, group), random);
-  if (reordering_.ever() && hits(reordering_.at(at, group), random))
+  fate.duplicated = duplicates_.ever() && hits(duplicates_.at(at, hop), random);
+  if (reordering_.ever() && hits(reordering_.at(at, hop), random))
     fate.reordering_delay = std::max(Duration{1}, duration_from_seconds(reordering_delay_s_ * random.exponential()));
   if (jitter_s_ != nullptr) {
-    KeyedRandom own{nodes_.seed, Purpose::latency, node, kFirstJitterRound + stream};
+    KeyedRandom own{nodes_.seed, Purpose::latency, hop.key, kFirstJitterRound + stream};
     fate.jitter = duration_from_seconds(std::max(0.0, jitter_s_->sample(0, own)));
   }
   return fate;

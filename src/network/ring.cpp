@@ -4,28 +4,19 @@
 #include "stakemine/core/interruption.hpp"
 #include "stakemine/network/tcp.hpp"
 
+#include "network/piece_hop.hpp"
+
 #include <algorithm>
 #include <numeric>
 
 namespace stakemine::network {
-namespace {
 
-struct PieceHop {
-  double fixed_s = 0;  // This much of each step does not depend on the size of the piece.
-  double rate_Bps = 0;
-  double piece_bytes = 0;  // This is the size of the sender's own piece.
-  double departs_s = 0;    // The first piece departs at this time.
-
-  [[nodiscard]] double step_s(double bytes) const { return fixed_s + bytes / rate_Bps; }
-};
-
-// The hop to each member from the one before it. \param size of the ring, which decides the size of a piece.
 std::vector<PieceHop> piece_hops(const Exchange& exchange, std::span<const std::uint32_t> members, std::uint64_t size,
-                                 RingRules rules) {
+                                 RingRules rules, std::size_t distance) {
   constexpr double kWithAcknowledgements = 1.05;
   std::vector<PieceHop> hops;
   for (std::size_t i = 0; i < members.size(); ++i) {
-    const std::uint32_t from = members[(i + members.size() - 1) % members.size()], to = members[i];
+    const std::uint32_t from = members[(i + members.size() - distance) % members.size()], to = members[i];
     const PeerLink &sender = exchange.links[from], &receiver = exchange.links[to];
     const RingHop between = exchange.hops.empty() ? RingHop{.rate_Bps = sender.upload_Bps} : exchange.hops[to];
     const double latency_s = sender.latency_s + receiver.latency_s + between.latency_s;
@@ -43,6 +34,8 @@ std::vector<PieceHop> piece_hops(const Exchange& exchange, std::span<const std::
   }
   return hops;
 }
+
+namespace {
 
 // Each hop carries pieces of its sender's size.
 std::vector<double> reduce_times(std::span<const PieceHop> hops) {

@@ -65,6 +65,11 @@ class StarNetwork final : public Network {
   [[nodiscard]] DirectionState& state_of(Direction direction) { return direction == Direction::to_node ? down_ : up_; }
   void do_submit(std::span<const Transfer> transfers) override;
   void do_advance(VirtualTime until, std::vector<Arrival>& arrivals) override;
+  void do_rewind() override {
+    for (DirectionState* each : {&down_, &up_}) *each = {.fluid = {}, .carried_bytes = each->carried_bytes};
+    in_transit_.clear();
+    free_.clear();
+  }
   void submit(Direction direction, std::span<const Transfer> transfers);
   [[nodiscard]] std::uint32_t new_handle(const Transfer& transfer);
 

@@ -40,8 +40,13 @@ const config::ObjectDescription& TcpConfig::description() {
                  "starts slowly. Choose false for BBR.",
                  {.relief = config::becomes("false", "TCP's slow start",
                                             "On Linux, this needs BBR or net.ipv4.tcp_slow_start_after_idle=0.")})
+          .field("announces", &TcpConfig::announces,
+                 "Whether a small packet announces each message, as in PyTorch's gloo. It takes one segment of the "
+                 "first window. Default: false.")
           .check([](const TcpConfig& tcp, const config::ReportError& report_error) {
-            if (tcp.max_window_bytes < tcp.initial_window_bytes)
+            constexpr double kOldDefault_bytes = 10e3;  // Configs of 0.5.0 may have limits down to its default.
+            const bool is_default = tcp.initial_window_bytes == TcpConfig{}.initial_window_bytes;
+            if (tcp.max_window_bytes < (is_default ? kOldDefault_bytes : tcp.initial_window_bytes))
               report_error("max_window", R"(is below "initial_window"; expected at least as much)");
           });
   return described;
@@ -94,8 +99,11 @@ TcpConfig side_by_side(TcpConfig tcp, std::uint32_t connections) {
 }
 
 double slow_start_s(const TcpConfig& tcp, double bytes, const TcpPath& path) {
-  const double trip_s = round_trip_s(path.latency_s), full_window = path.rate_Bps * trip_s;
-  double trips = 0, sent = 0, window = tcp.initial_window_bytes;
+  constexpr double kSegment_bytes = 1448;
+  const double segment = std::min(kSegment_bytes, tcp.initial_window_bytes);
+  const double trip_s = round_trip_s(path.latency_s) + segment / path.rate_Bps;
+  const double full_window = std::min(path.rate_Bps * round_trip_s(path.latency_s) + segment, tcp.max_window_bytes);
+  double trips = 0, sent = tcp.announces.value_or(false) ? -segment : 0, window = tcp.initial_window_bytes;
   while (window < std::min(bytes - sent, full_window)) {
     ++trips;
     sent += window;

@@ -2,6 +2,7 @@
 #include "network/tcp_network.hpp"
 
 #include "network/link_clock.hpp"
+#include "network/message_queue.hpp"
 
 #include <algorithm>
 #include <tuple>
@@ -66,12 +67,19 @@ void TcpNetwork::do_submit(std::span<const Transfer> transfers) {
   const double part = equal_part(batch.nodes.size());
   FirstWindows queue{tcp_, routes_.from_hub_Bps};
   starts_.resize(batch.nodes.size());
-  for (std::size_t left = starts_.size(), i = batch.first; left > 0; --left, i = i + 1 == starts_.size() ? 0 : i + 1)
+  const auto delay = [&](std::size_t i) {
     starts_[i] = delayed_start({.start = batch.starts[batch.starts.size() == 1 ? 0 : i],
                                 .bytes = batch.bytes[i],
                                 .node = batch.nodes[i],
                                 .direction = batch.direction},
                                part, queue);
+  };
+  if (batch.direction == Direction::to_node && batch.starts.size() > 1) {
+    for (const KeyedIndex& next : in_order_of_time(batch.starts)) delay(next.index);
+  } else {
+    for (std::size_t left = starts_.size(), i = batch.first; left > 0; --left, i = i + 1 == starts_.size() ? 0 : i + 1)
+      delay(i);
+  }
   TransferBatch delayed = batch;
   delayed.starts = starts_;
   return fluid_->carry(delayed, before, arrivals);

@@ -6,6 +6,7 @@
 
 #include "core/tie_rank.hpp"
 #include "network/fluid_units.hpp"
+#include "network/message_queue.hpp"
 #include "network/tcp_network.hpp"
 
 #include <algorithm>
@@ -35,6 +36,10 @@ namespace {
 
 // A star has a few kilobytes of its own, so smaller ones are built again whenever they are needed.
 constexpr std::size_t kFewestChildrenOfKeptStar = 32;
+
+bool repeats_children(const HopTransfers& transfers) {
+  return std::ranges::adjacent_find(transfers.children) != transfers.children.end();
+}
 
 // Sets the arrivals of the flows that end before they are cancelled.
 void run_border_flows(std::span<const double> capacities, std::span<BorderFlow> flows) {
@@ -109,7 +114,7 @@ TreeHops::TreeHops(const TreeSetup& setup, const TreeShape& shape, std::span<con
       const double on_link_s =
           2 * miners_.latency_s[miner] + kBitsPerByte * (bytes.to_node / miners_.bandwidth_bps[miner] +
                                                          bytes.to_hub / miners_.from_nodes_bps()[miner]);
-      pass_on(of_miners[miner] + on_link_s, parent_of_miner[miner]);
+      pass_on(of_miners[miner] - miners_.tcp.rest_s + on_link_s, parent_of_miner[miner]);
     }
     for (std::uint32_t child = 0; child < shape.aggregators(); ++child)
       pass_on(pause_s_[child], shape.parent_of(child));
@@ -200,7 +205,33 @@ std::unique_ptr<TreeHops::ParentStar> TreeHops::star_of(const HopTransfers& tran
   return star;
 }
 
+bool TreeHops::carry_relayed(HopTransfers& transfers) const {
+  HopTransfers distinct;
+  distinct.parent = transfers.parent;
+  std::vector<Transfer> started;
+  for (std::size_t i = 0; i < transfers.children.size(); ++i) {
+    if (i == 0 || transfers.children[i] != transfers.children[i - 1])
+      distinct.children.push_back(transfers.children[i]);
+    if (transfers.starts[i] == kNever) continue;
+    started.push_back({.id = i,
+                       .start = transfers.starts[i],
+                       .sequence = i,
+                       .bytes = transfers.bytes[i],
+                       .node = static_cast<std::uint32_t>(distinct.children.size() - 1),
+                       .direction = Direction::to_hub});
+  }
+  const std::unique_ptr<ParentStar> star = star_of(distinct);
+  Network& network = star->upward ? *star->upward : *star->network;
+  network.submit(started);
+  std::vector<Arrival> arrivals;
+  network.advance(kNever, arrivals);
+  transfers.arrivals.assign(transfers.children.size(), kNever);
+  for (const Arrival& arrival : arrivals) transfers.arrivals[arrival.id] = arrival.time;
+  return arrivals.size() == started.size();
+}
+
 bool TreeHops::carry(Direction direction, HopTransfers& transfers, const BlockRunner& runner) {
+  if (repeats_children(transfers)) return carry_relayed(transfers);
   std::unique_ptr<ParentStar>& star = stars_[transfers.parent];
   if (star == nullptr || star->children != transfers.children) star = star_of(transfers);
   std::vector<std::uint32_t> nodes(transfers.children.size());
@@ -236,10 +267,13 @@ void TreeHops::add_flows(Direction direction, HopTransfers& transfers, BorderTra
             std::min(connection_rate_Bps(of_all_servers, {one.latency_s, one.bandwidth_bps / kBitsPerByte}), part_Bps)};
   };
   transfers.arrivals.assign(transfers.children.size(), kNever);
-  for (std::size_t i = 0; i < transfers.children.size(); ++i) {
+  const bool shares_links_of_children = repeats_children(transfers);
+  const auto turns = is_downward ? in_order_of_time(transfers.starts) : std::vector<KeyedIndex>{};
+  for (std::size_t turn = 0; turn < transfers.children.size(); ++turn) {
+    const std::size_t i = turns.size() > 1 ? turns[turn].index : turn;
     const Hop way = hop(direction, parent, transfers.children[i]);
     const auto bytes = static_cast<double>(transfers.bytes[i]);
-    VirtualTime start = transfers.starts[is_downward ? 0 : i];
+    VirtualTime start = transfers.starts[transfers.starts.size() == 1 ? 0 : i];
     double rate_Bps = way.bandwidth_bps / kBitsPerByte;
     if (tcp.config != nullptr) {
       rate_Bps = connection_rate_Bps(*tcp.config, {way.latency_s, rate_Bps});
@@ -256,6 +290,11 @@ void TreeHops::add_flows(Direction direction, HopTransfers& transfers, BorderTra
                     .uses = {own_link},
                     .arrival = &transfers.arrivals[i]};
     for (const ResourceUse& border : borders_of(way)) flow.uses.push_back(border);
+    if (shares_links_of_children) {
+      if (i == 0 || transfers.children[i] != transfers.children[i - 1])
+        traffic.capacities_Bps.push_back(payload_share(miners_) * way.bandwidth_bps / kBitsPerByte);
+      flow.uses.push_back({static_cast<std::uint32_t>(traffic.capacities_Bps.size() - 1)});
+    }
     traffic.penalties.include(way.latency_s);
     if (flow.begins < flow.cancelled) traffic.flows.push_back(std::move(flow));
   }

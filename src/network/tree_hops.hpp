@@ -13,11 +13,12 @@
 
 namespace stakemine::network {
 
-/// The transfers between a parent and its children in one direction. Arrays are [children].
+/// The transfers between a parent and its children in one direction. Arrays are [transfers]. Only an aggregator
+/// that relays has more than one; they share its link.
 struct HopTransfers {
   std::uint32_t parent = 0;
   std::vector<std::uint32_t> children;  ///< miners at the lowest level, else aggregators; ascending
-  std::vector<VirtualTime> starts;      ///< kNever: no transfer; from the parent: one value for all
+  std::vector<VirtualTime> starts;      ///< kNever: no transfer; from the parent: or one value for all
   std::vector<std::uint64_t> bytes;
   VirtualTime cancelled = kNever;     ///< from this time on, they use no links
   std::vector<VirtualTime> arrivals;  ///< the result; `cancelled` or later if a transfer does not end before
@@ -76,6 +77,8 @@ class TreeHops {
   /// The TCP connections of a parent's children, by the numbers of the miners or aggregators.
   [[nodiscard]] TcpConnections connections_of(const ParentEnd& parent) const;
   [[nodiscard]] std::unique_ptr<ParentStar> star_of(const HopTransfers& transfers) const;
+  /// carry() for children with several transfers to the parent.
+  [[nodiscard]] bool carry_relayed(HopTransfers& transfers) const;
   /// Adds the parent's link and its transfers.
   void add_flows(Direction direction, HopTransfers& transfers, BorderTraffic& traffic) const;
 

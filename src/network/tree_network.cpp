@@ -4,7 +4,7 @@
 #include "stakemine/core/assert.hpp"
 
 #include "network/carried_bytes.hpp"
-#include "network/tree_state.hpp"
+#include "network/tree_relay.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -24,33 +24,63 @@ void TreeNetwork::fail_with_miners(std::function<VirtualTime(std::uint32_t, Virt
   state_->miner_fails_at = std::move(fails_at);
 }
 
+void TreeNetwork::fail_with_hub(std::function<VirtualTime(MessageFate&, VirtualTime, Duration)> arrival) {
+  state_->arrival_with_hub = std::move(arrival);
+}
+
+void TreeNetwork::attach(std::unique_ptr<Network> direct_links) {
+  state_->attached = std::move(direct_links);
+}
+
+Network* TreeNetwork::attached() const {
+  return state_->attached.get();
+}
+
+std::uint32_t TreeNetwork::miners() const {
+  return static_cast<std::uint32_t>(state_->home_of_miner.size());
+}
+
+bool TreeNetwork::relays_updates() const {
+  return state_->relays_updates;
+}
+
 VirtualTime TreeNetwork::sent_to(std::uint32_t miner) const {
   return state_->parents[parent_of_miner(miner)].received;
 }
 
+TreePassage TreeNetwork::passage_of(std::uint32_t miner) const {
+  const std::uint32_t index = state_->index_of_miner[miner];
+  TreePassage passage = state_->passage_of(parent_of_miner(miner), index);
+  if (state_->relay != nullptr) passage.fate = state_->relay->fate_of(index, passage);
+  return passage;
+}
+
 // The lowest hop that an update has not passed decides. A parent that stops also ends all waits below it.
-TreePassage TreeNetwork::passage_of(std::uint32_t miner, std::size_t index) const {
+TreePassage TreeNetwork::State::passage_of(std::uint32_t aggregator, std::uint32_t index) const {
   using Fate = TreePassage::Fate;
-  const std::vector<State::Parent>& parents = state_->parents;
+  const auto parent_of = [&](std::uint32_t child) { return substitute[shape.parent_of(child)]; };
   const auto first_to_stop = [&](std::uint32_t from) {
     std::uint32_t first = from;
-    for (std::uint32_t above = from; above != shape().coordinator();) {
+    for (std::uint32_t above = from; above != shape.coordinator();) {
       above = parent_of(above);
       if (parents[above].stops < parents[first].stops) first = above;
     }
     return &parents[first];
   };
   const auto has_crashed = [](const State::Parent& one) { return one.fails <= one.stops; };
-  const State::Parent &own = parents[parent_of_miner(miner)], &ender = *first_to_stop(parent_of_miner(miner));
+  const State::Parent &own = parents[aggregator], &ender = *first_to_stop(aggregator);
   TreePassage passage{.fate = has_crashed(ender) ? Fate::failed : Fate::held_up,
-                      .was_taken = state_->was_taken[index] != 0,
+                      .was_taken = own_hops[index].was_taken,
                       .stopped = ender.stops,
-                      .received_share = carried_share(own.received, state_->of_miners[index].ends, ender.stops)};
+                      .received_share = carried_share(own.received, of_miners[index].ends, ender.stops),
+                      .lost_request = own_hops[index].lost_request,
+                      .lost_response = own_hops[index].lost_response};
   if (!passage.was_taken && own.received <= ender.stops) {
     if (&ender == &own && !has_crashed(own)) passage.fate = own.missing > 0 ? Fate::missed : Fate::not_needed;
+    if (passage.fate == Fate::missed && !was_queued.empty() && was_queued[index] != 0) passage.fate = Fate::held_up;
     return passage;
   }
-  for (std::uint32_t child = parent_of_miner(miner); child != shape().coordinator(); child = parent_of(child)) {
+  for (std::uint32_t child = aggregator; child != shape.coordinator(); child = parent_of(child)) {
     const State::Parent &hop = parents[child], &above = *first_to_stop(parent_of(child));
     if (hop.taken <= above.stops || parents[parent_of(child)].received > above.stops) continue;
     const bool is_lost = hop.has_lost_request || (hop.answers < above.stops && hop.has_lost_answer);
@@ -65,12 +95,22 @@ void TreeNetwork::begin_round(const TreeRound& round) {
   state_->parents.assign(state_->substitute.size(), {});
   state_->has_all_updates = false;
   state_->ends_at = kNever;
+  state_->relay = round.is_relayed || relays_updates() ? std::make_unique<State::Relay>(*state_) : nullptr;
+}
+
+std::uint64_t TreeNetwork::request() const {
+  return state_->round.request;
+}
+
+void TreeNetwork::end_round(VirtualTime end) {
+  if (state_->relay != nullptr) state_->relay->end_at(end);
 }
 
 bool TreeNetwork::carry(const TransferBatch& batch, VirtualTime before, std::span<VirtualTime> arrivals) {
   STAKEMINE_ASSERT(before == kNever, "a request over a tree may end early");
   STAKEMINE_ASSERT(state_->parents.size() == state_->substitute.size(), "a round has begun");
-  if (batch.direction == Direction::to_hub) return state_->carry_up(batch, arrivals);
+  if (batch.direction == Direction::to_hub)
+    return state_->relay != nullptr ? state_->relay->carry_up(batch, arrivals) : state_->carry_up(batch, arrivals);
   state_->plan(batch);
   return state_->carry_down(batch, arrivals);
 }
@@ -133,7 +173,9 @@ TreeLateness TreeNetwork::lateness() const {
 }
 
 HubTraffic TreeNetwork::traffic() const {
-  return hub_traffic(state_->bytes_to_children.back(), state_->bytes_from_children.back(), state_->hub);
+  const HubTraffic direct = attached() != nullptr ? attached()->traffic() : HubTraffic{};
+  return hub_traffic(state_->bytes_to_children.back() + direct.sent_bytes,
+                     state_->bytes_from_children.back() + direct.received_bytes, state_->hub);
 }
 
 std::uint64_t TreeNetwork::dropped() const {
@@ -141,12 +183,13 @@ std::uint64_t TreeNetwork::dropped() const {
 }
 
 Duration TreeNetwork::lookahead() const {
-  return state_->hops.shortest_latency();
+  return std::min(state_->hops.shortest_latency(), attached() != nullptr ? attached()->lookahead() : Duration::max());
 }
 
 void TreeNetwork::serialize(Archive& archive) {
   archive(state_->bytes_to_children, state_->bytes_from_children, state_->dropped);
   archive(state_->lateness.after_wait, state_->lateness.held, state_->lateness.on_the_way);
+  if (attached() != nullptr) attached()->serialize(archive);
 }
 
 }  // namespace stakemine::network

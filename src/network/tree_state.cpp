@@ -5,6 +5,7 @@
 
 #include "network/carried_bytes.hpp"
 #include "network/tcp_network.hpp"
+#include "network/tree_relay.hpp"
 
 #include <algorithm>
 #include <numeric>
@@ -43,9 +44,12 @@ TreeNetwork::State::State(const TreeSetup& tree)
       required(tree.required),
       quorum(tree.quorum),
       keeps_response_times(tree.keeps_response_times),
+      relays_updates(tree.relays_updates),
       hub(usable_hub(tree.hub, tree.miners)),
       usable_bps(payload_share(tree.miners) * tree.options.bandwidth_bps),
+      message_time(tree.message_time),
       substitute(shape.aggregators() + 1),
+      index_of_miner(home_of_miner.size()),
       bytes_to_children(substitute.size()),
       bytes_from_children(substitute.size()) {
   std::iota(substitute.begin(), substitute.end(), 0U);
@@ -72,8 +76,10 @@ void TreeNetwork::State::plan(const TransferBatch& batch) {
     ++parent.count;
     const bool lacks_model = !round.lacks_model.empty() && round.lacks_model[batch.nodes[i]] != 0;
     (lacks_model ? parent.needs_whole_model : parent.needs_model) = true;
+    const std::uint64_t models = round.models.empty() ? 1 : round.models[i];
     parent.shard_bytes +=
-        batch.bytes[i] - std::min(batch.bytes[i], lacks_model ? round.whole_model_bytes : round.model_bytes);
+        batch.bytes[i] - std::min(batch.bytes[i], models * (lacks_model ? round.whole_model_bytes : round.model_bytes));
+    index_of_miner[batch.nodes[i]] = static_cast<std::uint32_t>(i);
   }
   for (std::uint32_t child = 0; child < shape.aggregators(); ++child) {
     if (parents[child].count == 0) continue;
@@ -90,10 +96,11 @@ void TreeNetwork::State::plan(const TransferBatch& batch) {
     total += parents[parent].count;
   }
   children.resize(total);
+  if (message_time > Duration{0}) was_queued.assign(batch.nodes.size(), 0);
   of_miners.assign(batch.nodes.size(), {});
   of_aggregators.assign(parents.size(), {});
-  was_taken.assign(batch.nodes.size(), 0);
-  if (fate) delays.resize(total);
+  own_hops.assign(batch.nodes.size(), {});
+  if (fate) fates.resize(total);
   if (keeps_response_times) response_times.resize(batch.nodes.size());
   for (std::uint32_t i = 0; i < batch.nodes.size(); ++i)
     children[next[substitute[home_of_miner[batch.nodes[i]]]]++] = i;
@@ -147,7 +154,7 @@ bool TreeNetwork::State::carry_level(const Pass& pass) {
   std::size_t in_block = kChildrenOfBlock;
   for (std::uint32_t parent = shape.first_of(pass.level); parent < shape.first_of(pass.level + 1); ++parent) {
     if (parents[parent].received == kNever) continue;
-    if (fate) draw_losses(pass, parent);
+    if (fate) draw_fates(pass, parent);
     if (hops.has_borders()) {
       describe(pass, parent, together.emplace_back());
       if (hops.crosses_border(direction, together.back())) continue;
@@ -185,18 +192,37 @@ VirtualTime TreeNetwork::State::departure_of(const Pass& pass, std::uint32_t par
   return pass.level == 1 ? pass.batch.starts[child] : parents[child].answers;
 }
 
-void TreeNetwork::State::draw_losses(const Pass& pass, std::uint32_t parent) {
+void TreeNetwork::State::draw_fates(const Pass& pass, std::uint32_t parent) {
   const std::span<const std::uint32_t> own = children_of(parent);
+  std::vector<VirtualTime> queued;
+  if (pass.batch.direction == Direction::to_node && message_time > Duration{0}) queue_messages(parent, queued);
   for (std::size_t i = 0; i < own.size(); ++i) {
-    const VirtualTime departure = departure_of(pass, parent, own[i]);
+    const VirtualTime departure = !queued.empty() ? queued[i] : departure_of(pass, parent, own[i]);
+    MessageFate& drawn = fates[parents[parent].first + i];
+    drawn = {};
     if (departure == kNever) continue;
-    const MessageFate drawn = fate({.child = pass.level == 1 ? pass.batch.nodes[own[i]] : own[i],
-                                    .child_is_miner = pass.level == 1,
-                                    .direction = pass.batch.direction,
-                                    .request = round.request,
-                                    .departure = departure});
-    delays[parents[parent].first + i] = drawn.lost ? kLost : drawn.retransmission_delay;
+    drawn = fate({.child = pass.level == 1 ? pass.batch.nodes[own[i]] : own[i],
+                  .child_is_miner = pass.level == 1,
+                  .direction = pass.batch.direction,
+                  .request = round.request,
+                  .departure = departure});
+    if (pass.level > 1) continue;
+    OwnHop& hop = own_hops[own[i]];
+    (pass.batch.direction == Direction::to_node ? hop.lost_request : hop.lost_response) = drawn.lost;
   }
+}
+
+VirtualTime TreeNetwork::State::arrival_of(const HopTransfers& transfers, std::size_t index, VirtualTime departure,
+                                           MessageFate& its_fate) const {
+  if (its_fate.lost || transfers.arrivals[index] == kNever) return kNever;
+  const Duration takes = transfers.arrivals[index] - transfers.starts[transfers.starts.size() == 1 ? 0 : index];
+  if (arrival_with_hub && transfers.parent == shape.coordinator()) return arrival_with_hub(its_fate, departure, takes);
+  return later(later(departure, takes), its_fate.delay());
+}
+
+VirtualTime TreeNetwork::State::sends_at(std::uint32_t aggregator, VirtualTime ready) const {
+  if (ready != kNever && aggregator != shape.coordinator()) ready = availability.after_pauses(aggregator, ready, {});
+  return ready < parents[aggregator].falls_silent ? ready : kNever;
 }
 
 void TreeNetwork::State::describe(const Pass& pass, std::uint32_t parent, HopTransfers& transfers) const {
@@ -207,6 +233,7 @@ void TreeNetwork::State::describe(const Pass& pass, std::uint32_t parent, HopTra
   transfers.children.resize(own.size());
   transfers.bytes.resize(own.size());
   transfers.starts.assign(is_downward ? 1 : own.size(), parents[parent].received);
+  if (is_downward && message_time > Duration{0}) queue_messages(parent, transfers.starts);
   for (std::size_t i = 0; i < own.size(); ++i) {
     const std::uint32_t child = own[i];
     if (pass.level == 1) {
@@ -215,11 +242,14 @@ void TreeNetwork::State::describe(const Pass& pass, std::uint32_t parent, HopTra
     } else {
       transfers.children[i] = child;
       const std::uint64_t answer_bytes = parents[child].updates > 0 ? round.result_bytes : 0;
-      const std::uint64_t model_bytes = (parents[child].needs_model ? round.model_bytes : 0) +
-                                        (parents[child].needs_whole_model ? round.whole_model_bytes : 0);
+      // An aggregator that gets the whole model finds the change itself, by subtracting the model of the round before.
+      const std::uint64_t change_bytes = parents[child].needs_model ? round.model_bytes : 0;
+      const std::uint64_t model_bytes = parents[child].needs_whole_model ? round.whole_model_bytes : change_bytes;
       transfers.bytes[i] = is_downward ? model_bytes + parents[child].shard_bytes : answer_bytes;
     }
-    if (!is_downward) transfers.starts[i] = delayed(departure_of(pass, parent, child), parents[parent], i);
+    const MessageFate drawn = fate_of(parents[parent], i);
+    transfers.bytes[i] *= drawn.copies();
+    if (!is_downward) transfers.starts[i] = drawn.start_on_links(Direction::to_hub, departure_of(pass, parent, child));
   }
 }
 
@@ -228,21 +258,22 @@ void TreeNetwork::State::deliver_messages(const Pass& pass, const HopTransfers& 
   const std::span<const std::uint32_t> own = children_of(transfers.parent);
   for (std::size_t i = 0; i < own.size(); ++i) {
     (pass.level == 1 ? of_miners : of_aggregators)[own[i]] = {transfers.arrivals[i], transfers.bytes[i]};
-    const bool is_lost = !delays.empty() && delays[parent.first + i] == kLost;
+    MessageFate drawn = fate_of(parent, i);
+    const VirtualTime departure = transfers.starts[transfers.starts.size() == 1 ? 0 : i];
+    const VirtualTime arrival = fate ? arrival_of(transfers, i, departure, drawn) : transfers.arrivals[i];
     if (pass.level > 1) {
-      parents[own[i]].has_lost_request = is_lost;
-      parents[own[i]].fails = availability.next_down(own[i], began, parent.received);
+      parents[own[i]].has_lost_request = drawn.lost;
+      availability.forget_before(own[i], began);
+      parents[own[i]].fails = availability.fails_at(own[i], parent.received);
     }
-    const VirtualTime arrival = is_lost ? transfers.arrivals[i] : delayed(transfers.arrivals[i], parent, i);
     if (arrival >= parent.gives_up) {
-      if (!is_lost) ++parent.traffic.cancelled;
+      if (!drawn.lost) ++parent.traffic.cancelled;
       continue;
     }
-    if (is_lost) continue;
     if (pass.level == 1) {
       pass.arrivals[own[i]] = arrival;
     } else {
-      receive(own[i], pass.level - 1, arrival);
+      receive(own[i], pass.level - 1, later(arrival, message_time));
     }
   }
   parent.traffic.messages += own.size();
@@ -250,7 +281,8 @@ void TreeNetwork::State::deliver_messages(const Pass& pass, const HopTransfers& 
 
 void TreeNetwork::State::receive(std::uint32_t aggregator, std::uint32_t level, VirtualTime time) {
   Parent& own = parents[aggregator];
-  if (own.fails <= time) return;
+  time = availability.after_pauses(aggregator, time, {});
+  if (std::min(own.fails, parents.back().falls_silent) <= time) return;
   own.received = time;
   own.falls_silent = std::min(own.fails, parents.back().falls_silent);
   own.gives_up = std::min(own.falls_silent, wait_s ? later(time, duration_from_seconds(level * *wait_s)) : kNever);
@@ -259,8 +291,19 @@ void TreeNetwork::State::receive(std::uint32_t aggregator, std::uint32_t level, 
 std::size_t TreeNetwork::State::wanted_updates(const Pass& pass, std::size_t participants) const {
   if (pass.level > 1) return participants;
   const std::uint64_t all = pass.batch.nodes.size();
-  if (quorum) return (std::min(*quorum, all) * participants + all - 1) / all;
+  const auto part_of = [&](std::uint64_t whole) { return (std::min(whole, all) * participants + all - 1) / all; };
+  if (quorum) return part_of(round.required.value_or(*quorum));
+  if (round.required && (!required || *round.required != std::min(all, required(all)))) return part_of(*round.required);
   return required ? std::min(participants, required(participants)) : participants;
+}
+
+void TreeNetwork::State::delay_uploads(const Pass& pass, HopTransfers& transfers) {
+  const std::span<const std::uint32_t> own = children_of(transfers.parent);
+  for (std::size_t i = 0; i < own.size(); ++i) {
+    MessageFate drawn = fate_of(parents[transfers.parent], i);
+    transfers.arrivals[i] = arrival_of(transfers, i, departure_of(pass, transfers.parent, own[i]), drawn);
+    if (drawn.lost) transfers.starts[i] = kNever;
+  }
 }
 
 void TreeNetwork::State::break_uploads(const Pass& pass, HopTransfers& transfers) {
@@ -275,16 +318,15 @@ void TreeNetwork::State::break_uploads(const Pass& pass, HopTransfers& transfers
   }
 }
 
-void TreeNetwork::State::count_bytes(const Pass& pass, const HopTransfers& transfers,
-                                     std::span<const VirtualTime> ends) {
+void TreeNetwork::State::count_bytes(const HopTransfers& transfers, std::span<const VirtualTime> ends) {
   Parent& parent = parents[transfers.parent];
   const std::span<const std::uint32_t> own = children_of(transfers.parent);
   CarriedBytes down{parent.stops}, up{parent.stops};
-  for (std::size_t i = 0; i < own.size(); ++i) {
-    const Download& download = (pass.level == 1 ? of_miners : of_aggregators)[own[i]];
+  for (const std::uint32_t child : own) {
+    const Download& download = (transfers.parent < shape.first_of(2) ? of_miners : of_aggregators)[child];
     down.add(parent.received, download.ends, download.bytes);
-    up.add(transfers.starts[i], ends[i], transfers.bytes[i]);
   }
+  for (std::size_t i = 0; i < ends.size(); ++i) up.add(transfers.starts[i], ends[i], transfers.bytes[i]);
   const bool is_hub = transfers.parent == shape.coordinator();
   const double sent = down.finished() + down.partial(is_hub ? hub.from_hub_bps() : usable_bps);
   const double received = up.finished() + up.partial(is_hub ? hub.to_hub_bps() : usable_bps);
@@ -297,11 +339,13 @@ void TreeNetwork::State::take_updates(const Pass& pass, HopTransfers& transfers)
   Parent& parent = parents[transfers.parent];
   const std::span<const std::uint32_t> own = children_of(transfers.parent);
   const std::size_t wanted = wanted_updates(pass, own.size());
+  if (fate) delay_uploads(pass, transfers);
   break_uploads(pass, transfers);
   const std::vector<VirtualTime> ends = transfers.arrivals;
+  if (message_time > Duration{0}) queue_updates(pass, transfers);
   const VirtualTime stops = keep_first_arrivals(transfers.arrivals, wanted, parent.gives_up, round.tie_seed);
   parent.stops = stops;
-  count_bytes(pass, transfers, ends);
+  count_bytes(transfers, ends);
   std::uint64_t taken = 0;
   for (std::size_t i = 0; i < own.size(); ++i) {
     if (transfers.arrivals[i] == kNever) {
@@ -313,12 +357,12 @@ void TreeNetwork::State::take_updates(const Pass& pass, HopTransfers& transfers)
     (pass.level == 1 ? pass.arrivals[own[i]] : parents[own[i]].arrives) = transfers.arrivals[i];
     if (pass.level == 1 && keeps_response_times) response_times[own[i]] = transfers.arrivals[i] - parent.received;
     ++taken;
-    if (pass.level == 1) was_taken[own[i]] = 1;
+    if (pass.level == 1) own_hops[own[i]].was_taken = true;
     if (pass.level > 1) parents[own[i]].taken = transfers.arrivals[i];
   }
   parent.missing = wanted - taken;
   const bool is_awaited_forever = !deadline && pass.level == shape.levels();
-  if ((taken > 0 || is_awaited_forever) && stops < parent.falls_silent) parent.answers = stops;
+  if (taken > 0 || is_awaited_forever) parent.answers = sends_at(transfers.parent, later(stops, message_time));
   parent.traffic.messages += taken;
 }
 

@@ -5,17 +5,22 @@
 #include "stakemine/network/availability.hpp"
 #include "stakemine/network/tree_network.hpp"
 
+#include "network/message_queue.hpp"
 #include "network/tree_hops.hpp"
 
 namespace stakemine::network {
 
 class TreeNetwork::State {
  public:
+  class Relay;
+
   explicit State(const TreeSetup& tree);
 
   void plan(const TransferBatch& batch);
   [[nodiscard]] bool carry_down(const TransferBatch& batch, std::span<VirtualTime> arrivals);
   [[nodiscard]] bool carry_up(const TransferBatch& batch, std::span<VirtualTime> arrivals);
+  /// \param aggregator that of the miner with this index in the batch.
+  [[nodiscard]] TreePassage passage_of(std::uint32_t aggregator, std::uint32_t index) const;
 
   /// A parent in the current round.
   struct Parent {
@@ -45,18 +50,24 @@ class TreeNetwork::State {
   std::optional<Duration> deadline;
   std::function<std::uint64_t(std::uint64_t)> required;
   std::optional<std::uint64_t> quorum;
-  std::function<MessageFate(const TreeMessage&)> fate;                    ///< null: no message is lost
-  std::function<VirtualTime(std::uint32_t, VirtualTime)> miner_fails_at;  ///< null: no miner fails
-  bool keeps_response_times;
+  std::function<MessageFate(const TreeMessage&)> fate;                               ///< null: no message is lost
+  std::function<VirtualTime(std::uint32_t, VirtualTime)> miner_fails_at;             ///< null: no miner fails
+  std::function<VirtualTime(MessageFate&, VirtualTime, Duration)> arrival_with_hub;  ///< null: the hub never fails
+  bool keeps_response_times, relays_updates;
+  std::unique_ptr<Network> attached;
   HubConfig hub;      ///< its usable part
   double usable_bps;  ///< of an aggregator's link
+  Duration message_time;
 
   /// A message from a parent to a child.
   struct Download {
     VirtualTime ends = kNever;  ///< on the links, unless it is cancelled
     std::uint64_t bytes = 0;
   };
-  static constexpr Duration kLost = Duration::max();
+  /// What has happened between a miner and its aggregator.
+  struct OwnHop {
+    bool was_taken = false, lost_request = false, lost_response = false;
+  };
 
   // These members describe the current round.
   TreeRound round;
@@ -65,9 +76,12 @@ class TreeNetwork::State {
   std::vector<Parent> parents;            ///< [parents]
   std::vector<std::uint32_t> children;    ///< by parent: indices of the batch at the lowest level, else aggregators
   std::vector<Duration> response_times;   ///< [batch], if they are kept
-  std::vector<Duration> delays;           ///< like `children`: by retransmissions, or kLost; empty without losses
+  std::vector<std::uint8_t> was_queued;   ///< [batch] late only because of its queue; may be empty
+  std::vector<MessageFate> fates;         ///< like `children`; empty without faults of messages
   std::vector<Download> of_miners, of_aggregators;  ///< [batch] and [parents]
-  std::vector<std::uint8_t> was_taken;              ///< [batch] by the miner's aggregator
+  std::vector<OwnHop> own_hops;                     ///< [batch]
+  std::vector<std::uint32_t> index_of_miner;        ///< [miners] in the batch, if it is there
+  std::unique_ptr<Relay> relay;                     ///< null: the responses are combined
   bool has_all_updates = false;                     ///< each child of the coordinator has sent one
   VirtualTime ends_at = kNever;                     ///< the last answer to the coordinator, if some answers are empty
 
@@ -90,18 +104,28 @@ class TreeNetwork::State {
   }
   [[nodiscard]] bool carry_level(const Pass& pass);
   [[nodiscard]] VirtualTime departure_of(const Pass& pass, std::uint32_t parent, std::uint32_t child) const;
-  void draw_losses(const Pass& pass, std::uint32_t parent);
-  /// Adds the delay of the message between the parent and its child `index`; kNever if the message is lost.
-  [[nodiscard]] VirtualTime delayed(VirtualTime time, const Parent& parent, std::size_t index) const {
-    if (delays.empty() || time == kNever) return time;
-    return delays[parent.first + index] == kLost ? kNever : later(time, delays[parent.first + index]);
+  void draw_fates(const Pass& pass, std::uint32_t parent);
+  /// Of the message between the parent and its child `index`.
+  [[nodiscard]] MessageFate fate_of(const Parent& parent, std::size_t index) const {
+    return fates.empty() ? MessageFate{} : fates[parent.first + index];
   }
+  // tree_queues.cpp has these two.
+  /// Sets the departures [children] of a parent's messages, and returns its queue after them.
+  MessageQueue queue_messages(std::uint32_t parent, std::vector<VirtualTime>& departures) const;
+  /// Delays the arrivals until the parent has handled them.
+  void queue_updates(const Pass& pass, HopTransfers& transfers);
+  /// When transfer `index` arrives with these faults; kNever if it does not. The hub's failure may change the fate.
+  [[nodiscard]] VirtualTime arrival_of(const HopTransfers& transfers, std::size_t index, VirtualTime departure,
+                                       MessageFate& its_fate) const;
+  /// When the aggregator sends what is ready at this time; kNever if it has fallen silent by then.
+  [[nodiscard]] VirtualTime sends_at(std::uint32_t aggregator, VirtualTime ready) const;
   [[nodiscard]] std::size_t wanted_updates(const Pass& pass, std::size_t participants) const;
   void describe(const Pass& pass, std::uint32_t parent, HopTransfers& transfers) const;
   void deliver_messages(const Pass& pass, const HopTransfers& transfers);
   void receive(std::uint32_t aggregator, std::uint32_t level, VirtualTime time);
+  void delay_uploads(const Pass& pass, HopTransfers& transfers);
   void break_uploads(const Pass& pass, HopTransfers& transfers);
-  void count_bytes(const Pass& pass, const HopTransfers& transfers, std::span<const VirtualTime> ends);
+  void count_bytes(const HopTransfers& transfers, std::span<const VirtualTime> ends);
   void take_updates(const Pass& pass, HopTransfers& transfers);
   void count_late_updates(std::uint32_t aggregator);
 };

@@ -13,7 +13,13 @@ stakemine_module(NAME protocol
           stages/stop_when.cpp
           downtime.cpp miner_speeds.cpp old_round_members.cpp
           tree_rule.cpp
+          recording.cpp live/live_errand.cpp live/live_network.cpp live/live_request.cpp live/live_run.cpp
+          owed_work.cpp pending_updates.cpp stages_ahead.cpp live/live_conversation.cpp
           matches.cpp overlap_verification.cpp
           node_faults.cpp stage_driver.cpp stages/close_collection.cpp work_book.cpp work_turns.cpp
           offence_book.cpp spare_copies.cpp
+          gossip_rule.cpp local_rules.cpp ring_attempts.cpp stages/through_tree.cpp
+          leader/led_stage.cpp leader/validator_transfer.cpp stages/censor_updates.cpp stages/elect_leader.cpp
+          stages/judge_leader.cpp stages/propose_aggregate.cpp masked_sum.cpp residual_fetch.cpp
+          chunk_book.cpp chunk_queues.cpp dispatch_config.cpp queued_transport.cpp stages/dispatch_chunks.cpp virtual_carrier.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy)

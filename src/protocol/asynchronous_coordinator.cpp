@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/protocol/asynchronous_coordinator.hpp"
 
-#include "stakemine/core/assert.hpp"
-#include "stakemine/protocol/link_delay.hpp"
 #include "stakemine/protocol/messages.hpp"
 
 #include "protocol/in_flight_work.hpp"
 #include "protocol/intermittent_attackers.hpp"
 #include "protocol/run_parts.hpp"
 #include "protocol/shared_metrics.hpp"
-#include "protocol/stage_driver.hpp"
+#include "protocol/stages_ahead.hpp"
 #include "protocol/work_turns.hpp"
 
 #include <algorithm>
@@ -54,7 +52,7 @@ AsynchronousCoordinator::AsynchronousCoordinator(RunParts& parts, RoundPipeline&
     : parts_(parts),
       stages_(stages),
       round_(round),
-      work_(std::make_unique<InFlightWork>(parts)),
+      work_(std::make_unique<InFlightWork>(parts, round)),
       intermittent_(std::make_unique<IntermittentAttackers>(parts.setup.seed, *parts.setup.population)),
       turns_(std::make_unique<WorkTurns>(parts)),
       slot_of_miner_(parts.population.size(), kNoSlot) {}
@@ -96,6 +94,7 @@ void AsynchronousCoordinator::begin_round(VirtualTime now) {
   round_.record.first_request = parts_.exchange.last_tag() + 1;
   observers_ = observers_of(parts_.setup.work_observers, round_.number);
   intermittent_->draw(round_);
+  if (parts_.differential_privacy) parts_.differential_privacy->releases().begin_round(round_.number);
 }
 
 const Reputations* AsynchronousCoordinator::allocating_reputations() const {
@@ -145,8 +144,10 @@ bool AsynchronousCoordinator::fill_turns(engine::Context& context) {
 }
 
 void AsynchronousCoordinator::end_if_deserted(engine::Context& context) {
-  if (work_->all_are_idle() && next_return_ == kNever)
-    end_run("no miner can work any more: all have left, and none comes back", context);
+  if (!work_->all_are_idle() || next_return_ != kNever) return;
+  const bool is_spent = !std::ranges::all_of(miner_of_slot_, [this](MinerIndex one) { return work_->can_afford(one); });
+  if (!is_spent) return end_run("no miner can work any more: all have left, and none comes back", context);
+  end_run(round_.finished > 0 ? "" : "/privacy/budget allows too few updates to fill the buffer", context);
 }
 
 void AsynchronousCoordinator::end_run(std::string reason, engine::Context& context) {
@@ -171,8 +172,9 @@ void AsynchronousCoordinator::offer_work(MinerIndex miner, engine::Context& cont
 
 void AsynchronousCoordinator::dispatch(MinerIndex miner, engine::Context& context, Duration head_start) {
   const VirtualTime now = context.now();
-  if (!work_->is_idle(miner) || parts_.presence.has_left(miner, now)) return;
-  const std::optional<WorkTurns::Offer> offer = turns_->take(miner);
+  if (!work_->is_idle(miner) || parts_.presence.has_left(miner, now) || !work_->can_afford(miner)) return;
+  const std::optional<ShardRange> owed = work_->take_owed_work(miner);
+  const std::optional<WorkTurns::Offer> offer = owed ? WorkTurns::Offer{*owed} : turns_->take(miner);
   if (!offer) return;
   MinerIndex& slot = slot_of_miner_[miner];
   if (slot == kNoSlot) {
@@ -186,16 +188,20 @@ void AsynchronousCoordinator::dispatch(MinerIndex miner, engine::Context& contex
   const VirtualTime due = !deadline ? kNever
                                     : std::clamp(later(now - head_start, work_->time_limit(miner, *deadline)), now,
                                                  parts_.presence.next_return(miner, now));
+  const LiveNetwork::Handle errand = make_errand(miner, item.tag, context);
   work_->send(miner, {.tag = item.tag,
                       .finished_rounds = round_.finished,
                       .shards = shards,
                       .sent = now - head_start,
                       .due = due,
                       .head_start = head_start,
-                      .is_turn = offer->is_turn});
+                      .is_turn = offer->is_turn}, errand);
   const std::uint64_t bytes = parts_.workload.assignment_bytes(shards);
   const std::vector<ShardRange>& first = first_plan_.shards;
-  if (slot < first.size() && first[slot].first == shards.first && first[slot].count == shards.count) {
+  if (errand != nullptr) {
+    errand->bytes = bytes;
+    parts_.live->send(errand);
+  } else if (slot < first.size() && first[slot].first == shards.first && first[slot].count == shards.count) {
     context.send(actor_of(miner), number_of(MessageKind::request), engine::Body::of(AssignmentBody{item, head_start}),
                  bytes);
   } else {
@@ -207,6 +213,25 @@ void AsynchronousCoordinator::dispatch(MinerIndex miner, engine::Context& contex
   round_.record.metrics.add(kMessages, 1);
   round_.record.metrics.add(kBytes, bytes);
   if (deadline) context.set_timer(due - now, number_of(MessageKind::request), engine::Body::of(item));
+}
+
+// On real threads, the context lasts for the whole run.
+LiveNetwork::Handle AsynchronousCoordinator::make_errand(MinerIndex miner, std::uint64_t tag, engine::Context& context) {
+  if (parts_.live == nullptr) return nullptr;
+  auto errand = std::make_shared<LiveErrand>();
+  errand->node = miner;
+  errand->tag = tag;
+  errand->response_bytes = parts_.workload.update_message_bytes();
+  errand->is_served_by_node = false;
+  errand->serve = [this, miner](VirtualTime arrival) { return busy_time({.done = work_->work(miner, arrival)}, arrival); };
+  errand->on_response = [this, &context](const LiveErrand& own, VirtualTime arrival) {
+    receive({.time = arrival,
+             .source = actor_of(own.node),
+             .kind = number_of(MessageKind::response),
+             .body = engine::Body::of(WorkReport{own.tag, own.began, own.done})},
+            context);
+  };
+  return errand;
 }
 
 void AsynchronousCoordinator::begin_again(MinerIndex miner, engine::Context& context) {
@@ -223,15 +248,21 @@ void AsynchronousCoordinator::end_grace(engine::Context& context) {
 }
 
 void AsynchronousCoordinator::receive(const engine::Message& message, engine::Context& context) {
-  if (is_over(round_, parts_)) return;  // The run is about to stop.
+  if (is_over(round_, parts_) && !is_in_stages_) return;  // The run is about to stop.
   if (message.target != kCoordinator) return work(message, context);
+  if (message.kind == number_of(MessageKind::stages_over)) return end_stages(context);
+  is_in_stages_ ? inbox_.push_back(message) : handle(message, context);
+}
+
+// The message may have waited, so its own time says when something has happened.
+void AsynchronousCoordinator::handle(const engine::Message& message, engine::Context& context) {
   if (message.kind == number_of(MessageKind::busy_time_over)) return end_grace(context);
   if (message.kind == number_of(MessageKind::miner_returns)) {
-    if (context.now() != next_return_) return;  // An earlier return has replaced this timer.
+    if (message.time != next_return_) return;  // An earlier return has replaced this timer.
     next_return_ = kNever;
     return allocate(context);
   }
-  if (message.origin == engine::Origin::timer) return time_out(message.body.as<engine::ScatterItem>(), context);
+  if (message.origin == engine::Origin::timer) return time_out(message, context);
   take_update(message, context);
 }
 
@@ -250,37 +281,41 @@ void AsynchronousCoordinator::take_update(const engine::Message& message, engine
   const MinerIndex miner = miner_of(message.source);
   round_.record.metrics.add(kMessages, 1);
   round_.record.metrics.add(kBytes, parts_.workload.update_message_bytes());
+  if (parts_.differential_privacy) parts_.differential_privacy->releases().deliver_update(miner);
   if (work_->of(miner).tag != report.tag) {
     round_.record.metrics.add(kLateMessages, 1);
     return;
   }
   if (!observers_.empty())
-    show_work(miner, {.began = report.began, .done = report.done, .arrived = context.now(), .ended = context.now()});
-  if (!work_->take(miner, round_.finished, context.now())) {
+    show_work(miner, {.began = report.began, .done = report.done, .arrived = message.time, .ended = message.time});
+  if (const WorkOutcome outcome = work_->take(miner, message.time); outcome == WorkOutcome::counted) {
+    last_miner_ = miner;
+  } else {
     round_.record.metrics.add(kLateMessages, 1);
-    return offer_work(miner, context);
+    if (outcome == WorkOutcome::late) round_.record.metrics.add(kLostShards, work_->of(miner).shards.count);
+    offer_work(miner, context);
   }
-  if (work_->is_complete()) finish_round(context);
-  // While all miners are in jail, rounds pass without updates.
-  while (!is_over(round_, parts_) && !parts_.presence.somebody_is_admitted()) finish_round(context);
-  if (!is_over(round_, parts_)) begin_again(miner, context);
+  finish_rounds(context);
 }
 
 // Sends the assignment again, if the miner may still work.
-void AsynchronousCoordinator::time_out(const engine::ScatterItem& item, engine::Context& context) {
+void AsynchronousCoordinator::time_out(const engine::Message& timer, engine::Context& context) {
+  const auto item = timer.body.as<engine::ScatterItem>();
   const MinerIndex miner = miner_of_slot_[item.index];
   if (work_->of(miner).tag != item.tag) return;
-  if (std::string reason = work_->time_out(miner, context.now()); !reason.empty())
+  if (std::string reason = work_->time_out(miner, timer.time); !reason.empty())
     return end_run(std::move(reason), context);
-  if (!observers_.empty()) show_work(miner, {.ended = context.now()});
+  if (!observers_.empty()) show_work(miner, {.ended = timer.time});
   const std::uint64_t shards = work_->of(miner).shards.count;
   round_.record.metrics.add(kLostShards, shards);
   round_.record.metrics.add(kReassignedShards, shards);
   offer_work(miner, context);
+  finish_rounds(context);
 }
 
 void AsynchronousCoordinator::show_work(MinerIndex miner, EndedWork ended) {
   const InFlightWork::Assignment& assignment = work_->of(miner);
+  if (parts_.setup.allocation_speed == stake::SpeedSource::measured) ++measured_;
   ended.round = round_.number;
   ended.miner = miner;
   ended.shards = assignment.shards.count;
@@ -289,31 +324,32 @@ void AsynchronousCoordinator::show_work(MinerIndex miner, EndedWork ended) {
   for (WorkObserver* observer : observers_) observer->work_ended(ended);
 }
 
-std::vector<VirtualTime> AsynchronousCoordinator::ask_validators() {
-  const Request& request = round_.request;
-  STAKEMINE_ASSERT(!request.targets.empty(), "no stage of an asynchronous run keeps the coordinator busy");
-  const VirtualTime deadline = request.timeout ? later(round_.request_sent, *request.timeout) : kNever;
-  std::vector<VirtualTime> arrivals(request.targets.size(), kNever);
-  for (std::size_t target = 0; target < arrivals.size(); ++target) {
-    const std::uint32_t node = miner_of(request.targets[target]);
-    const auto carry = [&](network::Direction direction, VirtualTime departure, const Population::LinkBytes& bytes) {
-      const double takes_s =
-          parts_.population.latency_s[node] + own_link_s(parts_.population, parts_.setup.tcp, node, bytes);
-      return parts_.faults.carry(node, direction, request.tag, departure, duration_from_seconds(takes_s));
-    };
-    const VirtualTime asked = carry(network::Direction::to_node, round_.request_sent,
-                                    {.to_node = static_cast<double>(request.bytes[target])});
-    const auto busy = asked == kNever ? std::nullopt : stages_[round_.stage]->respond(round_, target, asked);
-    if (!busy) continue;
-    const auto bytes = static_cast<double>(request.response_bytes[request.response_bytes.size() == 1 ? 0 : target]);
-    const VirtualTime arrival = carry(network::Direction::to_hub, later(asked, *busy), {.from_node = bytes});
-    if (arrival < deadline) arrivals[target] = arrival;
+// While all miners are in jail, rounds pass without updates.
+void AsynchronousCoordinator::finish_rounds(engine::Context& context) {
+  while (!is_over(round_, parts_) && (work_->is_complete() || !parts_.presence.somebody_is_admitted())) {
+    const VirtualTime end = finish_round(context);
+    is_in_stages_ = end > context.now();
+    if (is_in_stages_) {
+      context.set_timer(end - context.now(), number_of(MessageKind::stages_over), {});
+      return;
+    }
+    leave_round(context);
   }
-  return arrivals;
+  if (const auto miner = std::exchange(last_miner_, std::nullopt); miner && !is_over(round_, parts_))
+    begin_again(*miner, context);
 }
 
-void AsynchronousCoordinator::finish_round(engine::Context& context) {
-  work_->fill(round_);
+void AsynchronousCoordinator::end_stages(engine::Context& context) {
+  is_in_stages_ = false;
+  last_arrival_ = context.now();  // No miner can begin on the new model before it exists.
+  leave_round(context);
+  finish_rounds(context);
+  for (; !inbox_.empty() && !is_in_stages_ && !is_over(round_, parts_); inbox_.pop_front())
+    handle(inbox_.front(), context);
+}
+
+VirtualTime AsynchronousCoordinator::finish_round(engine::Context& context) {
+  work_->fill(round_, runner_of(context));
   parts_.workload.accept(round_.plan);
   // An audit needs single updates, so aggregate_updates merges them after it.
   if (parts_.setup.verification == nullptr) {
@@ -329,19 +365,21 @@ void AsynchronousCoordinator::finish_round(engine::Context& context) {
     parts_.exchange.count_assigned(round_.plan.miner[update], shards);
   }
   parts_.aggregator.apply_attacks(round_, 0, runner_of(context), {});
-  const std::uint64_t stake_version = parts_.payroll.stake_version();
-  for (bool has_request = run_stages(stages_, round_, context); has_request;) {
-    const std::vector<VirtualTime> arrivals = ask_validators();
-    const auto missing = static_cast<std::size_t>(std::ranges::count(arrivals, kNever));
-    has_request = continue_stages(stages_, round_, {round_.request.tag, arrivals.size() - missing, arrivals}, context);
-  }
+  stake_version_ = parts_.payroll.stake_version();
+  return run_stages_ahead(parts_, stages_, round_, context);
+}
+
+void AsynchronousCoordinator::leave_round(engine::Context& context) {
   save_checkpoint(context);
   if (is_over(round_, parts_)) {
     work_->end_run(round_, context.now());
     return context.stop();
   }
   begin_round(context.now());
-  if (parts_.payroll.stake_version() != stake_version || allocating_reputations() != nullptr) allocate(context);
+  const bool has_new_speeds = measured_ > 0 && measured_ >= first_plan_.size();
+  if (has_new_speeds) measured_ = 0;
+  if (parts_.payroll.stake_version() != stake_version_ || allocating_reputations() != nullptr || has_new_speeds)
+    allocate(context);
 }
 
 void AsynchronousCoordinator::save_checkpoint(engine::Context& context) {
@@ -358,6 +396,10 @@ void AsynchronousCoordinator::serialize(Archive& archive) {
   archive(*work_, *turns_, parts_.presence, first_plan_, miner_of_slot_, slot_of_miner_);
   archive(shards_counted_, waiting_, last_arrival_, next_return_, draw_);
   archive(round_.number, round_.began, round_.record, round_.paused_attackers);
+  const ProtocolSetup& setup = parts_.setup;
+  if (setup.allocation_speed == stake::SpeedSource::measured) archive(*parts_.speeds, measured_);
+  if (setup.protocol.coordinator_speed_flops || (setup.consensus != nullptr && setup.consensus->vote_options()))
+    archive(is_in_stages_, last_miner_, stake_version_, inbox_);
   if (!archive.reads()) return;
   match_speeds();
   observers_ = observers_of(parts_.setup.work_observers, round_.number);

@@ -4,17 +4,24 @@
 #include "stakemine/protocol/asynchronous_coordinator.hpp"
 #include "stakemine/protocol/coordinator.hpp"
 
+#include "protocol/leader/led_stage.hpp"
 #include "protocol/run_parts.hpp"
 #include "protocol/stages/aggregate_updates.hpp"
 #include "protocol/stages/assign_work.hpp"
 #include "protocol/stages/await_results.hpp"
+#include "protocol/stages/censor_updates.hpp"
 #include "protocol/stages/close_collection.hpp"
 #include "protocol/stages/collect_updates.hpp"
 #include "protocol/stages/commit_aggregate.hpp"
+#include "protocol/stages/dispatch_chunks.hpp"
+#include "protocol/stages/elect_leader.hpp"
 #include "protocol/stages/evaluate_model.hpp"
 #include "protocol/stages/fetch_updates.hpp"
+#include "protocol/stages/judge_leader.hpp"
 #include "protocol/stages/keep_budget.hpp"
 #include "protocol/stages/measure_contributions.hpp"
+#include "protocol/stages/merge_results.hpp"
+#include "protocol/stages/propose_aggregate.hpp"
 #include "protocol/stages/protect_aggregate.hpp"
 #include "protocol/stages/rate_miners.hpp"
 #include "protocol/stages/record_round.hpp"
@@ -25,7 +32,9 @@
 #include "protocol/stages/settle_payments.hpp"
 #include "protocol/stages/stop_when.hpp"
 #include "protocol/stages/take_majority.hpp"
+#include "protocol/stages/through_tree.hpp"
 #include "protocol/stages/verify_updates.hpp"
+#include "protocol/stages/witness_updates.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -60,8 +69,11 @@ bool is_synchronous(const ProtocolSetup& setup) {
 bool hides_updates(const ProtocolSetup& setup) {
   return setup.privacy != nullptr && setup.privacy->config.secure_aggregation.has_value();
 }
+bool dispatches(const ProtocolSetup& setup) {
+  return setup.protocol.dispatch.has_value();
+}
 bool shows_updates(const ProtocolSetup& setup) {
-  return is_synchronous(setup) && !hides_updates(setup);
+  return is_synchronous(setup) && !hides_updates(setup) && !dispatches(setup);
 }
 bool has_differential_privacy(const ProtocolSetup& setup) {
   return setup.privacy != nullptr && setup.privacy->config.clip.has_value();
@@ -93,11 +105,17 @@ bool has_ratings(const ProtocolSetup& setup) {
 bool has_votes(const ProtocolSetup& setup) {
   return setup.consensus != nullptr && setup.consensus->vote_options();
 }
+bool has_leaders(const ProtocolSetup& setup) {
+  return has_votes(setup) && setup.consensus->vote_options()->leader;
+}
 bool pays_by_contribution(const ProtocolSetup& setup) {
   return setup.payroll.rule->needs_single_updates();
 }
 bool has_stop_condition(const ProtocolSetup& setup) {
   return setup.stop_when.has_value();
+}
+bool is_recorded(const ProtocolSetup& setup) {
+  return setup.recording != nullptr;
 }
 bool has_checkpoints(const ProtocolSetup& setup) {
   return is_synchronous(setup) && setup.checkpoints != nullptr;
@@ -106,20 +124,27 @@ bool has_checkpoints(const ProtocolSetup& setup) {
 // The stages of a round in order, each with the condition under which a run has it. Each has its file in stages/.
 // If the run has several ranks, each of them runs all stages, but trains only its own miners.
 constexpr StageEntry kStages[] = {
+    stage<ElectLeader>(has_leaders),                    // finds the validator that acts as the coordinator
     stage<AssignWork>(is_synchronous),                  // divides the shards among the miners, by stake
     stage<SendModel>(sends_model_separately),           // sends the model to miners that are already computing
     stage<CollectUpdates>(shows_updates),               // miners train and respond
+    stage<DispatchChunks>(dispatches),                  // the same in chunks, which go to the miners that are free
     stage<SecureAggregation>(hides_updates),            // the same, but the coordinator sees only the sum
     stage<ReduceUpdates>(reduces_in_rings),             // simulates how updates travel around rings of miners
+    stage<WitnessUpdates>(is_recorded),                 // records the updates for a stress test
+    stage<CensorUpdates>(has_leaders),                  // a dishonest leader drops updates
     stage<CloseCollection>(is_synchronous),             // attackers replace their updates; the first copies are kept
     stage<FetchUpdates>(gathers_all),                   // simulates how each miner downloads all updates
     stage<AwaitResults>(has_own_clocks),                // waits for the exchange as far as miners need its result
     stage<TakeMajority>(takes_majority),                // keeps the replicated copies on which a majority agrees
     stage<VerifyUpdates>(is_verified),                  // finds wrong updates by audits and copies
+    stage<MergeResults>(MergeResults::is_wanted),       // merges the results of a user's own work
     stage<AggregateUpdates>(),                          // applies the rule; streamed updates are computed only now
     stage<ProtectAggregate>(has_differential_privacy),  // adds the coordinator's noise; records epsilon
     stage<RateMiners>(has_ratings),                     // validators rate the updates at the end of an epoch
+    stage<ProposeAggregate>(has_leaders),               // sends the aggregate to the validators; some check it
     stage<CommitAggregate>(has_votes),                  // validators vote on the aggregate
+    stage<JudgeLeader>(has_leaders),                    // makes a round without a commit void
     stage<MeasureContributions>(pays_by_contribution),  // measures what each update was worth
     stage<EvaluateModel>(),                             // applies the aggregate to the model, then evaluates it
     stage<SettlePayments>(),                            // slashes offences and pays rewards
@@ -128,6 +153,14 @@ constexpr StageEntry kStages[] = {
     stage<RecordRound>(),                               // completes the row of rounds.csv
     stage<SaveCheckpoint>(has_checkpoints),             // if one is due
 };
+
+// The stages between the election and those of the validators are the leader's job.
+void hand_to_leader(RoundPipeline& stages, const Leadership& leadership) {
+  for (std::unique_ptr<RoundStage>& one : std::span{stages}.subspan(1)) {
+    if (one->name() == "rate_miners" || one->name() == "propose_aggregate") return;
+    one = std::make_unique<LedStage>(std::move(one), leadership);
+  }
+}
 
 std::vector<Metric> declared_metrics() {
   std::vector<Metric> metrics;
@@ -145,6 +178,9 @@ RoundPipeline build_pipeline(RunParts& parts) {
   RoundPipeline stages;
   for (const StageEntry& entry : kStages)
     if (entry.is_wanted(parts.setup)) stages.push_back(entry.make(parts));
+  if (parts.setup.tree != nullptr)
+    for (auto& each : stages) each = std::make_unique<ThroughTree>(std::move(each), parts);
+  if (parts.leadership) hand_to_leader(stages, *parts.leadership);
   return stages;
 }
 

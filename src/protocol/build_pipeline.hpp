@@ -7,6 +7,7 @@
 
 namespace stakemine::protocol {
 
+struct ProtocolSetup;
 struct RunParts;
 
 /// \param parts must outlive the stages.

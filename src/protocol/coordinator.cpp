@@ -5,6 +5,7 @@
 
 #include "protocol/request_gate.hpp"
 #include "protocol/stage_driver.hpp"
+#include "protocol/virtual_carrier.hpp"
 
 namespace stakemine::protocol {
 
@@ -32,6 +33,10 @@ void Coordinator::begin_rounds(engine::Context& context) {
 
 void Coordinator::send(engine::Context& context) {
   Request& request = round_.request;
+  if (request.conversation != nullptr) {
+    if (round_.carrier == nullptr) return context.scatter({});  // On real threads, the context carries it.
+    request.timeout = round_.carrier->carry(*request.conversation, round_.record.metrics, context);
+  }
   if (request.targets.empty()) {  // The coordinator is busy by itself, or no miner was drawn.
     context.set_timer(request.timeout.value_or(Duration{0}), static_cast<std::uint32_t>(MessageKind::busy_time_over),
                       {});

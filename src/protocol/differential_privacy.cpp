@@ -26,13 +26,16 @@ DifferentialPrivacy::DifferentialPrivacy(const PrivacySetup& setup, std::uint64_
     : setup_(setup),
       assigner_(assigner),
       workload_(workload),
-      participation_(assigner.independent_rates()),
+      // Speeds decide who takes part in an asynchronous round, so no draw hides that.
+      participation_(setup.is_asynchronous ? std::vector<double>{} : assigner.independent_rates()),
       amounts_(assigner.shards().size()),
       releases_({.seed = setup.seed.value_or(seed),
                  .miners = amounts_.size(),
-                 .protects_single_updates = setup.config.protects_single_updates(),
+                 .protects_single_updates = setup.protects_single_updates(),
                  .are_remembered = workload.remembers_releases(),
-                 .hides_participants = hides_participants()},
+                 .hides_participants = hides_participants(),
+                 .is_asynchronous = setup.is_asynchronous,
+                 .are_masked = setup.config.secure_aggregation.has_value()},
                 {hides_participants() ? participation_ : unit_rates(setup, amounts_.size()), setup.config.delta,
                  setup.record_steps}),
       total_(setup.earlier_divergences, setup.config.delta) {
@@ -79,7 +82,7 @@ std::vector<double> DifferentialPrivacy::current_amounts() const {
 void DifferentialPrivacy::read_weights() {
   amounts_ = current_amounts();
   largest_amount_ = std::ranges::max(amounts_);
-  if (!setup_.config.protects_single_updates()) {
+  if (!setup_.protects_single_updates()) {
     releases_.set_amounts(amounts_);
     return;
   }
@@ -108,6 +111,15 @@ std::optional<double> DifferentialPrivacy::expected_weight(Round round) const {
 
 bool DifferentialPrivacy::is_spent() const {
   return setup_.config.budget && releases_.epsilon_after_next_round(current_amounts()) > *setup_.config.budget;
+}
+
+std::uint32_t DifferentialPrivacy::affordable_releases() const {
+  constexpr std::uint32_t kHighestBit = 1U << 30U;
+  if (!setup_.config.budget) return UINT32_MAX;
+  std::uint32_t count = 0;
+  for (std::uint32_t bit = kHighestBit; bit > 0; bit /= 2)
+    if (releases_.account().largest(count + bit).epsilon <= *setup_.config.budget) count += bit;
+  return count;
 }
 
 // Miners without a share count among the colluding ones, whose noise the plan does not rely on. If nobody adds one,
@@ -148,7 +160,7 @@ PrivacyOutcome DifferentialPrivacy::outcome() const {
     return outcome;
   }
   outcome.best_guess = privacy::measure_loss(most.exposure, delta).best_guess;
-  if (const std::optional<double> drawn = assigner_.mean_participation()) {
+  if (const std::optional<double> drawn = assigner_.mean_participation(); drawn && !setup_.is_asynchronous) {
     const double rate = *drawn * (setup_.config.unit == privacy::Unit::record ? setup_.record_rate : 1);
     outcome.epsilon_at_mean_rate =
         privacy::epsilon_of({rate, releases_.account().noise_multiplier(),

@@ -42,6 +42,8 @@ class DifferentialPrivacy {
   /// Whether another round might exceed the budget, with the weights of this moment. The budget is for this run's
   /// rounds, and the coordinator cannot see that noise is missing.
   [[nodiscard]] bool is_spent() const;
+  /// How many more releases the budget allows each miner.
+  [[nodiscard]] std::uint32_t affordable_releases() const;
   [[nodiscard]] PrivacyOutcome outcome() const;
   [[nodiscard]] const privacy::PrivacyConfig& config() const { return setup_.config; }
   void serialize(Archive& archive) { archive(releases_, total_); }

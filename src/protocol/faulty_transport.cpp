@@ -14,7 +14,10 @@ const MetricId kDuplicates{"duplicates"}, kLostMessages{"lost_messages"}, kRetra
 
 using Way = engine::Batch::Way;
 
-constexpr std::uint64_t kCopies = 2;
+
+network::Direction direction_of(Way way) {
+  return way == Way::to_nodes ? network::Direction::to_node : network::Direction::to_hub;
+}
 
 Way way_of(const engine::Message& message) {
   return message.source == kCoordinator ? Way::to_nodes : Way::to_hub;
@@ -57,8 +60,7 @@ void note(const RequestFaults& tallies, RoundRecord& round) {
 FaultyTransport::Changed FaultyTransport::depart(Way way, engine::ActorId node, std::uint64_t tag,
                                                  VirtualTime departure) {
   const bool outward = way == Way::to_nodes;
-  return {.fate = faults_.fate(miner_of(node), outward ? network::Direction::to_node : network::Direction::to_hub, tag,
-                               departure),
+  return {.fate = faults_.fate(miner_of(node), direction_of(way), tag, departure),
           .departure = departure,
           .sender_fails = outward || nodes_ == nullptr ? kNever : nodes_->fails_at(miner_of(node), departure)};
 }
@@ -66,7 +68,7 @@ FaultyTransport::Changed FaultyTransport::depart(Way way, engine::ActorId node, 
 VirtualTime FaultyTransport::arrive(Way way, const Changed& sent, std::uint64_t tag, VirtualTime carried) {
   if (sent.fate.lost || carried == kNever) return kNever;
   network::MessageFate fate = sent.fate;
-  const VirtualTime on_links = way == Way::to_hub ? sent.departure + fate.retransmission_delay : sent.departure;
+  const VirtualTime on_links = fate.start_on_links(direction_of(way), sent.departure);
   const VirtualTime arrival = faults_.arrival(fate, sent.departure, carried - on_links);
   note({.lost = fate.lost,
         .retransmissions = fate.retransmissions - sent.fate.retransmissions,
@@ -95,8 +97,8 @@ void FaultyTransport::send(std::span<const engine::Message> departures) {
     if (fate.lost && way == Way::to_hub) continue;
     if (!fate.plain() || sent.sender_fails != kNever || faults_.hub_fails_at(message.time) != kNever)
       changed_[{message.source, message.sequence}] = sent;
-    if (fate.duplicated) message.bytes *= kCopies;
-    if (way == Way::to_hub) message.time = later(message.time, fate.retransmission_delay);
+    message.bytes *= fate.copies();
+    message.time = fate.start_on_links(direction_of(way), message.time);
     departing_.push_back(message);
   }
   std::ranges::sort(departing_, engine::CommitOrder{});
@@ -140,11 +142,11 @@ bool FaultyTransport::carry(const engine::Batch& batch, VirtualTime before, std:
   bytes_.assign(batch.bytes.begin(), batch.bytes.end());
   sent_.resize(count);
   for (std::size_t i = 0; i < count; ++i) {
-    const VirtualTime departure = departures_[outward ? 0 : i];
+    const VirtualTime departure = departures_[departures_.size() == 1 ? 0 : i];
     sent_[i] = departure == kNever ? Changed{} : depart(batch.way, batch.nodes[i], batch.tag, departure);
     const network::MessageFate& fate = sent_[i].fate;
-    if (fate.duplicated) bytes_[i] *= kCopies;
-    if (!outward) departures_[i] = fate.lost ? kNever : later(departure, fate.retransmission_delay);
+    bytes_[i] *= fate.copies();
+    if (!outward) departures_[i] = fate.start_on_links(network::Direction::to_hub, departure);
   }
   engine::Batch sent = batch;
   sent.departures = departures_;

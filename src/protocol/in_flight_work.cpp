@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 #include <utility>
 
 #include <fmt/core.h>
@@ -21,12 +22,17 @@ constexpr double kLongestLimit_s = 1e8;
 
 }  // namespace
 
-InFlightWork::InFlightWork(RunParts& parts)
+InFlightWork::InFlightWork(RunParts& parts, const RoundState& round)
     : parts_(parts),
+      round_(round),
       config_(parts.setup.protocol.asynchronous.value_or(AsynchronousConfig{})),
       staleness_(config_.staleness.make()),
       ranks_(parts.workload.miners_of_ranks()),
-      miners_(parts.population.size()) {}
+      miners_(parts.population.size()),
+      pending_(parts),
+      owed_(parts, round),
+      errands_(parts.setup.real_time != nullptr ? miners_.size() : 0),
+      affordable_(parts.differential_privacy ? parts.differential_privacy->affordable_releases() : 0) {}
 
 Duration InFlightWork::time_limit(MinerIndex miner, Duration deadline) const {
   const double doubled_s = std::ldexp(seconds(deadline), miners_[miner].timeouts);
@@ -34,19 +40,27 @@ Duration InFlightWork::time_limit(MinerIndex miner, Duration deadline) const {
   return duration_from_seconds(std::min(doubled_s, longest_s));
 }
 
-void InFlightWork::send(MinerIndex miner, const Assignment& assignment) {
+bool InFlightWork::can_afford(MinerIndex miner) const {
+  auto& privacy = parts_.differential_privacy;
+  if (!privacy) return true;
+  // The coordinator's noise hides a whole miner once in each round, so keep_budget ends such a run in time.
+  const bool costs_each = privacy->config().protects_single_updates() || privacy->config().unit == privacy::Unit::record;
+  return !costs_each || privacy->releases().ordered_updates(miner) < affordable_;
+}
+
+std::optional<ShardRange> InFlightWork::take_owed_work(MinerIndex miner) {
+  const WorkPiece* const piece = owed_.give_to(miner);
+  return piece != nullptr ? std::optional{piece->shards} : std::nullopt;
+}
+
+void InFlightWork::send(MinerIndex miner, const Assignment& assignment, const LiveNetwork::Handle& errand) {
   Miner& own = miners_[miner];
   own.assignment = assignment;
   if (std::exchange(own.is_idle, false)) ++busy_;
-  Workload& workload = parts_.workload;
-  if (workload.update_size() == 0) return;
-  own.update.values.resize(workload.update_size());
-  if (ranks_.own().contains(miner)) workload.compute(miner, assignment.shards, own.update.values);
-  own.update.reported_samples = workload.reported_samples(miner);
-  if (parts_.setup.verification == nullptr || parts_.population.behavior(miner).is_honest()) return;
-  if (!workload.can_recompute()) return;
-  own.update.true_values.resize(workload.update_size());
-  workload.recompute(miner, assignment.shards, own.update.true_values);
+  if (errand != nullptr) errands_[miner] = errand;
+  const WorkPiece* const piece = owed_.of(miner);
+  const bool is_known = piece != nullptr && !piece->copies.empty() && parts_.population.behavior(miner).is_honest();
+  own.update = is_known ? UpdateHandle{} : pending_.order(miner, assignment.shards, errand.get());
 }
 
 VirtualTime InFlightWork::work(MinerIndex miner, VirtualTime now) {
@@ -62,37 +76,71 @@ VirtualTime InFlightWork::work(MinerIndex miner, VirtualTime now) {
   return own.times.done >= own.due || parts_.faults.fails_at(miner, own.sent) < departure ? kNever : departure;
 }
 
-AssignmentRecord& InFlightWork::end_assignment(Wait wait) {
+EndedAssignment InFlightWork::end_assignment(Wait wait) {
   Assignment& own = miners_[wait.node].assignment;
   wait.tag = std::exchange(own.tag, 0U);
   wait.sent = own.sent;
   wait.times = own.times;
+  if (!errands_.empty()) {
+    const LiveNetwork::Handle errand = std::move(errands_[wait.node]);
+    parts_.live->cancel(errand);
+    wait.times.done = errand->done;
+    if (wait.arrived != kNever && errand->compute) miners_[wait.node].update->values = std::move(errand->values);
+  }
   AssignmentRecord record = parts_.faults.judge(wait);
   record.shards = own.shards;
-  ended_.push_back({record, own.effort, parts_.faults.share_done(record, own.effort.compute_s)});
-  return ended_.back().record;
+  return {record, own.effort, parts_.faults.share_done(record, own.effort.compute_s)};
 }
 
-bool InFlightWork::take(MinerIndex miner, std::uint64_t finished_rounds, VirtualTime now) {
-  AssignmentRecord& record = end_assignment({.node = miner, .arrived = now, .ended = now});
-  if (!parts_.presence.is_admitted(miner)) {  // It was admitted when it got the assignment.
-    record.outcome = WorkOutcome::rejected;
-    return false;
-  }
+WorkOutcome InFlightWork::take(MinerIndex miner, VirtualTime now) {
   Miner& own = miners_[miner];
-  consecutive_timeouts_ = 0;
-  own.timeouts = own.unexplained_timeouts = 0;
-  const std::uint64_t staleness = finished_rounds - own.assignment.finished_rounds;
-  const double factor = config_.mixing * staleness_->weight(staleness);
-  for (double& number : own.update.values) number *= factor;
-  for (double& number : own.update.true_values) number *= factor;
-  arrived_.push_back({miner, own.assignment.shards, staleness, std::exchange(own.update, {})});
-  return true;
+  WorkPiece piece = owed_.take_from(miner, own.assignment.shards, own.assignment.tag);
+  EndedAssignment ended = end_assignment({.node = miner, .arrived = now, .ended = now});
+  WorkOutcome& outcome = ended.record.outcome;
+  if (parts_.presence.is_admitted(miner)) {
+    consecutive_timeouts_ = 0;
+    own.timeouts = own.unexplained_timeouts = 0;
+    if (round_.finished - own.assignment.finished_rounds > config_.max_staleness.value_or(UINT64_MAX))
+      outcome = WorkOutcome::late;
+  } else {
+    outcome = WorkOutcome::rejected;  // It was admitted when it got the assignment.
+  }
+  if (outcome == WorkOutcome::counted) {
+    if (piece.copies.empty()) piece.finished_rounds = own.assignment.finished_rounds;
+    piece.copies.push_back({ended, std::exchange(own.update, {})});
+  } else {
+    ended_.push_back(ended);
+  }
+  pass_on(std::move(piece));
+  return outcome;
+}
+
+void InFlightWork::pass_on(WorkPiece piece) {
+  std::optional<WorkPiece> closed = owed_.pass_on(std::move(piece));
+  if (!closed || closed->copies.empty()) return;
+  if (owed_.has_copies()) gathered_.push_back({closed->copies.size(), closed->draw});
+  for (WorkPiece::Copy& copy : closed->copies) {
+    ended_.push_back(copy.ended);
+    arrived_.push_back(
+        {copy.ended.record.miner, closed->shards, round_.finished - closed->finished_rounds, std::move(copy.update)});
+  }
+}
+
+void InFlightWork::complete_updates(const BlockRunner& runner) {
+  pending_.compute_all(runner);
+  for (; weighed_ < arrived_.size(); ++weighed_) {
+    const Arrived& arrived = arrived_[weighed_];
+    if (!arrived.update) continue;
+    const double factor = config_.mixing * staleness_->weight(arrived.staleness);
+    for (double& number : arrived.update->values) number *= factor;
+    for (double& number : arrived.update->true_values) number *= factor;
+  }
 }
 
 std::string InFlightWork::time_out(MinerIndex miner, VirtualTime now) {
   constexpr std::uint8_t kMostCounted = 64;  // Even a nanosecond has then doubled beyond the longest limit.
-  const VirtualTime sent = end_assignment({.node = miner, .ended = now}).sent;
+  pass_on(owed_.take_from(miner, of(miner).shards, of(miner).tag));
+  const VirtualTime sent = ended_.emplace_back(end_assignment({.node = miner, .ended = now})).record.sent;
   Miner& own = miners_[miner];
   const VirtualTime back = parts_.faults.blocked_until(miner, sent);
   const bool is_explained = back > sent && back != kNever;
@@ -118,7 +166,7 @@ void InFlightWork::make_idle(MinerIndex miner) {
 
 void InFlightWork::enter_ended(RoundState& round) {
   round.accepted_work.resize(parts_.population.size());
-  for (const Ended& ended : ended_) {
+  for (const EndedAssignment& ended : ended_) {
     parts_.book.count_effort(ended.record.miner, ended.effort, ended.share_done);
     parts_.book.enter(round, ended.record);
     if (parts_.downtime) parts_.downtime->set_silent(ended.record.miner, ended.record.is_missed);
@@ -129,53 +177,95 @@ void InFlightWork::enter_ended(RoundState& round) {
 void InFlightWork::end_run(RoundState& round, VirtualTime now) {
   for (MinerIndex miner = 0; miner < miners_.size(); ++miner) {
     if (of(miner).tag == 0) continue;
-    AssignmentRecord& record = end_assignment({.node = miner, .ended = now});
+    AssignmentRecord& record = ended_.emplace_back(end_assignment({.node = miner, .ended = now})).record;
     record.outcome = WorkOutcome::not_needed;
     record.is_missed = false;
     enter_ended(round);
   }
+  for (const WorkPiece::Copy* copy : owed_.held_copies())
+    ended_.emplace_back(copy->ended).record.outcome = WorkOutcome::not_needed;
+  enter_ended(round);
   parts_.book.close(round.finished);
 }
 
 void InFlightWork::gather_state() {
+  complete_updates({});
   ranks_.ranks().share(
       [&](std::size_t rank, Archive& archive) {
-        for (MinerIndex miner = 0; miner < miners_.size(); ++miner)
-          if (ranks_.of(rank).contains(miner)) archive(miners_[miner].update.values);
-        for (Arrived& arrived : arrived_)
-          if (ranks_.of(rank).contains(arrived.miner)) archive(arrived.update.values);
+        const auto share = [&](MinerIndex miner, const UpdateHandle& update) {
+          if (update && ranks_.of(rank).contains(miner)) archive(update->values);
+        };
+        for (MinerIndex miner = 0; miner < miners_.size(); ++miner) share(miner, miners_[miner].update);
+        for (const Arrived& arrived : arrived_) share(arrived.miner, arrived.update);
+        for (const WorkPiece::Copy* copy : owed_.held_copies()) share(copy->ended.record.miner, copy->update);
       },
       ShareWith::first_rank);
 }
 
-void InFlightWork::fill(RoundState& round) {
+void InFlightWork::serialize(Archive& archive) {
+  if (archive.reads()) pending_.forget();
+  archive(miners_, arrived_, ended_, busy_, consecutive_timeouts_, idle_retry_);
+  if (owed_.is_used()) archive(owed_, gathered_);
+  if (archive.reads()) weighed_ = arrived_.size();
+}
+
+void InFlightWork::fill(RoundState& round, const BlockRunner& runner) {
+  complete_updates(runner);
   enter_ended(round);
-  std::ranges::stable_sort(arrived_, {}, &Arrived::miner);
+  std::vector<std::size_t> order(arrived_.size()), places(order.size());
+  std::iota(order.begin(), order.end(), std::size_t{0});
+  std::ranges::stable_sort(order, {}, [this](std::size_t index) { return arrived_[index].miner; });
   round.plan.clear();
   round.updates.resize(arrived_.size());
   double mean = 0, most = 0;
-  for (const Arrived& arrived : arrived_) {
+  for (const std::size_t index : order) {
+    const Arrived& arrived = arrived_[index];
     if (round.plan.size() > 0 && round.plan.miner.back() == arrived.miner) round.one_update_per_miner = false;
-    round.updates.set(round.plan.size(), arrived.update.values);
-    round.plan.add(arrived.miner, arrived.shards,
-                   parts_.assigner.weight_of(arrived.miner, arrived.shards, arrived.update.reported_samples));
+    places[index] = round.plan.size();
+    if (arrived.update) round.updates.set(round.plan.size(), arrived.update->values);
+    const auto samples = arrived.update ? arrived.update->reported_samples : std::nullopt;
+    round.plan.add(arrived.miner, arrived.shards, parts_.assigner.weight_of(arrived.miner, arrived.shards, samples));
     mean += static_cast<double>(arrived.staleness) / static_cast<double>(arrived_.size());
     most = std::max(most, static_cast<double>(arrived.staleness));
   }
   round.updates.complete(round.plan);
-  if (parts_.setup.verification != nullptr) fill_true_updates(round);
+  if (parts_.setup.verification != nullptr) fill_true_updates(round, places);
+  if (!round.one_update_per_miner) limit_private_weights(round.plan);
   round.record.metrics.set(kResults, arrived_.size());
   round.record.metrics.set(kStalenessMean, mean);
   round.record.metrics.set(kStalenessMost, most);
   arrived_.clear();
+  gathered_.clear();
+  weighed_ = 0;
 }
 
-void InFlightWork::fill_true_updates(RoundState& round) const {
+// The noise of a sum fits one update of each miner, so several updates of a miner share the weight of one.
+void InFlightWork::limit_private_weights(WorkPlan& plan) const {
+  auto& privacy = parts_.differential_privacy;
+  if (!privacy || privacy->config().protects_single_updates()) return;
+  for (std::size_t update = 0; update < plan.size(); ++update) {
+    const MinerIndex miner = plan.miner[update];
+    if (parts_.setup.aggregation_weight_source == aggregation::WeightSource::samples)
+      plan.weight[update] /= static_cast<double>(std::ranges::equal_range(plan.miner, miner).size());
+    if (update > 0 && plan.miner[update - 1] == miner && privacy->config().unit == privacy::Unit::record)
+      privacy->releases().count_further_draw(miner);
+  }
+}
+
+void InFlightWork::fill_true_updates(RoundState& round, std::span<const std::size_t> places) const {
   round.true_updates = Matrix{arrived_.size(), parts_.workload.update_size()};
-  for (std::size_t update = 0; update < arrived_.size(); ++update) {
-    const std::span<const double> of_attacker = arrived_[update].update.true_values;
-    std::ranges::copy(of_attacker.empty() ? std::as_const(round.updates).row(update) : of_attacker,
-                      round.true_updates.row(update).begin());
+  round.gathered.clear();
+  for (std::size_t first = 0, end = 0, piece = 0; first < arrived_.size(); first = end, ++piece) {
+    end = first + (gathered_.empty() ? 1 : gathered_[piece].copies);
+    const auto copies = places.subspan(first, end - first);
+    if (!gathered_.empty()) round.gathered.push_back({{copies.begin(), copies.end()}, gathered_[piece].draw});
+    if (!arrived_[first].update) continue;
+    std::span<const double> truth = arrived_[first].update->true_values;
+    if (truth.empty()) truth = round.updates.row(places[first]);
+    for (std::size_t copy = first; copy < end; ++copy) {
+      std::ranges::copy(truth, round.true_updates.row(places[copy]).begin());
+      if (!arrived_[copy].update) std::ranges::copy(truth, round.updates.row(places[copy]).begin());
+    }
   }
 }
 

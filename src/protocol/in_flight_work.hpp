@@ -6,7 +6,8 @@
 #include "stakemine/protocol/protocol_config.hpp"
 #include "stakemine/protocol/round_state.hpp"
 
-#include "protocol/run_parts.hpp"
+#include "protocol/live/live_network.hpp"
+#include "protocol/owed_work.hpp"
 
 #include <cstdint>
 #include <map>
@@ -17,7 +18,7 @@
 
 namespace stakemine::protocol {
 
-/// An update is computed when its assignment is sent, because the model may change before the update arrives. The
+/// An update is computed on the model of its assignment, which may have changed when the update arrives. The
 /// aggregation rule combines K updates α·s(δ_k)·g_k, where g_k is what miner k computed and δ_k its staleness. (Xie et
 /// al. 2019 mix models, (1 − α) x + α x_k. This is the same step if x_k is compared with the model from which it
 /// started, as Nguyen et al. 2022 do.)
@@ -39,8 +40,8 @@ class InFlightWork {
     }
   };
 
-  /// \param parts must outlive this.
-  explicit InFlightWork(RunParts& parts);
+  /// \param parts, \param round must outlive this.
+  InFlightWork(RunParts& parts, const RoundState& round);
 
   [[nodiscard]] const Assignment& of(MinerIndex miner) const { return miners_[miner].assignment; }
   [[nodiscard]] bool is_idle(MinerIndex miner) const { return miners_[miner].is_idle; }
@@ -49,14 +50,18 @@ class InFlightWork {
   /// Otherwise, assignments that are sent again and again could fill a slow link, and none would ever arrive in time.
   [[nodiscard]] Duration time_limit(MinerIndex miner, Duration deadline) const;
 
-  /// Computes the update of an assignment that is being sent now.
-  void send(MinerIndex miner, const Assignment& assignment);
+  /// Whether the privacy budget allows another update of the miner.
+  [[nodiscard]] bool can_afford(MinerIndex miner) const;
+  /// Gives an idle miner shards that it must repeat for another one, if there are any. send() must follow.
+  [[nodiscard]] std::optional<ShardRange> take_owed_work(MinerIndex miner);
+  /// Orders the update of an assignment that is being sent now. \param errand carries it on real threads; else null.
+  void send(MinerIndex miner, const Assignment& assignment, const LiveNetwork::Handle& errand);
   /// The assignment has reached the miner, which works until it is done or the assignment is due.
   /// \return when the update departs; kNever if it does not.
   [[nodiscard]] VirtualTime work(MinerIndex miner, VirtualTime now);
-  /// Ends an assignment whose update has arrived, and stores the update if the miner is still admitted.
-  /// \return whether it is.
-  bool take(MinerIndex miner, std::uint64_t finished_rounds, VirtualTime now);
+  /// Ends an assignment whose update has arrived, and stores the update if the miner is still admitted and the
+  /// update is not too old. \return its outcome.
+  WorkOutcome take(MinerIndex miner, VirtualTime now);
   /// Ends an assignment that is due. Returns why the run should end: after very many consecutive timeouts of all
   /// miners, it never would if no miner can respond any more. Empty: it should go on.
   [[nodiscard]] std::string time_out(MinerIndex miner, VirtualTime now);
@@ -64,10 +69,10 @@ class InFlightWork {
   void make_idle(MinerIndex miner);
 
   /// Whether enough updates have arrived for a round.
-  [[nodiscard]] bool is_complete() const { return arrived_.size() >= config_.buffer; }
+  [[nodiscard]] bool is_complete() const { return (owed_.has_copies() ? gathered_.size() : arrived_.size()) >= config_.buffer; }
   /// Moves the stored updates into the round, sorted by miner, and records their staleness. Enters all assignments that
   /// have ended in the book.
-  void fill(RoundState& round);
+  void fill(RoundState& round, const BlockRunner& runner);
   /// Enters the assignments that the end of the run cuts off.
   void end_run(RoundState& round, VirtualTime now);
   /// As RunOutcome::idle_retry_s.
@@ -75,18 +80,12 @@ class InFlightWork {
 
   /// Collective: brings all updates to the first rank, before that saves them.
   void gather_state();
-  void serialize(Archive& archive) { archive(miners_, arrived_, ended_, busy_, consecutive_timeouts_, idle_retry_); }
+  void serialize(Archive& archive);
 
  private:
-  struct Update {
-    std::vector<double> values;
-    std::vector<double> true_values;  // empty unless the miner is an attacker and updates are verified
-    std::optional<double> reported_samples;
-    void serialize(Archive& archive) { archive(values, true_values, reported_samples); }
-  };
   struct Miner {
     Assignment assignment;
-    Update update;
+    UpdateHandle update;
     Round computed = 0;  // number of updates so far; used to draw its random slowdowns
     // Both count since its last response, up to a limit. The second leaves out outages that end.
     std::uint8_t timeouts = 0, unexplained_timeouts = 0;
@@ -97,31 +96,45 @@ class InFlightWork {
     MinerIndex miner = 0;
     ShardRange shards;
     std::uint64_t staleness = 0;
-    Update update;
+    UpdateHandle update;
     void serialize(Archive& archive) { archive(miner, shards, staleness, update); }
   };
-  struct Ended {
-    AssignmentRecord record;
-    Effort effort;
-    double share_done = 0;
-    void serialize(Archive& archive) { archive(record, effort, share_done); }
+  /// The updates of one piece are next to each other among those that have arrived.
+  struct Gathered {
+    std::uint64_t copies = 0;
+    double draw = 0;
+
+    void serialize(Archive& archive) { archive(copies, draw); }
   };
 
   /// \param wait has the members that the assignment does not give.
-  AssignmentRecord& end_assignment(Wait wait);
+  [[nodiscard]] EndedAssignment end_assignment(Wait wait);
+  /// Lets another miner repeat the piece, or stores its updates for the round.
+  void pass_on(WorkPiece piece);
+  /// Computes all updates, and weighs those that have arrived by their staleness.
+  void complete_updates(const BlockRunner& runner);
+  void limit_private_weights(WorkPlan& plan) const;
   void enter_ended(RoundState& round);
-  void fill_true_updates(RoundState& round) const;
+  /// \param places [arrived] the index of each in the round.
+  void fill_true_updates(RoundState& round, std::span<const std::size_t> places) const;
 
   RunParts& parts_;
+  const RoundState& round_;
   AsynchronousConfig config_;
   std::unique_ptr<Staleness> staleness_;
   Division ranks_;  // each rank computes the updates of its own miners
   std::vector<Miner> miners_;
   std::vector<Arrived> arrived_;  // updates of the next round
-  std::vector<Ended> ended_;      // assignments of the next round
+  std::vector<EndedAssignment> ended_;      // assignments of the next round
   std::size_t busy_ = 0;          // miners that are not idle
   std::uint64_t consecutive_timeouts_ = 0;
   Duration idle_retry_{};
+  PendingUpdates pending_;
+  OwedWork owed_;
+  std::vector<Gathered> gathered_;            // empty without copies
+  std::size_t weighed_ = 0;                   // so many of those that have arrived
+  std::vector<LiveNetwork::Handle> errands_;  // [miners] on real threads; else empty
+  Round affordable_;                          // updates of each miner
 };
 
 }  // namespace stakemine::protocol

@@ -77,6 +77,7 @@ VirtualTime MinerClocks::finish(Round round, std::span<const MinerIndex> miners,
   std::vector<VirtualTime> ended(ended_.size(), kNever);
   VirtualTime first = kNever, last = std::max(now, earliest_end_);
   for (const MinerIndex miner : miners) {
+    if (ended_[miner] == kNever) continue;  // It has failed in reassigned work.
     ended[miner] = ended_[miner];
     first = std::min(first, ended_[miner]);
     last = std::max({last, ended_[miner], arrival(round, miner)});

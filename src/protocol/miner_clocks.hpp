@@ -41,8 +41,12 @@ class MinerClocks {
 
   /// The miner's side, called in parallel for different miners: computes when the steps begin and end.
   [[nodiscard]] WorkTimes work(const MinerSteps& steps, VirtualTime now);
+  /// Takes its place if the miner's work has begun with an assignment. \param done kNever if it has failed.
+  void set(MinerIndex miner, VirtualTime done) { ended_[miner] = departed_[miner] = done; }
 
   // The coordinator's side:
+  /// Whether the miner has taken part in the last exchange, or has worked since.
+  [[nodiscard]] bool has_kept_up(MinerIndex miner) const { return ended_[miner] != kNever; }
   /// When the miner's update of this round departed, ≥ now.
   [[nodiscard]] VirtualTime departure(MinerIndex miner) const { return departed_[miner]; }
   /// The miner has the result of this round's exchange. The result of round 0 is the initial model, which it needs for

@@ -71,7 +71,6 @@ void MinerSpeeds::weigh(std::span<std::uint64_t> weights) const {
 
 void MinerSpeeds::request_ended(const EndedRequest& request) {
   const Assignments& assignments = request.assignments;
-  const auto since_sent_s = [&](VirtualTime time) { return seconds(std::max(Duration{1}, time - request.sent)); };
   for (std::size_t index = 0; index < request.responses.arrivals.size(); ++index) {
     const std::size_t first = assignments.first_update_of(index);
     std::uint64_t shards = 0;
@@ -79,10 +78,19 @@ void MinerSpeeds::request_ended(const EndedRequest& request) {
       shards += request.plan.shards[update].count;
     VirtualTime arrival = request.responses.arrivals[index];
     if (tree_ != nullptr && arrival != kNever) arrival = request.sent + tree_->response_times()[index];
-    const double time_s = arrival == kNever ? 2 * since_sent_s(request.ended) : since_sent_s(arrival);
-    measured_[request.plan.miner[first]] = static_cast<double>(shards) / time_s;
-    if (!skipped_.empty()) skipped_[request.plan.miner[first]] = 0;
+    work_ended({.miner = request.plan.miner[first],
+                .shards = shards,
+                .sent = request.sent,
+                .arrived = arrival,
+                .ended = request.ended});
   }
+}
+
+void MinerSpeeds::work_ended(const EndedWork& work) {
+  const auto since_sent_s = [&](VirtualTime time) { return seconds(std::max(Duration{1}, time - work.sent)); };
+  const double time_s = work.arrived == kNever ? 2 * since_sent_s(work.ended) : since_sent_s(work.arrived);
+  measured_[work.miner] = static_cast<double>(work.shards) / time_s;
+  if (!skipped_.empty()) skipped_[work.miner] = 0;
 }
 
 double mismatch_s_per_flop(const Population& population, std::span<const std::uint64_t> weights) {

@@ -40,7 +40,7 @@ class MinerSpeeds final : public WorkObserver {
   void run_begins(const RunInfo& /*run*/) override {}
   [[nodiscard]] bool observes(Round /*round*/) override { return !measured_.empty(); }
   void request_ended(const EndedRequest& request) override;
-  void work_ended(const EndedWork& /*work*/) override {}  // Asynchronous runs measure no speeds.
+  void work_ended(const EndedWork& work) override;
   void serialize(Archive& archive) override;
 
  private:

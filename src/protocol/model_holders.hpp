@@ -24,6 +24,9 @@ class ModelHolders {
   void send_changes(const Workload& workload, const WorkPlan& plan, Assignments& assignments) const;
   /// So many bytes of an assignment have reached the miner. The model comes first in it.
   void receive(MinerIndex miner, std::uint64_t bytes);
+  /// The miner has failed, and lost what it had received.
+  void forget(MinerIndex miner) { left_bytes_[miner] = kAll; }
+  [[nodiscard]] std::uint64_t needed_bytes(MinerIndex miner) const { return needed_bytes_[miner]; }
 
   void serialize(Archive& archive) { archive(left_bytes_); }
 

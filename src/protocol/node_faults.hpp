@@ -8,7 +8,13 @@
 
 #include <optional>
 
+namespace stakemine::network {
+class TreeNetwork;
+}  // namespace stakemine::network
+
 namespace stakemine::protocol {
+
+class QueueTimes;
 
 /// When a node computes, unless the coordinator stops waiting first.
 struct WorkTimes {
@@ -40,11 +46,18 @@ struct Wait {
 class NodeFaults {
  public:
   /// Each of the two is null if there are no such faults, and must outlive this.
-  NodeFaults(network::Availability* nodes, network::MessageFaults* messages) : nodes_(nodes), messages_(messages) {}
+  /// \param spends_time false: work and messages need no simulated time, as under the wall clock without delay_scale.
+  NodeFaults(network::Availability* nodes, network::MessageFaults* messages, bool spends_time = true)
+      : nodes_(nodes), messages_(messages), spends_time_(spends_time) {}
+  /// From now on, a miner answers only for the hop to its aggregator. \param tree may be null, and must outlive this.
+  void follow(const network::TreeNetwork* tree) { tree_ = tree; }
+  /// From now on, a node is not blamed for the coordinator's queue. \param times may be null, and must outlive this.
+  void allow_for(const QueueTimes* times) { queue_ = times; }
 
   /// The node's side, called in parallel for different nodes. A request fails if its node crashes or leaves while it
   /// travels, and so does the work.
   [[nodiscard]] WorkTimes work(std::uint32_t node, VirtualTime sent, VirtualTime arrival, Duration takes) const {
+    if (!spends_time_) takes = {};
     return nodes_ == nullptr ? WorkTimes{arrival, later(arrival, takes)}
                              : work_with_outages(node, sent, arrival, takes);
   }
@@ -62,13 +75,23 @@ class NodeFaults {
                                   VirtualTime departure, Duration takes) const;
   /// The end of the outages that keep the node from working at `time`; `time` if there is none.
   [[nodiscard]] VirtualTime blocked_until(std::uint32_t node, VirtualTime time) const;
+  /// From this time on, a missing response is the fault of the round's leader.
+  void let_leader_fail_at(VirtualTime time) { leader_fails_ = time; }
+  [[nodiscard]] bool leader_may_fail() const { return leader_fails_ != kNever; }
 
  private:
+  [[nodiscard]] bool is_in_tree(std::uint32_t node) const;
+  [[nodiscard]] AssignmentRecord judge_own_hop(const Wait& wait) const;
+  [[nodiscard]] AssignmentRecord judge_in_tree(Wait wait) const;
   [[nodiscard]] WorkTimes work_with_outages(std::uint32_t node, VirtualTime sent, VirtualTime arrival,
                                             Duration takes) const;
 
   network::Availability* nodes_;
   network::MessageFaults* messages_;
+  bool spends_time_;
+  const network::TreeNetwork* tree_ = nullptr;
+  VirtualTime leader_fails_ = kNever;
+  const QueueTimes* queue_ = nullptr;
 };
 
 /// What RoundStage::respond returns for work with these times.

@@ -31,6 +31,8 @@ OffenceBook::Judged OffenceBook::judge(const RoundState& round) {
 
 incentive::Offence OffenceBook::with_penalty(const RoundOffence& offence, Round round) const {
   using incentive::OffenceKind;
+  if (offence.kind == RoundOffence::Kind::forgery)
+    return {offence.holder, penalties_.forgery.value_or(0), OffenceKind::forgery, round};
   if (offence.kind == RoundOffence::Kind::equivocation)
     return {offence.holder, penalties_.equivocation, OffenceKind::equivocation, round};
   if (offence.kind == RoundOffence::Kind::wrong_update ||

@@ -12,6 +12,7 @@ bool Presence::somebody_is_admitted() const {
 }
 
 void Presence::keep_working(std::vector<MinerIndex>& miners, VirtualTime now) const {
+  if (!aside_.empty()) std::erase_if(miners, [this](MinerIndex miner) { return aside_[miner] != 0; });
   if (miners_can_leave()) std::erase_if(miners, [&](MinerIndex miner) { return !may_work(miner, now); });
 }
 
@@ -47,6 +48,7 @@ void Presence::take_attendance(VirtualTime now) {
 }
 
 void Presence::assign(const Occasion& occasion, WorkPlan& plan, Assignments& assignments) {
+  aside_.clear();
   Assigner& assigner = *setup_.assigner;
   take_attendance(occasion.now);
   assigner.leave_out(absent_);

@@ -56,6 +56,11 @@ class Presence {
   }
   /// Removes the miners that may not work from the list.
   void keep_working(std::vector<MinerIndex>& miners, VirtualTime now) const;
+  /// keep_working() also removes this miner, until the next call of assign().
+  void set_aside(MinerIndex miner) {
+    aside_.resize(setup_.population->size());
+    aside_[miner] = 1;
+  }
 
   /// The stakes that count, and who is excluded, by the payroll's accounts. Valid until the next call. O(n).
   [[nodiscard]] Assigner::Standing standing();
@@ -85,6 +90,7 @@ class Presence {
 
   Setup setup_;
   Attendance attendance_;
+  std::vector<std::uint8_t> aside_;     // [miners] empty unless one is set aside
   std::vector<std::uint8_t> excluded_;  // [miners] empty unless a miner is excluded because it has lost its stake
   std::vector<std::uint8_t> absent_;    // [miners] empty unless some have left and others have not
   std::vector<std::uint64_t>

@@ -65,6 +65,10 @@ const config::ObjectDescription& AsynchronousConfig::description() {
                  {.dimension = Dimension::duration,
                   .range = {.minimum = 0, .maximum = 1e8, .open_minimum = true},
                   .relief = config::shortens("time limits")})
+          .field("max_staleness", &AsynchronousConfig::max_staleness,
+                 "An update is discarded as late if more rounds than this have ended since its assignment was sent. "
+                 "Default: no limit.",
+                 {.range = config::between(0, 1e9)})
           .field("buffer", &AsynchronousConfig::buffer,
                  "Number of updates that change the model together; they form a round.",
                  {.range = config::between(1, 1e9)});
@@ -93,8 +97,7 @@ const config::ObjectDescription& ProtocolConfig::description() {
           .field(
               "mode", &ProtocolConfig::mode,
               "synchronous: a round sends assignments to all participants and waits for their updates. asynchronous: "
-              "each miner gets new work as soon as it has responded, and a round is a change of the model; virtual "
-              "clock only.")
+              "each miner gets new work as soon as it has responded, and a round is a change of the model.")
           .field("asynchronous", &ProtocolConfig::asynchronous, "How updates change the model in asynchronous mode.")
           .field(
               "deadline", &ProtocolConfig::deadline_s,
@@ -130,6 +133,14 @@ const config::ObjectDescription& ProtocolConfig::description() {
               "Maximum number of times that a round reassigns shards that are missing at the deadline. They go to the "
               "next miners by stake among those that have responded, with a new deadline each time.",
               {.range = config::between(0, 16)})
+          .field("message_time", &ProtocolConfig::message_time_s,
+                 "Time that the coordinator needs for each message that it sends or receives. It handles one at a "
+                 "time, and so does each aggregator of a tree. Default: 0.",
+                 {.dimension = Dimension::duration,
+                  .range = config::between(0, 1e6),
+                  .relief = config::falls("the coordinator's time per message")})
+          .field("dispatch", &ProtocolConfig::dispatch,
+                 "Hands out work in chunks, so that miners that are free get more. Default: all at once.")
           .check([](const ProtocolConfig& config, const ReportError& report_error) {
             if (config.asynchronous && config.asynchronous->longest_retry_s && !config.deadline_s)
               report_error("deadline", "is missing, so \"longest_retry\" has no effect; expected a duration");

@@ -7,6 +7,7 @@
 #include "stakemine/protocol/nodes.hpp"
 
 #include "protocol/build_pipeline.hpp"
+#include "protocol/live/live_run.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <optional>
@@ -34,7 +35,11 @@ struct ProtocolRun::State {
         // Smallest number of miners worth another thread: 64 without training, because each has so little work then.
         miners(stages, round, workload.update_size() == 0 ? 64 : 1),
         validators(stages, round, 1) {
+    if (setup.real_time == nullptr) round.carrier = setup.carrier;
     if (setup.protocol.is_asynchronous()) asynchronous.emplace(parts, stages, round);
+    if (setup.real_time == nullptr) return;
+    live.emplace(parts, stages, round, asynchronous ? asynchronous->miners() : coordinator);
+    parts.live = &live->network();
   }
 
   RunParts parts;
@@ -43,6 +48,7 @@ struct ProtocolRun::State {
   Coordinator coordinator;
   Nodes miners, validators;
   std::optional<AsynchronousCoordinator> asynchronous;
+  std::optional<LiveRun> live;
 };
 
 ProtocolRun::ProtocolRun(const ProtocolSetup& setup, Workload& workload)
@@ -53,6 +59,7 @@ ProtocolRun::~ProtocolRun() = default;
 void ProtocolRun::add_actors(engine::Program& program) {
   State& run = *state_;
   const ProtocolSetup& setup = run.parts.setup;
+  if (run.live) return run.live->add_actors(program);
   if (run.asynchronous) {
     program.add(1 + setup.population->size(), *run.asynchronous, engine::Placement::coordinator_thread);
     return;
@@ -61,6 +68,10 @@ void ProtocolRun::add_actors(engine::Program& program) {
   program.add(setup.population->size(), run.miners, engine::Placement::arena);
   if (setup.validators != nullptr && setup.validators->size() > 0)
     program.add(setup.validators->size(), run.validators, engine::Placement::arena);
+}
+
+bool ProtocolRun::replay() {
+  return state_->live.value().replay();
 }
 
 void ProtocolRun::serialize(Archive& archive) {

@@ -61,6 +61,8 @@ class Recomputation {
 
   [[nodiscard]] bool confirms(std::size_t update) {
     if (result_.empty() || !workload_.can_recompute()) return UpdateComparison{round_, population_}.is_honest(update);
+    // Only honest miners keep a residual of error feedback, and an audit that has it repeats their steps.
+    if (workload_.compute_has_effects() && population_.behavior(round_.plan.miner[update]).is_honest()) return true;
     if (round_.true_updates.rows > 0) return equal_bits(round_.true_updates.row(update), round_.updates.row(update));
     workload_.recompute(round_.plan.miner[update], round_.plan.shards[update], result_);
     return equal_bits(result_, round_.updates.row(update));

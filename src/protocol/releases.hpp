@@ -26,6 +26,8 @@ class Releases {
     bool protects_single_updates = true;  ///< false: only sums have enough noise
     bool are_remembered = false;          ///< as Workload::remembers_releases()
     bool hides_participants = false;      ///< a sum costs every miner, at the rate at which it is drawn
+    bool is_asynchronous = false;         ///< the updates of a miner are numbered, and not tied to rounds
+    bool are_masked = false;              ///< an update that arrives cannot be read yet
   };
   /// The noise of a sum that has been charged.
   struct SumNoise {
@@ -44,14 +46,23 @@ class Releases {
   // The miners' side, called in parallel for different miners.
   /// The miner computes an update, at most once in a round. Every rank calls it, whichever computes the numbers.
   void make_update(MinerIndex miner);
+  /// Takes its place in an asynchronous run. \param number from order_update().
+  void make_ordered_update(MinerIndex miner, Round number) { made_in_[miner] = number; }
   /// The draws of the update that the miner has made in this round.
   [[nodiscard]] ReleaseDraws draws_of(MinerIndex miner) const;
 
   // The coordinator's side, called on its thread.
   /// \param round larger than all earlier ones.
   void begin_round(Round round);
+  /// In an asynchronous run, the miner is asked for an update. \return its number among those of the miner, from 1.
+  [[nodiscard]] Round order_update(MinerIndex miner);
+  [[nodiscard]] Round ordered_updates(MinerIndex miner) const { return ordered_[miner]; }
+  /// The next sum has a further draw of this miner's records.
+  void count_further_draw(MinerIndex miner) { account_.count(miner, 1); }
   /// The update that the miner has made in this round has arrived, so that it can be read.
   void deliver_update(MinerIndex miner);
+  /// Charges an update that has its own noise: when it arrives, or when the masks of its sum are removed.
+  void reveal_update(MinerIndex miner);
   /// Charges the sum of these miners' updates, at most once in a round.
   [[nodiscard]] SumNoise make_sum(std::span<const MinerIndex> miners);
   /// Ends a round that was not given up. Records are drawn anew afterwards.
@@ -70,6 +81,7 @@ class Releases {
   privacy::PrivacyAccount account_;
   std::vector<Round> made_in_;            // [miners] the round of the latest update
   std::vector<std::uint32_t> uncharged_;  // [miners] releases that the next update will reveal; empty if none can
+  std::vector<Round> ordered_;            // [miners] in an asynchronous run; else empty
   Round round_ = 0, summed_in_ = 0;
   std::uint32_t publications_ = 0;
 };

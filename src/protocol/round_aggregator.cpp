@@ -2,6 +2,7 @@
 #include "protocol/round_aggregator.hpp"
 
 #include "stakemine/engine/actor.hpp"
+#include "stakemine/network/tree_network.hpp"
 #include "stakemine/protocol/apply_attacks.hpp"
 
 #include <algorithm>
@@ -17,10 +18,16 @@ BlockRunner runner_of(engine::Context& context) {
 
 RoundAggregator::RoundAggregator(const Setup& setup) : setup_(setup) {
   // The weighted mean of weighted means is the mean of all updates, which can be streamed.
-  if (setup.tree != nullptr && !setup.rule->is_weighted_mean()) {
-    tree_rule_ = std::make_unique<TreeRule>(TreeRule::Setup{setup.rule, setup.tree, setup.seed});
-    setup_.rule = tree_rule_.get();
+  if (setup.tree != nullptr && !setup.tree->relays_updates() && !setup.rule->is_weighted_mean())
+    local_rule_ = std::make_unique<TreeRule>(TreeRule::Setup{setup.rule, setup.tree, setup.seed});
+  if (setup.gossip != nullptr && !setup.rule->is_weighted_mean()) {
+    setup.gossip->leave_changes_to_rule();
+    GossipRule::Setup groups{.rule = setup.rule, .models = setup.gossip, .seed = setup.seed};
+    local_rule_ = std::make_unique<GossipRule>(groups);
+    groups.makes_steps = true;
+    stepping_rule_ = std::make_unique<GossipRule>(groups);
   }
+  if (local_rule_ != nullptr) setup_.rule = local_rule_.get();
   if (setup.rule == nullptr || !setup.rule->uses_ratings()) return;
   ratings_.resize(setup.population->size());
   selected_.resize(setup.population->size());
@@ -52,8 +59,9 @@ void RoundAggregator::weigh_by_reports(RoundState& round) const {
 
 aggregation::Aggregate RoundAggregator::aggregate(RoundState& round, const aggregation::Updates& updates) {
   if (round.combine) return round.combine(round, updates);
+  const aggregation::Aggregator& applied = stepping_rule_ != nullptr ? *stepping_rule_ : *setup_.rule;
   aggregation::Aggregate aggregate = round.updates.aggregate(
-      *setup_.rule, updates, round.plan, memory_, [&](std::size_t update) { weigh_by_report(round.plan, update); });
+      applied, updates, round.plan, memory_, [&](std::size_t update) { weigh_by_report(round.plan, update); });
   if (aggregate.selected)
     for (const std::size_t update : *aggregate.selected) ++selected_[round.plan.miner[update]];
   return aggregate;

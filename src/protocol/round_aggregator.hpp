@@ -8,6 +8,7 @@
 #include "stakemine/protocol/population.hpp"
 #include "stakemine/protocol/round_state.hpp"
 
+#include "protocol/gossip_rule.hpp"
 #include "protocol/tree_rule.hpp"
 
 #include <cstddef>
@@ -31,6 +32,7 @@ class RoundAggregator {
     aggregation::HostileWeight hostile;
     const network::TreeNetwork* tree = nullptr;  ///< each of its parents applies the rule; null: only the coordinator
     const Workload* workload = nullptr;
+    GossipModels* gossip = nullptr;  ///< each member of a group applies the rule; may be null
   };
   explicit RoundAggregator(const Setup& setup);
 
@@ -66,7 +68,8 @@ class RoundAggregator {
   void weigh_by_report(WorkPlan& plan, std::size_t update) const;
 
   Setup setup_;
-  std::unique_ptr<TreeRule> tree_rule_;  // if there is one, it is the setup's rule
+  std::unique_ptr<aggregation::Aggregator> local_rule_;  // of a tree or of groups; it becomes the setup's rule
+  std::unique_ptr<GossipRule> stepping_rule_;            // the same, but it changes the models of the groups
   aggregation::Memory memory_;  // the rule's state between rounds
   std::vector<double> ratings_;
   std::vector<std::uint64_t> selected_;

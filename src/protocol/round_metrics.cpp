@@ -52,6 +52,7 @@ std::optional<double> MetricRow::at(std::size_t index) const {
 
 void MetricRow::serialize(Archive& archive) {
   archive(values_);
+  if (values_.size() + 1 == round_metrics().size()) values_.push_back(kAbsent);  // It was saved without "leader".
   if (values_.size() != round_metrics().size())
     throw UserError("the checkpoint has a different number of metrics for each round");
 }
@@ -88,6 +89,7 @@ void RoundTotals::add(const MetricRow& round) {
 
 void RoundTotals::serialize(Archive& archive) {
   archive(rounds.count_, totals_, accuracy_records_);
+  if (totals_.size() + 1 == round_metrics().size()) totals_.emplace_back();  // It was saved without "leader".
   if (totals_.size() != round_metrics().size()) throw UserError("the checkpoint has a different number of totals");
   fill_old_members(*this);
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/run_parts.hpp"
 
+#include "protocol/live/real_time.hpp"
+
 #include <algorithm>
 #include <numeric>
 #include <utility>
@@ -61,9 +63,11 @@ std::optional<Downtime> make_downtime(const ProtocolSetup& setup) {
   return Downtime{setup.population->size(), slashing.missed_share};
 }
 
-// Which messages of collect_updates take time. Miners that have the model know what to do, and those that exchange
-// updates directly send none to the coordinator.
-engine::Travelling travelling_messages(const ExchangeConfig& exchange) {
+// Which messages of collect_updates take time. Miners that have the model and the data know what to do, and those that
+// exchange updates directly send none to the coordinator.
+engine::Travelling travelling_messages(const ExchangeConfig& exchange, const Workload& workload) {
+  if (workload.shards_of_miners().empty())
+    return exchange.is_direct() ? engine::Travelling::requests : engine::Travelling::both;
   if (exchange.is_direct()) return engine::Travelling::none;
   return exchange.has_own_clocks() ? engine::Travelling::responses : engine::Travelling::both;
 }
@@ -83,7 +87,7 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                 .aggregation_weight_source = setup.aggregation_weight_source,
                 .draws_range_order = pays_for_quality(setup)},
                run_workload),
-      faults(setup.availability, setup.messages),
+      faults(setup.availability, setup.messages, setup.real_time == nullptr || setup.real_time->spends_time()),
       downtime(make_downtime(setup)),
       book(population.size(), downtime ? &*downtime : nullptr, setup.history),
       clocks(make_clocks(setup, faults)),
@@ -92,17 +96,19 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                 .faults = &faults,
                 .book = &book,
                 .clocks = clocks ? &*clocks : nullptr,
-                .travelling = travelling_messages(setup.exchange),
+                .travelling = travelling_messages(setup.exchange, workload),
                 .observers = &setup.work_observers,
                 .tree = setup.tree,
-                .tcp = setup.tcp}),
+                .tcp = setup.tcp,
+                .is_live = setup.real_time != nullptr}),
       aggregator({.seed = setup.seed,
                   .population = &population,
                   .rule = setup.aggregator,
                   .aggregation_weight_source = setup.aggregation_weight_source,
                   .hostile = setup.hostile,
                   .tree = setup.tree,
-                  .workload = &run_workload}),
+                  .workload = &run_workload,
+                  .gossip = gossip_models_of(run_workload)}),
       payroll(with_pay_window(setup, workload), own_stakes(population), stake_unit(population.stake)),
       speeds(make_speeds(setup)),
       presence({.population = &population,
@@ -112,10 +118,17 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                 .own_data_count_by_stake = !workload.shards_of_miners().empty() &&
                                            setup.aggregation_weight_source == aggregation::WeightSource::stake,
                 .speeds = speeds ? &*speeds : nullptr}) {
+  faults.follow(setup.tree);
+  faults.allow_for(setup.queue_times);
   if (speeds) setup.work_observers.push_back(&*speeds);
   if (setup.protocol.reputation) reputations.emplace(*setup.protocol.reputation, population);
+  if (const auto votes = setup.consensus != nullptr ? setup.consensus->vote_options() : std::nullopt;
+      votes && votes->leader)
+    leadership.emplace(*votes->leader, setup.validators->size());
   if (setup.privacy != nullptr && setup.privacy->config.clip) {
-    differential_privacy.emplace(*setup.privacy, setup.seed, setup.rounds, assigner, workload);
+    PrivacySetup privacy = *setup.privacy;
+    privacy.is_asynchronous = setup.protocol.is_asynchronous();
+    differential_privacy.emplace(privacy, setup.seed, setup.rounds, assigner, workload);
     exchange.make_releases_in(differential_privacy->releases());
   }
   // A higher rate would reveal more than the accounting says.

@@ -10,6 +10,7 @@
 
 #include "protocol/differential_privacy.hpp"
 #include "protocol/downtime.hpp"
+#include "protocol/leader/leadership.hpp"
 #include "protocol/miner_clocks.hpp"
 #include "protocol/miner_speeds.hpp"
 #include "protocol/presence.hpp"
@@ -20,6 +21,8 @@
 
 namespace stakemine::protocol {
 
+class LiveNetwork;
+
 struct RunParts {
   /// \param run_workload must outlive this.
   RunParts(const ProtocolSetup& run_setup, Workload& run_workload);
@@ -27,6 +30,7 @@ struct RunParts {
   ProtocolSetup setup;
   const Population& population;
   Workload& workload;
+  LiveNetwork* live = nullptr;  ///< carries the messages if the setup has `real_time`
   Assigner assigner;
   NodeFaults faults;
   std::optional<Downtime> downtime;  ///< absent unless downtime costs stake or pay
@@ -39,6 +43,7 @@ struct RunParts {
   Presence presence;
   std::optional<Reputations> reputations;  ///< absent unless configured
   std::optional<DifferentialPrivacy> differential_privacy;  ///< absent unless updates are clipped
+  std::optional<Leadership> leadership;                     ///< absent with one trusted coordinator
 
   /// The shards that the round has assigned, and on which the plan has no update.
   [[nodiscard]] std::uint64_t lost_shards(const WorkPlan& plan) const;

@@ -37,8 +37,10 @@ bool has_request(RoundState& round, engine::Context& context, const Step& step) 
 }  // namespace
 
 bool run_stages(RoundPipeline& stages, RoundState& round, engine::Context& context) {
-  for (; round.stage < stages.size(); ++round.stage)
+  for (; round.stage < stages.size(); ++round.stage) {
+    if (round.before_stage) round.before_stage();
     if (has_request(round, context, [&] { return stages[round.stage]->begin(round, context); })) return true;
+  }
   return false;
 }
 

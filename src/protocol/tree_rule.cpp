@@ -22,15 +22,17 @@ struct TreeRule::Level {
   std::vector<std::size_t> row;       ///< [updates] in `results`, or in the miners' updates
   std::vector<double> weight;         ///< [updates]
   std::vector<std::uint32_t> parent;  ///< [updates] who receives it
+  std::vector<std::uint32_t> sender;  ///< [updates] a miner, or an aggregator
 
-  void add(std::size_t its_row, double its_weight, std::uint32_t its_parent) {
+  void add(std::size_t its_row, double its_weight, std::uint32_t its_sender, std::uint32_t its_parent) {
+    sender.push_back(its_sender);
     row.push_back(its_row);
     weight.push_back(its_weight);
     parent.push_back(its_parent);
   }
 };
 
-aggregation::Aggregate TreeRule::combine(const Checked& updates, const Level& level,
+aggregation::Aggregate TreeRule::combine(LocalRules& parents, const Checked& updates, const Level& level,
                                          std::span<const std::size_t> inputs) const {
   Matrix rows{inputs.size(), updates.rows.columns()};
   std::vector<double> weights;
@@ -41,20 +43,16 @@ aggregation::Aggregate TreeRule::combine(const Checked& updates, const Level& le
     for (const std::size_t input : inputs) {
       std::ranges::copy(matrix.row(level.row[input]), rows.row(weights.size()).begin());
       weights.push_back(level.weight[input]);
-      if (is_lowest) senders.push_back(updates.senders[level.row[input]]);
+      if (is_lowest || setup_.rule->has_memory()) senders.push_back(level.sender[input]);
     }
   });
   const std::uint32_t parent = level.parent[inputs.front()];
   aggregation::Aggregate combined =
-      setup_.rule->try_aggregate({.rows = rows.view(),
-                                  .weights = weights,
-                                  .hostile = {.share = updates.hostile.share},
-                                  .senders = senders,
-                                  .round = updates.round,
-                                  .random = KeyedRandom{setup_.seed, Purpose::bucketing, parent, updates.round},
-                                  .runner = updates.runner,
-                                  .diagnostics = updates.diagnostics,
-                                  .parameters = updates.parameters});
+      parents.apply(parent, {.rows = rows.view(),
+                             .weights = weights,
+                             .senders = senders,
+                             .random = KeyedRandom{setup_.seed, Purpose::bucketing, parent, updates.round},
+                             .parameters = updates.parameters});
   if (inputs.size() == 1) {
     if (combined.refused()) combined.result = std::move(rows.data);
     combined.refusal.clear();
@@ -65,12 +63,13 @@ aggregation::Aggregate TreeRule::combine(const Checked& updates, const Level& le
   return combined;
 }
 
-void TreeRule::do_aggregate(const Checked& updates, aggregation::Memory&, aggregation::Aggregate& out) const {
+void TreeRule::do_aggregate(const Checked& updates, aggregation::Memory& memory, aggregation::Aggregate& out) const {
   STAKEMINE_ASSERT(updates.senders.size() == updates.weights.size(), "the senders determine the parents");
   const network::TreeNetwork& tree = *setup_.tree;
+  LocalRules parents{*setup_.rule, updates, memory};
   Level level;
   for (const std::size_t row : updates.live)
-    level.add(row, updates.weights[row], tree.parent_of_miner(updates.senders[row]));
+    level.add(row, updates.weights[row], updates.senders[row], tree.parent_of_miner(updates.senders[row]));
   // For each miner's update: the update of the current level that contains it, and the share of it that is left.
   std::vector<std::size_t> part_of(updates.live.size());
   std::iota(part_of.begin(), part_of.end(), std::size_t{0});
@@ -86,7 +85,7 @@ void TreeRule::do_aggregate(const Checked& updates, aggregation::Memory&, aggreg
     const auto apply = [&](std::span<const std::size_t> inputs) {
       if (out.refused()) return;
       interruption_point();
-      const aggregation::Aggregate combined = combine(updates, level, inputs);
+      const aggregation::Aggregate combined = combine(parents, updates, level, inputs);
       out.refusal = combined.refusal;
       knows_shares = knows_shares && !combined.used_shares.empty();
       std::vector<double> weights;
@@ -96,7 +95,7 @@ void TreeRule::do_aggregate(const Checked& updates, aggregation::Memory&, aggreg
         weights.push_back(level.weight[input]);
       }
       next.results.data.insert(next.results.data.end(), combined.result.begin(), combined.result.end());
-      next.add(next.results.rows++, tree_sum(weights),
+      next.add(next.results.rows++, tree_sum(weights), level.parent[inputs.front()],
                remaining > 0 ? tree.parent_of(level.parent[inputs.front()]) : 0);
     };
     for_each_group(
@@ -108,6 +107,7 @@ void TreeRule::do_aggregate(const Checked& updates, aggregation::Memory&, aggreg
     }
     level = std::move(next);
   }
+  memory = parents.pack();
   out.result = std::move(level.results.data);
   if (knows_shares) out.used_shares = std::move(used);
 }

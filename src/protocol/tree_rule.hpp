@@ -4,6 +4,8 @@
 
 #include "stakemine/aggregation/aggregator.hpp"
 
+#include "protocol/local_rules.hpp"
+
 #include <cstdint>
 
 namespace stakemine::network {
@@ -19,7 +21,7 @@ namespace stakemine::protocol {
 class TreeRule final : public aggregation::Aggregator {
  public:
   struct Setup {
-    const aggregation::Aggregator* rule = nullptr;  ///< without memory; must outlive this
+    const aggregation::Aggregator* rule = nullptr;  ///< must outlive this
     const network::TreeNetwork* tree = nullptr;     ///< the same
     std::uint64_t seed = 0;
   };
@@ -29,7 +31,7 @@ class TreeRule final : public aggregation::Aggregator {
   struct Level;
   void do_aggregate(const Checked& updates, aggregation::Memory& memory, aggregation::Aggregate& out) const override;
   /// Applies the rule to some of a level's updates. \param inputs indices of these.
-  [[nodiscard]] aggregation::Aggregate combine(const Checked& updates, const Level& level,
+  [[nodiscard]] aggregation::Aggregate combine(LocalRules& parents, const Checked& updates, const Level& level,
                                                std::span<const std::size_t> inputs) const;
 
   Setup setup_;

@@ -31,6 +31,7 @@ void UpdateStore::resize(std::size_t count) {
 }
 
 void UpdateStore::compute(std::size_t update, MinerIndex miner, ShardRange shards) {
+  if (update < delivered_.size() && delivered_[update] != 0) return;
   if (!unshared_.empty()) unshared_[update] = 1;
   if (!is_own(miner)) return;
   if (!pending_.empty()) {
@@ -45,7 +46,14 @@ void UpdateStore::set(std::size_t update, std::span<const double> values) {
   if (!unshared_.empty()) unshared_[update] = 1;
 }
 
+void UpdateStore::deliver(std::size_t update, std::span<const double> values) {
+  set(update, values);
+  delivered_.resize(updates_.rows);
+  delivered_[update] = 1;
+}
+
 void UpdateStore::complete(const WorkPlan& plan) {
+  delivered_.clear();
   if (!is_stored()) return;
   std::vector<std::vector<std::size_t>> of_miners;  // the pending updates of each miner that has some
   for_each_group(

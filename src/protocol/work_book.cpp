@@ -70,6 +70,14 @@ void WorkBook::screen(const RoundState& round) {
       record.outcome = WorkOutcome::rejected;
 }
 
+void WorkBook::lose_round(RoundState& round) {
+  screen(round);
+  of_round_[WorkOutcome::lost] += std::exchange(of_round_[WorkOutcome::counted], 0U);
+  std::ranges::fill(round.accepted_work, 0U);
+  for (AssignmentRecord& record : records_)
+    if (record.outcome == WorkOutcome::counted) record.outcome = WorkOutcome::lost;
+}
+
 void WorkBook::close(Round round) {
   for (std::size_t i = 0; i < of_run_.shards.size(); ++i) of_run_.shards[i] += std::exchange(of_round_.shards[i], 0U);
   if (history_ != nullptr) history_->assignments_ended(round, records_);

@@ -52,6 +52,8 @@ class WorkBook {
   [[nodiscard]] bool is_excused(MinerIndex miner) const { return !excused_.empty() && excused_[miner] != 0; }
   /// Rejects the work of the miners whose updates the aggregation has refused.
   void screen(const RoundState& round);
+  /// Turns all counted work of a void round into lost work.
+  void lose_round(RoundState& round);
   /// Makes the entries final.
   void close(Round round);
 

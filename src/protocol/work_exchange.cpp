@@ -8,6 +8,7 @@
 #include "stakemine/protocol/run_outcome.hpp"
 
 #include "network/carried_bytes.hpp"
+#include "protocol/result_merger.hpp"
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>
@@ -39,34 +40,6 @@ std::uint64_t copies_in(const Assignments& assignments, const engine::Responses&
   return copies;
 }
 
-// The coordinator has counted messages between itself and the miners. Those of the tree's hops replace them.
-void count_hops(const network::TreeTraffic& traffic, MetricRow& metrics) {
-  metrics.set(kMessages, traffic.messages);
-  metrics.set(kBytes, traffic.bytes);
-  metrics.set(kLateMessages, traffic.cancelled);
-}
-
-// A miner answers only for the hop to its own aggregator. \param passed_on when that sent the assignment.
-AssignmentRecord judge_in_tree(const NodeFaults& faults, Wait wait, const network::TreePassage& passage,
-                               VirtualTime passed_on) {
-  using Fate = network::TreePassage::Fate;
-  const VirtualTime sent = wait.sent;
-  const bool is_own_hop = passage.fate == Fate::missed || passage.fate == Fate::not_needed;
-  if (passed_on <= passage.stopped) {
-    wait.sent = passed_on;
-    wait.ended = std::min(wait.ended, passage.stopped);
-  } else {
-    wait.times = {};
-  }
-  wait.otherwise = passage.fate == Fate::not_needed ? WorkOutcome::not_needed : WorkOutcome::late;
-  AssignmentRecord record = faults.judge(wait);
-  record.sent = sent;
-  if (is_own_hop || (record.outcome == WorkOutcome::down && !passage.was_taken)) return record;
-  record.outcome = passage.fate == Fate::failed ? WorkOutcome::lost : WorkOutcome::late;
-  record.is_missed = false;
-  return record;
-}
-
 }  // namespace
 
 WorkExchange::WorkExchange(const Setup& setup)
@@ -88,12 +61,10 @@ Request WorkExchange::request(RoundState& round, Reason reason, const Request& w
   reason_ = reason;
   sent_at_ = now;
   ++round.record.requests;
-  response_bytes_.assign(assignments.first_updates.empty() ? 1 : assignments.size(), 0);
-  for (std::size_t i = 0; i < response_bytes_.size(); ++i)
-    response_bytes_[i] =
-        (assignments.end_of(i) - assignments.first_update_of(i)) * setup_.workload->update_message_bytes();
+  response_bytes_ = expect_responses(*setup_.workload, round.plan, assignments);
   if (holders_) holders_->send_changes(*setup_.workload, round.plan, assignments);
   if (!engine::requests_travel(setup_.travelling)) std::ranges::fill(assignments.bytes, 0U);
+  if (engine::requests_travel(setup_.travelling) && setup_.clocks != nullptr) leave_out_model(round);
   if (!observers_.empty()) {
     assignments.began.assign(assignments.size(), kNever);
     assignments.done.assign(assignments.size(), kNever);
@@ -104,24 +75,39 @@ Request WorkExchange::request(RoundState& round, Reason reason, const Request& w
   request_.response_bytes = response_bytes_;
   request_.tag = next_tag();
   request_.travelling = setup_.travelling;
-  if (setup_.tree != nullptr) {
-    // A tree applies the quorum itself. A number here lets the request end without all responses.
-    request_.required = assignments.size();
-    begin_round_of_tree();
-  }
+  request_.asks_for_updates = true;
+  if (setup_.is_live && !request_.may_end_early()) request_.required = assignments.size();
+  if (setup_.tree != nullptr) begin_round_of_tree(assignments);
   work_.assign(request_.may_end_early() || holders_ || setup_.book->keeps_history() ? assignments.size() : 0, {});
+  if (setup_.faults->leader_may_fail()) work_.resize(assignments.size());
   return request_;
 }
 
-void WorkExchange::begin_round_of_tree() const {
+void WorkExchange::leave_out_model(RoundState& round) const {
+  Assignments& assignments = round.assignments;
+  const std::uint64_t model_bytes = setup_.workload->assignment_bytes({});
+  for (std::size_t i = 0; i < assignments.size(); ++i) {
+    const bool has_model = round.number == 1 || setup_.clocks->has_kept_up(miner_of(assignments.actor[i]));
+    assignments.bytes[i] -= (assignments.end_of(i) - assignments.first_update_of(i) - (has_model ? 0 : 1)) * model_bytes;
+  }
+}
+
+void WorkExchange::begin_round_of_tree(const Assignments& assignments) {
   const Workload& workload = *setup_.workload;
   const std::uint64_t whole_bytes = workload.assignment_bytes({});
-  setup_.tree->begin_round({.model_bytes = workload.model_change_bytes().value_or(whole_bytes),
-                            .result_bytes = workload.uncompressed_update_bytes(),
-                            .request = request_.tag,
-                            .whole_model_bytes = whole_bytes,
-                            .lacks_model = holders_ ? holders_->lacks_model() : std::span<const std::uint8_t>{},
-                            .tie_seed = request_.tie_seed});
+  network::TreeRound sizes{.model_bytes = workload.model_change_bytes().value_or(whole_bytes),
+                           .result_bytes = workload.uncompressed_update_bytes(),
+                           .request = request_.tag,
+                           .whole_model_bytes = whole_bytes,
+                           .tie_seed = request_.tie_seed,
+                           .required = request_.required > 0 ? request_.required : assignments.size()};
+  if (holders_ && reason_ == Reason::round) sizes.lacks_model = holders_->lacks_model();
+  if (assignments.updates_each > 1 || !assignments.first_updates.empty())
+    for (std::size_t i = 0; i < assignments.size(); ++i)
+      sizes.models.push_back(static_cast<std::uint32_t>(assignments.end_of(i) - assignments.first_update_of(i)));
+  setup_.tree->begin_round(sizes);
+  // Aggregators that combine apply the quorum themselves. Any number lets the request end without all responses.
+  if (request_.required == 0 || !setup_.tree->relays_updates()) request_.required = assignments.size();
 }
 
 Effort WorkExchange::effort_of(const AssignedWork& work, Round round) const {
@@ -159,9 +145,10 @@ AssignedWork WorkExchange::work_of(const RoundState& round, std::size_t assignme
   const Effort effort = effort_of(assigned, round.number);
   const Duration takes = duration_from_seconds(effort.compute_s);
   const WorkTimes times =
-      setup_.clocks != nullptr
+      setup_.clocks != nullptr && !engine::requests_travel(setup_.travelling)
           ? setup_.clocks->work({.miner = miner, .round = round.number, .count = assigned.steps, .takes = takes}, now)
-          : setup_.faults->work(miner, setup_.tree != nullptr ? setup_.tree->sent_to(miner) : sent_at_, now, takes);
+          : setup_.faults->work(miner, sent_at_, now, takes);
+  if (setup_.clocks != nullptr && engine::requests_travel(setup_.travelling)) setup_.clocks->set(miner, times.done);
   if (!assignments.began.empty()) assignments.began[assignment] = now;
   if (!work_.empty()) work_[assignment] = {times, effort};
   if (times.done == kNever) return std::nullopt;
@@ -169,6 +156,7 @@ AssignedWork WorkExchange::work_of(const RoundState& round, std::size_t assignme
   if (departure == kNever) return std::nullopt;
   if (!assignments.done.empty()) assignments.done[assignment] = departure;
   if (work_.empty()) setup_.book->count_effort(miner, effort, 1);
+  if (releases_ != nullptr && setup_.is_live) releases_->make_update(miner);
   if (!request_.may_end_early()) compute(round, assignment);
   return departure - now;
 }
@@ -188,7 +176,7 @@ VirtualTime WorkExchange::early_departure(MinerIndex miner, VirtualTime done) co
 void WorkExchange::compute(RoundState& round, std::size_t assignment) const {
   const std::size_t end = round.assignments.end_of(assignment);
   for (std::size_t update = round.assignments.first_update_of(assignment); update < end; ++update) {
-    if (releases_ != nullptr) releases_->make_update(round.plan.miner[update]);
+    if (releases_ != nullptr && !setup_.is_live) releases_->make_update(round.plan.miner[update]);
     round.updates.compute(update, round.plan.miner[update], round.plan.shards[update]);
   }
 }
@@ -208,17 +196,14 @@ void WorkExchange::enter_assignment(RoundState& round, std::size_t assignment, W
   Work& work = work_[assignment];
   wait.node = miner_of(assignments.actor[assignment]);
   wait.times = work.times;
+  if (setup_.is_live) wait.times.done = assignments.really_done[assignment];
   wait.arrived = responses.arrivals[assignment];
-  AssignmentRecord record;
+  AssignmentRecord record = setup_.faults->judge(wait);
   double received_share = 0;  // of an assignment whose work has not begun
-  if (setup_.tree != nullptr && wait.arrived == kNever) {
-    const network::TreePassage passage = setup_.tree->passage_of(wait.node, assignment);
-    record = judge_in_tree(*setup_.faults, wait, passage, setup_.tree->sent_to(wait.node));
-    received_share = passage.received_share;
-  } else {
-    record = setup_.faults->judge(wait);
-    if (holders_ && assignment < responses.cut.message_ends.size())
-      received_share = network::carried_share(wait.sent, responses.cut.message_ends[assignment], wait.ended);
+  if (holders_ && setup_.tree != nullptr) {
+    received_share = setup_.tree->passage_of(wait.node).received_share;
+  } else if (holders_ && assignment < responses.cut.message_ends.size()) {
+    received_share = network::carried_share(wait.sent, responses.cut.message_ends[assignment], wait.ended);
   }
   work.times.done = record.done;
   setup_.book->count_effort(wait.node, work.effort, setup_.faults->share_done(record, work.effort.compute_s));
@@ -248,7 +233,6 @@ void WorkExchange::on_responses(RoundState& round, const engine::Responses& resp
   MetricRow& metrics = round.record.metrics;
   metrics.add(kResults, reason_ == Reason::verification ? copies_in(round.assignments, responses) : responses.count);
   metrics.add(kLateMessages, responses.cancelled);
-  if (setup_.tree != nullptr) count_hops(setup_.tree->round_traffic(), metrics);
   if (responses.count > 0) record_last_response(round, responses);
   record_waiting_time(metrics, responses, now);
   for (WorkObserver* observer : observers_)
@@ -266,7 +250,7 @@ void WorkExchange::deliver_releases(const RoundState& round, const engine::Respo
   for (std::size_t assignment = 0; assignment < responses.arrivals.size(); ++assignment) {
     const MinerIndex miner = miner_of(round.assignments.actor[assignment]);
     if (responses.arrivals[assignment] != kNever || (setup_.tree != nullptr && work_[assignment].times.done != kNever &&
-                                                     setup_.tree->passage_of(miner, assignment).was_taken))
+                                                     setup_.tree->passage_of(miner).was_taken))
       releases_->deliver_update(miner);
   }
 }

@@ -40,6 +40,7 @@ class WorkExchange {
     const WorkObservers* observers = nullptr;
     network::TreeNetwork* tree = nullptr;  ///< null: messages travel between the coordinator and each miner
     network::TcpConnections tcp{};
+    bool is_live = false;  ///< miners compute in errands of their own (live/live_request.hpp)
   };
   /// The setup's parts must outlive this.
   explicit WorkExchange(const Setup& setup);
@@ -71,6 +72,10 @@ class WorkExchange {
   /// Returns the tag for a new request or asynchronous assignment.
   [[nodiscard]] std::uint64_t next_tag() { return ++tag_; }
   [[nodiscard]] std::uint64_t last_tag() const { return tag_; }
+  /// Null if all miners get the whole model.
+  [[nodiscard]] ModelHolders* holders() { return holders_ ? &*holders_ : nullptr; }
+  /// Those of this round.
+  [[nodiscard]] const WorkObservers& observers() const { return observers_; }
 
   void serialize(Archive& archive) {
     archive(tag_, shards_assigned_, work_flops_);
@@ -82,7 +87,9 @@ class WorkExchange {
   /// The total work of an assignment, and the share of it that the miner does.
   [[nodiscard]] AssignedWork work_of(const RoundState& round, std::size_t assignment) const;
   [[nodiscard]] VirtualTime early_departure(MinerIndex miner, VirtualTime done) const;
-  void begin_round_of_tree() const;
+  void begin_round_of_tree(const Assignments& assignments);
+  /// Miners that exchange their updates need the model only if they have missed the last exchange.
+  void leave_out_model(RoundState& round) const;
   void compute(RoundState& round, std::size_t assignment) const;
   void compute_finished(RoundState& round, engine::Context& context) const;
   void enter_assignment(RoundState& round, std::size_t assignment, Wait wait, const engine::Responses& responses);

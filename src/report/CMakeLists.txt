@@ -129,6 +129,11 @@ stakemine_module(NAME report
     job/conclusions.cpp
     job/old_conclusions.cpp
     job/stored_base.cpp
+    store/exported_files.cpp
+    job/python_sweep.cpp
+    answer/run_own_work.cpp
+    answer/run_leaders.cpp
+    answer/run_coordinator.cpp answer/scale_coordinator.cpp
   DEPENDS core config engine experiment statistics study game stress
   PRIVATE_LIBRARIES fmt::fmt)
 target_include_directories(stakemine_report PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)

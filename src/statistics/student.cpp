@@ -66,6 +66,18 @@ std::optional<Interval> student_interval(std::span<const double> sample, const I
   return Interval{std::max(range.low, interval->low), std::min(range.high, interval->high)};
 }
 
+std::optional<Interval> widened_bootstrap_interval(std::span<const double> sample, const BootstrapKey& key,
+                                                   const std::optional<Interval>& range) {
+  const std::optional<Interval> plain = bootstrap_interval(sample, key);
+  if (!plain || plain->low == plain->high) return plain;
+  const auto count = static_cast<double>(sample.size());
+  const double factor = std::sqrt(count / (count - 1)) * student_quantile(sample.size() - 1) / kNormalQuantile;
+  const double middle = mean(sample);
+  const Interval wide{middle + factor * (plain->low - middle), middle + factor * (plain->high - middle)};
+  if (!range || !range->contains(middle)) return wide;
+  return Interval{std::max(range->low, wide.low), std::min(range->high, wide.high)};
+}
+
 Interval auc_interval(double auc, double rare_rows, double other_rows) {
   STAKEMINE_ASSERT(rare_rows >= 1 && other_rows >= 1);
   const auto is_plausible = [&](double area) {

@@ -5,6 +5,8 @@ stakemine_module(NAME stress
           load/all_to_all.cpp load/questions.cpp load/scatter_gather.cpp load/timers.cpp load/volley_loads.cpp
           checker/blame.cpp checker/books.cpp checker/capacity.cpp checker/causes.cpp checker/checked_run.cpp
           checker/outage_table.cpp checker/outages.cpp checker/round_checker.cpp checker/shards.cpp checker/waits.cpp
-          checked_history.cpp
+          checked_history.cpp network_trials.cpp recording_text.cpp
+          own/division_check.cpp own/race_check.cpp own/work_checks.cpp
+          checker/chunks.cpp checker/message_time.cpp
   DEPENDS core config engine network tasks experiment
   PRIVATE_LIBRARIES fmt::fmt)

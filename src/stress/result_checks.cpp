@@ -29,7 +29,7 @@ void compare_networks(const experiment::RunResult& real, const experiment::RunRe
   same("the rewards of the miners", real.miners.reward == simulated.miners.reward);
   verdicts.expect(
       Invariant::shards_counted_once,
-      real.miners.shards == simulated.miners.shards && sum_of(real.miners.shards) == real.summary.work_total, [&] {
+      real.miners.shards == simulated.miners.shards && real.summary.work_total == simulated.summary.work_total, [&] {
         return fmt::format("{} shards were assigned, but the miners received {}", real.summary.work_total,
                            sum_of(real.miners.shards));
       });

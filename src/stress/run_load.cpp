@@ -121,6 +121,7 @@ StressCell run_load(const StressConfig& config, const StressOptions& options) {
 
   StressCell cell;
   cell.nodes = config.actors;
+  cell.asked_messages = config.messages;
   const UsageMeter meter;
   const Watchdog watchdog{options, load_run->verdicts(), [&] { return load_run->latencies().count(); }};
   const engine::RuntimeOptions runtime = runtime_of(config, watchdog.stop());

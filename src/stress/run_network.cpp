@@ -5,8 +5,8 @@
 
 #include "stress/checked_history.hpp"
 #include "stress/delivery_record.hpp"
+#include "stress/network_trials.hpp"
 #include "stress/random_faults.hpp"
-#include "stress/result_checks.hpp"
 #include "stress/usage.hpp"
 #include "stress/watchdog.hpp"
 #include "stress/without_simulated_time.hpp"
@@ -23,20 +23,33 @@ namespace {
 
 using SteadyClock = std::chrono::steady_clock;
 
-// Measures the durations of rounds. The watchdog uses their number as progress.
+// Counts the messages of rounds, and measures their durations, which do not include loading the data.
 class RoundClock final : public protocol::RoundObserver {
  public:
-  void round_finished(const protocol::RoundRecord&) override {
-    const auto now = SteadyClock::now();
-    latencies_.record(0, Duration{now - last_}.count());
-    last_ = now;
+  void round_finished(const protocol::RoundRecord& round) override {
+    const double duration_s = round["duration_s"].value_or(0);
+    latencies_.record(0, duration_from_seconds(duration_s).count());
+    total_s_ += duration_s;
+    messages_ += static_cast<std::uint64_t>(round["messages"].value_or(0));
   }
-  void begin_run() { last_ = SteadyClock::now(); }
-  [[nodiscard]] const LatencyRecorder& latencies() const { return latencies_; }
+  [[nodiscard]] std::uint64_t messages() const { return messages_; }
+  void report(StressCell& cell) const {
+    if (total_s_ > 0) cell.messages_a_second = static_cast<double>(messages_) / total_s_;
+    const Histogram measured = latencies_.sum();
+    cell.latencies = measured.count();
+    const double interval_s = total_s_ / static_cast<double>(std::max<std::uint64_t>(1, measured.count()));
+    const Histogram corrected = measured.corrected(std::max<std::int64_t>(1, duration_from_seconds(interval_s).count()));
+    for (std::size_t i = 0; i < kQuantiles.size(); ++i) {
+      cell.latency_s[i] = 1e-9 * static_cast<double>(measured.quantile_ns(kQuantiles[i]));
+      cell.corrected_s[i] = 1e-9 * static_cast<double>(corrected.quantile_ns(kQuantiles[i]));
+    }
+    cell.longest_wait_s = 1e-9 * static_cast<double>(latencies_.longest_ns());
+  }
 
  private:
   LatencyRecorder latencies_{1};
-  SteadyClock::time_point last_ = SteadyClock::now();
+  double total_s_ = 0;
+  std::atomic<std::uint64_t> messages_{0};
 };
 
 // Enough rounds for all combinations of faults. The run under the wall clock may have many more.
@@ -45,7 +58,8 @@ constexpr std::uint64_t kMostFaultyRounds = 100;
 // The updates of an asynchronous round may have been assigned in earlier ones, and secure aggregation has several
 // phases.
 bool has_one_exchange_per_round(const experiment::ExperimentConfig& config) {
-  return !config.protocol.is_asynchronous() && !(config.privacy && config.privacy->secure_aggregation);
+  return !config.protocol.is_asynchronous() && !config.protocol.dispatch &&
+         !(config.privacy && config.privacy->secure_aggregation);
 }
 
 // Runs the first rounds in virtual time, with the faults of the config, and tests them against the laws of a round.
@@ -86,6 +100,12 @@ void check_under_faults(experiment::ExperimentConfig config, double longest_roun
   });
 }
 
+// A run in virtual time can break an invariant, but does not show that one holds on threads.
+void add_violations(const Verdicts& simulated, Verdicts& verdicts) {
+  for (const Outcome& outcome : simulated.outcomes())
+    for (const std::string& example : outcome.examples) verdicts.broken(outcome.invariant, "in virtual time: " + example);
+}
+
 }  // namespace
 
 StressCell run_network(const NetworkStress& network, const StressOptions& options) {
@@ -93,55 +113,45 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   whole.report.attack_baselines = false;
   whole.report.fault_baselines = false;
   whole.report.privacy_costs = false;
+  whole.report.split_pairs = 0;
   whole.stop_when.reset();  // Runs under both clocks must have the same rounds.
-  experiment::ExperimentConfig config = without_simulated_time(whole);
-  config.runtime.clock = experiment::Clock::simulated;
-  const experiment::RunResult simulated = experiment::simulate(config, {.stop = options.stop});
-  config.runtime.clock = experiment::Clock::wall;
-
-  Verdicts verdicts;
-  check_first_rounds(whole, {.stop = options.stop}, verdicts);
-  RoundClock clock, faulty_rounds;
-  double longest_round_s = 0;
-  for (const protocol::RoundRecord& round : simulated.rounds)
-    longest_round_s = std::max(longest_round_s, round["duration_s"].value_or(0));
+  Verdicts verdicts, of_simulations;
+  NetworkTrials trials{without_simulated_time(whole), options, verdicts};
   StressCell cell;
-  cell.nodes = config.miner_count();
+  cell.nodes = whole.miner_count();
+  cell.threads = network.replay.empty() ? engine::worker_count(whole.runtime.threads) : 1;
   cell.left_out = left_out_of(network.config);
+  cell.asked_messages = network.messages;
+  if (!cell.left_out.empty()) check_first_rounds(whole, {.stop = options.stop, .data = &trials.data()}, of_simulations);
+
+  RoundClock measured, others, simulated;
+  const auto messages = [&] { return measured.messages() + others.messages(); };
   const UsageMeter meter;
-  const Watchdog watchdog{options, verdicts,
-                          [&] { return clock.latencies().count() + faulty_rounds.latencies().count(); }};
+  StressOptions patient = options;  // A round may take as long as the whole simulation did.
+  patient.patience += duration_from_seconds(4 * trials.simulated().summary.wall_time_s);
+  const Watchdog watchdog{patient, verdicts, messages, [&, seen = std::uint64_t{0}]() mutable {
+                            return trials.is_alive() || std::exchange(seen, simulated.messages()) != simulated.messages();
+                          }};
   const auto began = SteadyClock::now();
-  std::uint64_t repetitions = 0;
   const double until_s = network.duration_s.value_or(network.messages ? 1e9 : kUsualDurationS);
-  do {
-    clock.begin_run();
-    const experiment::RunResult real =
-        experiment::simulate(config, {.stop = watchdog.stop(), .observers = {&clock}, .chaos = options.chaos});
-    cell.threads = real.summary.threads;
-    cell.messages += real.summary.messages;
+  if (!network.replay.empty()) trials.replay(network.replay, {.stop = watchdog.stop()}, cell);
+  for (std::uint64_t run = 0; network.replay.empty() && verdicts.clean() && !watchdog.stop().stop_requested(); ++run) {
+    const RunVariation variation = trials.variation(run);
+    const bool is_measured = trials.is_measured(variation);
+    trials.run(variation, {.stop = watchdog.stop(), .observers = {is_measured ? &measured : &others}, .chaos = options.chaos},
+               std::max(until_s, kUsualDurationS), cell);
+    if (variation.fault_seed)
+      check_under_faults(whole, trials.longest_round_s(), *variation.fault_seed,
+                         {.stop = watchdog.stop(), .observers = {&simulated}, .data = &trials.data()}, of_simulations);
+    cell.messages = messages();
     cell.elapsed_s = std::chrono::duration<double>(SteadyClock::now() - began).count();
-    if (watchdog.stop().stop_requested() || simulated.summary.interrupted) {
-      cell.interrupted = !watchdog.stuck();
-      break;
-    }
-    verdicts.checked(Invariant::quiescent);
-    compare_networks(real, simulated, verdicts);
-    if (options.chaos)
-      check_under_faults(whole, longest_round_s, options.chaos->seed + repetitions++,
-                         {.stop = watchdog.stop(), .observers = {&faulty_rounds}}, verdicts);
-  } while (cell.elapsed_s < until_s && cell.messages < network.messages.value_or(~std::uint64_t{0}));
-  meter.report(cell);
-  cell.messages_a_second = static_cast<double>(cell.messages) / cell.elapsed_s;
-  const Histogram measured = clock.latencies().sum();
-  cell.latencies = measured.count();
-  const double interval_s = cell.elapsed_s / static_cast<double>(std::max<std::uint64_t>(1, measured.count()));
-  const Histogram corrected = measured.corrected(std::max<std::int64_t>(1, duration_from_seconds(interval_s).count()));
-  for (std::size_t i = 0; i < kQuantiles.size(); ++i) {
-    cell.latency_s[i] = 1e-9 * static_cast<double>(measured.quantile_ns(kQuantiles[i]));
-    cell.corrected_s[i] = 1e-9 * static_cast<double>(corrected.quantile_ns(kQuantiles[i]));
+    // The measured run is the last one of all kinds.
+    if (is_measured && (cell.elapsed_s >= until_s || cell.messages >= network.messages.value_or(UINT64_MAX))) break;
   }
-  cell.longest_wait_s = 1e-9 * static_cast<double>(clock.latencies().longest_ns());
+  cell.interrupted = watchdog.stop().stop_requested() && !watchdog.stuck();
+  meter.report(cell);
+  measured.report(cell);
+  add_violations(of_simulations, verdicts);
   cell.outcomes = verdicts.outcomes();
   return cell;
 }

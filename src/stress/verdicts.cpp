@@ -9,11 +9,14 @@ constexpr std::size_t kMostExamples = 3;
 }  // namespace
 
 std::string_view invariant_name(Invariant invariant) {
+  if (invariant == Invariant::work_repeats) return "your compute repeats";
+  if (invariant == Invariant::work_divides) return "your merge equals one compute";
+  if (invariant == Invariant::work_returns) return "your code throws nothing";
   static constexpr std::array<std::string_view, kInvariants> kNames{
       "no message lost",     "no message duplicated", "no message invented", "no message torn",
       "messages in order",   "one message at a time", "mailbox bounds held", "books agree",
       "shards counted once", "timers exactly once",   "stake conserved",     "quiescence reached",
-      "wall equals virtual"};
+      "wall equals virtual", "threads equal replay",  "laws of a round"};
   return kNames[static_cast<std::size_t>(invariant)];
 }
 

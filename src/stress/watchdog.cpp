@@ -14,10 +14,12 @@ constexpr Duration kCheckInterval = std::chrono::milliseconds{100};
 
 }  // namespace
 
-Watchdog::Watchdog(const StressOptions& options, Verdicts& verdicts, std::function<std::uint64_t()> count)
+Watchdog::Watchdog(const StressOptions& options, Verdicts& verdicts, std::function<std::uint64_t()> count,
+                   std::function<bool()> is_alive)
     : options_(options),
       verdicts_(verdicts),
       count_(std::move(count)),
+      is_alive_(std::move(is_alive)),
       forward_(options.stop, [this] { source_.request_stop(); }),
       ticker_(kCheckInterval, [this] { check(); }) {}
 
@@ -25,7 +27,8 @@ void Watchdog::check() {
   const std::uint64_t count = count_();
   ++checks_;
   if (options_.tick) options_.tick(count, seconds(kCheckInterval) * static_cast<double>(checks_));
-  checks_without_progress_ = count == last_count_ ? checks_without_progress_ + 1 : 0;
+  const bool is_alive = is_alive_ && is_alive_();
+  checks_without_progress_ = count == last_count_ && !is_alive ? checks_without_progress_ + 1 : 0;
   last_count_ = count;
   const auto patience = static_cast<std::uint64_t>(options_.patience / kCheckInterval);
   if (checks_without_progress_ == patience) {

@@ -15,7 +15,9 @@ namespace stakemine::stress {
 class Watchdog {
  public:
   /// \param count returns the progress of the run, such as a number of messages; called on the watchdog's thread.
-  Watchdog(const StressOptions& options, Verdicts& verdicts, std::function<std::uint64_t()> count);
+  /// \param is_alive says on that thread whether the run goes on although the count stands still; may be null.
+  Watchdog(const StressOptions& options, Verdicts& verdicts, std::function<std::uint64_t()> count,
+           std::function<bool()> is_alive = {});
 
   /// A stop is requested if the caller's token requests it or if the run makes no progress.
   [[nodiscard]] std::stop_token stop() const { return source_.get_token(); }
@@ -27,6 +29,7 @@ class Watchdog {
   const StressOptions& options_;
   Verdicts& verdicts_;
   std::function<std::uint64_t()> count_;
+  std::function<bool()> is_alive_;
   std::stop_source source_;
   std::stop_callback<std::function<void()>> forward_;
   std::atomic<bool> stuck_{false};

@@ -12,20 +12,6 @@
 namespace stakemine::stress {
 namespace {
 
-void remove_votes(experiment::ExperimentConfig& config) {
-  if (!config.consensus || !config.consensus.make()->vote_options()) return;
-  const auto* const yuma = config.consensus.options_as<consensus::YumaRule::Options>();
-  if (yuma == nullptr) {  // the validators do nothing but vote
-    config.consensus = {};
-    config.validators.clear();
-    return;
-  }
-  auto only_ratings = std::make_shared<consensus::YumaRule::Options>(*yuma);
-  only_ratings->quorum.reset();
-  const auto& rules = consensus::ConsensusRule::family();
-  config.consensus = {rules.members().at(rules.index_of(config.consensus.name())), std::move(only_ratings)};
-}
-
 // Adds the fields of `before` that differ in `after`, which may be null. A choice is named by its type.
 void add_differences(const config::Value& before, const config::Value* after, const std::string& pointer,
                      std::vector<std::string>& names) {
@@ -41,20 +27,20 @@ void add_differences(const config::Value& before, const config::Value* after, co
       add_differences(value, after->find(key), pointer + "/" + key, names);
     return;
   }
-  std::string name = type_of(before).empty() ? pointer.substr(pointer.rfind('/') + 1) : type_of(before);
+  const bool is_value = type_of(before).empty() || (before.is_string() && !is_section);
+  std::string name = is_value ? pointer.substr(pointer.rfind('/') + 1) : type_of(before);
   std::ranges::replace(name, '_', ' ');
-  names.push_back(fmt::format("the {}{} ({})", name, before.is_string() ? " mode" : "", pointer));
+  names.push_back(fmt::format("the {} ({})", name, pointer));
 }
 
 }  // namespace
 
 experiment::ExperimentConfig without_simulated_time(experiment::ExperimentConfig config) {
-  config.faults = {};
-  config.protocol = {};
+  std::erase_if(config.faults.churn, [](const network::ChurnConfig& churn) { return churn.aggregators.has_value(); });
+  if (config.protocol.message_time_s > 0.0) config.protocol.message_time_s.reset();
   config.exchange.pattern = protocol::ExchangeConfig{}.pattern;
   config.exchange.overlap = {};
   if (config.privacy) config.privacy->secure_aggregation.reset();
-  remove_votes(config);
   return config;
 }
 

@@ -7,4 +7,5 @@ stakemine_module(NAME study
           design_guide.cpp design_runs.cpp design_space.cpp goal.cpp sizing_search.cpp surrogate.cpp sweep_goal.cpp
           graph_candidates.cpp
           useful_work.cpp
+          dispatch_designs.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

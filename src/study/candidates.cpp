@@ -239,7 +239,7 @@ AdviceKind kind_of_field(const Candidate& candidate) {
     case ReliefKind::becomes:
       return section == "miners" || section == "faults" ? purchase : design;
     case ReliefKind::falls:
-      return section == "protocol" ? design : purchase;
+      return section == "protocol" && candidate.limit() != name_of(Limit::messages) ? design : purchase;
     case ReliefKind::rises:  // A size, such as that of a window, is only a setting.
       return candidate.field->dimension == config::Dimension::size ? design : purchase;
     case ReliefKind::catches_up:

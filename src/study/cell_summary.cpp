@@ -94,14 +94,15 @@ std::vector<MeasureSummary> summarise_cells(std::span<const Trial> trials, std::
     summary.median = statistics::median(found.values);
     summary.deviation = statistics::standard_deviation(found.values);
     summary.student = statistics::student_interval(found.values, ranges[measure]);
-    summary.bootstrap = statistics::bootstrap_interval(found.values, {seed, cell, measure});
+    summary.bootstrap = statistics::widened_bootstrap_interval(found.values, {seed, cell, measure}, ranges[measure]);
     if (!baseline || cell == *baseline) return;
     const std::vector<double> differences = paired_differences(found, of_baseline[measure]);
     summary.pairs = differences.size();
     if (differences.empty()) return;
     summary.difference = statistics::mean(differences);
     summary.difference_student = statistics::student_interval(differences);
-    summary.difference_bootstrap = statistics::bootstrap_interval(differences, {seed, cell, kDifferences + measure});
+    summary.difference_bootstrap =
+        statistics::widened_bootstrap_interval(differences, {seed, cell, kDifferences + measure});
   };
   const std::uint64_t jobs = (cell_count + kCellsOfAJob - 1) / kCellsOfAJob;
   (void)engine::run_jobs(jobs, engine::worker_count(0), {}, [&](std::uint64_t job) -> std::function<void()> {

@@ -3,6 +3,9 @@
 
 #include "stakemine/core/assert.hpp"
 
+#include "study/dispatch_designs.hpp"
+#include "study/useful_work.hpp"
+
 #include <algorithm>
 #include <cmath>
 
@@ -10,23 +13,32 @@ namespace stakemine::study {
 namespace {
 
 // Faults and quorums hit other updates if the timing changes, so the work of two runs differs by chance.
-constexpr double kSameWork = 0.05, kLeastWorkKept = 0.9;
+constexpr double kSameWork = 0.05;
 constexpr double kWorkRounding = 1e-9;
 constexpr double kSameQuality = 0.01 + 1e-9;
 
-// Whether the speed-up describes the change, and not the time. It does if the work differs and the median speed, which
-// is its unit, stays.
-bool is_told_by_speed_up(const Probe& before, const Probe& after) {
-  if (!before.speed_up || !after.speed_up || after.work <= 0) return false;
-  if (before.work <= 0) return true;
-  const double units = (*after.speed_up * after.time_s / after.work) / (*before.speed_up * before.time_s / before.work);
-  return std::abs(after.work / before.work - 1) > kSameWork && std::abs(units - 1) < kSameWork;
+// A figure of summary.json that rises with the useful work per second.
+struct ComparedRate {
+  const char* metric;
+  double before, after;
+};
+
+// Absent if the work stays, so that the times tell the gain. The speed-up tells it only if its unit, the median speed,
+// and the share of committed rounds stay.
+std::optional<ComparedRate> compared_rate(const Probe& before, const Probe& after) {
+  if (after.work <= 0 || std::abs(after.work - before.work) <= kSameWork * before.work) return std::nullopt;
+  if (before.speed_up && after.speed_up) {
+    const auto unit = [](const Probe& one) { return one.speed_up.value_or(0) * one.time_s / one.work; };
+    if (before.work > 0 ? std::abs(unit(after) / unit(before) - 1) < kSameWork : *before.speed_up <= 0)
+      return ComparedRate{"speed_up", *before.speed_up, *after.speed_up};
+  }
+  if (!before.useful_rate || !after.useful_rate) return std::nullopt;
+  return ComparedRate{"useful_rate", *before.useful_rate, *after.useful_rate};
 }
 
 double times_as_fast(const Probe& before, const Probe& after) {
-  constexpr double kStalledSpeedUp = 1e-12;
-  if (is_told_by_speed_up(before, after))
-    return after.speed_up.value_or(0) / std::max(before.speed_up.value_or(0), kStalledSpeedUp);
+  constexpr double kStalledRate = 1e-12;
+  if (const auto rate = compared_rate(before, after)) return rate->after / std::max(rate->before, kStalledRate);
   return after.time_s > 0 ? before.time_s / after.time_s : 0;
 }
 
@@ -37,13 +49,8 @@ bool has_not_failed(const Probe& before, const Probe& after) {
   return after.outcome == Outcome::learned || after.outcome == Outcome::completed;
 }
 
-// A network that loses too much already may go on doing so, since its runs are then compared like with like.
-bool loses_too_much(const Probe& before, const Probe& after) {
-  using experiment::Loss;
-  std::vector<config::Condition> accepted;
-  if (experiment::judge_loss(before.lost_share) == Loss::excessive)
-    accepted.push_back({"lost_share", config::Condition::Comparison::at_most, before.lost_share * (1 + kSameWork)});
-  return experiment::judge_loss(after.lost_share, accepted) == Loss::excessive;
+bool does_less_work(const Probe& probe, const Probe& other) {
+  return shortfall_of(probe.work, other.work) > kToleratedShortfall;
 }
 
 // By how much the model is worse than before: a difference of accuracy or AUC, or a share of the error.
@@ -73,14 +80,11 @@ std::optional<Probe> ChangeJudge::run(const Candidates& change, std::uint64_t se
 
 double ChangeJudge::gain(const Candidates& change) {
   const std::optional<Probe> after = run(change, 0);
-  if (!after || !has_not_failed(base_, *after) || after->work <= 0 || loses_too_much(base_, *after)) return 0;
+  if (!after || !has_not_failed(base_, *after) || does_less_work(*after, base_)) return 0;
   if (changes_design(change) && lost_quality(base_, *after) > kSameQuality) return 0;
   const bool moves_time_limit = std::ranges::any_of(
       change, [](const Candidate& candidate) { return candidate.kind() == config::Relief::Kind::shortens; });
-  const bool keeps_work = moves_time_limit ? keeps_everything(base_, *after)
-                                           : after->work * after->committed_share >=
-                                                 (kLeastWorkKept - kWorkRounding) * base_.work * base_.committed_share;
-  return keeps_work ? times_as_fast(base_, *after) : 0;
+  return !moves_time_limit || keeps_everything(base_, *after) ? times_as_fast(base_, *after) : 0;
 }
 
 // The search has chosen the change for its gain under the first seed, so that one is left out.
@@ -119,7 +123,7 @@ bool ChangeJudge::holds_under_all_seeds(const Candidates& change) {
   for (std::uint64_t seed = 0; seed < seeds_; ++seed) {
     const std::optional<Probe> before = run({}, seed), after = before ? run(change, seed) : std::nullopt;
     if (!before || !after) continue;
-    if (loses_too_much(*before, *after)) return false;
+    if (before->work > 0 && does_less_work(*after, *before)) return false;
     lost.push_back(lost_quality(*before, *after));
   }
   return lost.empty() || statistics::mean(lost) <= kSameQuality;
@@ -161,15 +165,20 @@ std::optional<Candidate> ChangeJudge::tuned(Candidate time_limit) {
 
 // A network may lose too much because many updates are a little late. Waiting for them then gains more than it costs.
 std::optional<Candidate> ChangeJudge::ending_the_loss(Candidate time_limit) {
-  using experiment::Loss;
-  if (experiment::judge_loss(base_.lost_share) != Loss::excessive) return std::nullopt;
+  if (shortfall_of(base_.useful_share, 1) <= kToleratedShortfall) return std::nullopt;
   const int now = step_at_most(time_limit.current);
+  std::optional<Candidate> chosen;
+  double share = 0;
+  // Work may be lost for other reasons too. Of the limits that gain, a longer one wins only with clearly more work.
   for (const int steps : {1, 2, 3, 5, 7, 10}) {
     time_limit.target = round_number(now + steps);
-    if (experiment::judge_loss(lost_share({time_limit})) != Loss::excessive && gain({time_limit}) >= kLeastGain)
-      return time_limit;
+    if (gain({time_limit}) < kLeastGain || shortfall_of(share, useful_share({time_limit})) <= kToleratedShortfall)
+      continue;
+    chosen = time_limit;
+    share = useful_share({time_limit});
+    if (shortfall_of(share, 1) <= kToleratedShortfall) break;
   }
-  return std::nullopt;
+  return chosen;
 }
 
 // No update is in time. Finds the shortest of a few longer limits under which as many arrive as under the longest.
@@ -198,15 +207,17 @@ Remedy ChangeJudge::remedy(const Candidates& change, const Candidates& complete)
   }
   if (std::ranges::any_of(change, &Candidate::is_drawn))
     remedy.caution.append(remedy.caution.empty() ? "" : " ").append("One value replaces a whole distribution.");
+  if (const std::string pay = effect_on_pay(change, base_, after); !pay.empty())
+    remedy.caution.append(remedy.caution.empty() ? "" : " ").append(pay);
   remedy.set = overrides_of(change);
   remedy.factor = factor(change);
   remedy.lost_share = after.lost_share;
   if (base_.round_s && after.round_s) remedy.round_s = BeforeAndAfter{*base_.round_s, *after.round_s};
   if (base_.cost && after.cost) remedy.cost = BeforeAndAfter{*base_.cost, *after.cost};
-  if (is_told_by_speed_up(base_, after)) {
-    remedy.metric = "speed_up";
-    remedy.before = base_.speed_up.value_or(0);
-    remedy.after = after.speed_up.value_or(0);
+  if (const auto rate = compared_rate(base_, after)) {
+    remedy.metric = rate->metric;
+    remedy.before = rate->before;
+    remedy.after = rate->after;
     return remedy;
   }
   remedy.metric = "virtual_time_s";

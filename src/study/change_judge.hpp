@@ -26,10 +26,12 @@ class ChangeJudge {
   /// False if the interval of that factor includes no gain.
   [[nodiscard]] bool gains_surely(const Candidates& change);
   [[nodiscard]] const Probe& base() const { return base_; }
-  /// Whether the change loses few enough shards under every seed, and learns as well as before in their mean.
+  /// Whether the change does enough useful work under every seed, and learns as well as before in their mean.
   [[nodiscard]] bool holds_under_all_seeds(const Candidates& change);
   /// The share of the shards that the changed network loses under the first seed.
   [[nodiscard]] double lost_share(const Candidates& change) { return run(change, 0).value_or(base_).lost_share; }
+  /// The share of them that is useful.
+  [[nodiscard]] double useful_share(const Candidates& change) { return run(change, 0).value_or(base_).useful_share; }
   /// The share of the time that the better of the two changes saves.
   [[nodiscard]] double saved_share(const Candidates& change, const Candidates& complete);
   /// A time limit with the shortest round value that loses nothing under any seed, or a longer one if the present

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/free_memory.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/study/study.hpp"
 
@@ -31,6 +32,15 @@ void refuse_memory(const experiment::ExperimentConfig& config, const CellEstimat
                               config.runtime.memory_limit_bytes ? "/runtime/memory_limit" : "80 % of the free memory"));
 }
 
+// A study keeps its config as JSON, and reads it again for each cell. The estimate of a run does not count that.
+void warn_of_listed_miners(const experiment::ExperimentConfig& config) {
+  constexpr std::size_t kManyGroups = 100'000;
+  if (config.miners.size() >= kManyGroups)
+    warn_of_input(config.file, fmt::format(R"(/miners has {} entries, and a study needs kilobytes of memory for each; )"
+                                           R"(list the miners in a "table" instead)",
+                                           config.miners.size()));
+}
+
 }  // namespace
 
 std::vector<CellEstimate> check_cells(const Study& study, config::InputFiles* inputs, const Part& part) {
@@ -41,6 +51,7 @@ std::vector<CellEstimate> check_cells(const Study& study, config::InputFiles* in
     if (cells.size() >= part.of && !part.contains(cell)) return [] {};
     try {
       const experiment::ExperimentConfig config = study.config(cell);
+      warn_of_listed_miners(config);
       cells[cell] = estimate(config);
       refuse_memory(config, cells[cell], usable_bytes);
       if (inputs != nullptr && !config.files.empty()) return [inputs, files = config.files] { inputs->add(files); };

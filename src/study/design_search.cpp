@@ -3,6 +3,8 @@
 
 #include "stakemine/core/error.hpp"
 
+#include "study/dispatch_designs.hpp"
+
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -55,6 +57,15 @@ class DesignSearch {
     return found;
   }
 
+  // Chunks do the job of several other changes. They are not combined with those, so that both ways are advised.
+  void try_chunks(std::vector<Change>& found) {
+    for (const auto& [variants, relieves] : dispatch_designs(config_, joined_changes(reliefs_.limits()), judge_)) {
+      const DesignOption option{.variants = variants};
+      if (const Candidates* const chosen = judge_.gain(relieves) >= kLeastGain ? choose(option, {}, 1) : nullptr)
+        found.push_back({relieves, *chosen, judge_.gain(*chosen), AdviceKind::design, relieves.front().limit()});
+    }
+  }
+
  private:
   [[nodiscard]] bool is_legal(const Candidates& change) const {
     try {
@@ -103,7 +114,8 @@ class DesignSearch {
     if (const std::optional<Candidate> tree = tree_instead_of_hub(config_); tree && is_legal({*tree})) {
       type = {*tree};
       option.sample = kUsual - kFewest;
-      option.relieves = limit_named(tree->limit());
+      option.relieves =
+          strongest_of({name_of(Limit::hub), name_of(Limit::messages)}, joined_changes(reliefs_.limits()), judge_);
     }
     for (const Candidate& number :
          balanced_numbers_of(type.empty() ? config_ : with_overrides(config_, overrides_of(type))))
@@ -247,7 +259,10 @@ Candidate balanced(Candidate number, std::uint64_t nodes, int twelfths) {
 
 std::vector<Change> search_designs(const experiment::ExperimentConfig& config, ChangeJudge& judge,
                                    ReliefSearch& reliefs) {
-  return DesignSearch{config, judge, reliefs}.run();
+  DesignSearch search{config, judge, reliefs};
+  std::vector<Change> found = search.run();
+  search.try_chunks(found);
+  return found;
 }
 
 }  // namespace stakemine::study

@@ -10,6 +10,7 @@
 #include "study/old_formats.hpp"
 #include "study/probes.hpp"
 #include "study/relief_search.hpp"
+#include "study/useful_work.hpp"
 
 #include <algorithm>
 #include <array>
@@ -70,13 +71,13 @@ class SizeSearch {
 
  private:
   // If few updates arrive, many changes have a large gain. So a gain counts as clear only if the changed network also
-  // delivers nearly all updates.
-  [[nodiscard]] bool gains_clearly(const Change& change) {
+  // turns nearly `most_useful` of its shards into useful work.
+  [[nodiscard]] bool gains_clearly(const Change& change, double most_useful) {
     return (judge_.is_stalled() || change.gain >= kClearGain) &&
-           experiment::judge_loss(judge_.lost_share(change.moderate)) != experiment::Loss::excessive;
+           shortfall_of(judge_.useful_share(change.moderate), most_useful) <= kToleratedShortfall;
   }
   [[nodiscard]] bool has_clear_gain() {
-    return std::ranges::any_of(advice_, [&](const Change& change) { return gains_clearly(change); });
+    return std::ranges::any_of(advice_, [&](const Change& change) { return gains_clearly(change, 1); });
   }
 
   // Halving can leave a field without an effect, and moderate values can take the effect of another away.
@@ -139,7 +140,9 @@ class SizeSearch {
   void rank() {
     std::ranges::stable_sort(
         advice_, [](const Change& a, const Change& b) { return a.kind != b.kind ? a.kind < b.kind : a.gain > b.gain; });
-    auto first = std::ranges::find_if(advice_, [&](const Change& change) { return gains_clearly(change); });
+    double most = 0;
+    for (const Change& change : advice_) most = std::max(most, judge_.useful_share(change.moderate));
+    auto first = std::ranges::find_if(advice_, [&](const Change& change) { return gains_clearly(change, most); });
     if (first == advice_.end() && !judge_.is_stalled())
       first = std::ranges::find_if(advice_, [](const Change& change) { return change.gain >= kClearGain; });
     if (first == advice_.end()) first = std::ranges::max_element(advice_, {}, &Change::gain);
@@ -190,6 +193,7 @@ LimitSearch search_all_sizes(const ScaleStudy& study, std::span<const TrialRecor
     found.outcome = base->outcome;
     found.lost_share = base->lost_share;
     found.is_decided_by_start = base->is_decided_by_start;
+    found.has_untimed_messages = base->has_untimed_messages;
     // No change of the timing mends a training that diverges.
     if (base->outcome == experiment::Outcome::diverged) continue;
     const experiment::ExperimentConfig config = base_of_size(study, *nodes);
@@ -220,6 +224,7 @@ bool LimitSearch::is_complete() const {
 
 LimitSearch search_limits(const ScaleStudy& study, Journal& journal, const StudyOptions& options,
                           const SearchObserver& observer) {
+  if (study.base().runtime.clock == experiment::Clock::wall) return {};
   const Probes::Simulator simulator{journal, options, observer};
   LimitSearch search = search_all_sizes(study, journal.records(), &simulator);
   journal.sync();
@@ -227,7 +232,7 @@ LimitSearch search_limits(const ScaleStudy& study, Journal& journal, const Study
 }
 
 LimitSearch found_limits(const ScaleStudy& study, std::span<const TrialRecord> records) {
-  if (!has_limit_search(records)) return {};
+  if (!has_limit_search(records) || study.base().runtime.clock == experiment::Clock::wall) return {};
   return search_all_sizes(study, records, nullptr);
 }
 

@@ -96,6 +96,8 @@ constexpr std::array kLimits{
              [](const ExperimentConfig& config) { return config.protocol.coordinator_speed_flops.has_value(); }},
     LimitRow{Limit::graph, "the graph's links", has_links_of<Limit::graph>},
     LimitRow{Limit::regions, "the regions' links", has_links_of<Limit::regions>},
+    LimitRow{Limit::messages, "the coordinator's time per message",
+             [](const ExperimentConfig& config) { return config.protocol.message_time_s > 0; }},
 };
 
 const LimitRow& row_of(Limit limit) {

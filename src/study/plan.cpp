@@ -10,6 +10,7 @@
 #include "config/upper_limit.hpp"
 #include "config/value_like.hpp"
 #include "study/goal.hpp"
+#include "study/plan_endings.hpp"
 #include "study/search_trials.hpp"
 
 #include <algorithm>
@@ -89,6 +90,10 @@ class PlanSearch {
     figures.reserve(conditions_.size());
     for (const config::Condition& one : conditions_)
       figures.push_back({one.figure, figures.size(), config::is_upper_limit(one)});
+    const auto has_stop = [&](const TrialRecord& record) { return ends_with(plan_run_of(record), kHasStop); };
+    result_.implies_stop = std::ranges::count(figures, "stop_when/reached", &JudgedFigure::path) == 0 &&
+                           std::ranges::any_of(records, has_stop);
+    if (result_.implies_stop) figures.push_back({"stop_when/reached"});
     for (WorkMeasure& measure : implied_measures(figures, ProblemSize::varies))
       most_work_.emplace_back(std::move(measure), 0);
     result_.compares_work = !most_work_.empty();
@@ -125,7 +130,15 @@ class PlanSearch {
     return further;
   }
 
+  [[nodiscard]] bool ends_with(const PlanRun& run, PlanEnding ending) const {
+    const std::size_t place = plan_.further_conditions.size() + ending;
+    return work_in(run.further_figures) && place < values_before_work(run.further_figures) &&
+           run.further_figures[place] == 1.0;
+  }
+
   void judge(PlanAttempt& one) const {
+    one.misses_stop = result_.implies_stop &&
+                      std::ranges::any_of(one.runs, [&](const PlanRun& run) { return ends_with(run, kMissesItsStop); });
     one.loses_too_much =
         one.mean && std::ranges::any_of(most_work_, [&](const auto& most) {
           return shortfall_of(further_figures_of(one).mean_work(most.first), most.second) > kToleratedShortfall;
@@ -182,9 +195,9 @@ class PlanSearch {
     return condition == 0 ? one.mean : one.further_means[condition - 1];
   }
 
-  // A bit for each condition that the attempt misses, and one if it loses too much.
+  // A bit for each condition that the attempt misses, and one for the implied ones.
   [[nodiscard]] std::uint64_t misses_of(const PlanAttempt& one) const {
-    std::uint64_t bits = one.loses_too_much ? 1 : 0;
+    std::uint64_t bits = one.loses_too_much || one.misses_stop ? 1 : 0;
     for (std::size_t i = 0; i < conditions_.size(); ++i)
       if (const std::optional<double> mean = mean_of(one, i); !mean || !conditions_[i].holds(*mean))
         bits |= std::uint64_t{2} << i;
@@ -225,7 +238,7 @@ class PlanSearch {
     result_.outcome = PlanOutcome::out_of_reach;
     result_.fails = *std::ranges::min_element(result_.attempts, {}, [this](const PlanAttempt& one) {
       if (!one.mean) return std::pair{2.0, 0.0};
-      return std::pair{one.loses_too_much ? one.lost_share() : 0,
+      return std::pair{std::max(one.misses_stop ? 1.0 : 0.0, one.loses_too_much ? one.lost_share() : 0),
                        conditions_.size() > 1 ? distance_of(one) : std::abs(*one.mean - condition_.limit)};
     });
   }

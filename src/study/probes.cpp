@@ -6,6 +6,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/study/journal.hpp"
 
+#include "experiment/summary/coordinator_load.hpp"
 #include "experiment/summary/lost_work.hpp"
 #include "study/candidates.hpp"
 #include "study/graph_candidates.hpp"
@@ -33,6 +34,9 @@ enum ProbeValue : std::size_t {
   kProbeQuality,
   kProbeStart,
   kProbeUseful,
+  kProbeRate,
+  kProbePayMoved,
+  kProbeUntimed,
   kProbeEnd
 };
 
@@ -48,10 +52,11 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
   std::vector<std::optional<double>> values = record.values;
   values.resize(kProbeEnd);
   const auto value = [&](std::size_t place) { return values[place].value_or(0); };
+  const double committed_share = values[kProbeUseful].value_or(1);
   return Probe{.outcome = stored_outcome(values[kProbeOutcome]),
                .time_s = value(kProbeTime),
                .speed_up = values[static_cast<std::size_t>(ScaleMeasure::speed_up)],
-               .work = value(kProbeWork),
+               .work = value(kProbeWork) * committed_share,
                .decisions = value(kProbeDecisions),
                .lost_share = value(kProbeLoss),
                .round_s = values[kProbeRound],
@@ -59,7 +64,11 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
                .measure = stored_measure(value(kProbeMeasure)),
                .quality = values[kProbeQuality],
                .is_decided_by_start = values[kProbeStart] == 1.0,
-               .committed_share = values[kProbeUseful].value_or(1)};
+               .useful_share = (1 - value(kProbeLoss)) * committed_share,
+               .useful_rate = values[kProbeRate],
+               .shards = value(static_cast<std::size_t>(ScaleMeasure::shards)),
+               .pay_moved = values[kProbePayMoved],
+               .has_untimed_messages = values[kProbeUntimed] == 1.0};
 }
 
 // One run, with the measures of a scaling study.
@@ -108,11 +117,19 @@ void append_probe_values(const experiment::RunResult& result, const ScaleOptions
   values[kProbeMeasure] = static_cast<int>(judgement.measure);
   values[kProbeQuality] = judgement.value;
   values[kProbeStart] = is_decided_by_start(result) ? 1 : 0;
+  values[kProbePayMoved] = experiment::moved_from_stake(result.miners, result.miners.reward);
+  values[kProbeUntimed] = experiment::has_untimed_messages(summary) ? 1 : 0;
   if (shards > 0) values[kProbeUseful] = summary.useful_shards.value_or(shards) / shards;
+  if (summary.virtual_time_s > 0) values[kProbeRate] = work_of(summary).useful / summary.virtual_time_s;
 }
 
 bool has_probe_values(const TrialRecord& record) {
   return record.values.size() >= kProbeLoss;
+}
+
+std::optional<double> useful_work_of_round(const TrialRecord& record) {
+  const std::optional<Probe> probe = probe_of(record);
+  return probe ? std::optional{probe->work} : std::nullopt;
 }
 
 experiment::ExperimentConfig base_of_size(const ScaleStudy& study, std::uint64_t nodes) {

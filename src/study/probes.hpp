@@ -25,7 +25,11 @@ struct Probe {
   experiment::Measure measure = experiment::Measure::time;
   std::optional<double> quality{};  ///< the value of the measure
   bool is_decided_by_start = false;
-  double committed_share = 1;  ///< of `work`
+  double useful_share = 1;  ///< of the assigned shards
+  std::optional<double> useful_rate{};
+  double shards = 0;                  ///< of a round
+  std::optional<double> pay_moved{};  ///< as in experiment::DispatchReport
+  bool has_untimed_messages = false;
 };
 
 /// The values that a trial stores for the search, behind those of ScaleMeasure.
@@ -33,6 +37,8 @@ void append_probe_values(const experiment::RunResult& result, const ScaleOptions
                          std::vector<std::optional<double>>& values);
 /// Whether a record has them.
 [[nodiscard]] bool has_probe_values(const TrialRecord& record);
+/// Probe::work of a record; absent if it has no such values.
+[[nodiscard]] std::optional<double> useful_work_of_round(const TrialRecord& record);
 
 class Probes {
  public:

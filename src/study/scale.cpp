@@ -125,11 +125,6 @@ const std::array<std::string_view, kScaleMeasures>& scale_measure_names() {
 ScaleStudy::ScaleStudy(experiment::ExperimentConfig config, ScaleOptions options)
     : base_(std::move(config)), options_(std::move(options)) {
   STAKEMINE_ASSERT(!options_.nodes.empty() && !options_.threads.empty());
-  if (base_.runtime.clock == experiment::Clock::wall)
-    throw UserError(
-        fmt::format("{}: /runtime/clock: scale measures the network in simulated time; expected \"virtual\" "
-                    "(--set /runtime/clock=virtual)",
-                    base_.file));
   if (std::ranges::any_of(base_.miners, [](const experiment::MinerGroup& group) { return group.identities > 1; }))
     throw UserError(fmt::format(
         "{}: /miners: scale does not support several identities per miner; expected \"identities\": 1", base_.file));
@@ -143,7 +138,7 @@ ScaleStudy::ScaleStudy(experiment::ExperimentConfig config, ScaleOptions options
       throw UserError(fmt::format("{}: the study has more than {} runs; expected fewer sizes or repetitions",
                                   base_.file, kMostTrials));
   }
-  limits_ = limits_of(this->config(grid_cells() - 1));
+  if (base_.runtime.clock == experiment::Clock::simulated) limits_ = limits_of(this->config(grid_cells() - 1));
   for (std::uint64_t cell = 0; cell < cell_count(); ++cell) {
     (void)this->config(cell);
     for (std::uint64_t k = 0; k < repetitions(this->cell(cell).nodes); ++k)
@@ -225,6 +220,7 @@ std::vector<Gain> gains_without_limits(const ScaleStudy& study, std::span<const 
   // Under a deadline, a limit costs work instead of time.
   const auto work_flop = [](const TrialRecord& record) {
     constexpr auto kWorkPlace = static_cast<std::size_t>(ScaleMeasure::work_flop);
+    if (const std::optional<double> useful = useful_work_of_round(record)) return *useful;
     return record.values.size() > kWorkPlace ? record.values[kWorkPlace].value_or(0) : 0.0;
   };
   std::map<std::uint64_t, double> usual_s, usual_flop;  // by repetition
@@ -234,7 +230,7 @@ std::vector<Gain> gains_without_limits(const ScaleStudy& study, std::span<const 
     const Trial trial = study.trial(record.trial);
     const ScaleStudy::Cell cell = study.cell(trial.cell);
     const double time_s = round_time_s(record);
-    if (cell.nodes != study.sizes().back() || time_s <= 0) continue;
+    if (cell.nodes != study.sizes().back() || time_s <= 0 || useful_work_of_round(record) == 0.0) continue;
     if (!cell.without) {
       usual_s[trial.repetition] = time_s;
       usual_flop[trial.repetition] = work_flop(record);

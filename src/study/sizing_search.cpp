@@ -113,28 +113,43 @@ class SizingSearch {
     return points_.size() > before;
   }
 
-  // All designs are compared with the one that does most work, so it needs all seeds. The first seed chooses it.
-  void measure_most_work() {
+  // All designs are compared with the one that does most work, so it needs all seeds. The first seed chooses it. If it
+  // does less under the others, a few of its rivals get them too.
+  void measure_most_work(const WorkMeasure& measure) {
     constexpr double kLeastLead = 1.01;
-    for (const Requirement& requirement : goal_.requirements) {
-      if (!requirement.work || result_.designs.empty()) continue;
-      const auto first_work = [&, &measure = *requirement.work](const Design& design) {
-        if (!criteria_of(goal_, design)) return 0.0;
-        return Design{.runs = {design.runs.front()}}.mean_work(measure) * (design.has_all_seeds ? kLeastLead : 1);
-      };
-      Design& most = *std::ranges::max_element(result_.designs, {}, first_work);
-      if (most.has_all_seeds || first_work(most) == 0) continue;
-      fill({{.design = &most, .first = 1, .count = seeds_ - 1}});
-      most.has_all_seeds = true;
+    const auto first_work = [&](const Design& design) {
+      return criteria_of(goal_, design) ? Design{.runs = {design.runs.front()}}.mean_work(measure) : 0;
+    };
+    for (;;) {
+      Design* rival = nullptr;
+      double of_rival = 0, most_first = 0, most_mean = 0;
+      for (Design& design : result_.designs) {
+        const double work = first_work(design);
+        if (design.has_all_seeds && work > 0) {
+          most_first = std::max(most_first, work);
+          most_mean = std::max(most_mean, design.mean_work(measure));
+        } else if (work > of_rival) {
+          rival = &design;
+          of_rival = work;
+        }
+      }
+      if (rival == nullptr) return;
+      if (of_rival <= kLeastLead * most_first) {
+        if (of_rival <= kLeastLead * most_mean || rivals_left_ == 0) return;
+        --rivals_left_;
+      }
+      fill({{.design = rival, .first = 1, .count = seeds_ - 1}});
+      rival->has_all_seeds = true;
     }
-    find_most_work(goal_, result_.designs);
   }
 
   // The measure of work stays once a design is chosen.
   void confirm(const Goal& goal) {
     confirm_likely_designs(goal);
     if (result_.chosen) return;
-    measure_most_work();
+    for (const Requirement& requirement : goal_.requirements)
+      if (requirement.work) measure_most_work(*requirement.work);
+    find_most_work(goal_, result_.designs);
     confirm_likely_designs(goal);
   }
 
@@ -229,13 +244,16 @@ class SizingSearch {
     }
   }
 
+  void slide_along_ranges(const Goal& goal) {
+    for (std::size_t axis = 0; axis < space_.axes().size(); ++axis)
+      for (const double direction : {-1.0, 1.0})
+        if (space_.axes()[axis].is_range()) slide(goal, axis, direction);
+  }
+
   // A move along one range can make room on another. Further passes would only creep along a limit.
   void polish(const Goal& goal) {
     constexpr int kMostPasses = 2;
-    for (int pass = 0; pass < kMostPasses; ++pass)
-      for (std::size_t axis = 0; axis < space_.axes().size(); ++axis)
-        for (const double direction : {-1.0, 1.0})
-          if (space_.axes()[axis].is_range()) slide(goal, axis, direction);
+    for (int pass = 0; pass < kMostPasses; ++pass) slide_along_ranges(goal);
   }
 
   // Runs a few designs that promise most for goals with other limits.
@@ -295,6 +313,11 @@ class SizingSearch {
         if (!goal_.requirements[i].is_implied) goals.push_back(goal_.loosened(i, share));
     search_briefly(goals);
     try_nearby_designs(goals);
+    // A design that the models have proposed for another limit may be far from the best one for it.
+    for (const Goal& goal : goals)
+      if (is_met(goal) && best(goal) != best(goal_) && designs_run_ < 2 * most_explored(space_))
+        slide_along_ranges(goal);
+    confirm(goal_);
   }
 
   // The goal whose limits leave room for the difference that a failed check has shown. Absent if a run of it failed.
@@ -364,6 +387,7 @@ class SizingSearch {
   DesignGuide guide_;
   std::vector<DesignPoint> points_;  // [designs]
   std::size_t designs_run_ = 0;
+  int rivals_left_ = 6;  // see measure_most_work()
   SearchResult result_;
 };
 

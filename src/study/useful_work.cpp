@@ -4,6 +4,7 @@
 #include "stakemine/config/changes.hpp"
 #include "stakemine/experiment/judgement.hpp"
 
+#include "experiment/summary/coordinator_load.hpp"
 #include "experiment/summary/lost_work.hpp"
 
 #include <algorithm>
@@ -15,6 +16,8 @@ namespace {
 // The values of the regions come first. Then come the other five of RunWork, the number of the first, and this mark.
 constexpr double kWorkMark = -0x1.776f726bp+40;
 constexpr std::size_t kValuesOfWork = 7;
+// One value holds the sum of these flags.
+constexpr double kStartFlag = 1, kUntimedFlag = 2;
 
 std::string region_of_figure(const std::string& path) {
   return path.starts_with("regions/") ? path.substr(0, path.rfind('/')) : "";
@@ -65,14 +68,24 @@ bool is_decided_by_start(const experiment::RunResult& result) {
          std::all_of(result.rounds.begin() + 1, result.rounds.end(), is_smaller);
 }
 
+RunWork work_of(const experiment::Summary& summary) {
+  const double assigned = experiment::ended_shards(summary), lost = experiment::lost_share(summary);
+  return {.useful = summary.useful_shards.value_or(assigned * (1 - lost)),
+          .assigned = assigned,
+          .rounds = static_cast<double>(summary.rounds),
+          .lost_share = lost};
+}
+
 void append_work(const experiment::RunResult& result, std::span<const std::string> figures,
                  std::vector<std::optional<double>>& values) {
   const experiment::Summary& summary = result.summary;
   const std::size_t regional = summary.regions.empty() ? 0 : figures.size();
   for (const std::string& path : figures.first(regional)) values.push_back(lost_in_region_of(path, summary));
-  values.insert(values.end(), {summary.useful_shards, experiment::ended_shards(summary),
-                               static_cast<double>(summary.rounds), experiment::lost_share(summary),
-                               is_decided_by_start(result) ? 1.0 : 0.0, static_cast<double>(regional), kWorkMark});
+  const RunWork work = work_of(summary);
+  values.insert(values.end(), {work.useful, work.assigned, work.rounds, work.lost_share,
+                               (is_decided_by_start(result) ? kStartFlag : 0) +
+                                   (experiment::has_untimed_messages(summary) ? kUntimedFlag : 0),
+                               static_cast<double>(regional), kWorkMark});
 }
 
 std::size_t values_before_work(std::span<const std::optional<double>> values) {
@@ -91,8 +104,12 @@ std::optional<RunWork> work_in(std::span<const std::optional<double>> values) {
                  .assigned = own[1].value_or(0),
                  .rounds = own[2].value_or(0),
                  .lost_share = own[3].value_or(0),
-                 .is_decided_by_start = own[4] == 1.0,
+                 .is_decided_by_start = own[4] == kStartFlag || own[4] == kStartFlag + kUntimedFlag,
                  .lost_in_region = {regional.begin(), regional.end()}};
+}
+
+bool has_untimed_messages(std::span<const std::optional<double>> values) {
+  return work_in(values) && values.last(kValuesOfWork)[4] >= kUntimedFlag;
 }
 
 double WorkMeasure::of(const RunWork& work) const {
@@ -103,16 +120,22 @@ double WorkMeasure::of(const RunWork& work) const {
 }
 
 ProblemSize problem_size_of(std::span<const config::Axis> axes) {
-  bool varies = false;
+  std::vector<std::vector<std::string>> paths;
   for (const config::Axis& axis : axes)
-    for (const config::Override& change : axis.points.front().changes) {
-      const std::vector<std::string>& path = change.path;
-      if (axis.points.size() < 2) continue;
-      // The mode decides how much a round assigns, so shares would hide the difference.
-      if (path.size() > 1 && path[0] == "protocol" && path[1] == "mode") return ProblemSize::fixed;
-      varies = varies || (path[0] == "miners" && (path.size() < 3 || path[2] == "count" || path[2] == "identities")) ||
-               (path[0] == "task" && (path.size() == 1 || path[1] == "placement" || path[1].starts_with("shards")));
-    }
+    for (const config::Override& change : axis.points.front().changes)
+      if (axis.points.size() > 1) paths.push_back(change.path);
+  return problem_size_of(paths);
+}
+
+ProblemSize problem_size_of(std::span<const std::vector<std::string>> paths) {
+  bool varies = false;
+  for (const std::vector<std::string>& path : paths) {
+    if (path.empty()) continue;
+    // The mode decides how much a round assigns, so shares would hide the difference.
+    if (path.size() > 1 && path[0] == "protocol" && path[1] == "mode") return ProblemSize::fixed;
+    varies = varies || (path[0] == "miners" && (path.size() < 3 || path[2] == "count" || path[2] == "identities")) ||
+             (path[0] == "task" && (path.size() == 1 || path[1] == "placement" || path[1].starts_with("shards")));
+  }
   return varies ? ProblemSize::varies : ProblemSize::fixed;
 }
 

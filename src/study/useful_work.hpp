@@ -26,6 +26,9 @@ struct RunWork {
 /// or an asynchronous run ends before each miner has had two turns.
 [[nodiscard]] bool is_decided_by_start(const experiment::RunResult& result);
 
+/// Has nothing about the start and the regions. Before 0.6.0, all accepted shards count as useful.
+[[nodiscard]] RunWork work_of(const experiment::Summary& summary);
+
 /// \param figures the paths in summary.json of what the study measures.
 void append_work(const experiment::RunResult& result, std::span<const std::string> figures,
                  std::vector<std::optional<double>>& values);
@@ -33,6 +36,8 @@ void append_work(const experiment::RunResult& result, std::span<const std::strin
 [[nodiscard]] std::size_t values_before_work(std::span<const std::optional<double>> values);
 /// Absent for a failed run, and in the journals of releases before 0.6.0.
 [[nodiscard]] std::optional<RunWork> work_in(std::span<const std::optional<double>> values);
+/// As experiment::has_untimed_messages().
+[[nodiscard]] bool has_untimed_messages(std::span<const std::optional<double>> values);
 
 /// One way in which the work of designs is compared.
 struct WorkMeasure {
@@ -55,6 +60,8 @@ struct JudgedFigure {
 enum class ProblemSize : std::uint8_t { fixed, varies };
 /// The size varies with the number of miners or shards. Work is then compared as a share of what was assigned.
 [[nodiscard]] ProblemSize problem_size_of(std::span<const config::Axis> axes);
+/// The same for configs that differ in the fields with these paths.
+[[nodiscard]] ProblemSize problem_size_of(std::span<const std::vector<std::string>> paths);
 
 /// The comparisons that these figures imply; none if one of them tells the quality of the result.
 /// \param figures the objective first.

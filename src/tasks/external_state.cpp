@@ -80,7 +80,7 @@ void ExternalState::receive(MinerIndex miner, protocol::ShardRange shards, std::
 
 void ExternalState::combine(const protocol::AggregatedUpdates& updates) {
   context_.round = updates.round;
-  if (groups_ != nullptr) return average();
+  if (groups_ != nullptr) return average(updates);
   const protocol::WorkPlan& plan = *updates.plan;
   Matrix rows{0, buffers_.size()};
   std::vector<double> weights;
@@ -108,9 +108,9 @@ void ExternalState::follow(const MinerModels& models) {
   for (std::size_t miner = 0; miner < miners; ++miner) std::ranges::copy(buffers_, own_buffers_.row(miner).begin());
 }
 
-void ExternalState::average() {
+void ExternalState::average(const protocol::AggregatedUpdates& updates) {
   for (const auto& group : groups_->groups()) {
-    const std::vector<double> mean = mean_of(group);
+    const std::vector<double> mean = updates.is_mean ? mean_of(group) : median_of(group);
     for (const MinerIndex miner : group) std::ranges::copy(mean, own_buffers_.row(miner).begin());
   }
   std::ranges::copy(mean_of(groups_->holders()), buffers_.begin());
@@ -126,6 +126,18 @@ std::vector<double> ExternalState::mean_of(std::span<const MinerIndex> miners) c
   for (double& number : mean) number /= static_cast<double>(rows.rows);
   take_largest_integers(facts_, rows, mean);
   return mean;
+}
+
+std::vector<double> ExternalState::median_of(std::span<const MinerIndex> miners) const {
+  Matrix rows{miners.size(), buffers_.size()};
+  for (std::size_t row = 0; row < rows.rows; ++row)
+    std::ranges::copy(own_buffers_.row(miners[row]), rows.row(row).begin());
+  const std::vector<double> weights(rows.rows, 1);
+  const auto rule = aggregation::Aggregator::family().choose("coordinate_median").make();
+  aggregation::Aggregate median = rule->try_aggregate({.rows = std::as_const(rows).view(), .weights = weights});
+  if (median.refused()) return buffers_;
+  take_largest_integers(facts_, rows, median.result);
+  return std::move(median.result);
 }
 
 void ExternalState::record_metrics(Round round, std::span<const double> parameters) {

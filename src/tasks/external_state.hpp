@@ -60,9 +60,10 @@ class ExternalState final : public ModelBuffers {
 
  private:
   /// Combines the own buffers in each group of the round. The shared ones become those of all reported models.
-  void average();
+  void average(const protocol::AggregatedUpdates& updates);
   /// The own buffers of these miners, combined with equal weights.
   [[nodiscard]] std::vector<double> mean_of(std::span<const MinerIndex> miners) const;
+  [[nodiscard]] std::vector<double> median_of(std::span<const MinerIndex> miners) const;
 
   learning::ModelFacts facts_;
   learning::LabelledRows test_;

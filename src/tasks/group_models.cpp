@@ -19,16 +19,18 @@ GroupModels::GroupModels(Setup setup, std::span<const double> initial)
 void GroupModels::train(const Turn& turn, const Train& train_model) {
   const std::span<double> before = of(turn.miner);
   learning::OwnModel model{.parameters = before};
-  if (attackers_.empty()) return train_model(&model);
+  if (attackers_.empty() && !has_rule_) return train_model(&model);
   std::vector<double> after(before.begin(), before.end());
   model.parameters = after;
   train_model(&model);
   std::ranges::transform(after, before, turn.update.begin(), std::minus{});
+  if (has_rule_) return;
   if (!std::ranges::binary_search(attackers_, turn.miner)) std::ranges::copy(after, before.begin());
 }
 
 // Like the coordinator, a group rejects an update that is not finite.
 void GroupModels::forge(MinerIndex miner, std::span<const double> update) {
+  if (has_rule_) return;
   if (!std::ranges::all_of(update, [](double number) { return std::isfinite(number); })) return;
   std::ranges::transform(of(miner), update, of(miner).begin(), std::plus{});
 }
@@ -39,7 +41,10 @@ void GroupModels::change_shared(const Division& division, std::span<double> shar
 }
 
 void GroupModels::average(std::span<double> mean) {
-  network::average_in_groups(std::exchange(groups_, {}), models_.view());
+  if (!has_rule_) network::average_in_groups(groups_, models_.view());
+  groups_.clear();
+  for (const auto& [miner, step] : std::exchange(steps_, {}))
+    std::ranges::transform(of(miner), step, of(miner).begin(), std::plus{});
   std::ranges::fill(mean, 0.0);
   for (const MinerIndex miner : holders_) {
     const auto model = models_.row(miner);

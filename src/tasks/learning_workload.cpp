@@ -185,6 +185,13 @@ BlockRunner LearningWorkload::worker_runner() const {
   return buffers_->worker_runner();
 }
 
+std::shared_ptr<const protocol::ModelSnapshot> LearningWorkload::snapshot() const {
+  if (computes_in_order() || !buffers_->is_built_in()) return nullptr;
+  const std::span<const double> shared = shared_parameters(), sent = broadcast();
+  return std::make_shared<const protocol::ModelSnapshot>(protocol::ModelSnapshot{
+      {shared.begin(), shared.end()}, {sent.begin(), sent.end()}, next_step(), current_round()});
+}
+
 bool LearningWorkload::learn(const LocalWork& work, std::span<double> update) {
   thread_local Poisoner poisoner;
   const learning::LabelledRows own = rows_of(work.miner, work.shards, poisoner);
@@ -207,16 +214,17 @@ void LearningWorkload::recompute(MinerIndex miner, protocol::ShardRange shards, 
 std::vector<double> LearningWorkload::train_on(const learning::LabelledRows& own, const LocalWork& work,
                                                std::span<double> update) const {
   thread_local learning::ModelScratch scratch;
+  const Round step = work.model != nullptr ? work.model->step : next_step();
   const auto train = [&](const learning::Model& trained) {
     learning::LocalTask task{.model = trained,
                              .shape = shape_,
-                             .parameters = shared_parameters(),
+                             .parameters = work.model != nullptr ? work.model->parameters : shared_parameters(),
                              .rows = weighed(own),
                              .miner = work.miner,
-                             .round = next_step(),
+                             .round = step,
                              // Node 0 is reserved for the initial distribution of the data.
-                             .random = KeyedRandom{parts_.seed, Purpose::shard_shuffle, work.miner + 1U, next_step()},
-                             .broadcast = broadcast(),
+                             .random = KeyedRandom{parts_.seed, Purpose::shard_shuffle, work.miner + 1U, step},
+                             .broadcast = work.model != nullptr ? work.model->broadcast : broadcast(),
                              .memory = work.memory,
                              .steps = steps_of(work.miner),
                              .own = work.own};
@@ -230,7 +238,8 @@ std::vector<double> LearningWorkload::train_on(const learning::LabelledRows& own
     buffers_->compute_update(*parts_.training, task, scratch, update);
     round_to_precision(update);
   };
-  return buffers_->train(parts_.seed, work.miner, current_round(), std::cref(train));
+  const Round round = work.model != nullptr ? work.model->round : current_round();
+  return buffers_->train(parts_.seed, work.miner, round, std::cref(train));
 }
 
 // If miners send the clipped gradients of their records, the coordinator adds that of the penalty.

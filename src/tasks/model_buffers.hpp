@@ -24,6 +24,7 @@ class ModelBuffers {
   explicit ModelBuffers(std::shared_ptr<const learning::Model> model = nullptr) : plain_model_(std::move(model)) {}
   virtual ~ModelBuffers() = default;
 
+  [[nodiscard]] bool is_built_in() const { return plain_model_ != nullptr; }
   [[nodiscard]] virtual std::shared_ptr<const learning::Model> shared_model() const { return plain_model_; }
   /// Whether the evaluation of a model that predicts numbers gives their squared error.
   [[nodiscard]] virtual bool measures_error() const { return true; }

@@ -3,6 +3,8 @@
 
 #include "stakemine/tasks/timing_task.hpp"
 
+#include "tasks/own/own_work_task.hpp"
+
 namespace stakemine::tasks {
 
 const config::Family<Task>& Task::family() {
@@ -19,6 +21,7 @@ const config::Family<Task>& Task::family() {
                                               "Only coordination: shards have a given amount of work and size.", "—"),
           config::member<RowTimesStakeTask, Task>("row_times_stake",
                                                   "A demonstration: each miner multiplies its rows by its stake.", "—"),
+          config::member<OwnWorkTask, Task>("own", "Your own computation, from your program in C++ or Python.", "—"),
       }};
   return all;
 }

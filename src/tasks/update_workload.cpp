@@ -61,6 +61,10 @@ void UpdateWorkload::form_groups(const network::GossipOptions& options) {
   miner_models_ = std::make_unique<GroupModels>(std::move(groups), parameters_);
 }
 
+protocol::GossipModels* UpdateWorkload::gossip_models() {
+  return dynamic_cast<protocol::GossipModels*>(miner_models_.get());
+}
+
 std::size_t UpdateWorkload::miner_count() const {
   return setup_.population != nullptr ? setup_.population->size() : setup_.shards_of_miners.size();
 }
@@ -107,6 +111,10 @@ void UpdateWorkload::begin_round(Round round, const protocol::WorkPlan& plan) {
   miner_models_->begin_round(round, plan, parameters_);
 }
 
+bool UpdateWorkload::training_remembers() const {
+  return training_memory() > 0 || miner_models_->are_kept();
+}
+
 bool UpdateWorkload::compute_has_effects() const {
   return !memory_.empty() || miner_models_->are_kept();
 }
@@ -125,11 +133,17 @@ std::span<double> UpdateWorkload::memory_of(MinerIndex miner) {
 }
 
 void UpdateWorkload::compute(MinerIndex miner, protocol::ShardRange shards, std::span<double> update) {
+  compute_on(nullptr, miner, shards, update);
+}
+
+void UpdateWorkload::compute_on(const protocol::ModelSnapshot* model, MinerIndex miner, protocol::ShardRange shards,
+                                std::span<double> update) {
   const std::span<double> memory = memory_of(miner);
   const std::size_t of_training = memory.empty() ? 0 : training_memory();
   bool has_learned = false;
   const auto train = [&](const learning::OwnModel* own) {
-    has_learned = learn({.miner = miner, .shards = shards, .memory = memory.first(of_training), .own = own}, update);
+    has_learned = learn(
+        {.miner = miner, .shards = shards, .memory = memory.first(of_training), .own = own, .model = model}, update);
     if (!has_learned) std::ranges::fill(update, 0.0);
   };
   miner_models_->train({.miner = miner, .shards = shards, .shared = parameters_, .update = update}, std::cref(train));
@@ -199,12 +213,15 @@ void UpdateWorkload::apply(std::span<const double> aggregate) {
   round_to_precision(parameters_);
 }
 
+bool UpdateWorkload::serialize_miner(MinerIndex miner, Archive& archive) {
+  if (!memory_.empty()) archive(memory_[miner]);
+  miner_models_->serialize_miner(miner, archive);
+  return true;
+}
+
 void UpdateWorkload::gather_state() {
   miners_of_ranks().share(
-      [&](std::size_t miner, Archive& archive) {
-        if (!memory_.empty()) archive(memory_[miner]);
-        miner_models_->serialize_miner(static_cast<MinerIndex>(miner), archive);
-      },
+      [&](std::size_t miner, Archive& archive) { serialize_miner(static_cast<MinerIndex>(miner), archive); },
       ShareWith::first_rank);
 }
 

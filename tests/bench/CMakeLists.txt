@@ -25,6 +25,10 @@ target_link_libraries(apportion_bench PRIVATE stakemine::stake benchmark::benchm
 add_executable(study_bench study_bench.cpp)
 target_link_libraries(study_bench PRIVATE stakemine::study benchmark::benchmark benchmark::benchmark_main)
 
+add_executable(own_work_bench own_work_bench.cpp)
+target_include_directories(own_work_bench PRIVATE ${PROJECT_SOURCE_DIR}/docs/examples)
+target_link_libraries(own_work_bench PRIVATE stakemine::experiment TBB::tbb)
+
 add_executable(faults_bench faults_bench.cpp)
 target_link_libraries(faults_bench PRIVATE stakemine::experiment benchmark::benchmark benchmark::benchmark_main)
 
@@ -40,4 +44,7 @@ if(SIMGRID_INCLUDE_DIR AND SIMGRID_LIBRARY)
   target_compile_definitions(network_bench PRIVATE STAKEMINE_HAS_SIMGRID)
   target_include_directories(network_bench SYSTEM PRIVATE ${SIMGRID_INCLUDE_DIR})
   target_link_libraries(network_bench PRIVATE ${SIMGRID_LIBRARY})
+  add_executable(simgrid_dispatch simgrid_dispatch.cpp)
+  target_include_directories(simgrid_dispatch SYSTEM PRIVATE ${SIMGRID_INCLUDE_DIR})
+  target_link_libraries(simgrid_dispatch PRIVATE stakemine::options ${SIMGRID_LIBRARY})
 endif()

@@ -15,7 +15,7 @@ set(folder ${SCRATCH}/manual)
 file(READ ${tests}/../docs/cpp.md page)
 string(REGEX MATCH "```cmake\n([^`]*)```" block "${page}")
 file(WRITE ${folder}/CMakeLists.txt "${CMAKE_MATCH_1}")
-string(REGEX MATCH "```cpp\n([^`]*)```" block "${page}")
+string(REGEX MATCH "## Your own rule[^`]*```cpp\n([^`]*)```" block "${page}")
 file(WRITE ${folder}/main.cpp "${CMAKE_MATCH_1}")
 file(WRITE ${folder}/network.json [[{"seed": 1, "rounds": 1, "aggregation": "mean", "miners": [{"count": 5}],
   "task": {"type": "learning", "data": "make_blobs", "placement": "iid", "model": "softmax_regression",

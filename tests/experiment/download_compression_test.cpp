@@ -67,7 +67,7 @@ TEST(DownloadCompression, AnAggregatorGetsWhatItsMinersNeedOnce) {
   const Changes tree = timed() + Changes{"/exchange/type=tree", "/exchange/aggregators=2"};
   // Four updates and two results go up: 600 kB.
   EXPECT_THAT(column_of(tree, "bytes"), ElementsAre(1200e3, 900e3, 900e3));
-  EXPECT_THAT(column_of(tree + misses_first_round(), "bytes"), ElementsAre(testing::_, 900e3 + 100e3 + 50e3, 900e3));
+  EXPECT_THAT(column_of(tree + misses_first_round(), "bytes"), ElementsAre(testing::_, 900e3 + 50e3 + 50e3, 900e3));
 }
 
 TEST(DownloadCompression, ThatKeepsEveryNumberGivesTheSameModel) {

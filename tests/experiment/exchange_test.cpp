@@ -101,7 +101,6 @@ TEST(Exchange, GossipAveragesModelsInGroups) {
   }
 }
 
-// The comparison with other rules, which a ring cannot use, takes place with a hub.
 TEST(Exchange, AttackersInARingAreComparedWithOtherRules) {
   const RunResult result = train(R"("all_reduce")", R"([{"count": 13}, {"count": 3, "behavior": "sign_flip"}])");
   ASSERT_TRUE(result.summary.attack);
@@ -119,12 +118,11 @@ std::string refusal(std::string_view changes) {
 
 TEST(Exchange, AllKeysThatDoNotFitARingAreReportedAtOnce) {
   EXPECT_THAT(refusal(R"("miners": [{"count": 4}], "task": {"type": "timing", "parameters": 10, "step_time": 1},
-                         "exchange": "all_reduce", "aggregation": "krum",
-                         "protocol": {"quorum": 2, "verification": "audit"},
+                         "exchange": "all_reduce",
+                         "protocol": {"verification": "audit"},
                          "network": {"type": "graph", "nodes": [{"name": "a"}]})"),
-              AllOf(HasSubstr("/aggregation/type"), HasSubstr("/protocol/quorum"), HasSubstr("/protocol/verification"),
-                    HasSubstr("/network/type")));
-  EXPECT_THAT(refusal(R"("miners": [{"count": 4}], "exchange": "all_gather",
+              AllOf(HasSubstr("/protocol/verification"), HasSubstr("/network/type")));
+  EXPECT_THAT(refusal(R"("miners": [{"count": 4}], "exchange": "gossip",
                          "task": {"type": "learning", "data": {"type": "csv", "path": "data/digits.csv", "label": "y"}})"),
               AllOf(HasSubstr("/exchange/type"), HasSubstr("\"placement\"")));
   EXPECT_THAT(refusal(R"("miners": [{"count": 4}, {"count": 1, "behavior": "sign_flip"}],

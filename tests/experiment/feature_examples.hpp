@@ -18,11 +18,11 @@ inline Changes tiny() {
 /// No config file can have these features. tests/python/task_object_test.py tries the conflicts of objects.
 inline bool needs_python(std::string_view feature) {
   return feature == "a C++ model that does not weigh classes" || feature.starts_with("a task object") ||
-         feature == "an attack on the rows";
+         feature == "an attack on the rows" ||
+         // tests/own_work/own_work_test.py tries these.
+         feature == "your own work" || feature == "an attack on updates or rows" ||
+         feature == "verification that compares miners" || feature == "a weighting of updates";
 }
-
-/// Only a tree can have this feature, and it conflicts with a tree.
-inline constexpr const char* kNeverRuns = "an aggregator that pauses";
 
 /// The words of the refusals that two examples can cause without a conflict.
 inline constexpr const char* kNoConflict = "has no effect|is missing|is impossible|unknown";
@@ -41,11 +41,15 @@ inline std::map<std::string, Changes> feature_examples() {
   const Changes gossip{"/exchange/type=gossip"}, all_reduce{"/exchange/type=all_reduce"};
   const Changes rated = yuma() + set("/consensus/rating_deadline=10 s");
   const Changes compound{"/incentives/compound=true"};
+  const Changes leaders{R"(/validators=[{"count": 1}, {"count": 3}])", "/consensus/type=quorum",
+                        "/consensus/leader={}"};
+  const Changes feedback{R"(/exchange/compression=[{"type": "quantize", "bits": 8}])", "/exchange/error_feedback=1"};
   const Changes graph{R"(/network={"type": "graph", "nodes": [{"name": "x"}]})"};
   return {
       // These have no conflicts of their own.
       {"attackers", set("/miners/0/behavior=sign_flip")},
       {"lost messages", loss},
+      {"message_time", set("/protocol/message_time=0.07 s")},
       {"a quorum count", set("/protocol/quorum=5")},
 
       {R"(the mode "asynchronous")", asynchronous(5)},
@@ -54,10 +58,14 @@ inline std::map<std::string, Changes> feature_examples() {
       {"over_provisioning", set("/protocol/over_provisioning=0.2")},
       {"reassign", central + deadline + set("/protocol/reassign=1")},
       {"replication", copies},
+      {"dispatch", central + set("/protocol/dispatch/backups=1")},
+      {"match_speed", training("match_speed=true")},
       {"a majority of replicated copies", copies + set("/protocol/replication/take=majority")},
       {"verification", audit},
       {"verification that recomputes", audit},
       {"verification by copies", central + set("/protocol/verification=majority")},
+      {"a choice of copies by stake or reputation",
+       central + set(R"(/protocol/verification={"type": "majority", "checkers": "stake"})")},
       {"coordinator_speed", audit + set("/protocol/coordinator_speed=1e9")},
       {R"(the speed "measured")", central + set("/allocation/speed=measured")},
       {"a condition on faults of messages", set("/stop_when=lost_messages > 99")},
@@ -92,8 +100,9 @@ inline std::map<std::string, Changes> feature_examples() {
       {"reordering", set("/faults/reordering/rate=0.1")},
       {"partitions", deadline + set(R"(/faults/partitions=[{"groups": ["a"], "from": "99 s"}])")},
       {"hub_outage", deadline + set(R"(/faults/hub_outage=[{"from": "99 s"}])")},
-      {kNeverRuns,
-       deadline + Changes{"/exchange/type=tree", R"(/faults/churn=[{"aggregators": [0], "effect": "pause"}])"}},
+      {"an aggregator that pauses",
+       deadline +
+           Changes{"/exchange/type=tree", R"(/faults/churn=[{"aggregators": [0], "effect": "pause", "until": 3}])"}},
 
       {R"(a rule other than "mean")", set("/aggregation/type=trimmed_mean")},
       {"a rule with memory", set("/aggregation/type=sybil_similarity")},
@@ -136,6 +145,16 @@ inline std::map<std::string, Changes> feature_examples() {
       {R"(a "recorded" validator)",
        rated + Changes{R"(/validators/0/behavior={"type": "recorded", "path": "data/subnet-weights.csv"})",
                        "/validators/0/count=11", "/miners/0/count=256", "/task/data/n_samples=400"}},
+      {"leader", leaders + set("/consensus/leader/check=0")},
+      {"a check of the leader", leaders},
+      {"censors", leaders + set(R"(/validators/0/as_leader={"censors": ["a"]})")},
+      {"forges", leaders + set("/validators/0/as_leader/forges=sign_flip")},
+      {"error_feedback", feedback},
+      {"error_feedback with audits", audit + feedback},
+      {"a training with memory on the coordinator's data", central + training("local_optimizer=adam")},
+      {"a compression without a common grid", set(R"(/exchange/compression=[{"type": "top_k", "count": 3}])")},
+      {R"(a step other than "norm_clipping")", set(R"(/aggregation/pre=["bucketing"])")},
+      {"masked local steps", of_records + set("/privacy/secure_aggregation={}")},
       {"several identities of a miner", set("/miners/0/identities=2")},
       {"an intermittent attack on the training",
        set(R"(/miners/0/behavior={"type": "intermittent", "behavior": "label_flip", "share": 0.5})")},

@@ -34,6 +34,22 @@ TEST(Memory, ErrorsNameTheFieldThatNeedsMost) {
               HasSubstr("/task/data/n_samples:"));
 }
 
+class CrowdedRanks final : public Ranks {
+ public:
+  CrowdedRanks() : Ranks(0, 1'000'000) {}
+  [[nodiscard]] std::size_t count_on_machine() const override { return count(); }
+
+ private:
+  std::vector<std::string> do_exchange(std::string, IndexRange, IndexRange) override { return {}; }
+};
+
+TEST(Memory, RanksShareThatOfTheirMachine) {
+  const ExperimentConfig config =
+      read_config_text(R"({"seed": 1, "rounds": 1, "task": "synthetic", "miners": [{"count": 1e5}]})", "config");
+  EXPECT_NO_THROW(refuse_if_too_large_for(Ranks::single(), config, *config.task.make()));
+  EXPECT_THROW(refuse_if_too_large_for(CrowdedRanks{}, config, *config.task.make()), UserError);
+}
+
 TEST(Memory, StoredUpdatesCount) {
   // 100,000 rows and miners with 20,000 values per update take 16 GB per copy; the data itself takes 8 GB.
   const std::string text =

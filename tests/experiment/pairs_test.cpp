@@ -199,8 +199,7 @@ TEST(Pairs, EachFeatureOfTheTableHasAnExampleThatRuns) {
   const auto examples = feature_examples();
   for (const Feature* feature : features_of_table())
     EXPECT_TRUE(examples.contains(std::string{feature->name}) || needs_python(feature->name)) << feature->name;
-  for (const auto& [name, changes] : examples)
-    EXPECT_THAT(try_to_run(changes), testing::SizeIs(name == kNeverRuns ? 1 : 0)) << name;
+  for (const auto& [name, changes] : examples) EXPECT_THAT(try_to_run(changes), testing::IsEmpty()) << name;
 }
 
 TEST(Pairs, EachRowOfTheTableRefusesItsPairsAtTheirPlace) {

@@ -177,7 +177,6 @@ TEST(PrivateRun, RefusesWhatContradictsIt) {
   const Refusal refusals[] = {
       {{.privacy = plain, .placement = R"("coordinator")"}, "/task/placement", "iid"},
       {{.privacy = "{}"}, "/privacy", "clip"},
-      {{.privacy = secure, .training = R"("federated_averaging")"}, "/privacy/secure_aggregation", "miner"},
       {{.privacy = plain, .training = R"("scaffold")"}, "/privacy/unit", "miner"},
       {{.privacy = plain, .training = R"({"type": "distributed_gradient", "batch_size": 3})"},
        "/task/training/batch_size",
@@ -198,12 +197,10 @@ TEST(PrivateRun, RefusesWhatContradictsIt) {
        "/incentives/reward",
        "work"},
       {{.privacy = secure, .more = R"(, "incentives": {"reward": "contribution"})"}, "/incentives/reward", "stake"},
-      {{.privacy = secure, .more = R"(, "protocol": {"quorum": 0.5})"}, "/protocol/quorum", "deadline"},
       {{.privacy = secure, .more = R"(, "protocol": {"verification": "audit"})"}, "/protocol/verification", "remove"},
       {{.privacy = secure, .more = R"(, "protocol": {"replication": {"copies": 2}})"},
        "/protocol/replication",
        "remove"},
-      {{.privacy = plain, .more = R"(, "protocol": {"mode": "asynchronous"})"}, "/protocol/mode", "synchronous"},
       {{.privacy = secure, .more = R"(, "exchange": {"type": "all_reduce"})"}, "/exchange/type", "hub"},
       {{.privacy = plain, .more = R"(, "exchange": {"fragments": 2})"}, "/exchange/fragments", "remove"},
       {{.privacy = plain, .more = R"(, "exchange": {"overlap": {"steps": 1}})"}, "/exchange/overlap", "remove"},
@@ -232,9 +229,10 @@ TEST(PrivateRun, RefusesWhatContradictsIt) {
 
 TEST(PrivateRun, RefusesAllMistakesAtOnce) {
   const auto lines = errors_of(
-      {.privacy = R"({"noise_multiplier": 0, "budget": 1})", .more = R"(, "protocol": {"mode": "asynchronous"})"});
+      {.privacy = R"({"noise_multiplier": 0, "budget": 1})", .more = R"(, "exchange": {"overlap": {"backward": 0.5}})"});
   EXPECT_THAT(lines,
-              ElementsAre(HasSubstr("/privacy: clip"), HasSubstr("/privacy/budget"), HasSubstr("/protocol/mode")));
+              testing::UnorderedElementsAre(HasSubstr("/privacy: clip"), HasSubstr("/privacy/budget"),
+                                            HasSubstr("/exchange/overlap")));
 }
 
 }  // namespace

@@ -129,7 +129,6 @@ TEST(Quorum, RefusesOptionsWithoutEffect) {
   EXPECT_THROW(run({.validators = R"([{"stake": 1, "behavior": "lazy"}])"}), UserError);
   EXPECT_THROW(run({.validators = R"([{"stake": 1, "sample": 3}])"}), UserError);
   EXPECT_THROW(run({.consensus = R"({"type": "quorum", "timeout": "1 ms"})"}), UserError);
-  EXPECT_THROW(run({.runtime = R"({"clock": "wall"})"}), UserError);
   Wanted yuma{.consensus = R"({"type": "yuma"})", .incentives = R"({"reward": "consensus"})"};
   for (const char* conduct : {"equivocating", "silent"}) {
     yuma.validators = fmt::format(R"([{{"stake": 1, "behavior": "{}"}}])", conduct);

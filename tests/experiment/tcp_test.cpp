@@ -35,11 +35,13 @@ double round_s(const Changes& changes) {
 }
 
 Changes without_headers() {
-  return {R"(/network/tcp={"payload_share": 1})"};
+  return {R"(/network/tcp={"payload_share": 1, "initial_window": "10 kB"})"};
 }
 
-// Windows of 10, 20 and 40 kB each take a round trip, in which the link could have carried 100 kB.
-constexpr double kSlowStart_s = 0.09 + 0.08 + 0.06, kPlain_s = 1.3, kClose_s = 1e-6;
+// Windows of 10, 20 and 40 kB each take a round trip, in which the link could have carried 100 kB. Each trip
+// also waits for its first segment.
+constexpr double kSegment_s = 1448e-6;
+constexpr double kSlowStart_s = 0.09 + 0.08 + 0.06 + 3 * kSegment_s, kPlain_s = 1.3, kClose_s = 1e-6;
 
 TEST(Tcp, HeadersTakeTheirShareOfTheBandwidth) {
   EXPECT_NEAR(round_s({}), kPlain_s, kClose_s);
@@ -56,9 +58,9 @@ TEST(Tcp, HalvesItsWindowForEachTimeoutInWhichItIsIdle) {
     return round_s(without_headers() + Changes{"/task/step_time=" + time});
   };
   EXPECT_NEAR(with_work("0.09 s"), 0.39, kClose_s);
-  EXPECT_NEAR(with_work("0.11 s"), 0.41 + 2 * 0.05, kClose_s) << "a window of 50 kB";
-  EXPECT_NEAR(with_work("0.31 s"), 0.61 + 2 * 0.05, kClose_s);
-  EXPECT_NEAR(with_work("0.45 s"), 0.75 + 2 * (0.075 + 0.05), kClose_s) << "windows of 25 and 50 kB";
+  EXPECT_NEAR(with_work("0.11 s"), 0.41 + 2 * (0.05 + kSegment_s), kClose_s) << "a window of 50 kB";
+  EXPECT_NEAR(with_work("0.31 s"), 0.61 + 2 * (0.05 + kSegment_s), kClose_s);
+  EXPECT_NEAR(with_work("0.45 s"), 0.75 + 2 * (0.075 + 0.05 + 2 * kSegment_s), kClose_s) << "windows of 25 and 50 kB";
   EXPECT_NEAR(with_work("1 s"), kPlain_s + 2 * kSlowStart_s, kClose_s) << "no window is below the first one";
 }
 
@@ -66,7 +68,7 @@ TEST(Tcp, IsIdleDuringTheOppositeTransfer) {
   const Changes unequal{R"(/task={"type": "synthetic", "shards_per_miner": 1, "shard_work": 0, "shard_size": "2 MB",
                                   "result_size": "50 kB"})"};
   // The miner is idle for 2.1 s, so its update waits for 0.09 + 0.08 s. The hub is idle for 0.32 s, and loses 0.05 s.
-  EXPECT_NEAR(round_s(unequal + without_headers()), 0.1 + 2.05 + 0.17 + 0.05, kClose_s);
+  EXPECT_NEAR(round_s(unequal + without_headers()), 0.1 + 2.05 + 0.17 + 0.05 + 4 * kSegment_s, kClose_s);
 }
 
 TEST(Tcp, KnowsThePausesOfWorkThatFollowsSpeed) {
@@ -77,11 +79,17 @@ TEST(Tcp, KnowsThePausesOfWorkThatFollowsSpeed) {
   EXPECT_NEAR(round_s(by_speed + without_headers()), 0.35, kClose_s);
 }
 
+TEST(Tcp, BeginsWithTenSegmentsOfWhichAnAnnouncementTakesOne) {
+  const Changes small{"/task/parameters=3500", "/network/tcp/payload_share=1"};
+  EXPECT_NEAR(round_s(small), 1.1 + 2 * 0.014, kClose_s);
+  EXPECT_NEAR(round_s(small + Changes{"/network/tcp/announces=true"}), 1.3 + 2 * (0.014 - 8 * kSegment_s), kClose_s);
+}
+
 TEST(Tcp, AFullHubSendsSmallMessagesInOrder) {
   // Each message takes 10 ms on the hub's link. The updates follow each other as the assignments did.
   const Changes full{"/task/parameters=2500", "/network/hub/bandwidth=8 Mbit/s"};
   EXPECT_NEAR(round_s(full), 1.1 + 8 * 0.01, kClose_s);
-  EXPECT_NEAR(round_s(full + without_headers()), 1.1 + 5 * 0.01, kClose_s);
+  EXPECT_NEAR(round_s(full + Changes{"/network/tcp/payload_share=1"}), 1.1 + 5 * 0.01, kClose_s);
 }
 
 TEST(Tcp, IsTheSameInEveryModelOfTheSameStar) {
@@ -101,8 +109,8 @@ TEST(Tcp, SharesABorderAsItSharesTheHub) {
   const Changes border{"/network/type=regions", "/network/latency=0", "/network/tcp={}",
                        R"(/network/regions=[{"name": "a", "uplink": "8 Mbit/s", "downlink": "8 Mbit/s"},
                                             {"name": "b", "count": 4}])"};
-  // Each miner gets 239 kB/s, so the windows of 10 and 20 kB are too small.
-  EXPECT_NEAR(round_s(border), 1.1 + 2 * (0.2 + 70e3 / 239e3), kClose_s);
+  // Each miner gets 239 kB/s, so the first window is too small.
+  EXPECT_NEAR(round_s(border), 1.1 + 2 * (0.1 + (100e3 - 14480 + 1448) / 239e3), kClose_s);
 }
 
 TEST(Tcp, SlowsAsynchronousMinersToo) {
@@ -115,6 +123,7 @@ TEST(Tcp, IsPartOfTheTransferTimeOfTheLastMiner) {
 }
 
 TEST(Tcp, RefusesAWindowBelowTheFirstOne) {
+  EXPECT_NEAR(round_s({"/network/tcp/max_window=10 kB"}), 1.1 + 2 * 1, kClose_s) << "0.5.0 accepted it";
   EXPECT_THAT(test::InputLines::error_of([] { return config_with({"/network/tcp/max_window=1 kB"}); }),
               HasSubstr(R"(/network/tcp/max_window: is below "initial_window")"));
 }
@@ -128,7 +137,7 @@ TEST(Rings, AHandshakeDoublesTheLatencyOfEachStep) {
 TEST(Rings, OnlyTheFirstStepStartsSlowly) {
   constexpr double kRate_Bps = 1e6 / 1.05;
   EXPECT_NEAR(round_s(without_headers() + Changes{"/exchange=all_reduce"}),
-              1 + (0.2 - 10e3 / kRate_Bps) + 6 * (0.1 + 25e3 / kRate_Bps), kClose_s);
+              1 + (0.2 - (10e3 - 1448) / kRate_Bps) + 6 * (0.1 + 25e3 / kRate_Bps), kClose_s);
 }
 
 TEST(Rings, GatherWholeUpdatesWithoutTheHub) {
@@ -145,7 +154,7 @@ TEST(Rings, ThatGatherAllowEveryRule) {
             small_network::run_with(robust).parameters);
 }
 
-TEST(Rings, LeaveTheHandshakeOutOfABaselineWithAHub) {
+TEST(Rings, WithAHandshakeHaveARobustBaseline) {
   const RunResult result = small_network::run_with(
       {R"(/exchange={"type": "all_reduce", "handshake": true})", "/rounds=3", "/report/attack_baselines=true",
        R"(/miners=[{"count": 8}, {"count": 2, "behavior": "sign_flip"}])"});
@@ -159,7 +168,7 @@ TEST(Rings, HaveOptionsThatOtherExchangesRefuse) {
   };
   EXPECT_THAT(error_of({"/exchange/handshake=true"}), HasSubstr("/exchange/handshake"));
   EXPECT_THAT(error_of({R"(/exchange={"type": "all_gather", "handshake": true})"}), HasSubstr("only for rings"));
-  EXPECT_THAT(error_of({R"(/exchange={"type": "all_gather", "ring": true})", "/protocol/quorum=0.5"}),
+  EXPECT_THAT(error_of({R"(/exchange={"type": "all_gather", "ring": true})", "/protocol/verification=audit"}),
               HasSubstr("is not simulated with an exchange in rings"));
 }
 
@@ -180,7 +189,8 @@ TEST(Servers, HaveAWindowEach) {
   EXPECT_NEAR(round_s(four + border), round_s(four), kClose_s);
   EXPECT_NEAR(simulate(config_with(four)).rounds.back()["last_transfer_s"].value_or(0), 0.1 + 2 * 0.125, kClose_s);
   // Four first windows are 40 kB, and the next four hold the rest.
-  EXPECT_NEAR(round_s(without_headers() + Changes{"/network/hub/servers=4"}), kPlain_s + 2 * 0.06, kClose_s);
+  EXPECT_NEAR(round_s(without_headers() + Changes{"/network/hub/servers=4"}), kPlain_s + 2 * (0.06 + kSegment_s),
+              kClose_s);
 }
 
 std::vector<std::string> warnings_with(const Changes& changes) {

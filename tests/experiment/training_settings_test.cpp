@@ -327,7 +327,6 @@ TEST(TrainingSettings, ThoseThatDoNotFitAreRefusedBeforeTheRun) {
       {{R"(/task/class_weights={"1": 0})"}, "/task/class_weights/1: "},
       {{privacy, "/task/class_weights=balanced"}, R"(/task/class_weights: "balanced" contradicts privacy)"},
       {{privacy, "/task/training/batch_size=5"}, "use batch_share"},
-      {{privacy, "/privacy/secure_aggregation={}"}, "/privacy/secure_aggregation: is not simulated"},
       {{privacy, "/privacy/noise_by=coordinator"}, "/privacy/noise_by: noise by the coordinator is not"},
       {{"/task/start_from=sweeps"}, "has no model.json"},
       {{"/stop_when=accuracy > 0.9"}, R"(did you mean "test_accuracy"?)"},

@@ -229,7 +229,8 @@ TEST(Verification, RefusesTasksThatItCannotVerify) {
               testing::HasSubstr("is not simulated with replication"));
   EXPECT_THAT(error({.protocol = R"({"verification": {"type": "majority", "copies": 51}})"}),
               testing::HasSubstr("above the number of miners"));
-  EXPECT_THAT(error({.protocol = R"({"mode": "asynchronous", "verification": "majority"})"}),
+  EXPECT_THAT(error({.protocol = R"({"mode": "asynchronous",
+                                    "verification": {"type": "majority", "checkers": "stake"}})"}),
               testing::HasSubstr("not simulated with the mode"));
   EXPECT_THAT(error({.protocol = "{}", .slashing = R"(, "slashing": {"wrong_result": 0.5})"}),
               testing::HasSubstr("wrong_result"));

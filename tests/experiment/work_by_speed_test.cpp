@@ -86,13 +86,10 @@ TEST(WorkBySpeed, MeasurementsSurviveAnInterruption) {
   }
 }
 
-TEST(WorkBySpeed, OnlyNominalSpeedsWorkWithoutSynchronousRounds) {
+TEST(WorkBySpeed, NominalSpeedsWorkWithoutSynchronousRounds) {
   const RunResult result = run(asynchronous(100) + Changes{"/allocation/speed=nominal"});
   EXPECT_NEAR(result.summary.virtual_time_s, 3 * 4.04, 1e-3);
   EXPECT_THAT(column(result, "mismatch_s"), testing::Each(-1)) << "nobody waits for the slowest miner";
-  for (const Changes& other : {asynchronous(5), Changes{"/runtime/clock=wall"}})
-    EXPECT_THAT(refusal_of(kSpeeds, other + Changes{"/allocation/speed=measured"}),
-                HasSubstr(R"(/allocation/speed: the speed "measured" is not simulated with)"));
 }
 
 TEST(Mismatch, FollowsTheStakesAndIsAbsentIfMinersHoldTheData) {

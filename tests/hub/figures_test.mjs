@@ -23,7 +23,7 @@ await runTests({
 
     const page = await open(`file://${folder}/comparison.html`, 390);
     await page.emulateMediaFeatures([{name: 'prefers-color-scheme', value: 'dark'}]);
-    assert.equal(readdirSync(join(folder, 'out')).length, 4 * (await page.$$('figure')).length + 1);
+    assert.equal(readdirSync(join(folder, 'out')).length, 4 * (await page.$$('figure')).length + 2);
     await press(page, 'figure .save button');
     assert.equal(String(await downloaded(`${name}.svg`)), svg);
     await page.evaluate(() => {
@@ -35,6 +35,16 @@ await runTests({
     assert.equal(await page.evaluate('copied'), read('out/tables/important-results-that-differ.tex'));
     assert.match(await page.evaluate('copied'), /trimmed\\_mean & mean & krum/);
     assert.equal(await page.evaluate('document.documentElement.scrollWidth'), 390);
+  },
+
+  'only figures of an earlier export are replaced'() {
+    const file = 'again/accuracy-on-test-rows.csv';
+    stakemine('report', ...rules, '--figures', 'again');
+    stakemine('report', ...rules.slice(0, 2), '--figures', 'again');
+    assert.ok(!read(file).includes('krum'));
+    writeFileSync(join(folder, file), 'mine');
+    const {status, stderr} = spawnSync(program, ['report', ...rules, '--figures', 'again'], {cwd: folder, encoding: 'utf8'});
+    assert.deepEqual([status, read(file)], [2, 'mine'], stderr);
   },
 
   'a wrong folder or browser is reported in one line'() {

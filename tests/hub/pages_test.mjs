@@ -91,6 +91,7 @@ await runTests({
         ['/network/hub/bandwidth', '/miners/0/latency/maximum', '/miners/0/count', '/protocol/deadline']);
     await press(page, '#controls input[data-pointer="/protocol/deadline"]', 'ArrowLeft');
     await page.waitForFunction(`${headline} === "A round takes 1.5 s, with 33.3 % of the shards lost"`);
+    assert.match(await page.evaluate('document.getElementById("range").textContent'), /per round: 10 instead of 15/);
   },
 
   async 'a run can be kept, and stopped'() {

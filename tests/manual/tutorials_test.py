@@ -27,6 +27,7 @@ GAP = "…"
 WITHOUT_EXAMPLE = {
     *("commands", "install", "limits", "performance", "results", "upgrading", "validation"),  # These are for look-up.
     *("cpp", "flower", "python", "pytorch", "task-objects", "workers"),  # The tests of the libraries run their code.
+    *("own-work", "tutorial-own-work"),  # tests/own_work builds their programs.
 }
 
 

@@ -108,13 +108,26 @@ class Sweeps(unittest.TestCase):
 
     def test_keep_their_page_if_they_have_functions(self):
         rule = {"/aggregation": lambda r: r.updates[0]}
-        for name, axes, changes in (("axis", {key: [one] for key, one in rule.items()}, {}), ("set", {RATE: [1]}, rule)):
+        for name, axes, changes in (
+            ("axis", {key: [one] for key, one in rule.items()}, {}),
+            ("set", {RATE: [1]}, rule),
+        ):
             options = {"set": changes, "seeds": 2, "out": self.folder / name}
             with self.assertWarnsRegex(RuntimeWarning, "resume=True and without `part`"):
                 sm.sweep(NETWORK, axes, part="1/2", **options)
             sweep = sm.sweep(NETWORK, axes, resume=True, **options)
             self.assertEqual(len(sweep.runs), 2)
             self.assertEqual(sm.report(self.folder / name).read_text(encoding="utf-8"), sweep.page)
+
+    def test_open_from_their_journal_if_they_have_functions(self):
+        axes = {"/aggregation": [lambda r: r.updates[0], "mean"], "/seed": [7, 20]}
+        whole = sm.sweep(NETWORK, axes, seeds=2, out=self.folder / "killed")
+        for name in ("sweep.csv", "summary.csv", "report.html"):
+            (self.folder / "killed" / name).unlink()
+        with self.assertWarnsRegex(RuntimeWarning, "need the parts that were written in Python"):
+            opened = sm.open(self.folder / "killed")
+        self.assertTrue(opened.runs.equals(whole.runs) and opened.summary.equals(whole.summary))
+        self.assertIsNone(opened.answer)
 
     def test_refuse_a_folder_for_figures_that_is_a_file(self):
         with self.assertRaisesRegex(sm.ConfigError, "not a folder"):

@@ -35,6 +35,7 @@ FAILED_VOTE = {
 LOSS = {**DEADLINE, "/faults/loss": {"rate": 0.25}}
 FEEDBACK = {"/exchange/compression": TOP_K, "/exchange/error_feedback": 1}
 OVERLAP = {"/exchange/compression": TOP_K, "/protocol/verification": {"type": "overlap", "threshold": 0.5}}
+MASKS = {"/privacy/secure_aggregation": {"dropout": 0.3, "colluding": 0}}
 FEATURES = {
     "lost messages": LOSS,
     "duplicates": {"/faults/duplicates": {"rate": 0.3}},
@@ -59,7 +60,12 @@ FEATURES = {
     "all_reduce": {"/exchange/type": "all_reduce"},
     "all_gather": {"/exchange/type": "all_gather"},
     "float32": {"/task/precision": "float32"},
-    "secure aggregation": {"/privacy/secure_aggregation": {"dropout": 0.3, "colluding": 0}},
+    "secure aggregation": MASKS,
+    "masked quorum": {**MASKS, "/protocol/quorum": 0.75},
+    "masked over-provisioning": {**MASKS, "/protocol/over_provisioning": 0.2},
+    "common grid": {**MASKS, "/exchange/compression": [{"type": "quantize", "bits": 8}]},
+    "clipping coordinator": {"/privacy/noise_by": "coordinator", "/aggregation/pre": ["norm_clipping"]},
+    "leaders": {**VALIDATORS, "/consensus": {"type": "quorum", "leader": {"check": 0}}},
     "trusted coordinator": {"/privacy/noise_by": "coordinator"},
 }
 TRAININGS = [
@@ -127,6 +133,16 @@ KNOWN = [
     network("miner", TRAININGS[0], {**FEEDBACK, **LOSS}),
     network("record", TRAININGS[4], LOSS),
     network("miner", TRAININGS[4], LOSS),
+    *(
+        network("miner", TRAININGS[0], FEATURES[exchange] | FEATURES[other])
+        for exchange, others in (
+            ("tree", ("secure aggregation", "ratings")),
+            ("all_reduce", ("quorum", "lost messages")),
+        )
+        for other in others
+    ),
+    network("record", TRAININGS[3], {**MASKS, **LOSS, "/faults/loss": {"rate": 0.04}}),
+    network("record", TRAININGS[4], {**MASKS, **LOSS, "/faults/loss": {"rate": 0.04}}),
 ]
 
 
@@ -176,7 +192,7 @@ def counted_epsilons(config, rounds, events):
     remembers = "error_feedback" in config.get("exchange", {}) or (of_records and "local_optimizer" in training)
     computed, arrived = work_in(events)
     counts = [
-        sum(made <= max(arrived[miner], default=0) for made in computed[miner])
+        sum(made <= max(published.intersection(arrived[miner]), default=0) for made in computed[miner])
         if remembers
         else len(published.intersection(arrived[miner]))
         for miner in range(MINERS)
@@ -215,8 +231,10 @@ class PrivacyLaws(unittest.TestCase):
                 reported = np.array([float(miner["epsilon"]) for miner in miners])
                 counted = np.array(counted_epsilons(config, rounds, events))
                 np.testing.assert_array_less(counted, reported + 1e-9)
-                # The trace has no transfers of updates that travel around a ring.
-                if config.get("exchange", {}).get("type") != "all_reduce":
+                # The trace has no transfers of updates that travel around a ring, or reach only an aggregator.
+                exchange = config.get("exchange", {}).get("type")
+                stop_in_tree = exchange == "tree" and any(row.get("lost_shards", "0") != "0" for row in rounds)
+                if exchange != "all_reduce" and not stop_in_tree:
                     np.testing.assert_allclose(reported, counted, rtol=1e-6)
                 counted_in_all += np.count_nonzero(counted)
         self.assertGreater(counted_in_all, MINERS * len(self.configs) / 2)

@@ -127,8 +127,11 @@ class Copies(unittest.TestCase):
             def forward(self, x):
                 return x @ self.weight.T if self.training and random.random() < 0.5 else super().forward(x)
 
-        with self.assertWarnsRegex(RuntimeWarning, "Adam counts the steps"):
-            sm.run(network(Skipping(4, 2)), rounds=6, set={"/task/training/local_optimizer": "adam"})
+        adam = {"/task/training/local_optimizer": "adam"}
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            for workers in (None, pool):
+                with self.assertWarnsRegex(RuntimeWarning, "Adam counts the steps"):
+                    sm.run(network(Skipping(4, 2)), rounds=6, set=adam, workers=workers)
         changes = {"/privacy": {"clip": 0.01, "noise_multiplier": 1}, "/task/class_weights": {"1": 9}}
         self.assertIn("undoes", sm.run(network(nn.Linear(4, 2)), rounds=1, set=changes).summary["warnings"][0])
 

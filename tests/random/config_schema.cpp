@@ -22,6 +22,15 @@ void count_member(const SchemaNode& form, Usage& usage, int times) {
 
 }  // namespace
 
+ConfigSchema::ConfigSchema(Json document) : document_(std::move(document)) {
+  const Json::json_pointer place{"/$defs/family_task/anyOf"};
+  if (!document_.contains(place)) return;
+  auto& tasks = document_.at(place).get_ref<Json::array_t&>();
+  std::erase_if(tasks, [](const Json& form) { return type_of(form) == "own"; });
+  for (Json& form : tasks)
+    if (form.contains("enum")) std::erase(form["enum"].get_ref<Json::array_t&>(), Json("own"));
+}
+
 void ConfigSchema::gather(const Json& schema, const std::string& name, std::vector<SchemaNode>& forms) const {
   if (const auto reference = schema.find("$ref"); reference != schema.end()) {
     constexpr std::string_view kDefinitions = "#/$defs/", kFamily = "family_";

@@ -29,7 +29,8 @@ struct Usage {
 
 class ConfigSchema {
  public:
-  explicit ConfigSchema(Json document) : document_(std::move(document)) {}
+  /// Leaves out the task "own", which needs a user's program.
+  explicit ConfigSchema(Json document);
 
   [[nodiscard]] SchemaNode root() const { return {&document_, "config"}; }
   /// The simple forms that a value of `node` may have, references followed: a number, a text, an object, …

@@ -29,6 +29,9 @@ Json RandomConfig::draw_member(const std::string& pointer, const std::string& ty
 void RandomConfig::match_consensus() {
   if (config_.contains("validators"))
     config_["consensus"] = draw(ConfigSchema::field(schema_.root(), "consensus"), {"/consensus", ""});
+  for (std::size_t i = 0; config_.contains("validators") && i < config_["validators"].size(); ++i)
+    if (Json& group = config_["validators"][i]; group.contains(Json::json_pointer{"/as_leader/censors"}))
+      group["as_leader"]["censors"] = Json::array({config_["miners"][0].at("name")});
   if (type_at(config_, "/consensus") == "yuma") {
     config_["incentives"]["reward"] = "consensus";
     if (random_at("withheld").below(3) == 0)

@@ -369,7 +369,7 @@ TEST(ComparisonAnswer, JudgesAccuracyTimeAndSeeds) {
   const std::vector<std::string> names{"a", "b"};
   for (StoredRun& run : runs) run.config = config::Value::make_object({{"seed", 1}});
   EXPECT_EQ(answer_of(runs, names).text, "These runs are the same: every event in them is equal.");
-  for (StoredRun& run : runs) run.result.summary.rounds = 1;
+  for (StoredRun& run : runs) run.result.summary.rounds = run.result.summary.work_total = 1;
   runs[0].result.summary.digest = "0";
   runs[0].result.summary.virtual_time_s = 10;
   runs[1].result.summary.virtual_time_s = 10.0001;
@@ -381,7 +381,11 @@ TEST(ComparisonAnswer, JudgesAccuracyTimeAndSeeds) {
   EXPECT_THAT(answer_of(runs, names).text, StartsWith("The fastest run is `a`, with 10 s"));
   runs[0].result.summary.work_total = 4;
   runs[1].result.summary.work_total = 40;
+  EXPECT_THAT(answer_of(runs, names).text, StartsWith("Only `b` counts: it takes 20 s. `a` takes 10 s, but does over"));
+  runs[1].config = config::Value::make_object({{"seed", 1}, {"miners", 10}});
   EXPECT_THAT(answer_of(runs, names).text, EndsWith("does less work in a round: 4 shards, compared with 40."));
+  runs[1].config = config::Value::make_object({{"seed", 1}, {"aggregation", "krum"}});
+  runs[0].result.summary.work_total = 40;
   runs[1].result.summary.rounds = 5;
   EXPECT_THAT(answer_of(runs, names).text, StartsWith("The fastest run is `a`, with 10 s (1 round)"));
   runs[1].result.summary.train_loss = 1;

@@ -5,8 +5,8 @@ target_include_directories(random_rounds PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(random_rounds PRIVATE stakemine_test_program stakemine_test_options stakemine::stress)
 target_compile_definitions(random_rounds PRIVATE STAKEMINE_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 stakemine_use_test_headers(random_rounds stakemine_run_test_headers)
-# 2,850 cases try each pair of features once. Sanitizers make that too slow.
-set(round_cases 2850)
+# 3,486 cases try each pair of features once. Sanitizers make that too slow.
+set(round_cases 3486)
 if(STAKEMINE_SANITIZE)
   set(round_cases 100)
 endif()
@@ -22,15 +22,31 @@ find_library(SIMGRID_LIBRARY simgrid)
 # Sanitizers cannot follow the stacks of SimGrid's actors.
 if(SIMGRID_INCLUDE_DIR AND SIMGRID_LIBRARY AND NOT STAKEMINE_SANITIZE)
   add_executable(round_reference
-    reference/calls.cpp reference/hub.cpp reference/main.cpp reference/ring.cpp reference/tree.cpp)
+    reference/calls.cpp reference/hub.cpp reference/main.cpp reference/ring.cpp reference/tree.cpp
+    reference/dispatch.cpp)
   target_include_directories(round_reference PRIVATE ${PROJECT_SOURCE_DIR}/tests)
   target_include_directories(round_reference SYSTEM PRIVATE ${SIMGRID_INCLUDE_DIR})
   target_link_libraries(round_reference PRIVATE stakemine::options stakemine_test_options ${SIMGRID_LIBRARY})
   stakemine_add_counted_test(Round.AgreesWithSimGrid 40 300
     ${round_python}/reference_test.py $<TARGET_FILE:stakemine> $<TARGET_FILE:round_reference> --cases)
+  stakemine_add_counted_test(Round.BusyCoordinatorAgreesWithSimGrid 20 60
+    ${round_python}/reference_test.py $<TARGET_FILE:stakemine> $<TARGET_FILE:round_reference> --busy --cases)
+  set_tests_properties(Round.BusyCoordinatorAgreesWithSimGrid PROPERTIES LABELS random TIMEOUT 1800)
 else()
   add_test(NAME Round.AgreesWithSimGrid COMMAND sh -c "echo 'It needs libsimgrid-dev and no sanitizer.' && exit 77")
 endif()
 set_tests_properties(Round.AgreesWithSimGrid PROPERTIES SKIP_RETURN_CODE 77)
 set_tests_properties(Round.RandomConfigsObeyTheLaws Round.ComparedRunsObeyTheLaws Round.AgreesWithSimGrid
   Round.HasTheKnownAnswers PROPERTIES LABELS random TIMEOUT 1800)
+
+add_test(NAME Round.ExchangesHaveTheKnownAnswers COMMAND ${round_python}/exchanges_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.ExchangesHaveTheKnownAnswers PROPERTIES LABELS random TIMEOUT 1800)
+add_test(NAME Round.LeadersFollowTheFormulas COMMAND ${round_python}/leaders_test.py $<TARGET_FILE:stakemine>)
+add_test(NAME Round.ProtectedPairsRun COMMAND ${round_python}/protected_pairs_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.LeadersFollowTheFormulas Round.ProtectedPairsRun PROPERTIES LABELS random TIMEOUT 600)
+
+add_test(NAME Round.CoordinatorHasTheKnownAnswers COMMAND ${round_python}/coordinator_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.CoordinatorHasTheKnownAnswers PROPERTIES LABELS random TIMEOUT 1800)
+
+add_test(NAME Round.RunsOnRealThreads COMMAND ${round_python}/threads_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.RunsOnRealThreads PROPERTIES LABELS random TIMEOUT 600)

@@ -6,6 +6,8 @@ import random
 from dataclasses import astuple, dataclass, field
 from typing import Any
 
+from drawn_order import drawn_order
+
 WAYS = ("hub", "tree", "hub", "ring", "asynchronous")
 
 
@@ -36,6 +38,10 @@ class Network:
     wait_s: float = math.inf
     fan_in: int = 0
     levels: list[list[Node]] = field(default_factory=list)
+    message_s: float = 0
+    chunk: int = 1
+    backups: int = 0
+    steals: bool = True
 
     def aggregators(self) -> list[Node]:
         return [node for level in self.levels for node in level]
@@ -96,6 +102,20 @@ def draw_network(seed: int, number: int, *, plain: bool = False) -> Network:
     return network
 
 
+def draw_busy_network(seed: int, number: int, *, plain: bool = False) -> Network:
+    """The coordinator needs time for messages, or hands out chunks, or both."""
+    draw = random.Random(f"busy {seed} {number}")
+    way = ("dispatch", "hub", "dispatch", "tree", "asynchronous")[number % 5]
+    network = draw_network(seed, len(WAYS) * number + WAYS.index(way.replace("dispatch", "hub")), plain=plain)
+    network.way, network.quorum, network.copies = way, 1, 1  # The other values draw the order of sending.
+    if way != "dispatch" or draw.random() < 0.5:
+        network.message_s = round(draw.uniform(0.05, 2) / len(network.miners), 9)
+    if way == "dispatch":
+        network.chunk, network.backups, network.steals = draw.randint(12, 50), draw.randint(0, 2), draw.random() < 0.7
+        network.deadline_s *= 0.7
+    return network
+
+
 def reference_input(network: Network, *, switches_off: bool) -> str:
     def nodes(group: list[Node]) -> list[float]:
         return [len(group), *(number for node in group for number in astuple(node))]
@@ -105,6 +125,9 @@ def reference_input(network: Network, *, switches_off: bool) -> str:
     words += [network.quorum, network.deadline_s, network.wait_s]
     words += [*nodes([network.hub]), *nodes(network.miners), len(network.levels)]
     words += [word for level in network.levels for word in nodes(level)]
+    words += [network.message_s, network.chunk, network.backups, int(network.steals)]
+    rounds = range(1, network.rounds + 1 if network.way == "dispatch" else 1)
+    words += [len(rounds), *(miner for number in rounds for miner in drawn_order(1, number, len(network.miners)))]
     return " ".join(map(str, words))
 
 
@@ -150,6 +173,10 @@ def config_of(network: Network) -> dict[str, Any]:
         "runtime": {"threads": 1},
     }
     config["protocol"] |= finite(deadline=network.deadline_s)
+    if network.message_s > 0:
+        config["protocol"]["message_time"] = network.message_s
+    if network.way == "dispatch":
+        config["protocol"]["dispatch"] = {"chunk": network.chunk, "backups": network.backups, "steal": network.steals}
     if network.quorum < 1:
         config["protocol"]["quorum"] = network.quorum
     if network.way == "asynchronous":

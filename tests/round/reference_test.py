@@ -11,7 +11,7 @@ from collections import Counter
 from itertools import zip_longest
 from pathlib import Path
 
-from networks import Network, config_of, draw_network, reference_input
+from networks import Network, config_of, draw_busy_network, draw_network, reference_input
 from stored_run import TIMES, Table, in_order, read_table, run_tables
 
 TOLERANCE = 0.001
@@ -99,6 +99,7 @@ def read_options() -> argparse.Namespace:
     parser.add_argument("--cases", type=int, default=300)
     parser.add_argument("--case", type=int, help="run only this case")
     parser.add_argument("--plain", action="store_true", help="no deadlines, quorums, copies or crashes")
+    parser.add_argument("--busy", action="store_true", help="networks with message_time and dispatch")
     parser.add_argument("--rounds-only", action="store_true", help="for releases without --history")
     parser.add_argument("--allowance", action="store_true", help="also measure the effect of switching hosts off")
     parser.add_argument("--keep", type=Path, default=Path("round_reference.failures"))
@@ -108,7 +109,8 @@ def read_options() -> argparse.Namespace:
 def main() -> int:
     options = read_options()
     numbers = range(options.cases) if options.case is None else [options.case]
-    networks = {number: draw_network(options.seed, number, plain=options.plain) for number in numbers}
+    draw = draw_busy_network if options.busy else draw_network
+    networks = {number: draw(options.seed, number, plain=options.plain) for number in numbers}
     failed: Counter[str] = Counter()
     largest = 0.0
     for number, network in networks.items():

@@ -49,6 +49,7 @@ class CaseDrawer {
     draw_machines();
     draw_rules();
     draw_faults();
+    draw_coordinator();
     return case_;
   }
 
@@ -116,6 +117,8 @@ class CaseDrawer {
     add_new(0.3, {"/protocol/reassign=" + whole(1, 2)});
     add_new(0.2, {"/protocol/verification=" + one_of({"audit", "majority", "adaptive"})});
     add_new(0.1, {R"(/validators=[{"count": 4}])", "/consensus/type=quorum"});
+    add_new(0.1, {"/aggregation/type=" + one_of({"coordinate_median", "centered_clipping"})});
+    if (sets("/consensus/type=quorum")) add_new(0.5, {"/consensus/leader/check=" + one_of({"0", "0.5"})});
     add(0.4, {"/incentives/slashing/downtime=0.1", "/incentives/slashing/jail_rounds=" + one_of({"0", "0", "1"})});
     if (sets("/protocol/verification")) add(0.5, {"/incentives/slashing/wrong_result=0.2"});
   }
@@ -133,11 +136,23 @@ class CaseDrawer {
       if (case_.parts.size() > parts) entries = more + ", ";
     };
     for (const char* effect : {"crash", "leave", "pause"}) add_churn(0.35, fmt::format(R"("effect": "{}")", effect));
+    if (sets("/consensus/leader"))
+      for (const char* effect : {"crash", "pause"})
+        add_churn(0.5, fmt::format(R"("groups": ["validators0"], "effect": "{}")", effect));
     if (sets("/exchange/type=tree"))
-      add_churn(0.4, fmt::format(R"("aggregators": [0], "effect": "{}")", one_of({"crash", "leave"})));
+      add_churn(0.4, fmt::format(R"("aggregators": [0], "effect": "{}")", one_of({"crash", "leave", "pause"})));
     add(0.2, {"/faults/loss/rate=0.1", "/faults/loss/retransmit=" + one_of({"null", "null", "{}"})});
     add(sets("/faults/hub_outage") ? 1 : 0.1, {R"(/faults/hub_outage=[{"from": 7.1, "until": 13.2}])"});
+    add_new(0.1, {"/faults/duplicates/rate=0.2", "/faults/reordering/rate=0.2", "/faults/reordering/delay=1"});
+    add_new(0.1, {R"(/network/link/jitter={"type": "uniform", "minimum": 0, "maximum": 0.5})"});
+    add_new(0.1, {R"(/faults/partitions=[{"groups": ["a"]}])"});
     if (sets("/faults/partitions")) add(1, {"/faults/partitions/0/from=6.1", "/faults/partitions/0/until=12.2"});
+  }
+
+  void draw_coordinator() {
+    add(0.25, {"/protocol/message_time=" + one_of({"0.001", "0.07", "0.4"})});
+    add(0.5, {"/protocol/dispatch/chunk=" + whole(1, 3), "/protocol/dispatch/backups=" + whole(0, 2),
+              "/protocol/dispatch/steal=" + one_of({"true", "true", "false"})});
   }
 
   KeyedRandom random_;
@@ -149,7 +164,7 @@ class CaseDrawer {
 Changes RoundCase::changes() const {
   Changes all = base;
   for (const Changes& part : parts) all.insert(all.end(), part.begin(), part.end());
-  std::erase(all, "/runtime/clock=wall");  // A history needs the virtual clock.
+  std::erase(all, "/runtime/clock=wall");  // threads_test.py checks the wall clock.
   return all;
 }
 

@@ -61,3 +61,8 @@ if(NOT STAKEMINE_SANITIZE)
   add_test(NAME TrainingFigures COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/training_figures_test.py $<TARGET_FILE:stakemine>)
   set_tests_properties(TrainingFigures PROPERTIES TIMEOUT 300)
 endif()
+if(NOT STAKEMINE_SANITIZE)
+  add_test(NAME Approximations COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/approximations_test.py)
+  set_tests_properties(Approximations PROPERTIES TIMEOUT 300
+    ENVIRONMENT "STAKEMINE_PROGRAM=$<TARGET_FILE:stakemine>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/tables")
+endif()

@@ -14,7 +14,8 @@ from typing import Any
 Finding = dict[str, Any]
 Row = dict[str, str]
 
-TOLERATED_LOSS = 0.1 + 1e-9
+LEAST_WORK = 0.9 - 1e-9  # as a share of the most
+CIRCUMSTANCES = ("link", "start")  # the axes of the tested sweeps that nobody chooses
 UNITS = {"ns": 1e-9, "µs": 1e-6, "ms": 1e-3, "s": 1, "min": 60, "h": 3600, "d": 86400}
 UNITS |= {"%": 0.01, "point": 0.01, "points": 0.01, "kB": 1e3, "MB": 1e6, "GB": 1e9, "TB": 1e12}
 NUMBER = re.compile(r"([-+]?\d[\d,]*(?:\.(\d+))?(?:e([-+]\d+))?)(?: (\S+))? ?")
@@ -59,7 +60,9 @@ def stored_number(folder: Path, figure: Finding) -> float:
         operands = {letter: stored_number(folder, place) for letter, place in figure["from"].items()}
         return float(eval(figure["formula"], {"__builtins__": {}}, operands))
     if "column" in figure:
-        return statistics.fmean(float(row[figure["column"]]) for row in rows_of(folder, figure) if row[figure["column"]])
+        return statistics.fmean(
+            float(row[figure["column"]]) for row in rows_of(folder, figure) if row[figure["column"]]
+        )
     found = read_json(folder / figure["file"])
     for token in figure["pointer"].split("/")[1:]:
         found = found[int(token) if isinstance(found, list) else token]
@@ -80,9 +83,13 @@ def own_figures(folder: Path, findings: list[Finding]) -> list[str]:
             is_near = abs(abs(value) - abs(stored) / (1e9 if is_money else 1)) <= step * (1 + 1e-9)
             if text not in clause or not is_near or not math.isclose(figure["value"], stored, abs_tol=1e-12):
                 broken.append(f"{text} is stored as {stored}: {clause}")
-            if figure.get("file") == "sweep.csv" and any(label not in figure["subject"] for label in figure["where"].values()):
+            if figure.get("file") == "sweep.csv" and any(
+                label not in figure["subject"] for label in figure["where"].values()
+            ):
                 broken.append(f"{text} is not that of {figure['subject']}: {clause}")
-        if tied := re.match(r"(?:Choose|There is no clear difference in .*? between) (`.*? (?:or|and) `.*?`)", clause.split(": ")[0]):
+        if tied := re.match(
+            r"(?:Choose|There is no clear difference in .*? between) (`.*? (?:or|and) `.*?`)", clause.split(": ")[0]
+        ):
             subjects = {figure.get("subject") for figure in finding["figures"]}
             if not set(re.findall(r"`(.*?)`", tied[1])) <= subjects:
                 broken.append(f"a tied option has no figure: {clause}")
@@ -91,33 +98,53 @@ def own_figures(folder: Path, findings: list[Finding]) -> list[str]:
     return broken
 
 
+def rows_with_less_work(folder: Path) -> list[Row]:
+    """The rows of the cells that do over a tenth less useful work than another one under the same circumstances."""
+    rows = read_rows(folder / "sweep.csv")
+    axes = list(rows[0])[: list(rows[0]).index("repetition")]
+
+    def alike(row: Row, keys: list[str]) -> list[Row]:
+        return [other for other in rows if all(other.get(key) == row.get(key) for key in keys)]
+
+    def work(row: Row) -> float:
+        return statistics.fmean(float(other["useful_shards"]) for other in alike(row, axes))
+
+    return [row for row in rows if work(row) <= LEAST_WORK * max(map(work, alike(row, list(CIRCUMSTANCES))))]
+
+
 def like_with_like(folder: Path, findings: list[Finding]) -> list[str]:
-    """Law 2, for a sweep that is judged by its time and has the metric lost_share."""
+    """Law 2, for a sweep that is judged by its time and has the metrics lost_share and useful_shards."""
     broken = []
+    idle = rows_with_less_work(folder)
     for finding in findings:
-        is_best = finding["topic"].startswith("best ") or re.match("Choose|From|With one seed|The best", finding["clause"])
+        is_best = finding["topic"].startswith("best ") or re.match(
+            "Choose|From|With one seed|The best", finding["clause"]
+        )
         for figure in finding["figures"]:
             losses = [float(row["lost_share"]) for row in rows_of(folder, figure)]
-            if is_best and max(losses) > TOLERATED_LOSS:
-                broken.append(f"{figure['subject']} loses {max(losses)}: {finding['clause']}")
-            beside = re.search(re.escape(figure["text"]) + r"(: [^(]*)? \([^()]* of the shards lost\)", finding["clause"])
+            if is_best and any(row in idle for row in rows_of(folder, figure)):
+                broken.append(f"{figure['subject']} does too little: {finding['clause']}")
+            beside = re.search(
+                re.escape(figure["text"]) + r"(: [^(]*)? \([^()]* of the shards lost\)", finding["clause"]
+            )
             if statistics.fmean(losses) > 0.0101 and not beside:
                 broken.append(f"the loss of {figure['subject']} is not shown: {finding['clause']}")
     return broken
 
 
 def agrees_with_table(folder: Path, findings: list[Finding]) -> list[str]:
-    """Law 3, for a sweep that is judged by its time: no option that loses little is faster than the chosen one."""
+    """Law 3, for a sweep that is judged by its time: no option that does enough work is faster than the chosen one."""
     chosen = next((one for one in findings if re.match("Choose|With one seed", one["clause"])), None)
     if chosen is None or "rows" in (figure := chosen["figures"][0]):
         return []
     options: dict[tuple[str, ...], list[Row]] = {}
     for row in read_rows(folder / "sweep.csv"):
         options.setdefault(tuple(row[axis] for axis in figure["where"]), []).append(row)
+    idle = rows_with_less_work(folder)
     broken = [
         f"{name} is faster: {chosen['clause']}"
         for name, rows in options.items()
-        if all(float(row["lost_share"]) <= TOLERATED_LOSS for row in rows)
+        if all(row not in idle for row in rows)
         and statistics.fmean(float(row[figure["column"]]) for row in rows) < figure["value"] * (1 - 1e-9)
     ]
     advised = [advice["choice"] for advice in read_json(folder / "advice.json")]
@@ -130,7 +157,9 @@ def agrees_with_baselines(summary: Finding, findings: list[Finding]) -> list[str
     chosen = re.search(r"Choose (`.*?`)(?: or `.*?`)*: accuracy", answer_of(findings))
     if not chosen:
         return []
-    accuracy = next(one["test_accuracy"] for one in baselines if one["attacked"] and f"`{one['aggregation']}`" == chosen[1])
+    accuracy = next(
+        one["test_accuracy"] for one in baselines if one["attacked"] and f"`{one['aggregation']}`" == chosen[1]
+    )
     best = max(one["test_accuracy"] for one in baselines if one["attacked"])
     honest = next(one["test_accuracy"] for one in baselines if not one["attacked"])
     broken = [f"{chosen[1]} has {accuracy}"] if accuracy < best or accuracy <= honest / 2 else []
@@ -164,5 +193,7 @@ def readable(text: str) -> list[str]:
     for share, margin in re.findall(r"(?<![-+\d.])([\d.]+) % ± ([\d.]+)", text):
         if not float(margin) <= float(share) <= 100 + 1e-9 - float(margin):
             broken.append(f"{share} % ± {margin} leaves the range")
-    empty = re.findall(r"at most\s+0\s|\b0 (?:shards|duplicates|retransmissions)|\de\+0\d|\d\n\s*(?:ms|s|min|%)[ .,;]", text)
+    empty = re.findall(
+        r"at most\s+0\s|\b0 (?:shards|duplicates|retransmissions)|\de\+0\d|\d\n\s*(?:ms|s|min|%)[ .,;]", text
+    )
     return broken + [f"says nothing, or is hard to read: {found!r}" for found in empty]

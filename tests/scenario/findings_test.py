@@ -79,7 +79,12 @@ def random_sweep(draw):
     return {
         "axes": [axes[0], *draw.sample(axes[1:], draw.randint(0, 2))],
         "repetitions": draw.randint(1, 3),
-        "metrics": [draw.choice(["round_s", "virtual_time_s", "longest_round_s"]), "lost_share", "bytes", "messages"],
+        "metrics": [
+            draw.choice(["round_s", "virtual_time_s", "longest_round_s"]),
+            "lost_share",
+            "bytes",
+            "useful_shards",
+        ],
     }
 
 
@@ -121,7 +126,9 @@ class Commands(unittest.TestCase):
 
     def deadlines(self):
         axis = {"pointer": "/protocol/deadline", "values": ["0.6 s", "1.2 s", "2.6 s", "30 s"]}
-        self.sweep(THREE_SPEEDS, {"axes": [axis], "repetitions": 2, "metrics": ["round_s", "lost_share"]})
+        self.sweep(
+            THREE_SPEEDS, {"axes": [axis], "repetitions": 2, "metrics": ["round_s", "lost_share", "useful_shards"]}
+        )
 
 
 class Laws(Commands):
@@ -190,7 +197,9 @@ class Losses(Commands):
         self.assertGreater(self.stored()["meets"]["value"], 2)
 
     def test_a_condition_on_the_loss_allows_it(self):
-        self.command("plan", THREE_SPEEDS, "--least", "/protocol/deadline=10ms,1000s", "--require", "lost_share <= 50 %")
+        self.command(
+            "plan", THREE_SPEEDS, "--least", "/protocol/deadline=10ms,1000s", "--require", "lost_share <= 50 %"
+        )
         self.assertGreater(self.stored("meets/summary.json")["lost_share"], 0.3)
 
     def test_rounding_keeps_a_figure_off_its_limit(self):
@@ -203,11 +212,13 @@ class Losses(Commands):
         self.assertRegex(self.answer, r"a round of 20 nodes takes .* \(20.0 % of the shards lost\)")
 
     def test_whatif_and_comparisons_do_not_praise_a_run_that_loses(self):
-        self.program("whatif", self.write("a.json", THREE_SPEEDS), "--vary", "/protocol/deadline=1.5 s,2.6 s", "--seeds", "1")
+        self.program(
+            "whatif", self.write("a.json", THREE_SPEEDS), "--vary", "/protocol/deadline=1.5 s,2.6 s", "--seeds", "1"
+        )
         page = (self.folder / "a-whatif.html").read_text(encoding="utf-8")
         cells = json.loads(re.search(r'id="data">(.*?)</script>', page, re.DOTALL)[1])["cells"]
-        found = {(cell["lost_share"] > 0.01, cell["lost_share"] > 0.1, "loss" in cell, "loss_rule" in cell) for cell in cells}
-        self.assertEqual(found, {(True, True, True, True), (True, False, True, False), (False, False, False, False)})
+        found = {(cell["useful_shards"], "loss" in cell) for cell in cells}
+        self.assertEqual(found, {(20, True), (38, True), (40, False)})
         for name, deadline in (("hasty", "1.5 s"), ("fair", "2.6 s"), ("slow", "30 s")):
             self.program("run", "a.json", "--set", f"/protocol/deadline={deadline}", "--out", name)
         self.program("report", "hasty", "fair", "slow")
@@ -260,7 +271,12 @@ class Choices(Commands):
 
     def test_a_rule_that_loses_half_of_the_accuracy_is_not_recommended(self):
         data = {"type": "make_classification", "n_samples": 1500, "n_informative": 12, "n_classes": 10, "class_sep": 3}
-        task = {"type": "learning", "data": data, "model": "softmax_regression", "placement": {"type": "dirichlet", "alpha": 0.05}}
+        task = {
+            "type": "learning",
+            "data": data,
+            "model": "softmax_regression",
+            "placement": {"type": "dirichlet", "alpha": 0.05},
+        }
         miners = [{"count": 12}, {"count": 6, "behavior": {"type": "sign_flip", "scale": 5}}]
         self.command("run", ATTACKED | {"task": task, "miners": miners})
         accuracies = {one["name"]: one["test_accuracy"] for one in self.stored()["attack"]["baselines"]}
@@ -435,6 +451,8 @@ class Terminal(Commands):
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", type=lambda path: Path(path).absolute(), help="the program stakemine")
-    parser.add_argument("--cases", type=int, default=few_or_all(4, 12), help="number of random sweeps; there are twice as many runs")
+    parser.add_argument(
+        "--cases", type=int, default=few_or_all(4, 12), help="number of random sweeps; there are twice as many runs"
+    )
     ARGUMENTS, rest = parser.parse_known_args()
     unittest.main(argv=[sys.argv[0], *rest])

@@ -130,7 +130,9 @@ class Goal(Case):
         self.assertNotEqual(best, min(means, key=means.get))
         self.assertIn(f"Choose n = {best[0]}, link = {best[1]}", text.replace("`", ""))
         advice = self.read("sweep/advice.json")[0]
-        self.assertEqual(self.run_network(advice["set"], f"sweep/{advice['base']}")["cost"]["per_round"], advice["after"])
+        self.assertEqual(
+            self.run_network(advice["set"], f"sweep/{advice['base']}")["cost"]["per_round"], advice["after"]
+        )
 
         text = self.study("plan")
         plan = self.read("plan/summary.json")
@@ -185,7 +187,8 @@ class Goal(Case):
             self.assertIn("Choose length = 1", text)
         search = ("plan", "network.json", "--set", "/stop_when=round >= 3", "--least", "/rounds=1,4", "--seeds", "2")
         search += ("--require", "round_s <= 1 h", "--out", "one", "--force")
-        self.assertIn("But with 1, it does not reach `stop_when` in 2 of 2 runs", self.call(*search))
+        self.assertRegex(self.call(*search), "is 3.*2 gives .*misses `stop_when`.*`stop_when/reached >= 1` is implied")
+        self.assertIn("`/rounds` = 1", self.call(*search, "--require", "stop_when/reached >= 0"))
         self.assertNotIn("But", self.call(*search, "--require", "stop_when/reached >= 1"))
         self.assertEqual(self.read("one/summary.json")["meets"]["value"], 3)
 
@@ -340,7 +343,9 @@ class Goal(Case):
     def test_one_field_meets_several_conditions_between_its_first_values(self):
         # Both conditions hold only for 13 and 14, and the first nine values include 12 and 19, but nothing between.
         conditions = ("--require", "tree/aggregators >= 13", "--require", "tree/aggregators <= 14")
-        self.call("plan", "network.json", "--most", "/exchange/aggregators=1,50", *conditions, "--seeds", "1", "--out", "p")
+        self.call(
+            "plan", "network.json", "--most", "/exchange/aggregators=1,50", *conditions, "--seeds", "1", "--out", "p"
+        )
         self.assertEqual([self.read("p/summary.json")[end]["value"] for end in ("meets", "fails")], [14, 15])
 
 

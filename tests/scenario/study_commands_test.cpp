@@ -139,8 +139,6 @@ TEST_F(Scale, RefusesWrongOptions) {
   refuse({"--nodes", "ten"}, "--nodes: \"ten\" is not legal");
   refuse({"--nodes", "4e9"}, "of memory");
   refuse({"--nodes", "10", "--threads", "5000"}, "--threads: \"5000\" is not legal");
-  refuse({"--nodes", "10", "--set", "/runtime/clock=wall"},
-         "/runtime/clock: scale measures the network in simulated time");
   refuse({"--nodes", "10", "--resume", "--force"}, "expected one of the two");
   EXPECT_EQ(scale("s").status, 2);
 }

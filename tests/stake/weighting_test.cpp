@@ -63,6 +63,7 @@ TEST(CappedWeighting, LimitsStakesToAShareOfTheTotal) {
   EXPECT_THAT(weigh(CappedWeighting({.maximum_share = 0.25}), {50, 30, 20, 0}), ElementsAre(25, 25, 20, 0));
   EXPECT_THAT(weigh(CappedWeighting({.maximum_share = 1}), {50, 30}), ElementsAre(50, 30));
   EXPECT_THAT(weigh(CappedWeighting({.maximum_share = 1e-9}), {50, 30, 0}), ElementsAre(1, 1, 0));
+  EXPECT_THAT(weigh(CappedWeighting({.maximum_share = 0.3}), {80, 20}), ElementsAre(30, 20));
   // Sums can exceed 64 bits: three quarters of 4·(2^64 − 1) is more than any stake.
   const std::uint64_t most = ~std::uint64_t{0};
   EXPECT_THAT(weigh(CappedWeighting({.maximum_share = 0.75}), {most, most, most, most}),

@@ -51,6 +51,19 @@ TEST(Statistics, BootstrapDependsOnlyOnTheKey) {
   EXPECT_EQ(constant->high, 0.1);
 }
 
+TEST(Statistics, TheWidenedBootstrapCoversTheMeanOfFiveValues) {
+  int plain = 0, widened = 0;
+  for (std::uint64_t trial = 0; trial < 1000; ++trial) {
+    KeyedRandom random{6, Purpose::test, trial};
+    std::vector<double> sample(5);
+    for (double& value : sample) value = random.normal();
+    plain += bootstrap_interval(sample, {6, trial, 0})->contains(0) ? 1 : 0;
+    widened += widened_bootstrap_interval(sample, {6, trial, 0})->contains(0) ? 1 : 0;
+  }
+  EXPECT_LT(plain, 880);
+  EXPECT_NEAR(widened, 950, 25);
+}
+
 TEST(Statistics, BootstrapOfTwoValuesIsTheirRange) {
   // The means are 0, ½ and 1 with probabilities ¼, ½ and ¼, so the 2.5 % quantiles are the outer values.
   const auto interval = bootstrap_interval(std::vector{0.0, 1.0}, {7, 0, 0});

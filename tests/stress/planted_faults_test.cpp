@@ -156,8 +156,9 @@ const std::map<Invariant, Bug> kBugs{
     {Invariant::equals_virtual, {.delivery = lose}},
 };
 
+// Only networks have the later ones. real_threads_test.cpp and round_checker_test.cpp plant their faults.
 TEST(PlantedFaults, BreakEveryInvariant) {
-  for (std::size_t index = 0; index < kInvariants; ++index) {
+  for (std::size_t index = 0; index < static_cast<std::size_t>(Invariant::equals_replay); ++index) {
     const auto invariant = static_cast<Invariant>(index);
     ASSERT_TRUE(kBugs.contains(invariant)) << invariant_name(invariant);
     EXPECT_THAT(broken_by(kBugs.at(invariant)), testing::Contains(invariant)) << invariant_name(invariant);

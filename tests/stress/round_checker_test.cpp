@@ -75,6 +75,27 @@ TEST_F(RoundChecker, CatchesARingThatStartsBeforeItsMembersAreKnown) {
   expect_caught("law 1 (cause), round 1, miner 0", "members are known");
 }
 
+TEST_F(RoundChecker, CatchesARingThatIgnoresItsQuorum) {
+  changes_ = {R"(/task={"type": "timing", "parameters": 1, "step_time": 1})", "/exchange=all_reduce",
+              "/protocol/quorum=2"};
+  end_at_first_update();
+  expect_caught("law 4 (waits), round 1, miner 1", "until its quorum is ready");
+  row(1).outcome = row(2).outcome = counted;
+  expect_caught("law 4 (waits), round 1, miner 2", "no more members than its quorum");
+}
+
+TEST_F(RoundChecker, CatchesAMaskedSumOfTooFewUpdates) {
+  changes_ = {"/privacy/secure_aggregation={}"};
+  expect_caught("law 4 (waits), round 1", "a masked sum");
+}
+
+TEST_F(RoundChecker, ALeaderLosesAllWorkOfARoundOrNone) {
+  changes_ = {R"(/validators=[{"count": 4}])", R"(/consensus={"type": "quorum", "leader": {}})"};
+  expect_sound();
+  row(1).outcome = lost;
+  expect_caught("law 7 (blame), round 1, miner 1", "possible cause");
+}
+
 TEST_F(RoundChecker, CatchesAShardThatIsDividedAmongCores) {
   row(0).done_s = 2;
   expect_caught("law 2 (capacity), round 1, miner 0", "one shard at a time");
@@ -120,6 +141,63 @@ TEST_F(RoundChecker, CatchesAWaitForCopiesThatNobodyNeeds) {
   expect_sound();
 }
 
+// Miner 0 computes its own shard, steals one, and overtakes miner 1 with a backup.
+class ChunkChecker : public RoundChecker {
+ protected:
+  ChunkChecker() {
+    changes_ = {"/task/shards=3",       R"(/miners=[{}, {"speed": 1e8}])", "/faults={}",
+                "/protocol/deadline=9", "/protocol/dispatch/backups=1",    "/protocol/message_time=0.004"};
+    tables_ = {.history = {{1, 0, 0, 1, 0, 0.5, 1.5, 2, 2, counted},
+                           {1, 1, 1, 1, 0, 0.5, kNoTime, kNoTime, 6, not_needed},
+                           {1, 0, 2, 1, 2, 2.5, 3.5, 4, 4, counted},
+                           {1, 0, 1, 1, 4, 4.5, 5.5, 6, 6, counted}},
+               .rounds = {{6, 3, 0}},
+               .miners = {{3, 1e9}, {5.5, 0}}};
+    expect_sound();
+  }
+  void expect_broken(const std::string& rule) const { expect_caught("law 4 (waits), round 1", rule); }
+};
+
+TEST_F(ChunkChecker, CatchesMessagesThatTakeTooLittleTime) {
+  changes_.emplace_back("/protocol/message_time=0.008");
+  expect_caught("law 2 (capacity), round 1", "has time for its messages");
+  changes_.emplace_back("/protocol/message_time=3");
+  for (const char* rule : {"sending a message", "receiving a message", "one at a time"}) expect_caught("law 2", rule);
+}
+
+TEST_F(ChunkChecker, CatchesAChunkThatComesTooEarlyOrTooLate) {
+  row(2).sent_s = 1.9;
+  expect_broken("only after its response");
+  row(2).sent_s = 2.001;
+  expect_broken("a free miner gets");
+}
+
+TEST_F(ChunkChecker, CatchesBackupsAndChunksThatAreNotAllowed) {
+  std::swap(row(2).first_shard, row(3).first_shard);
+  expect_broken("when no shard waits");
+  changes_.emplace_back("/protocol/dispatch/backups=0");
+  expect_broken("no more backups");
+  row(3).shards = 2;
+  expect_broken("no more shards");
+}
+
+TEST_F(ChunkChecker, CatchesAWaitForASpareCopy) {
+  row(1).ended_s = tables_.rounds[0].virtual_time_s = 9;
+  row(1).outcome = late;
+  expect_broken("nobody waits for spare copies");
+  expect_broken("not late after a copy");
+  row(1).arrived_s = 9;
+  row(1).outcome = counted;
+  expect_broken("the first response counts");
+}
+
+TEST_F(ChunkChecker, CatchesAChunkThatIsGivenUpEarly) {
+  row(1).ended_s = 3;
+  for (const char* rule : {"a chunk ends with", "needed until a copy", "returns no more often"}) expect_broken(rule);
+  row(1).outcome = late;
+  expect_broken("only at its deadline");
+}
+
 TEST_F(RoundChecker, CatchesAnAsynchronousRoundWithTooFewUpdates) {
   changes_ = {"/protocol/mode=asynchronous"};
   end_at_first_update();
@@ -160,11 +238,11 @@ TEST_F(RoundChecker, CatchesTablesThatDoNotFollowFromTheHistory) {
 TEST_F(RoundChecker, TheWallClockHasNoSpeeds) {
   changes_ = {"/runtime/clock=wall", "/faults=null", "/protocol=null", "/incentives=null"};
   tables_ = {.history = {{1, 0, 0, 4, 0.001, 0.002, 0.003, 0.004, 0.004, counted},
-                         {1, 1, 4, 4, 0.002, 0.003, 0.004, 0.005, 0.005, counted}},
+                         {1, 1, 4, 4, 0.001, 0.003, 0.004, 0.005, 0.005, counted}},
              .rounds = {{0.006, 8, 0}},
              .miners = {{2, 5e8}, {40, 5e8}, {0, 0}}};
   expect_sound();
-  row(1).began_s = 0.001;
+  row(1).began_s = 0.0005;
   expect_caught("law 1 (cause), round 1, miner 1", "in order");
 }
 

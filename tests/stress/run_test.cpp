@@ -114,7 +114,7 @@ TEST(NetworkStress, NamesWhatItLeavesOut) {
       network.config, {{{"protocol", "quorum"}, 0.9},
                        {{"exchange"}, config::Value::make_object({{"type", "tree"}, {"aggregators", 2}})}});
   EXPECT_THAT(run_network(network, {}).left_out,
-              testing::UnorderedElementsAre("the quorum (/protocol/quorum)", "the tree (/exchange)"));
+              testing::UnorderedElementsAre("the tree (/exchange)"));
 }
 
 TEST(NetworkStress, ComparesBothClocks) {
@@ -139,7 +139,7 @@ TEST(NetworkStress, ViolatesNothingUnderChaosAndFaults) {
   const StressCell cell = run_network(network, options);
   EXPECT_TRUE(cell.clean()) << broken_text(cell);
   for (const Invariant invariant : {Invariant::equals_virtual, Invariant::shards_counted_once,
-                                    Invariant::not_duplicated, Invariant::not_invented, Invariant::in_order})
+                                    Invariant::equals_replay, Invariant::round_laws})
     EXPECT_GT(checks_of(cell, invariant), 0U) << invariant_name(invariant);
 }
 

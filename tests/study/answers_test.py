@@ -16,6 +16,11 @@ TIMING = {
 }
 MODES = ("/protocol/mode", ["synchronous", "asynchronous"])
 UNEQUAL = {"miners": [{"count": 20, "upload": {"type": "lognormal", "median": 1e8, "sigma": 0.5}}]}
+VOTES = {
+    "task": {"type": "synthetic", "shards": 20},
+    "validators": [{"count": 4, "latency": "300 ms"}],
+    "consensus": {"type": "quorum", "attempts": 1, "timeout": "400 ms"},
+}
 
 
 class Case(StudyCase):
@@ -36,12 +41,10 @@ class Case(StudyCase):
 
 class UsefulWork(Case):
     def test_rounds_that_commit_nothing_do_not_win(self):
-        votes = {"validators": [{"count": 4, "latency": "300 ms"}], "consensus": {"type": "quorum", "attempts": 1}}
-        votes["task"] = {"type": "synthetic", "shards": 20}
         axis = ("/consensus/timeout", ["400 ms", "5 s"])
-        self.assertIn("Choose `timeout 5 s`", self.study("sweep", votes, *axis, metrics=["round_s", "useful_shards"]))
+        self.assertIn("Choose `timeout 5 s`", self.study("sweep", VOTES, *axis, metrics=["round_s", "useful_shards"]))
         self.assertEqual([float(row["useful_shards"]) for row in self.rows("out/sweep.csv")], [0, 0, 80, 80])
-        text = self.study("plan", votes, *axis, least="round_s", require=["lost_share <= 5 %"])
+        text = self.study("plan", VOTES, *axis, least="round_s", require=["lost_share <= 5 %"])
         self.assertIn("Choose `timeout = 5 s`", text)
 
     def test_small_rounds_win_only_if_the_condition_is_lifted(self):
@@ -83,6 +86,34 @@ class UsefulWork(Case):
         self.assertIn("the start of the run", self.on_network("plan", exchange, *search))
         self.assertNotIn("the start of the run", self.on_network("plan", exchange, *search, "--rounds", "50"))
 
+    def test_a_deadline_that_nobody_meets_is_not_fast_on_average(self):
+        ends = {"pointer": "/protocol", "values": [{"deadline": "30 s"}, {"quorum": 0.5}], "labels": ["time", "half"]}
+        links = {"pointer": "/network/link/bandwidth", "values": [1e7, 1e9]}
+        self.assertNotIn("Choose", self.study("sweep", {}, "", [], axes=[ends, links], metrics=["round_s"]))
+
+    def test_a_plan_of_one_field_says_why_a_fast_value_is_out(self):
+        search = ("--least", "/consensus/timeout=10ms,10s", "--require", "round_s <= 1 h", "--seeds", "1")
+        self.assertRegex(self.on_network("plan", VOTES, *search), r"; 596.199 ms gives [^;]*too little useful work\.")
+
+    def compare(self, network, *changes):
+        self.write("network.json", TIMING | network)
+        for name, change in zip("ab", changes, strict=True):
+            self.call("run", "network.json", "--set", change, "--out", name, "--force")
+        self.call("report", "a", "b", "--out", "report.html")
+        return self.page_data(".")["answer"]
+
+    def test_a_comparison_of_runs_follows_the_same_rule(self):
+        answer = self.compare(VOTES, "/consensus/timeout=400ms", "/consensus/timeout=5s")
+        self.assertRegex(answer, "^Only `timeout 5 s` counts.*does no useful work")
+        self.assertRegex(self.compare({}, *(f"{MODES[0]}={mode}" for mode in MODES[1])), "^Only `.*less useful work")
+        answer = self.compare({"protocol": {"quorum": 0.5}}, "/task/step_time=1s", "/task/step_time=9s")
+        self.assertIn("The fastest run is `step_time 1 s`", answer)
+
+    def test_a_cost_until_the_stop_includes_the_lost_work(self):
+        learning = {"task": {"type": "learning", "data": "make_classification"}, "stop_when": "test_accuracy >= 0.1"}
+        search = ("--least", "/protocol/quorum=0.5,1", "--require", "cost/total <= 5", "--seeds", "1")
+        self.assertRegex(self.on_network("plan", learning, *search), "^Even the lower end.* EUR")
+
 
 class NewSeeds(Case):
     def test_the_headline_of_a_plan_has_the_figures_of_its_check(self):
@@ -94,6 +125,7 @@ class NewSeeds(Case):
         self.on_network("plan", UNEQUAL, "--most", "/rounds=3,4", "--require", "round_s <= 1 h", "--seeds", "2")
         fresh = statistics.fmean(self.plain("--seed", seed)["round_s"] for seed in "34")
         self.assertAlmostEqual(self.read("out/summary.json")["check"]["mean"], fresh)
+        self.assertAlmostEqual(self.read("out/findings.json")[0]["figures"][0]["value"], fresh)
 
 
 class Tables(Case):
@@ -111,12 +143,15 @@ class Tables(Case):
 
     def test_a_cost_may_have_its_own_currency(self):
         self.assertIn("Choose", self.study("sweep", {}, *MODES, least="round_s", require=["cost/total <= 5 EUR"]))
+        self.assertRegex(self.study("sweep", {}, *MODES, metrics=["/cost/total"]), r"cost [\d.]+ EUR")
         refusal = self.study("sweep", {}, *MODES, status=2, least="round_s", require=["cost/total <= 5 USD"])
         self.assertIn("expected EUR", refusal)
 
     def test_only_a_sweep_refuses_a_grid_that_is_too_large_to_run(self):
-        axes = [{"pointer": f"/prices/{key}_hour", "range": {"from": 1, "to": 2, "count": 300}}
-                for key in ("server", "miner", "gigabit")]
+        axes = [
+            {"pointer": f"/prices/{key}_hour", "range": {"from": 1, "to": 2, "count": 300}}
+            for key in ("server", "miner", "gigabit")
+        ]
         self.assertIn("more than 10000000 runs", self.study("sweep", {}, "", [], 2, axes=axes, least="cost/total"))
         self.assertIn("valid", self.call("validate", "goal.json"))
         self.assertIn("server_hour = 1, miner_hour = 1, gigabit_hour = 1", self.call("plan", "goal.json"))
@@ -141,11 +176,24 @@ class Scale(Case):
 
     def test_a_short_asynchronous_run_is_named(self):
         text = self.on_network("scale", {"protocol": {"mode": "asynchronous"}}, "--nodes", "20", "--repetitions", "1")
-        self.assertIn("the start of the run", text)
+        self.assertRegex(text, "^[^.]*the start of the run")
+
+    def test_votes_that_commit_nothing_get_a_longer_timeout(self):
+        self.on_network("scale", VOTES, "--nodes", "20", "--repetitions", "1")
+        advice = self.read("out/advice.json")[0]
+        after = self.plain("--set", f"/consensus/timeout={advice['set']['/consensus/timeout']}")
+        self.assertEqual((advice["before"], advice["after"]), (0, after[advice["metric"]]))
+        self.assertEqual(after["useful_shards"], 80)
+
+    def test_a_longer_deadline_helps_although_other_losses_stay(self):
+        miners = [{"count": 5}, {"count": 10, "speed": 8e8}, {"count": 5, "speed": 1}]
+        network = {"task": TIMING["task"] | {"parameters": 10}, "miners": miners, "protocol": {"deadline": "1.2 s"}}
+        self.on_network("scale", network, "--nodes", "20", "--repetitions", "1")
+        self.assertIn({"/protocol/deadline": "1.6s"}, [one["set"] for one in self.read("out/advice.json")])
 
 
 class Incentives(Case):
-    def game(self, group, audits, slash=0):
+    def game(self, group, audits, slash=0, **changes):
         network = {
             "rounds": 20 if slash else 3,
             "task": {"type": "synthetic", "shards": 120},
@@ -154,7 +202,7 @@ class Incentives(Case):
             "incentives": {"slashing": {"wrong_result": slash}} if slash else {},
             "game": {"repairs": [], "coalitions": False, "dynamics": False, "pairs": 64},
         }
-        self.on_network("incentives", network)
+        self.on_network("incentives", network | changes)
         return self.read("out/summary.json")["honesty"]
 
     def test_a_small_free_rider_with_many_identities_is_found(self):
@@ -165,6 +213,25 @@ class Incentives(Case):
         costs = {"type": "explicit", "values": [1_000_000] * 5 + [20_000_000]}
         group = {"count": 6, "stake": {"type": "uniform", "minimum": 9.9, "maximum": 10.1}, "work_cost": costs}
         self.assertEqual(self.game(group, 1), "exploitable")
+
+    def test_the_largest_miner_gains_once_its_identities_outnumber_its_shards(self):
+        group = {"stake": {"type": "explicit", "values": [40, 10, 2, 2]}, "work_cost": 9_000_000}
+        verdict = self.game(group, 0.578, 0.01, seed=779, rounds=5, task={"type": "synthetic", "shards": 60})
+        self.assertEqual((verdict, self.row("free_rider_with_identities")["member"]), ("exploitable", "largest"))
+
+    def row(self, name):
+        return next(one for one in self.read("out/summary.json")["deviations"] if one["name"] == name)
+
+    def test_the_member_with_the_slowest_drawn_link_gains_by_leaving(self):
+        group = {"count": 30, "work_cost": 2_000_000, "upload": {"type": "uniform", "minimum": 1e5, "maximum": 1e6}}
+        self.game(group, 1, protocol={"quorum": 0.95})
+        self.assertEqual(
+            (self.row("leave")["member"], self.row("leave")["verdict"]), ("rank 30 by upload", "profitable")
+        )
+
+    def test_a_gain_is_followed_beyond_the_range_of_identities(self):
+        self.game({"count": 30}, 1, allocation={"weighting": "equal"})
+        self.assertAlmostEqual(self.row("identities")["gain"], 30 * 256 / (29 + 256) - 1, delta=0.5)
 
 
 if __name__ == "__main__":

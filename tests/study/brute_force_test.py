@@ -95,7 +95,8 @@ class BruteForce(StudyCase):
         self.assertLessEqual(chosen, allowed[0] * (1.03 if plan else 1), text)
 
     def test_sweeps_and_plans_choose_the_best_cell(self):
-        for case in range(int(os.environ.get("STAKEMINE_STUDIES", 8))):
+        # In case 31, the design that does most work under the first seed does less under the second.
+        for case in sorted({*range(int(os.environ.get("STAKEMINE_STUDIES", 8))), 31}):
             with self.subTest(case):
                 self.check_choice(random.Random(case), ("sweep", "plan")[case % 2])
 
@@ -119,9 +120,9 @@ class BruteForce(StudyCase):
         pay = earnings(0)[1]
         for behavior, identities in itertools.product(behaviors, [1, 2, 8, 32, 256] if pay > 0 else []):
             words = arguments({"/miners/0/behavior": behavior, "/miners/0/identities": identities})
-            for seeds in (3, 32):  # The first few rule out most deviations.
+            for seeds, least in ((2, -0.05), (6, 0.02), (32, 0)):  # The first few rule out most deviations.
                 gains = [(earnings(seed, *words)[0] - earnings(seed)[0]) / pay for seed in range(seeds)]
-                if statistics.fmean(gains) < 0.02:
+                if statistics.fmean(gains) < least or max(map(abs, gains)) < 0.02:
                     break
             yield words, statistics.fmean(gains) - 3 * statistics.stdev(gains) / seeds**0.5
 
@@ -131,7 +132,9 @@ class BruteForce(StudyCase):
             network = draw_game(random.Random(case))
             if case == 0:  # The short form has only this game.
                 network["game"]["pairs"] = 64
-                network["game"]["repairs"] = [{"pointer": "/protocol/verification/probability", "values": [0.4, 0.7, 1]}]
+                network["game"]["repairs"] = [
+                    {"pointer": "/protocol/verification/probability", "values": [0.4, 0.7, 1]}
+                ]
             self.write("network.json", network)
             if "This is no repair for" in self.call("incentives", "network.json", "--out", "out", "--force"):
                 continue

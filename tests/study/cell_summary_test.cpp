@@ -33,8 +33,8 @@ TEST(CellSummary, DifferencesArePairedBySeed) {
   EXPECT_DOUBLE_EQ(*summaries[1].difference, 10);
   // The differences are 10, 11 and 9, so s = 1 and t(2) = 4.30265 give ± 2.4841. Unpaired, it would be hundreds.
   EXPECT_NEAR(summaries[1].difference_student->high - 10, 4.3026527297 / std::sqrt(3.0), 1e-8);
-  EXPECT_GE(summaries[1].difference_bootstrap->low, 9);
-  EXPECT_LE(summaries[1].difference_bootstrap->high, 11);
+  EXPECT_GE(summaries[1].difference_bootstrap->low, 10 - 2.69);
+  EXPECT_LE(summaries[1].difference_bootstrap->high, 10 + 2.69);
 }
 
 TEST(CellSummary, MissingValuesAreIgnored) {

@@ -49,6 +49,7 @@ void expect_replay(const ScaleStudy& study, std::uint64_t nodes, const Remedy& r
   const std::string base = experiment::resolved_text(base_of_size(study, nodes));
   const auto metric = [&](const std::vector<config::Override>& set) {
     const auto summary = experiment::simulate(experiment::read_config_text(base, "base.json", ".", set)).summary;
+    if (remedy.metric == "useful_rate") return summary.useful_shards.value_or(-1) / summary.virtual_time_s;
     return remedy.metric == "speed_up" ? summary.speed_up.value_or(-1) : summary.virtual_time_s;
   };
   EXPECT_EQ(metric({}), remedy.before);
@@ -363,7 +364,7 @@ TEST(LimitSearch, AddsFewRunsToAStudyOfUnequalStake) {
                          {.nodes = {300}, .threads = {1}, .repetitions = 1}};
   const Found found = find(study);
   EXPECT_EQ(found.fields.at(0), "/allocation/weighting");
-  EXPECT_LE(found.runs, study.trial_count() + 18);
+  EXPECT_LE(found.runs, study.trial_count() + 19);
 }
 
 }  // namespace

@@ -93,10 +93,10 @@ TEST(ScaleStudy, MeasuresAgreeWithAManualCalculation) {
   EXPECT_NEAR(value(ScaleMeasure::hub_s), round_s - 1.2, 1e-6);
 }
 
-TEST(ScaleStudy, NeedsSimulatedTime) {
+TEST(ScaleStudy, RemovesNoLimitsUnderTheWallClock) {
   experiment::ExperimentConfig config = network(R"([{"count": 10}])");
   config.runtime.clock = experiment::Clock::wall;
-  EXPECT_THROW((ScaleStudy{config, {.nodes = {10}, .threads = {1}, .repetitions = {}}}), UserError);
+  EXPECT_EQ((ScaleStudy{config, {.nodes = {10}, .threads = {1, 2}, .repetitions = {}}}.cell_count()), 2U);
 }
 
 TEST(ScaleStudy, DifferentStudiesHaveDifferentIdentities) {

@@ -375,30 +375,12 @@ std::string refusal_of(const Changes& changes) {
 }
 
 TEST(Tree, RefusesByNameWhatItDoesNotSimulate) {
-  const std::string down = R"(/faults/churn=[{"aggregators": [0], "effect": "pause"}])";
   const std::vector<std::pair<std::string, Changes>> cases{
-      {"/protocol/verification", small_network::central_data() + Changes{"/protocol/verification=audit"}},
-      {"/protocol/replication", small_network::central_data() + Changes{"/protocol/replication/copies=2"}},
-      {"/protocol/reassign", small_network::central_data() + Changes{"/protocol/reassign=1"}},
-      {"/validators", small_network::yuma()},
-      {"/incentives/reward", {"/incentives/reward=work_times_quality"}},
-      {"/incentives/reward", {"/incentives/reward=contribution"}},
-      {"/privacy/secure_aggregation", {R"(/privacy={"unit": "miner", "clip": 1, "secure_aggregation": {}})"}},
       {"/protocol/mode", small_network::asynchronous(5)},
       {"/exchange/overlap", {"/exchange/overlap/steps=1"}},
       {"/runtime/clock", {"/runtime/clock=wall"}},
       {"/network/type", {R"(/network={"type": "graph", "nodes": [{"name": "a"}]})"}},
       {"/network/type", {"/network=full_mesh"}},
-      {"/network/link/jitter", {"/network/link/jitter=1 ms"}},
-      {"/faults/duplicates", {"/faults/duplicates/rate=0.1"}},
-      {"/faults/reordering", {"/faults/reordering/rate=0.1"}},
-      {"/faults/partitions", {R"(/faults/partitions=[{"groups": ["a"]}])"}},
-      {"/faults/hub_outage", {"/faults/hub_outage=[{}]"}},
-      {"/faults/churn/0/effect", {down}},
-      {"/aggregation/byzantine_weight", {R"(/aggregation={"type": "krum", "byzantine_weight": 2})"}},
-      {"/aggregation/type", {"/aggregation=centered_clipping"}},
-      {"/aggregation/type", {"/aggregation=sybil_similarity"}},
-      {"/aggregation/type", {R"(/aggregation={"type": "trust_bootstrapped", "root": [1]})"}},
   };
   for (const auto& [key, changes] : cases)
     EXPECT_THAT(refusal_of(learning_tree("{}") + Changes{"/protocol/deadline=9 s"} + changes),

@@ -7,6 +7,9 @@
 // of PyTorch 2.13 (gloo) over Linux TCP (CUBIC) between network namespaces with queues of 100 ms. Each is the median of
 // 27 rounds from three runs, whose own medians typically differ by 6 %. The miners slept instead of computing.
 // "broadcast" used gloo's broadcast, and the other kinds with a hub its scatter and gather.
+//
+// The kinds of "sockets" are plain transfers on an idle machine, measured with the functions of real_transfers.py. A
+// sampled miner worked for 0.05 s and then rested for 3 s; it is written as one of so many miners that rest as long.
 #include "stakemine/config/table_reader.hpp"
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/statistics/statistics.hpp"
@@ -26,6 +29,7 @@ namespace {
 struct Point {
   std::string kind;
   double measured_s = 0, plain_s = 0, tcp_s = 0;
+  double usual_tcp_s = 0;  // without the announcements of gloo
   double compute_s = 0;
   bool warns = false;  // The run without TCP says that TCP matters.
 
@@ -35,6 +39,15 @@ struct Point {
 std::string exchange_of(const std::string& kind) {
   if (kind == "all_reduce") return R"({"type": "all_reduce", "handshake": true})";
   return kind == "all_gather" ? R"({"type": "all_gather", "ring": true, "handshake": true})" : R"("hub")";
+}
+
+// Only a task that learns draws clients. Its model has a number for each feature, and one more.
+std::vector<config::Override> one_client(double bytes) {
+  return {config::Override::parse(fmt::format(
+      R"(/task={{"type": "learning", "data": {{"type": "make_regression", "n_samples": 12, "n_features": {}}},
+                "model": "linear_regression", "placement": "iid",
+                "training": {{"type": "federated_averaging", "learning_rate": 1e-6, "clients_per_round": 1}}}})",
+      bytes / 8 - 1))};
 }
 
 Point simulate_row(const config::TableReader& table) {
@@ -47,9 +60,14 @@ Point simulate_row(const config::TableReader& table) {
            "network": {{"hub": {{"bandwidth": "{} Mbit/s"}}, "link": {{"bandwidth": "{} Mbit/s", "latency": "{} ms"}}}}}})",
       kRounds, number("bytes") / 4, point.compute_s, number("miners") - 1, number("slow_link_Mbit_s"),
       exchange_of(point.kind), number("hub_Mbit_s"), number("link_Mbit_s"), number("latency_ms"));
-  const Summary plain = simulate(read_config_text(text, "point")).summary;
-  const Summary tcp =
-      simulate(read_config_text(text, "point", ".", {config::Override::parse("/network/tcp={}")})).summary;
+  auto changes = point.kind == "sampled sockets" ? one_client(number("bytes")) : std::vector<config::Override>{};
+  const auto run = [&] { return simulate(read_config_text(text, "point", ".", changes)).summary; };
+  const Summary plain = run();
+  changes.push_back(config::Override::parse("/network/tcp={}"));
+  Summary tcp = run();
+  point.usual_tcp_s = tcp.virtual_time_s / kRounds - point.compute_s;
+  changes.push_back(config::Override::parse("/network/tcp/announces=true"));
+  if (!point.kind.ends_with("sockets") && point.kind != "continents") tcp = run();
   point.plain_s = plain.virtual_time_s / kRounds - point.compute_s;
   point.tcp_s = tcp.virtual_time_s / kRounds - point.compute_s;
   point.warns = !plain.warnings.empty();
@@ -73,28 +91,30 @@ std::vector<double> absolute_errors(const std::vector<Point>& points, double Poi
 
 void print_errors(const std::string& kind, const std::vector<Point>& points) {
   const auto worst = std::ranges::max(points, {}, [](const Point& one) { return std::abs(one.error(&Point::tcp_s)); });
-  fmt::print("{:12} {:2} points: median error {:4.1f} % without TCP, {:4.1f} % with; worst {:.3g} s for {:.3g} s\n",
+  fmt::print("{:15} {:2} points: median error {:4.1f} % without TCP, {:4.1f} % with; worst {:.3g} s for {:.3g} s\n",
              kind, points.size(), 100 * statistics::median(absolute_errors(points, &Point::plain_s)),
              100 * statistics::median(absolute_errors(points, &Point::tcp_s)), worst.tcp_s, worst.measured_s);
 }
 
 TEST(MeasuredTransfers, AreMetWithTcp) {
   const std::vector<Point> points = simulate_all();
-  ASSERT_EQ(points.size(), 27U);
+  ASSERT_EQ(points.size(), 47U);
   std::map<std::string, std::vector<Point>> kinds;
   for (const Point& point : points) kinds[point.kind].push_back(point);
   for (const auto& [kind, of_kind] : kinds) print_errors(kind, of_kind);
   print_errors("all", points);
 
   const std::vector<double> errors = absolute_errors(points, &Point::tcp_s);
-  EXPECT_LE(statistics::median(errors), 0.05);
+  EXPECT_LE(statistics::median(errors), 0.03);
+  EXPECT_LE(statistics::median(std::span{errors}.first(27)), 0.03) << "without the plain sockets";
+  EXPECT_LE(std::ranges::max(std::span{errors}.subspan(27)), 0.06);
   EXPECT_GE(5 * std::ranges::count_if(errors, [](double error) { return error <= 0.1; }), 4 * std::ssize(errors));
   EXPECT_LE(std::ranges::max(errors), 0.45);
 }
 
 TEST(MeasuredTransfers, WarnExactlyIfTcpChangesTheTimeByATenth) {
   for (const Point& point : simulate_all())
-    EXPECT_EQ(point.warns, std::abs(point.tcp_s - point.plain_s) > 0.1 * (point.plain_s + point.compute_s))
+    EXPECT_EQ(point.warns, std::abs(point.usual_tcp_s - point.plain_s) > 0.1 * (point.plain_s + point.compute_s))
         << point.kind << ", measured " << point.measured_s;
 }
 

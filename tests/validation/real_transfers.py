@@ -39,15 +39,24 @@ class Case(NamedTuple):
     latency_ms: int
     size: int
     work_s: float = 2.0  # between the two transfers
+    miners: int = 1  # They take turns, so the measured one rests during the rounds of the others.
 
 
 CASES = (
     Case(5, 10, 10_000),
+    Case(50, 75, 14_000),
+    Case(50, 75, 20_000),
+    Case(50, 75, 40_000, work_s=1),
+    Case(20, 40, 35_000),
     Case(20, 40, 100_000),
     Case(20, 40, 100_000, work_s=0.3),
     Case(10, 10, 500_000),
     Case(20, 40, 1_000_000),
     Case(20, 100, 2_000_000, work_s=0.1),
+    Case(50, 50, 250_000, work_s=0.05, miners=5),
+    Case(50, 50, 250_000, work_s=0.05, miners=2),
+    Case(20, 40, 60_000, work_s=0.05, miners=8),
+    Case(20, 25, 500_000, work_s=0.05, miners=4),
 )
 
 
@@ -131,13 +140,26 @@ def measure_s(case: Case) -> float:
             down_s = transfer_s(hub, miner, message)
             time.sleep(case.work_s)
             times.append(down_s + transfer_s(miner, hub, message))
+            time.sleep((case.miners - 1) * (times[-1] + case.work_s))
     return statistics.median(times[1:])
 
 
 def simulate_s(program: str, case: Case, network: dict[str, object]) -> float:
     link = {"bandwidth": f"{case.megabits} Mbit/s", "latency": f"{case.latency_ms} ms"}
-    task = {"type": "timing", "parameters": case.size // 4, "step_time": case.work_s}
-    config = {"seed": 1, "rounds": 1, "task": task, "miners": [{"count": 1}], "network": {"link": link, **network}}
+    task: dict[str, object] = {"type": "timing", "parameters": case.size // 4, "step_time": case.work_s}
+    miners: dict[str, object] = {"count": case.miners}
+    if case.miners > 1:  # Only a task that learns draws clients. Each miner has one row, and 4 flop for each parameter.
+        data = {"type": "make_regression", "n_samples": case.miners, "n_features": case.size // 8 - 1, "test_share": 0}
+        training = {"type": "federated_averaging", "learning_rate": 1e-6, "clients_per_round": 1}
+        task = {
+            "type": "learning",
+            "data": data,
+            "model": "linear_regression",
+            "placement": "iid",
+            "training": training,
+        }
+        miners["speed"] = case.size / 2 / case.work_s
+    config = {"seed": 1, "rounds": 1, "task": task, "miners": [miners], "network": {"link": link, **network}}
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "round.json").write_text(json.dumps(config))
         subprocess.run([program, "run", f"{folder}/round.json", "--quiet", "--out", f"{folder}/run"], check=True)
@@ -155,7 +177,8 @@ def main(program: str) -> int:
             return SKIPPED
         tcp_s, plain_s = simulate_s(program, case, {"tcp": {}}), simulate_s(program, case, {})
         print(
-            f"{case.size // 1000:5} kB, {case.megabits:2} Mbit/s, {case.latency_ms} ms, {case.work_s} s of work: "
+            f"{case.size // 1000:5} kB, {case.megabits:2} Mbit/s, {case.latency_ms} ms, {case.work_s} s of work, "
+            f"one of {case.miners}: "
             f"measured {measured_s:.3f} s; "
             f"with TCP {tcp_s:.3f} s ({tcp_s / measured_s - 1:+.0%}); without {plain_s:.3f} s ({plain_s / measured_s - 1:+.0%})"
         )

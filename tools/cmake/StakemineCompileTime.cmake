@@ -59,7 +59,7 @@ stakemine_compile_group(NAME working
 # since the linker may take a template such as std::sort from here for all modules.
 stakemine_compile_group(NAME directing
   TARGETS stakemine_config_setup stakemine_network_setup stakemine_learning_setup stakemine_experiment stakemine_study
-          stakemine_game stakemine_report stakemine_calc stakemine_figures stakemine_hub stakemine
+          stakemine_game stakemine_report stakemine_calc stakemine_figures stakemine_hub stakemine_commands stakemine
   OPTIONS $<$<CONFIG:Release>:-O1> -fPIC
   HEADERS ${usual_headers} <fstream> <sstream> <fmt/format.h> <stakemine/experiment/simulate.hpp>
           <stakemine/game/report.hpp> <stakemine/report/answer.hpp>)

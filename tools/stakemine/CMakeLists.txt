@@ -5,7 +5,7 @@ add_library(stakemine_calc STATIC
   calc/aggregate.cpp calc/apportion.cpp calc/attack.cpp calc/calc.cpp calc/dataset.cpp calc/fairness.cpp calc/flows.cpp
   calc/flows_request.cpp calc/game.cpp calc/preaggregate.cpp calc/value.cpp calc/weighted_median.cpp calc/yuma.cpp
   calc/compress.cpp calc/optimizer.cpp calc/privacy.cpp calc/exchange.cpp calc/rating.cpp)
-target_include_directories(stakemine_calc PUBLIC ${PROJECT_SOURCE_DIR}/tools)
+target_include_directories(stakemine_calc PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/tools>)
 target_link_libraries(stakemine_calc
   PUBLIC stakemine::stake stakemine::learning stakemine::network stakemine::aggregation stakemine::adversary
          stakemine::consensus stakemine::incentive stakemine::privacy stakemine::protocol stakemine::statistics
@@ -14,25 +14,36 @@ set_target_properties(stakemine_calc PROPERTIES POSITION_INDEPENDENT_CODE ON)
 
 # The Python module saves figures too.
 add_library(stakemine_figures STATIC browser.cpp figures.cpp)
-target_include_directories(stakemine_figures PUBLIC ${PROJECT_SOURCE_DIR}/tools)
+target_include_directories(stakemine_figures PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/tools>)
+target_include_directories(stakemine_figures PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(stakemine_figures PUBLIC stakemine::report PRIVATE fmt::fmt)
 set_target_properties(stakemine_figures PROPERTIES POSITION_INDEPENDENT_CODE ON)
 if(NOT CLI11_FOUND)
+  message(STATUS "stakemine::run_main is left out: it needs CLI11 (Debian: libcli11-dev)")
   return()
 endif()
 
 # The hub is a library for its tests. Boost.Beast is slow to compile, so one source contains all of it.
 add_library(stakemine_hub STATIC hub/access.cpp hub/http.cpp hub/hub.cpp hub/run_files.cpp hub/server.cpp hub/simulations.cpp hub/table_rows.cpp)
-target_include_directories(stakemine_hub PUBLIC ${PROJECT_SOURCE_DIR}/tools)
+target_include_directories(stakemine_hub PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/tools>)
 target_link_libraries(stakemine_hub PUBLIC stakemine::report PRIVATE Boost::headers Threads::Threads fmt::fmt)
 
-add_executable(stakemine
+# The command line is a library, because stakemine::run_main gives it to a user's program.
+add_library(stakemine_commands STATIC
   main.cpp calc_command.cpp command_parts.cpp diff_command.cpp explain_command.cpp list_command.cpp new_command.cpp report_command.cpp
   run_command.cpp scale_command.cpp schema_command.cpp stress_command.cpp stress_explore.cpp
   sweep_command.cpp terminal.cpp validate_command.cpp calc/examples.cpp incentives_command.cpp inspect_command.cpp predict_command.cpp
   whatif_command.cpp help_command.cpp hub_command.cpp
-  ranks/cost_estimate.cpp ranks/launched_ranks.cpp ranks/watchdog.cpp huge_pages.cpp plan_command.cpp)
-target_include_directories(stakemine PRIVATE ${PROJECT_SOURCE_DIR}/src)
+  ranks/cost_estimate.cpp ranks/launched_ranks.cpp ranks/watchdog.cpp plan_command.cpp)
+target_include_directories(stakemine_commands PRIVATE ${PROJECT_SOURCE_DIR}/src)
+target_link_libraries(stakemine_commands PUBLIC stakemine::report
+  PRIVATE stakemine_calc stakemine_figures stakemine_hub $<BUILD_INTERFACE:CLI11::CLI11> fmt::fmt)
+set_target_properties(stakemine_commands stakemine_hub PROPERTIES POSITION_INDEPENDENT_CODE ON)
+target_link_libraries(stakemine_library INTERFACE stakemine_commands)
+install(TARGETS stakemine_commands stakemine_calc stakemine_figures stakemine_hub EXPORT stakemine-targets
+  ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT development)
+
+add_executable(stakemine entry.cpp huge_pages.cpp)
 target_link_options(stakemine PRIVATE LINKER:--wrap=_Znwm,--wrap=_Znam,--wrap=_ZnwmSt11align_val_t)  # see huge_pages.cpp
 if(STAKEMINE_ARCH STREQUAL "x86-64-v3")
   # The check must run on every processor, so this file is compiled alone, without the others' instructions.
@@ -40,8 +51,8 @@ if(STAKEMINE_ARCH STREQUAL "x86-64-v3")
   set_target_properties(stakemine_check_processor PROPERTIES POSITION_INDEPENDENT_CODE ON COMPILE_OPTIONS -march=x86-64)
   target_link_libraries(stakemine PRIVATE stakemine_check_processor)
 endif()
-target_link_libraries(stakemine PRIVATE stakemine_calc stakemine_figures stakemine_hub stakemine::report CLI11::CLI11 fmt::fmt)
-target_compile_definitions(stakemine PRIVATE STAKEMINE_VERSION="${PROJECT_VERSION}")
+target_link_libraries(stakemine PRIVATE stakemine_commands)
+target_compile_definitions(stakemine_commands PRIVATE STAKEMINE_VERSION="${PROJECT_VERSION}")
 # The archive of tools/package has its libraries there. If the built program had another path than the installed one, CMake
 # would add an empty path, which loads libraries from the current folder.
 if(NOT STAKEMINE_SANITIZE)  # ThreadSanitizer needs the path of its own oneTBB.
@@ -53,8 +64,8 @@ install(TARGETS stakemine RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR} COMPONENT 
 # The program loads MPI as a plug-in, and only if a launcher has started it.
 set(STAKEMINE_MPI AUTO CACHE STRING "Build the plug-in for runs on several machines: ON, OFF, or AUTO (if MPI is installed)")
 file(RELATIVE_PATH plug_in_folder ${CMAKE_INSTALL_FULL_BINDIR} ${CMAKE_INSTALL_FULL_LIBDIR}/stakemine)
-target_compile_definitions(stakemine PRIVATE STAKEMINE_PLUG_IN_FOLDER="${plug_in_folder}")
-target_link_libraries(stakemine PRIVATE ${CMAKE_DL_LIBS})
+target_compile_definitions(stakemine_commands PRIVATE STAKEMINE_PLUG_IN_FOLDER="${plug_in_folder}")
+target_link_libraries(stakemine_commands PRIVATE ${CMAKE_DL_LIBS})
 set(MPI_CXX_SKIP_MPICXX ON)
 if(STAKEMINE_MPI)
   find_program(MPI_CXX_COMPILER mpicxx)
@@ -69,7 +80,10 @@ if(MPI_FOUND)
   set_target_properties(stakemine_mpi PROPERTIES PREFIX "")
   target_include_directories(stakemine_mpi PRIVATE ${PROJECT_SOURCE_DIR}/tools)
   target_link_libraries(stakemine_mpi PRIVATE stakemine::options MPI::MPI_CXX)
-  add_dependencies(stakemine stakemine_mpi)
+  add_dependencies(stakemine_commands stakemine_mpi)
+  target_compile_definitions(stakemine_library INTERFACE
+    $<BUILD_INTERFACE:STAKEMINE_MPI_PLUG_IN="${CMAKE_CURRENT_BINARY_DIR}/stakemine_mpi.so">
+    $<INSTALL_INTERFACE:STAKEMINE_MPI_PLUG_IN="$<INSTALL_PREFIX>/${CMAKE_INSTALL_LIBDIR}/stakemine/stakemine_mpi.so">)
   install(TARGETS stakemine_mpi LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR}/stakemine COMPONENT mpi)
 endif()
 

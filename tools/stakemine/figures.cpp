@@ -3,7 +3,8 @@
 
 #include "stakemine/browser.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/report/study_directory.hpp"
+
+#include "report/store/exported_files.hpp"
 
 #include <fstream>
 #include <iterator>
@@ -92,14 +93,7 @@ std::optional<std::vector<std::filesystem::path>> FigureFolder::save(const std::
     if (!stop.stop_requested()) throw;
     return std::nullopt;
   }
-  std::vector<std::filesystem::path> paths;
-  for (const auto& file : files) {
-    const std::filesystem::path path = folder_ / file.first;
-    std::filesystem::create_directories(path.parent_path());
-    report::write_file_atomically(path, [&](std::ostream& out) { out << file.second; });
-    paths.push_back(path);
-  }
-  return paths;
+  return report::export_files(folder_, files);
 }
 
 }  // namespace stakemine::tools

@@ -17,7 +17,7 @@ class FigureFolder {
   explicit FigureFolder(std::filesystem::path folder);
 
   /// Writes each chart as SVG, PDF, PNG and CSV, and below `tables` each table as Markdown, LaTeX and CSV. Replaces
-  /// files of the same names. \return their paths; nothing if a stop was requested before a file was written.
+  /// only files of earlier calls. \return their paths; nothing if a stop was requested before a file was written.
   [[nodiscard]] std::optional<std::vector<std::filesystem::path>> save(const std::filesystem::path& page,
                                                                        const std::stop_token& stop) const;
 

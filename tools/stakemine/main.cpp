@@ -7,7 +7,10 @@
 #include "stakemine/core/input_notes.hpp"
 #include "stakemine/help_command.hpp"
 #include "stakemine/ranks/launched_ranks.hpp"
+#include "stakemine/shard_work.hpp"
 #include "stakemine/terminal.hpp"
+
+#include "report/store/program_name.hpp"
 
 #include <cerrno>
 #include <csignal>
@@ -114,6 +117,9 @@ void add_scale(CLI::App& app, ScaleArguments& arguments) {
       ->allow_extra_args(false);
   add_number(scale, "--seed", arguments.seed, "First seed of the repetitions, instead of the config's");
   add_number(scale, "--rounds", arguments.rounds, "Number of rounds, instead of the config's");
+  const auto set_clock = [&arguments](const std::string& name) { arguments.sets.push_back("/runtime/clock=" + name); };
+  scale.add_option_function<std::string>("--clock", set_clock, "virtual, or wall to measure rounds on real threads")
+      ->type_name("virtual|wall");
   add_study(scale, arguments.study, "<config>-scale");
 }
 
@@ -224,6 +230,8 @@ void add_stress(CLI::App& app, StressArguments& arguments) {
       stress, "--chaos", arguments.chaos,
       "Disturb the threads by random delays, pauses and restarts; in a network, also lose and duplicate messages")
       ->type_name("SEED");
+  stress.add_option("--replay", arguments.replay, "Instead, replay the recording.csv of a failed test of a network")
+      ->type_name("FILE");
   add_number(stress, "--explore", arguments.explore,
              "Instead, run this many repeatable schedules on one thread, and reduce a failure to a small example")
       ->type_name("SCHEDULES");
@@ -390,7 +398,7 @@ bool simulates_in_one_process(const CLI::App& command) {
 
 int dispatch(int argc, char** argv) {
   CLI::App app{"stakemine simulates networks in which miners train a model together and work in proportion to stake.",
-               "stakemine"};
+               report::program_name()};
   app.set_version_flag("--version", std::string{"stakemine "} + STAKEMINE_VERSION);
   app.require_subcommand(1);
 
@@ -461,8 +469,9 @@ void explain_termination_without_memory() {
 }  // namespace
 }  // namespace stakemine::tools
 
-int main(int argc, char** argv) {
-  namespace tools = stakemine::tools;
+int stakemine::detail::run_commands(int argc, char** argv, const char* mpi_plug_in) {
+  tools::further_plug_in() = mpi_plug_in;
+  if (argc > 0 && tasks::WorkScope::current() != nullptr) report::program_name() = argv[0];
   // A closed pipe and a limit on file sizes must be reported as write errors instead of killing the process.
   std::signal(SIGPIPE, SIG_IGN);
   std::signal(SIGXFSZ, SIG_IGN);

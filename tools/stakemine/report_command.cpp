@@ -18,7 +18,8 @@ int report_command(const ReportArguments& arguments) {
   const std::filesystem::path page = report::write_stored_page({.folders = arguments.directories,
                                                                 .out = arguments.out,
                                                                 .command_line = arguments.command_line,
-                                                                .notify = print_note});
+                                                                .notify = print_note,
+                                                                .runs_scripts = figures.has_value()});
   std::cout << printable(page.string()) << '\n';
   if (!figures) return kDone;
   std::stop_source interrupt;

@@ -76,6 +76,13 @@ experiment::ExperimentConfig config_of(const RunArguments& arguments) {
   return experiment::read_config(arguments.config, overrides_of(arguments));
 }
 
+void print_left_out(const experiment::ExperimentConfig& config) {
+  std::string line;
+  for (const std::string& item : config.not_modelled.value_or(std::vector<std::string>{}))
+    line += (line.empty() ? "note: the config does not model: " : "; ") + item;
+  if (!line.empty()) print_note(line);
+}
+
 // \param cost null for a single rank.
 int run_and_print(const RunArguments& arguments, const experiment::ExperimentConfig& config,
                   const std::stop_source& interrupt, Ranks& ranks, CostEstimate* cost) {
@@ -114,6 +121,7 @@ int run_and_print(const RunArguments& arguments, const experiment::ExperimentCon
     } else if (!arguments.quiet) {
       const auto verbosity = arguments.verbose ? report::Verbosity::verbose : report::Verbosity::brief;
       std::cout << report::closing_summary(done.result, done.directory, verbosity) << std::flush;
+      if (!arguments.verbose) print_left_out(config);
     }
   }
   if (cost != nullptr && !arguments.quiet && !interrupted) std::fputs(cost->describe(done.result).c_str(), stderr);

@@ -23,7 +23,8 @@ report::StressJobOptions stress_options(const StressArguments& arguments) {
       .out = arguments.out,
       .overwrite = arguments.force ? report::Overwrite::replace : report::Overwrite::refuse,
       .command_line = arguments.command_line,
-      .notify = print_note};
+      .notify = print_note,
+      .replay = arguments.replay};
   if (!arguments.duration.empty())
     options.duration_s = parse_seconds(arguments.duration, "--duration", report::kShortestStress_s);
   if (!arguments.nodes.empty()) options.nodes = parse_counts(arguments.nodes, "--nodes", 1, kMaximumMiners);

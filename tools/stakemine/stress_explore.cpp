@@ -25,6 +25,7 @@ void refuse_options_without_effect(const StressArguments& arguments) {
     throw UserError(fmt::format("{}: has no effect with --explore, which runs schedules and writes no files", option));
   };
   if (arguments.chaos) refuse("--chaos");
+  if (!arguments.replay.empty()) refuse("--replay");
   if (!arguments.duration.empty()) refuse("--duration");
   if (!arguments.out.empty()) refuse("--out");
   if (arguments.force) refuse("--force");

@@ -94,6 +94,8 @@ class Reader {
 
   /// The files that the document has named so far.
   std::vector<NamedFile> files;
+  /// A required key of the root that the document may leave out, because the program has a value for it.
+  std::string preset_key;
   /// Keys of the root whose lists have already been read element by element.
   std::vector<std::string> already_read;
   /// Whether `key` at the current place is one of them.

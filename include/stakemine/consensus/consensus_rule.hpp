@@ -27,11 +27,20 @@ struct RatingOptions {
   std::optional<std::uint64_t> rating_epochs = std::nullopt;
 };
 
+/// How validators take turns as the coordinator.
+struct LeaderOptions {
+  std::uint64_t term = 1;  ///< ≥ 1; number of rounds in a turn
+  double timeout_s = 5;    ///< > 0; after this time without a sign of the leader, the others give it up
+  double check = 1;        ///< in [0, 1]; probability with which an honest validator recomputes an aggregate
+  static const config::ObjectDescription& description();
+};
+
 /// How votes on an aggregate are collected.
 struct QuorumOptions {
   double timeout_s = 1;         ///< > 0; time limit of each phase of votes
   std::uint64_t attempts = 10;  ///< ≥ 1; maximum number of proposers in a round
   double timeout_step_s = 0;    ///< ≥ 0; added to the time limit with each further proposer
+  std::optional<LeaderOptions> leader{};  ///< absent: one trusted coordinator
   static const config::ObjectDescription& description();
 };
 

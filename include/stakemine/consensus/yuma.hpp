@@ -68,6 +68,8 @@ struct YumaEpoch {
   MatrixView<const std::uint8_t> registered_after = {};  ///< [raters, nodes]: 1: the rating is older than its node
   std::span<const std::uint32_t> reset_bonds = {};       ///< nodes whose bonds are cleared before the update
   std::uint64_t emission = 0;                            ///< in units
+  /// Whether raters without a permit lose their bonds before the update, as on the chain.
+  bool clears_bonds_without_permit = false;
 };
 
 /// Result of one epoch. Incentive and dividends are shares: each adds up to 1 (in `fixed` slightly less), or all are 0.

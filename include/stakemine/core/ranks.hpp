@@ -39,6 +39,8 @@ class Ranks {
 
   [[nodiscard]] std::size_t own() const { return own_; }
   [[nodiscard]] std::size_t count() const { return count_; }
+  /// The ranks that share this one's machine, itself included.
+  [[nodiscard]] virtual std::size_t count_on_machine() const { return 1; }
   /// Only the first rank prints, writes files, and decides when to save a checkpoint.
   [[nodiscard]] bool is_first() const { return own_ == 0; }
 

@@ -47,6 +47,9 @@ struct RuntimeOptions {
   /// waking other threads would cost more than it saves. Wall-clock runtime: the same for the messages that the
   /// coordinator has just sent. 0: always use all threads. Results do not depend on it.
   Duration sequential_below = std::chrono::microseconds{20};
+  /// Wall-clock runtime: keeps time at the cost of speed. The coordinator's thread runs no other actors, and messages
+  /// leave after each handler. A scatter request that can end early turns this on for the rest of the run.
+  bool is_punctual = false;
 };
 
 /// Why a run ended.

@@ -30,8 +30,7 @@ struct Batch {
   ActorId hub = 0;                 ///< the actor that sent the request
   std::uint64_t tag = 0;           ///< tag of the request
   std::span<const ActorId> nodes;  ///< strictly ascending
-  std::span<const VirtualTime>
-      departures;  ///< to the nodes: one value for all; to the hub: one each, kNever: no response
+  std::span<const VirtualTime> departures;  ///< one each, kNever: no response; to the nodes: or one value for all
   std::span<const std::uint64_t> bytes;
   BlockRunner runner{};  ///< threads that the transport may use for large blocks of work
 };

@@ -14,6 +14,8 @@ namespace stakemine::experiment {
 
 /// \throws UserError if the estimate exceeds the limit. The error names the estimate and the field that needs most.
 void refuse_if_too_large(const ExperimentConfig& config, const tasks::Task& task, std::size_t ranks = 1);
+/// The same for one of these ranks. Those of a machine share its free memory.
+void refuse_if_too_large_for(const Ranks& ranks, const ExperimentConfig& config, const tasks::Task& task);
 
 // These are the names of 0.1.0.
 using stakemine::free_memory_bytes;

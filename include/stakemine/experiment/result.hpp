@@ -4,10 +4,13 @@
 
 #include "stakemine/core/archive.hpp"
 #include "stakemine/core/ids.hpp"
+#include "stakemine/experiment/coordinator_report.hpp"
 #include "stakemine/experiment/graph_report.hpp"
 #include "stakemine/experiment/joining.hpp"
 #include "stakemine/experiment/prices.hpp"
+#include "stakemine/experiment/quorum_report.hpp"
 #include "stakemine/experiment/region_report.hpp"
+#include "stakemine/experiment/stop_report.hpp"
 #include "stakemine/experiment/tree_report.hpp"
 #include "stakemine/incentive/fairness.hpp"
 #include "stakemine/incentive/payroll.hpp"
@@ -19,6 +22,7 @@
 #include "stakemine/protocol/round_history.hpp"
 #include "stakemine/protocol/round_record.hpp"
 #include "stakemine/protocol/workload.hpp"
+#include "stakemine/tasks/own_work_report.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -177,20 +181,7 @@ struct ConsensusReport {
   /// luck.
   std::uint64_t honest_miners = 0, unpaid_honest_miners = 0;
   std::vector<ValidatorGroupReport> groups;
-};
-
-/// Results of the validators' votes on the rounds' aggregates.
-struct QuorumReport {
-  std::uint64_t validators = 0;
-  double byzantine_stake_share = 0;  ///< stake share of silent and equivocating validators, at the beginning
-  std::uint64_t committed = 0, uncommitted = 0;
-  std::uint64_t forged = 0;             ///< rounds that committed a digest other than that of the aggregate
-  std::uint64_t attempts = 0;           ///< number of proposals over all rounds
-  std::uint64_t timeouts = 0;           ///< phases in which an expected vote did not arrive in time
-  std::uint64_t equivocations = 0;      ///< contradictory votes detected, at most one per validator and round
-  std::uint64_t safety_violations = 0;  ///< rounds in which honest validators committed different digests
-  /// Time from the aggregate to the quorum of precommits, over the rounds that committed.
-  std::optional<double> latency_mean_s, latency_median_s, latency_largest_s;
+  std::optional<double> kappa{};  ///< of Yuma; absent if it is one half
 };
 
 /// Results of verification. An update is wrong if an honest miner would have sent another one.
@@ -269,13 +260,6 @@ struct AttackReport {
   std::optional<double> honest_rejected_share;  ///< `honest_rejected`, mean over rounds
   std::optional<double> let_through;            ///< `attack_let_through`, mean over rounds
   std::vector<Baseline> baselines;              ///< this run first
-};
-
-/// Use of the hub's link in each direction.
-struct HubUse {
-  std::uint64_t bytes_to_nodes = 0, bytes_to_hub = 0;
-  double utilisation_to_nodes = 0, utilisation_to_hub = 0;  ///< used share of its bandwidth over the whole run
-  std::optional<double> huge_to_nodes{}, huge_to_hub{};     ///< the bytes, if they exceed 2^63
 };
 
 /// How the time of a round is spent. For a sample of rounds, these are means over the miners of each request, in
@@ -383,15 +367,6 @@ struct PrivacyReport {
   std::optional<UnprotectedRun> unprotected;
 };
 
-/// Says whether and when the run met the config's "stop_when".
-struct StopReport {
-  std::string condition;  ///< as in the config
-  bool reached = false;
-  std::optional<double> value{};  ///< of the condition's column in the last round that has one
-  /// The round that met the condition, the time at its end, and the bytes sent until then. nullopt within: never.
-  std::optional<std::optional<double>> round{}, time_s{}, bytes{};
-};
-
 /// judge() of judgement.hpp says what it means.
 struct Summary {
   std::string description;
@@ -463,8 +438,11 @@ struct Summary {
   std::optional<protocol::OutcomeShards> outcomes{};  ///< absent in runs of releases before 0.6.0
   std::optional<double> huge_bytes{};                 ///< `bytes`, if it exceeds 2^63
   std::optional<GraphReport> graph{};                 ///< with the network "graph" and the virtual clock
+  std::optional<tasks::OwnWorkReport> own_work{};     ///< with the task "own"
   /// The accepted shards of the rounds that changed the model and were committed. Absent before 0.6.0.
   std::optional<double> useful_shards{};
+  std::optional<CoordinatorReport> coordinator{};  ///< with /protocol/message_time, or if that is missing and matters
+  std::optional<DispatchReport> dispatch{};        ///< with /protocol/dispatch
 };
 
 /// The simulator's real time in one phase of the run.
@@ -493,6 +471,7 @@ struct RunResult {
   std::function<void(std::ostream&)> history{};  ///< writes history.csv; null unless a RunJob was asked for it
   std::optional<learning::StoredPrivacy> privacy_account{};  ///< as `model` has it
   std::vector<LinkReport> links{};                           ///< all links of a graph, in its order
+  std::shared_ptr<tasks::ShardCode> work{};                  ///< with the task "own": it has the final state
 };
 
 }  // namespace stakemine::experiment

@@ -17,6 +17,10 @@
 #include <string>
 #include <vector>
 
+namespace stakemine::protocol {
+class Recording;
+}
+
 namespace stakemine::experiment {
 
 /// Follows a simulation with all of its runs, to tell a user how far it is.
@@ -52,7 +56,8 @@ struct SimulateOptions {
   protocol::UpdateStorage storage = protocol::UpdateStorage::streamed;
   /// For runs that are compared with one that "stop_when" has ended: replaces the condition by this number of rounds.
   std::optional<Round> last_round = {};
-  protocol::HistoryObserver* history = nullptr;  ///< main run only, virtual clock only; may be null
+  protocol::HistoryObserver* history = nullptr;  ///< main run only; its times are not scaled by delay_scale; may be null
+  protocol::Recording* recording = nullptr;      ///< for stress::run_network(); main run only
 };
 
 /// Runs the config. With the virtual clock, the result depends only on the config, except for measured real times. Uses

@@ -2,6 +2,7 @@
 /// A group of the config section "validators".
 #pragma once
 
+#include "stakemine/adversary/behavior.hpp"
 #include "stakemine/config/quantity.hpp"
 #include "stakemine/consensus/rater.hpp"
 #include "stakemine/experiment/taken_rows.hpp"
@@ -10,8 +11,16 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace stakemine::experiment {
+
+/// What dishonest validators do when they lead a round. They check no aggregate, and approve all.
+struct AsLeaderConfig {
+  config::Choice<adversary::Behavior> forges{};  ///< the attack on the aggregate; may be empty
+  std::vector<std::string> censors{};            ///< groups of miners whose updates they drop
+  static const config::ObjectDescription& description();
+};
 
 /// A group of validators with a common description.
 struct ValidatorGroupConfig {
@@ -31,6 +40,7 @@ struct ValidatorGroupConfig {
   TakenRows rows;                  ///< as in MinerGroup
   bool count_is_assumed = false;   ///< not a field of the document: whether it had no "count"
   std::shared_ptr<const NodeTable> table{};  ///< as in MinerGroup
+  std::optional<AsLeaderConfig> as_leader{};  ///< absent: they lead and check honestly
 
   static constexpr std::uint64_t kDefaultRows = 256;
   static const config::ObjectDescription& description();

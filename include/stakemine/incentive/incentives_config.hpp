@@ -33,6 +33,7 @@ struct SlashingConfig {
   double downtime = 0;         ///< share of the stake, for each epoch in which a miner is down
   double missed_share = 0.05;  ///< a miner is down if more than this share of its shards did not arrive in time
   double missed_votes = 0;     ///< share of a validator's stake, for each epoch in which it misses too many votes
+  std::optional<double> forgery{};  ///< share of a leader's stake, for a forged aggregate that is rejected; absent: 0
   static const config::ObjectDescription& description();
 };
 

@@ -71,6 +71,7 @@ struct PayrollRound {
   std::span<const double> capacity = {}, confirmed = {};
   std::span<const std::uint32_t> offenders = {};  ///< holders with an offence, whether or not it is slashed
   std::size_t validators = 0;                     ///< so many holders at the end are no miners
+  std::uint64_t void_rounds = 0;  ///< of this epoch; their share of its emission stays unpaid
 };
 
 /// Sums over all rounds so far, in units of money.
@@ -82,10 +83,7 @@ struct PayrollTotals {
   std::array<std::uint64_t, kOffenceNames.size()> offences_by_kind{};  ///< by OffenceKind, as the next one
   std::array<Money, kOffenceNames.size()> slashed_by_kind{};
 
-  void serialize(Archive& archive) {
-    archive(epochs, offences, paid, fees, slashed, compounded, registration, offences_by_kind);
-    for (Money& amount : slashed_by_kind) archive(amount);
-  }
+  void serialize(Archive& archive);
 };
 
 /// Not thread-safe.

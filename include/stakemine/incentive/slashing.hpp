@@ -23,10 +23,10 @@ struct SlashingOptions {
   static const config::ObjectDescription& description();
 };
 
-enum class OffenceKind : std::uint8_t { invalid_result, wrong_result, equivocation, downtime, missed_votes };
+enum class OffenceKind : std::uint8_t { invalid_result, wrong_result, equivocation, downtime, missed_votes, forgery };
 /// The keys of their penalties in a config, by OffenceKind.
-inline constexpr std::array<std::string_view, 5> kOffenceNames{"invalid_result", "wrong_result", "equivocation",
-                                                               "downtime", "missed_votes"};
+inline constexpr std::array<std::string_view, 6> kOffenceNames{"invalid_result", "wrong_result", "equivocation",
+                                                               "downtime", "missed_votes", "forgery"};
 
 /// An offence and its penalty.
 struct Offence {

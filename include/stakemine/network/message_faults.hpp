@@ -50,6 +50,28 @@ struct MessageFate {
     return !lost && !duplicated && retransmission_delay.count() == 0 && reordering_delay.count() == 0 &&
            jitter.count() == 0;
   }
+
+  [[nodiscard]] std::uint64_t copies() const { return duplicated ? 2 : 1; }
+  /// When the message begins to use the links; kNever if it does not. One to a node uses them once, even if it is lost.
+  /// One to the hub uses them only for the attempt that arrives.
+  [[nodiscard]] VirtualTime start_on_links(Direction direction, VirtualTime departure) const {
+    if (direction == Direction::to_node) return departure;
+    return lost ? kNever : later(departure, retransmission_delay);
+  }
+  /// What the faults add to the time on the links.
+  [[nodiscard]] Duration delay() const { return retransmission_delay + reordering_delay + jitter; }
+};
+
+/// The sender or the receiver of a message. Aggregators and the hub are in no group, and the hub is in no place.
+struct MessageEnd {
+  std::optional<std::uint32_t> group{}, place{};
+  bool is_hub = false;
+};
+
+/// The way of a message between any two ends.
+struct MessageHop {
+  MessageEnd one, other;
+  std::uint32_t key = 0;  ///< takes the place of the node in the random draws
 };
 
 /// Attempt k (from 0) of a message that departs at t is sent at t + timeout·(backoff^k − 1)/(backoff − 1). It is lost
@@ -64,6 +86,16 @@ class MessageFaults {
 
   /// \param message number of the message among those of this node and direction. One thread at a time.
   [[nodiscard]] MessageFate fate(std::uint32_t node, Direction direction, std::uint64_t message, VirtualTime departure);
+  /// The same for any hop. A partition cuts it if exactly one end is inside, and an outage of the hub if an end is the
+  /// hub. A window concerns it if it concerns either end.
+  [[nodiscard]] MessageFate fate_on(const MessageHop& hop, Direction direction, std::uint64_t message,
+                                    VirtualTime departure);
+  [[nodiscard]] MessageEnd end_of(std::uint32_t node) const;
+  /// Whether the node is inside a partition, or loses all of its messages.
+  [[nodiscard]] bool is_cut_off(std::uint32_t node, VirtualTime time);
+  /// Whether anything can happen to a message that does not pass the hub.
+  [[nodiscard]] bool concern_peers() const;
+
   /// When a message with this fate arrives; kNever if it is lost. If the hub fails during the transfer, the message is
   /// lost or sent again, and `fate` says so afterwards. \param takes the time of the transfer on the links.
   [[nodiscard]] VirtualTime arrival(MessageFate& fate, VirtualTime departure, Duration takes);
@@ -79,13 +111,14 @@ class MessageFaults {
     Outage open;
     double rate;
     std::vector<bool> groups;
+    bool is_for_all;
   };
   struct Rate {
     double usual = 0;
     std::vector<Window> windows;
 
     [[nodiscard]] bool ever() const { return usual > 0 || !windows.empty(); }
-    [[nodiscard]] double at(VirtualTime time, std::uint32_t group) const;
+    [[nodiscard]] double at(VirtualTime time, const MessageHop& hop) const;
   };
   /// The outages of one connection to the hub, computed as far as they were needed.
   struct Cut {
@@ -100,8 +133,8 @@ class MessageFaults {
     [[nodiscard]] Outage at(VirtualTime time);
   };
   [[nodiscard]] static Rate rate_of(double usual, const std::vector<FaultWindow>& windows, const FaultyNodes& nodes);
-  [[nodiscard]] bool concerns(const Cut& cut, std::uint32_t node) const;
-  [[nodiscard]] bool is_cut(VirtualTime time, std::uint32_t node);
+  [[nodiscard]] static bool concerns(const Cut& cut, const MessageEnd& end);
+  [[nodiscard]] bool is_cut(VirtualTime time, const MessageHop& hop);
 
   FaultyNodes nodes_;
   Rate loss_, duplicates_, reordering_;

@@ -85,7 +85,7 @@ class Network {
   /// what they have not carried by then, and traffic() does not count it. Models whose batches leave nothing on the
   /// links need not do anything.
   virtual void cancel_late(Direction, VirtualTime, std::uint64_t) {}
-  /// For networks that carry no batches: sets the time back, after all transfers have arrived.
+  /// Sets the time back, after all submitted transfers have arrived.
   void rewind() {
     until_ = VirtualTime::min();
     do_rewind();

@@ -5,7 +5,7 @@
 /// 2. No transfer is faster than `max_window` / R.
 /// 3. A sender halves its window for each timeout in which it has sent nothing, down to W, and then starts slowly
 ///    (RFC 2861; `tcp_cwnd_restart` in Linux's net/ipv4/tcp_output.c).
-/// 4. The hub sends the first windows of its messages one after another.
+/// 4. The hub sends the beginnings of its messages one after another.
 /// 5. Each parameter server has a connection of its own to each node.
 #pragma once
 
@@ -32,7 +32,9 @@ struct TcpPath {
 [[nodiscard]] bool starts_slowly(const TcpConnections& connections, std::size_t node, double latency_s);
 
 /// Rule 3: the time that slow start adds to a transfer. The window w begins at W, and doubles with each round trip.
-/// While it is below both the remaining bytes and rate · R, a round trip sends only w bytes, and so loses R − w / rate.
+/// A trip takes T = R + segment / rate, because only a whole segment is acknowledged. While w is below both the
+/// remaining bytes and rate · T, a trip sends only w bytes, and so loses T − w / rate. An announcement takes the place
+/// of one segment in the first window.
 /// \param path with the rate at which the transfer finally flows.
 [[nodiscard]] double slow_start_s(const TcpConfig& tcp, double bytes, const TcpPath& path);
 
@@ -54,11 +56,12 @@ struct Halvings {
 /// Rule 5: connections that carry equal slices of a message act like one connection with the sum of their windows.
 [[nodiscard]] TcpConfig side_by_side(TcpConfig tcp, std::uint32_t connections);
 
-/// Rule 4: a message of the hub starts when the first windows of all earlier ones have passed its link.
+/// Rule 4: a message of the hub starts when most of the first windows of all earlier ones have passed its link.
 class FirstWindows {
  public:
   /// \param hub_Bps the hub's usable rate, > 0.
-  FirstWindows(const TcpConfig& tcp, double hub_Bps) : window_bytes_(tcp.initial_window_bytes), hub_rate_(hub_Bps) {}
+  FirstWindows(const TcpConfig& tcp, double hub_Bps)
+      : window_bytes_(kHeadStart * tcp.initial_window_bytes), hub_rate_(hub_Bps) {}
 
   /// Returns when a message starts that is sent at this time, after all earlier ones.
   [[nodiscard]] VirtualTime start(VirtualTime sent, double bytes);
@@ -66,6 +69,8 @@ class FirstWindows {
   void serialize(Archive& archive) { archive(busy_since_, queued_bytes_); }
 
  private:
+  static constexpr double kHeadStart = 0.7;  // This share is fitted to the measured transfers.
+
   double window_bytes_, hub_rate_;
   VirtualTime busy_since_ = VirtualTime::min();
   double queued_bytes_ = 0;  // They are counted since `busy_since_`, so that rounding errors do not add up.

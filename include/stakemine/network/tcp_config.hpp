@@ -5,15 +5,17 @@
 #include "stakemine/config/forward.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <span>
 
 namespace stakemine::network {
 
 struct TcpConfig {
-  double payload_share = 0.956;        ///< in [0.01, 1]: what headers leave of every bandwidth
-  double initial_window_bytes = 10e3;  ///< ≥ 1
-  double max_window_bytes = 3e6;       ///< ≥ initial_window_bytes
-  bool slow_start = true;              ///< whether a connection starts slowly again after a pause
+  double payload_share = 0.956;         ///< in [0.01, 1]: what headers leave of every bandwidth
+  double initial_window_bytes = 14480;  ///< ≥ 1; Linux begins with ten segments of 1,448 bytes
+  double max_window_bytes = 3e6;        ///< ≥ initial_window_bytes
+  bool slow_start = true;               ///< whether a connection starts slowly again after a pause
+  std::optional<bool> announces{};      ///< whether a small packet precedes each message; default: false
   static const config::ObjectDescription& description();
 };
 
@@ -25,11 +27,12 @@ struct UsualBytes {
 /// The TCP connections of a set of nodes. The caller owns everything that this refers to.
 struct TcpConnections {
   const TcpConfig* config = nullptr;  ///< null: transfers are plain fluids
-  /// [nodes] how long each connection pauses in a usual round, because miners compute. Empty: no connection pauses.
+  /// [nodes] how long each connection pauses in a usual round, because its miner computes or rests. Empty: none does.
   std::span<const double> pause_s{};
   std::uint64_t simultaneous = 0;  ///< number of nodes that use the hub's link in a round; 0: all
   UsualBytes usual_bytes{};        ///< while one message travels, the sender of the other one is idle too
   std::uint32_t servers = 1;       ///< at the other end of each node's own link; networks take theirs from the hub
+  double rest_s = 0;               ///< the part of each miner's pause in which it waits to be drawn again
 };
 
 }  // namespace stakemine::network

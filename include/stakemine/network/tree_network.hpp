@@ -8,8 +8,9 @@
 ///  3. An aggregator that is down during its transfers or between them cancels them all and stays silent.
 ///     The children of one that has left when the round begins move to the next one of its level that has not.
 ///  4. If the coordinator has no deadline, a child of it that has received no update says so in an empty message.
-///  5. A message can be lost on any hop. One to a child uses the links once, and retransmissions only delay its
-///     arrival. One to a parent uses them only for the attempt that arrives.
+///  5. Each hop of a message has its own MessageFate. An aggregator that pauses sends nothing until its pause ends.
+///  6. If responses are relayed, an aggregator passes each on as it arrives, and leaves the quorum to the coordinator.
+///     If its time to wait ends first, it says so in an empty message.
 #pragma once
 
 #include "stakemine/network/faults_config.hpp"
@@ -41,6 +42,8 @@ struct TreeSetup {
   /// Replaces `required` by a number of updates for the whole tree. A lowest aggregator with n of the N participants
   /// then stops at ⌈quorum · n / N⌉.
   std::optional<std::uint64_t> quorum{};
+  bool relays_updates = false;  ///< the coordinator needs single updates, so that all responses are relayed
+  Duration message_time{};      ///< Each parent handles one message at a time, and needs so long for it.
 };
 
 /// The sizes in a round that its batches do not have.
@@ -49,10 +52,15 @@ struct TreeRound {
   std::uint64_t result_bytes = 0;  ///< an aggregator's update
   std::uint64_t request = 0;       ///< the number of the round's request, by which faults are drawn
   /// If `model_bytes` is the size of the model's change: the size of the model itself, which replaces it for each miner
-  /// with a 1 in `lacks_model`. An aggregator receives each of the two once, if a miner below it needs it.
+  /// with a 1 in `lacks_model`. An aggregator receives the model instead of the change if a miner below it does.
   std::uint64_t whole_model_bytes = 0;
   std::span<const std::uint8_t> lacks_model{};  ///< [miners], valid during the round; empty: all have the model
   std::uint64_t tie_seed = 0;  ///< draws which of simultaneous updates complete a quorum; 0: those of the first miners
+  /// [batch] how often each assignment contains the model; empty: once.
+  std::vector<std::uint32_t> models{};
+  /// The number of updates that the request needs. Unless the setup gives this number, it is divided like its `quorum`.
+  std::optional<std::uint64_t> required{};
+  bool is_relayed = false;  ///< the responses cannot be combined
 };
 
 /// A message between a parent and one of its children.
@@ -62,6 +70,7 @@ struct TreeMessage {
   Direction direction = Direction::to_node;
   std::uint64_t request = 0;
   VirtualTime departure{};
+  std::optional<std::uint32_t> relayed_for{};  ///< the miner whose response an aggregator passes on
 };
 
 /// The messages of a round, on all hops. Those to children count when they are sent, and updates when they are taken.
@@ -89,13 +98,14 @@ struct TreeLateness {
 struct TreePassage {
   enum class Fate : std::uint8_t {
     missed,      ///< its aggregator waited for it until a time limit
-    not_needed,  ///< its aggregator had enough other updates
+    not_needed,  ///< its aggregator or the coordinator had enough other updates
     held_up,     ///< it depended on the aggregators alone whether the update was in time
     failed,      ///< an aggregator failed, or a message between aggregators was lost
   } fate = Fate::missed;
-  bool was_taken = false;        ///< its aggregator has read the update
-  VirtualTime stopped = kNever;  ///< when its aggregator ended the wait
-  double received_share = 0;     ///< of the assignment, at that time
+  bool was_taken = false;                            ///< its aggregator has read the update
+  VirtualTime stopped = kNever;                      ///< when its aggregator ended the wait
+  double received_share = 0;                         ///< of the assignment, at that time
+  bool lost_request = false, lost_response = false;  ///< between the miner and its aggregator
 };
 
 /// A round is begin_round(), one batch to the nodes, and one from the same nodes to the hub. An update arrives when the
@@ -106,17 +116,31 @@ class TreeNetwork final : public Network {
   explicit TreeNetwork(const TreeSetup& setup);
   ~TreeNetwork() override;
 
-  /// From now on, asks `fate` once for each message whether it is lost or retransmitted, one call at a time.
+  /// From now on, asks `fate` once for each message what happens to it, one call at a time.
   void lose_messages(std::function<MessageFate(const TreeMessage&)> fate);
 
+  /// From now on, asks `arrival` about each message on a hop of the coordinator. It is like MessageFaults::arrival.
+  void fail_with_hub(std::function<VirtualTime(MessageFate&, VirtualTime departure, Duration takes)> arrival);
   /// From now on, an update fails if its miner does before it has arrived. \param fails_at returns the miner's first
   /// failure from a time on, and is called in parallel for different miners.
   void fail_with_miners(std::function<VirtualTime(std::uint32_t miner, VirtualTime from)> fails_at);
   /// When the miner's aggregator sent the assignment of this round; kNever if it did not. Thread-safe.
   [[nodiscard]] VirtualTime sent_to(std::uint32_t miner) const;
-  /// \param index of the miner in the last batch.
-  [[nodiscard]] TreePassage passage_of(std::uint32_t miner, std::size_t index) const;
+  /// \param miner one of the last batch.
+  [[nodiscard]] TreePassage passage_of(std::uint32_t miner) const;
+
+  /// Takes the links of the nodes that talk to the coordinator directly. They count in traffic(), lookahead() and
+  /// serialize(), but the caller carries their messages.
+  void attach(std::unique_ptr<Network> direct_links);
+  /// Null if there are none.
+  [[nodiscard]] Network* attached() const;
+  [[nodiscard]] std::uint32_t miners() const;
+  [[nodiscard]] bool relays_updates() const;
   void begin_round(const TreeRound& round);
+  /// TreeRound::request of the last round.
+  [[nodiscard]] std::uint64_t request() const;
+  /// Tells when the coordinator has stopped waiting. Passages and traffic of relayed responses are known only then.
+  void end_round(VirtualTime end);
   [[nodiscard]] bool carry(const TransferBatch& batch, VirtualTime before, std::span<VirtualTime> arrivals) override;
   [[nodiscard]] bool completes_request() const override;
   [[nodiscard]] VirtualTime request_ends_at() const override;

@@ -9,6 +9,7 @@
 #include "stakemine/protocol/round_state.hpp"
 
 #include <cstdint>
+#include <deque>
 #include <memory>
 #include <string>
 #include <vector>
@@ -16,13 +17,14 @@
 namespace stakemine::protocol {
 
 struct RunParts;
+struct LiveErrand;
 class InFlightWork;
 class IntermittentAttackers;
 class Reputations;
 class WorkTurns;
 
-/// The group has the coordinator and, after it, the miners. An update is computed when its assignment is sent, so the
-/// miners only simulate its time.
+/// The group has the coordinator and, after it, the miners. The miners only simulate the time of an update, which
+/// src/protocol/pending_updates.hpp computes. While validators vote or the coordinator audits, its messages wait.
 class AsynchronousCoordinator final : public engine::ActorGroup {
  public:
   static constexpr Metric kMetrics[] = {
@@ -65,10 +67,16 @@ class AsynchronousCoordinator final : public engine::ActorGroup {
   void end_grace(engine::Context& context);
   void work(const engine::Message& message, engine::Context& context);
   void take_update(const engine::Message& message, engine::Context& context);
-  void time_out(const engine::ScatterItem& item, engine::Context& context);
-  void finish_round(engine::Context& context);
-  /// Carries the request of a stage without delaying the miners, over the nodes' own links. \return the arrivals.
-  [[nodiscard]] std::vector<VirtualTime> ask_validators();
+  void time_out(const engine::Message& timer, engine::Context& context);
+  /// Finishes the rounds that are complete. Then `last_miner_` begins again.
+  void finish_rounds(engine::Context& context);
+  /// \return when its stages end.
+  [[nodiscard]] VirtualTime finish_round(engine::Context& context);
+  void leave_round(engine::Context& context);
+  void end_stages(engine::Context& context);
+  void handle(const engine::Message& message, engine::Context& context);
+  /// Null in virtual time.
+  [[nodiscard]] std::shared_ptr<LiveErrand> make_errand(MinerIndex miner, std::uint64_t tag, engine::Context& context);
   void save_checkpoint(engine::Context& context);
   /// The reputations if they change the allocation, else null.
   [[nodiscard]] const Reputations* allocating_reputations() const;
@@ -91,6 +99,13 @@ class AsynchronousCoordinator final : public engine::ActorGroup {
   VirtualTime last_arrival_{};        // of their updates
   VirtualTime next_return_ = kNever;  // of a miner that has left; a timer is set for it
   Round draw_ = 1;                    // the round whose random numbers decide who works
+  std::uint64_t measured_ = 0;        // speeds since the last plan
+
+  // These members describe the round whose stages take time.
+  bool is_in_stages_ = false;
+  std::optional<MinerIndex> last_miner_;  // its update has filled the buffer
+  std::uint64_t stake_version_ = 0;       // before the stages
+  std::deque<engine::Message> inbox_;
 };
 
 }  // namespace stakemine::protocol

@@ -23,6 +23,7 @@ enum class MessageKind : std::uint32_t {
   busy_time_over = 3,  ///< timer of the coordinator: its own work is done
   new_request = 4,     ///< coordinator → miner, in asynchronous runs: an assignment of other shards than at first
   miner_returns = 5,   ///< timer of the coordinator, in asynchronous runs
+  stages_over = 16,    ///< timer of the coordinator, in asynchronous runs: a round's votes and audits have ended
 };
 
 /// The two highest bits of a request's tag tell its kind, and the others number the requests of that kind. Network

@@ -10,12 +10,20 @@
 
 namespace stakemine::protocol {
 
+class GossipModels;
+
 /// The updates of which the aggregate of a round was made.
 struct AggregatedUpdates {
   Round round = 1;
   const WorkPlan* plan = nullptr;         ///< their miners, shards and weights
   std::span<const std::size_t> rejected;  ///< indices in the plan of those that did not count, ascending
   bool is_mean = true;                    ///< false: the rule is robust
+};
+
+/// What an assignment says about the model. It never changes, so a miner can read it while the model does.
+struct ModelSnapshot {
+  std::vector<double> parameters, broadcast;
+  Round step = 1, round = 1;
 };
 
 class ModelWorkload : public Workload {
@@ -35,6 +43,18 @@ class ModelWorkload : public Workload {
   /// If other processes compute the updates, this keeps them busy with blocks that each call compute() for one miner.
   /// It then replaces the order of computes_in_order(). Empty if this process computes them.
   [[nodiscard]] virtual BlockRunner worker_runner() const { return {}; }
+  /// A copy of the current model for compute_on(); null if the workload has no such function.
+  [[nodiscard]] virtual std::shared_ptr<const ModelSnapshot> snapshot() const { return nullptr; }
+  /// As compute(), but it may also run beside apply(). \param model null: the current one.
+  virtual void compute_on(const ModelSnapshot* /*model*/, MinerIndex miner, ShardRange shards,
+                          std::span<double> update) {
+    compute(miner, shards, update);
+  }
+  /// Saves or restores all that compute() changes for this miner, so that a deadline can stop it halfway. May run in
+  /// parallel for different miners. \return false if the workload cannot do that.
+  virtual bool serialize_miner(MinerIndex, Archive&) { return false; }
+  /// For the library itself; null unless miners combine their models in groups.
+  [[nodiscard]] virtual GossipModels* gossip_models() { return nullptr; }
 };
 
 /// ModelWorkload::worker_runner() for any workload.

@@ -21,6 +21,13 @@ struct PrivacySetup {
   /// run that trained the starting model.
   std::optional<std::uint64_t> seed{};
   std::vector<double> earlier_divergences{};  ///< [default orders] what that model reveals; empty: nothing
+  bool is_asynchronous = false;               ///< a miner may then make several updates in a round
+  bool has_private_steps = false;  ///< miners add their whole noise in each local step
+  /// If secure aggregation adds up quantised updates: the bits of a miner's number, and those of a sum. Otherwise 0.
+  unsigned grid_bits = 0, sum_bits = 0;
+
+  /// Whether each update has as much noise as it needs alone.
+  [[nodiscard]] bool protects_single_updates() const { return has_private_steps || config.protects_single_updates(); }
 };
 
 /// The privacy that was lost in a run. For a trusted coordinator, to readers of the model; otherwise to the
@@ -57,6 +64,7 @@ struct SecureAggregationOutcome {
   std::array<PhaseTotals, privacy::kAggregationPhases> phases;
   std::uint64_t rounds_given_up = 0;
   std::vector<GivenUpRound> given_up;  ///< the first of them
+  double grid_step_per_noise = 0;  ///< the largest ratio of the common grid's step to a miner's share of the noise
 
   static constexpr std::size_t kMostRounds = 100;
   void serialize(Archive& archive) {

@@ -41,6 +41,16 @@ struct AsynchronousConfig {
   config::Choice<Staleness> staleness = Staleness::family().choose("constant");
   double grace_s = 0;  ///< ≥ 0: miners whose updates arrive within this time of the first one begin again together
   std::optional<double> longest_retry_s{};  ///< the time limit of a repeated assignment doubles only up to this
+  std::optional<std::uint64_t> max_staleness{};  ///< in rounds; an older update is discarded as late
+  static const config::ObjectDescription& description();
+};
+
+/// Hands out the shards of a synchronous round in chunks, to the miners that are free.
+struct DispatchConfig {
+  std::uint64_t chunk = 1;    ///< shards for each core of the miner, ≥ 1
+  bool steal = true;          ///< a miner whose queue is empty takes from the longest one
+  std::uint32_t backups = 0;  ///< most further copies of a chunk, once no shard waits
+
   static const config::ObjectDescription& description();
 };
 
@@ -58,6 +68,8 @@ struct ProtocolConfig {
   config::Choice<Verification> verification;      ///< absent: updates are not verified
   std::optional<double> coordinator_speed_flops;  ///< flop/s, > 0: speed of audits; absent: they take no time
   std::uint32_t reassign = 0;                     ///< maximum number of times that a round reassigns lost shards
+  std::optional<double> message_time_s{};         ///< of the coordinator and each aggregator, ≥ 0; absent: 0
+  std::optional<DispatchConfig> dispatch{};       ///< absent: a miner gets all its shards at once
   static const config::ObjectDescription& description();
 
   /// The number of responses that end a round with so many participants; ≥ 1. Exceeds `participants` if the quorum
@@ -67,6 +79,7 @@ struct ProtocolConfig {
     return required_responses(participants);
   }
   [[nodiscard]] std::optional<Duration> deadline() const;
+  [[nodiscard]] Duration message_time() const { return duration_from_seconds(message_time_s.value_or(0)); }
   [[nodiscard]] bool is_asynchronous() const { return mode == Mode::asynchronous; }
   /// Whether a round may end before all updates have arrived.
   [[nodiscard]] bool may_end_early() const { return deadline_s || quorum || over_provisioning > 0; }

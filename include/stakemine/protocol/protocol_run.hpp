@@ -39,6 +39,10 @@ class TreeNetwork;
 namespace stakemine::protocol {
 
 struct MessageTally;
+struct RealTime;
+class Recording;
+struct VirtualCarrier;
+class QueueTimes;
 
 /// Everything that this refers to must outlive the run.
 struct ProtocolSetup {
@@ -79,9 +83,16 @@ struct ProtocolSetup {
   network::TreeNetwork* tree = nullptr;              ///< carries the messages of the exchange "tree"; else null
   stake::SpeedSource allocation_speed = stake::SpeedSource::none;  ///< multiplies the allocation weights
   network::TcpConnections tcp{};                                   ///< of the miners, and then the validators
+  ResultMerger* merger = nullptr;                                  ///< Workload::merger()
+  std::map<std::uint64_t, MessageTally>* ring_faults = nullptr;    ///< `message_faults`, for rings to add theirs
   network::MessageFaults* messages =
       nullptr;                         ///< those of the transport, to tell why a response is missing; may be null
   HistoryObserver* history = nullptr;  ///< may be null
+  /// Under the wall clock, for runs in which time decides something; else null. The library sets this and the next.
+  const RealTime* real_time = nullptr;
+  Recording* recording = nullptr;  ///< of a stress test; may be null
+  const VirtualCarrier* carrier = nullptr;  ///< required by `protocol.dispatch` in virtual time
+  const QueueTimes* queue_times = nullptr;  ///< to tell whether the coordinator has delayed a node; may be null
 };
 
 /// Whether a stage of the run needs individual updates (it declares kReadsUpdates), so that they must be stored. Does
@@ -96,6 +107,8 @@ class ProtocolRun {
 
   /// Adds the coordinator, the miners and the validators.
   void add_actors(engine::Program& program);
+  /// Replays the setup's recording on this thread, in the place of a runtime. \return whether the run came to its end.
+  [[nodiscard]] bool replay();
   /// Saves or restores the state between two rounds.
   void serialize(Archive& archive);
   /// Results of the run, collected from the stages after its end. Refers to this object.

@@ -41,7 +41,8 @@ enum class MetricGroup {
   verification,
   votes,
   fairness,
-  other
+  other,
+  leader
 };
 
 /// The condition under which rounds.csv contains the column.

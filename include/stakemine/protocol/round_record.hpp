@@ -118,7 +118,7 @@ class WorkObserver {
   [[nodiscard]] virtual bool observes(Round round) = 0;
   /// Synchronous runs: a request for updates has ended.
   virtual void request_ended(const EndedRequest& request) = 0;
-  /// Asynchronous runs: an assignment has ended.
+  /// Asynchronous runs, and chunks of `dispatch`: an assignment has ended.
   virtual void work_ended(const EndedWork& work) = 0;
   /// Saves or restores the state between rounds.
   virtual void serialize(Archive& archive) = 0;

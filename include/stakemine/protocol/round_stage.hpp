@@ -25,6 +25,7 @@
 
 namespace stakemine::protocol {
 
+class Conversation;
 struct RoundState;
 struct RunOutcome;
 
@@ -41,6 +42,8 @@ struct Request {
   engine::Travelling travelling = engine::Travelling::both;  ///< which messages take time, and are counted
   engine::WaitCondition* condition = nullptr;                ///< ends the request as soon as it is met; may be null
   std::uint64_t tie_seed = 0;                                ///< as in engine::ScatterRequest
+  bool asks_for_updates = false;                             ///< the targets are those of the round's assignments
+  Conversation* conversation = nullptr;  ///< replaces all of the above (src/protocol/conversation.hpp); may be null
 
   /// Whether the coordinator may go on without all responses.
   [[nodiscard]] bool may_end_early() const { return timeout || required > 0 || condition != nullptr; }

@@ -22,11 +22,12 @@
 namespace stakemine::protocol {
 
 class RequestGate;
+struct VirtualCarrier;
 
 /// An offence for which settle_payments slashes stake.
 struct RoundOffence {
   /// Offences are slashed in this order.
-  enum class Kind { invalid_update, wrong_update, equivocation } kind = Kind::invalid_update;
+  enum class Kind { invalid_update, wrong_update, equivocation, forgery } kind = Kind::invalid_update;
   std::uint32_t holder = 0;  ///< account of the offender: miner i has account i, validator v has number of miners + v
   bool failed_check = false;  ///< verification found the update wrong; if it is invalid too, the higher penalty counts
 };
@@ -35,6 +36,12 @@ struct RoundOffence {
 struct DeliveredCopies {
   WorkPlan plan;
   UpdateStore updates;
+};
+
+/// The updates that several miners of an asynchronous run have computed on the same shards and the same model.
+struct GatheredCopies {
+  std::vector<std::size_t> updates;
+  double draw = 0;  ///< for Verification::judge()
 };
 
 /// The comments name the stages that write each part; src/protocol/build_pipeline.cpp has their order. Asynchronous
@@ -49,6 +56,8 @@ struct RoundState {
   Request request;        ///< the last request of the current stage
   VirtualTime request_sent{};
   std::shared_ptr<RequestGate> gate;  ///< lets nodes use this state only while their request is open
+  std::function<void()> before_stage;  ///< on real threads, it reads the clock; else null
+  const VirtualCarrier* carrier = nullptr;  ///< of conversations in virtual time
 
   // Written by assign_work. collect_updates and verify_updates append reassigned work and copies, and remove updates
   // that are missing or wrong.
@@ -72,6 +81,7 @@ struct RoundState {
 
   // Written by AsynchronousCoordinator if updates are verified:
   Matrix true_updates;  ///< [updates, parameters] what honest miners would have sent, on the models that they had
+  std::vector<GatheredCopies> gathered;  ///< all updates, by the work that they repeat; empty without copies
 
   // Written by secure_aggregation:
   std::string refusal;  ///< why the round was given up; empty if it was not

@@ -34,6 +34,30 @@ struct CommitTotals {
   std::uint64_t violations = 0;     ///< rounds in which honest validators committed different digests
 };
 
+/// The work of one group of miners that one leader has dropped.
+struct CensoredWork {
+  std::uint32_t leader = 0;  ///< a validator's number
+  std::string group{};
+  std::uint64_t shards = 0;
+  void serialize(Archive& archive) { archive(leader, group, shards); }
+};
+
+/// Totals over a run in which validators take turns as the coordinator.
+struct LeaderTotals {
+  std::uint64_t forgeries_committed = 0, forgeries_rejected = 0;
+  std::uint64_t void_rounds = 0;
+  std::uint64_t timeouts = 0;  ///< leaders that were given up
+  std::uint64_t checks = 0;    ///< aggregates that single validators have recomputed
+  double extra_s = 0;          ///< void rounds, and in the others: timeouts, transfers to validators, and checks
+  double extra_bytes = 0;      ///< states, aggregates and updates that were sent to validators
+  std::vector<std::uint64_t> checked_updates{};  ///< [validators]
+  std::vector<CensoredWork> censored{};          ///< ordered by leader and group
+  void serialize(Archive& archive) {
+    archive(forgeries_committed, forgeries_rejected, void_rounds, timeouts, checks, extra_s, extra_bytes,
+            checked_updates, censored);
+  }
+};
+
 /// Totals over a run of verification, or of majorities of copies.
 struct VerifiedWork {
   double accepted_shards = 0, wrong_shards = 0;  ///< the wrong ones are among the accepted ones
@@ -41,6 +65,12 @@ struct VerifiedWork {
   std::uint64_t late_large_copies = 0;  ///< copies that did not arrive, and had over twice their miner's own shards
 
   void serialize(Archive& archive) { archive(accepted_shards, wrong_shards, lone_quorums, late_large_copies); }
+};
+
+/// Totals over a run of the chunks that were sent.
+struct DispatchTotals {
+  std::uint64_t chunks = 0;  ///< with copies
+  std::uint64_t stolen_shards = 0, backup_shards = 0;
 };
 
 /// Real time that the coordinator spent in a stage.
@@ -87,6 +117,8 @@ struct RunOutcome {
   double idle_retry_s = 0;  ///< asynchronous: the longest time from the end of an outage to the retry after it
   VerifiedWork verified{};
   std::uint64_t rounds_in_jail = 0;  ///< rounds without work, because all that could work were in jail
+  std::optional<LeaderTotals> leaders{};  ///< absent with one trusted coordinator
+  DispatchTotals dispatch{};
 };
 
 }  // namespace stakemine::protocol

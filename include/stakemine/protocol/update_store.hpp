@@ -36,6 +36,8 @@ class UpdateStore {
   void compute(std::size_t update, MinerIndex miner, ShardRange shards);
   /// Stores an update that was computed earlier. Its values count only on the rank of its miner.
   void set(std::size_t update, std::span<const double> values);
+  /// Stores an update that its miner has computed on a real thread. The next compute() of it does nothing.
+  void deliver(std::size_t update, std::span<const double> values);
   /// Makes the new stored updates readable: computes those that need an order, and fetches those of other ranks.
   void complete(const WorkPlan& plan);
   /// Replaces an update that an attacker has made by what the coordinator receives of it.
@@ -76,6 +78,7 @@ class UpdateStore {
   /// computing has no side effects.
   std::vector<std::uint8_t> pending_;
   std::vector<std::uint8_t> unshared_;  // [updates] 1: only the rank of its miner has it; empty for a single rank
+  std::vector<std::uint8_t> delivered_;  // [updates] 1: see deliver(); empty after complete()
 };
 
 /// Removes all updates except these from the plan and the store. \param kept ascending.

@@ -3,6 +3,7 @@
 /// v is actor 1 + miners + v and network node miners + v.
 #pragma once
 
+#include "stakemine/adversary/behavior.hpp"
 #include "stakemine/consensus/rater.hpp"
 #include "stakemine/core/ids.hpp"
 
@@ -27,6 +28,12 @@ enum class EvaluationMethod {
 };
 [[nodiscard]] std::span<const std::pair<std::string_view, EvaluationMethod>> enum_names(EvaluationMethod);
 
+/// What a dishonest validator does when it leads a round.
+struct LeaderConduct {
+  std::shared_ptr<const adversary::Behavior> forges{};  ///< may be null
+  std::vector<std::string> censors{};                   ///< names of groups of miners
+};
+
 struct ValidatorGroup {
   std::string name;
   std::uint32_t first = 0, count = 0;
@@ -40,6 +47,7 @@ struct ValidatorGroup {
   double evaluation_s = 0;              ///< time to evaluate one update
   double evaluation_cost = 0;           ///< cost of evaluating one update, in units of money; not booked in the ledger
   std::uint64_t first_member = 0;       ///< index of its first validator in the config's group, if that is divided
+  std::optional<LeaderConduct> as_leader{};  ///< absent: it leads and checks honestly
 };
 
 /// The columns have one entry per validator. Immutable during a run.

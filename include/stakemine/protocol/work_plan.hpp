@@ -42,6 +42,8 @@ struct Assignments {
   std::vector<std::size_t> first_updates;
   /// When each miner began and finished computing; kNever if it did not. Empty unless an observer wants the times.
   std::vector<VirtualTime> began, done;
+  /// On real threads, when the request has ended: when each miner was really done, or kNever.
+  std::vector<VirtualTime> really_done;
 
   [[nodiscard]] std::size_t size() const { return actor.size(); }
   [[nodiscard]] std::size_t first_update_of(std::size_t assignment) const {

@@ -10,6 +10,7 @@
 #include "stakemine/core/random.hpp"
 #include "stakemine/core/ranks.hpp"
 #include "stakemine/learning/training.hpp"
+#include "stakemine/protocol/shard_range.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -23,12 +24,7 @@
 namespace stakemine::protocol {
 
 struct WorkPlan;
-
-/// Consecutive shards [first, first + count).
-struct ShardRange {
-  std::uint64_t first = 0;
-  std::uint64_t count = 0;
-};
+class ResultMerger;
 
 /// Quality of the model after a round. Values are absent if the task does not learn or has no test rows.
 struct Evaluation {
@@ -147,6 +143,8 @@ class Workload {
   /// Saves or restores the model and all other state that is kept between rounds. \throws UserError if the restored
   /// state belongs to other data.
   virtual void serialize(Archive& archive) = 0;
+  /// Null unless the miners compute a user's own work, whose results are merged and not averaged.
+  [[nodiscard]] virtual ResultMerger* merger() const { return nullptr; }
   /// Empty if the model is the only result.
   [[nodiscard]] virtual ResultTable results() const { return {}; }
   /// The number of samples that the miner has sent with its latest update. It replaces samples() as the weight of that

@@ -22,6 +22,8 @@ struct ConfigInput {
   /// the current folder.
   std::string text{};
   std::vector<config::Override> overrides{};
+  /// A network that was read already, and may have your own members. If it is not null, it takes the place of the text.
+  std::shared_ptr<const experiment::ExperimentConfig> network{};
 
   /// A file that cannot be read counts as a network, so that reading it says why.
   [[nodiscard]] ConfigKind kind() const;

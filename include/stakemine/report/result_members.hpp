@@ -3,11 +3,13 @@
 #pragma once
 
 #include "stakemine/experiment/result.hpp"
+#include "stakemine/report/coordinator_members.hpp"
 #include "stakemine/report/cost_members.hpp"
 #include "stakemine/report/joining_members.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/members_io.hpp"
 #include "stakemine/report/money_members.hpp"
+#include "stakemine/report/own_work_members.hpp"
 #include "stakemine/report/test_rows_members.hpp"
 #include "stakemine/report/tree_members.hpp"
 
@@ -184,6 +186,26 @@ void members_of(Io& io, typename Io::template Of<experiment::ConsensusReport>& c
   io("honest_miners", consensus.honest_miners);
   io("unpaid_honest_miners", consensus.unpaid_honest_miners);
   io("groups", consensus.groups);
+  io("kappa", consensus.kappa);
+}
+
+template <class Io>
+void members_of(Io& io, typename Io::template Of<experiment::CensoredReport>& censored) {
+  io("leader", censored.leader);
+  io("group", censored.group);
+  io("shards", censored.shards);
+}
+
+template <class Io>
+void members_of(Io& io, typename Io::template Of<experiment::LeaderReport>& leaders) {
+  io("void_rounds", leaders.void_rounds);
+  io("timeouts", leaders.timeouts);
+  io("checks", leaders.checks);
+  io("check_cost", leaders.check_cost);
+  io("extra_s", leaders.extra_s);
+  io("extra_bytes", leaders.extra_bytes);
+  io("censored_shards", leaders.censored_shards);
+  io("censored", leaders.censored);
 }
 
 template <class Io>
@@ -200,6 +222,9 @@ void members_of(Io& io, typename Io::template Of<experiment::QuorumReport>& quor
   io("latency_mean_s", quorum.latency_mean_s);
   io("latency_median_s", quorum.latency_median_s);
   io("latency_largest_s", quorum.latency_largest_s);
+  io.only_if(quorum.has_leaders, "forgeries_committed", quorum.forgeries_committed);
+  io.only_if(quorum.has_leaders, "forgeries_rejected", quorum.forgeries_rejected);
+  io.only_if(quorum.has_leaders, "leaders", quorum.leaders);
 }
 
 template <class Io>
@@ -341,6 +366,7 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
   io("stop_when", summary.stop_when);
   io("miners", summary.miners);
   io("task", summary.task);
+  io("own_work", summary.own_work);
   io("data", summary.skew);
   io("allocation", summary.allocation);
   io("aggregation", summary.aggregation);
@@ -382,6 +408,8 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
   io.unless_empty("splitting", summary.splitting);
   io("hub", summary.hub);
   io("tree", summary.tree);
+  io("coordinator", summary.coordinator);
+  io("dispatch", summary.dispatch);
   regions_and_cost_of(io, summary);
   io("round_time", summary.round_time);
   io("faults", summary.faults);

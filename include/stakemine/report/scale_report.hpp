@@ -23,11 +23,14 @@ struct ScaleReport {
   bool whole = false;              ///< deprecated: a copy of `is_complete`
   std::string title;               ///< of the config
   std::uint64_t rounds = 0, seed = 0;
-  /// Numbers of nodes at which the digest depends on the number of threads. Any entry reveals a bug in stakemine.
+  /// Numbers of nodes at which the digest depends on the number of threads. Any entry reveals a bug.
   std::vector<std::uint64_t> diverged;
   study::LimitSearch search = {};
   std::vector<study::LimitGain> limits = {};  ///< `gains` and those of the search, the largest first
   bool outgrows_trace = false;                ///< whether it has more miners than a trace of outages was written for
+  std::string currency{};                     ///< of the network's prices
+  std::string cause_of_divergence = "a bug in stakemine";
+  bool is_in_real_time = false;  ///< the runs had the wall clock
 };
 
 [[nodiscard]] ScaleReport make_scale_report(const study::ScaleStudy& study, std::vector<study::TrialRecord> records);

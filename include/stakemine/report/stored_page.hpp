@@ -17,6 +17,7 @@ struct StoredPageOptions {
   std::vector<std::string> command_line{};  ///< shown on a comparison
   /// Receives messages for the user, one line each; may be empty.
   std::function<void(const std::string& line)> notify{};
+  bool runs_scripts = false;  ///< whether the caller goes on to run the page; it is then told of a page that stays
 };
 
 /// If the parts of a sweep ran in several processes, its tables are written too. \return the path of the page.

@@ -35,6 +35,7 @@ struct StressJobOptions {
   std::function<void(const std::string& line)> progress{};
   std::function<void(const stress::StressCell& cell)> cell_finished{};
   std::function<void(const std::string& line)> notify{};  ///< receives messages for the user
+  std::filesystem::path replay{};  ///< the recording.csv of a failed test of a network, to replay only that run
 };
 
 struct StressJobResult {
@@ -52,6 +53,10 @@ class StressJob {
  public:
   /// Reads the config, checks the options and locks the folder. \throws UserError; nothing is written then.
   StressJob(const ConfigInput& input, StressJobOptions options);
+  /// The same for a network that was read already. It is a template, so that a list in braces is a ConfigInput.
+  template <std::same_as<experiment::ExperimentConfig> Network>
+  StressJob(const Network& network, StressJobOptions options)
+      : StressJob({.file = network.file, .network = std::make_shared<Network>(network)}, std::move(options)) {}
   ~StressJob();
 
   /// Runs the tests and writes the folder. If `stop` is requested, what was measured is kept. Call it once. If the

@@ -24,6 +24,8 @@ struct StressReport {
   std::uint64_t cores = 0;                   ///< of the computer; more threads than cores slow each other down
   std::vector<std::string> failed_limits{};  ///< a line for each limit of --fail-if that a cell has not kept
   std::vector<stress::StressCell> cells;
+  std::string replay_command{};  ///< repeats the first run that has failed, if its recording was written
+  bool runs_users_code = false;  ///< whether the task of the network is a user's
 
   [[nodiscard]] bool clean() const;
   [[nodiscard]] bool interrupted() const;

@@ -31,6 +31,7 @@ struct TargetAnswer {
   experiment::Judgement judgement{};
   std::string problem{}, warning{};  ///< sentences: why the run is not usable, and its warnings; may be empty
   double lost_share = 0;
+  double useful_shards = 0;
 };
 
 /// \param result of a run with a target accuracy. \param points largest number of points of the curve, at least 2.

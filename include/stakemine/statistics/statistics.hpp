@@ -60,5 +60,10 @@ struct BootstrapKey {
 /// makes no assumption about the distribution, but is too short for few values: with 5 values it covers about 85 %.
 /// Equal keys and samples give equal intervals. Absent for fewer than two values. O(1,000 n), about 4 µs per value.
 [[nodiscard]] std::optional<Interval> bootstrap_interval(std::span<const double> sample, const BootstrapKey& key);
+/// The same, widened around the mean by √(n / (n − 1)) · t / z, with Student's and the normal quantile. It then covers
+/// about 95 % of normal means also for few values. It ends at the `range` of possible values.
+[[nodiscard]] std::optional<Interval> widened_bootstrap_interval(std::span<const double> sample,
+                                                                 const BootstrapKey& key,
+                                                                 const std::optional<Interval>& range = {});
 
 }  // namespace stakemine::statistics

@@ -4,6 +4,7 @@
 
 #include "stakemine/engine/chaos.hpp"
 #include "stakemine/experiment/config.hpp"
+#include "stakemine/protocol/round_record.hpp"
 #include "stakemine/stress/config.hpp"
 #include "stakemine/stress/latency.hpp"
 #include "stakemine/stress/verdicts.hpp"
@@ -45,6 +46,21 @@ struct SpeedAt {
   double messages_a_second = 0;
 };
 
+/// What the runs of a network on threads have met.
+struct NetworkCoverage {
+  std::uint64_t runs = 0, rounds = 0;  ///< that were checked
+  std::uint64_t late = 0;              ///< requests and responses that were under way when their wait ended
+  std::uint64_t duplicates = 0;        ///< second copies of messages that arrived
+  std::uint64_t overlapping = 0;       ///< computations that began while another one ran
+  double least_pace = 0, most_pace = 0;  ///< the values of delay_scale that the test has chosen; 0: none
+};
+
+/// The first run of a network that broke an invariant.
+struct FailedRun {
+  std::string recording;                            ///< for NetworkStress::replay
+  std::vector<std::pair<Round, protocol::AssignmentRecord>> history;  ///< in the seconds of the config
+};
+
 /// The result of one load or network with a given number of nodes and threads.
 struct StressCell {
   std::uint64_t nodes = 0, threads = 0;
@@ -66,6 +82,9 @@ struct StressCell {
   bool interrupted = false;
   /// What the test of a network had to leave out, such as "the quorum (/protocol/quorum)".
   std::vector<std::string> left_out{};
+  std::optional<NetworkCoverage> coverage{};  ///< absent for a load
+  std::optional<FailedRun> failed_run{};
+  std::optional<std::uint64_t> asked_messages{};  ///< if the test was to end after so many
 
   [[nodiscard]] bool clean() const;
 };
@@ -78,7 +97,7 @@ struct StressOptions {
   /// again, the process exits with status 1.
   Duration patience = std::chrono::seconds{20};
   /// Random disturbances of the threads: delays, pauses, changed orders, and workers that end. For a network there are
-  /// also runs with random faults in virtual time.
+  /// also runs with random faults.
   std::optional<engine::ChaosOptions> chaos;
 };
 
@@ -87,11 +106,12 @@ struct StressOptions {
 [[nodiscard]] StressCell run_load(const StressConfig& config, const StressOptions& options);
 
 /// Runs a whole network repeatedly until `messages` or `duration_s` is reached (default: kUsualDurationS), and compares
-/// each run with the same run in virtual time. Latencies are durations of rounds.
+/// each round with a replay on one thread, or with virtual time. Latencies are durations of rounds.
 struct NetworkStress {
   experiment::ExperimentConfig config;
   std::optional<std::uint64_t> messages;
   std::optional<double> duration_s;
+  std::string replay{};  ///< the text of a FailedRun::recording, to replay that run instead; else empty
 };
 [[nodiscard]] StressCell run_network(const NetworkStress& network, const StressOptions& options);
 

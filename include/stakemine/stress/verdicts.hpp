@@ -28,8 +28,15 @@ enum class Invariant : std::uint8_t {
   stake_conserved,      ///< the sum of all stakes does not change, nor that of the rewards
   quiescent,            ///< the run ends by itself
   equals_virtual,       ///< the result under the wall clock is the same as in virtual time
+  equals_replay,        ///< one thread that replays the events of a run gets the same results in every round
+  round_laws,           ///< the history of a network keeps the laws of a round
+
+  // These are about a user's own work. Verdicts has no rows for them, and kInvariants does not count them.
+  work_repeats = 128,  ///< `compute` gives the same result in every call, also beside other calls
+  work_divides,        ///< merged results equal one `compute` of all shards
+  work_returns,        ///< no function throws an exception
 };
-inline constexpr std::size_t kInvariants = 13;
+inline constexpr std::size_t kInvariants = 15;
 
 /// The name of an invariant, such as "no message lost".
 [[nodiscard]] std::string_view invariant_name(Invariant invariant);

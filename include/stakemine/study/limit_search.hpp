@@ -9,9 +9,9 @@
 ///    finds the few fields that bring 90 % of the gain. These change by at most a factor of ten.
 /// 4. If nothing doubles the speed, the miners get faster computers.
 ///
-/// A change counts only if its run did not fail, did nine tenths of the useful work, and did not begin to lose too many
-/// shards (experiment::judge_loss()). After a change of the design, a model must also learn as well as before. Every
-/// run goes into the study's journal, so the search can be resumed, and repeated from there.
+/// A change counts only if its run did not fail, and did nine tenths of the useful work. After a change of the design,
+/// a model must also learn as well as before. Every run goes into the study's journal, so the search can be resumed,
+/// and repeated from there.
 #pragma once
 
 #include "stakemine/experiment/judgement.hpp"
@@ -54,13 +54,14 @@ struct Remedy {
   std::vector<std::string> limits;  ///< the names of the limits that it relieves
   std::vector<config::Override> set;
   std::string caution;  ///< what it costs; may be empty
-  /// "virtual_time_s", or "speed_up" if the change lets a round do more work; and its values under the first seed.
+  /// "virtual_time_s", or "speed_up" or "useful_rate" if the work of a round changes; and its values under the first
+  /// seed.
   std::string metric;
   double before = 0, after = 0;
   /// Only the largest size has several seeds, which then leave out the first. Absent if no work was done before the
   /// change.
   std::optional<SpeedFactor> factor;
-  /// The share of the time that vanishes if these fields are relieved completely; absent for the metric "speed_up".
+  /// The share of the time that vanishes if these fields are relieved completely; only for "virtual_time_s".
   std::optional<double> time_share;
   double lost_share = 0;  ///< after the change, under the first seed
   // Studies that 0.4.0 or an earlier release stored have none of these.
@@ -89,6 +90,7 @@ struct SizeLimits {
   bool is_decided_by_start = false;  ///< whether more rounds would change its figures
   /// The means of this size with the first remedy of the largest size; absent if a run of it fails.
   std::optional<double> advised_round_s{}, advised_speed_up{};
+  bool has_untimed_messages = false;  ///< the coordinator has very many, and the config gives them no time
 };
 
 struct LimitSearch {

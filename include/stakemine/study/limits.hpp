@@ -12,14 +12,15 @@
 namespace stakemine::study {
 
 enum class Limit {
-  stake,    ///< unequal stake, so that some miners get more work than others
-  speed,    ///< unequal speeds of the miners
-  hub,      ///< bandwidth of the coordinator's link
-  links,    ///< bandwidth of the nodes' own links
-  latency,  ///< of all links
-  audits,   ///< the coordinator recomputes audited updates one after another
-  graph,    ///< bandwidth of the links between the nodes of a graph
-  regions,  ///< bandwidth between regions, and at their borders
+  stake,     ///< unequal stake, so that some miners get more work than others
+  speed,     ///< unequal speeds of the miners
+  hub,       ///< bandwidth of the coordinator's link
+  links,     ///< bandwidth of the nodes' own links
+  latency,   ///< of all links
+  audits,    ///< the coordinator recomputes audited updates one after another
+  graph,     ///< bandwidth of the links between the nodes of a graph
+  regions,   ///< bandwidth between regions, and at their borders
+  messages,  ///< the time that the coordinator and aggregators need for each message
 };
 
 /// A name for tables, such as "unequal stake".

@@ -66,6 +66,7 @@ struct PlanAttempt {
   /// the best of the first values. The attempt then does not meet it.
   bool loses_too_much = false;
   std::vector<std::optional<double>> further_means{};  ///< [further conditions]
+  bool misses_stop = false;  ///< a run does not reach `stop_when`, and no condition allows that
 
   /// The largest of its runs.
   [[nodiscard]] double lost_share() const;
@@ -100,6 +101,7 @@ struct PlanResult {
   bool gave_up = false;        ///< whether the search ended although `meets` and `fails` differ by more than 1 %
   bool compares_work = false;  ///< whether the conditions imply one on useful work
   std::optional<PlanAttempt> check{};  ///< the value of `meets` under the next seeds, which the search has not used
+  bool implies_stop = false;           ///< whether the runs must reach their `stop_when`, though no condition says so
 };
 
 /// The nine values, from the preferred end on. They are fewer if whole numbers repeat.

@@ -75,8 +75,9 @@ class LearningWorkload final : public UpdateWorkload {
   [[nodiscard]] double samples(protocol::ShardRange shards) const override;
   [[nodiscard]] bool computes_in_order() const override;
   [[nodiscard]] BlockRunner worker_runner() const override;
+  [[nodiscard]] std::shared_ptr<const protocol::ModelSnapshot> snapshot() const override;
   [[nodiscard]] bool can_recompute() const override {
-    return shards_of_miners().empty() && !compute_has_effects() && !parts_.training->steps_of_fastest();
+    return shards_of_miners().empty() && !training_remembers() && !parts_.training->steps_of_fastest();
   }
   void recompute(MinerIndex miner, protocol::ShardRange shards, std::span<double> update) const override;
   void observe(std::span<const protocol::ShardRange> from, std::span<const double> seen) override;

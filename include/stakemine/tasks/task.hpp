@@ -56,6 +56,7 @@ struct TaskRequest {
   std::optional<network::GossipOptions> gossip{};  ///< if miners average their models in groups
   bool is_audited = false;                         ///< whether verification calls Workload::recompute()
   learning::UpdateCompressor download_compressor{};  ///< for the change of the model; as `compressor`
+  bool runs_in_real_time = false;                    ///< whether the clock is "wall"
 };
 
 /// Memory that a run needs because of one config field.

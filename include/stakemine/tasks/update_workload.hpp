@@ -68,6 +68,9 @@ class UpdateWorkload : public protocol::ModelWorkload {
   void draw_releases_from(protocol::ReleaseSource source) override { release_source_ = std::move(source); }
   [[nodiscard]] bool remembers_releases() const override;
   void compute(MinerIndex miner, protocol::ShardRange shards, std::span<double> update) override;
+  void compute_on(const protocol::ModelSnapshot* model, MinerIndex miner, protocol::ShardRange shards,
+                  std::span<double> update) override;
+  bool serialize_miner(MinerIndex miner, Archive& archive) override;
   void compress(std::span<double> update) const override { transmit(update, {}); }
   void forge_own_model(MinerIndex miner, std::span<const double> update) override;
   [[nodiscard]] bool compute_has_effects() const override;
@@ -77,6 +80,7 @@ class UpdateWorkload : public protocol::ModelWorkload {
   void apply(std::span<const double> aggregate) override;
   [[nodiscard]] std::span<const double> parameters() const override { return parameters_; }
   void gather_state() override;
+  [[nodiscard]] protocol::GossipModels* gossip_models() override;
   void serialize(Archive& archive) override;
 
  protected:
@@ -89,6 +93,7 @@ class UpdateWorkload : public protocol::ModelWorkload {
     std::span<double> memory{};  ///< the miner's state of the training method; empty if it has none
     const learning::OwnModel* own =
         nullptr;  ///< the model that it trains in place; null: it begins with the shared one
+    const protocol::ModelSnapshot* model = nullptr;  ///< replaces the shared model; only if snapshot() gives one
   };
   /// Computes the miner's update. With a model of its own, that is the difference of the trained model to the shared
   /// one. Returns false if the miner has nothing to learn from; it then sends zeros. May run in parallel for different
@@ -100,6 +105,8 @@ class UpdateWorkload : public protocol::ModelWorkload {
   /// From here on, each miner has a model of its own, which it averages with those of its group after each round.
   void form_groups(const network::GossipOptions& options);
   [[nodiscard]] const MinerModels& miner_models() const { return *miner_models_; }
+  /// Whether a miner's training depends on its earlier rounds. Error feedback comes after the training.
+  [[nodiscard]] bool training_remembers() const;
   [[nodiscard]] std::span<const double> shared_parameters() const { return parameters_; }
   [[nodiscard]] double parameter_norm() const;
   /// The part of the server's state that miners receive with the model.

@@ -8,6 +8,7 @@ import types
 from collections.abc import Mapping
 from typing import Any
 
+from .._errors import ConfigError
 from .._flower_task import FlowerTask
 from .._miners import TaskCode
 from . import isolation
@@ -69,6 +70,8 @@ class Setup(TaskCode):
             self.note("the simulator makes the rounds itself, and does not call your strategy's `start`")
 
     def fit_to(self, exchange: Mapping[str, Any], privacy: Mapping[str, Any]) -> None:
+        if exchange.get("type") == "gossip" and self.interface is not None:
+            raise ConfigError(["/exchange/type: gossip has no server; remove the FlowerTask's strategy"])
         self.has_tree = exchange.get("type") == "tree"
         self.has_own_models, self.is_private = bool(exchange.keys() & {"fragments", "overlap"}), bool(privacy)
         # A counter grows by whole steps, so it would take all of a clipped norm, and set the scale of a compression.

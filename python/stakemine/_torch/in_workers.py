@@ -25,14 +25,14 @@ def _read_rows(content: bytes) -> object:
     return _core.read_rows(content)
 
 
-def _do_job(working: object, rows: object, job: bytes) -> bytes:
-    return bytes(_core.do_torch_job(working, rows, job))
+def _do_job(working: Any, rows: object, job: bytes) -> tuple[bytes, set[tuple[bool, ...]]]:
+    return bytes(_core.do_torch_job(working, rows, job)), set(working.uses)
 
 
 class ModuleInWorkers:
     """It only passes the WorkingModule on, to the compiled half in each worker."""
 
-    def __init__(self, working: object, workers: Workers) -> None:
+    def __init__(self, working: Any, workers: Workers) -> None:
         self.workers = workers
         self._working = working
         self._module_key: int | None = None
@@ -51,4 +51,6 @@ class ModuleInWorkers:
 
     def do_job(self, rows_key: int, job: bytes) -> bytes:
         assert self._module_key is not None
-        return bytes(self.workers.call(_do_job, (self._module_key, rows_key), job))
+        answer, uses = self.workers.call(_do_job, (self._module_key, rows_key), job)
+        self._working.uses.update(uses)
+        return bytes(answer)

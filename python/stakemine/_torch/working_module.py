@@ -115,8 +115,7 @@ class WorkingModule:
         self._sample: Sample | None = None
         self._x_shape: tuple[int, ...] = ()
         self._needs_two_rows = False
-        self.skips_parameters = False  # whether some batches use a parameter, and others do not
-        self._used: list[bool] = []  # by the latest batch
+        self.uses: set[tuple[bool, ...]] = set()  # the parameters that batches have used; two entries show a difference
         self._changing: list[tuple[Any, str]] = []  # the layer and the name of each buffer that training changes
         self._constant: list[tuple[str, Any, str, Any, int]] = []  # of the others also the tensor and its version
         self._taken: list[str] = []  # the buffers to which a stored model has given other values
@@ -160,9 +159,8 @@ class WorkingModule:
             if getattr(layer, key) is not tensor or tensor._version != version:
                 refuse(f'training has changed the buffer "{name}"; expected that the first batch changes it too')
         gradients = self._take_gradients()
-        used = [gradient is not None for gradient in gradients]
-        self.skips_parameters |= self._used not in ([], used)
-        self._used = used
+        if len(self.uses) <= 1:
+            self.uses.add(tuple(gradient is not None for gradient in gradients))
         return gradients, flat([getattr(layer, key) for layer, key in self._changing])
 
     def evaluate(self, x: Array, y: Array, buffers: Array, class_weights: Array | None) -> tuple[float, int, float]:

@@ -92,6 +92,25 @@ void read_edge_list(TableFormat format, GraphFile& graph) {
   }
 }
 
+// Numbered nodes count from 0 or 1 with few gaps, no link leads to its own source, and none is listed twice. Two
+// features of a table to learn from hardly have all these properties.
+bool has_numbered_ends(const TableReader& table) {
+  constexpr std::size_t kManyRows = 900;  // The sample of a long list has only some of the nodes.
+  std::set<double> nodes;
+  std::set<std::pair<double, double>> links;
+  for (const auto& row : table.sample()) {
+    if ((row[0] + row[1]).find_first_not_of("0123456789") != std::string::npos) return false;
+    const auto from = table.parse(0, row[0]), to = table.parse(1, row[1]);
+    if (!from || !to || from == to || !links.emplace(*from, *to).second) return false;
+    nodes.insert({*from, *to});
+  }
+  const bool is_sorted =
+      std::ranges::is_sorted(table.sample(), {}, [&](const auto& row) { return table.parse(0, row[0]); });
+  const bool is_star = links.begin()->first == links.rbegin()->first;
+  return *nodes.begin() <= 1 && (is_star || has_common_ends(table, {0, 1})) &&
+         (*nodes.rbegin() <= 1.25 * static_cast<double>(nodes.size()) || (is_sorted && links.size() > kManyRows));
+}
+
 bool looks_like_edge_list(const TableReader& table) {
   constexpr std::size_t kMostColumns = 8;
   const std::vector<std::string>& header = table.header();
@@ -106,6 +125,11 @@ bool looks_like_edge_list(const TableReader& table) {
     return std::ranges::any_of(header, is_of_link) ||
            (has_common_ends(table, *ends) && 10 * loops < std::ssize(table.sample()));
   }
+  // A first link such as "0 1 2" is taken for a header.
+  if (header.size() <= 3 && (header[0] == "column_1" || table.parse(0, header[0])) &&
+      has_numbered_ends(
+          TableReader{table.path(), {.text = {.format = {.header_line = 0}, .extent = TextRequest::Extent::head}}}))
+    return true;
   const bool has_names = !table.parse(0, table.sample().front()[0]);
   return header.size() <= 3 && has_names && (header[0] == "column_1" || has_link_as_header(table)) &&
          has_common_ends(table, {0, 1});
@@ -197,6 +221,8 @@ GraphFile read_graph_file(const std::string& path, const TableFormat& format) {
     read_node_link(parse_json(document_text(*file.bytes), path), graph);
   } else if (begins_like_gml(head)) {
     read_gml(document_text(*file.bytes), graph);
+  } else if (begins_with_dictionary_edge(head)) {
+    read_dictionary_edges(document_text(*file.bytes), graph);
   } else {
     read_edge_list(format, graph);
   }
@@ -213,7 +239,8 @@ bool looks_like_graph_file(const std::string& path, const TableFormat& format) {
     return text.find(R"("nodes")") != std::string::npos && text.find(R"("source")") != std::string::npos &&
            links_of_document(parse_json(text, path)) != nullptr;
   }
-  return begins_like_gml(head) || looks_like_edge_list(TableReader{path, {.text = request}});
+  return begins_like_gml(head) || begins_with_dictionary_edge(head) ||
+         looks_like_edge_list(TableReader{path, {.text = request}});
 }
 
 }  // namespace stakemine::config

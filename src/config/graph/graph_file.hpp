@@ -45,7 +45,11 @@ struct GraphFile {
 [[nodiscard]] bool looks_like_graph_file(const std::string& path, const TableFormat& format);
 
 void read_graphml(std::string_view text, GraphFile& graph);
+void read_dictionary_edges(std::string_view text, GraphFile& graph);
 void read_gml(std::string_view text, GraphFile& graph);
 void read_node_link(const Value& document, GraphFile& graph);
+
+/// Whether the first line is like NetworkX's `a b {'latency': 5}`.
+[[nodiscard]] bool begins_with_dictionary_edge(std::string_view head);
 
 }  // namespace stakemine::config

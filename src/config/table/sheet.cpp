@@ -127,14 +127,18 @@ std::vector<std::uint64_t> Sheet::count_below(std::uint64_t row, CellType type) 
   return counts;
 }
 
-bool Sheet::has_name(std::string_view name) const {
+std::vector<std::string> Sheet::names_beside(std::string_view name) const {
   constexpr std::uint32_t kRowsOfHeader = 50;
   const std::string wanted = name_key(name);
   for (const Cell& cell : cells_) {
     if (wanted.empty() || cell.row > kRowsOfHeader) break;
-    if (name_key(text_of(cell)) == wanted) return true;
+    if (name_key(text_of(cell)) != wanted) continue;
+    std::vector<std::string> names;
+    for (const Cell& beside : cells_of(cell.row)) names.push_back(name_key(text_of(beside)));
+    std::ranges::sort(names);
+    return names;
   }
-  return false;
+  return {};
 }
 
 void Sheet::write_csv(TextInMemory& csv) const {

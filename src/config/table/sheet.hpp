@@ -57,8 +57,8 @@ class Sheet {
   [[nodiscard]] bool row_has(std::uint64_t row, CellType type) const;
   /// For each column, how many of its cells below `row` have this type.
   [[nodiscard]] std::vector<std::uint64_t> count_below(std::uint64_t row, CellType type) const;
-  /// Whether one of the first rows has a text with the same name_key().
-  [[nodiscard]] bool has_name(std::string_view name) const;
+  /// The name_key() of each cell in the row that has this name, among the first rows; sorted. Empty if none has it.
+  [[nodiscard]] std::vector<std::string> names_beside(std::string_view name) const;
   [[nodiscard]] bool has_merged_rows() const { return has_merged_rows_; }
 
   /// Appends the rows as CSV with commas.

@@ -160,6 +160,26 @@ bool is_row_of_units(std::span<const HeadRecord> records, std::size_t row, const
   return true;
 }
 
+// A cross table names groups of columns in one row, and the columns of each group in the next. Names then repeat.
+bool are_two_headers(std::span<const HeadRecord> records, std::size_t upper) {
+  if (upper + 2 >= records.size() || is_comment(records[upper]) || records[upper].reach < 2) return false;
+  const std::vector<std::string>& names = records[upper + 1].cells;
+  if (names == records[upper].cells || looks_like_row(records, upper + 1)) return false;
+  std::set<std::string_view> seen;
+  for (std::size_t column = 0; column < names.size(); ++column)
+    if (is_word(names[column]) && has_values_below(records, upper + 1, column) && !seen.insert(names[column]).second)
+      return std::ranges::none_of(names, is_value);
+  return false;
+}
+
+void warn_of_two_headers(const std::string& path, const Probe& probe, std::size_t upper) {
+  if (!are_two_headers(probe.records, upper)) return;
+  warn_of_input(
+      path, fmt::format("lines {} and {} look like two rows of headers, but only line {} names the columns; "
+                        "join them into one row",
+                        probe.records[upper].line, probe.records[upper + 1].line, probe.records[probe.header].line));
+}
+
 bool has_only_digits(const std::string& cell) {
   return cell.find_first_not_of("0123456789") == std::string::npos;
 }
@@ -271,6 +291,8 @@ std::size_t take_header(const std::string& path, const TableRequest& request, co
   if (is_row_of_units(probe.records, last + 1, layout.names))
     warn_of_input(path, fmt::format("line {} is skipped, because it looks like a row of units and has no number",
                                     probe.records[++last].line));
+  if (probe.header > 0) warn_of_two_headers(path, probe, probe.header - 1);
+  if (last == probe.header) warn_of_two_headers(path, probe, probe.header);
   layout.records_above = probe.records[last].index + 1;
   return last + 1;
 }

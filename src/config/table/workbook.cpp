@@ -8,10 +8,25 @@
 #include "config/table/file_kinds.hpp"
 #include "config/table/workbook_parts.hpp"
 
+#include <algorithm>
+#include <functional>
+#include <iterator>
 #include <vector>
 
 namespace stakemine::config {
 namespace {
+
+// Whether a sheet has most of these names in the row of the wanted column. One that cannot be read is no such table.
+bool has_same_columns(const std::function<std::shared_ptr<const Sheet>()>& read, const std::string& column,
+                      const std::vector<std::string>& names) {
+  try {
+    std::vector<std::string> common;
+    std::ranges::set_intersection(names, read()->names_beside(column), std::back_inserter(common));
+    return 2 * common.size() > names.size();
+  } catch (const UserError&) {
+    return false;
+  }
+}
 
 // The sheet that the format names, or else the largest that has the wanted column, or else the largest.
 std::shared_ptr<const Sheet> choose_sheet(const ZipArchive& zip, const std::string& file, const TextRequest& request) {
@@ -35,8 +50,18 @@ std::shared_ptr<const Sheet> choose_sheet(const ZipArchive& zip, const std::stri
   for (const SheetPart& part : by_size) {
     if (part.is_hidden || request.column.empty() || names.size() == 1) continue;
     std::shared_ptr<const Sheet> sheet = read_sheet(zip, book, part, memory_bytes);
-    if (!sheet->has_name(request.column)) continue;
+    const std::vector<std::string> columns = sheet->names_beside(request.column);
+    if (columns.empty()) continue;
     tell(part);
+    const auto alike = std::ranges::find_if(by_size, [&](const SheetPart& other) {
+      return &other > &part && !other.is_hidden &&
+             has_same_columns([&] { return read_sheet(zip, book, other, memory_bytes); }, request.column, columns);
+    });
+    if (alike != by_size.end())
+      warn_of_input(zip.path(),
+                    fmt::format(R"(the sheet "{}" has the columns of "{}", but its rows are not read; name one )"
+                                R"(as "sheet" in "format", or save each as a file to use them all)",
+                                alike->name, part.name));
     return sheet;
   }
   tell(by_size.front());

@@ -35,6 +35,8 @@ YumaOutcome Steps<Arithmetic>::step(const YumaEpoch& epoch, const ForEach& for_e
   compute_row_totals(ratings, for_each);
   for (const std::uint32_t column : epoch.reset_bonds)
     for (std::size_t i = 0; i < raters_.size(); ++i) bonds_[i * nodes_ + column] = Stored{};
+  for (std::size_t i = 0; epoch.clears_bonds_without_permit && i < epoch.permits.size(); ++i)
+    if (epoch.permits[i] == 0) std::fill_n(&bonds_[i * nodes_], nodes_, Stored{});
   for_each(tasks(), [&](std::size_t task) { rate(ratings, task); });
   normalize(incentive_);
   liquid_ = options_.liquid_alpha && std::any_of(consensus_.begin(), consensus_.end(), [](Number c) { return c != 0; });

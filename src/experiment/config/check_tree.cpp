@@ -27,12 +27,12 @@ std::optional<std::uint32_t> count_aggregators(const ExperimentConfig& config, c
   if (config.miner_count() + config.validator_count() > kMaxPlacedAhead) return std::nullopt;
   const NodeColumns nodes{config};
   const std::vector<double> zeros(nodes.group.size());
-  for (const std::uint32_t region : model->place_of_nodes({.latency_s = zeros,
-                                    .bandwidth_bps = zeros,
-                                    .group = nodes.group,
-                                    .groups = nodes.names,
-                                    .listed_place = nodes.places}))
-    ++miners[region];
+  const std::vector<std::uint32_t> regions = model->place_of_nodes({.latency_s = zeros,
+                                                                    .bandwidth_bps = zeros,
+                                                                    .group = nodes.group,
+                                                                    .groups = nodes.names,
+                                                                    .listed_place = nodes.places});
+  for (const std::uint32_t region : std::span{regions}.first(config.miner_count())) ++miners[region];
   return network::TreeShape{options, miners}.aggregators();
 }
 
@@ -57,13 +57,24 @@ void check_tree(const ExperimentConfig& config, config::Reader& reader) {
   // Placing miners throws if the regions do not fit them.
   if (reader.error_count() == 0 && std::ranges::any_of(config.faults.churn, names_aggregators))
     if (const auto count = count_aggregators(config, *options)) check_aggregators(config, *count, reader);
-  check_conflicts(ConflictStep::tree, config, reader);
+}
+
+std::string_view reader_of_single_updates(const ExperimentConfig& config) {
+  if (config.protocol.verification) return "/protocol/verification";
+  if (config.protocol.replication.copies > 1) return "/protocol/replication";
+  if (config.consensus && config.consensus.make()->ratings()) return "/consensus";
+  return config.incentives.reward.make()->needs_single_updates() ? "/incentives/reward" : "";
 }
 
 UpdatesAtOnce updates_at_once(const ExperimentConfig& config) {
   const std::uint64_t miners = config.miner_count();
+  if (const auto* const gossip = config.exchange.pattern.options_as<network::GossipOptions>()) {
+    const std::uint64_t size = std::min(miners, gossip->size);
+    return {size, std::min(miners, 2 * size - 1)};  // Miners that are left over join the groups.
+  }
   const auto* const options = config.exchange.pattern.options_as<network::TreeOptions>();
   if (options == nullptr || miners == 0 || miners > kMostMinersOfTree) return {miners, miners};
+  if (!reader_of_single_updates(config).empty()) return {miners, miners};
   const std::uint64_t regions = std::clamp<std::uint64_t>(config.network.make()->places().size(), 1, miners);
   const network::TreeShape shape{*options, std::vector<std::uint64_t>(regions, miners / regions)};
   UpdatesAtOnce updates{.fewest = miners, .most = 1};

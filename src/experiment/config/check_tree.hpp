@@ -21,4 +21,7 @@ struct UpdatesAtOnce {
 /// those of one parent. There they are estimates, for regions of equal size.
 [[nodiscard]] UpdatesAtOnce updates_at_once(const ExperimentConfig& config);
 
+/// The place in the config of a feature for which aggregators must relay each update; empty if they may combine them.
+[[nodiscard]] std::string_view reader_of_single_updates(const ExperimentConfig& config);
+
 }  // namespace stakemine::experiment

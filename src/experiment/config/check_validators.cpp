@@ -2,6 +2,7 @@
 #include "stakemine/consensus/recorded_rater.hpp"
 
 #include "experiment/config/check_config.hpp"
+#include "experiment/config/leaders.hpp"
 #include "experiment/config/refusals.hpp"
 
 #include <algorithm>
@@ -40,14 +41,15 @@ void check_validator_groups(const ExperimentConfig& config, const ValidatorTasks
                       "would block the run, because the coordinator waits for all ratings; set \"rating_deadline\" in "
                       "the consensus");
     if (tasks.rate) continue;
+    const bool checks = leader_options(config).has_value();
     const bool only_rates =
         rater->rates_all() || (!rater->evaluates() && rater->voting() == consensus::VotingBehavior::faithful);
     for (const auto& [field, is_given] : {std::pair{"behavior", only_rates},
                                           {"evaluation", group.evaluation.has_value()},
                                           {"evaluation_rows", group.evaluation_rows.has_value()},
                                           {"evaluation_noise", group.evaluation_noise > 0},
-                                          {"evaluation_time", group.evaluation_time_s > 0},
-                                          {"evaluation_cost", group.evaluation_cost > 0},
+                                          {"evaluation_time", group.evaluation_time_s > 0 && !checks},
+                                          {"evaluation_cost", group.evaluation_cost > 0 && !checks},
                                           {"sample", group.sample.has_value()}})
       if (is_given)
         reader.error_at(field, place, "has no effect, because these validators vote but do not rate; remove it");
@@ -102,6 +104,7 @@ void check_validators(const ExperimentConfig& config, config::Reader& reader) {
   if (has_consensus)
     check_validator_groups(
         config, {.rate = ratings.has_value(), .vote = votes, .may_be_silent = !ratings || ratings->deadline}, reader);
+  check_leaders(config, reader);
   if (ratings) check_rated_miners(config, reader);
   if (!ratings) refuse_steps_that_need_ratings(config, reader);
   const auto section = reader.enter("incentives");

@@ -42,7 +42,7 @@ void check_verification(const ExperimentConfig& config, const protocol::Verifica
   if (!workload.can_recompute())
     throw_impossible(config, place,
                      "the task's updates cannot be recomputed; choose a learning task without match_speed");
-  if (rule.maximum_copies() == 1) return;
+  if (rule.maximum_copies() == 1 || workload.merger() != nullptr) return;
   std::vector<double> first(workload.update_size()), second(workload.update_size());
   workload.recompute(0, {0, workload.shards()}, first);
   workload.recompute(1, {0, workload.shards()}, second);
@@ -63,7 +63,7 @@ void check_records(const ExperimentConfig& config, const protocol::Workload& wor
 
 // If a miner computes several ranges of shards in a round, its updates are merged and cannot be recomputed as one.
 bool merges_updates(const protocol::ProtocolConfig& protocol) {
-  return protocol.replication.copies > 1 || protocol.reassign > 0 ||
+  return protocol.replication.copies > 1 || protocol.reassign > 0 || protocol.dispatch ||
          (protocol.verification && protocol.verification.make()->maximum_copies() > 1);
 }
 
@@ -92,13 +92,14 @@ protocol::ValidatorPopulation choose_evaluations(const ExperimentConfig& config,
                                                  protocol::ValidatorPopulation validators) {
   using Method = protocol::EvaluationMethod;
   const bool has_test_rows = workload.held_out(0, KeyedRandom{config.seed, Purpose::held_out}) != nullptr;
-  const bool has_updates = workload.update_size() > 0;
+  const bool has_updates = workload.update_size() > 0 && workload.merger() == nullptr;
   const bool is_merged = merges_updates(config.protocol);
   for (std::size_t index = 0; index < config.validators.size(); ++index) {
     Method& method = validators.groups[index].evaluation;
     const ValidatorGroupConfig& group = config.validators[index];
     // Recomputing pays equal miners equally. It needs the miners' rows, so it is not the default if miners hold them.
-    const bool recomputes = !has_updates || (workload.can_recompute() && !is_merged && !group.evaluation_rows);
+    const bool recomputes = !has_updates || (workload.can_recompute() && !workload.compute_has_effects() &&
+                                             !is_merged && !group.evaluation_rows);
     if (!group.evaluation)
       method = recomputes ? Method::recomputation : has_test_rows ? Method::loss_improvement : Method::similarity;
     if (validators.groups[index].rater->tests_own_data()) {
@@ -111,7 +112,8 @@ protocol::ValidatorPopulation choose_evaluations(const ExperimentConfig& config,
     if (method == Method::recomputation && has_updates && is_merged)
       throw UserError(fmt::format(
           "{}: /validators/{}/evaluation: \"recomputation\" is impossible if miners also work on the shards of others; "
-          "choose another evaluation, or remove replication, reassign and copies for verification from /protocol",
+          "choose another evaluation, or remove dispatch, replication, reassign and copies for verification from "
+          "/protocol",
           config.file, index));
   }
   return validators;

@@ -11,9 +11,11 @@
 #include "core/text_stream.hpp"
 #include "experiment/config/check_config.hpp"
 #include "experiment/config/check_tree.hpp"
+#include "experiment/config/conflict_advice.hpp"
 #include "experiment/config/conflicts.hpp"
 #include "experiment/config/node_table.hpp"
 #include "experiment/config/outside_behaviors.hpp"
+#include "experiment/config/own_work_reading.hpp"
 #include "experiment/config/rare_quantity_codec.hpp"
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/config/validator_codec.hpp"
@@ -120,14 +122,13 @@ void check_sections(const ExperimentConfig& config, config::Reader& reader) {
                     R"(the task "learning")");
   const std::size_t errors = reader.error_count();
   check_privacy(config, total, reader);
-  check_conflicts(ConflictStep::privacy, config, reader);
-  if (reader.error_count() > errors) return;  // Others would refuse the same fields, and suggest what is illegal here.
-  check_conflicts(ConflictStep::allocation, config, reader);
+  const bool is_private_as_asked = reader.error_count() == errors;
+  // Others would refuse the same fields, and suggest what is illegal here.
+  if (!check_all_conflicts(config, reader) || !is_private_as_asked) return;
   check_network(config, reader);
   const std::size_t errors_without_tree = reader.error_count();
   check_tree(config, reader);
   if (reader.error_count() > errors_without_tree) return;  // The same holds here.
-  check_conflicts(ConflictStep::sections, config, reader);
   check_exchange(config, reader);
   check_faults(config, total, reader);
   check_incentives(config, reader);
@@ -153,12 +154,14 @@ std::vector<config::NamedFile> joined_files(std::vector<config::NamedFile> files
 template <class Read>
 ExperimentConfig read_with(const std::string& name, const std::string& directory, const Read& read,
                            SectionCheck check = SectionCheck::by_reader,
-                           std::span<const config::Override> overrides = {}) {
+                           std::span<const config::Override> overrides = {},
+                           const std::shared_ptr<const tasks::ShardCode>& work = tasks::WorkScope::current()) {
   ExperimentConfig config;
   config.file = name;
   config::Reader reader{name, directory};
-  read(config, reader);
-  if (reader.error_count() == 0) check_conflicts(ConflictStep::reading, config, reader);
+  read_with_work(work, config, reader, read);
+  if (reader.error_count() == 0 && check != SectionCheck::by_reader)
+    check_conflicts(ConflictStep::reading, config, reader);
   if (reader.error_count() == 0) {
     complete(config, reader);
     if (reader.error_count() == 0 && resizes_only_groups(overrides)) fit_counts_of_places(config);
@@ -167,6 +170,10 @@ ExperimentConfig read_with(const std::string& name, const std::string& directory
   reader.throw_if_errors();
   config.files = std::move(reader.files);
   return config;
+}
+
+bool are_regular(const std::vector<config::NamedFile>& files) {
+  return std::ranges::all_of(files, [](const config::NamedFile& file) { return file.stamp.is_regular; });
 }
 
 }  // namespace
@@ -288,8 +295,8 @@ const config::ObjectDescription& RuntimeConfig::description() {
                  {.dimension = Dimension::size, .range = config::above(0)})
           .field("mailbox", &RuntimeConfig::mailbox, "Limits of mailboxes. Wall clock only.")
           .field("delay_scale", &RuntimeConfig::delay_scale,
-                 "Wall clock only: delays each message by this factor times the time on its miner's link (latency plus "
-                 "size / bandwidth; the hub's link has no effect). 0: no delays.",
+                 "Wall clock only: the real seconds for each second of a miner's link and computing, and of deadlines "
+                 "and outages. The hub's link has no effect. 0: no delays; deadlines and outages are real seconds.",
                  {.range = config::between(0, 1e6)});
   return described;
 }
@@ -388,18 +395,26 @@ std::uint64_t ExperimentConfig::members_of(std::string_view group) const {
 
 ExperimentConfig read_config(const std::string& file, const std::vector<config::Override>& overrides,
                              SectionCheck check) {
-  const auto read = [&](ExperimentConfig& config, config::Reader& reader) {
-    config::read_document_file(file, overrides, ExperimentConfig::description(), &config, reader);
+  const auto read_changed = [&](const std::vector<config::Override>& changes, bool& can_repeat) {
+    const auto read = [&](ExperimentConfig& config, config::Reader& reader) {
+      config::read_document_file(file, changes, ExperimentConfig::description(), &config, reader);
+      can_repeat = reader.error_count() == 0 && are_regular(reader.files) && std::filesystem::is_regular_file(file);
+    };
+    return read_with(file, std::filesystem::path{file}.parent_path(), read, check, changes);
   };
-  return read_with(file, std::filesystem::path{file}.parent_path(), read, check, overrides);
+  return read_or_advise(read_changed, overrides);
 }
 
 ExperimentConfig read_config_text(std::string_view text, const std::string& name, const std::string& directory,
                                   const std::vector<config::Override>& overrides, SectionCheck check) {
-  const auto read = [&](ExperimentConfig& config, config::Reader& reader) {
-    config::read_document_text(text, overrides, ExperimentConfig::description(), &config, reader);
+  const auto read_changed = [&](const std::vector<config::Override>& changes, bool& can_repeat) {
+    const auto read = [&](ExperimentConfig& config, config::Reader& reader) {
+      config::read_document_text(text, changes, ExperimentConfig::description(), &config, reader);
+      can_repeat = reader.error_count() == 0 && are_regular(reader.files);
+    };
+    return read_with(name, directory, read, check, changes);
   };
-  return read_with(name, directory, read, check, overrides);
+  return read_or_advise(read_changed, overrides);
 }
 
 ExperimentConfig read_config_value(const config::Value& document, const std::string& name,
@@ -435,7 +450,8 @@ ExperimentConfig edit_config(const ExperimentConfig& config, const std::vector<c
         edited.task.make()->miners_hold_data())
       edited.aggregation.weighting = assumed;
   };
-  ExperimentConfig edited = read_with(config.file, std::filesystem::path{config.file}.parent_path(), read);
+  ExperimentConfig edited = read_with(config.file, std::filesystem::path{config.file}.parent_path(), read,
+                                      SectionCheck::by_reader, {}, work_of_config(config));
   edited.files = joined_files(config.files, std::move(edited.files));
   return edited;
 }

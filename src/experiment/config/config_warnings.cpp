@@ -3,6 +3,7 @@
 
 #include "stakemine/experiment/config.hpp"
 
+#include "experiment/config/check_tree.hpp"
 #include "experiment/config/emission_limit.hpp"
 
 #include <algorithm>
@@ -153,7 +154,22 @@ void warn_of_single_validators(const ExperimentConfig& config, ConfigWarnings& w
           index));
 }
 
+void warn_of_faults_in_rings(const ExperimentConfig& config, ConfigWarnings& warnings) {
+  if (!config.exchange.is_direct()) return;
+  if (config.faults.loss.rate > 0 && !config.faults.loss.retransmit)
+    warnings.emplace_back(
+        "/faults/loss/retransmit is not set, so each lost piece breaks its ring, which begins again without the "
+        "sender; "
+        "set it to {}");
+  if (!config.faults.hub_outage.empty() && config.validators.empty() && config.task.make()->miners_hold_data())
+    warnings.emplace_back("/faults/hub_outage stops no message, because rings do not pass the hub; remove it");
+}
+
 void warn_of_waiting_aggregators(const ExperimentConfig& config, ConfigWarnings& warnings) {
+  if (config.exchange.is_tree() && !reader_of_single_updates(config).empty())
+    return warnings.push_back(fmt::format(
+        "{} needs single updates, so the aggregators relay them all, and the tree saves only copies of the model",
+        reader_of_single_updates(config)));
   if (config.exchange.is_tree() && config.faults.can_lose_messages() && !config.faults.loss.retransmit &&
       !config.exchange.may_end_early() && !config.protocol.quorum && config.protocol.over_provisioning == 0)
     warnings.emplace_back(
@@ -210,6 +226,7 @@ std::vector<std::string> config_warnings(const ExperimentConfig& config, std::ui
   warn_of_small_buffer(config, warnings);
   warn_of_single_validators(config, warnings);
   warn_of_waiting_aggregators(config, warnings);
+  warn_of_faults_in_rings(config, warnings);
   warn_of_unused_capacities(config, warnings);
   warn_of_incentives(config, rounds, warnings);
   warn_of_overridden_link(config, warnings);

@@ -2,12 +2,7 @@
 #include "experiment/config/conflicts.hpp"
 
 #include "experiment/config/features.hpp"
-#include "experiment/config/refusals.hpp"
-
-#include <set>
-#include <string>
-
-#include <fmt/core.h>
+#include "experiment/config/own_work_features.hpp"
 
 namespace stakemine::experiment {
 namespace features {
@@ -29,67 +24,59 @@ std::vector<Conflict> conflict_rows() {
   return {
     {Step::reading, {&kQuorum, &kOverProvisioning}, &kAsynchronous, contradicts,
      R"(a round ends when the "buffer" is full)"},
-    {Step::reading, {&kReassign, &kCopies, &kCoordinatorSpeed}, &kAsynchronous},
+    {Step::reading, {&kWeightedCopies}, &kAsynchronous, not_simulated, "the next miner that is free computes a copy"},
     {Step::reading, {&kReplication}, &kAsynchronous},
     {Step::otherwise, {&kVerification}, &kReplication, not_simulated, "", "choose one of the two"},
     {Step::reading, {&kOverProvisioning}, &kQuorum, contradicts, "both say when a round ends", "choose one of the two"},
     {Step::reading, {&kReassign}, &kTakeMajority},
     {Step::reading, {&kTopK}, &kAllReduce, contradicts, "partial sums of selected numbers have no fixed size"},
+    {Step::reading, {&kRobustRule, &kSteps, &kUpdateWeights, &kCompression, &kDownloadCompression, &kFragments,
+                     &kPrivacy, &kAttackOnVectors, &kComparedUpdates, &kPayForUpdates}, &kOwnWork, contradicts,
+     "it needs vectors of numbers, and your results are merged"},
+    {Step::reading, {&kAsynchronous, &kPeers, &kOverlapSteps, &kOverlapKeep, &kOverlapBackward, &kForges}, &kOwnWork,
+     not_simulated, "the coordinator merges all shards once in a round"},
     {Step::reading, {&kOwnRows}, &kCentralData, not_simulated, "", kCentralRecords.remedy},
 
     {Step::privacy, {&kCentralRecords}, &kPrivacy, contradicts, "the coordinator holds the records already"},
     {Step::privacy, {&kBalanced}, &kPrivacy, contradicts,
      "it counts the rows of each class, which epsilon does not cover"},
-    {Step::privacy, {&kAsynchronous}, &kPrivacy},
+    {Step::privacy, {&kSecureAggregation}, &kAsynchronous},
     {Step::privacy, {&kBatchSize}, &kPrivateRecords, not_simulated, "the accounting needs random batch sizes"},
     {Step::privacy, {&kWorkerMomentum}, &kPrivateRecords, not_simulated, "it carries a record into later rounds"},
     {Step::privacy, {&kUnboundedRecords}, &kPrivateRecords, not_simulated, "a record changes every local step"},
     {Step::privacy, {&kPrivateRecords}, &kTaskObject, not_simulated, kOwnRowsOnly,
      R"(expected the unit "miner", or give the task "learning" a stakemine.TorchModel)"},
-    {Step::privacy, {&kSecureAggregation, &kCentralNoise}, &kPrivateSteps, not_simulated,
+    {Step::privacy, {&kCentralNoise}, &kPrivateSteps, not_simulated,
      "each step needs its miner's own noise",
      R"(remove it, or choose the training "distributed_gradient" or the unit "miner")"},
     {Step::privacy, {&kRobustRule}, &kCentralNoise, contradicts, "that noise fits only a sum", "", "/aggregation"},
-    {Step::privacy, {&kSteps}, &kCentralNoise, contradicts, "that noise fits only a sum"},
+    {Step::privacy, {&kUnboundedStep}, &kCentralNoise, contradicts, "that noise fits only a sum"},
     {Step::privacy, {&kCompression}, &kCentralNoise},
     {Step::privacy, {&kRobustRule}, &kSecureAggregation, contradicts, kHidden, "", "/aggregation"},
     {Step::privacy, {&kSteps, &kYuma, &kPayForUpdates, &kVerification, &kReplication}, &kSecureAggregation,
      contradicts, kHidden},
-    {Step::privacy, {&kQuorum, &kOverProvisioning, &kReassign}, &kSecureAggregation, not_simulated,
-     "only a deadline ends its phases"},
-    {Step::privacy, {&kCompression, &kWallClock}, &kSecureAggregation},
-    {Step::privacy, {&kSecureAggregation}, &kTree},
-    {Step::otherwise, {&kGossip}, &kPrivacy},
+    {Step::privacy, {&kReassign, &kErrorFeedback}, &kSecureAggregation},
+    {Step::privacy, {&kOwnGrid, &kWallClock}, &kSecureAggregation},
+    {Step::privacy, {&kGossip}, &kPrivacy},
     {Step::otherwise, {&kPeers}, &kSecureAggregation},
     {Step::otherwise, {&kPeers}, &kCentralNoise},
     {Step::otherwise, {&kFragments}, &kPrivacy},
     {Step::otherwise, {&kOverlapSteps, &kOverlapKeep, &kOverlapBackward}, &kPrivacy},
 
-    {Step::allocation, {&kMeasuredSpeed}, &kAsynchronous},
-    {Step::allocation, {&kMeasuredSpeed}, &kWallClock, not_simulated, "it would measure the simulator"},
-
-    {Step::tree, {&kVerification, &kReplication, &kReassign, &kAsynchronous, &kWallClock, &kValidators}, &kTree},
-    {Step::tree, {&kMesh, &kJitter, &kDuplicates, &kReordering, &kPartitions, &kHubOutage}, &kTree},
-    {Step::tree, {&kPausingAggregator, &kOverlapSteps, &kOverlapKeep, &kOverlapBackward}, &kTree},
-    {Step::tree, {&kByzantineWeight, &kRuleWithMemory, &kTrustingRule, &kRatedStep}, &kTree},
-    {Step::tree, {&kPayForUpdates}, &kTree, not_simulated, "the coordinator gets no single updates"},
+    {Step::tree, {&kAsynchronous, &kWallClock}, &kTree},
+    {Step::tree, {&kMesh, &kOverlapSteps, &kOverlapKeep, &kOverlapBackward}, &kTree},
 
     {Step::sections, {&kFragments}, &kOneModel, not_simulated, "", kOwnModel},
     {Step::otherwise, {&kOverlapSteps, &kOverlapKeep}, &kOneModel, not_simulated, "", kOwnModel},
     {Step::sections, {&kClients}, &kFragments},
     {Step::sections, {&kClients}, &kOverlapSteps},
-    {Step::sections, {&kSteps}, &kRingSums},
-    {Step::otherwise, {&kRobustRule}, &kRingSums},
-    {Step::sections, {&kQuorum, &kOverProvisioning, &kReassign, &kReplication, &kVerification}, &kRings},
-    {Step::sections, {&kGraph, &kMessageFaults, &kJitter}, &kRings},
+    {Step::sections, {&kReassign, &kReplication, &kVerification, &kGraph}, &kRings},
     {Step::sections, {&kVotes}, &kGossip, contradicts, "there is no aggregate to vote on"},
-    {Step::otherwise, {&kValidators}, &kRings},
-    {Step::sections, {&kRegions}, &kGossip},
     {Step::sections, {&kCompression, &kFragments, &kOverlapSteps, &kOverlapKeep}, &kGossipOfModels},
     {Step::sections, {&kUnequalWeights, &kNoAveraging}, &kGossipOfModels},
     {Step::sections, {&kServerOptimizer, &kServerRate}, &kGossipOfModels, contradicts, "there is no server"},
     {Step::sections, {&kProximal}, &kGossipOfModels, contradicts, "miners know no common model"},
-    {Step::sections, {&kPeers}, &kCentralData, not_simulated, "", kPlacement},
+    {Step::sections, {&kGossip}, &kCentralData, not_simulated, "", kPlacement},
     {Step::otherwise, {&kOverlapSteps, &kOverlapBackward}, &kCentralData, not_simulated, "", kPlacement},
     {Step::sections, {&kAllReduce}, &kAsynchronous, contradicts, "a ring needs a moment at which all miners take part"},
     {Step::otherwise, {&kPeers}, &kAsynchronous},
@@ -99,14 +86,9 @@ std::vector<Conflict> conflict_rows() {
     {Step::sections, {&kDownloadCompression}, &kPeers, contradicts, "no coordinator sends the model"},
     {Step::otherwise, {&kDownloadCompression}, &kAsynchronous, not_simulated, "miners have models of different ages"},
     {Step::otherwise, {&kFragments, &kOverlapSteps, &kOverlapKeep, &kOverlapBackward}, &kDownloadCompression},
-    {Step::sections, {&kAsynchronous}, &kVotes},
     {Step::sections, {&kIntermittent, &kStopOnFaults}, &kAsynchronous},
     {Step::sections, {&kPeers}, &kWallClock},
     {Step::otherwise, {&kOverlapSteps, &kOverlapBackward}, &kWallClock},
-    {Step::sections, {&kFaults}, &kWallClock},
-    {Step::otherwise, {&kAsynchronous, &kDeadline, &kQuorum, &kOverProvisioning, &kReplication, &kVerification},
-     &kWallClock, not_simulated, "", R"(remove it, or choose the clock "virtual")", "/protocol"},
-    {Step::sections, {&kVotes}, &kWallClock, not_simulated, "its timeouts need simulated time"},
     {Step::sections, {&kReassign, &kRecomputation}, &kHeldData, contradicts, kHeld, kCentral},
     {Step::sections, {&kReplication}, &kHeldData, contradicts, kHeld, kCentral, "/protocol/replication/copies"},
     {Step::sections, {&kReassign, &kReplication, &kCopies}, &kTaskObject, contradicts,
@@ -116,7 +98,9 @@ std::vector<Conflict> conflict_rows() {
     {Step::otherwise, {&kRecomputation}, &kPrivateObject, contradicts, "an auditor would read the miners' data"},
     {Step::sections, {&kAttackOnRows}, &kTaskObject, not_simulated, kOwnRowsOnly},
     {Step::sections, {&kReassign}, &kMemory, not_simulated, "", kForget},
-    {Step::otherwise, {&kRecomputation}, &kMemory, not_simulated, "", kForget},
+    {Step::otherwise, {&kCopies}, &kMemory, not_simulated, "", kForget},
+    {Step::otherwise, {&kRecomputation}, &kTrainingMemory, not_simulated, "",
+     "remove it, or worker_momentum and the kept state of the local_optimizer"},
     {Step::otherwise, {&kReplication}, &kMemory, not_simulated, "", kForget},
     {Step::sections, {&kOwnData}, &kPrivacy, contradicts, "validators would read the miners' records"},
     {Step::sections, {&kRecorded}, &kIdentities, contradicts, "the record has no ratings for new ones"},
@@ -125,35 +109,27 @@ std::vector<Conflict> conflict_rows() {
     {Step::sections, {&kDelegatorsWithdraw}, &kLockedCompound, not_simulated,
      "locked pay becomes the pool's stake later"},
 
+    {Step::sections, {&kLeader, &kAuditedFeedback}, &kAsynchronous},
+    {Step::sections, {&kLeader}, &kRings, contradicts, "no node collects the updates"},
+    {Step::sections, {&kForges}, &kPeers, contradicts, "each miner computes the aggregate itself"},
+    {Step::sections, {&kLeaderCheck}, &kSecureAggregation, contradicts, kHidden},
+    {Step::sections, {&kLeaderCheck}, &kCentralNoise, contradicts, "validators must not know the noise"},
+    {Step::sections, {&kLeaderCheck, &kCensors}, &kTree, contradicts, "the leader gets no single updates"},
+    {Step::sections, {&kCensors}, &kSecureAggregation},
+    {Step::sections, {&kDispatch}, &kHeldData, contradicts, kHeld, kCentral},
+    {Step::otherwise, {&kDispatch}, &kTaskObject, contradicts, "no other miner has the data of an update"},
+    {Step::otherwise, {&kDispatch}, &kAsynchronous, contradicts, "miners that are free get new work there anyway"},
+    {Step::otherwise, {&kDispatch}, &kTree, not_simulated, "aggregators wait for one update of each miner"},
+    {Step::otherwise, {&kDispatch}, &kMemory, not_simulated, "", kForget},
+    {Step::otherwise, {&kQuorum, &kOverProvisioning, &kReplication, &kMatchSpeed}, &kDispatch, contradicts,
+     "both say what happens to the work of slow miners", R"(remove it; "backups" in "dispatch" replace slow miners)"},
+    {Step::privacy, {&kDispatch}, &kPrivacy},
+    {Step::sections, {&kMessageTime}, &kWallClock, contradicts, "there, a message takes the time that it really needs"},
+
     {Step::model, {&kClassWeights}, &kOwnLoss},
 
   };
   // clang-format on
-}
-
-// A message does not begin with the name that its place ends with.
-std::string conflict_message(const Conflict& row, const Feature& refused, std::string_view place) {
-  const bool is_named = place.substr(place.rfind('/') + 1) == refused.name;
-  return fmt::format("{}{}{} {}{}{}; {}", is_named ? "" : refused.name, is_named ? "" : " ",
-                     row.kind == ConflictKind::contradicts ? "contradicts" : "is not simulated with", row.with->name,
-                     row.why.empty() ? "" : ": ", row.why, row.remedy.empty() ? refused.remedy : row.remedy);
-}
-
-void report_conflicts(ConflictStep step, FeatureFacts facts, config::Reader& reader) {
-  std::set<std::string> places;
-  bool is_due = false;
-  for (const Conflict& row : conflicts()) {
-    if (row.step != ConflictStep::otherwise) is_due = row.step == step;
-    if (!is_due || !row.with->is_on(facts)) continue;
-    for (const Feature* const refused : row.refused)
-      for (facts.item = 0; facts.item < (refused->items != nullptr ? refused->items(facts.config) : 1); ++facts.item) {
-        if (!refused->is_on(facts)) continue;
-        is_due = false;
-        const std::string place =
-            fmt::format(fmt::runtime(row.pointer.empty() ? refused->pointer : row.pointer), facts.item);
-        if (places.insert(place).second) refuse(reader, place, conflict_message(row, *refused, place));
-      }
-  }
 }
 
 }  // namespace
@@ -162,16 +138,6 @@ void report_conflicts(ConflictStep step, FeatureFacts facts, config::Reader& rea
 std::span<const Conflict> conflicts() {
   static const std::vector<Conflict> rows = features::conflict_rows();
   return rows;
-}
-
-void check_conflicts(ConflictStep step, const ExperimentConfig& config, config::Reader& reader) {
-  features::report_conflicts(step, {.config = config, .task = *config.task.make()}, reader);
-}
-
-void check_conflicts(ConflictStep step, const ExperimentConfig& config) {
-  config::Reader reader{config.file, {}};
-  features::report_conflicts(step, {.config = config, .task = *config.task.make()}, reader);
-  reader.throw_if_errors();
 }
 
 }  // namespace stakemine::experiment

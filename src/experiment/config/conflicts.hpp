@@ -28,8 +28,8 @@ struct Feature {
   std::size_t (*items)(const ExperimentConfig&) = nullptr;  ///< the length of that list
 };
 
-/// When a conflict is looked for. After errors in `reading`, `privacy` or `tree`, the later steps are left out: they
-/// would refuse the same fields, and suggest what is illegal there.
+/// When a conflict is looked for. All steps but `model` are reported together. After a conflict of `reading`,
+/// `privacy` or `tree`, the checks outside this table are left out: they would suggest what is illegal there.
 enum class ConflictStep {
   reading,
   privacy,
@@ -37,7 +37,7 @@ enum class ConflictStep {
   tree,
   sections,
   model,      ///< before the task is built; Python has then put in its model
-  otherwise,  ///< in the step of the row above, if nothing has been found since the last row that names a step
+  otherwise,  ///< in the step of the row above
 };
 
 enum class ConflictKind {
@@ -58,7 +58,9 @@ struct Conflict {
 
 [[nodiscard]] std::span<const Conflict> conflicts();
 
-/// Reports the conflicts of one step, at most one for each place.
+/// Reports the conflicts of all steps but `model`. \return whether the checks outside this table may follow.
+[[nodiscard]] bool check_all_conflicts(const ExperimentConfig& config, config::Reader& reader);
+/// Reports the conflicts of one step, in one line for each field.
 void check_conflicts(ConflictStep step, const ExperimentConfig& config, config::Reader& reader);
 /// \throws UserError with them.
 void check_conflicts(ConflictStep step, const ExperimentConfig& config);

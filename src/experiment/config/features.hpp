@@ -4,12 +4,14 @@
 #pragma once
 
 #include "stakemine/adversary/behaviors.hpp"
+#include "stakemine/aggregation/pre_aggregators.hpp"
 #include "stakemine/consensus/recorded_rater.hpp"
+#include "stakemine/learning/compressions.hpp"
 #include "stakemine/learning/distributed_gradient.hpp"
 #include "stakemine/learning/federated_averaging.hpp"
-#include "stakemine/network/regions.hpp"
 
 #include "experiment/config/conflicts.hpp"
+#include "experiment/config/leaders.hpp"
 #include "experiment/config/stop_condition.hpp"
 
 #include <algorithm>
@@ -42,9 +44,6 @@ inline bool rates(Of f) {
 inline bool protects_records(Of f) {
   return f.config.privacy && f.task.protects_updates() && f.config.privacy->unit == privacy::Unit::record;
 }
-inline bool happens(const auto& fault) {
-  return fault.rate > 0 || !fault.windows.empty();
-}
 inline bool withdraws(Of f, const auto& groups) {
   const std::string& name = f.config.incentives.withdrawals[f.item].group;
   return std::ranges::any_of(groups, [&](const auto& group) { return group.name == name; });
@@ -59,12 +58,12 @@ inline std::size_t validator_groups(const ExperimentConfig& config) {
 // The protocol
 constexpr Feature kAsynchronous{R"(the mode "asynchronous")", "/protocol/mode",
                                 [](Of f) { return f.config.protocol.is_asynchronous(); }, R"(expected "synchronous")"};
-constexpr Feature kDeadline{"deadline", "/protocol/deadline",
-                            [](Of f) { return f.config.protocol.deadline_s.has_value(); }};
 constexpr Feature kQuorum{"quorum", "/protocol/quorum", [](Of f) { return f.config.protocol.quorum.has_value(); }};
 constexpr Feature kOverProvisioning{"over_provisioning", "/protocol/over_provisioning",
                                     [](Of f) { return f.config.protocol.over_provisioning > 0; }};
 constexpr Feature kReassign{"reassign", "/protocol/reassign", [](Of f) { return f.config.protocol.reassign > 0; }};
+constexpr Feature kDispatch{"dispatch", "/protocol/dispatch",
+                            [](Of f) { return f.config.protocol.dispatch.has_value(); }};
 constexpr Feature kReplication{"replication", "/protocol/replication",
                                [](Of f) { return f.config.protocol.replication.copies > 1; }};
 constexpr Feature kTakeMajority{"a majority of replicated copies", "/protocol/replication/take",
@@ -78,12 +77,17 @@ constexpr Feature kCopies{
     "verification by copies", "/protocol/verification",
     [](Of f) { return kVerification.is_on(f) && f.config.protocol.verification.make()->maximum_copies() > 1; },
     R"(expected "audit")"};
-constexpr Feature kCoordinatorSpeed{"coordinator_speed", "/protocol/coordinator_speed",
-                                    [](Of f) { return f.config.protocol.coordinator_speed_flops.has_value(); }};
-constexpr Feature kMeasuredSpeed{
-    R"(the speed "measured")", "/allocation/speed",
-    [](Of f) { return f.config.allocation && f.config.allocation->speed == stake::SpeedSource::measured; },
-    R"(expected "nominal" or "none")"};
+constexpr Feature kMessageTime{"message_time", "/protocol/message_time",
+                               [](Of f) { return f.config.protocol.message_time_s > 0.0; }};
+constexpr Feature kWeightedCopies{
+    "a choice of copies by stake or reputation", "/protocol/verification",
+    [](Of f) {
+      const auto& reputation = f.config.protocol.reputation;
+      return kCopies.is_on(f) &&
+             (f.config.protocol.verification.make()->checkers() == protocol::Checkers::stake ||
+              (reputation && std::ranges::count(reputation->applies_to, protocol::AppliesTo::audit_rate) > 0));
+    },
+    R"(expected "audit")"};
 constexpr Feature kStopOnFaults{"a condition on faults of messages", "/stop_when",
                                 [](Of f) { return stops_on_faults(f.config); }, "choose another column"};
 constexpr Feature kWallClock{R"(the clock "wall")", "/runtime/clock",
@@ -95,8 +99,6 @@ constexpr Feature kPeers{"an exchange among miners", "/exchange/type",
                          [](Of f) { return !f.config.exchange.is_hub() && !f.config.exchange.is_tree(); },
                          R"(expected "hub")"};
 constexpr Feature kRings{"an exchange in rings", "/exchange/type", [](Of f) { return f.config.exchange.is_direct(); }};
-constexpr Feature kRingSums{"an exchange that adds up in rings", "/exchange/type",
-                            [](Of f) { return f.config.exchange.is_all_reduce() || f.config.exchange.is_gossip(); }};
 constexpr Feature kAllReduce{R"(the exchange "all_reduce")", "/exchange/type",
                              [](Of f) { return f.config.exchange.is_all_reduce(); }, R"(expected "hub")"};
 constexpr Feature kGossip{R"(the exchange "gossip")", "/exchange/type",
@@ -121,52 +123,16 @@ constexpr Feature kOverlapBackward{"overlap.backward", "/exchange/overlap",
 constexpr Feature kGraph{R"(the network "graph")", "/network/type",
                          [](Of f) { return !f.config.network.make()->supports_rings(); },
                          R"(expected "star" or "full_mesh")"};
-constexpr Feature kRegions{R"(the network "regions")", "/network/type",
-                           [](Of f) { return f.config.network.options_as<network::Regions::Options>() != nullptr; },
-                           kGraph.remedy};
 constexpr Feature kMesh{R"(the network "graph" or "full_mesh")", "/network/type",
                         [](Of f) { return !f.config.network.make()->supports_trees(); },
                         R"(expected "star" or "regions")"};
-constexpr Feature kJitter{"jitter", "/network/link/jitter",
-                          [](Of f) { return f.config.network.make()->link().jitter_s.has_value(); }};
-constexpr Feature kFaults{"faults", "/faults", [](Of f) { return f.config.faults.any(); }};
-constexpr Feature kMessageFaults{"a fault of messages", "/faults",
-                                 [](Of f) { return f.config.faults.concern_messages(); }, R"(keep only "churn")"};
-constexpr Feature kDuplicates{"duplicates", "/faults/duplicates",
-                              [](Of f) { return happens(f.config.faults.duplicates); }};
-constexpr Feature kReordering{"reordering", "/faults/reordering",
-                              [](Of f) { return happens(f.config.faults.reordering); }};
-constexpr Feature kPartitions{"partitions", "/faults/partitions",
-                              [](Of f) { return !f.config.faults.partitions.empty(); }};
-constexpr Feature kHubOutage{"hub_outage", "/faults/hub_outage",
-                             [](Of f) { return !f.config.faults.hub_outage.empty(); }};
-constexpr Feature kPausingAggregator{"an aggregator that pauses", "/faults/churn/{}/effect",
-                                     [](Of f) {
-                                       const network::ChurnConfig& churn = f.config.faults.churn[f.item];
-                                       return churn.aggregators && churn.effect == network::WhenDown::pause;
-                                     },
-                                     R"(expected "crash" or "leave")",
-                                     [](const ExperimentConfig& config) { return config.faults.churn.size(); }};
 
 // Aggregation
 constexpr Feature kRobustRule{R"(a rule other than "mean")", "/aggregation/type",
                               [](Of f) { return !f.config.aggregation.rule.make()->is_weighted_mean(); },
                               R"(expected "mean")"};
-constexpr Feature kRuleWithMemory{"a rule with memory", "/aggregation/type",
-                                  [](Of f) { return f.config.aggregation.rule.make()->has_memory(); },
-                                  R"(choose another, such as "trimmed_mean")"};
-constexpr Feature kTrustingRule{"a rule with trusted data", "/aggregation/type",
-                                [](Of f) { return f.config.aggregation.rule.make()->needs_trusted_data(); },
-                                kRuleWithMemory.remedy};
 constexpr Feature kSteps{"a step before the rule", "/aggregation/pre",
                          [](Of f) { return !f.config.aggregation.pre.empty(); }};
-constexpr Feature kRatedStep{"a step that uses ratings", "/aggregation/pre", [](Of f) {
-                               return std::ranges::any_of(f.config.aggregation.pre,
-                                                          [](auto& step) { return step.make()->uses_ratings(); });
-                             }};
-constexpr Feature kByzantineWeight{"byzantine_weight", "/aggregation/byzantine_weight",
-                                   [](Of f) { return f.config.aggregation.byzantine_weight.has_value(); },
-                                   R"(give "byzantine_share" instead)"};
 constexpr Feature kUnequalWeights{"weighting by samples or stake", "/aggregation/weighting", [](Of f) {
                                     return f.config.aggregation.weighting &&
                                            f.config.aggregation.weighting != aggregation::WeightSource::equal;
@@ -191,6 +157,11 @@ constexpr Feature kMemory{"miners with memory on the coordinator's data", "/task
                             return kCentralData.is_on(f) &&
                                    (f.task.miners_remember() || f.config.exchange.compressor().has_residual());
                           }};
+constexpr Feature kTrainingMemory{"a training with memory on the coordinator's data", "/task",
+                                  [](Of f) { return kCentralData.is_on(f) && f.task.miners_remember(); }};
+constexpr Feature kAuditedFeedback{"error_feedback with audits", "/exchange/error_feedback", [](Of f) {
+                                     return kRecomputation.is_on(f) && f.config.exchange.compressor().has_residual();
+                                   }};
 constexpr Feature kClients{"clients_per_round", "/task/training/clients_per_round",
                            [](Of f) { return f.task.clients().has_value(); }};
 constexpr Feature kOwnRows{R"(the training "scaffold")", "/task/training", [](Of f) {
@@ -227,6 +198,9 @@ constexpr Feature kServerRate{
 constexpr Feature kProximal{"proximal", "/task/training/proximal", [](Of f) {
                               return training_has<Averaging>(f, [](auto& options) { return options.proximal > 0; });
                             }};
+constexpr Feature kMatchSpeed{"match_speed", "/task/training/match_speed", [](Of f) {
+                                return training_has<Averaging>(f, [](auto& options) { return options.match_speed; });
+                              }};
 constexpr Feature kBalanced{
     R"("balanced")", "/task/class_weights",
     [](Of f) { return task_has(f, [](auto& task) { return task.class_weights && task.class_weights->is_balanced; }); },
@@ -244,19 +218,50 @@ constexpr Feature kPrivateObject{"a task object with privacy", "/privacy",
                                  [](Of f) { return f.task.hides_rows() && kPrivacy.is_on(f); }};
 constexpr Feature kSecureAggregation{"secure_aggregation", "/privacy/secure_aggregation",
                                      [](Of f) { return f.config.privacy && f.config.privacy->secure_aggregation; }};
-constexpr Feature kCentralNoise{"noise by the coordinator", "/privacy/noise_by", [](Of f) {
-                                  return f.config.privacy && !f.config.privacy->protects_single_updates() &&
-                                         !kSecureAggregation.is_on(f);
-                                }};
+constexpr Feature kCentralNoise{
+    "noise by the coordinator", "/privacy/noise_by",
+    [](Of f) { return f.config.privacy && f.config.privacy->noise_by == privacy::NoiseBy::coordinator; }};
+constexpr Feature kOwnGrid{"a compression without a common grid", "/exchange/compression",
+                           [](Of f) {
+                             return std::ranges::any_of(
+                                 f.config.exchange.compression, [](const config::Choice<learning::Compression>& step) {
+                                   const auto* const grid = step.options_as<learning::Quantize::Options>();
+                                   return grid == nullptr || grid->block || grid->levels != learning::Levels::even;
+                                 });
+                           },
+                           R"(remove it, or keep only "quantize" with even levels and no block)"};
+constexpr Feature kErrorFeedback{"error_feedback", "/exchange/error_feedback",
+                                 [](Of f) { return f.config.exchange.compressor().has_residual(); }};
+constexpr Feature kUnboundedStep{
+    R"(a step other than "norm_clipping")", "/aggregation/pre", [](Of f) {
+      return std::ranges::any_of(f.config.aggregation.pre, [](const config::Choice<aggregation::PreAggregator>& step) {
+        return step.options_as<aggregation::NormClipping::Options>() == nullptr;
+      });
+    }};
 constexpr Feature kPrivateRecords{"the privacy of records", "/privacy/unit", protects_records};
 constexpr Feature kPrivateSteps{"the privacy of records in local steps", "/privacy/unit",
                                 [](Of f) { return protects_records(f) && averages(f) && !f.task.hides_rows(); }};
 
 // Validators, attackers and pay
-constexpr Feature kValidators{"validators", "/validators", [](Of f) { return !f.config.validators.empty(); }};
 constexpr Feature kYuma{"Yuma", "/consensus", rates};
 constexpr Feature kVotes{"a vote of validators", "/consensus",
                          [](Of f) { return f.config.consensus && f.config.consensus.make()->vote_options(); }};
+constexpr Feature kLeader{"leader", "/consensus/leader", [](Of f) { return leader_options(f.config).has_value(); }};
+constexpr Feature kLeaderCheck{"a check of the leader", "/consensus/leader/check",
+                               [](Of f) { return kLeader.is_on(f) && leader_options(f.config)->check > 0; },
+                               "expected 0"};
+constexpr Feature kCensors{"censors", "/validators/{}/as_leader/censors",
+                           [](Of f) {
+                             const auto& conduct = f.config.validators[f.item].as_leader;
+                             return conduct && !conduct->censors.empty();
+                           },
+                           "remove it", validator_groups};
+constexpr Feature kForges{"forges", "/validators/{}/as_leader/forges",
+                          [](Of f) {
+                            const auto& conduct = f.config.validators[f.item].as_leader;
+                            return conduct && conduct->forges;
+                          },
+                          "remove it", validator_groups};
 constexpr Feature kOwnData{
     R"(a validator with "own_data")", "/validators/{}/behavior",
     [](Of f) { return rates(f) && f.config.validators[f.item].behavior.make()->tests_own_data(); }, "remove it",

@@ -6,6 +6,7 @@
 #include "stakemine/core/error.hpp"
 
 #include "experiment/config/validator_codec.hpp"
+#include "protocol/leader/forge_aggregate.hpp"
 
 #include <fmt/core.h>
 
@@ -59,7 +60,26 @@ void check_group(const ValidatorGroupConfig& group, const ReportError& report_er
   if (group.bandwidth) config::check_length("bandwidth", *group.bandwidth, group.count, "validators", report_error);
 }
 
+void check_forgery(const AsLeaderConfig& conduct, const ReportError& report_error) {
+  if (!conduct.forges) return;
+  const auto attack = conduct.forges.make();
+  std::vector<double> example{1, -2, 3};
+  if (attack->label_change() || attack->trigger() != nullptr || !protocol::forge_aggregate(*attack, {}, {}, example))
+    report_error("forges", R"(has no effect on one aggregate; expected an attack such as "sign_flip" or "free_rider")");
+  if (attack->intermittence() != nullptr && attack->intermittence()->after_checks > 0)
+    report_error("forges", R"(has "after_checks", but a leader cannot count its checks; use "after_rounds")");
+}
+
 }  // namespace
+
+const config::ObjectDescription& AsLeaderConfig::description() {
+  static const auto described =
+      config::Description<AsLeaderConfig>("as_leader", "What dishonest validators do when they lead a round.")
+          .field("forges", &AsLeaderConfig::forges, "The attack that they apply to the aggregate. Default: none.")
+          .field("censors", &AsLeaderConfig::censors, "Groups of miners whose updates they drop.")
+          .check(check_forgery);
+  return described;
+}
 
 const config::ObjectDescription& ValidatorGroupConfig::description() {
   using Self = ValidatorGroupConfig;
@@ -108,6 +128,8 @@ const config::ObjectDescription& ValidatorGroupConfig::description() {
                  "earlier ratings count. Default: all.",
                  {.range = config::at_least(1)})
           .field("behavior", &Self::behavior, "How the validators rate and vote.")
+          .field("as_leader", &Self::as_leader,
+                 "Makes them dishonest leaders, who also approve each aggregate without a check. Default: honest.")
           .check(check_group);
   return described;
 }

@@ -76,12 +76,6 @@ OtherRule attacked_under(const ExperimentConfig& config, const std::string& rule
   for (const auto& [name, source] : enum_names(aggregation::WeightSource{}))
     if (source == config.aggregation.weighting) section.set("weighting", std::string{name});
   Variant variant{.name = "attacked under " + rule, .edits = {{{"aggregation"}, std::move(section)}}};
-  // This ring can only add the updates up.
-  if (const auto* const ring = config.exchange.pattern.options_as<network::AllReduce::Options>();
-      ring != nullptr && rule != "mean") {
-    if (ring->handshake) variant.edits.push_back({{"exchange", "handshake"}, nullptr});
-    variant.edits.push_back({{"exchange", "type"}, "hub"});
-  }
   return {.rule = rule, .share = share, .variant = std::move(variant)};
 }
 
@@ -96,7 +90,6 @@ bool is_legal_variant(const ExperimentConfig& config, const Variant& variant) {
 
 // Rules that the config's privacy does not allow are left out, since a run without privacy would prove nothing.
 std::vector<OtherRule> other_rules(const ExperimentConfig& config, const RunResult& run) {
-  if (config.exchange.is_gossip()) return {};  // With a hub, miners would learn in another way.
   const std::string own = config.aggregation.rule.name();
   const double share = needed_share(config.aggregation, run);
   const bool assumed_too_little = !judge(run.summary).is_usable() && share > config.aggregation.byzantine_share;
@@ -189,7 +182,7 @@ std::optional<AttackReport> report_attack(const Network& network, const RunResul
 
   report.baselines.push_back(baseline("this run", network.config.aggregation.rule.name(), run));
   report.baselines.back().attacked = true;
-  if (!run.parameters.empty() && network.config.report.attack_baselines && has_all_rounds(run.summary))
+  if (!run.parameters.empty() && !run.work && network.config.report.attack_baselines && has_all_rounds(run.summary))
     add_attack_baselines(network, run, options, report);
   return report;
 }

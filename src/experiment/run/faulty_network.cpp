@@ -48,25 +48,42 @@ engine::Transport& FaultyNetwork::around(engine::Transport& proper) {
 engine::Transport& FaultyNetwork::within(network::TreeNetwork& tree, engine::Transport& proper) {
   if (miners_)
     tree.fail_with_miners([this](std::uint32_t miner, VirtualTime from) { return miners_->fails_at(miner, from); });
-  if (!faults_.concern_messages()) return proper;
-  // Aggregators are in no group, so only the windows for everybody concern them.
-  network::FaultsConfig for_all;
-  for_all.loss = faults_.loss;
-  std::erase_if(for_all.loss.windows, [](const network::FaultWindow& window) { return !window.groups.empty(); });
-  group_of_aggregators_.assign(tree.shape().aggregators(), 0);
-  of_aggregators_.emplace(for_all,
-                          network::FaultyNodes{.seed = nodes_.seed, .group = group_of_aggregators_, .names = names_});
-  tree.lose_messages([this](const network::TreeMessage& message) {
-    // No request has such a number, so an aggregator's draws differ from those of the miner with its index.
-    constexpr std::uint64_t kOfAggregator = std::uint64_t{1} << 62;
-    network::MessageFaults& faults = message.child_is_miner ? *messages_ : *of_aggregators_;
-    const network::MessageFate fate =
-        faults.fate(message.child, message.direction, message.request + (message.child_is_miner ? 0 : kOfAggregator),
-                    message.departure);
-    if (!fate.plain()) faults_by_request_[message.request].count(fate);
+  has_faulty_hops_ = faults_.concern_messages() || jitter_s_ != nullptr;
+  if (has_faulty_hops_) add_faults_to_hops(tree);
+  if (tree.attached() == nullptr) return proper;
+  return tree_transport_.emplace(proper, tree.miners(), around(to_validators_.emplace(*tree.attached())));
+}
+
+// The lowest aggregators are inside their regions, and the others are with the coordinator.
+network::MessageFate FaultyNetwork::fate_in(const network::TreeNetwork& tree, const network::TreeMessage& message) {
+  const auto end_of = [&](std::uint32_t parent) -> network::MessageEnd {
+    return {.place = tree.shape().region_of(parent), .is_hub = parent == tree.shape().coordinator()};
+  };
+  const std::uint32_t child = message.child;
+  if (message.child_is_miner)
+    return messages_->fate_on({messages_->end_of(child), end_of(tree.parent_of_miner(child)), child}, message.direction,
+                              message.request, message.departure);
+  // No request has such numbers, so the draws of all hops differ.
+  constexpr std::uint64_t kOfAggregator = std::uint64_t{1} << 62, kOfLevel = std::uint64_t{1} << 56;
+  const std::uint64_t offset = kOfAggregator + (message.relayed_for ? kOfLevel * tree.shape().level_of(child) : 0);
+  return messages_->fate_on({end_of(child), end_of(tree.parent_of(child)), message.relayed_for.value_or(child)},
+                            message.direction, message.request + offset, message.departure);
+}
+
+void FaultyNetwork::add_faults_to_hops(network::TreeNetwork& tree) {
+  const auto count = [this, &tree](const network::MessageFate& fate) {
+    if (!fate.plain()) faults_by_request_[tree.request()].count(fate);
     return fate;
+  };
+  tree.lose_messages([this, &tree, count](const auto& message) { return count(fate_in(tree, message)); });
+  tree.fail_with_hub([this, count](network::MessageFate& fate, VirtualTime departure, Duration takes) {
+    const network::MessageFate drawn = fate;
+    const VirtualTime arrival = messages_->arrival(fate, departure, takes);
+    count({.lost = fate.lost,
+           .retransmissions = fate.retransmissions - drawn.retransmissions,
+           .retransmission_delay = fate.retransmission_delay - drawn.retransmission_delay});
+    return arrival;
   });
-  return proper;
 }
 
 protocol::MessageTally FaultyNetwork::tally() const {

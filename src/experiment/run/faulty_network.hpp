@@ -7,8 +7,11 @@
 #include "stakemine/network/network_model.hpp"
 #include "stakemine/network/tree_network.hpp"
 #include "stakemine/protocol/faulty_transport.hpp"
+#include "stakemine/protocol/network_transport.hpp"
 #include "stakemine/protocol/population.hpp"
 #include "stakemine/protocol/round_record.hpp"
+
+#include "protocol/tree_transport.hpp"
 
 #include <memory>
 #include <optional>
@@ -26,7 +29,7 @@ class FaultyNetwork {
   /// Returns a transport that adds the message faults to `proper`, or `proper` itself if there are none. \param proper
   /// must outlive the run.
   [[nodiscard]] engine::Transport& around(engine::Transport& proper);
-  /// Takes the place of around() for a tree, which loses messages on each of its hops. Returns `proper`.
+  /// Takes the place of around() for a tree, which has faults on each of its hops.
   [[nodiscard]] engine::Transport& within(network::TreeNetwork& tree, engine::Transport& proper);
   /// Two equal schedules of when miners are down, for the miners' threads and for the coordinator's; null if they never
   /// are.
@@ -40,7 +43,7 @@ class FaultyNetwork {
   /// Saves or restores the state between rounds. Call after around().
   void serialize(Archive& archive) {
     if (transport_) transport_->serialize(archive);
-    if (of_aggregators_) archive(faults_by_request_);
+    if (has_faulty_hops_) archive(faults_by_request_);
   }
   /// Information for observers of the run.
   [[nodiscard]] protocol::RunInfo run_info();
@@ -48,8 +51,11 @@ class FaultyNetwork {
   /// Counts of message faults: in total, and for each request with faults.
   [[nodiscard]] protocol::MessageTally tally() const;
   [[nodiscard]] const protocol::RequestFaults& faults_by_request() const { return faults_by_request_; }
+  [[nodiscard]] protocol::RequestFaults& faults_by_request() { return faults_by_request_; }
 
  private:
+  [[nodiscard]] network::MessageFate fate_in(const network::TreeNetwork& tree, const network::TreeMessage& message);
+  void add_faults_to_hops(network::TreeNetwork& tree);
   [[nodiscard]] network::MessageFaults message_faults() const { return {faults_, nodes_, jitter_s_}; }
 
   const protocol::Population& population_;
@@ -63,8 +69,9 @@ class FaultyNetwork {
   std::optional<network::Availability> miners_, known_, observed_miners_;
   protocol::RequestFaults faults_by_request_;
   std::optional<protocol::FaultyTransport> transport_;
-  std::vector<std::uint32_t> group_of_aggregators_;       // [aggregators] all 0
-  std::optional<network::MessageFaults> of_aggregators_;  // between each and its parent
+  bool has_faulty_hops_ = false;                             // of a tree
+  std::optional<protocol::NetworkTransport> to_validators_;  // beside a tree
+  std::optional<protocol::TreeTransport> tree_transport_;
 };
 
 }  // namespace stakemine::experiment

@@ -117,6 +117,16 @@ std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, cons
   const double at_once = std::min(workers, static_cast<double>(updates_at_once(config).most));
   if (const double pairs = config.aggregation.pair_bytes(protocol.is_asynchronous() ? buffered : at_once); pairs > 0)
     needs.push_back({"/aggregation", pairs});
+  constexpr double kBytesPerRelayedUpdate = 1000;  // on a few levels
+  if (config.exchange.is_tree() &&
+      (!reader_of_single_updates(config).empty() || (config.privacy && config.privacy->secure_aggregation)))
+    needs.push_back({"/exchange", workers * kBytesPerRelayedUpdate});
+  if (config.exchange.is_gossip() && !config.aggregation.make()->is_weighted_mean()) {
+    // Each member has a step. A rule that compares pairs may remember each miner that the member has met.
+    const auto rule = config.aggregation.rule.make();
+    const double met = rule->bytes_per_pair() > 0 ? std::min(miners, at_once * static_cast<double>(config.rounds)) : 1;
+    needs.push_back({"/aggregation", miners * task.update_bytes * (1 + (rule->has_memory() ? 3 * met : 0))});
+  }
   if (const double pending = most_pending_withdrawals(config); pending > 0)
     needs.push_back({"/incentives/withdrawals", pending * kBytesPerWithdrawal});
   if (config.incentives.vesting_epochs > 0) needs.push_back({"/incentives/vesting_epochs", vesting_bytes(config)});
@@ -145,12 +155,22 @@ std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, cons
   return needs;
 }
 
-void refuse_if_too_large(const ExperimentConfig& config, const tasks::Task& task, std::size_t ranks) {
+namespace {
+
+bool every_rank_needs_all_rows(const ExperimentConfig& config) {
+  const auto sees_all = [](const auto& one) { return one.behavior.make()->data() == adversary::VisibleData::all_data; };
+  const auto tests_own_data = [](const auto& one) { return one.behavior.make()->tests_own_data(); };
+  return std::ranges::any_of(config.miners, sees_all) || std::ranges::any_of(config.validators, tests_own_data);
+}
+
+void check_memory_of_rank(const ExperimentConfig& config, const tasks::Task& task, std::size_t ranks,
+                          std::size_t on_machine) {
   const auto free = free_memory_bytes();
   if (!config.runtime.memory_limit_bytes && !free) return;
-  const double limit = config.runtime.memory_limit_bytes.value_or(kDefaultShare * free.value_or(0));
+  const double limit =
+      config.runtime.memory_limit_bytes.value_or(kDefaultShare * free.value_or(0) / static_cast<double>(on_machine));
   tasks::TaskNeeds of_task = task.needs();
-  if (of_task.divides_data)
+  if (ranks > 1 && of_task.divides_data && !every_rank_needs_all_rows(config))
     for (tasks::MemoryNeed& need : of_task.data) need.bytes /= static_cast<double>(ranks);
   const auto needs = memory_needs(config, of_task);
   double total = 0;
@@ -158,10 +178,22 @@ void refuse_if_too_large(const ExperimentConfig& config, const tasks::Task& task
   if (total <= limit) return;
   const auto& largest = *std::ranges::max_element(needs, {}, &tasks::MemoryNeed::bytes);
   const auto gigabytes = [](double bytes) { return fmt::format("{:.3g} GB", bytes / 1e9); };
+  const std::string usual =
+      "80 % of the free memory" + (on_machine > 1 ? fmt::format(", shared by {} ranks", on_machine) : "");
   throw UserError(fmt::format("{}: {}: the run would need about {} of memory ({} for this field); {} may be used ({})",
                               config.file, largest.pointer, gigabytes(total), gigabytes(largest.bytes),
                               gigabytes(limit),
-                              config.runtime.memory_limit_bytes ? "/runtime/memory_limit" : "80 % of the free memory"));
+                              config.runtime.memory_limit_bytes ? "/runtime/memory_limit" : usual));
+}
+
+}  // namespace
+
+void refuse_if_too_large(const ExperimentConfig& config, const tasks::Task& task, std::size_t ranks) {
+  check_memory_of_rank(config, task, ranks, 1);
+}
+
+void refuse_if_too_large_for(const Ranks& ranks, const ExperimentConfig& config, const tasks::Task& task) {
+  check_memory_of_rank(config, task, ranks.count(), ranks.count_on_machine());
 }
 
 }  // namespace stakemine::experiment

@@ -42,6 +42,8 @@ struct NetworkRun : protocol::RunOutcome {
   engine::RunReport report;
   std::vector<double> parameters;  ///< the model; empty if the task has none
   protocol::ResultTable results_table;
+  std::optional<tasks::OwnWorkReport> own_work;
+  std::shared_ptr<tasks::ShardCode> work;
   std::optional<protocol::Leakage> leakage;  ///< if it was measured
   std::vector<protocol::EvaluationMethod>
       rating_methods;  ///< [groups of validators] as configured, or chosen for the task

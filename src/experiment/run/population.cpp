@@ -291,6 +291,8 @@ protocol::ValidatorGroup validator_group(const ValidatorGroupConfig& group, cons
   std::optional<std::uint32_t> favoured;
   for (std::uint32_t index = 0; index < population.groups.size(); ++index)
     if (!rater->favours().empty() && population.groups[index].name == rater->favours()) favoured = index;
+  std::optional<protocol::LeaderConduct> conduct;
+  if (const auto& given = group.as_leader) conduct = {given->forges ? given->forges.make() : nullptr, given->censors};
   return {.name = group.name,
           .first = population.validators.size(),
           .count = static_cast<std::uint32_t>(group.count),
@@ -303,7 +305,8 @@ protocol::ValidatorGroup validator_group(const ValidatorGroupConfig& group, cons
           .sample = group.sample,
           .evaluation_s = group.evaluation_time_s,
           .evaluation_cost = group.evaluation_cost,
-          .first_member = group.first_member};
+          .first_member = group.first_member,
+          .as_leader = conduct};
 }
 
 // Applies delegation and the rules for identities, and stores the stakes. \param stakes [miners + validators] tokens.

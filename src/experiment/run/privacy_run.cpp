@@ -4,6 +4,7 @@
 #include "stakemine/privacy/accounting.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
+#include "experiment/run/common_grid.hpp"
 #include "experiment/run/network_run.hpp"
 
 #include <algorithm>
@@ -19,10 +20,14 @@ double record_rate_of(const ExperimentConfig& config) {
   return learning != nullptr ? learning->training.make()->record_rate().value_or(1) : 1;
 }
 
-std::uint64_t record_steps_of(const ExperimentConfig& config) {
+std::optional<std::uint64_t> private_steps_of(const ExperimentConfig& config) {
   const auto* const learning = config.task.options_as<learning::LearningTaskConfig>();
-  if (learning == nullptr || config.privacy->unit != privacy::Unit::record) return 1;
-  return learning->training.make()->private_steps().value_or(1);
+  if (learning == nullptr || config.privacy->unit != privacy::Unit::record) return std::nullopt;
+  return learning->training.make()->private_steps();
+}
+
+std::uint64_t record_steps_of(const ExperimentConfig& config) {
+  return private_steps_of(config).value_or(1);
 }
 
 // The mean weighted with stake.
@@ -70,15 +75,20 @@ void name_missing_miners(const Network& network, RunResult& result) {
 
 std::optional<protocol::PrivacySetup> privacy_setup(const ExperimentConfig& config) {
   if (!config.privacy) return std::nullopt;
-  return protocol::PrivacySetup{
-      .config = *config.privacy, .record_rate = record_rate_of(config), .record_steps = record_steps_of(config)};
+  const CommonGrid grid = common_grid(config);
+  return protocol::PrivacySetup{.config = *config.privacy,
+                                .record_rate = record_rate_of(config),
+                                .record_steps = record_steps_of(config),
+                                .has_private_steps = private_steps_of(config).has_value(),
+                                .grid_bits = grid.bits,
+                                .sum_bits = grid.sum_bits};
 }
 
 std::optional<tasks::UpdateProtection> update_protection(const ExperimentConfig& config) {
   if (!config.privacy || !config.privacy->clip) return std::nullopt;
   const privacy::PrivacyConfig& privacy = *config.privacy;
   tasks::UpdateProtection protection{.unit = privacy.unit, .clip = *privacy.clip};
-  if (!privacy.protects_single_updates()) return protection;
+  if (!privacy_setup(config)->protects_single_updates()) return protection;
   const double rate = privacy.unit == privacy::Unit::record ? record_rate_of(config) : 1;
   if (privacy.noise_multiplier) {
     protection.noise_multiplier = *privacy.noise_multiplier;

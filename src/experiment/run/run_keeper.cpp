@@ -105,6 +105,7 @@ void RunKeeper::serialize(Archive& archive, engine::RunState& state) {
   parts_.links->serialize(archive);
   parts_.transport->serialize(archive);
   parts_.faulty->serialize(archive);
+  parts_.machine->serialize(archive);
   for (protocol::WorkObserver* observer : parts_.observers) observer->serialize(archive);
   if (parts_.spool != nullptr) parts_.spool->serialize(archive);
   if (parts_.history != nullptr) parts_.history->serialize(archive);

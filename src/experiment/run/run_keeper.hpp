@@ -10,6 +10,7 @@
 #include "stakemine/protocol/network_transport.hpp"
 #include "stakemine/protocol/protocol_run.hpp"
 
+#include "experiment/run/coordinator_machine.hpp"
 #include "experiment/run/faulty_network.hpp"
 #include "experiment/run/run_stop.hpp"
 
@@ -33,6 +34,7 @@ class RunKeeper final : public protocol::CheckpointSink {
     protocol::WorkObservers observers;
     RoundSpool* spool = nullptr;  ///< may be null
     protocol::HistoryObserver* history = nullptr;  ///< may be null
+    CoordinatorMachine* machine = nullptr;
   };
   /// \param checkpoints null: saves nothing. \param run the run's name in the checkpoints. \param stop, ranks must
   /// outlive this.

@@ -7,7 +7,6 @@
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/experiment/population.hpp"
 #include "stakemine/network/region_hops.hpp"
-#include "stakemine/protocol/link_delay.hpp"
 #include "stakemine/protocol/network_transport.hpp"
 #include "stakemine/protocol/protocol_run.hpp"
 
@@ -15,15 +14,19 @@
 #include "experiment/config/conflicts.hpp"
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/run/carried_privacy.hpp"
+#include "experiment/run/common_grid.hpp"
 #include "experiment/run/compared_updates.hpp"
+#include "experiment/run/coordinator_machine.hpp"
 #include "experiment/run/faulty_network.hpp"
 #include "experiment/run/joining_run.hpp"
 #include "experiment/run/network_run.hpp"
+#include "experiment/run/own_work_run.hpp"
 #include "experiment/run/run_keeper.hpp"
 #include "experiment/run/run_stop.hpp"
 #include "experiment/run/streaming.hpp"
 #include "experiment/run/tcp_pauses.hpp"
 #include "experiment/run/tree_run.hpp"
+#include "experiment/run/wall_run.hpp"
 #include "experiment/summary/places.hpp"
 
 #include <algorithm>
@@ -67,6 +70,9 @@ void check_deadlines(const ExperimentConfig& config, const consensus::ConsensusR
   if (consensus->vote_options())
     check_deadline(config, has_ratings ? "/consensus/quorum/timeout" : "/consensus/timeout",
                    consensus->vote_options()->timeout_s, links);
+  if (const auto votes = consensus->vote_options(); votes && votes->leader)
+    check_deadline(config, has_ratings ? "/consensus/quorum/leader/timeout" : "/consensus/leader/timeout",
+                   votes->leader->timeout_s, links);
 }
 
 std::unique_ptr<network::Network> build_links(const Network& network, const network::TcpConnections& tcp) {
@@ -98,7 +104,6 @@ engine::RuntimeOptions runtime_options(const ExperimentConfig& config, const Sim
   runtime.observer = options.events;
   runtime.mailbox = {.capacity = config.runtime.mailbox.capacity,
                      .policy = policy_of(config.runtime.mailbox.when_full)};
-  runtime.delay_scale = config.runtime.delay_scale;
   return runtime;
 }
 
@@ -126,11 +131,14 @@ Parts build_parts(const Network& network, const SimulateOptions& options) {
               .region_hops = region_hops_of(network)};
   if (options.inputs != nullptr) options.inputs->check_unchanged();
   check_joining(network, *options.ranks);
+  check_chunks(config, *parts.workload);
   check_compared_updates(network, *parts.workload);
   check_workload(config, *network.reward, parts.verification.get(), *parts.workload);
   parts.validators = choose_evaluations(config, *parts.workload, network.population.validators);
   parts.tcp.emplace(network, *parts.workload);
   parts.tree = build_tree(network, parts.tcp->connections());
+  if (parts.tree != nullptr && parts.validators.size() > 0)
+    parts.tree->attach(build_links(network, parts.tcp->connections()));
   return parts;
 }
 
@@ -174,7 +182,8 @@ protocol::ProtocolSetup setup_of(const Network& network, const Parts& parts, con
           .stop_when = end_of(config, options),
           .tree = parts.tree.get(),
           .allocation_speed = config.allocation_or_default().speed,
-          .tcp = parts.tcp->connections()};
+          .tcp = parts.tcp->connections(),
+          .merger = parts.workload->merger()};
 }
 
 // Some errors can only be found with the data. They name the field, and this function adds the file.
@@ -212,10 +221,7 @@ void evaluate_last_round(const protocol::Workload& workload, protocol::MetricRow
 // Says why an unfinished run has no further rounds. A run without a single round has no result.
 void check_end(NetworkRun& run, Round rounds) {
   if (run.report.interrupted() || run.totals.rounds() == rounds) return run.failure.clear();
-  if (run.report.ending == engine::Ending::quiescent)
-    run.failure =
-        "a message or a computation would end after 292 years, the limit of simulated time; check latencies, "
-        "bandwidths, speeds and deadlines";
+  if (run.report.ending == engine::Ending::quiescent) run.failure = explain_standstill(run.report, run.clock);
   if (run.totals.rounds() == 0) throw RunError(fmt::format("no round could be finished: {}", run.failure));
 }
 
@@ -246,7 +252,7 @@ std::unique_ptr<protocol::Workload> build_workload(const Network& network, const
        .population = &population,
        .runner = engine::block_runner(network.config.runtime.threads),
        .loaded = options.data,
-       .compressor = network.config.exchange.compressor(),
+       .compressor = compressor_of_task(network.config),
        .sharing = network.config.exchange.sharing(),
        .protection = update_protection(network.config),
        .measures_leakage = options.measures_leakage || network.config.privacy,
@@ -257,7 +263,8 @@ std::unique_ptr<protocol::Workload> build_workload(const Network& network, const
        .needs_auc = config::figure_of_condition(network.config.stop_when.value_or("")) == "test_auc",
        .gossip = gossip != nullptr ? std::optional{*gossip} : std::nullopt,
        .is_audited = verification && verification.make()->recomputes(),
-       .download_compressor = network.config.exchange.download_compressor()});
+       .download_compressor = network.config.exchange.download_compressor(),
+       .runs_in_real_time = network.config.runtime.clock == Clock::wall});
 }
 
 void check_run(const Network& network) {
@@ -280,7 +287,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   const Parts parts = build_parts(network, options);
   FaultyNetwork faulty{config.faults, *network.model, population};
   protocol::RunInfo info = faulty.run_info();
-  info.is_synchronous = !config.protocol.is_asynchronous();
+  info.is_synchronous = !config.protocol.is_asynchronous() && !config.protocol.dispatch;
   for (protocol::WorkObserver* observer : options.work_observers) observer->run_begins(info);
   RunKeeper keeper{checkpoints, name, stop, *options.ranks};
 
@@ -288,32 +295,34 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   setup.availability = faulty.of_miners();
   setup.known_availability = faulty.known();
   setup.message_faults = &faulty.faults_by_request();
+  setup.ring_faults = &faulty.faults_by_request();
   setup.messages = faulty.of_messages();
   setup.history = options.history;
+  const auto real_time = real_time_of(config, options, faulty.faults_by_request(), stop.token());
+  setup.real_time = real_time ? &*real_time : nullptr;
+  setup.recording = options.recording;
+  CoordinatorMachine machine{config, faulty, setup};
   // The spool is first, so that it has the round when a checkpoint is saved.
   if (options.spool != nullptr) setup.observers.insert(setup.observers.begin(), options.spool);
   if (keeper.saves()) setup.checkpoints = &keeper;
   protocol::ProtocolRun protocol = build_protocol(config, setup, *parts.workload);
-  engine::Program program;
-  protocol.add_actors(program);
 
   engine::RuntimeOptions runtime = runtime_options(config, options);
   runtime.stop = stop.token();
-  const protocol::LinkDelay delay{population, setup.tcp};
   NetworkRun run;
   run.clock = config.runtime.clock;
   run.weighting = setup.aggregation_weight_source;
   if (config.runtime.clock == Clock::wall) {
-    if (config.runtime.delay_scale > 0) runtime.delay = &delay;
-    const auto wall =
-        options.chaos ? engine::make_chaotic_wall_runtime(runtime, *options.chaos) : engine::make_wall_runtime(runtime);
-    run.report = wall->run(program);
+    run.report = run_under_wall_clock(protocol, setup, runtime, options);
   } else {
+    engine::Program program;
+    protocol.add_actors(program);
     const auto links = links_of(network, parts);
     protocol::NetworkTransport transport{*links};
     check_deadlines(config, parts.consensus.get(), *links);
     engine::Transport& faulty_transport =
         parts.tree != nullptr ? faulty.within(*parts.tree, transport) : faulty.around(transport);
+    engine::Transport& whole_transport = machine.connect(*links, faulty_transport);
     runtime.begin = keeper.begin({.workload = parts.workload.get(),
                                   .protocol = &protocol,
                                   .faulty = &faulty,
@@ -321,15 +330,17 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
                                   .transport = &transport,
                                   .observers = options.work_observers,
                                   .spool = options.spool,
-                                  .history = options.history});
-    run.report = engine::make_virtual_runtime(runtime, faulty_transport)->run(program);
-    if (run.report.interrupted()) keeper.restore_latest(run.report);
+                                  .history = options.history,
+                                  .machine = &machine});
+    run.report = engine::make_virtual_runtime(runtime, whole_transport)->run(program);
+    if (run.report.interrupted() && fault_of_work(*parts.workload).empty()) keeper.restore_latest(run.report);
     run.hub = links->traffic();
     keep_bytes_of_nodes(*links, run);
   }
   const Interruptible to_the_end{nullptr};
   compare_ranks(*options.ranks, run.report);
   static_cast<protocol::RunOutcome&>(run) = protocol.outcome();
+  note_fault_of_work(*parts.workload, run);
   check_end(run, config.rounds);
   if (parts.tree != nullptr) {
     run.tree = report_tree(*parts.tree, run.rounds.empty() ? 0 : run.rounds.back()["virtual_time_s"].value_or(0));
@@ -352,6 +363,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   run.leakage = parts.workload->leakage();
   run.has_work = run.work_flops > 0 || parts.workload->flops(0, {.first = 0, .count = parts.workload->shards()}) > 0;
   run.warnings = find_warnings(network, run, *parts.workload);
+  finish_own_work(*parts.workload, run);
   return run;
 }
 

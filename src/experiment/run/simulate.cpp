@@ -12,6 +12,7 @@
 #include "experiment/run/carried_privacy.hpp"
 #include "experiment/run/joining_run.hpp"
 #include "experiment/run/network_run.hpp"
+#include "experiment/run/own_work_run.hpp"
 #include "experiment/run/region_tally.hpp"
 #include "experiment/run/round_times.hpp"
 #include "experiment/run/tested_model.hpp"
@@ -118,6 +119,7 @@ RunResult run_once(const Network& network, const SimulateOptions& options, const
   result.phases = phases_of(run, seconds_since(began));
   result.privacy_account = account_after(network, run);
   summarise(network, run, result);
+  report_own_work(network.config, run, result);
   result.summary.regions = regions.report(result.miners.shards);
   report_places(network, run, result);
   if (options.target_accuracy) {
@@ -175,7 +177,7 @@ std::optional<Round> last_compared_round(const ExperimentConfig& config, const S
 void run_and_compare(const ExperimentConfig& config, const SimulateOptions& options, RunResult& result) {
   const auto began = SteadyClock::now();
   std::shared_ptr<tasks::Task> task = config.task.make();
-  refuse_if_too_large(config, *task, options.ranks->count());
+  refuse_if_too_large_for(*options.ranks, config, *task);
   const Network network = build_network(config, std::move(task));
   const double build_s = seconds_since(began);
 

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "experiment/run/network_run.hpp"
+
 namespace stakemine::experiment {
 namespace {
 
@@ -36,6 +38,9 @@ bool all_are_honest(const ExperimentConfig& config) {
 }  // namespace
 
 protocol::UpdateStorage update_storage(const ExperimentConfig& config) {
+  // The range of the masked integers then follows from all updates.
+  if (config.privacy && config.privacy->secure_aggregation && privacy_setup(config)->has_private_steps)
+    return protocol::UpdateStorage::stored;
   const protocol::ProtocolConfig& protocol = config.protocol;
   const bool is_computed_once =
       !protocol.is_asynchronous() && protocol.replication.copies == 1 && protocol.reassign == 0;

@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/run/tcp_pauses.hpp"
 
+#include "stakemine/protocol/link_delay.hpp"
+
+#include "experiment/summary/cost.hpp"
+
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 
 namespace stakemine::experiment {
 
@@ -12,20 +17,35 @@ std::uint64_t usual_assignment_bytes(const protocol::Workload& workload, protoco
   return change_bytes ? bytes - workload.assignment_bytes({}) + *change_bytes : bytes;
 }
 
+std::uint64_t usual_clients(const Network& network, const protocol::Workload& workload) {
+  const std::uint64_t miners = std::max<std::uint64_t>(1, network.population.size());
+  const auto clients = workload.clients();
+  return clients ? std::clamp<std::uint64_t>(clients->among(miners), 1, miners) : miners;
+}
+
+double usual_rest_s(const Network& network, const protocol::Workload& workload, double turn_s) {
+  constexpr double kLongestTurn_s = 1e6;  // It keeps the rest finite.
+  const double turns = network.population.size() / static_cast<double>(usual_clients(network, workload));
+  return (turns - 1) * std::min(kLongestTurn_s, turn_s);
+}
+
 network::UsualBytes usual_bytes_of(const Network& network, const protocol::Workload& workload) {
   const protocol::ExchangeConfig& exchange = network.config.exchange;
-  const std::uint64_t miners = std::max<std::uint64_t>(1, network.population.size());
+  const std::uint64_t miners = usual_clients(network, workload);
   const auto update_bytes = static_cast<double>(workload.update_message_bytes());
   // Without a coordinator, a miner fetches the updates of all others.
   if (!exchange.is_hub() && !exchange.is_tree()) return {static_cast<double>(miners - 1) * update_bytes, update_bytes};
   if (exchange.fragments > 1) return {static_cast<double>(workload.uncompressed_update_bytes()), update_bytes};
+  if (const auto& dispatch = network.config.protocol.dispatch)
+    return {static_cast<double>(usual_assignment_bytes(workload, {0, std::min(workload.shards(), dispatch->chunk)})),
+            update_bytes};
   const protocol::ShardRange shards{.first = 0, .count = std::max<std::uint64_t>(1, workload.shards() / miners)};
   return {static_cast<double>(usual_assignment_bytes(workload, shards)), update_bytes};
 }
 
 TcpPauses::TcpPauses(const Network& network, const protocol::Workload& workload)
     : config_(network.model->tcp()),
-      miners_(network.population.size()),
+      clients_(usual_clients(network, workload)),
       servers_(network.config.exchange.is_tree() ? 1 : network.model->servers()) {
   if (config_ == nullptr || !config_->slow_start) return;
   bytes_ = usual_bytes_of(network, workload);
@@ -39,9 +59,15 @@ TcpPauses::TcpPauses(const Network& network, const protocol::Workload& workload)
   const std::span<const protocol::ShardRange> held = workload.shards_of_miners();
   double total_weight = 0;
   for (MinerIndex miner = 0; miner < population.size(); ++miner) total_weight += weight_of(miner);
+  total_weight *= static_cast<double>(clients_) / population.size();
   const double shards_per_weight = total_weight > 0 ? static_cast<double>(workload.shards()) / total_weight : 0;
   const auto usual_shards = [&](MinerIndex miner) -> protocol::ShardRange {
     if (!held.empty()) return held[miner];
+    if (const auto& dispatch = network.config.protocol.dispatch)
+      return {.first = 0,
+              .count = std::min(
+                  workload.shards(),
+                  dispatch->chunk * static_cast<std::uint64_t>(population.groups[population.group[miner]].host.cores))};
     const auto rounded = static_cast<std::uint64_t>(std::llround(shards_per_weight * weight_of(miner)));
     return {.first = 0, .count = std::clamp<std::uint64_t>(rounded, 1, workload.shards())};
   };
@@ -54,6 +80,44 @@ TcpPauses::TcpPauses(const Network& network, const protocol::Workload& workload)
     longest_s = std::max(longest_s, pause_s_.back());
   }
   pause_s_.resize(population.latency_s.size(), longest_s);
+  if (clients_ < population.size()) add_rests(network, workload);
+}
+
+double TcpPauses::usual_turn_s(const Network& network) const {
+  constexpr double kBitsPerByte = 8;
+  const protocol::Population& population = network.population;
+  const protocol::ProtocolConfig& rules = network.config.protocol;
+  std::vector<double> response_s(population.size());
+  for (MinerIndex miner = 0; miner < population.size(); ++miner)
+    response_s[miner] =
+        pause_s_[miner] - rest_s_ + 2 * population.latency_s[miner] +
+        protocol::own_link_s(population, connections(), miner, {.to_node = bytes_.to_node, .from_node = bytes_.to_hub});
+  double turn_s = 0;
+  if (rules.is_asynchronous()) {
+    turn_s = std::accumulate(response_s.begin(), response_s.end(), 0.0) / population.size();
+  } else {  // The r-th fastest of k drawn miners is expected at the quantile r / (k + 1) of all.
+    const std::uint64_t rank = std::min(clients_, rules.required_responses(clients_));
+    const auto last = response_s.begin() + static_cast<std::ptrdiff_t>(rank * response_s.size() / (clients_ + 1));
+    std::ranges::nth_element(response_s, last);
+    turn_s = *last;
+  }
+  if (network.config.exchange.is_hub()) {
+    const network::HubConfig hub = hub_of_config(network.config);
+    turn_s = std::max(turn_s, kBitsPerByte * static_cast<double>(clients_) *
+                                  (bytes_.to_node / hub.from_hub_bps() + bytes_.to_hub / hub.to_hub_bps()));
+  }
+  return std::min(turn_s, rules.deadline_s.value_or(turn_s));
+}
+
+// Rests make transfers start slowly, and that makes the rests longer. The estimate begins with long rests, as
+// a real connection begins with its smallest window.
+void TcpPauses::add_rests(const Network& network, const protocol::Workload& workload) {
+  constexpr double kLongRest_s = 64;
+  for (int pass = 0; pass < 3; ++pass) {
+    const double rest_s = pass == 0 ? kLongRest_s : usual_rest_s(network, workload, usual_turn_s(network));
+    for (double& pause_s : std::span{pause_s_}.first(network.population.size())) pause_s += rest_s - rest_s_;
+    rest_s_ = rest_s;
+  }
 }
 
 }  // namespace stakemine::experiment

@@ -16,23 +16,35 @@ namespace stakemine::experiment {
 /// The sizes of the messages of a miner with an average amount of work.
 [[nodiscard]] network::UsualBytes usual_bytes_of(const Network& network, const protocol::Workload& workload);
 
+/// The number of miners that work at the same time: `clients_per_round`, or all. At least 1.
+[[nodiscard]] std::uint64_t usual_clients(const Network& network, const protocol::Workload& workload);
+/// How long a miner waits on average until it is drawn again, if the clients change after `turn_s`.
+[[nodiscard]] double usual_rest_s(const Network& network, const protocol::Workload& workload, double turn_s);
+
 /// A miner's connection pauses while the miner computes its usual work: the shards that it holds, or that its first
 /// weight gives it, without random slowdowns. If work follows speed, the nominal speed counts. A validator's connection
-/// pauses as long as the slowest miner's.
+/// pauses as long as the slowest miner's. If only some miners are drawn, each also pauses for its usual rest.
 class TcpPauses {
  public:
   /// Does nothing if the network has no TCP. \param network must outlive this.
   TcpPauses(const Network& network, const protocol::Workload& workload);
 
   /// The result refers to this object.
-  [[nodiscard]] network::TcpConnections connections() const { return {config_, pause_s_, miners_, bytes_, servers_}; }
+  [[nodiscard]] network::TcpConnections connections() const {
+    return {config_, pause_s_, clients_, bytes_, servers_, rest_s_};
+  }
 
  private:
+  /// Estimates the time of a round, or in asynchronous mode that of one assignment.
+  [[nodiscard]] double usual_turn_s(const Network& network) const;
+  void add_rests(const Network& network, const protocol::Workload& workload);
+
   const network::TcpConfig* config_;
-  std::uint64_t miners_;
+  std::uint64_t clients_;
   std::uint32_t servers_;
   network::UsualBytes bytes_;
   std::vector<double> pause_s_;
+  double rest_s_ = 0;
 };
 
 }  // namespace stakemine::experiment

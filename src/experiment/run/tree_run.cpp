@@ -15,11 +15,14 @@ std::unique_ptr<network::TreeNetwork> build_tree(const Network& network, const n
   const auto* const options = config.exchange.pattern.options_as<network::TreeOptions>();
   if (options == nullptr) return nullptr;
   const protocol::Population& population = network.population;
+  const auto of_miners = [&](const auto& of_nodes) {
+    return std::span{of_nodes}.first(std::min<std::size_t>(of_nodes.size(), population.size()));
+  };
   network::TreeSetup setup{
       .options = *options,
-      .miners = {.latency_s = population.latency_s,
-                 .bandwidth_bps = population.bandwidth_bps,
-                 .upload_bps = population.upload_bps,
+      .miners = {.latency_s = of_miners(population.latency_s),
+                 .bandwidth_bps = of_miners(population.bandwidth_bps),
+                 .upload_bps = of_miners(population.upload_bps),
                  .seed = config.seed,
                  .tcp = tcp},
       .regions = config.network.options_as<network::Regions::Options>(),
@@ -27,13 +30,15 @@ std::unique_ptr<network::TreeNetwork> build_tree(const Network& network, const n
       .deadline = config.protocol.deadline(),
       .required = [&config](std::uint64_t participants) { return config.protocol.required_responses(participants); },
       .keeps_response_times = config.allocation_or_default().speed == stake::SpeedSource::measured};
+  setup.relays_updates = !reader_of_single_updates(config).empty();
+  setup.message_time = config.protocol.message_time();
   if (config.protocol.quorum > 1) setup.quorum = config.protocol.required_responses(population.size());
   if (const auto* const star = config.network.options_as<network::Star::Options>()) {
     setup.hub = star->hub;
     return std::make_unique<network::TreeNetwork>(setup);
   }
   const std::vector<std::uint32_t> regions = places_of_nodes(network);
-  setup.miners.place = regions;
+  setup.miners.place = of_miners(regions);
   setup.hub = static_cast<const network::HubConfig&>(setup.regions->hub);
   auto tree = std::make_unique<network::TreeNetwork>(setup);
   config::Reader reader{config.file, {}};

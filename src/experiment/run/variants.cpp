@@ -142,7 +142,7 @@ void run_variants(const ExperimentConfig& config, std::shared_ptr<tasks::Task> l
       std::optional<ExperimentConfig>& varied = configs[index];
       if (!varied) {
         varied = vary_config(config, variants[index]);
-        if (!has_data_of(config, *varied)) refuse_if_too_large(*varied, *varied->task.make(), options.ranks->count());
+        if (!has_data_of(config, *varied)) refuse_if_too_large_for(*options.ranks, *varied, *varied->task.make());
       }
       if (options.progress != nullptr)
         options.progress->comparison_begins(variants[index].name, turn * variants.size() + index + 1,

@@ -56,10 +56,11 @@ void report_cost(const ExperimentConfig& config, double absent_s, Summary& summa
   const auto* const tree = config.exchange.pattern.options_as<network::TreeOptions>();
   const double hours = summary.virtual_time_s / kSecondsPerHour;
   const double aggregators = summary.tree ? static_cast<double>(summary.tree->aggregators) : 0;
-  const double links_bps =
-      std::max(hub.from_hub_bps(), hub.to_hub_bps()) + (tree != nullptr ? aggregators * tree->bandwidth_bps : 0);
+  const bool uses_hub = !config.exchange.is_direct() || config.validator_count() > 0;
+  const double links_bps = (uses_hub ? std::max(hub.from_hub_bps(), hub.to_hub_bps()) : 0) +
+                           (tree != nullptr ? aggregators * tree->bandwidth_bps : 0);
   const double hours_present = std::max(0.0, hours - absent_s / kSecondsPerHour / static_cast<double>(summary.miners));
-  CostReport cost{.servers = prices.server_hour * hours * hub.servers.value_or(1),
+  CostReport cost{.servers = uses_hub ? prices.server_hour * hours * hub.servers.value_or(1) : 0,
                   .aggregators = prices.aggregator_hour * hours * aggregators,
                   .miners = prices.miner_hour * hours_present * machines_of_miners(config),
                   .bandwidth = prices.gigabit_hour > 0 ? prices.gigabit_hour * hours * (links_bps / kGiga) : 0,

@@ -7,6 +7,7 @@
 #include "experiment/run/carried_privacy.hpp"
 #include "privacy/total_loss.hpp"
 
+#include <algorithm>
 #include <cmath>
 
 #include <fmt/core.h>
@@ -28,15 +29,49 @@ void warn_of_clipped_weights(const protocol::Workload& workload, std::vector<std
   }
 }
 
+void warn_of_small_quorum(const Network& network, std::vector<std::string>& warnings) {
+  const auto& secure = network.config.privacy->secure_aggregation;
+  if (!secure) return;
+  std::uint64_t asked = network.population.size();
+  if (const auto clients = network.task->clients()) asked = std::min(asked, clients->among(asked));
+  const std::uint64_t wanted = network.config.protocol.required_responses(asked);
+  if (const auto plan = secure->plan(asked); plan && wanted < plan->at_least)
+    warnings.push_back(
+        fmt::format("a round waits for {} of {} updates instead of {}, because secure aggregation needs so many; raise "
+                    "/privacy/secure_aggregation/dropout",
+                    plan->at_least, asked, wanted));
+}
+
+void warn_of_unclipped_attackers(const Network& network, std::vector<std::string>& warnings) {
+  const privacy::PrivacyConfig& wanted = *network.config.privacy;
+  if (wanted.noise_by != privacy::NoiseBy::coordinator || wanted.secure_aggregation ||
+      !network.config.aggregation.pre.empty())
+    return;
+  const auto attacks = [](const protocol::PopulationGroup& group) {
+    return group.count > 0 && !group.behavior->is_honest();
+  };
+  if (std::ranges::any_of(network.population.groups, attacks))
+    warnings.emplace_back(
+        R"(only honest miners clip, so protection gives the others more influence; to clip all updates, add )"
+        R"("norm_clipping" to /aggregation/pre)");
+}
+
 }  // namespace
 
 void add_privacy_warnings(const Network& network, const NetworkRun& run, const protocol::Workload& workload,
                           std::vector<std::string>& warnings) {
+  if (network.config.privacy) warn_of_small_quorum(network, warnings);
   if (!network.config.privacy || !run.privacy) return;
   const privacy::PrivacyConfig& wanted = *network.config.privacy;
   const protocol::PrivacyOutcome& lost = *run.privacy;
   if (!run.report.interrupted()) warn_of_clipped_weights(workload, warnings);
+  warn_of_unclipped_attackers(network, warnings);
   if (!std::isfinite(lost.epsilon)) return;
+  if (run.secure_aggregation && run.secure_aggregation->grid_step_per_noise > 1)
+    warnings.push_back(
+        fmt::format("epsilon may be too low, because it ignores rounding, and a step of the common grid is {:.3g} "
+                    "times a miner's share of the noise; raise /exchange/compression/0/bits",
+                    run.secure_aggregation->grid_step_per_noise));
   if (lost.least_noise_share < 1)
     warnings.push_back(fmt::format(
         "dishonest miners add no noise, so a sum had only {:.0f} % of it, and epsilon is {:.3g} where {:.3g} was "

@@ -62,6 +62,9 @@ HolderTable report_holders(const protocol::Population& population, const protoco
   for (std::uint32_t validator = 0; validator < run.validator_totals.evaluated.size(); ++validator)
     table.profit[miners + validator] -= population.validators.group_of(validator).evaluation_cost *
                                         static_cast<double>(run.validator_totals.evaluated[validator]);
+  for (std::uint32_t validator = 0; run.leaders && validator < population.validators.size(); ++validator)
+    table.profit[miners + validator] -= population.validators.group_of(validator).evaluation_cost *
+                                        static_cast<double>(run.leaders->checked_updates[validator]);
   table.failed_checks = run.failed_checks;
   return table;
 }

@@ -9,6 +9,8 @@
 #include "core/byte_count.hpp"
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/run/network_run.hpp"
+#include "experiment/summary/approximation_warnings.hpp"
+#include "experiment/summary/coordinator_load.hpp"
 #include "experiment/summary/cost.hpp"
 #include "experiment/summary/lost_work.hpp"
 
@@ -198,7 +200,7 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   summary.miners = network.population.size();
   if (config.faults.any() || config.protocol.may_end_early() || config.exchange.may_end_early())
     summary.faults = fault_report(run);
-  summary.lost_messages = run.hub ? run.messages.lost : run.report.dropped;
+  summary.lost_messages = run.messages.lost + (run.hub ? 0 : run.report.dropped);
   summary.messages = run.totals["messages"].count();
   summary.bytes = run.totals["bytes"].count();
   summary.huge_bytes = if_huge(run.totals["bytes"].sum.value());
@@ -230,6 +232,7 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
                          .huge_to_nodes = if_huge(run.hub->sent_bytes),
                          .huge_to_hub = if_huge(run.hub->received_bytes)};
   summary.tree = run.tree;
+  report_coordinator(config, run.dispatch, result);
   summary.last_refusal = run.last_refusal;
   if (!run.late_in_tree.empty())
     (run.totals["results"].count() == 0 ? summary.last_refusal : summary.warnings.emplace_back()) = run.late_in_tree;
@@ -247,9 +250,14 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   if (config.network.make()->tcp() != nullptr)
     summary.not_modelled.front() = "packets, queues and TCP's losses (bandwidth is shared as a fluid)";
   if (!run.commits) summary.not_modelled.emplace_back("votes on aggregates");
+  if (run.leaders) summary.not_modelled.emplace_back("attacks on the way of votes (they pass an honest relay)");
   if (!config.faults.any()) summary.not_modelled.emplace_back("lost messages and miners that leave");
   if (config.runtime.clock == Clock::wall)
-    summary.not_modelled.front() = "the network (the wall clock measures the simulator)";
+    summary.not_modelled.front() =
+        config.runtime.delay_scale > 0
+            ? "shared links (under the wall clock, a message waits only for its own link)"
+            : "the network (the wall clock measures the simulator), and the time that miners' speeds stand for";
+  add_differences_from_chain(config, summary.not_modelled);
   if (config.not_modelled)
     summary.not_modelled.insert(summary.not_modelled.end(), config.not_modelled->begin(), config.not_modelled->end());
   report_cost(config, run.absent_s, summary);

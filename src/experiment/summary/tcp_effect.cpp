@@ -6,6 +6,7 @@
 
 #include "experiment/run/tcp_pauses.hpp"
 #include "experiment/run/tree_run.hpp"
+#include "protocol/ring_pattern.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -69,11 +70,16 @@ class TypicalRound {
   }
 
   /// In the asynchronous mode, this is the time in which the miners send one update each on average.
-  [[nodiscard]] double time_s(const network::TcpConfig* tcp) const {
-    if (network_.config.exchange.is_tree()) return through_tree_s(tcp);
-    const network::TcpConnections connections{.config = tcp, .pause_s = compute_s_, .usual_bytes = usual_bytes_};
-    const std::optional<network::RingRules> ring = network_.config.exchange.pattern.make()->ring_rules();
-    const double whole_s = ring ? ring_s(connections, *ring) : through_hub_s(connections);
+  [[nodiscard]] double time_s(const network::TcpConfig* tcp, double rest_s) const {
+    if (network_.config.exchange.is_tree()) return through_tree_s(tcp, rest_s);
+    std::vector<double> pause_s = compute_s_;
+    for (double& one_s : pause_s) one_s += rest_s;
+    const network::TcpConnections connections{.config = tcp, .pause_s = pause_s, .usual_bytes = usual_bytes_};
+    const ExperimentConfig& config = network_.config;
+    const double whole_s =
+        config.exchange.is_direct()
+            ? ring_s(connections, protocol::ring_pattern(config.exchange, *config.aggregation.make()).rules)
+            : through_hub_s(connections);
     return hidden_s_ > 0 ? std::max(longest_compute_s_, whole_s - hidden_s_) : whole_s;
   }
 
@@ -135,10 +141,11 @@ class TypicalRound {
   }
 
   // Returns 0 if no update arrives.
-  [[nodiscard]] double through_tree_s(const network::TcpConfig* tcp) const {
+  [[nodiscard]] double through_tree_s(const network::TcpConfig* tcp, double rest_s) const {
     std::vector<double> pause_s(network_.population.size());
-    for (std::size_t i = 0; i < miners_.size(); ++i) pause_s[miners_[i]] = compute_s_[i];
-    const auto tree = build_tree(network_, {.config = tcp, .pause_s = pause_s, .usual_bytes = usual_bytes_});
+    for (std::size_t i = 0; i < miners_.size(); ++i) pause_s[miners_[i]] = compute_s_[i] + rest_s;
+    const auto tree =
+        build_tree(network_, {.config = tcp, .pause_s = pause_s, .usual_bytes = usual_bytes_, .rest_s = rest_s});
     tree->begin_round(tree_round_);
     const VirtualTime begin{};
     std::vector<VirtualTime> done(miners_.size()), arrivals(miners_.size());
@@ -196,15 +203,20 @@ std::string missing_tcp_warning(const Network& network, const NetworkRun& run, c
   if (workers.empty() || run.totals.rounds() == 0) return {};
   const bool is_asynchronous = config.protocol.is_asynchronous();
   std::uint64_t participants = workers.size();
+  if (is_asynchronous) participants = std::min(participants, usual_clients(network, workload));
   if (const auto mean = run.totals["participants"].mean(); mean && !is_asynchronous)
     participants = std::clamp<std::uint64_t>(static_cast<std::uint64_t>(std::llround(*mean)), 1, participants);
-  const std::vector<MinerIndex> sample =
+  std::vector<MinerIndex> sample =
       sample_of_workers(network.population, workers, is_tree ? participants : std::min(participants, kLargestSample));
+  if (const auto* const regions = config.network.options_as<network::Regions::Options>();
+      regions != nullptr && config.exchange.is_direct())
+    sample = network::RegionHops{*regions, places_of_nodes(network)}.in_ring_order(sample);
   const TypicalRound round{network, run, workload, sample, participants};
   const network::TcpConfig usual_tcp;
-  const double plain_s = round.time_s(nullptr);
+  const double plain_s = round.time_s(nullptr, 0);
   const double base_s = std::max(plain_s, is_asynchronous ? 0 : run.totals["duration_s"].mean().value_or(0));
-  const double tcp_s = round.time_s(&usual_tcp), change = (tcp_s - plain_s) / base_s;
+  const double tcp_s = round.time_s(&usual_tcp, usual_rest_s(network, workload, base_s));
+  const double change = (tcp_s - plain_s) / base_s;
   if (plain_s == 0 || tcp_s == 0 || !std::isfinite(change) || std::abs(change) <= kNotableChange) return {};
   const std::string amount =
       change >= 1 ? fmt::format("{:.1f} times as long", 1 + change)

@@ -3,6 +3,7 @@
 #include "stakemine/statistics/statistics.hpp"
 
 #include "experiment/run/network_run.hpp"
+#include "incentive/token.hpp"
 
 #include <algorithm>
 
@@ -10,7 +11,7 @@ namespace stakemine::experiment {
 namespace {
 
 bool is_honest(const protocol::ValidatorGroup& group, const protocol::Population& miners) {
-  if (group.rater->voting() != consensus::VotingBehavior::faithful) return false;
+  if (group.as_leader || group.rater->voting() != consensus::VotingBehavior::faithful) return false;
   return group.rater->evaluates() || group.rater->rates_all() ||
          (group.favoured && miners.groups[*group.favoured].behavior->is_honest());
 }
@@ -20,6 +21,26 @@ double stake_as_money(const stake::StakeTable& table, std::uint64_t units) {
   double money = static_cast<double>(units);
   for (int decimals = table.decimals; decimals < stake::StakeTable::kMaximumDecimals; ++decimals) money *= 10;
   return money;
+}
+
+void add_leaders(const protocol::ValidatorPopulation& validators, const protocol::LeaderTotals& totals,
+                 QuorumReport& report) {
+  report.has_leaders = true;
+  report.forgeries_committed = totals.forgeries_committed;
+  report.forgeries_rejected = totals.forgeries_rejected;
+  LeaderReport& leaders = report.leaders;
+  leaders = {.void_rounds = totals.void_rounds,
+             .timeouts = totals.timeouts,
+             .checks = totals.checks,
+             .extra_s = totals.extra_s,
+             .extra_bytes = totals.extra_bytes};
+  for (std::uint32_t v = 0; v < validators.size(); ++v)
+    leaders.check_cost += validators.group_of(v).evaluation_cost * static_cast<double>(totals.checked_updates[v]);
+  leaders.check_cost /= incentive::kUnitsPerToken;
+  for (const protocol::CensoredWork& work : totals.censored) {
+    leaders.censored.push_back({work.leader, work.group, work.shards});
+    leaders.censored_shards += work.shards;
+  }
 }
 
 }  // namespace
@@ -32,6 +53,8 @@ std::optional<ConsensusReport> report_consensus(const Network& network, const Ne
   report.type = network.config.consensus.name();
   report.epochs = run.validator_totals.epochs;
   report.validators = validators.size();
+  if (const auto ratings = network.config.consensus.make()->ratings(); ratings && ratings->yuma.kappa != 0.5)
+    report.kappa = ratings->yuma.kappa;
   double miner_pay = 0, honest_pay = 0, validator_pay = 0, all_stake = 0, honest_validator_pay = 0,
          honest_validator_stake = 0;
   for (MinerIndex miner = 0; miner < miners.size(); ++miner) {
@@ -59,6 +82,7 @@ std::optional<ConsensusReport> report_consensus(const Network& network, const Ne
       arrived += static_cast<double>(run.validator_totals.arrived[v]);
       one.trust += run.validator_totals.trust[v];
       one.evaluated += run.validator_totals.evaluated[v];
+      if (run.leaders) one.evaluated += run.leaders->checked_updates[v];
     }
     const double times = epochs * static_cast<double>(group.count);
     one.trust = times > 0 ? one.trust / times : 0;
@@ -102,11 +126,13 @@ std::optional<QuorumReport> report_quorum(const Network& network, const NetworkR
                       .latency_mean_s = std::nullopt,
                       .latency_median_s = std::nullopt,
                       .latency_largest_s = std::nullopt};
+  if (run.leaders) add_leaders(validators, *run.leaders, report);
   double all = 0, byzantine = 0;
   for (std::uint32_t v = 0; v < validators.size(); ++v) {
     const auto stake = static_cast<double>(validators.stake_units[v]);
     all += stake;
-    if (validators.group_of(v).rater->voting() != consensus::VotingBehavior::faithful) byzantine += stake;
+    const protocol::ValidatorGroup& group = validators.group_of(v);
+    if (group.as_leader || group.rater->voting() != consensus::VotingBehavior::faithful) byzantine += stake;
   }
   if (all > 0) report.byzantine_stake_share = byzantine / all;
   std::vector<double> latencies;

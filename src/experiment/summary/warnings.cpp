@@ -4,6 +4,7 @@
 #include "stakemine/learning/client_sampling.hpp"
 
 #include "experiment/run/network_run.hpp"
+#include "experiment/summary/approximation_warnings.hpp"
 #include "experiment/summary/offence_warnings.hpp"
 #include "experiment/summary/privacy_warnings.hpp"
 #include "experiment/summary/tcp_effect.hpp"
@@ -130,6 +131,7 @@ std::vector<std::string> find_warnings(const Network& network, const NetworkRun&
   warnings.push_back(steering_by_test_rows(network, run, workload));
   add_late_traces(network.config.faults, run, warnings);
   warnings.push_back(retry_after_outage(network.config.protocol, run));
+  add_approximation_warnings(network, run, workload, warnings);
   warnings.push_back(missing_tcp_warning(network, run, workload));
   std::erase(warnings, std::string{});
   return warnings;

@@ -17,17 +17,12 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 namespace stakemine::learning {
 namespace {
 
-// At most `most` rows. Their distances vary, so that they do not fall in step with a pattern of the file.
-std::vector<std::size_t> spaced_rows(std::size_t rows, std::size_t most) {
-  const std::size_t count = std::min(rows, most);
-  std::vector<std::size_t> chosen;
-  for (std::size_t i = 0; i < count; ++i) chosen.push_back(i * rows / count + i * i % 251 % (rows / count));
-  return chosen;
-}
+constexpr std::size_t kRowsForPlaceholders = 4096;
 
 using ValueAndLabel = std::pair<double, std::uint32_t>;
 
@@ -149,7 +144,67 @@ class PlaceholderSearch {
   double least_ = std::numeric_limits<double>::infinity(), second_least_ = least_, greatest_ = -least_;
 };
 
+// The rows in which a column of two values has one of them, if all these have one class and chance cannot explain it.
+std::vector<std::size_t> rows_marked_as_class(const Matrix& fields, std::size_t column,
+                                              const std::vector<std::uint32_t>& labels,
+                                              std::span<const std::size_t> rows) {
+  constexpr double kLeastSurprise = 3;
+  std::map<double, std::vector<std::size_t>> by_value;
+  for (const std::size_t row : rows) {
+    const double value = fields.row(row)[column];
+    by_value[std::isnan(value) ? 0 : value].push_back(row);
+    if (by_value.size() > 2) return {};
+  }
+  for (auto& entry : by_value) {
+    const auto is_alike = [&](std::size_t row) { return labels[row] == labels[entry.second.front()]; };
+    const double share = static_cast<double>(std::ranges::count_if(rows, is_alike)) / static_cast<double>(rows.size());
+    const double surprise = -std::log(share) * static_cast<double>(entry.second.size());
+    if (std::ranges::all_of(entry.second, is_alike) &&
+        surprise > kLeastSurprise + std::log(static_cast<double>(fields.columns)))
+      return std::move(entry.second);
+  }
+  return {};
+}
+
 }  // namespace
+
+std::vector<std::size_t> spaced_rows(std::size_t rows, std::size_t most) {
+  const std::size_t count = std::min(rows, most);
+  std::vector<std::size_t> chosen;
+  for (std::size_t i = 0; i < count; ++i) chosen.push_back(i * rows / count + i * i % 251 % (rows / count));
+  return chosen;
+}
+
+std::optional<double> find_placeholder(ConstMatrix numbers, std::size_t column) {
+  PlaceholderSearch search;
+  for (const std::size_t row : spaced_rows(numbers.rows, kRowsForPlaceholders)) search.add(numbers.row(row)[column]);
+  return search.found();
+}
+
+std::string doubt_of_spread_label(const std::vector<std::string>& header, const CsvColumns& columns,
+                                  const Matrix& fields, const CsvRows& rows) {
+  constexpr std::size_t kMostRows = 1024, kShown = 8;
+  constexpr double kMostErrors = 0.05;
+  const std::vector<std::uint32_t>& labels = rows.classes.labels;
+  if (labels.empty()) return {};
+  const std::vector<std::size_t> sampled = spaced_rows(fields.rows, kMostRows);
+  std::vector<std::size_t> unmarked = sampled;
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < fields.columns; ++i) {
+    const std::vector<std::size_t> marked = rows_marked_as_class(fields, i, labels, sampled);
+    if (!marked.empty() &&
+        std::erase_if(unmarked, [&](std::size_t row) { return std::ranges::binary_search(marked, row); }) > 0)
+      names.push_back(config::shown_text(header[columns.features[i].index]));
+  }
+  if (names.size() < 2 ||
+      shares_of_labels(labels, unmarked).minority > kMostErrors * shares_of_labels(labels, sampled).minority)
+    return {};
+  return fmt::format(
+      R"(the columns "{}"{} together tell "{}" in nearly all rows, so the scores may be too good; if they )"
+      R"(are not known before the label is, add them to "ignore")",
+      fmt::join(std::span{names}.first(std::min(kShown, names.size())), R"(", ")"),
+      names.size() > kShown ? " and others" : "", config::shown_text(header[columns.label]));
+}
 
 std::vector<Leak> find_leaks(const CsvColumns& columns, const Matrix& fields, const CsvRows& rows) {
   constexpr std::size_t kMostValues = std::size_t{1} << 18, kLeastRows = 64, kMostRows = 1024;
@@ -186,7 +241,6 @@ std::string doubt_of_leak(const std::string& column, const std::string& label) {
 
 std::vector<std::string> doubts_of_placeholders(const std::vector<std::string>& header, const CsvColumns& columns,
                                                 const Matrix& fields, const CsvRows& rows) {
-  constexpr std::size_t kMostRows = 4096;
   std::vector<std::string> doubts;
   // "missing_texts" would also take a true 99 out of the other columns.
   const auto doubt = [&](std::size_t column, const PlaceholderSearch& search) {
@@ -202,7 +256,7 @@ std::vector<std::string> doubts_of_placeholders(const std::vector<std::string>& 
     if (double code = 0; config::parse_number(name, code)) of_label.add(code);
   doubt(columns.label, of_label);
   std::vector<PlaceholderSearch> searches(fields.columns);
-  for (const std::size_t row : spaced_rows(fields.rows, kMostRows))
+  for (const std::size_t row : spaced_rows(fields.rows, kRowsForPlaceholders))
     for (std::size_t i = 0; i < fields.columns; ++i) searches[i].add(fields.row(row)[i]);
   for (std::size_t i = 0; i < fields.columns; ++i)
     if (columns.features[i].kind == FieldKind::number) doubt(columns.features[i].index, searches[i]);
@@ -278,8 +332,9 @@ void warn_of_doubts(const std::string& file, const std::vector<std::string>& hea
   std::vector<std::string> doubts{doubt_of_spellings(header[columns.label], rows.classes.index.names()),
                                   doubt_of_single_rows(header[columns.label], rows.classes),
                                   doubt_of_unknown_class(header[columns.label], rows.classes.index.names())};
-  for (const Leak& leak : find_leaks(columns, fields, rows))
-    doubts.push_back(doubt_of_leak(header[leak.column], header[columns.label]));
+  const std::vector<Leak> leaks = find_leaks(columns, fields, rows);
+  if (leaks.empty()) doubts.push_back(doubt_of_spread_label(header, columns, fields, rows));
+  for (const Leak& leak : leaks) doubts.push_back(doubt_of_leak(header[leak.column], header[columns.label]));
   for (std::size_t i = 0; i < columns.features.size(); ++i)
     doubts.push_back(doubt_of_spellings(header[columns.features[i].index], rows.texts[i].names()));
   for (std::string& doubt : doubts_of_placeholders(header, columns, fields, rows)) doubts.push_back(std::move(doubt));

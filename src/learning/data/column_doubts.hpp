@@ -11,6 +11,9 @@
 
 namespace stakemine::learning {
 
+/// At most `most` rows. Their distances vary, so that they do not fall in step with a pattern of the file.
+[[nodiscard]] std::vector<std::size_t> spaced_rows(std::size_t rows, std::size_t most);
+
 /// A column from which the label follows in nearly all rows, which is unlikely to be chance.
 struct Leak {
   enum class Kind {
@@ -25,6 +28,12 @@ struct Leak {
 [[nodiscard]] std::vector<Leak> find_leaks(const CsvColumns& columns, const Matrix& fields, const CsvRows& rows);
 [[nodiscard]] std::string doubt_of_leak(const std::string& column, const std::string& label);
 
+/// Empty unless several columns of two values each mark rows of one class, and together tell the label.
+[[nodiscard]] std::string doubt_of_spread_label(const std::vector<std::string>& header, const CsvColumns& columns,
+                                                const Matrix& fields, const CsvRows& rows);
+
+/// The number of a column that doubts_of_placeholders() names.
+[[nodiscard]] std::optional<double> find_placeholder(ConstMatrix numbers, std::size_t column);
 /// The label and the features with a number such as -9 or 9999, far from their other numbers.
 [[nodiscard]] std::vector<std::string> doubts_of_placeholders(const std::vector<std::string>& header,
                                                               const CsvColumns& columns, const Matrix& fields,

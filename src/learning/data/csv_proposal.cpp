@@ -183,6 +183,7 @@ void try_sample(const ProposalRequest& request, CsvProposal& proposal) {
   for (std::string& doubt : doubts_of_placeholders(sample.header, sample.load.columns, sample.fields, sample.rows))
     proposal.doubts.push_back(std::move(doubt));
   keep_features(proposal, sample);
+  proposal.doubts.push_back(doubt_of_spread_label(sample.header, sample.load.columns, sample.fields, sample.rows));
   const Dataset data =
       CsvSource{options}.prepare(raw_of_table(std::move(sample), request.file, options), {.seed = CsvProposal::kSeed});
   if (!has_holders) proposal.miners = std::min<std::uint64_t>(proposal.miners, data.train_count);

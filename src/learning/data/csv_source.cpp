@@ -7,6 +7,7 @@
 
 #include "learning/data/column_doubts.hpp"
 #include "learning/data/csv_tables.hpp"
+#include "learning/data/far_numbers.hpp"
 #include "learning/data/row_groups.hpp"
 #include "learning/data/text_classes.hpp"
 
@@ -194,6 +195,7 @@ CsvTable read_table(TableReader& reader, CsvColumns columns, const CsvSource::Op
     load.format.date_order = find_date_order(reader, load.columns, DateOrder::year_first, "\"date_order\"");
   if (!options.split_column && !options.group_column) warn_of_repeated_identifiers(reader, options.ignore);
   table.rows = load_rows(reader, load, table.fields);
+  warn_of_far_numbers(table, options);
   return table;
 }
 

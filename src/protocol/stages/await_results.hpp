@@ -6,6 +6,7 @@
 #include "stakemine/protocol/round_stage.hpp"
 #include "stakemine/protocol/round_state.hpp"
 
+#include "protocol/exchange_members.hpp"
 #include "protocol/run_parts.hpp"
 
 namespace stakemine::protocol {
@@ -16,7 +17,7 @@ class AwaitResults final : public RoundStage {
   [[nodiscard]] std::string_view name() const override { return "await_results"; }
 
   std::optional<Request> begin(RoundState& round, engine::Context& context) override {
-    const Duration left = parts_.clocks->finish(round.number, round.plan.miner, context.now()) - context.now();
+    const Duration left = parts_.clocks->finish(round.number, exchange_members(round), context.now()) - context.now();
     if (left.count() == 0) return std::nullopt;
     return Request{.timeout = left};
   }

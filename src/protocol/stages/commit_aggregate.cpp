@@ -43,6 +43,7 @@ std::vector<std::uint8_t> split_into_halves(const ValidatorPopulation& validator
 
 CommitAggregate::CommitAggregate(RunParts& parts)
     : parts_(parts),
+      led_(parts.leadership ? &parts.leadership->round : nullptr),
       validators_(*parts.setup.validators),
       options_(*parts.setup.consensus->vote_options()),
       rotation_(validators_.size()) {
@@ -52,7 +53,7 @@ CommitAggregate::CommitAggregate(RunParts& parts)
 
 std::optional<Request> CommitAggregate::begin(RoundState& round, engine::Context& context) {
   round_vote_ = {};
-  round_vote_.began = context.now();
+  round_vote_.began = led_ != nullptr ? led_->proposed : context.now();
   electorate_.stakes = scale_to_62_bits(parts_.payroll.effective_stakes().subspan(parts_.population.size()));
   STAKEMINE_ASSERT(electorate_.stakes.size() == electorate_.actors.size(), "one stake for each validator");
   round_vote_.digest = hash_numbers(round.aggregate.result) ^ round.number;
@@ -62,19 +63,20 @@ std::optional<Request> CommitAggregate::begin(RoundState& round, engine::Context
   round_vote_.has_voted = round_vote_.has_failed = std::vector<std::uint8_t>(electorate_.actors.size());
   electorate_.half = split_into_halves(validators_, electorate_.stakes);
   electorate_.voters.assign(electorate_.actors.size(), {});
-  if (std::ranges::any_of(electorate_.stakes, [](std::uint64_t stake) { return stake > 0; })) return attempt(round);
+  if (std::ranges::any_of(electorate_.stakes, [](std::uint64_t stake) { return stake > 0; }))
+    return attempt(round, context.now());
   finish(round);
   return std::nullopt;
 }
 
-std::optional<Request> CommitAggregate::attempt(RoundState& round) {
-  if (round_vote_.attempts == options_.attempts) {
+std::optional<Request> CommitAggregate::attempt(RoundState& round, VirtualTime now) {
+  if (round_vote_.attempts == options_.attempts || (led_ != nullptr && !led_->may_vote(round_vote_.attempts, now))) {
     finish(round);
     return std::nullopt;
   }
   ++round_vote_.attempts;
   ++totals_.attempts;
-  votes_.proposer = rotation_.next(electorate_.stakes);
+  votes_.proposer = led_ != nullptr ? *led_->leader : rotation_.next(electorate_.stakes);
   votes_.proof = 0;
   return make_request(Phase::propose);
 }
@@ -131,6 +133,7 @@ consensus::Ballot CommitAggregate::vote(std::uint32_t validator) {
       return proposal.digest;
     }
     case Phase::prevote:
+      if (led_ != nullptr && led_->opinions[validator] != Opinion::approves) return std::nullopt;
       return voter.prevote_proven({*votes_.proposal[half], votes_.proof});
     case Phase::precommit:
       return voter.precommit_in(round_vote_.attempts, quorum_seen(validator));
@@ -192,7 +195,7 @@ std::optional<Request> CommitAggregate::on_responses(RoundState& round, const en
   if (!round_vote_.committed) round_vote_.latency_s = seconds(context.now() - round_vote_.began);
   if (votes_.phase == Phase::commit) {
     observe_safety(round.number);
-    if (!round_vote_.committed) return attempt(round);
+    if (!round_vote_.committed) return attempt(round, context.now());
     finish(round);
     return std::nullopt;
   }
@@ -200,7 +203,7 @@ std::optional<Request> CommitAggregate::on_responses(RoundState& round, const en
   count_votes(responses);
   switch (votes_.phase) {
     case Phase::propose:
-      if (responses.count == 0) return attempt(round);
+      if (responses.count == 0) return attempt(round, context.now());
       votes_.proposal = votes_.ballots[votes_.proposer];
       return make_request(Phase::prevote);
     case Phase::prevote:
@@ -209,7 +212,7 @@ std::optional<Request> CommitAggregate::on_responses(RoundState& round, const en
     case Phase::commit:
       break;
   }
-  if (!has_quorum()) return attempt(round);
+  if (!has_quorum()) return attempt(round, context.now());
   // The coordinator sees the same votes as half 0.
   if (votes_.tallies[0]->quorum()) round_vote_.committed = *votes_.tallies[0]->quorum();
   return make_request(Phase::commit);
@@ -229,6 +232,7 @@ void CommitAggregate::observe_safety(Round round) {
 void CommitAggregate::finish(RoundState& round) {
   MetricRow& metrics = round.record.metrics;
   metrics.set(kCommitAttempts, round_vote_.attempts);
+  if (led_ != nullptr) led_->is_committed = round_vote_.committed == round_vote_.digest;
   if (round_vote_.committed) metrics.set(kCommitLatencyS, round_vote_.latency_s);
   if (!round_vote_.committed) {
     ++totals_.uncommitted;

@@ -50,7 +50,7 @@ class CommitAggregate final : public RoundStage, private engine::WaitCondition {
   /// another towards the other half. So each vote has two values, one for each half; honest votes have equal values.
   using BallotPair = std::array<consensus::Ballot, 2>;
 
-  [[nodiscard]] std::optional<Request> attempt(RoundState& round);
+  [[nodiscard]] std::optional<Request> attempt(RoundState& round, VirtualTime now);
   [[nodiscard]] Request make_request(Phase phase);
   [[nodiscard]] bool is_met_by(std::uint64_t index) override;
   [[nodiscard]] std::uint32_t validator_of(std::size_t target) const {
@@ -102,6 +102,7 @@ class CommitAggregate final : public RoundStage, private engine::WaitCondition {
   };
 
   RunParts& parts_;
+  LedRound* led_;  // null without leaders; a leader makes all proposals of its round
   const ValidatorPopulation& validators_;
   consensus::QuorumOptions options_;
   consensus::ProposerRotation rotation_;

@@ -6,6 +6,7 @@
 #include "stakemine/protocol/round_stage.hpp"
 #include "stakemine/protocol/round_state.hpp"
 
+#include "protocol/exchange_members.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <algorithm>
@@ -22,9 +23,14 @@ class FetchUpdates final : public RoundStage {
   std::optional<Request> begin(RoundState& round, engine::Context&) override {
     const std::size_t updates = round.plan.size();
     if (updates == 0) return std::nullopt;
-    actors_.resize(updates);
-    std::ranges::transform(round.plan.miner, actors_.begin(), actor_of);
-    bytes_.assign(updates, (updates - 1) * parts_.workload.update_message_bytes());
+    std::vector<std::uint32_t> own(parts_.population.size());
+    for (const MinerIndex miner : round.plan.miner) ++own[miner];
+    actors_.clear();
+    bytes_.clear();
+    for (const MinerIndex miner : exchange_members(round)) {
+      actors_.push_back(actor_of(miner));
+      bytes_.push_back((updates - own[miner]) * parts_.workload.update_message_bytes());
+    }
     return Request{.targets = actors_,
                    .bytes = bytes_,
                    .response_bytes = kNoBytes,

@@ -318,7 +318,8 @@ void RateMiners::compute_consensus_rewards(RoundState& round, VirtualTime now) {
                              .active = is_active,
                              .permits = has_permit,
                              .reset_bonds = new_identities_,
-                             .emission = parts_.payroll.setup().emission_per_epoch};
+                             .emission = parts_.payroll.setup().emission_per_epoch,
+                             .clears_bonds_without_permit = true};
   if (!mask.empty())
     epoch.registered_after = {mask.data(), ratings_.size(), parts_.population.size() + ratings_.size()};
   consensus::YumaOutcome outcome = yuma_.step(epoch);

@@ -6,6 +6,9 @@
 #include "stakemine/protocol/round_state.hpp"
 #include "stakemine/protocol/run_outcome.hpp"
 
+#include "protocol/live/real_time.hpp"
+#include "protocol/recording.hpp"
+
 namespace stakemine::protocol {
 namespace {
 
@@ -17,17 +20,31 @@ std::uint64_t money_hash(const incentive::Payroll& payroll) {
   return payroll.stake_version() == 0 ? balances : hash_bytes(std::as_bytes(payroll.ledger().stakes()), balances);
 }
 
+// The wall clock reports real seconds.
+void scale_times(double factor, MetricRow& metrics) {
+  static const std::vector<MetricId> kTimes = [] {
+    std::vector<MetricId> times;
+    for (const Metric& metric : round_metrics())
+      if (metric.unit == "s") times.emplace_back(metric.name);
+    return times;
+  }();
+  for (const MetricId time : kTimes)
+    if (const std::optional<double> value = metrics[time]) metrics.set(time, *value * factor);
+}
+
 }  // namespace
 
 void RecordRound::complete_metrics(const ProtocolSetup& setup, RoundState& round, VirtualTime now) {
   RoundRecord& record = round.record;
-  record.metrics.set(kVirtualTime, seconds(now));
-  record.metrics.set(kDuration, seconds(now - round.began));
+  const double factor = setup.real_time != nullptr ? setup.real_time->factor() : 1;
+  record.metrics.set(kVirtualTime, factor * seconds(now));
+  record.metrics.set(kDuration, factor * seconds(now - round.began));
   // In asynchronous runs, messages of this round's requests may still have faults later. run_network() adds them.
   if (setup.message_faults != nullptr) note(*setup.message_faults, record);
 }
 
 std::optional<Request> RecordRound::begin(RoundState& round, engine::Context& context) {
+  if (parts_.setup.real_time != nullptr) scale_times(parts_.setup.real_time->factor(), round.record.metrics);
   complete_metrics(parts_.setup, round, context.now());
   RoundRecord& record = round.record;
   // The digest covers all events up to the beginning of the engine's current time window, the model and the balances.
@@ -36,7 +53,12 @@ std::optional<Request> RecordRound::begin(RoundState& round, engine::Context& co
   // engine has begun a new window, which must make no difference.
   if (context.now() != round.began) events_ = context.totals().digest;
   EventDigest digest = events_;
-  for (const std::uint64_t hash : {hash_numbers(parts_.workload.parameters()), money_hash(parts_.payroll)}) {
+  const std::uint64_t model = hash_numbers(parts_.workload.parameters()), money = money_hash(parts_.payroll);
+  if (Recording* const recording = parts_.setup.recording) {
+    recording->witness({Recording::Kind::model, round.number, model});
+    recording->witness({Recording::Kind::money, round.number, money});
+  }
+  for (const std::uint64_t hash : {model, money}) {
     context.note(hash);
     digest.add(hash);
   }

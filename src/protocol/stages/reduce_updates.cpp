@@ -3,6 +3,7 @@
 
 #include "stakemine/network/region_hops.hpp"
 #include "stakemine/network/ring.hpp"
+#include "stakemine/protocol/faulty_transport.hpp"
 
 #include "network/carried_bytes.hpp"
 #include "protocol/shared_metrics.hpp"
@@ -14,18 +15,21 @@
 namespace stakemine::protocol {
 namespace {
 
-network::PeerLink link_of(const Population& population, MinerIndex miner) {
-  constexpr double kBitsPerByte = 8;
-  const double down_bps = population.bandwidth_bps[miner];
-  return {.upload_Bps = (population.upload_bps.empty() ? down_bps : population.upload_bps[miner]) / kBitsPerByte,
-          .download_Bps = down_bps / kBitsPerByte,
-          .latency_s = population.latency_s[miner]};
+// [rings, regions] how many hops of the other rings cross each border.
+Matrix crossings_of_others(const network::RegionHops* regions, const network::GossipGroups& rings) {
+  if (regions == nullptr) return {rings.size(), 0};
+  std::vector<double> all = regions->crossings({}, 1);
+  Matrix others{rings.size(), all.size()};
+  for (const auto& ring : rings) std::ranges::transform(all, regions->crossings(ring, 1), all.begin(), std::plus{});
+  for (std::size_t ring = 0; ring < rings.size(); ++ring)
+    std::ranges::transform(all, regions->crossings(rings[ring], 1), others.row(ring).begin(), std::minus{});
+  return others;
 }
 
 }  // namespace
 
 ReduceUpdates::ReduceUpdates(RunParts& parts)
-    : parts_(parts), rules_(parts.setup.exchange.pattern.make()->ring_rules().value()) {
+    : parts_(parts), pattern_(ring_pattern(parts.setup.exchange, *parts.setup.aggregator)) {
   if (const auto* const options = parts.setup.exchange.pattern.options_as<network::GossipOptions>())
     gossip_.emplace(*options, parts.setup.seed, parts.population.size());
 }
@@ -38,8 +42,17 @@ std::optional<Request> ReduceUpdates::begin(RoundState& round, engine::Context& 
   // If a miner is missing, the others have not known until now who the members are.
   const VirtualTime earliest = miners.size() < round.assignments.size() ? context.now() : first_;
   std::vector<std::size_t> kept;
-  for (const auto& group : gossip_ ? gossip_->groups(round.number, miners) : network::GossipGroups{miners})
-    exchange_in_ring(round, members_of(round, group, earliest), kept);
+  network::GossipGroups rings = gossip_ ? gossip_->groups(round.number, miners) : network::GossipGroups{miners};
+  const Matrix crossings = crossings_of_others(parts_.setup.region_hops, rings);
+  for (std::size_t ring = 0; ring < rings.size(); ++ring) {
+    std::vector<Member> members = members_of(round, std::exchange(rings[ring], {}), earliest);
+    for (const Member& member : exchange_in_ring(round, std::move(members), crossings.row(ring))) {
+      rings[ring].push_back(member.miner);
+      kept.push_back(member.update);
+    }
+  }
+  std::erase(rings, std::vector<MinerIndex>{});
+  if (GossipModels* const models = gossip_models_of(parts_.workload)) models->meet_in(std::move(rings));
   if (kept.size() == miners.size()) return std::nullopt;
   std::ranges::sort(kept);
   keep_updates(round.plan, round.updates, kept);
@@ -49,8 +62,10 @@ std::optional<Request> ReduceUpdates::begin(RoundState& round, engine::Context& 
 std::vector<ReduceUpdates::Member> ReduceUpdates::members_of(const RoundState& round,
                                                              std::span<const MinerIndex> miners,
                                                              VirtualTime earliest) const {
+  std::vector<MinerIndex> ring(miners.begin(), miners.end());
+  if (parts_.setup.region_hops != nullptr) ring = parts_.setup.region_hops->in_ring_order(miners);
   std::vector<Member> members;
-  for (const MinerIndex miner : miners) {
+  for (const MinerIndex miner : ring) {
     const auto update = std::ranges::lower_bound(round.plan.miner, miner) - round.plan.miner.begin();
     members.push_back({miner, static_cast<std::size_t>(update), std::max(earliest, parts_.clocks->departure(miner))});
   }
@@ -70,73 +85,87 @@ std::vector<ReduceUpdates::Member> ReduceUpdates::members_of(const RoundState& r
   return members;
 }
 
-std::vector<VirtualTime> ReduceUpdates::finish_times(std::span<const Member> members) const {
-  std::vector<MinerIndex> miners;
-  std::vector<network::PeerLink> links;
-  std::vector<double> ready_s, pause_s;
-  const network::TcpConnections& tcp = parts_.setup.tcp;
+RingAttempt ReduceUpdates::attempt(std::span<const Member> members, RingStart start) const {
   for (const Member& member : members) {
-    miners.push_back(member.miner);
-    links.push_back(link_of(parts_.population, member.miner));
-    ready_s.push_back(seconds(member.ready - first_));
-    if (!tcp.pause_s.empty()) pause_s.push_back(tcp.pause_s[member.miner]);
+    start.miners.push_back(member.miner);
+    start.ready_s.push_back(seconds(member.ready - first_));
   }
-  const std::vector<double> bytes(miners.size(), static_cast<double>(parts_.workload.update_message_bytes()));
-  const network::RegionHops* const regions = parts_.setup.region_hops;
-  const std::vector<network::RingHop> hops =
-      regions != nullptr ? regions->of_ring(miners) : std::vector<network::RingHop>{};
-  const network::ExchangeCost cost = network::cost_of_ring(
-      {.links = links, .bytes = bytes, .ready_s = ready_s, .hops = hops, .tcp = {tcp.config, pause_s}}, rules_);
-  std::vector<VirtualTime> finish;
-  for (const double finish_s : cost.finish_s) finish.push_back(later(first_, duration_from_seconds(finish_s)));
-  if (parts_.setup.availability == nullptr) return finish;
+  RingAttempt tried = attempt_ring(parts_, pattern_, start);
+  if (parts_.setup.availability == nullptr || tried.loss.departure != kNever) return tried;
+  std::vector<VirtualTime>& finish = tried.finish;
   const VirtualTime all_ready = std::ranges::max(members, {}, &Member::ready).ready;
   Duration delay{};  // The member that pauses longest decides.
   for (std::size_t i = 0; i < members.size(); ++i) {
     if (finish[i] <= all_ready) continue;
-    const VirtualTime end = parts_.setup.availability->after_pauses(miners[i], all_ready, finish[i] - all_ready);
+    const VirtualTime end = parts_.setup.availability->after_pauses(start.miners[i], all_ready, finish[i] - all_ready);
     if (end != kNever) delay = std::max(delay, end - finish[i]);
   }
   for (VirtualTime& time : finish) time = later(time, delay);
-  return finish;
+  return tried;
 }
 
-void ReduceUpdates::exchange_in_ring(RoundState& round, std::vector<Member> members, std::vector<std::size_t>& kept) {
-  while (!members.empty()) {
-    const std::vector<VirtualTime> finish = finish_times(members);
-    VirtualTime breaks = kNever;
+std::vector<ReduceUpdates::Member> ReduceUpdates::exchange_in_ring(RoundState& round, std::vector<Member> members,
+                                                                   std::span<const double> other_crossings) {
+  RingStart start{.origin = first_, .other_crossings = other_crossings, .round = round.number};
+  for (; !members.empty(); ++start.attempt) {
+    const RingAttempt tried = attempt(members, start);
+    const std::vector<VirtualTime>& finish = tried.finish;
+    VirtualTime breaks = tried.loss.departure;
     // A member is needed until the next one has its last piece.
     for (std::size_t i = 0; i < members.size(); ++i)
       if (members[i].fails < std::max(finish[i], finish[(i + 1) % members.size()]))
         breaks = std::min(breaks, members[i].fails);
-    const VirtualTime all_ready = std::ranges::max(members, {}, &Member::ready).ready;
-    count_traffic(round, members.size(), network::carried_share(all_ready, std::ranges::max(finish), breaks));
+    count_traffic(round, members, tried, breaks);
     if (breaks == kNever) {
       for (std::size_t i = 0; i < members.size(); ++i) {
         parts_.clocks->receive(round.number, members[i].miner, finish[i]);
         parts_.book.revise(round, members[i].update, {WorkOutcome::counted, finish[i], finish[i]});
-        kept.push_back(members[i].update);
       }
-      return;
+      break;
     }
-    const VirtualTime again = std::ranges::min(members, {}, &Member::noticed).noticed;
-    for (Member& member : members) {
-      if (member.noticed == again) {
-        const bool is_down = parts_.faults.fails_at(member.miner, member.fails) <= again;
-        parts_.book.revise(round, member.update, {is_down ? WorkOutcome::down : WorkOutcome::late, kNever, again});
-      }
-      member.ready = std::max(member.ready, again);
-    }
-    std::erase_if(members, [&](const Member& member) { return member.noticed == again; });
-    parts_.clocks->last_until(again);
+    start_again(round, members, breaks < tried.loss.departure ? RingAttempt::Loss{} : tried.loss);
   }
+  return members;
 }
 
-void ReduceUpdates::count_traffic(RoundState& round, std::size_t members, double share) const {
-  const double steps = share * static_cast<double>(network::ring_steps(members, rules_));
-  const auto count = static_cast<double>(members), bytes = static_cast<double>(parts_.workload.update_message_bytes());
+void ReduceUpdates::start_again(RoundState& round, std::vector<Member>& members, const RingAttempt::Loss& loss) {
+  const VirtualTime all_ready = std::ranges::max(members, {}, &Member::ready).ready;
+  const VirtualTime loss_noticed =
+      later(std::max(loss.last_try, all_ready), parts_.setup.protocol.deadline().value_or(Duration{0}));
+  const VirtualTime again = std::min(loss_noticed, std::ranges::min(members, {}, &Member::noticed).noticed);
+  const auto is_cut_off = [&](MinerIndex miner) { return parts_.setup.messages->is_cut_off(miner, loss.last_try); };
+  const auto is_unreachable = [&](MinerIndex miner) {
+    return is_cut_off(loss.from) || is_cut_off(loss.to) ? is_cut_off(miner) : miner == loss.from;
+  };
+  std::vector<Member> remaining;
+  for (Member& member : members) {
+    member.ready = std::max(member.ready, again);
+    if (member.noticed == again) {
+      const bool is_down = parts_.faults.fails_at(member.miner, member.fails) <= again;
+      parts_.book.revise(round, member.update, {is_down ? WorkOutcome::down : WorkOutcome::late, kNever, again});
+    } else if (loss_noticed == again && is_unreachable(member.miner)) {
+      parts_.book.revise(round, member.update, {WorkOutcome::lost, kNever, again});
+    } else {
+      remaining.push_back(member);
+    }
+  }
+  members = std::move(remaining);
+  parts_.clocks->last_until(again);
+}
+
+void ReduceUpdates::count_traffic(RoundState& round, std::span<const Member> members, const RingAttempt& tried,
+                                  VirtualTime breaks) const {
+  const VirtualTime all_ready = std::ranges::max(members, {}, &Member::ready).ready;
+  const VirtualTime ends = std::min(tried.loss.departure, std::ranges::max(tried.finish));
+  const double steps = tried.loss.share * network::carried_share(all_ready, ends, breaks) *
+                       static_cast<double>(network::ring_steps(members.size(), pattern_.rules));
+  const auto count = static_cast<double>(members.size());
+  const auto bytes = static_cast<double>(parts_.workload.update_message_bytes());
   round.record.metrics.add(kMessages, std::ceil(steps) * count);
-  round.record.metrics.add(kBytes, std::round(steps * (rules_.adds_up ? 1 : count) * bytes));
+  round.record.metrics.add(kBytes, std::round(steps * (pattern_.rules.adds_up ? 1 : count) * bytes));
+  if (parts_.setup.ring_faults == nullptr) return;
+  for (const auto& [departure, fate] : tried.faults)
+    if (departure <= breaks) (*parts_.setup.ring_faults)[round.record.first_request].count(fate);
 }
 
 }  // namespace stakemine::protocol

@@ -5,6 +5,9 @@
 ///
 /// If a member goes down during the exchange, the ring breaks. The others notice at once if it has left, and one
 /// deadline later if it has crashed. They then start again without it. A member that pauses delays the ring.
+///
+/// A piece that is lost for good also breaks the ring. One deadline later, it starts again without the members that
+/// were cut off, or else without the sender.
 #pragma once
 
 #include "stakemine/network/exchange_pattern.hpp"
@@ -12,6 +15,7 @@
 #include "stakemine/protocol/round_stage.hpp"
 #include "stakemine/protocol/round_state.hpp"
 
+#include "protocol/ring_attempts.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <optional>
@@ -36,16 +40,20 @@ class ReduceUpdates final : public RoundStage {
   /// \param earliest no member begins before this time.
   [[nodiscard]] std::vector<Member> members_of(const RoundState& round, std::span<const MinerIndex> miners,
                                                VirtualTime earliest) const;
-  /// [members] when each has the result, if none fails.
-  [[nodiscard]] std::vector<VirtualTime> finish_times(std::span<const Member> members) const;
-  /// Appends the updates of the members that complete the exchange to `kept`.
-  void exchange_in_ring(RoundState& round, std::vector<Member> members, std::vector<std::size_t>& kept);
-  /// \param share of the exchange that took place.
-  void count_traffic(RoundState& round, std::size_t members, double share) const;
+  /// What happens if no member fails. \param start without its members.
+  [[nodiscard]] RingAttempt attempt(std::span<const Member> members, RingStart start) const;
+  /// Returns the members that complete the exchange.
+  [[nodiscard]] std::vector<Member> exchange_in_ring(RoundState& round, std::vector<Member> members,
+                                                     std::span<const double> other_crossings);
+  /// Removes the members that the others give up first. \param loss has no time unless it has broken the ring.
+  void start_again(RoundState& round, std::vector<Member>& members, const RingAttempt::Loss& loss);
+  /// Counts the messages, bytes and faults until the ring breaks.
+  void count_traffic(RoundState& round, std::span<const Member> members, const RingAttempt& tried,
+                     VirtualTime breaks) const;
 
   RunParts& parts_;
   VirtualTime first_{};  // when the first miner of the round is ready
-  network::RingRules rules_;
+  RingPattern pattern_;
   std::optional<network::GossipRounds> gossip_;  // absent: all miners are in one ring
 };
 

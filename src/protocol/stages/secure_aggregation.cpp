@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/stages/secure_aggregation.hpp"
 
-#include "stakemine/core/tree_sum.hpp"
-#include "stakemine/privacy/fixed_point.hpp"
 #include "stakemine/protocol/round_state.hpp"
 #include "stakemine/protocol/run_outcome.hpp"
 
 #include "core/byte_count.hpp"
+#include "protocol/masked_sum.hpp"
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <numeric>
 
 #include <fmt/core.h>
@@ -45,6 +43,16 @@ std::optional<Request> SecureAggregation::begin(RoundState& round, engine::Conte
   return finish(round);
 }
 
+// Miners that a quorum cuts off are drop-outs, so the wait lasts at least until the masks can be removed.
+Request SecureAggregation::wait_for_updates() const {
+  const ProtocolConfig& rules = parts_.setup.protocol;
+  const std::uint64_t required = std::max(plan_.at_least, rules.required_responses(asked_.size()));
+  if (required >= present_.size()) return {.timeout = rules.deadline()};
+  return {.timeout = rules.deadline(),
+          .required = required,
+          .tie_seed = parts_.tie_seed(RunParts::Tie::arrival, parts_.exchange.last_tag())};
+}
+
 Request SecureAggregation::begin_phase(std::uint8_t phase, RoundState& round, VirtualTime now) {
   phase_ = phase;
   phase_began_ = now;
@@ -59,7 +67,7 @@ Request SecureAggregation::begin_phase(std::uint8_t phase, RoundState& round, Vi
   const auto deadline = parts_.setup.protocol.deadline();
   times_.assign(round.plan.size(), {});
   response_bytes_ = bytes.to_coordinator;
-  if (sends_model) return parts_.exchange.request(round, WorkExchange::Reason::round, {.timeout = deadline}, now);
+  if (sends_model) return parts_.exchange.request(round, WorkExchange::Reason::round, wait_for_updates(), now);
   ++round.record.requests;
   return {.targets = round.assignments.actor,
           .bytes = round.assignments.bytes,
@@ -171,6 +179,9 @@ void SecureAggregation::give_up(RoundState& round, std::string reason, VirtualTi
   }
   keep_updates(round.plan, round.updates, {});
   round.refusal = std::move(reason);
+  // Later updates will show parts of these ones, so their records must be drawn anew.
+  if (parts_.differential_privacy && parts_.workload.remembers_releases())
+    parts_.differential_privacy->releases().end_publication();
   round.record.metrics.set(kGivenUp, 1);
   ++totals_.rounds_given_up;
   if (totals_.given_up.size() == SecureAggregationOutcome::kMostRounds) return;
@@ -181,44 +192,16 @@ void SecureAggregation::give_up(RoundState& round, std::string reason, VirtualTi
 
 std::optional<Request> SecureAggregation::finish(RoundState& round) {
   round.combine = [this](RoundState& state, const aggregation::Updates& updates) {
-    return sum_updates(state, updates);
+    MaskedSum sum = add_masked_updates(parts_, state, plan_.noise_shares, updates.runner);
+    totals_.grid_step_per_noise = std::max(totals_.grid_step_per_noise, sum.grid_step_per_noise);
+    return std::move(sum.mean);
   };
   return std::nullopt;
 }
 
-aggregation::Aggregate SecureAggregation::sum_updates(RoundState& round, const aggregation::Updates& updates) const {
-  DifferentialPrivacy& privacy = parts_.differential_privacy.value();
-  privacy.read_weights();
-  std::optional<Releases::SumNoise> shares;  // absent if the coordinator adds the noise later
-  if (privacy.config().noise_by == privacy::NoiseBy::miners) shares = privacy.releases().make_sum(round.plan.miner);
-  const std::size_t count = round.plan.size(), columns = parts_.workload.update_size();
-  aggregation::Aggregate mean;
-  const double weight = tree_sum(round.plan.weight);
-  if (weight == 0) {
-    mean.refusal = "the total weight of the updates is 0";
-    return mean;
-  }
-  const double noise = shares ? privacy.noise() / std::sqrt(static_cast<double>(plan_.noise_shares)) : 0;
-  const auto adds_noise = [&](MinerIndex miner) { return parts_.population.behavior(miner).is_honest(); };
-  const auto added = static_cast<std::uint64_t>(std::ranges::count_if(round.plan.miner, adds_noise));
-  if (noise > 0) privacy.count_noise_shares(round.plan.miner, added, plan_.noise_shares);
-  constexpr double kMostDeviations = 12;
-  double largest = kMostDeviations * noise * std::sqrt(static_cast<double>(count));
-  for (const MinerIndex miner : round.plan.miner) largest += privacy.largest_term(miner);
-  const bool is_wide = parts_.workload.update_message_bytes() / columns >= sizeof(std::uint64_t);
-  const privacy::FixedPoint numbers{largest, count, is_wide ? 64U : 32U};
-
-  const auto add = [&](std::size_t update, std::span<const double> values, std::span<std::uint64_t> sum) {
-    const MinerIndex miner = round.plan.miner[update];
-    std::optional<KeyedRandom> random;
-    if (noise > 0 && adds_noise(miner)) random = shares->of_miner(miner);
-    for (std::size_t i = 0; i < columns; ++i)
-      sum[i] += numbers.encode(round.plan.weight[update] * values[i] + (random ? noise * random->normal() : 0));
-  };
-  for (const std::uint64_t sum : round.updates.sum_integers(round.plan, updates.runner, add))
-    mean.result.push_back(numbers.decode(sum) / weight);
-  parts_.workload.observe(round.plan.shards, mean.result);
-  return mean;
+void SecureAggregation::serialize(Archive& archive) {
+  archive(totals_);
+  if (parts_.setup.privacy->grid_bits > 0) archive(totals_.grid_step_per_noise);
 }
 
 void SecureAggregation::report(const RoundState&, RunOutcome& outcome) const {

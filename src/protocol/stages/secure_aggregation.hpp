@@ -31,7 +31,7 @@ class SecureAggregation final : public RoundStage {
   std::optional<Request> on_responses(RoundState& round, const engine::Responses& responses,
                                       engine::Context& context) override;
   std::optional<Duration> respond(RoundState& round, std::size_t target, VirtualTime now) override;
-  void serialize(Archive& archive) override { archive(totals_); }
+  void serialize(Archive& archive) override;
   void report(const RoundState& round, RunOutcome& outcome) const override;
 
  private:
@@ -48,7 +48,7 @@ class SecureAggregation final : public RoundStage {
   void give_up(RoundState& round, std::string reason, VirtualTime now);
   /// Passes the updates on. \return nothing: the stage is complete.
   std::optional<Request> finish(RoundState& round);
-  [[nodiscard]] aggregation::Aggregate sum_updates(RoundState& round, const aggregation::Updates& updates) const;
+  [[nodiscard]] Request wait_for_updates() const;
 
   RunParts& parts_;
   privacy::SecureAggregationConfig config_;

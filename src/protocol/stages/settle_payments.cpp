@@ -58,6 +58,7 @@ std::optional<Request> SettlePayments::begin(RoundState& round, engine::Context&
   settled.offences = judged.slashed;
   settled.offenders = judged.offenders;
   settled.newcomers = round.new_identities;
+  if (parts_.leadership) settled.void_rounds = parts_.leadership->void_in_epoch;
   parts_.presence.count_quotas(round.number);
   if (!parts_.presence.somebody_is_admitted()) ++rounds_in_jail_;
   payroll.settle(settled);

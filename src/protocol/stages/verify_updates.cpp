@@ -60,7 +60,40 @@ std::optional<Request> VerifyUpdates::begin(RoundState& round, engine::Context& 
        {kCheckedShards, kWrongResults, kWrongCaught, kAcceptedResults, kAcceptedWrong, kRightRejected})
     round.record.metrics.set(metric, 0);
   if (!rule_.recomputes()) compare_updates(round);
+  if (!round.gathered.empty()) take_gathered_copies(round);
+  if (const auto request = fetch_residuals(round)) return request;
   return next_request(round, context);
+}
+
+std::optional<Request> VerifyUpdates::fetch_residuals(RoundState& round) {
+  if (!rule_.recomputes() || !parts_.setup.exchange.compressor().has_residual()) return std::nullopt;
+  std::vector<MinerIndex> audited;
+  for (const RangeToVerify& range : ranges_)
+    if (range.draw < rule_.audit_rate()) audited.push_back(round.plan.miner[range.updates.front()]);
+  if (audited.empty()) return std::nullopt;
+  return residuals_.emplace(parts_, audited).request(round);
+}
+
+// An update whose residual is missing is not accepted, or cheats would never send theirs. That is no offence.
+void VerifyUpdates::take_residuals(RoundState& round, const engine::Responses& responses, VirtualTime now) {
+  for (RangeToVerify& range : ranges_)
+    if (residuals_->misses(round.plan.miner[range.updates.front()], responses)) range.is_open = false;
+  round.record.metrics.add(kCheckingS, seconds(now - round.request_sent));
+  round.record.metrics.add(kLateMessages, responses.cancelled);
+  residuals_.reset();
+}
+
+// An asynchronous run has asked for the copies already, so no miner is available for further ones.
+void VerifyUpdates::take_gathered_copies(RoundState& round) {
+  ranges_.clear();
+  available_.clear();
+  shards_to_verify_ = 0;
+  for (const GatheredCopies& copies : round.gathered) {
+    ranges_.push_back({.updates = copies.updates, .draw = copies.draw, .accepted = std::nullopt});
+    shards_to_verify_ += round.plan.shards[copies.updates.front()].count;
+  }
+  round.record.metrics.add(kCheckedShards, round.plan.shard_count() - shards_to_verify_);
+  round.record.metrics.set(kShards, shards_to_verify_);
 }
 
 // An attacker forges its update when it has seen the honest ones, so it is later than all of them.
@@ -82,6 +115,10 @@ void VerifyUpdates::compare_updates(const RoundState& round) {
 
 std::optional<Request> VerifyUpdates::on_responses(RoundState& round, const engine::Responses& responses,
                                                    engine::Context& context) {
+  if (residuals_) {
+    take_residuals(round, responses, context.now());
+    return next_request(round, context);
+  }
   if (is_auditing_) {
     finish(round);
     return std::nullopt;

@@ -8,6 +8,7 @@
 #include "stakemine/protocol/run_outcome.hpp"
 #include "stakemine/protocol/verification.hpp"
 
+#include "protocol/residual_fetch.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <compare>
@@ -40,7 +41,7 @@ class VerifyUpdates final : public RoundStage {
   std::optional<Request> on_responses(RoundState& round, const engine::Responses& responses,
                                       engine::Context& context) override;
   std::optional<Duration> respond(RoundState& round, std::size_t target, VirtualTime now) override {
-    return parts_.exchange.respond(round, target, now);
+    return residuals_ ? residuals_->respond(round, target, now) : parts_.exchange.respond(round, target, now);
   }
   void serialize(Archive& archive) override { archive(failed_checks_, verified_); }
   void report(const RoundState& round, RunOutcome& outcome) const override;
@@ -56,8 +57,12 @@ class VerifyUpdates final : public RoundStage {
     bool is_checked = false;              // decided by comparing copies, or by an audit
     std::optional<std::size_t> accepted;  // the update that counts
   };
+  void take_gathered_copies(RoundState& round);
   /// Decides all ranges by a rule that computes nothing again.
   void compare_updates(const RoundState& round);
+  /// Returns nothing if no audit needs a residual.
+  [[nodiscard]] std::optional<Request> fetch_residuals(RoundState& round);
+  void take_residuals(RoundState& round, const engine::Responses& responses, VirtualTime now);
   /// Applies the rule to open ranges. Returns those for which it needs another copy.
   [[nodiscard]] std::vector<std::size_t> undecided(RoundState& round);
   [[nodiscard]] bool wants_more(RoundState& round, RangeToVerify& range);
@@ -93,6 +98,7 @@ class VerifyUpdates final : public RoundStage {
   double audited_flops_ = 0;                  // work of the coordinator's audits in this round
   bool is_auditing_ = false;                  // the coordinator is busy with audits
   VerifiedWork verified_;
+  std::optional<ResidualFetch> residuals_;  // while its request is open
 };
 
 }  // namespace stakemine::protocol

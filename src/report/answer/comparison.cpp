@@ -6,12 +6,14 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
+#include "report/answer/compared_work.hpp"
 #include "report/answer/sweep_ranking.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
 #include <functional>
 #include <numeric>
+#include <utility>
 
 #include <fmt/core.h>
 
@@ -118,6 +120,21 @@ std::string unequal_rounds(const StoredRun& fast, const StoredRun& slow) {
                      format_result("work/total", shards(fast)), format_result("work/total", shards(slow)));
 }
 
+// The work per second compares a run that was set aside with the best of the others.
+std::string missing_work_words(const std::vector<StoredRun>& runs, std::size_t own,
+                               const std::vector<std::string>& names) {
+  std::vector<double> rates;
+  for (const StoredRun& run : runs) {
+    const experiment::Summary& summary = run.result.summary;
+    rates.push_back(summary.virtual_time_s > 0 ? study::work_of(summary).useful / summary.virtual_time_s : 0);
+  }
+  const double rate = std::exchange(rates[own], 0);
+  if (rate == 0) return "no useful work";
+  const auto best = static_cast<std::size_t>(std::ranges::max_element(rates) - rates.begin());
+  return fmt::format("over a tenth less useful work. Its `useful_rate` is {}, and that of `{}` is {}",
+                     format_result("useful_rate", rate), names[best], format_result("useful_rate", rates[best]));
+}
+
 // Simulated times are exact, so any difference that is worth mentioning counts.
 std::string by_time(const std::vector<StoredRun>& runs, const std::vector<Judgement>& judgements,
                     const std::vector<std::string>& names) {
@@ -129,14 +146,15 @@ std::string by_time(const std::vector<StoredRun>& runs, const std::vector<Judgem
     return format_duration(judgements[run].value.value_or(0)) +
            (rounds_differ ? " (" + plural(rounds_of(runs[run]), "round") + ")" : "") + loss_beside(loss(run));
   };
-  const auto loses_too_much = [&](std::size_t run) {
-    return experiment::judge_loss(loss(run)) == experiment::Loss::excessive;
-  };
+  const std::vector<bool> does_less = runs_with_less_work(runs);
+  const auto loses_too_much = [&](std::size_t run) { return does_less[run]; };
   std::vector<std::size_t> order = ranked_runs(judgements, ranks_before);
   std::erase_if(order, [&](std::size_t run) { return !judgements[run].is_usable(); });
   const auto lossy = std::ranges::find_if(order, loses_too_much);
   const std::string set_aside =
-      lossy == order.end() ? "" : fmt::format(" `{}` takes {}. {}", names[*lossy], time(*lossy), kLossRule);
+      lossy == order.end() ? ""
+                           : fmt::format(" `{}` takes {}, but does {}.", names[*lossy], time(*lossy),
+                                         missing_work_words(runs, *lossy, names));
   std::erase_if(order, loses_too_much);
   if (order.empty()) return "None of these runs can be recommended." + set_aside;
   const std::size_t fastest = order.front(), slowest = order.back();
@@ -164,6 +182,26 @@ std::vector<Judgement> common_judgements(const std::vector<StoredRun>& runs) {
 }
 
 }  // namespace
+
+std::vector<bool> runs_with_less_work(const std::vector<StoredRun>& runs) {
+  std::vector<std::vector<std::string>> paths;
+  for (const ConfigDifference& one : effective_differences(runs)) paths.push_back(config::pointer_tokens(one.pointer));
+  std::vector<study::JudgedFigure> figures{{"virtual_time_s"}};
+  const auto reaches_stop = [](const StoredRun& run) {
+    return run.result.summary.stop_when && run.result.summary.stop_when->reached;
+  };
+  if (std::ranges::all_of(runs, reaches_stop)) figures.push_back({"stop_when/reached"});
+  std::vector<bool> does_less(runs.size());
+  for (const study::WorkMeasure& measure : study::implied_measures(figures, study::problem_size_of(paths))) {
+    const auto work = [&](const StoredRun& run) { return measure.of(study::work_of(run.result.summary)); };
+    double most = 0;
+    for (const StoredRun& run : runs)
+      if (experiment::judge(run.result.summary).is_usable()) most = std::max(most, work(run));
+    for (std::size_t i = 0; i < runs.size(); ++i)
+      does_less[i] = study::shortfall_of(work(runs[i]), most) > study::kToleratedShortfall;
+  }
+  return does_less;
+}
 
 Answer answer_of(const std::vector<StoredRun>& runs, const std::vector<std::string>& names) {
   const auto has_digest_of_first = [&](const StoredRun& run) {

@@ -3,6 +3,7 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "experiment/summary/coordinator_load.hpp"
 #include "report/answer/designs.hpp"
 #include "report/text/judgement_words.hpp"
 
@@ -154,6 +155,8 @@ class DesignFindings {
   }
 
   void find_start() {
+    if (std::ranges::any_of(study_->chosen_design().runs, study::has_untimed_messages, &study::DesignRun::values))
+      findings_.add("coordinator", FindingRank::warning, experiment::kUntimedMessages);
     const auto is_short = [](const study::DesignRun& run) {
       return study::work_in(run.values).value_or(study::RunWork{}).is_decided_by_start;
     };
@@ -282,7 +285,7 @@ class DesignFindings {
     for (const study::Requirement& one : goal_->requirements) {
       if (!one.is_implied || !study_->chosen) continue;
       if (!one.work) {
-        basis("implied", say("`{}` is implied; the condition `{} >= 0` lifts it.", one.text, one.figure.path));
+        basis("implied", kStopRule);
       } else if (one.work->region.empty()) {
         basis("loss", kWorkRule);
       } else {

@@ -84,8 +84,7 @@ std::string DesignStudy::name_of(const study::Design& design) const {
 }
 
 std::string DesignStudy::value_text(const std::string& path, double value, std::optional<double> limit) const {
-  return (limit ? format_beside_limit(path, value, *limit) : format_result(path, value)) +
-         (path.starts_with("cost/") && !currency.empty() ? " " + currency : "");
+  return with_currency(limit ? format_beside_limit(path, value, *limit) : format_result(path, value), path, currency);
 }
 
 std::string DesignStudy::fault_of(const study::Design& design) const {

@@ -12,6 +12,10 @@ namespace stakemine::game {
 struct Report;
 }  // namespace stakemine::game
 
+namespace stakemine::study {
+struct PlanAttempt;
+}
+
 namespace stakemine::report {
 
 struct PlanReport;
@@ -25,5 +29,8 @@ struct SweepReport;
 [[nodiscard]] Findings findings_of(const SweepReport& report);
 [[nodiscard]] Findings findings_of(const StressReport& report);
 [[nodiscard]] Findings findings_of(const game::Report& report);
+
+/// The implied condition that a value misses, as a predicate; empty if there is none, or if its lost shards show it.
+[[nodiscard]] std::string implied_miss_of(const study::PlanAttempt& attempt);
 
 }  // namespace stakemine::report

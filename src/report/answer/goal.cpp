@@ -37,13 +37,16 @@ bool simulates_links(const ExperimentConfig& config) {
 constexpr const char* kNeedsModel = R"(needs a task that learns; choose the task "learning", or a figure such as )"
                                     R"("round_s" or "lost_share")";
 
-constexpr std::array<FigureNeed, 19> kFigureNeeds{{
+constexpr std::array<FigureNeed, 21> kFigureNeeds{{
     {"cost", [](const ExperimentConfig& c) { return c.prices.has_value(); },
      R"(needs prices; add a section such as "prices": {"server_hour": 2} to the network)"},
     {"cost", simulates_links, R"(needs simulated links; set /runtime/clock to "virtual")"},
     {"hub", simulates_links, R"(needs simulated links; set /runtime/clock to "virtual")"},
     {"tree", [](const ExperimentConfig& c) { return c.exchange.is_tree(); },
      R"(needs a tree; set /exchange/type to "tree")"},
+    {"coordinator", [](const ExperimentConfig& c) { return c.protocol.message_time_s.has_value(); },
+     "needs /protocol/message_time"},
+    {"dispatch", [](const ExperimentConfig& c) { return c.protocol.dispatch.has_value(); }, "needs /protocol/dispatch"},
     {"regions", [](const ExperimentConfig& c) { return c.network.options_as<network::Regions::Options>() != nullptr; },
      R"(needs regions; set /network/type to "regions")"},
     {"faults",

@@ -41,6 +41,16 @@ Clause honesty_clause(const game::Report& report) {
   return citing(fmt::format("Honest work {}.", describe_honesty(report)), figures);
 }
 
+std::string huge_gain_text(const game::Report& report) {
+  constexpr double kHugeGain = 10;
+  const game::GainRow* const most = most_profitable(report);
+  if (most == nullptr || most->gain.gain < kHugeGain) return "";
+  return fmt::format(
+      "The gain of `{}` is so large because it is a share of honest pay, which is small beside it; "
+      "pairs.csv has the amounts.",
+      most->group);
+}
+
 Clause stake_of_coalition(const game::Report& report, const game::CoalitionReport& coalition) {
   return figure_in_summary(fmt::format("coalitions/{}/high", &coalition - report.coalitions.data()), *coalition.high,
                            format_percent(*coalition.high));
@@ -105,6 +115,7 @@ Findings findings_of(const game::Report& report) {
   findings.add("outcome", FindingRank::answer, describe_failure(report));
   findings.add("pay", FindingRank::answer, pay_without_work_clause(report));
   findings.add("honesty", FindingRank::answer, honesty_clause(report));
+  findings.add("honesty", FindingRank::answer, huge_gain_text(report));
   const std::size_t tried = report.deviations.size();
   findings.add(
       "honesty", FindingRank::basis,

@@ -5,10 +5,11 @@
 #include "stakemine/report/wording.hpp"
 
 #include "config/value_like.hpp"
+#include "experiment/summary/coordinator_load.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
-#include "report/answer/plan_endings.hpp"
 #include "report/text/judgement_words.hpp"
+#include "study/plan_endings.hpp"
 #include "study/useful_work.hpp"
 
 #include <algorithm>
@@ -25,10 +26,14 @@ std::string value_of_attempt(const config::Value& value) {
   return config::label_of(config::in_large_unit(value));
 }
 
+std::string beside_condition(const PlanReport& report, const config::Condition& condition, double mean) {
+  return with_currency(format_beside_limit(condition.figure, mean, condition.limit), condition.figure, report.currency);
+}
+
 Clause mean_of_attempt(const PlanReport& report, const PlanAttempt& attempt) {
   if (!attempt.mean) return attempt.failure().empty() ? "no such number" : "a run failed";
   const config::Value rows = config::Value::make_object({{"value", attempt.number}});
-  return ShownFigure{.text = format_beside_limit(report.condition.figure, *attempt.mean, report.condition.limit),
+  return ShownFigure{.text = beside_condition(report, report.condition, *attempt.mean),
                      .value = *attempt.mean,
                      .place = config::Value::make_object({{"file", "plan.csv"}, {"column", "figure"}, {"where", rows}}),
                      .subject = value_of_attempt(attempt.value)};
@@ -48,13 +53,15 @@ std::string further_figures_of(const PlanReport& report, const PlanAttempt& atte
     const config::Condition& condition = report.plan.further_conditions[i];
     const std::optional<double> mean = attempt.further_means[i];
     text += fmt::format(" {} `{}` {}", i == 0 ? "with" : "and", condition.figure,
-                        mean ? format_beside_limit(condition.figure, *mean, condition.limit) : "missing");
+                        mean ? beside_condition(report, condition, *mean) : "missing");
   }
   return text;
 }
 
 std::string beside_mean(const PlanReport& report, const PlanAttempt& attempt) {
-  return loss_of_attempt(report, attempt) + further_figures_of(report, attempt);
+  const std::string implied = implied_miss_of(attempt);
+  return loss_of_attempt(report, attempt) + further_figures_of(report, attempt) +
+         (implied.empty() ? "" : ", but " + implied);
 }
 
 // "10 gives 19.7 s"
@@ -76,7 +83,7 @@ std::string defect_of_attempt(const PlanAttempt& attempt) {
 }
 
 // A warning about the runs of the answer; empty if none of them ends in this way, or if a condition is on `figure`.
-std::string ending_of_answer(const PlanReport& report, PlanEnding ending, std::string_view figure,
+std::string ending_of_answer(const PlanReport& report, study::PlanEnding ending, std::string_view figure,
                              std::string_view words) {
   const std::vector<config::Condition>& further = report.plan.further_conditions;
   if (report.condition.figure == figure || std::ranges::count(further, figure, &config::Condition::figure) > 0)
@@ -95,14 +102,21 @@ std::string ending_of_answer(const PlanReport& report, PlanEnding ending, std::s
                      plural(report.plan.seeds, "run"), figure, limit);
 }
 
-// Empty if new seeds change nothing.
+// "gives 9 s under 5 new seeds"; empty if new seeds change nothing.
 Clause check_of_plan(const PlanReport& report) {
   const std::optional<PlanAttempt>&check = report.result.check, &answer = report.result.meets;
-  if (!check || !answer || (check->meets && check->mean == answer->mean)) return {};
+  if (!check || !answer ||
+      (check->meets && check->mean == answer->mean && check->further_means == answer->further_means))
+    return {};
   Clause mean = "no result";
   if (check->mean) mean = figure_in_summary("check/mean", *check->mean, mean_of_attempt(report, *check).text);
-  return say("Under {}, {} gives {}{}{}.", plural(check->runs.size(), "new seed"), value_of_attempt(check->value), mean,
-             beside_mean(report, *check), check->meets ? "" : ", which misses a condition; leave some room");
+  return say("gives {} under {}{}", mean, plural(check->runs.size(), "new seed"), beside_mean(report, *check));
+}
+
+// "gives 9 s; 12 gives 11 s", for the answer and its neighbour.
+Clause bracket_of_plan(const PlanReport& report, const PlanAttempt& meets) {
+  return say("gives {}{}{}", mean_of_attempt(report, meets), beside_mean(report, meets),
+             report.result.fails ? say("; {}", result_of_attempt(report, *report.result.fails)) : "");
 }
 
 Clause outcome_of_plan(const PlanReport& report) {
@@ -116,45 +130,59 @@ Clause outcome_of_plan(const PlanReport& report) {
                plan.pointer, plural(result.attempts.size(), "value"),
                result.early_runs.empty() ? "" : ", and has " + plural(result.early_runs.size(), "run") + " of others");
   if (!result.meets)
-    return say("None of the {} of `{}` from {} to {} meets `{}`{}{} {}.", plural(result.attempts.size(), "value"),
+    return say("None of the {} of `{}` from {} to {} meets `{}`{}{}{} {}.", plural(result.attempts.size(), "value"),
                plan.pointer, value_of_attempt(plan.from), value_of_attempt(plan.to), require,
                std::ranges::any_of(result.attempts, &PlanAttempt::loses_too_much) ? " with enough useful work" : "",
+               std::ranges::any_of(result.attempts, &PlanAttempt::misses_stop) ? " and reaches `stop_when`" : "",
                result.fails->mean ? ". The closest is:" : ":", result_of_attempt(report, *result.fails));
   const std::string meets = value_of_attempt(result.meets->value);
-  const Clause mean = say("{}{}", mean_of_attempt(report, *result.meets), beside_mean(report, *result.meets));
+  Clause figures = check_of_plan(report);
+  if (figures.empty()) figures = bracket_of_plan(report, *result.meets);
   if (!result.fails)
-    return say("Even the {} end of the range meets `{}`: `{}` = {} gives {}.", is_least ? "lower" : "upper", require,
-               plan.pointer, meets, mean);
-  return say("The {} `{}` that meets `{}` is {}. It gives {}; {}.", is_least ? "least" : "largest", plan.pointer,
-             require, meets, mean, result_of_attempt(report, *result.fails));
+    return say("Even the {} end of the range meets `{}`: `{}` = {} {}.", is_least ? "lower" : "upper", require,
+               plan.pointer, meets, figures);
+  return say("The {} `{}` that meets `{}` is {}. It {}.", is_least ? "least" : "largest", plan.pointer, require, meets,
+             figures);
 }
 
 }  // namespace
+
+std::string implied_miss_of(const PlanAttempt& attempt) {
+  if (attempt.misses_stop) return "misses `stop_when`";
+  return attempt.loses_too_much && attempt.lost_share() <= study::kToleratedShortfall ? "does too little useful work"
+                                                                                      : "";
+}
 
 Findings findings_of(const PlanReport& report) {
   using enum FindingRank;
   const study::PlanResult& result = report.result;
   Findings findings;
   findings.add("plan", answer, outcome_of_plan(report));
-  findings.add("check", result.check && !result.check->meets ? warning : answer, check_of_plan(report));
+  if (result.check && !result.check->meets)
+    findings.add("check", warning, "That misses a condition; leave some room, or use more `--seeds`.");
+  if (result.meets && !check_of_plan(report).empty())
+    findings.add("check", basis, say("Under the search's own seeds, it {}.", bracket_of_plan(report, *result.meets)));
   if (result.gave_up)
     findings.add("plan", warning, "The search gave up there, so better values may lie between these two.");
   if (const std::string defect = result.meets ? defect_of_attempt(*result.meets) : ""; !defect.empty())
     findings.add("outcome", warning, say("But with {}, {}.", value_of_attempt(result.meets->value), defect));
   if (result.meets) {
+    if (std::ranges::any_of(result.meets->runs, study::has_untimed_messages, &study::PlanRun::further_figures))
+      findings.add("coordinator", FindingRank::warning, experiment::kUntimedMessages);
     const auto is_short = [](const study::PlanRun& run) {
       return study::work_in(run.further_figures).value_or(study::RunWork{}).is_decided_by_start;
     };
     if (std::ranges::all_of(result.meets->runs, is_short)) findings.add("start", warning, kStartWarning);
     findings.add("outcome", warning,
-                 ending_of_answer(report, kMissesItsStop, "stop_when/reached", "it does not reach `stop_when`"));
+                 ending_of_answer(report, study::kMissesItsStop, "stop_when/reached", "it does not reach `stop_when`"));
     findings.add("outcome", warning,
-                 ending_of_answer(report, kRoundsIfCutOff, "rounds", "it ends before its last round"));
+                 ending_of_answer(report, study::kRoundsIfCutOff, "rounds", "it ends before its last round"));
   }
   if (!result.monotonic)
     findings.add("plan", warning,
                  say("The {} both rises and falls in this range, so better values may lie between those tried.",
                      figure_of(report.condition.figure).label));
+  if (result.implies_stop) findings.add("implied", basis, kStopRule);
   if (result.compares_work) findings.add("loss", basis, kWorkRule);
   if (report.plan.seeds > 1)
     findings.add("basis", basis, say("Means of the same {}.", plural(report.plan.seeds, "seed")));

@@ -23,10 +23,11 @@ void find_other_pay(const JudgedRun& run, Findings& findings) {
 }
 
 // The most important topic is first.
-constexpr std::array kTopics{find_outcome,      find_leading_pay,  find_model,       find_round_time, find_privacy,
-                             find_warnings,     find_joining,      find_predictions, find_leakage,    find_attack,
-                             find_checks,       find_traffic,      find_cost,        find_work,       find_other_pay,
-                             find_unearned_pay, find_busiest_link, find_basis,       find_cards};
+constexpr std::array kTopics{find_outcome,   find_leading_pay,  find_model,        find_leaders,
+                             find_round_time, find_privacy,
+                             find_warnings,  find_joining,      find_predictions,  find_leakage,    find_attack,
+                             find_checks,    find_traffic,      find_coordinator,  find_cost,       find_work,
+                             find_other_pay, find_unearned_pay, find_busiest_link, find_basis,      find_cards};
 
 }  // namespace
 
@@ -80,6 +81,7 @@ Findings findings_of(const experiment::RunResult& result) {
     find_cards(run, findings);
     return findings;
   }
+  find_own_work(run, findings);  // An incomplete result comes before every topic.
   for (const auto topic : kTopics) topic(run, findings);
   return findings;
 }

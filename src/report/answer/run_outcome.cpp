@@ -95,10 +95,10 @@ void find_warnings(const JudgedRun& run, Findings& findings) {
   for (const std::string& warning : summary.warnings)
     findings.add("warning", FindingRank::warning, capitalised(warning) + ".");
   if (summary.rounds_without_update > 0 && summary.rounds_without_update < summary.rounds)
-    findings.add(
-        "no update", FindingRank::warning,
-        say("In {} of {} the model did not change{}{}.", run.at("rounds_without_update"), run.count("rounds", "round"),
-            summary.last_refusal.empty() ? "" : "; in the last of them, ", summary.last_refusal));
+    findings.add("no update", FindingRank::warning,
+                 say("In {} of {} the {} did not change{}{}.", run.at("rounds_without_update"),
+                     run.count("rounds", "round"), summary.own_work ? "state" : "model",
+                     summary.last_refusal.empty() ? "" : "; in the last of them, ", summary.last_refusal));
 }
 
 void find_basis(const JudgedRun& run, Findings& findings) {

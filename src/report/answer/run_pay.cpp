@@ -262,7 +262,7 @@ void find_who_is_paid(const JudgedRun& run, Findings& findings) {
 
 void find_unearned_pay(const JudgedRun& run, Findings& findings) {
   const auto& quorum = run.summary.quorum;
-  if (quorum && quorum->uncommitted > 0 && run.summary.money.flows.paid > 0)
+  if (quorum && !quorum->has_leaders && quorum->uncommitted > 0 && run.summary.money.flows.paid > 0)
     findings.add("pay", FindingRank::warning,
                  say("Pay does not wait for a commit, and went on in {} that committed nothing.",
                      run.count("quorum/uncommitted", "round")));

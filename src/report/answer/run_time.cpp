@@ -100,15 +100,18 @@ Clause faults_line(const JudgedRun& run, const experiment::FaultReport& faults) 
 // The outcomes other than `counted`, beginning with the main cause of a loss.
 Clause losses_line(const JudgedRun& run, const protocol::OutcomeShards& outcomes) {
   using enum protocol::WorkOutcome;
+  const auto leaders = run.summary.quorum ? run.summary.quorum->leaders : experiment::LeaderReport{};
   std::vector<std::pair<protocol::WorkOutcome, std::string_view>> causes{
-      {late, "missed a time limit"},
+      {late, leaders.censored_shards > 0 ? "got censored or missed a time limit" : "missed a time limit"},
       {down, "had a miner that crashed or left"},
-      {lost, "got lost in a message or an exchange that failed"},
+      {lost, leaders.void_rounds > 0 ? "got lost in a void round or on the way"
+                                     : "got lost in a message or an exchange that failed"},
       {rejected, "failed a check or had a miner in jail"}};
   // Work that is not needed is a loss only under a quorum. Then the other causes do not explain all lost shards.
   const std::uint64_t lost_shards = run.result.totals["lost_shards"].count();
   if (lost_shards == 0) return {};
-  if (lost_shards > outcomes[late] + outcomes[down] + outcomes[lost] + outcomes[rejected])
+  const bool has_other_cause = lost_shards > outcomes[late] + outcomes[down] + outcomes[lost] + outcomes[rejected];
+  if (has_other_cause && !run.summary.dispatch)
     causes.emplace_back(not_needed, "came after the round had enough updates");
   std::ranges::stable_sort(causes, std::greater{}, [&](const auto& cause) { return outcomes[cause.first]; });
   std::vector<Clause> parts;
@@ -117,6 +120,7 @@ Clause losses_line(const JudgedRun& run, const protocol::OutcomeShards& outcomes
     if (outcomes[outcome] > 0)
       parts.push_back(say("{} {}", run.count(fmt::format("outcomes/{}", name), "shard"), words));
   }
+  if (has_other_cause && run.summary.dispatch) parts.emplace_back("others were never sent, because no miner was left");
   return join_clauses(parts, "; ");
 }
 

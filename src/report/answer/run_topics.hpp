@@ -44,6 +44,7 @@ class JudgedRun {
   config::Value document_;
 };
 
+void find_own_work(const JudgedRun& run, Findings& findings);
 void find_outcome(const JudgedRun& run, Findings& findings);
 void find_pay(const JudgedRun& run, Findings& findings);
 void find_unearned_pay(const JudgedRun& run, Findings& findings);
@@ -57,7 +58,9 @@ void find_predictions(const JudgedRun& run, Findings& findings);
 void find_leakage(const JudgedRun& run, Findings& findings);
 void find_attack(const JudgedRun& run, Findings& findings);
 void find_checks(const JudgedRun& run, Findings& findings);
+void find_leaders(const JudgedRun& run, Findings& findings);
 void find_traffic(const JudgedRun& run, Findings& findings);
+void find_coordinator(const JudgedRun& run, Findings& findings);
 void find_cost(const JudgedRun& run, Findings& findings);
 void find_work(const JudgedRun& run, Findings& findings);
 void find_basis(const JudgedRun& run, Findings& findings);

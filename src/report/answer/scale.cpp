@@ -6,6 +6,7 @@
 #include "config/value_like.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
+#include "report/answer/scale_coordinator.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/limit_words.hpp"
 
@@ -58,7 +59,9 @@ std::string failure_sentence(const SizeLimits& size) {
 
 std::string effect_sentence(const Remedy& remedy, std::uint64_t nodes) {
   if (!remedy.factor)
-    return fmt::format("With {}, updates arrive, and the speed-up is {}{}.", change_text(remedy),
+    return fmt::format("With {}, {} is {}{}.", change_text(remedy),
+                       remedy.metric == "useful_rate" ? "rounds do useful work, and `useful_rate`"
+                                                      : "updates arrive, and the speed-up",
                        factor_text(remedy.after), loss_beside(remedy.lost_share));
   return fmt::format("With {}, {} {} {} times as fast{}.", change_text(remedy), plural(nodes, "node"),
                      nodes == 1 ? "is" : "are", factor_text(remedy.factor->value), loss_beside(remedy.lost_share));
@@ -66,17 +69,26 @@ std::string effect_sentence(const Remedy& remedy, std::uint64_t nodes) {
 
 // The loss beside a change must not be taken for its price, nor the faster network for a sound one.
 std::string remaining_loss_sentence(const SizeLimits& size) {
-  if (size.remedies.empty() || experiment::judge_loss(size.remedies.front().lost_share) != experiment::Loss::excessive)
+  if (size.remedies.empty() || 
+      std::min(size.lost_share, size.remedies.front().lost_share) <= experiment::kToleratedLoss)
     return "";
   return "The network loses over a tenth of its shards with and without this change.";
 }
 
+// The first advice may be a purchase, although a smaller gain needs none.
+std::string without_purchase_sentence(const SizeLimits& size) {
+  const auto design = std::ranges::find(size.remedies, std::optional{study::AdviceKind::design}, &Remedy::kind);
+  if (design == size.remedies.end() || size.remedies.front().kind != study::AdviceKind::purchase) return "";
+  return "A change of the design helps too. " + effect_sentence(*design, size.nodes);
+}
+
 // Ends with a space, unless it is empty.
-std::string round_and_cost_sentence(const Remedy& remedy) {
+std::string round_and_cost_sentence(const Remedy& remedy, const std::string& currency) {
   if (!remedy.round_s) return "";
-  const std::string cost = remedy.cost ? fmt::format(", and the run costs {} instead of {}",
-                                                     cost_figure(remedy.cost->after), cost_figure(remedy.cost->before))
-                                       : "";
+  const auto text = [&](double total) { return with_currency(cost_figure(total), "cost/total", currency); };
+  const std::string cost =
+      remedy.cost ? fmt::format(", and the run costs {} instead of {}", text(remedy.cost->after), text(remedy.cost->before))
+                  : "";
   const bool is_longer = remedy.factor && remedy.round_s->after > remedy.round_s->before;
   return fmt::format("Under the first seed, a round then takes {} instead of {}{}. {}",
                      format_duration(remedy.round_s->after), format_duration(remedy.round_s->before), cost,
@@ -113,12 +125,12 @@ std::vector<std::string> smaller_sizes_sentences(const std::vector<SizeLimits>& 
   return sentences;
 }
 
-Answer name_bottleneck(const SizeLimits& size) {
+Answer name_bottleneck(const ScaleReport& report, const SizeLimits& size) {
   const Remedy& best = size.remedies.front();
   return {
       fmt::format("{}. {}", holds_back(best.limits), effect_sentence(best, size.nodes)),
       fmt::format("{}{}{}{} After the change, run scale again: another limit may take its place.",
-                  round_and_cost_sentence(best), best.caution, best.caution.empty() ? "" : " ", seeds_sentence(best))};
+                  round_and_cost_sentence(best, report.currency), best.caution, best.caution.empty() ? "" : " ", seeds_sentence(best))};
 }
 
 Answer without_bottleneck(const ScaleReport& report, const SizeLimits& size) {
@@ -130,16 +142,16 @@ Answer without_bottleneck(const ScaleReport& report, const SizeLimits& size) {
                         plural(size.nodes, "node"), 100 * (study::kLeastGain - 1)),
             ""};
   const Remedy& faster = size.remedies.front();
-  return {fmt::format("No single limit holds this network back: with {}, computing takes {:.0f} % of each round. Only "
-                      "faster miners help.",
+  return {fmt::format("No single limit holds this network back: with {}, computing takes {:.0f} % of each round's "
+                      "time. Only faster miners help.",
                       plural(size.nodes, "node"), 100 * computing),
-          fmt::format("{} {}{}", effect_sentence(faster, size.nodes), round_and_cost_sentence(faster),
+          fmt::format("{} {}{}", effect_sentence(faster, size.nodes), round_and_cost_sentence(faster, report.currency),
                       seeds_sentence(faster))};
 }
 
 Answer of_largest_size(const ScaleReport& report, const SizeLimits& size) {
   using experiment::Outcome;
-  if (!size.remedies.empty() && !size.only_faster_miners_help) return name_bottleneck(size);
+  if (!size.remedies.empty() && !size.only_faster_miners_help) return name_bottleneck(report, size);
   if (!size.is_complete) return {"The search for the limit was interrupted, so the bottleneck is unknown.", ""};
   const Outcome outcome = size.outcome.value_or(Outcome::cut_short);
   if (size.remedies.empty() && outcome != Outcome::completed && outcome != Outcome::learned &&
@@ -150,6 +162,8 @@ Answer of_largest_size(const ScaleReport& report, const SizeLimits& size) {
 
 // A study without a search knows only the gains of removing whole limits.
 Answer without_search(const ScaleReport& report) {
+  if (report.is_in_real_time)
+    return {"These are real times of this machine.", "To find the network's limit, run scale with the virtual clock."};
   const std::string basis = "The release that stored this study simulated no advice. Run scale again to get one.";
   if (report.gains.empty() || report.gains.front().factor < study::kLeastGain)
     return {"The bottleneck of this network is unknown.", basis};
@@ -184,15 +198,18 @@ Findings findings_of(const ScaleReport& report) {
   }
   const std::vector<SizeLimits>& sizes = report.search.sizes;
   if (!sizes.empty()) findings.add("outcome", answer, failure_sentence(sizes.front()));
+  if (!sizes.empty() && sizes.front().is_decided_by_start)
+    findings.add("start", warning, "This answer describes only the start of the run; set more `/rounds`.");
   const Answer limit = sizes.empty() ? without_search(report) : of_largest_size(report, sizes.front());
   findings.add("limit", answer, limit.text);
-  if (!sizes.empty() && sizes.front().is_decided_by_start) findings.add("start", warning, kStartWarning);
   if (report.outgrows_trace)
     findings.add("trace", warning, "But added miners never fail unless the trace of outages lists them.");
   findings.add("time", answer, round_of_largest(report));
+  find_coordinator(report, findings);
   if (!sizes.empty()) findings.add("loss", basis, remaining_loss_sentence(sizes.front()));
   findings.add("limit", basis, limit.basis);
   if (sizes.empty()) return findings;
+  findings.add("design", basis, without_purchase_sentence(sizes.front()));
   if (!sizes.front().is_complete && !sizes.front().remedies.empty())
     findings.add("outcome", basis, "The search was interrupted, so there may be a better change.");
   for (std::string& sentence : smaller_sizes_sentences(sizes)) findings.add("sizes", basis, std::move(sentence));

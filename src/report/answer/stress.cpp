@@ -19,8 +19,20 @@ Clause count_of_cell(const StressReport& report, const stress::StressCell& cell,
                            format_count(static_cast<std::uint64_t>(std::llround(value))));
 }
 
+// Empty unless the user's code explains everything that was violated.
+std::string fault_of_users_code(const StressReport& report) {
+  std::vector<stress::Outcome> broken = sum_of_outcomes(report.cells);
+  std::erase_if(broken, [](const stress::Outcome& outcome) { return outcome.broken == 0; });
+  if (!report.runs_users_code || broken.empty() || broken.front().examples.empty()) return {};
+  const std::string& example = broken.front().examples.front();
+  if (broken.front().invariant >= stress::Invariant::work_repeats) return fmt::format("The fault is in your code. {}.", example);
+  if (broken.size() > 1 || broken.front().invariant != stress::Invariant::equals_virtual) return {};
+  return fmt::format("The fault is most likely a data race in your code, since only results differ: {}.", example);
+}
+
 void add_stress_verdict(const StressReport& report, Findings& findings) {
   const auto answer = [&](Clause clause) { findings.add("invariants", FindingRank::answer, std::move(clause)); };
+  if (const std::string fault = fault_of_users_code(report); !fault.empty()) return answer(fault);
   std::uint64_t messages = 0, checked = 0;
   for (const stress::StressCell& cell : report.cells) messages += cell.messages;
   std::string broken;
@@ -81,6 +93,8 @@ Findings findings_of(const StressReport& report) {
   add_stress_verdict(report, findings);
   add_undelivered_findings(report, findings);
   add_mailbox_findings(report, findings);
+  findings.add("coverage", FindingRank::basis, describe_coverage(report));
+  findings.add("length", FindingRank::basis, describe_surplus(report));
   findings.add("left out", FindingRank::warning, describe_left_out(report));
   return findings;
 }

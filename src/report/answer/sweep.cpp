@@ -2,6 +2,7 @@
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "experiment/summary/coordinator_load.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/designs.hpp"
 #include "report/answer/findings_of.hpp"
@@ -38,6 +39,8 @@ class SweepFindings {
                     say("This answer has only {} of {}; the others may change it.", format_count(ended),
                         plural(sweep_.trial_count(), "run")));
     find_changing_subjects();
+    if (std::ranges::any_of(report_.result.records, study::has_untimed_messages, &study::TrialRecord::values))
+      findings_.add("coordinator", FindingRank::warning, experiment::kUntimedMessages);
     find_basis();
     find_sweep_cards(report_, judged_, findings_);
     return std::move(findings_);

@@ -24,9 +24,9 @@ config::Value rows_with_labels(const study::Sweep& sweep, std::uint64_t cell, co
 Clause card_of_cell(const SweepReport& report, const JudgedSweep& judged, std::uint64_t cell) {
   const study::Sweep& sweep = judged.sweep();
   const double mean = report.result.summary(cell, 0).mean;
-  ShownFigure figure =
-      figure_in_table("sweep.csv", report.result.measures.front(), rows_with_labels(sweep, cell, all_axes(sweep)), mean,
-                      format_result(judged.figure().path, mean));
+  ShownFigure figure = figure_in_table(
+      "sweep.csv", report.result.measures.front(), rows_with_labels(sweep, cell, all_axes(sweep)), mean,
+      with_currency(format_result(judged.figure().path, mean), judged.figure().path, judged.currency()));
   figure.subject = sweep.name(cell);
   return say("{}: {}{}", figure, sweep.name(cell),
              judged.gains_from_loss() ? loss_beside(failed_runs_of(judged, cell).lost_share()) : "");
@@ -57,8 +57,9 @@ Clause mean_of_metric(const SweepReport& report, const JudgedSweep& judged, cons
       metric == 0 ? judged.figure() : figure_of(figure_path_of(judged.sweep().sweep_config().metrics[metric]));
   std::vector<double> by_seed;
   for (const auto& [seed, value] : candidate.means) by_seed.push_back(value);
-  Clause mean =
-      format_estimate(figure.path, candidate.mean, statistics::student_interval(by_seed, range_of(figure.unit)));
+  Clause mean = with_currency(
+      format_estimate(figure.path, candidate.mean, statistics::student_interval(by_seed, range_of(figure.unit))),
+      figure.path, judged.currency());
   if (metric > 0 || judged.replacement().empty()) {  // Otherwise only the journal has the figure.
     ShownFigure shown =
         figure_in_table("sweep.csv", report.result.measures[metric],

@@ -108,7 +108,8 @@ void average(const JudgedSweep& judged, AxisRanking& ranking) {
     for (std::uint64_t repetition = 0; repetition < judged.repetitions(); ++repetition) {
       const auto is_comparable = [&](const Candidate& one) {
         const JudgedSweep::Trial& trial = judged.trial(first + one.cell, repetition);
-        return trial.value && !trial.loses_too_much;
+        // A run that fails is often short and cheap for that reason.
+        return trial.value && !(trial.is_failed && judged.gains_from_loss());
       };
       const std::uint64_t seed = sweep.trial(first * judged.repetitions() + repetition).seed;
       if (std::ranges::all_of(candidates, is_comparable) &&
@@ -163,11 +164,21 @@ bool is_circumstance(const std::vector<std::string>& path) {
   return path.size() > 1 && path.back() != "shards" && std::ranges::count(kFields, path[0] + "/" + path[1]) > 0;
 }
 
+std::string currency_of(const study::Sweep& sweep) {
+  const auto is_cost = [](const study::MetricConfig& metric) { return figure_path_of(metric).starts_with("cost/"); };
+  if (std::ranges::none_of(sweep.sweep_config().metrics, is_cost)) return {};
+  for (const config::Override& change : sweep.axis_changes(0))
+    if (change.path.back() == "prices" || change.path.back() == "currency") return {};
+  const experiment::ExperimentConfig config = sweep.config(sweep.valid_cell());
+  return config.prices ? config.prices->currency : "";
+}
+
 JudgedSweep::JudgedSweep(const SweepReport& report)
     : sweep_(report.sweep),
       figure_(figure_of(figure_path_of(sweep_->sweep_config().metrics.front()))),
       needs_target_(figure_.path.ends_with("_to_target_s") || figure_.path.ends_with("_to_target")),
-      trials_(sweep_->trial_count()) {
+      trials_(sweep_->trial_count()),
+      currency_(currency_of(*sweep_)) {
   const std::optional<double> target = sweep_->sweep_config().target;
   const bool is_accuracy = figure_.path == "test_accuracy";
   const std::vector<study::MetricConfig>& metrics = sweep_->sweep_config().metrics;

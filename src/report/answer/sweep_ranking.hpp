@@ -17,6 +17,9 @@
 
 namespace stakemine::report {
 
+/// That of the sweep's prices; empty if it measures no cost, or if an axis may change the currency.
+[[nodiscard]] std::string currency_of(const study::Sweep& sweep);
+
 /// The figure by which a sweep is judged, and the judgement of each trial.
 class JudgedSweep {
  public:
@@ -39,6 +42,7 @@ class JudgedSweep {
   [[nodiscard]] const ResultFigure& figure() const { return figure_; }
   /// Says why the figure is not the first metric, as a sentence; empty if it is.
   [[nodiscard]] const std::string& replacement() const { return replacement_; }
+  [[nodiscard]] const std::string& currency() const { return currency_; }
   [[nodiscard]] bool needs_target() const { return needs_target_; }
   /// Whether a run can improve the figure by losing shards.
   [[nodiscard]] bool gains_from_loss() const { return experiment::gains_from_loss(figure_.path); }
@@ -55,6 +59,7 @@ class JudgedSweep {
   std::string replacement_;
   bool needs_target_ = false;
   std::vector<Trial> trials_;
+  std::string currency_;
 };
 
 /// Counts the runs of one or more cells that failed.

@@ -97,12 +97,13 @@ config::Value resolved_values(const ConfigInput& input, ConfigKind kind) {
 }  // namespace
 
 ConfigKind ConfigInput::kind() const {
-  if (!text.empty()) return ConfigKind::network;
+  if (!text.empty() || network != nullptr) return ConfigKind::network;
   if (study::is_sweep_file(file)) return ConfigKind::sweep;
   return stress::is_stress_file(file) ? ConfigKind::stress : ConfigKind::network;
 }
 
 experiment::ExperimentConfig ConfigInput::read_network() const {
+  if (network != nullptr) return experiment::edit_config(*network, overrides);
   return text.empty() ? experiment::read_config(file, overrides)
                       : experiment::read_config_text(text, file, ".", overrides);
 }

@@ -136,7 +136,7 @@ PlanJob::PlanJob(PlanQuestion question, StudyJobOptions options)
       metrics_(metrics_of_conditions(report_)) {
   study::PlanConfig& plan = report_.plan;
   plan.first_seed = config_with(plan.from).seed;
-  (void)config_with(plan.to);
+  if (const auto prices = config_with(plan.to).prices) report_.currency = prices->currency;
   for (const study::MetricConfig& metric : figures_of_conditions(report_))
     if (const std::string reason = why_unavailable(metric.field, config_with(plan.from));
         !reason.empty() && !why_unavailable(metric.field, config_with(plan.to)).empty())
@@ -166,10 +166,11 @@ study::PlanSubject PlanJob::subject() const {
   const auto further = [this](const experiment::RunResult& result) {
     std::vector<std::optional<double>> figures = metrics_.measure(result);
     figures.erase(figures.begin());
-    const experiment::Summary& run = result.summary;  // The next two are those of PlanEnding.
+    const experiment::Summary& run = result.summary;  // The next three are those of PlanEnding.
     const bool is_cut_off = !run.stop_when && run.failure.empty() && !experiment::has_all_rounds(run);
     figures.emplace_back(run.stop_when && !run.stop_when->reached ? 1.0 : 0.0);
     figures.emplace_back(is_cut_off ? static_cast<double>(run.rounds_configured) : 0.0);
+    figures.emplace_back(run.stop_when ? 1.0 : 0.0);
     metrics_.append_work(result, figures);
     return figures;
   };

@@ -6,6 +6,7 @@
 #include "stakemine/report/page.hpp"
 #include "stakemine/report/run_directory.hpp"
 #include "stakemine/report/tables.hpp"
+#include "stakemine/tasks/shard_code.hpp"
 
 #include "report/answer/findings_of.hpp"
 #include "report/answer/rules.hpp"
@@ -63,6 +64,12 @@ void RunDirectory::write(const experiment::RunResult& result, std::string_view r
   files.emplace_back(kFindingsName, [&](std::ostream& out) { findings_of(result).write_file(out); });
   if (result.model)
     files.emplace_back("model.json", [&](std::ostream& out) { learning::write_trained_model(out, *result.model); });
+  if (result.work)
+    files.emplace_back("state.json", [&](std::ostream& out) {
+      config::JsonTextWriter json{out, config::Layout::indented};
+      result.work->write_state(json);
+      out << '\n';
+    });
   if (!result.results.columns.empty())
     files.emplace_back("results.csv", [&](std::ostream& out) { write_results_csv(out, result.results); });
   complete.files.resize(files.size());

@@ -16,6 +16,7 @@
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/trace.hpp"
 
+#include "experiment/run/wall_run.hpp"
 #include "report/store/history_file.hpp"
 
 #include <functional>
@@ -104,8 +105,6 @@ RunJob::RunJob(const experiment::ExperimentConfig& config, RunJobOptions options
   const RunJobOptions& wanted = state_->options;
   if (wanted.writes_trace && config.runtime.clock == experiment::Clock::wall)
     throw UserError("--trace: is in simulated time; expected the clock \"virtual\"");
-  if (wanted.writes_history && config.runtime.clock == experiment::Clock::wall)
-    throw UserError("--history: is in simulated time; expected the clock \"virtual\"");
   if (wanted.writes_trace && wanted.start == RunStart::resume)
     throw UserError("--trace: a resumed run has no complete trace; expected --resume or --trace, not both");
   if (wanted.writes_trace && !wanted.out) throw UserError("--trace: needs a run directory; add --out");
@@ -144,8 +143,9 @@ RunJobResult RunJob::run(std::stop_token stop) {
     options.observers.push_back(&trace->trace());
     options.work_observers.push_back(&trace->trace());
   }
+  const double time_factor = experiment::real_time_factor(state.config);
   if (!state.place) {
-    const auto in_memory = state.options.writes_history ? std::make_shared<HistoryFile>(nullptr) : nullptr;
+    const auto in_memory = state.options.writes_history ? std::make_shared<HistoryFile>(nullptr, time_factor) : nullptr;
     options.history = in_memory.get();
     job.result = experiment::simulate(state.config, options);
     if (in_memory) job.result.history = [in_memory](std::ostream& out) { in_memory->write(out); };
@@ -161,7 +161,7 @@ RunJobResult RunJob::run(std::stop_token stop) {
   const bool writes_history = state.options.writes_history ||
                               (state.options.start == RunStart::resume && HistoryFile::exists_beside(checkpoints));
   const auto simulate = [&] {
-    if (writes_history) options.history = &history.emplace(&checkpoints);
+    if (writes_history) options.history = &history.emplace(&checkpoints, time_factor);
     if (state.config.rounds > protocol::RoundHistory::kMaximum) options.spool = &spool.emplace(checkpoints, "run");
     return experiment::simulate(state.config, options);
   };

@@ -137,8 +137,8 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) {
   session.hand_over(result);
   result.is_complete = result.report.is_complete;
   for (const std::uint64_t nodes : result.report.diverged)
-    result.problems.push_back(fmt::format(
-        "{}: the digest depends on the number of threads, which is a bug in stakemine", plural(nodes, "node")));
+    result.problems.push_back(fmt::format("{}: the digest depends on the number of threads, which is {}",
+                                          plural(nodes, "node"), result.report.cause_of_divergence));
   note_failures(result.report.simulator.records, ": see failures.csv", result);
   return result;
 }

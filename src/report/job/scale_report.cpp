@@ -10,6 +10,7 @@
 
 #include "report/answer/findings_of.hpp"
 #include "report/job/conclusions.hpp"
+#include "tasks/own/own_work_task.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -30,9 +31,9 @@ using study::Trial;
 using study::TrialRecord;
 
 // The measures of what the simulation cost: time, memory and rates.
-enum Cost : std::size_t { kWall, kCpu, kMemory, kMessageRate, kPerMinerRound, kCosts };
+enum Cost : std::size_t { kWall, kCpu, kMemory, kMessageRate, kPerMinerRound, kThreadSpeedUp, kCosts };
 const std::vector<std::string> kCostNames{"wall_s", "cpu_s", "peak_memory_bytes", "messages_a_second",
-                                          "ns_a_miner_and_round"};
+                                          "ns_a_miner_and_round", "thread_speed_up"};
 
 std::optional<double> measure_of(const TrialRecord& record, study::ScaleMeasure measure) {
   const auto place = static_cast<std::size_t>(measure);
@@ -120,6 +121,22 @@ StudyResult network_result(const ScaleStudy& study, const std::vector<TrialRecor
   return result;
 }
 
+// Each run is compared with that of the same size and seed on the fewest threads. 0 stands for all cores.
+void add_thread_speed_ups(const ScaleStudy& study, std::vector<TrialRecord>& records) {
+  const std::uint32_t fewest = std::ranges::min(study.threads(), {}, [](std::uint32_t count) { return count - 1U; });
+  const auto key_of = [&](const TrialRecord& record) {
+    const Trial trial = study.trial(record.trial);
+    return std::pair{study.cell(trial.cell).nodes, trial.repetition};
+  };
+  std::map<std::pair<std::uint64_t, std::uint64_t>, double> base_s;
+  for (const TrialRecord& record : records)
+    if (record.failure.empty() && study.cell(study.trial(record.trial).cell).threads == fewest)
+      base_s[key_of(record)] = record.cost.wall_s;
+  for (TrialRecord& record : records)
+    if (record.failure.empty() && record.cost.wall_s > 0 && base_s.contains(key_of(record)))
+      record.values[kThreadSpeedUp] = base_s[key_of(record)] / record.cost.wall_s;
+}
+
 StudyResult simulator_result(const ScaleStudy& study, std::vector<TrialRecord> records) {
   StudyResult result;
   result.axes = {"nodes", "threads"};
@@ -131,6 +148,7 @@ StudyResult simulator_result(const ScaleStudy& study, std::vector<TrialRecord> r
   const auto rounds = static_cast<double>(study.base().rounds);
   for (TrialRecord& record : records)
     record.values = costs_of(record, static_cast<double>(study.cell(study.trial(record.trial).cell).nodes), rounds);
+  add_thread_speed_ups(study, records);
   result.records = std::move(records);
   result.summaries = study::summarise_cells(result.trials, result.records, result.cells.size(), result.measures.size(),
                                             std::nullopt, study.base().seed);
@@ -197,6 +215,7 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   for (std::size_t i = 0; i < report.gains.size(); ++i)
     report.limits[i].set = study::changes_without(report.gains[i].limit, largest_config);
   const auto is_trace = [](const network::ChurnConfig& churn) { return churn.process.name() == "trace"; };
+  if (const auto& prices = study.base().prices) report.currency = prices->currency;
   report.outgrows_trace =
       study.sizes().back() > study.base().miner_count() && std::ranges::any_of(study.base().faults.churn, is_trace);
   if (!report.search.sizes.empty())
@@ -204,7 +223,10 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   std::ranges::stable_sort(report.limits, std::greater<>{},
                            [](const study::LimitGain& gain) { return gain.factor.value; });
   std::erase_if(records, [&](const TrialRecord& record) { return record.trial >= study.grid_trials(); });
-  report.diverged = diverged_sizes(study, records);
+  report.is_in_real_time = study.base().runtime.clock == experiment::Clock::wall;
+  if (!report.is_in_real_time) report.diverged = diverged_sizes(study, records);
+  if (tasks::runs_users_code(study.base().task))
+    report.cause_of_divergence = "most likely a data race in your code; the command `stress` looks for it";
   report.network = network_result(study, records);
   report.simulator = simulator_result(study, std::move(records));
   return report;

@@ -18,10 +18,12 @@
 #include "core/text_stream.hpp"
 #include "report/job/conclusions.hpp"
 #include "report/job/old_conclusions.hpp"
+#include "report/job/python_sweep.hpp"
 #include "report/job/sizing_report.hpp"
 #include "report/job/stored_base.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/store/old_formats.hpp"
+#include "report/store/program_name.hpp"
 #include "report/store/replacing.hpp"
 #include "report/store/stored_summary.hpp"
 
@@ -63,6 +65,11 @@ class FolderPage {
     const std::filesystem::path defined_in = parts.empty() ? folder_ : parts.front();
     StudyDirectory memory = StudyDirectory::in_memory();
     if (!parts.empty() || holds(FolderKind::sweep, "sweep.json")) {
+      if (const auto grid = grid_of_python_sweep(defined_in / "sweep.json")) {
+        FileTexts files = tables_of(*grid);
+        files["sweep.json"] = report::text_of(defined_in / "sweep.json");
+        return files;
+      }
       const study::Sweep sweep = read_stored_sweep(defined_in / "sweep.json");
       write_sweep_files(memory, report_of(sweep), read_manifest(defined_in / "manifest.json"));
     } else if (holds(FolderKind::scale, "scale.json")) {
@@ -115,6 +122,24 @@ class FolderPage {
     return make_sweep_report(sweep, metrics.names(), records_of(sweep, "sweep.json"));
   }
 
+  [[nodiscard]] FileTexts tables_of(const study::Sweep& grid) const {
+    std::vector<std::string> own_columns;
+    for (const study::MetricConfig& metric : grid.sweep_config().metrics) own_columns.push_back(metric.column);
+    const Metrics metrics{grid.sweep_config(), own_columns};
+    const StudyResult result = make_sweep_report(grid, metrics.names(), records_of(grid, "sweep.json")).result;
+    StudyDirectory memory = StudyDirectory::in_memory();
+    memory.write("sweep.csv", [&](std::ostream& out) { write_trials_csv(out, result); });
+    memory.write("summary.csv", [&](std::ostream& out) { write_summary_csv(out, result); });
+    memory.write("times.csv", [&](std::ostream& out) { write_times_csv(out, result); });
+    if (failure_count(result) > 0)
+      memory.write("failures.csv", [&](std::ostream& out) { write_failures_csv(out, result); });
+    notify_(
+        fmt::format("{}: its answer and its page need the parts that were written in Python; repeat its call with "
+                    "resume=True and without `part`",
+                    folder_.string()));
+    return memory.take_files();
+  }
+
   void write_run() const {
     const StoredRun run = read_run_directory(folder_);
     write_file_atomically(path(),
@@ -139,7 +164,7 @@ class FolderPage {
           fmt::format("{0}: some runs have no result yet; repeat the commands of their parts, or run the rest with "
                       "`{1}`",
                       folder_.string(),
-                      shell_command({"stakemine", "sweep", file.string(), "--resume", "--out", folder_.string()})));
+                      shell_command({program_name(), "sweep", file.string(), "--resume", "--out", folder_.string()})));
   }
 
   [[nodiscard]] study::ScaleStudy scale_study() const {
@@ -249,7 +274,13 @@ std::filesystem::path write_stored_page(const StoredPageOptions& options) {
       throw UserError("--out: expected several folders; the page of a single run or study is always in its folder");
     for (const std::string& line : notes_on_folder(options.folders.front())) notify(line);
     const FolderPage page{options.folders.front(), notify};
+    const config::FileStamp before = config::FileStamp::of(page.path());
     page.write();
+    if (options.runs_scripts && config::FileStamp::of(page.path()) == before)
+      notify(
+          fmt::format("warning: {}: cannot be drawn again, so --figures runs the scripts that are stored in it, and "
+                      "for root without a sandbox; repeat the study if somebody else has made it",
+                      page.path().string()));
     return page.path();
   }
   std::vector<StoredRun> runs;

@@ -14,9 +14,13 @@
 #include "core/text_stream.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/job/stress_limits.hpp"
+#include "report/store/history_file.hpp"
 #include "report/store/replacing.hpp"
+#include "report/store/stored_summary.hpp"
 #include "report/text/labelled_lines.hpp"
 #include "report/text/stress_words.hpp"
+#include "stress/own/work_checks.hpp"
+#include "tasks/own/own_work_task.hpp"
 
 #include <cmath>
 #include <utility>
@@ -41,6 +45,7 @@ class StressSubject {
 class LoadSubject final : public StressSubject {
  public:
   LoadSubject(const ConfigInput& input, const StressJobOptions& options) {
+    if (!options.replay.empty()) throw UserError("--replay: is for networks; for a load, use --explore");
     std::vector<config::Override> overrides = input.overrides;
     if (options.duration_s || options.messages) {
       overrides.push_back({{"duration"}, options.duration_s ? config::Value{*options.duration_s} : config::Value{}});
@@ -79,6 +84,12 @@ class NetworkSubject final : public StressSubject {
  public:
   NetworkSubject(const ConfigInput& input, const StressJobOptions& options)
       : network_{.config = input.read_network(), .messages = options.messages, .duration_s = options.duration_s} {
+    if (!options.replay.empty()) {
+      if (std::filesystem::is_regular_file(options.replay)) network_.replay = text_of(options.replay);
+      if (network_.replay.empty())
+        throw UserError(fmt::format("--replay: {} is missing or empty; expected the recording.csv of a failed test",
+                                    options.replay.string()));
+    }
     if (network_.config.runtime.mailbox.when_full != experiment::WhenFull::block)
       throw UserError(
           fmt::format("{}: /runtime/mailbox/when_full: a network can be stressed only with \"block\", since a round "
@@ -92,11 +103,14 @@ class NetworkSubject final : public StressSubject {
     network_.config.runtime.threads = threads;
   }
   [[nodiscard]] stress::StressCell run(const stress::StressOptions& options) const override {
-    return stress::run_network(network_, options);
+    return stress::check_work_and_network(network_, options);
   }
   [[nodiscard]] std::string resolved() const override { return experiment::resolved_text(network_.config); }
   [[nodiscard]] StressReport empty_report() const override {
-    return {.title = network_.config.description_text, .load = "network", .seed = network_.config.seed, .cells = {}};
+    StressReport report{
+        .title = network_.config.description_text, .load = "network", .seed = network_.config.seed, .cells = {}};
+    report.runs_users_code = tasks::runs_users_code(network_.config.task);
+    return report;
   }
 
  private:
@@ -133,6 +147,12 @@ RunPlace place_stress(const ConfigInput& input, const std::filesystem::path& out
                             "-stress");
 }
 
+const stress::StressCell* first_recorded_cell(const StressReport& report) {
+  for (const stress::StressCell& cell : report.cells)
+    if (cell.failed_run) return &cell;
+  return nullptr;
+}
+
 void write_stress_files(const RunDirectory& directory, const StressJobResult& result) {
   Manifest whole = result.manifest;
   const auto write = [&](const char* name, const std::function<void(std::ostream&)>& content) {
@@ -144,6 +164,13 @@ void write_stress_files(const RunDirectory& directory, const StressJobResult& re
   write("config.json", [&](std::ostream& out) { out << result.config; });
   write("summary.json", [&](std::ostream& out) { write_stress_json(out, result.report); });
   write("stress.csv", [&](std::ostream& out) { write_stress_csv(out, result.report); });
+  if (const stress::StressCell* const cell = first_recorded_cell(result.report)) {
+    const stress::FailedRun failed = cell->failed_run.value_or(stress::FailedRun{});
+    write("recording.csv", [&](std::ostream& out) { out << failed.recording; });
+    HistoryFile history{nullptr};
+    for (const auto& [round, record] : failed.history) history.assignments_ended(round, {&record, 1});
+    if (!failed.history.empty()) write("history.csv", [&](std::ostream& out) { history.write(out); });
+  }
   write(kFindingsName, [&](std::ostream& out) { findings_of(result.report).write_file(out); });
   write("manifest.json", [&](std::ostream& out) { write_manifest(out, whole); });
   write("report.html",
@@ -247,6 +274,13 @@ StressJobResult StressJob::run(const std::stop_token& stop) {
   result.manifest.threads = result.report.cells.back().threads;
   result.manifest.finished = current_time_utc();
   if (state.place) {
+    if (const stress::StressCell* const cell = first_recorded_cell(result.report)) {
+      const std::filesystem::path& folder = state.place->target;
+      result.report.replay_command =
+          shell_command({state.options.command_line.empty() ? "stakemine" : state.options.command_line.front(),
+                         "stress", (folder / "config.json").string(), "--nodes", std::to_string(cell->nodes),
+                         "--replay", (folder / "recording.csv").string()});
+    }
     write_stress_files(*state.place->directory, result);
     result.target = state.place->target;
     result.directory = publish(*state.place, state.options.notify);
@@ -264,12 +298,15 @@ std::string stress_conclusion(const StressReport& report) {
   std::string text = terminal_text(answer_of(report));
   if (!report.cells.empty()) text += stress_table_head();
   for (const stress::StressCell& cell : report.cells) text += stress_table_line(cell);
-  text += stress_table_legend() + "\n";
+  text += report.load != "network"
+              ? stress_table_legend() + "\n"
+              : plural(report.cores, "core") + "; \"-\": not measured; p50, p99: real time of a round\n\n";
   if (const stress::StressCell* const cell = fullest_cell(report)) text += indented_lines(0, describe_waiting(*cell));
   for (const std::string& line : describe_outcomes(report)) {
     const std::size_t indent = line.find_first_not_of(' ');
     text += indented_lines(indent, line.substr(indent));
   }
+  if (!report.replay_command.empty()) text += "To replay it: " + report.replay_command + "\n";
   return text;
 }
 

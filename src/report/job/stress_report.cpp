@@ -86,6 +86,16 @@ void write_cell(JsonTextWriter& json, const StressCell& cell) {
     if (cell.queues->bounds) write_bounds(members, *cell.queues->bounds);
     json.end_object();
   }
+  if (cell.coverage) {
+    json.key("coverage");
+    json.begin_object();
+    members.count("runs", cell.coverage->runs);
+    members.count("rounds", cell.coverage->rounds);
+    members.count("late", cell.coverage->late);
+    members.count("duplicates", cell.coverage->duplicates);
+    members.count("overlapping", cell.coverage->overlapping);
+    json.end_object();
+  }
   if (cell.moves) members.count("moves", *cell.moves);
   json.key("course");
   json.begin_array();
@@ -114,6 +124,7 @@ void write_report(JsonTextWriter& json, const StressReport& report) {
   if (!report.failed_limits.empty()) members.texts("failed_limits", report.failed_limits);
   if (report.chaos_seed) members.count("chaos_seed", *report.chaos_seed);
   if (!report.cells.empty()) members.texts("left_out", report.cells.front().left_out);
+  if (!report.replay_command.empty()) members.text("replay_command", report.replay_command);
   members.flag("clean", report.clean());
   members.flag("interrupted", report.interrupted());
   members.numbers("quantiles", kQuantiles);

@@ -13,6 +13,7 @@
 #include "report/job/stored_base.hpp"
 #include "report/job/sweep_advice.hpp"
 #include "report/page_data/learning_curves.hpp"
+#include "report/store/program_name.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -77,7 +78,7 @@ std::string describe_plan(const Sweep& sweep, const std::vector<study::CellEstim
 }
 
 std::string trial_command(const Sweep& sweep, std::uint64_t cell, std::uint64_t seed) {
-  std::vector<std::string> words{"stakemine", "run",
+  std::vector<std::string> words{program_name(), "run",
                                  std::filesystem::path{sweep.sweep_config().base.path}.lexically_normal().string()};
   for (const config::Override& change : sweep.changes(cell)) {
     words.emplace_back("--set");

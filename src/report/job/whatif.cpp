@@ -134,6 +134,7 @@ TargetAnswer answer_target(const experiment::RunResult& result, std::size_t poin
   if (summary.interrupted && summary.rounds == 0)
     answer.problem = "No round ended in the time that this preview has. Choose fewer miners, or run and keep it.";
   answer.lost_share = experiment::lost_share(summary);
+  answer.useful_shards = summary.useful_shards.value_or(0);
   if (const auto success = answer.judgement.attack_success)
     answer.warning = fmt::format("The attack succeeds on {} of the targeted rows.", format_percent(*success));
   for (const std::string& warning : summary.warnings)
@@ -237,7 +238,8 @@ bool WhatIf::run(const std::vector<study::CellEstimate>& estimates, study::Study
 void WhatIf::write_table(std::ostream& out) const {
   CsvWriter csv{out};
   for (const config::Axis& axis : sweep_->axes()) csv.cell(axis.name);
-  csv.header({"repetition", "seed", "digest", "time_to_target_s", "test_accuracy", "virtual_time_s", "lost_share"});
+  csv.header({"repetition", "seed", "digest", "time_to_target_s", "test_accuracy", "virtual_time_s", "lost_share",
+              "useful_shards"});
   for (std::uint64_t index = 0; index < answers_.size(); ++index) {
     const TargetAnswer& answer = answers_[index];
     if (answer.digest.empty()) continue;
@@ -253,6 +255,7 @@ void WhatIf::write_table(std::ostream& out) const {
     csv.cell(has_classes ? std::optional{answer.test_accuracy} : std::nullopt);
     csv.cell(answer.virtual_time_s);
     csv.cell(answer.lost_share);
+    csv.cell(answer.useful_shards);
     csv.end_row();
   }
 }

@@ -38,8 +38,19 @@ function addSliders(box, controls, positions, changed) {
   });
 }
 
-// Runs that lose too much, or have no result, are not compared by their time.
-const areComparable = (run, unchanged) => run !== unchanged && unchanged.rounds > 0 && !run.loss_rule && !unchanged.loss_rule;
+const areComparable = (run, unchanged) => run !== unchanged && unchanged.rounds > 0;
+
+const workOfRound = (run) => run.useful_shards / run.rounds;
+// As in sweeps and plans, up to a tenth less useful work counts as equal.
+const doesLessWork = (run, other) => workOfRound(run) < (0.9 - 1e-9) * workOfRound(other);
+
+// Rounds that do unequal work are compared by their work per second. The text begins with a space.
+function unequalWorkText(run, unchanged) {
+  if (!doesLessWork(run, unchanged) && !doesLessWork(unchanged, run)) return '';
+  const both = (figure) => `${significant(figure(run))} instead of ${significant(figure(unchanged))}`;
+  const rate = (one) => one.useful_shards / one.virtual_time_s;
+  return ` The rounds do unequal work. Useful shards per round: ${both(workOfRound)}; per second: ${both(rate)}.`;
+}
 
 function comparedWith(before, time) {
   if (before === time) return '';
@@ -81,15 +92,17 @@ function measureTexts(run, unchanged) {
   const range = values.length > 1 ? `${ends} over ${values.length} seeds.` : 'This is one seed. Others may give another result.';
   const isComparable = run !== unchanged && !unchanged.problem && unchanged.measure.path === measure.path;
   if (measure.path === 'virtual_time_s') {
-    const pace = isComparable && areComparable(run, unchanged) ? comparedWith(unchanged.virtual_time_s / unchanged.rounds, time / run.rounds) : '';
-    return [`A round takes ${duration(time / run.rounds)}${pace}`, values.length > 1 ? `The whole run: ${range}` : range];
+    const hasBefore = isComparable && areComparable(run, unchanged);
+    const pace = hasBefore && !doesLessWork(run, unchanged) ? comparedWith(unchanged.virtual_time_s / unchanged.rounds, time / run.rounds) : '';
+    return [`A round takes ${duration(time / run.rounds)}${pace}${run.useful_shards === 0 ? ', but does no useful work' : ''}`,
+      (values.length > 1 ? `The whole run: ${range}` : range) + (hasBefore ? unequalWorkText(run, unchanged) : '')];
   }
   const before = isComparable ? `; before, ${write(unchanged.measure.value)} after ${duration(unchanged.virtual_time_s)}` : '';
   return [`${capitalised(measure.label)} ${write(measure.value)} after ${duration(time)}${before}`, range];
 }
 
 // Shows a run and the times of all seeds so far. run, unchanged: {digest, rounds, miners, virtual_time_s, test_accuracy, interrupted,
-// time_to_target_s, times, measure, values, problem, warning, loss, loss_rule, curve: {x, y}}; `unchanged` is the same object as `run` if no value was changed.
+// time_to_target_s, times, measure, values, problem, warning, loss, useful_shards, curve: {x, y}}; `unchanged` is the same object as `run` if no value was changed.
 function showAnswer(run, unchanged, target) {
   const hasTarget = run.measure.path === 'test_accuracy' && run.rounds > 0;
   const [headline, range] = hasTarget ? targetTexts(run, unchanged, target) : measureTexts(run, unchanged);
@@ -99,7 +112,7 @@ function showAnswer(run, unchanged, target) {
   answer.dataset.low = reached.length ? Math.min(...reached) : '';
   answer.dataset.high = reached.length === run.times.length ? Math.max(...reached) : '';
   answer.dataset.seeds = run.times.length;
-  byId('range').textContent = [run.rounds && range, run.loss_rule ?? unchanged.loss_rule, run.warning ?? (run.measure.path === 'scores/auc' && `${targetTexts(run, run, target)[0]}.`)].filter(Boolean).join(' ');
+  byId('range').textContent = [run.rounds && range, run.warning ?? (run.measure.path === 'scores/auc' && `${targetTexts(run, run, target)[0]}.`)].filter(Boolean).join(' ');
   const result = byId('result');
   result.textContent = !run.rounds ? '' : `${plural(run.miners, 'miner')}, ${roundsText(run)}, ${duration(run.virtual_time_s)} of simulated time${run.rounds && hasTarget ? `; ${percent(run.test_accuracy)} accuracy in the end` : ''}.`;
   result.dataset.digest = run.digest;

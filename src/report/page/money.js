@@ -62,6 +62,10 @@ function addQuorum() {
     ['Median time to commit', quorum.latency_median_s === undefined ? '–' : duration(quorum.latency_median_s)],
     ['Byzantine share of the stake', percent(quorum.byzantine_stake_share)], ['Equivocations found', count(quorum.equivocations)],
     ['Rounds in which honest validators committed different digests', count(quorum.safety_violations)]]));
+  if (!quorum.leaders?.censored.length) return;
+  byId('money-tables').append(table({caption: 'Work that leaders censored', rows: quorum.leaders.censored, columns: [
+    {head: 'Group', cell: (row) => row.group}, {head: 'Leader', number: true, cell: (row) => count(row.leader)},
+    {head: 'Shards', number: true, cell: (row) => count(row.shards)}]}));
 }
 
 function addCommitLatency() {

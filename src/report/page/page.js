@@ -91,7 +91,8 @@ function addAttack() {
       const honest = honestBaseline(row);
       if (!row.attacked || !honest || finite(row.test_accuracy) === null || finite(honest.test_accuracy) === null) return '–';
       const damage = honest.test_accuracy - row.test_accuracy;
-      return Math.abs(damage) < 0.0005 ? 'none' : damage < 0 ? `${points(damage)} gained` : points(damage);
+      const cost = Math.abs(damage) < 0.0005 ? 'none' : damage < 0 ? `${points(damage)} gained` : points(damage);
+      return honest.aggregation === row.aggregation ? cost : `${cost}, against the honest run under ${honest.aggregation}`;
     }});
   }
   columns.push({head: 'Training loss', number: true, wide: hasAccuracy, cell: (row) => row.train_loss === undefined ? '–' : finite(row.train_loss) === null ? 'not finite' : significant(row.train_loss)});

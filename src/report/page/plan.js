@@ -10,12 +10,14 @@ const meanOf = (attempt) => finite(attempt.mean ?? null);
 const meanText = (attempt) => (meanOf(attempt) !== null ? withLoss(attempt.mean_text, attempt.loss) :
   attempt.mean ?? (attempt.failure ? 'a run failed' : 'no such number'));
 const further = data.also_require;
-const missesOf = (attempt) => attempt.missed.map((i) => `; misses ${further[i]}`).join('');
+const missesOf = (attempt) => attempt.missed.map((i) => `; misses ${further[i]}`).join('') +
+  (attempt.implied ? `; ${attempt.implied}` : '');
 
 function addCards() {
   const [meets, fails] = [data.meets, data.fails].map(attemptAt);
   const noteOf = (attempt) => `${searched.label}: ${meanText(attempt)}${missesOf(attempt)}`;
-  if (meets) addCard('Meets it', meets.label, noteOf(meets));
+  const verdict = data.check?.meets === false ? 'Meets it only in the search' : 'Meets it';
+  if (meets) addCard(verdict, meets.label, data.check ? `under new seeds, ${noteOf(data.check)}` : noteOf(meets));
   if (fails) addCard(meets ? 'Does not' : 'Closest', fails.label, noteOf(fails));
   addCard('Limit', writeFigure(data.limit), [data.require, ...further].join(' and '));
   addCard('Values tried', count(attempts.length), `with ${plural(data.seeds, 'seed')} each`);

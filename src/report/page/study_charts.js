@@ -39,18 +39,21 @@ const lossNote = (points) => (points.some((p) => p.loss) ? ' A ring marks runs t
 const withLoss = (text, loss) => (loss ? `${text} (${loss})` : text);
 const shortLoss = (loss) => loss.replace(' of the shards', '');
 
-function lossMarks(colours, points) {
+// A label right of `middle` ends at its ring, so that the edge of the chart does not cut it off.
+function lossMarks(colours, points, middle) {
   const label = {show: points.length <= 12, position: 'top', align: 'left', offset: [-6, 0], color: colours.ink, fontSize: 11,
                  formatter: ({dataIndex}) => shortLoss(points[dataIndex].loss)};
   return {type: 'scatter', silent: true, z: 30, clip: false, symbolSize: 15, label, labelLayout: {hideOverlap: true},
           itemStyle: {color: 'transparent', borderColor: colours.ink, borderWidth: 1.5, opacity: 1},
-          data: points.map((p) => [p.x, p.y])};
+          data: points.map((p) => ({value: [p.x, p.y], label: p.x > middle ? {align: 'right', offset: [6, 0]} : {}}))};
 }
 
 // bands: draws intervals as a band along the line instead of error bars, if the line has more than one point.
 // series: [{name, colour, dash, points: [{x, y, low, high}], line: false | true, symbol}], drawn with the first on top. A line has a gap where y is null.
 function pointsOption(colours, {series, xName, writeX, writeY, writeAxis = writeY, logX = false, logY = false, isShare = false, least, bands = false, xTitle = writeX}) {
   const drawn = [];
+  const across = series.flatMap((one) => one.points.map((p) => p.x)).sort((a, b) => a - b);
+  const middle = logX ? Math.sqrt(across[0] * across.at(-1)) : (across[0] + across.at(-1)) / 2;
   series.forEach((one, i) => {
     const isDrawn = (p) => p.y !== null && (!logY || p.y > 0), known = one.points.filter(isDrawn);
     const line = one.line !== false;
@@ -59,7 +62,7 @@ function pointsOption(colours, {series, xName, writeX, writeY, writeAxis = write
       showSymbol: one.symbol !== 'none', symbol: one.symbol || 'circle', symbolSize: one.size || 7,
       lineStyle: {width: line ? 2.2 : 0, type: kDashes[one.dash || 'solid'].length ? kDashes[one.dash] : 'solid'},
     });
-    if (known.some((p) => p.loss)) drawn.push(lossMarks(colours, known.filter((p) => p.loss)));
+    if (known.some((p) => p.loss)) drawn.push(lossMarks(colours, known.filter((p) => p.loss), middle));
     const spread = known.filter((p) => finite(p.low) !== null && finite(p.high) !== null);
     if (!spread.length) return;
     const encode = {x: 0, y: logY ? [2] : [1, 2]};  // a lower end near 0 would stretch a logarithmic axis

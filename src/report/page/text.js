@@ -60,7 +60,10 @@ const bytes = (n) => n < 1000 ? plural(n, 'byte') : withPrefix(n, 'B');
 // How a figure is written, by the unit of its description {label, unit, sign, meaning}. The sign is 1 if more is better, -1 if less is.
 const kFigureWriters = {share: finePercent, ratio: finePercent, 'signed ratio': finePercent, flag: finePercent, seconds: duration,
   bytes: (x) => (x < 0 ? `−${bytes(-x)}` : bytes(x)), count: (x) => (Number.isInteger(x) ? count(x) : significant(x, 4))};
-const writerOf = (figure) => kFigureWriters[figure.unit] ?? ((x) => significant(x));
+function writerOf(figure) {
+  const write = kFigureWriters[figure.unit] ?? ((x) => significant(x));
+  return figure.currency ? (x) => `${write(x)} ${figure.currency}` : write;
+}
 const capitalised = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 
 // null for values that are not finite, which the data hold as text; charts draw no point for null.

@@ -3,8 +3,7 @@
 'use strict';
 
 function goalWriter(goal, path) {
-  const write = writerOf(data.figures[path]);
-  return path.startsWith('cost/') && goal.currency ? (x) => `${write(x)} ${goal.currency}` : write;
+  return writerOf({...data.figures[path], currency: path.startsWith('cost/') && goal.currency});
 }
 
 // A label does not tell the elements of a list apart.

@@ -10,6 +10,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "core/text_stream.hpp"
+#include "report/answer/compared_work.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/page_data/shares.hpp"
@@ -121,6 +122,7 @@ void render_comparison(std::ostream& out, const std::vector<StoredRun>& runs, co
   JsonMembers members{json};
   json.begin_object();
   write_page_answer(json, answer_of(runs, names));
+  const std::vector<bool> does_less = runs_with_less_work(runs);
   json.key("runs");
   json.begin_array();
   for (std::size_t i = 0; i < runs.size(); ++i) {
@@ -136,7 +138,7 @@ void render_comparison(std::ostream& out, const std::vector<StoredRun>& runs, co
     members.flag("interrupted", runs[i].result.summary.interrupted);
     members.flag("usable", experiment::judge(runs[i].result.summary).is_usable());
     const double lost = experiment::lost_share(runs[i].result.summary);
-    members.flag("loses_too_much", experiment::judge_loss(lost) == experiment::Loss::excessive);
+    members.flag("loses_too_much", does_less[i]);
     members.text("loss", loss_beside(lost));
     write_summary_numbers(json, runs[i]);
     write_rounds(json, runs[i], std::clamp(kRoundsOfAllRuns / runs.size(), kLeastRoundsOfARun, kMostRoundsOfARun));

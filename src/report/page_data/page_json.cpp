@@ -6,6 +6,7 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/result_members.hpp"
 
+#include "core/printable.hpp"
 #include "report/answer/finding.hpp"
 
 #include <cstddef>
@@ -36,7 +37,7 @@ void write_page_findings(config::JsonWriter& json, const Findings& findings) {
   findings.write(json);
 }
 
-void write_page_figures(config::JsonWriter& json, const std::set<std::string>& paths) {
+void write_page_figures(config::JsonWriter& json, const std::set<std::string>& paths, const std::string& currency) {
   JsonMembers members{json};
   json.key("figures");
   json.begin_object();
@@ -47,6 +48,7 @@ void write_page_figures(config::JsonWriter& json, const std::set<std::string>& p
     members.text("label", figure.label);
     members.text("unit", name_of(figure.unit));
     members.number("sign", figure.better == Better::neither ? 0.0 : figure.better == Better::higher ? 1.0 : -1.0);
+    if (path.starts_with("cost/") && !currency.empty()) members.text("currency", currency);
     members.text("meaning", figure.meaning);
     json.end_object();
   }
@@ -71,7 +73,9 @@ void write_page_config(config::JsonWriter& json, std::string_view text) {
 std::string without_markup(const std::string& json) {
   std::string safe;
   safe.reserve(json.size() + json.size() / 64);
-  for (const char character : json) {
+  DirectionFilter directions;
+  for (const char given : json) {
+    const char character = directions.apply(given);
     if (character == '<') {
       safe += "\\u003c";
     } else {

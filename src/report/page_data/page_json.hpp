@@ -23,7 +23,8 @@ void write_page_answer(config::JsonWriter& json, const Answer& answer);
 /// The same for a result with findings, which become the member "findings".
 void write_page_findings(config::JsonWriter& json, const Findings& findings);
 /// Writes the member "figures": an object with the description of each of these paths (result_figures.hpp).
-void write_page_figures(config::JsonWriter& json, const std::set<std::string>& paths);
+void write_page_figures(config::JsonWriter& json, const std::set<std::string>& paths,
+                        const std::string& currency = {});
 /// Writes the text of the config, or its first 256 kB, as members of the object that is open.
 void write_page_config(config::JsonWriter& json, std::string_view text);
 /// Writes the build, the time and the command that created the page, also as members of the open object.

@@ -24,8 +24,11 @@ void write_plan_attempt(config::JsonWriter& json, const PlanReport& report, cons
   members.number("value", attempt.number);
   members.number("mean", attempt.mean);
   if (attempt.mean)
-    members.text("mean_text", format_beside_limit(report.condition.figure, *attempt.mean, report.condition.limit));
+    members.text("mean_text",
+                 with_currency(format_beside_limit(report.condition.figure, *attempt.mean, report.condition.limit),
+                               report.condition.figure, report.currency));
   members.flag("meets", attempt.meets);
+  members.text("implied", implied_miss_of(attempt));
   members.text("failure", attempt.failure());
   members.text("loss", loss_words(attempt.lost_share()));
   std::vector<std::size_t> missed;  // among the further conditions
@@ -58,11 +61,15 @@ void render_plan_page(std::ostream& out, const PlanReport& report, std::string_v
   members.count("seeds", report.plan.seeds);
   if (result.meets) members.number("meets", result.meets->number);
   if (result.fails) members.number("fails", result.fails->number);
+  if (result.check) {
+    json.key("check");
+    write_plan_attempt(json, report, *result.check);
+  }
   json.key("attempts");
   json.begin_array();
   for (const study::PlanAttempt& attempt : result.attempts) write_plan_attempt(json, report, attempt);
   json.end_array();
-  write_page_figures(json, {report.condition.figure});
+  write_page_figures(json, {report.condition.figure}, report.currency);
   write_page_config(json, resolved_config);
   write_page_origin(json, manifest);
   json.end_object();

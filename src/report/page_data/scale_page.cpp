@@ -148,11 +148,12 @@ void write_sentences(JsonTextWriter& json, const ScaleReport& report) {
   std::vector<std::string> story{
       first == last ? fmt::format("The network with {}.", plural(last, "node"))
                     : fmt::format("The same network with {} to {} nodes.", format_count(first), format_count(last))};
+  if (report.is_in_real_time) story.emplace_back("Under the wall clock, all times are real times.");
   if (!report.is_complete) story.emplace_back("The study was interrupted. This page shows the finished part.");
   if (failures > 0) story.push_back(fmt::format("{} failed (failures.csv).", plural(failures, "run")));
   for (const std::uint64_t nodes : report.diverged)
-    story.push_back(fmt::format("With {} the digest depends on the number of threads, which is a bug in stakemine.",
-                                plural(nodes, "node")));
+    story.push_back(fmt::format("With {} the digest depends on the number of threads, which is {}.",
+                                plural(nodes, "node"), report.cause_of_divergence));
   JsonMembers members{json};
   members.flag("notice", !report.is_complete || failures > 0 || !report.diverged.empty());
   members.texts("story", story);

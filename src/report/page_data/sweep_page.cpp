@@ -250,7 +250,7 @@ void render_sweep_page(std::ostream& out, const SweepReport& report, const Manif
     metric.column = curves.column;
     write_cell_curves(json, curves, *paths.insert(figure_path_of(metric)).first, shown);
   }
-  write_page_figures(json, paths);
+  write_page_figures(json, paths, currency_of(sweep));
   write_failures(json, report, shown);
   write_commands(json, report, shown);
   TextStream config;

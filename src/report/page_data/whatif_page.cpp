@@ -50,7 +50,7 @@ void write_answer(config::JsonWriter& json, const TargetAnswer& answer) {
   if (!answer.warning.empty()) members.text("warning", answer.warning);
   members.number("lost_share", answer.lost_share);
   if (is_loss_shown(answer.lost_share)) members.text("loss", loss_words(answer.lost_share));
-  if (experiment::judge_loss(answer.lost_share) == experiment::Loss::excessive) members.text("loss_rule", kLossRule);
+  members.number("useful_shards", answer.useful_shards);
   json.key("curve");
   json.begin_object();
   members.numbers("x", with_digits(answer.time_s, 5));

@@ -52,6 +52,7 @@ void add_round_columns(FigureTable& table) {
           {"accepted_results", "accepted updates", count, neither, "Updates that counted after verification."},
           {"commit_attempts", "proposals", count, lower, "Until the validators committed or gave up."},
           {"commit_latency_s", "commit latency", seconds, lower, "From the aggregate to the quorum of precommits."},
+          {"leader", "leader", count, neither, "The validator that led the round, from 0; empty if none was found."},
           {"given_up", "round given up", flag, lower, "Whether secure aggregation had no sum."},
           {"epsilon", "epsilon", number, lower, "The most privacy that any miner has lost so far."},
       });

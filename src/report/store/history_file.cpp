@@ -39,8 +39,9 @@ void append_time(std::string& text, VirtualTime time) {
 
 }  // namespace
 
-HistoryFile::HistoryFile(experiment::Checkpoints* checkpoints)
+HistoryFile::HistoryFile(experiment::Checkpoints* checkpoints, double time_factor)
     : checkpoints_(checkpoints),
+      time_factor_(time_factor),
       buffer_("round,miner,first_shard,shards,sent_s,began_s,done_s,arrived_s,ended_s,outcome\n") {}
 
 HistoryFile::~HistoryFile() {
@@ -60,7 +61,9 @@ void HistoryFile::assignments_ended(Round round, std::span<const protocol::Assig
       buffer_ += ',';
     }
     for (const VirtualTime time : {record.sent, record.began, record.done, record.arrived, record.ended}) {
-      if (time != kNever) append_time(buffer_, time);
+      if (time != kNever)
+        append_time(buffer_,
+                    time_factor_ == 1 ? time : VirtualTime{duration_from_seconds(time_factor_ * seconds(time))});
       buffer_ += ',';
     }
     buffer_ += protocol::kWorkOutcomeNames.at(static_cast<std::size_t>(record.outcome));

@@ -19,7 +19,8 @@ namespace stakemine::report {
 class HistoryFile final : public protocol::HistoryObserver {
  public:
   /// \param checkpoints must outlive this. Null: the text stays in memory.
-  explicit HistoryFile(experiment::Checkpoints* checkpoints);
+  /// \param time_factor turns the times of the records into those of rounds.csv.
+  explicit HistoryFile(experiment::Checkpoints* checkpoints, double time_factor = 1);
   /// Removes the file, unless a checkpoint may need it.
   ~HistoryFile() override;
   HistoryFile(const HistoryFile&) = delete;
@@ -41,6 +42,7 @@ class HistoryFile final : public protocol::HistoryObserver {
   bool read(const std::function<void(std::string_view)>& take) const;
 
   experiment::Checkpoints* checkpoints_;
+  double time_factor_;
   FileDescriptor descriptor_;
   std::string buffer_;                                                   // the text that is not in the file yet
   std::uint64_t bytes_ = 0;                                              // in the file

@@ -114,6 +114,7 @@ void add_validator_figures(FigureTable& table) {
            "Share of all pay that honest miners and validators got."},
           {"honest_miners", "honest miners with work", count, neither, "Honest miners that got work."},
           {"unpaid_honest_miners", "unpaid honest miners", count, lower, "Those of them that got no pay."},
+          {"kappa", "stake that a rating needs", share, neither, "Yuma's `kappa`, unless it is one half."},
           {"groups/*/count", "validators of a group", count, neither, "Its members."},
           {"groups/*/stake_share", "stake of a group of validators", share, neither,
            "Its share of the validators' stake, at the beginning."},
@@ -134,7 +135,7 @@ void add_validator_figures(FigureTable& table) {
       {
           {"validators", "voting validators", count, neither, "Validators that vote on aggregates."},
           {"byzantine_stake_share", "Byzantine stake", share, neither,
-           "Stake of silent and equivocating validators, at the beginning."},
+           "Stake of silent and equivocating validators and of dishonest leaders, at the beginning."},
           {"committed", "committed rounds", count, higher, "Rounds whose aggregate was committed."},
           {"uncommitted", "uncommitted rounds", count, lower, "Rounds in which nothing was committed."},
           {"forged", "forged rounds", count, lower, "Rounds that committed another digest."},
@@ -146,6 +147,18 @@ void add_validator_figures(FigureTable& table) {
           {"latency_mean_s", "mean commit latency", seconds, lower, "From the aggregate to the quorum of precommits."},
           {"latency_median_s", "median commit latency", seconds, lower, "The median of the same times."},
           {"latency_largest_s", "largest commit latency", seconds, lower, "The largest of the same times."},
+          {"forgeries_committed", "committed forgeries", count, lower, "Aggregates that a leader forged with success."},
+          {"forgeries_rejected", "rejected forgeries", count, neither, "Forged aggregates that checks stopped."},
+          {"leaders/void_rounds", "void rounds", count, lower, "Rounds without a change of the model and without pay."},
+          {"leaders/timeouts", "timeouts of leaders", count, lower, "Leaders that were down and were given up."},
+          {"leaders/checks", "checks of aggregates", count, neither, "Aggregates that single validators recomputed."},
+          {"leaders/check_cost", "cost of checks", tokens, lower, "What validators spent on these checks."},
+          {"leaders/extra_s", "time for leaders", seconds, lower,
+           "Void rounds, timeouts of leaders, transfers to validators, and checks."},
+          {"leaders/extra_bytes", "bytes for leaders", bytes, lower, "States, aggregates and updates for validators."},
+          {"leaders/censored_shards", "censored shards", count, lower, "Shards whose updates leaders dropped."},
+          {"leaders/censored/*/leader", "censoring leader", count, neither, "The validator's number, from 0."},
+          {"leaders/censored/*/shards", "censored shards of a group", count, lower, "What this leader dropped."},
       });
 }
 

@@ -80,7 +80,12 @@ void write_summary_csv(std::ostream& out, const StudyResult& study) {
 
 void write_times_csv(std::ostream& out, const StudyResult& study) {
   CsvWriter csv{out};
-  head_with_axes(csv, study, {"repetition", "wall_s", "cpu_s", "peak_memory_bytes"});
+  const bool compares_threads = !study.measures.empty() && study.measures.back() == "thread_speed_up";
+  if (compares_threads) {
+    head_with_axes(csv, study, {"repetition", "wall_s", "cpu_s", "peak_memory_bytes", "thread_speed_up"});
+  } else {
+    head_with_axes(csv, study, {"repetition", "wall_s", "cpu_s", "peak_memory_bytes"});
+  }
   for (const TrialRecord& record : study.records) {
     const study::Trial& trial = study.trials[record.trial];
     axis_cells(csv, study, trial.cell);
@@ -88,6 +93,7 @@ void write_times_csv(std::ostream& out, const StudyResult& study) {
     csv.cell(record.cost.wall_s);
     csv.cell(record.cost.cpu_s);
     csv.cell(record.cost.peak_memory_bytes);
+    if (compares_threads) csv.cell(record.values.back());
     csv.end_row();
   }
 }

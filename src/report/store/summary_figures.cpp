@@ -257,6 +257,34 @@ void add_network_figures(FigureTable& table) {
                          {"total", "cost", number, lower, "The sum of these five parts."},
                          {"per_round", "cost of a round", number, lower, "`cost/total` divided by `rounds`."},
                      });
+  table.add(
+      "own_work/",
+      {
+          {"shards", "shards of your work", count, neither, "In one round."},
+          {"missing_shards", "missing shards", count, lower, "Those that the merged results lack, over all rounds."},
+          {"empty_shards", "shards with an empty result", count, lower, "The missing ones that free riders got."},
+          {"incomplete_rounds", "incomplete rounds", count, lower, "Those with missing shards."},
+          {"first_incomplete_round", "first incomplete round", count, neither, "0 if there is none."},
+          {"shard_work_flop", "work of a shard", number, neither, "In flop, as it was simulated."},
+          {"shard_work_is_assumed", "work is assumed", flag, neither, "Whether the config has no `shard_work`."},
+          {"measured_shard_s", "real time of a shard", seconds, lower, "Wall clock only."},
+          {"measured_shard_work_flop", "measured work of a shard", number, lower, "That time at the median speed."},
+      });
+  table.add("coordinator/", {
+                                {"messages_per_second", "messages of the coordinator in a second", number, neither,
+                                 "Sent and received. In a tree: two in each round for each of its children."},
+                                {"utilisation", "use of the coordinator", share, neither,
+                                 "Share of the time in which it handles messages."},
+                            });
+  table.add("dispatch/",
+            {
+                {"chunks", "chunks", count, neither, "All that were sent, with copies."},
+                {"stolen_shards", "stolen shards", count, neither, "Taken from the queue of another miner."},
+                {"backup_shards", "shards in backups", count, lower, "Sent as further copies of open chunks."},
+                {"work_moved", "work moved from stake", share, lower,
+                 "Share of the assigned shards that goes to other miners than in proportion to stake."},
+                {"pay_moved", "pay moved from stake", share, lower, "The same for the miners' pay."},
+            });
   table.add("tree/", {
                          {"aggregators", "aggregators", count, neither, "Those of all levels."},
                          {"levels", "levels of aggregators", count, neither, "Between miners and coordinator."},

@@ -51,7 +51,7 @@ bool is_stratum(const std::string& member) {
 
 // "profitable for 2 of 11"
 std::string row_verdict_text(const GainRow& row) {
-  if (row.gaining_members.empty() || row.member == "random") return gain_verdict_text(row.gain.verdict);
+  if (row.gaining_members.empty() || row.members_tried == 0 || row.member == "random") return gain_verdict_text(row.gain.verdict);
   return fmt::format("{} for {} of {}{}", gain_verdict_text(row.gain.verdict), row.gaining_members.size(),
                      row.members_tried, is_stratum(row.gaining_members.front()) ? " strata" : "");
 }
@@ -65,7 +65,7 @@ std::string largest_gain_text(const GainRow& row) {
                           : row.member.starts_with("member ") ? row.member
                           : is_stratum(row.member)            ? "one of the " + row.member
                                                               : "the one of " + row.member;
-  if (row.gaining_members.empty() || is_stratum(row.member))
+  if (row.gaining_members.empty() || row.members_tried == 0 || is_stratum(row.member))
     return fmt::format("with {}, {} of {} {}", row.strategy.text(), who, row.group, gain);
   return fmt::format("{} of {} {} gain{} alone with {}; {} {}", row.gaining_members.size(), row.members_tried,
                      row.group, row.gaining_members.size() == 1 ? "s" : "", row.strategy.text(), who, gain);
@@ -351,6 +351,8 @@ std::string describe_limits(const game::RepairReport& repair, const game::Report
   }
   if (changes_rule(repair, "registration_cost"))
     text += "Registration is paid once, so an owner that stays for more rounds may gain again. ";
+  const auto is_at_edge = [](const GainRow& row) { return row.strategy.text().ends_with("identities 512)"); };
+  if (std::ranges::any_of(report.tried, is_at_edge)) text += "The search for more identities ended at 512. ";
   return text + coalitions_after_text(repair);
 }
 

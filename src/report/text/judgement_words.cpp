@@ -76,6 +76,11 @@ std::string loss_beside(double lost_share) {
   return is_loss_shown(lost_share) ? fmt::format(" ({})", loss_words(lost_share)) : "";
 }
 
+std::string with_currency(std::string text, std::string_view path, std::string_view currency) {
+  if (path.starts_with("cost/") && !currency.empty()) text.append(" ").append(currency);
+  return text;
+}
+
 std::string measure_label(const Judgement& judgement) {
   return figure_of(path_of(judgement.measure)).label;
 }

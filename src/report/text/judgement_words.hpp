@@ -23,9 +23,12 @@ inline constexpr const char* kWorkRule =
     "It is implied that the answer does at most a tenth less useful work than any other design; the condition "
     "`useful_shards >= 0` lifts this.";
 inline constexpr const char* kStartWarning = "But the start of the run decides its time and cost; set more `/rounds`.";
-/// Says which runs are not compared by their time.
-inline constexpr const char* kLossRule =
-    "A run that loses more than a tenth of its shards is never the best by time, bytes or cost.";
+/// Names the implied condition against a run that ends without reaching its aim.
+inline constexpr const char* kStopRule =
+    "`stop_when/reached >= 1` is implied; the condition `stop_when/reached >= 0` lifts it.";
+
+/// Appends the currency to the text of a figure, if that is a cost.
+[[nodiscard]] std::string with_currency(std::string text, std::string_view path, std::string_view currency);
 
 /// The label of the measure, such as "accuracy".
 [[nodiscard]] std::string measure_label(const experiment::Judgement& judgement);

@@ -118,6 +118,14 @@ std::vector<std::string> describe(const ScaleReport& report) {
   for (std::size_t i = 0; i < report.fits.cost_growth.size(); ++i)
     if (report.fits.cost_growth[i].law)
       sentences.push_back(describe_growth(report.simulator.cells[i][1], report.fits.cost_growth[i]));
+  const std::uint64_t cells = report.simulator.cells.size(), threads = cells / report.network.cells.size();
+  for (std::uint64_t cell = cells - threads; cell < cells && threads > 1; ++cell) {
+    const auto speed_up = cost_mean(report, cell, report.simulator.measures.size() - 1);
+    if (speed_up.value_or(1) == 1) continue;
+    sentences.push_back(fmt::format("On {} threads, the largest network runs {} times as fast in real time as on the "
+                                    "fewest (thread_speed_up in times.csv).",
+                                    report.simulator.cells[cell][1], as_figure(*speed_up)));
+  }
   return sentences;
 }
 

@@ -51,6 +51,42 @@ std::string describe_excess(const StressReport& report) {
                      is_actor ? "for one actor" : "in one mailbox", format_count(bounds.capacity));
 }
 
+std::string describe_coverage(const StressReport& report) {
+  stress::NetworkCoverage sum;
+  for (const stress::StressCell& cell : report.cells) {
+    const stress::NetworkCoverage own = cell.coverage.value_or(stress::NetworkCoverage{});
+    sum = {sum.runs + own.runs,
+           sum.rounds + own.rounds,
+           sum.late + own.late,
+           sum.duplicates + own.duplicates,
+           sum.overlapping + own.overlapping,
+           sum.most_pace > 0 ? std::min(sum.least_pace, own.least_pace) : own.least_pace,
+           std::max(sum.most_pace, own.most_pace)};
+  }
+  if (sum.runs == 0) return "";
+  std::vector<std::string> met, missing;
+  const auto add = [&](std::uint64_t count, const std::string& what) {
+    count > 0 ? met.push_back(plural(count, what)) : missing.push_back(what + "s");
+  };
+  add(sum.late, "late message");
+  add(sum.duplicates, "duplicate");
+  add(sum.overlapping, "overlapping computation");
+  std::string text = fmt::format("It checked {} in {} on real threads{}.", plural(sum.rounds, "round"),
+                                 plural(sum.runs, "run"), met.empty() ? "" : ", with " + listed_words(met));
+  if (!missing.empty()) text += fmt::format(" Not exercised: {}.", listed_words(missing));
+  if (sum.most_pace > 0)
+    text += fmt::format(" The test chose a delay_scale of {:.2g} to {:.2g}.", sum.least_pace, sum.most_pace);
+  return text;
+}
+
+std::string describe_surplus(const StressReport& report) {
+  for (const stress::StressCell& cell : report.cells)
+    if (const auto asked = cell.asked_messages; asked && cell.messages / 2 > *asked)
+      return fmt::format("A test consists of whole {}, so it has sent more than the {} that you asked for.",
+                         cell.coverage ? "runs" : "rounds", plural(*asked, "message"));
+  return "";
+}
+
 std::string describe_left_out(const StressReport& report) {
   if (report.cells.empty() || report.cells.front().left_out.empty()) return "";
   return fmt::format("The test in real time left out what needs simulated time: {}.",

@@ -123,7 +123,9 @@ class SweepColumns {
       const std::string path = measure < metrics.size() ? figure_path_of(metrics[measure]) : result.measures[measure];
       columns.push_back(column(result.measures[measure], [&](auto cell) {
         const study::MeasureSummary& summary = result.summary(cell, measure);
-        return summary.count == 0 ? "–" : format_estimate(path, summary.mean, summary.student);
+        return summary.count == 0
+                   ? "–"
+                   : with_currency(format_estimate(path, summary.mean, summary.student), path, judged_.currency());
       }));
       columns.back().gains_from_loss = experiment::gains_from_loss(path);
       if (measure > 0 || result.cells.size() < 2) continue;

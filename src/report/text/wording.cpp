@@ -29,14 +29,14 @@ std::string three_digits(double number) {
   return fmt::format("{:.3g}", number);
 }
 
-// Names the first cause that concerns most of the validators' stake, because a minority does not decide the pay.
+// Names the first cause that leaves less than the share kappa of the validators' stake to support a miner.
 std::string why_unpaid(const experiment::ConsensusReport& consensus) {
   using Group = experiment::ValidatorGroupReport;
   const std::vector<Group>& groups = consensus.groups;
   const auto first_with = [&](const auto& property) {
     double stake = 0;
     for (const Group& group : groups) stake += property(group) ? group.stake_share : 0;
-    if (stake <= 0.5) return groups.size();
+    if (stake <= 1 - consensus.kappa.value_or(0.5)) return groups.size();
     return static_cast<std::size_t>(std::ranges::find_if(groups, property) - groups.begin());
   };
   if (!groups.empty() && std::ranges::all_of(groups, [](const Group& group) { return group.stake_share == 0; }))
@@ -47,7 +47,8 @@ std::string why_unpaid(const experiment::ConsensusReport& consensus) {
     return fmt::format(": most ratings of /validators/{} did not arrive in time", late);
   if (const std::size_t index = first_with([](const Group& group) { return group.behavior == "favour"; });
       index < groups.size())
-    return fmt::format(": validators with most of the stake favour other miners; see /validators/{}/behavior", index);
+    return fmt::format(": validators with {} favour other miners; see /validators/{}/behavior",
+                       consensus.kappa > 0.5 ? "more stake than /consensus/kappa leaves" : "most of the stake", index);
   if (const std::size_t index = first_with([](const Group& group) { return group.behavior == "recorded"; });
       index < groups.size())
     return fmt::format(": /validators/{} gives recorded weights, whatever the work", index);

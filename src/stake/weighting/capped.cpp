@@ -2,6 +2,7 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/stake/weighting.hpp"
 
+#include "core/decimal_share.hpp"
 #include "stake/wide.hpp"
 
 #include <algorithm>
@@ -17,7 +18,10 @@ const config::ObjectDescription& CappedWeighting::Options::description() {
 }
 
 void CappedWeighting::do_weigh(std::span<const std::uint64_t> stakes, std::span<std::uint64_t> weights) const {
-  const Uint128 cap = std::max<Uint128>(1, floor_of_share(options_.maximum_share, sum_of(stakes)));
+  const Uint128 total = sum_of(stakes);  // The stakes of a network add up to less than 2^64.
+  const Uint128 part = total >> 64 == 0 ? DecimalShare{options_.maximum_share}.of(static_cast<std::uint64_t>(total))
+                                        : floor_of_share(options_.maximum_share, total);
+  const Uint128 cap = std::max<Uint128>(1, part);
   std::transform(stakes.begin(), stakes.end(), weights.begin(),
                  [&](std::uint64_t stake) { return cap < stake ? static_cast<std::uint64_t>(cap) : stake; });
 }

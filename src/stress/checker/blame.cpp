@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Law 7: nobody is punished for what others did.
 #include "stress/checker/checked_run.hpp"
+#include "stress/checker/leaders.hpp"
 
 namespace stakemine::stress::checker {
 namespace {
@@ -39,9 +40,11 @@ void check_slashing(const CheckedRun& run, const incentive::SlashingConfig& slas
 
 void check_blame(const CheckedRun& run, const LawCheck& law) {
   for (const HistoryRow& row : run.rows) {
+    if (is_censored(run, row) || (row.outcome == Outcome::lost && may_be_void(run, run.rounds[row.round - 1])))
+      continue;
     if (row.outcome == Outcome::lost)
       law.expect(own_link_can_fail(run.config.faults) || others_can_fail(run), "lost work has a possible cause", row);
-    if (row.outcome == Outcome::late && !run.is_tree)
+    if (row.outcome == Outcome::late && !run.is_tree && !is_too_stale(run, row))
       law.expect(run.deadline_s != kNoTime, "nobody is called late without a deadline", row);
   }
   const incentive::IncentivesConfig& incentives = run.config.incentives;

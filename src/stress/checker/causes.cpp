@@ -14,8 +14,9 @@ void check_order(const CheckedRun& run, const HistoryRow& row, const LawCheck& l
              "the times of an assignment are in order", row);
   if (was_taken(row)) law.expect(same_time(row.arrived_s, row.ended_s), "an update is judged when it arrives", row);
   const CheckedRound& round = run.rounds[row.round - 1];
-  law.expect(not_after(round.began_s, row.ended_s) && not_after(row.ended_s, round.virtual_time_s),
-             "an assignment ends within its round", row, round.virtual_time_s);
+  law.expect(
+      (run.updates_wait || not_after(round.began_s, row.ended_s)) && not_after(row.ended_s, round.virtual_time_s),
+      "an assignment ends within its round", row, round.virtual_time_s);
   if (!run.is_asynchronous && !run.has_own_clocks)
     law.expect(not_after(round.began_s, row.sent_s), "work is sent after its round has begun", row, round.began_s);
 }

@@ -10,14 +10,21 @@ namespace {
 
 RunTraits traits_of(const experiment::ExperimentConfig& config) {
   const auto& exchange = config.exchange;
+  const double most_copies = config.protocol.verification ? config.protocol.verification.make()->maximum_copies() : 1;
+  const bool can_be_busy = config.runtime.clock == experiment::Clock::wall || config.protocol.coordinator_speed_flops ||
+                           (config.consensus && config.consensus.make()->vote_options());
   return {.is_simulated = config.runtime.clock == experiment::Clock::simulated,
           .is_asynchronous = config.protocol.is_asynchronous(),
           .is_tree = exchange.is_tree(),
           .is_ring = exchange.is_direct(),
-          .has_own_clocks = exchange.has_own_clocks(),
+          .has_own_clocks = exchange.has_own_clocks() && config.task.make()->miners_hold_data(),
           .overlaps = exchange.overlap.steps > 0 || exchange.overlap.backward > 0,
           .is_secure = config.privacy && config.privacy->secure_aggregation,
-          .deadline_s = config.protocol.deadline_s.value_or(kNoTime)};
+          .deadline_s = config.protocol.deadline_s.value_or(kNoTime),
+          .updates_wait = config.protocol.is_asynchronous() && (can_be_busy || most_copies > 1),
+          .most_copies = most_copies,
+          .is_dispatched = config.protocol.dispatch.has_value(),
+          .message_s = config.protocol.message_time_s.value_or(0)};
 }
 
 auto message_key(const HistoryRow& row) {
@@ -48,13 +55,17 @@ std::vector<CheckedRound> rounds_of(const CheckedRun& run) {
   for (const RoundRow& row : run.tables.rounds)
     rounds.push_back({row, rounds.size() + 1, rounds.empty() ? 0 : rounds.back().virtual_time_s});
   for (const HistoryRow& row : run.rows) extend(rounds[row.round - 1].rows, row);
-  const bool begin_together = run.is_simulated && !run.is_asynchronous && !run.has_own_clocks && !run.is_tree;
+  const bool begin_together = !run.is_asynchronous && !run.has_own_clocks;
+  double chunks_end_s = -1;
   for (const Assignment& work : run.assignments) {
     std::vector<Wait>& waits = rounds[work.round - 1].waits;
-    if (waits.empty() || (begin_together && waits.back().sent_s != work.sent_s))
+    if (waits.empty() && run.is_dispatched) chunks_end_s = end_of_chunks_s(run, rounds[work.round - 1]);
+    const bool is_chunk = work.ended_s <= chunks_end_s;
+    if (waits.empty() || (!is_chunk && (begin_together || run.is_dispatched) && waits.back().sent_s != work.sent_s))
       waits.emplace_back().sent_s = work.sent_s;
-    waits.back().assignments.push_back(&work);
-    waits.back().ended_s = std::max(waits.back().ended_s, work.ended_s);
+    Wait& wait = is_chunk ? waits.front() : waits.back();
+    wait.assignments.push_back(&work);
+    wait.ended_s = std::max(wait.ended_s, work.ended_s);
   }
   for (CheckedRound& round : rounds)
     for (Wait& wait : round.waits) std::ranges::stable_sort(wait.assignments, {}, &Assignment::arrived_s);
@@ -76,7 +87,14 @@ CheckedRun::CheckedRun(const experiment::ExperimentConfig& its_config, const Run
       rows(tables.history) {
   std::ranges::stable_sort(rows, {}, message_key);
   assignments = assignments_of(rows);
+  if (updates_wait) std::ranges::stable_sort(assignments, {}, &Assignment::sent_s);
   rounds = rounds_of(*this);
+}
+
+bool is_too_stale(const CheckedRun& run, const HistoryRow& row) {
+  const auto options = run.config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{});
+  if (!options.max_staleness || row.arrived_s == kNoTime || row.round < *options.max_staleness + 2) return false;
+  return not_after(row.sent_s, run.rounds[row.round - *options.max_staleness - 2].virtual_time_s);
 }
 
 void LawCheck::expect(bool holds, std::string_view rule, const HistoryRow& row, double limit) const {

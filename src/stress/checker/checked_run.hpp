@@ -51,6 +51,11 @@ struct RunTraits {
   bool overlaps = false;        ///< miners compute while updates travel
   bool is_secure = false;       ///< the history shows only one of the phases of secure aggregation
   double deadline_s = kNoTime;
+  /// In asynchronous mode, an update may wait for a later round: for copies, or while the coordinator is busy.
+  bool updates_wait = false;
+  double most_copies = 1;      ///< for the verification
+  bool is_dispatched = false;  ///< the first wait of a round has all its chunks
+  double message_s = 0;
 };
 
 /// The tables must name only miners and rounds that exist. It cannot be copied, because its parts refer to each other.
@@ -69,6 +74,9 @@ struct CheckedRun : RunTraits {
   std::vector<Assignment> assignments;
   std::vector<CheckedRound> rounds;
 };
+
+/// Whether the update has arrived, but more rounds than max_staleness may have ended since it was sent.
+[[nodiscard]] bool is_too_stale(const CheckedRun& run, const HistoryRow& row);
 
 /// Enters the rules of one law into a report.
 class LawCheck {
@@ -90,6 +98,11 @@ class LawCheck {
   Law law_;
 };
 
+/// The time at which a round has no open chunk any more. Copies for verification begin then.
+[[nodiscard]] double end_of_chunks_s(const CheckedRun& run, const CheckedRound& round);
+
+void check_chunks(const CheckedRun& run, const CheckedRound& round, const LawCheck& law);
+void check_message_time(const CheckedRun& run, const LawCheck& law);
 void check_causes(const CheckedRun& run, const LawCheck& law);
 void check_capacity(const CheckedRun& run, const LawCheck& law);
 void check_outages(const CheckedRun& run, const LawCheck& law);

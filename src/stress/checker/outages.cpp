@@ -19,8 +19,10 @@ void check_work_while_down(const CheckedRun& run, const Assignment& work, const 
     law.expect(outages.paused.length_s(work.done_s - slack, work.done_s + slack) < 1.5 * slack,
                "a miner does not finish during a pause", work);
   }
-  if (work.arrived_s != kNoTime)
-    law.expect(not_after(run.is_tree ? work.done_s + latency_s : work.arrived_s, fails_s),
+  // An update may also wait in the coordinator's queue.
+  if (work.arrived_s != kNoTime && !(run.message_s > 0 && run.overlaps))
+    law.expect(not_after(run.is_tree || (run.message_s > 0 && !run.is_ring) ? work.done_s + latency_s : work.arrived_s,
+                         fails_s),
                "a miner that is down delivers nothing", work, fails_s);
 }
 
@@ -41,13 +43,20 @@ void check_named_cause(const CheckedRun& run, const Assignment& work, const LawC
 }
 
 void check_absent_get_no_work(const CheckedRun& run, const Wait& wait, const LawCheck& law) {
-  const auto is_away = [&](const Assignment* work) {
-    return run.outages[work->miner].away.first_s(work->sent_s) == work->sent_s;
+  // Under the wall clock, time passes between the plan of a round and its messages.
+  const auto planned_s = [&](const Assignment* work) {
+    return run.is_simulated || run.is_asynchronous ? work->sent_s : run.rounds[work->round - 1].began_s;
+  };
+  const auto was_away = [&](const Assignment* work) {
+    return run.outages[work->miner].away.first_s(planned_s(work)) <= work->sent_s;
   };
   // If all have left, a synchronous round assigns its work as if none had.
-  if (!run.is_asynchronous && std::ranges::all_of(wait.assignments, is_away)) return;
-  for (const Assignment* work : wait.assignments)
-    law.expect(!is_away(work), "a miner that has left gets no work", *work);
+  if (!run.is_asynchronous && std::ranges::all_of(wait.assignments, was_away)) return;
+  for (const Assignment* work : wait.assignments) {
+    const double away_s = run.outages[work->miner].away.length_s(planned_s(work), work->sent_s);
+    law.expect(!was_away(work) || !not_after(work->sent_s - planned_s(work), away_s),
+               "a miner that has left gets no work", *work);
+  }
 }
 
 }  // namespace

@@ -57,6 +57,7 @@ CheckReport check_rounds(const experiment::ExperimentConfig& config, const RunTa
   const CheckedRun run{config, tables};
   check_causes(run, {report, Law::cause});
   check_capacity(run, {report, Law::capacity});
+  check_message_time(run, {report, Law::capacity});
   check_outages(run, {report, Law::outages});
   check_waits(run, {report, Law::waits});
   check_shards(run, {report, Law::shards});

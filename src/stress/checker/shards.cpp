@@ -39,14 +39,18 @@ void check_shards(const CheckedRun& run, const LawCheck& law) {
     if (run.is_asynchronous) {
       const double needed =
           count_shards(round, [](const HistoryRow& row) { return row.outcome != Outcome::not_needed; }).with_copies;
-      law.expect_between(shards, counted.with_copies, taken.with_copies, "a round has the shards of its buffer", place);
+      law.expect_between(shards, counted.with_copies / run.most_copies, taken.with_copies,
+                         "a round has the shards of its buffer", place);
       law.expect_between(lost, needed - taken.with_copies, needed - counted.with_copies,
                          "lost_shards are those that timed out", place);
       continue;
     }
     const double assigned = count_shards(round, [](const HistoryRow&) { return true; }).distinct;
-    law.expect_between(assigned, shards, shards, "each shard of a round is in the history", place);
-    law.expect_between(lost, assigned - taken.distinct, assigned - counted.distinct,
+    // Chunks stay in their queues if no miner is left for them; check_chunks() tests that none was.
+    law.expect_between(assigned, run.is_dispatched ? 0 : shards, shards, "each shard of a round is in the history",
+                       place);
+    const double all = run.is_dispatched ? shards : assigned;
+    law.expect_between(lost, all - taken.distinct, all - counted.distinct,
                        "lost_shards are those without a counted update", place);
     if (run.config.protocol.verification) continue;
     law.expect_between(counted.with_copies, counted.distinct, counted.distinct * run.config.protocol.replication.copies,

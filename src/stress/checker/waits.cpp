@@ -3,6 +3,7 @@
 #include "stakemine/network/tree.hpp"
 
 #include "stress/checker/checked_run.hpp"
+#include "stress/checker/leaders.hpp"
 
 #include <set>
 
@@ -72,13 +73,13 @@ void check_wait_in_tree(const CheckedRun& run, const HistoryRow& row, double dea
   const auto& rules = run.config.protocol;
   law.expect(not_after(row.ended_s, deadline_s), "the deadline ends a tree's round", row, deadline_s);
   if (row.outcome == Outcome::not_needed)
-    law.expect(rules.quorum || rules.over_provisioning > 0, "a tree without a quorum needs all updates", row);
+    law.expect(rules.quorum || rules.over_provisioning > 0 || rules.replication.copies > 1,
+               "a tree without a quorum or copies needs all updates", row);
   if (row.outcome == Outcome::late && !run.config.exchange.pattern.options_as<network::TreeOptions>()->wait_s)
     law.expect(same_time(row.ended_s, deadline_s), "work in a tree is late only at a time limit", row, deadline_s);
 }
 
 void check_wait_for_ring(const CheckedRun& run, const HistoryRow& row, double deadline_s, const LawCheck& law) {
-  law.expect(row.outcome != Outcome::not_needed, "a ring needs all updates", row);
   if (was_taken(row) && run.config.exchange.overlap.backward == 0)
     law.expect(not_after(row.done_s, deadline_s), "a ring's members are ready by the deadline", row, deadline_s);
   // A ring also gives up a member that has paused for as long as the deadline.
@@ -91,10 +92,41 @@ void check_wait_for_ring(const CheckedRun& run, const HistoryRow& row, double de
                "a miner is late for a ring if it computes at the deadline", row, deadline_s);
 }
 
+// The first miners that are ready form the ring.
+void check_quorum_of_ring(const CheckedRun& run, const Wait& wait, const LawCheck& law) {
+  Need members{run.config.protocol, wait}, ready = members;
+  const Assignment* spare = nullptr;
+  for (const Assignment* work : wait.assignments) {
+    if (work->outcome == Outcome::not_needed) spare = work;
+    if (!was_taken(*work)) continue;
+    law.expect(!members.has_quorum(), "a ring has no more members than its quorum", *work);
+    members.take(*work);
+  }
+  if (spare == nullptr) return;
+  for (const Assignment* work : wait.assignments)
+    if (work->outcome != Outcome::not_needed && not_after(work->done_s, spare->ended_s)) ready.take(*work);
+  law.expect(ready.has_quorum(), "a ring needs all updates until its quorum is ready", *spare);
+}
+
+// If aggregators pass on each update and have no time limit, the coordinator waits as it does without them.
+bool waits_like_hub(const CheckedRun& run) {
+  const auto& rules = run.config.protocol;
+  if (!run.is_tree) return !run.is_ring;
+  return (rules.verification || rules.replication.copies > 1) && !run.config.exchange.may_end_early();
+}
+
 void check_synchronous_waits(const CheckedRun& run, const CheckedRound& round, const LawCheck& law) {
-  if (run.is_tree || run.is_ring) {
+  if (run.is_ring) check_quorum_of_ring(run, round.waits.front(), law);
+  if (!waits_like_hub(run)) {
     const auto check = run.is_tree ? check_wait_in_tree : check_wait_for_ring;
-    for (const HistoryRow& row : round.rows) check(run, row, round.began_s + run.deadline_s, law);
+    for (const HistoryRow& row : round.rows)
+      check(run, row, (run.is_tree ? row.sent_s : round.began_s) + run.deadline_s, law);
+    return;
+  }
+  if (run.is_dispatched) {
+    check_chunks(run, round, law);
+    for (const Wait& copies : std::span{round.waits}.subspan(1))
+      check_wait_at_hub(run, copies, was_taken(*copies.assignments.back()) ? copies.ended_s : kNoTime, law);
     return;
   }
   Need need{run.config.protocol, round.waits.front()};
@@ -107,39 +139,59 @@ void check_buffer(const CheckedRun& run, const CheckedRound& round, const LawChe
   const auto& slashing = run.config.incentives.slashing;
   if (std::ranges::none_of(round.rows, was_taken) && slashing && slashing->jail_rounds > 0) return;
   // A rejected update takes a place in the buffer, unless its miner was no longer admitted.
-  law.expect_between(static_cast<double>(buffer),
-                     static_cast<double>(std::ranges::count(round.rows, Outcome::counted, &HistoryRow::outcome)),
-                     static_cast<double>(std::ranges::count_if(round.rows, was_taken)),
-                     "the buffer is the number of a round's updates", {.round = round.number});
+  law.expect_between(
+      static_cast<double>(buffer),
+      static_cast<double>(std::ranges::count(round.rows, Outcome::counted, &HistoryRow::outcome)) / run.most_copies,
+      static_cast<double>(std::ranges::count_if(round.rows, was_taken)),
+      "the buffer is the number of a round's updates", {.round = round.number});
 }
 
 void check_timeouts(const CheckedRun& run, const LawCheck& law) {
   std::vector<double> limits_s(run.population.size(), run.deadline_s);
   for (const Assignment& work : run.assignments) {
     double& limit_s = limits_s[work.miner];
-    law.expect(not_after(work.ended_s, work.sent_s + limit_s), "an assignment ends by its time limit", work, limit_s);
+    if (!run.updates_wait || work.outcome != Outcome::not_needed)
+      law.expect(not_after(work.ended_s, work.sent_s + limit_s), "an assignment ends by its time limit", work, limit_s);
     limit_s = work.outcome == Outcome::counted ? run.deadline_s : 2 * limit_s;
-    if (work.outcome == Outcome::late)
+    if (work.outcome == Outcome::late && !is_too_stale(run, work))
       law.expect(not_after(work.sent_s + run.deadline_s, work.ended_s), "no work is late before its deadline", work);
     if (work.outcome == Outcome::not_needed && work.arrived_s == kNoTime)
       law.expect(same_time(work.ended_s, run.end_s()), "asynchronous work is needed until the run ends", work);
   }
 }
 
+// The history shows the phase of masked updates. It ends at the quorum, but not before the masks can be removed.
+void check_masked_updates(const CheckedRun& run, const LawCheck& law) {
+  const protocol::ProtocolConfig& rules = run.config.protocol;
+  const double quorum = rules.quorum.value_or(1 / (1 + rules.over_provisioning));
+  for (const CheckedRound& round : run.rounds) {
+    const auto asked = static_cast<double>(round.rows.size());
+    const auto taken = static_cast<double>(std::ranges::count_if(round.rows, was_taken));
+    if (taken == 0) continue;
+    const double least = asked - std::floor(run.config.privacy->secure_aggregation->dropout * asked + 1e-9);
+    const double enough = std::max(least, quorum > 1 ? quorum : std::ceil(quorum * asked - 1e-9));
+    const bool cuts_off = !run.is_tree && std::ranges::count(round.rows, Outcome::not_needed, &HistoryRow::outcome) > 0;
+    law.expect_between(taken, cuts_off ? enough : least, run.is_tree ? asked : enough,
+                       "a masked sum has the updates that it needs", {.round = round.number});
+  }
+}
+
 // Whether nothing that takes time follows the updates.
 bool ends_with_updates(const CheckedRun& run) {
+  if (run.config.protocol.verification && run.config.exchange.error_feedback > 0)
+    return false;  // Audits fetch residuals.
   return run.is_simulated && run.config.validators.empty() && !run.config.protocol.coordinator_speed_flops &&
-         !run.overlaps && (run.is_ring || !run.has_own_clocks);
+         !run.overlaps && (run.is_ring || !run.config.exchange.has_own_clocks());
 }
 
 }  // namespace
 
 void check_waits(const CheckedRun& run, const LawCheck& law) {
-  if (run.is_secure) return;
+  if (run.is_secure) return check_masked_updates(run, law);
   if (run.is_asynchronous) check_timeouts(run, law);
   for (const CheckedRound& round : run.rounds) {
     if (run.is_asynchronous) check_buffer(run, round, law);
-    if (round.waits.empty()) continue;
+    if (round.waits.empty() || leader_dropped_updates(run, round)) continue;
     if (!run.is_asynchronous) check_synchronous_waits(run, round, law);
     const double last_s = round.waits.back().ended_s;
     if (ends_with_updates(run))

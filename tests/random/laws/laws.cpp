@@ -164,7 +164,9 @@ std::vector<Json> other_neutral_configs(const Json& config) {
     configs.emplace_back(config)["faults"]["hub_outage"].push_back({{"from", "1e8 s"}});
   const bool all_are_honest =
       std::ranges::all_of(config["miners"], [](const Json& group) { return at(group, "/behavior/type") == "honest"; });
-  if (all_are_honest && !config["protocol"].contains("verification") && !config["protocol"].contains("reputation"))
+  // Exception: audits make a tree relay its updates.
+  if (all_are_honest && !has_tree(config) && !config["protocol"].contains("verification") &&
+      !config["protocol"].contains("reputation"))
     configs.emplace_back(config)["protocol"]["verification"] = {{"type", "audit"}, {"probability", 0.5}};
   return configs;
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "round/reference/reference.hpp"
 
+#include <cmath>
+#include <numbers>
+
 #include <simgrid/Exception.hpp>
 
 namespace reference {
@@ -27,11 +30,23 @@ sg::Mailbox* new_mailbox() {
   return sg::Mailbox::by_name(std::to_string(++made));
 }
 
+std::vector<std::size_t> sending_order(std::size_t request, std::size_t messages) {
+  const double beginning = std::fmod(static_cast<double>(request - 1) * std::numbers::phi, 1);
+  std::vector<std::size_t> order(messages);
+  for (std::size_t turn = 0; turn < messages; ++turn)
+    order[turn] = (static_cast<std::size_t>(beginning * static_cast<double>(messages)) + turn) % messages;
+  return order;
+}
+
 std::shared_ptr<Call> Caller::call(const Node& node, const std::vector<Range>& ranges, const Work& work) {
   auto made = std::make_shared<Call>();
   made->node = &node;
   made->ranges = ranges;
   made->sent_s = now_s();
+  const auto take_turn = [free_s = free_s_, each_s = network_.message_s] {
+    return *free_s = std::max(*free_s, now_s()) + each_s;
+  };
+  const double departure_s = take_turn();
   if (!node.host->is_on()) return made;
   sg::Mailbox *const requests = new_mailbox(), *const answers = new_mailbox();
   const auto answer = [=] {
@@ -43,9 +58,12 @@ std::shared_ptr<Call> Caller::call(const Node& node, const std::vector<Range>& r
     answers->put(made.get(), made->response_bytes);
   };
   const auto ask = [=, bytes = shards_in(ranges) * network_.shard_bytes, responses = responses_] {
+    sg::this_actor::sleep_until(departure_s);
     requests->put(made.get(), bytes);
     answers->get<Call>();
-    if (is_over(*made)) return;
+    if (has_failed(*made)) return;
+    sg::this_actor::sleep_until(take_turn());
+    if (!made->outcome.empty()) return;
     made->arrived_s = made->ended_s = now_s();
     made->outcome = "counted";
     responses->release();

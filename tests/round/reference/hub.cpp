@@ -70,7 +70,13 @@ class HubRound {
 
   void collect(const std::map<const Node*, std::vector<Range>>& work) {
     const double deadline_s = now_s() + network_.deadline_s;
-    for (const auto& [miner, ranges] : work) calls_.push_back(caller_.call_miner(*miner, ranges));
+    static std::size_t requests = 0;
+    if (work.empty()) return;
+    caller_.clear_queue();
+    for (const std::size_t index : sending_order(++requests, work.size())) {
+      const auto& [miner, ranges] = *std::next(work.begin(), static_cast<std::ptrdiff_t>(index));
+      calls_.push_back(caller_.call_miner(*miner, ranges));
+    }
     std::size_t open = work.size();
     while (open > 0 && !is_served() && caller_.next_response(deadline_s)) --open;
     end_calls(calls_, is_served() ? "not_needed" : "late");

@@ -51,6 +51,9 @@ Network read_network() {
   network.levels.resize(read_count());
   for (std::vector<Node>& level : network.levels) level = read_nodes(*zone);
   zone->seal();
+  std::cin >> network.message_s >> network.chunk >> network.backups >> network.steals;
+  network.drawn.assign(read_count(), std::vector<std::size_t>(network.miners.size()));
+  for (std::vector<std::size_t>& order : network.drawn) std::ranges::generate(order, read_count);
   return network;
 }
 
@@ -67,8 +70,11 @@ void coordinate(const Network& network) {
   for (const Node& miner : network.miners)
     if (network.switches_off && network.way != "ring" && miner.down_s != kNever)
       sg::Actor::create("switch", network.hub.host, [&miner] { switch_off_and_on(miner); });
-  const std::map<std::string, void (*)(const Network&)> ways{
-      {"hub", run_hub}, {"asynchronous", run_asynchronously}, {"tree", run_tree}, {"ring", run_ring}};
+  const std::map<std::string, void (*)(const Network&)> ways{{"hub", run_hub},
+                                                             {"asynchronous", run_asynchronously},
+                                                             {"tree", run_tree},
+                                                             {"ring", run_ring},
+                                                             {"dispatch", run_dispatch}};
   std::cout.precision(12);
   std::cout << "round,miner,first_shard,shards,sent_s,began_s,done_s,arrived_s,ended_s,outcome\n";
   ways.at(network.way)(network);

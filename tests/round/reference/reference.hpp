@@ -33,7 +33,7 @@ struct Node {
 };
 
 struct Network {
-  std::string way;  ///< hub, tree, ring or asynchronous
+  std::string way;  ///< hub, tree, ring, asynchronous or dispatch
   /// If it is false, the transfers of a miner that is down keep their share of the links, and fail when they end.
   bool switches_off = false;
   std::size_t rounds = 1, copies = 1, reassign = 0, buffer = 1;
@@ -42,6 +42,10 @@ struct Network {
   Node hub;
   std::vector<Node> miners;
   std::vector<std::vector<Node>> levels;  ///< of aggregators, from the lowest
+  double message_s = 0;
+  std::size_t chunk = 1, backups = 0;
+  bool steals = true;
+  std::vector<std::vector<std::size_t>> drawn;  ///< with dispatch, for each round: the miners in the order for ties
 };
 
 struct Times {
@@ -72,10 +76,13 @@ class Caller {
   std::shared_ptr<Call> call_miner(const Node& miner, const std::vector<Range>& ranges);
   /// Waits for one more response. Returns false if none comes before that time.
   bool next_response(double until_s);
+  /// Drops the messages that it has not handled yet.
+  void clear_queue() { *free_s_ = 0; }
 
  private:
   const Network& network_;
   sg::SemaphorePtr responses_ = sg::Semaphore::create(0);
+  std::shared_ptr<double> free_s_ = std::make_shared<double>(0);  // when it will have handled its messages
 };
 
 /// Ends an asynchronous call. Its work stops, but a message that is on its way travels on, and is ignored.
@@ -88,6 +95,8 @@ void end_calls(const Calls& calls, const std::string& outcome);
 }
 [[nodiscard]] sg::Mailbox* new_mailbox();
 [[nodiscard]] std::size_t quorum_of(const Network& network, std::size_t asked);
+/// The order in which the messages of a request are sent. \param request counts from 1.
+[[nodiscard]] std::vector<std::size_t> sending_order(std::size_t request, std::size_t messages);
 void print_row(const Network& network, std::size_t round, const Node& miner, const Range& range, const Times& times);
 
 /// The coordinators. Each prints the history of its run.
@@ -95,5 +104,6 @@ void run_hub(const Network& network);
 void run_asynchronously(const Network& network);
 void run_tree(const Network& network);
 void run_ring(const Network& network);
+void run_dispatch(const Network& network);
 
 }  // namespace reference

@@ -31,13 +31,21 @@ std::vector<Range> shards_below(const Network& network, Position node) {
 }
 
 // The work of an aggregator or of the coordinator. Returns whether it responds.
-bool aggregate(const Network& network, Position parent, Call& own) {
+bool aggregate(const Network& network, std::size_t round, Position parent, Call& own) {
   Caller caller{network};
-  for (const Position child : children_of(network, parent)) {
+  const std::vector<Position> children = children_of(network, parent);
+  own.below.resize(children.size());
+  for (const std::size_t index : sending_order(round, children.size())) {
+    const Position child = children[index];
     const Node& node = nodes_of(network, child.level)[child.index];
-    const auto work = [&network, child](Call& call) { return aggregate(network, child, call); };
-    own.below.push_back(child.level == 0 ? caller.call_miner(node, {node.shards})
-                                         : caller.call(node, shards_below(network, child), work));
+    const auto work = [&network, round, child](Call& call) {
+      sg::this_actor::sleep_for(network.message_s);
+      if (call.node->fails_s(call.sent_s) <= now_s() || !aggregate(network, round, child, call)) return false;
+      sg::this_actor::sleep_for(network.message_s);
+      return true;
+    };
+    own.below[index] = child.level == 0 ? caller.call_miner(node, {node.shards})
+                                        : caller.call(node, shards_below(network, child), work);
   }
   const bool is_coordinator = parent.level > network.levels.size();
   const double limit_s =
@@ -88,7 +96,7 @@ void run_tree(const Network& network) {
     all.node = &network.hub;
     all.sent_s = now_s();
     all.outcome = "counted";
-    aggregate(network, top, all);
+    aggregate(network, round, top, all);
     print_below(network, round, top, &all, static_cast<const Times&>(all));
   }
 }

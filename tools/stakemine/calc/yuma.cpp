@@ -96,6 +96,7 @@ consensus::YumaOutcome step(consensus::Yuma& yuma, std::size_t n, const Epoch& n
   if (now.active) epoch.active = *now.active;
   if (now.permits) epoch.permits = *now.permits;
   if (now.registered_after) epoch.registered_after = {masked.data(), n, n};
+  epoch.clears_bonds_without_permit = true;
   epoch.reset_bonds = now.reset_bonds;
   return yuma.step(epoch);
 }

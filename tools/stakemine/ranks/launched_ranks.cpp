@@ -51,6 +51,11 @@ void refuse_launched_copies(std::string_view command) {
       command == "sweep" ? ", or give each its own --part K/" + std::string{count} : "", kIndependentCopies));
 }
 
+std::string& further_plug_in() {
+  static std::string file;
+  return file;
+}
+
 MessagePort* open_port_if_launched() {
   if (launched_copies().empty()) return nullptr;
   if (!launcher_connects_ranks())
@@ -60,6 +65,7 @@ MessagePort* open_port_if_launched() {
   const std::filesystem::path folder = std::filesystem::read_symlink(platform::program_file()).parent_path();
   std::filesystem::path file = folder / "stakemine_mpi.so";
   if (!std::filesystem::exists(file)) file = folder / STAKEMINE_PLUG_IN_FOLDER / file.filename();
+  if (!std::filesystem::exists(file) && !further_plug_in().empty()) file = further_plug_in();
   void* const plug_in = ::dlopen(file.c_str(), RTLD_NOW | RTLD_GLOBAL);
   void* const open = plug_in != nullptr ? ::dlsym(plug_in, "stakemine_open_port") : nullptr;
   if (open == nullptr)

@@ -20,6 +20,8 @@ void refuse_launched_copies(std::string_view command);
 /// Loads the plug-in and starts MPI if a launcher has started several processes; else returns null. \throws UserError
 /// if the plug-in is missing, or if the launcher does not connect its processes.
 [[nodiscard]] MessagePort* open_port_if_launched();
+/// Where a user's program finds the plug-in, unless it lies beside the program.
+[[nodiscard]] std::string& further_plug_in();
 
 class LaunchedRanks final : public Ranks {
  public:
@@ -37,6 +39,7 @@ class LaunchedRanks final : public Ranks {
     double exchanges = 0, bytes_sent = 0, bytes_received = 0, waited_s = 0;
   };
   [[nodiscard]] const Traffic& traffic() const { return traffic_; }
+  [[nodiscard]] std::size_t count_on_machine() const override { return port_.place().ranks_on_machine; }
 
  private:
   std::vector<std::string> do_exchange(std::string message, IndexRange to, IndexRange from) override;

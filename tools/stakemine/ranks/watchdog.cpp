@@ -83,6 +83,11 @@ void Watchdog::give_up(std::size_t rank, const std::string& reason) {
     fmt::print(stderr,
                "stakemine: rank {} {}; continue from the last checkpoint with --resume, on any number of ranks\n", rank,
                reason);
+    // The launcher has a connection of its own to each machine, which a rank cannot end.
+    if (port_.place().ranks_on_machine < port_.place().ranks)
+      fmt::print(stderr,
+                 "stakemine: if that machine is cut off, mpirun goes on waiting for it; kill mpirun, and start it with "
+                 "--mca oob_tcp_keepalive_time 2 --mca oob_tcp_keepalive_intvl 1 --mca oob_tcp_keepalive_probes 4\n");
     send({.status = kFailed});
   } else {
     std::this_thread::sleep_for(duration_from_seconds(kSilenceAfterStop_s));  // lets rank 1 print first

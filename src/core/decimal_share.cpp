@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "incentive/floor_of_share.hpp"
+#include "core/decimal_share.hpp"
 
 #include <array>
 #include <charconv>
 #include <string_view>
 
-namespace stakemine::incentive {
+namespace stakemine {
 
 DecimalShare::DecimalShare(double share) {
   // A smaller share of 2^64 is less than 1. All others have at most 37 decimals, so the denominator fits.
@@ -24,4 +24,4 @@ DecimalShare::DecimalShare(double share) {
   }
 }
 
-}  // namespace stakemine::incentive
+}  // namespace stakemine

@@ -5,12 +5,13 @@
 
 #include <cstdint>
 
-namespace stakemine::report {
+namespace stakemine::study {
 
 /// The numbers that PlanJob stores after a run's figures of the further conditions. Older journals lack them.
 enum PlanEnding : std::uint8_t {
   kMissesItsStop,   ///< 1 if the config has "stop_when", and no round met it
   kRoundsIfCutOff,  ///< the configured rounds, if the run ended before them without a failure or "stop_when"; else 0
+  kHasStop,         ///< 1 if the config has "stop_when"; since 0.6.0
 };
 
-}  // namespace stakemine::report
+}  // namespace stakemine::study

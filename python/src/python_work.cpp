@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "python_work.hpp"
+
+#include "stakemine/config/json_writer.hpp"
+#include "stakemine/core/error.hpp"
+
+#include "tasks/own/own_work_task.hpp"
+
+#include <pybind11/stl.h>
+
+namespace stakemine::python {
+namespace {
+
+namespace py = pybind11;
+
+// Any thread may drop the result.
+std::shared_ptr<py::object> shared_object(py::object object) {
+  return {new py::object{std::move(object)}, [](const py::object* held) {
+            const py::gil_scoped_acquire locked;
+            delete held;
+          }};
+}
+
+// \param value as `_values.Plain` returns it.
+void write_plain_value(py::handle value, config::JsonWriter& json) {
+  if (value.is_none()) return json.null();
+  if (py::isinstance<py::bool_>(value)) return json.boolean(value.cast<bool>());
+  if (py::isinstance<py::float_>(value)) return json.number(value.cast<double>());
+  if (py::isinstance<py::str>(value)) return json.string(value.cast<std::string>());
+  if (py::isinstance<py::int_>(value))
+    return value < py::int_{0} ? json.integer(value.cast<std::int64_t>())
+                               : json.unsigned_integer(value.cast<std::uint64_t>());
+  const bool is_object = py::isinstance<py::dict>(value);
+  is_object ? json.begin_object() : json.begin_array();
+  for (const py::handle item : value) {
+    if (is_object) json.key(item.cast<std::string>());
+    write_plain_value(is_object ? py::handle{PyDict_GetItem(value.ptr(), item.ptr())} : item, json);
+  }
+  is_object ? json.end_object() : json.end_array();
+}
+
+class PythonWork final : public tasks::ShardCode {
+ public:
+  PythonWork(py::object code, Calls& calls)
+      : code_(shared_object(std::move(code))),
+        calls_(&calls),
+        name_(code_->attr("name").cast<std::string>()),
+        shards_(code_->attr("shards").cast<std::uint64_t>()) {
+    if (const py::object workers = code_->attr("workers"); !workers.is_none())
+      runner_ = waiting_threads(calls.join_workers(workers));
+  }
+
+  [[nodiscard]] py::object state() const { return code_->attr("work").attr("state"); }
+  // Makes the call of the module end with the user's own exception.
+  void raise(const std::string& fault) const {
+    const py::gil_scoped_acquire locked;
+    calls_->perform([&] { code_->attr("raise_fault")(fault); });
+  }
+
+  [[nodiscard]] std::string name() const override { return name_; }
+  [[nodiscard]] std::uint64_t shards() const override { return shards_; }
+  [[nodiscard]] BlockRunner worker_runner() const override { return runner_; }
+  [[nodiscard]] bool can_race() const override { return false; }
+  [[nodiscard]] std::shared_ptr<ShardCode> copy() const override {
+    const py::gil_scoped_acquire locked;
+    return std::make_shared<PythonWork>(call("copy"), *calls_);
+  }
+  [[nodiscard]] tasks::ShardResult compute(protocol::ShardRange range) const override {
+    tasks::ShardResult result;
+    const auto work = [&] { result = shared_object(call("compute", range.first, range.count)); };
+    runner_ ? calls_->call_on_this_thread("/task", 0, work) : calls_->call_as_one("/task", 0, work);
+    return result;
+  }
+  void merge(const tasks::ShardResult& all, const tasks::ShardResult& next) const override {
+    calls_->call_as_one("/task", 0, [&] { call("merge", object_of(all), object_of(next)); });
+  }
+  void apply(const tasks::ShardResult& all, const std::vector<protocol::ShardRange>& missing) override {
+    calls_->call_as_one("/task", 0, [&] {
+      py::list ranges;
+      for (const protocol::ShardRange& range : missing) ranges.append(py::make_tuple(range.first, range.count));
+      call("apply", object_of(all), ranges);
+    });
+  }
+
+  // These run on any thread, and also after the run was stopped.
+  [[nodiscard]] std::string result_bytes(const tasks::ShardResult& result) const override {
+    return bytes_from("result_bytes", object_of(result));
+  }
+  [[nodiscard]] std::string state_bytes() const override { return bytes_from("state_bytes"); }
+  [[nodiscard]] std::optional<std::string> save_state() const override { return bytes_from("save_state"); }
+  [[nodiscard]] tasks::ShardResult read_result(std::string_view) const override {
+    STAKEMINE_ASSERT(false, "a run in Python has one rank");
+  }
+  void load_state(std::string_view saved) override {
+    const py::gil_scoped_acquire locked;
+    call("load_state", py::bytes{saved.data(), saved.size()});
+  }
+  double write_result(const tasks::ShardResult& result, config::JsonWriter& json) const override {
+    const py::gil_scoped_acquire locked;
+    const auto [value, epsilon] = call("plain_result", object_of(result)).cast<std::pair<py::object, double>>();
+    write_plain_value(value, json);
+    return epsilon;
+  }
+  void write_state(config::JsonWriter& json) const override {
+    const py::gil_scoped_acquire locked;
+    write_plain_value(call("plain_state"), json);
+  }
+
+ private:
+  static const py::object& object_of(const tasks::ShardResult& result) {
+    return *static_cast<const py::object*>(result.get());
+  }
+  // Needs the interpreter's lock. Ctrl-C stays an exception of Python.
+  template <class... Arguments>
+  py::object call(const char* method, const Arguments&... arguments) const {
+    try {
+      return code_->attr(method)(arguments...);
+    } catch (const py::error_already_set& error) {
+      if (!error.matches(PyExc_Exception) || calls_->error() != nullptr) throw;
+      if (error.trace()) PyException_SetTraceback(error.value().ptr(), error.trace().ptr());
+      throw RunError(py::str{code_->attr("remember")(error.value())});
+    }
+  }
+  template <class... Arguments>
+  std::string bytes_from(const char* method, const Arguments&... arguments) const {
+    const py::gil_scoped_acquire locked;
+    return py::bytes{call(method, arguments...)};
+  }
+
+  std::shared_ptr<py::object> code_;
+  Calls* calls_;
+  std::string name_;
+  std::uint64_t shards_;
+  BlockRunner runner_;
+};
+
+}  // namespace
+
+void put_work(config::Choice<tasks::Task>& task, const Function& work) {
+  const auto code = std::make_shared<PythonWork>(py::reinterpret_borrow<py::object>(work.callable), *work.calls);
+  if (tasks::own_work_of(task) == nullptr)
+    throw UserError("/task/type: would replace your work; replace the whole /task instead");
+  tasks::OwnWorkTask::Options options = *tasks::own_work_of(task);
+  options.code = code;
+  options.notice_fault = [code](const std::string& fault) { code->raise(fault); };
+  task = tasks::OwnWorkTask::choose(std::move(options));
+}
+
+py::object state_of_work(const experiment::RunResult& result) {
+  const auto* const work = dynamic_cast<const PythonWork*>(result.work.get());
+  return work != nullptr ? work->state() : py::none{};
+}
+
+}  // namespace stakemine::python

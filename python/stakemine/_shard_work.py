@@ -1,0 +1,214 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A user's own work: an object with shards, compute, merge, apply and state. `python_work.cpp` is the other half."""
+
+from __future__ import annotations
+
+import contextlib
+import copy
+import dataclasses
+import inspect
+import operator
+import pickle
+from collections.abc import Iterator, Mapping
+from typing import TYPE_CHECKING, Any
+
+from ._errors import ConfigError, RunError
+from ._values import Plain, encoded
+
+if TYPE_CHECKING:
+    from ._workers.calls import Workers
+
+PLACE = "/task/work"  # among the functions of a Request
+_MOST_SHARDS = 2**53
+
+
+def is_work(value: object) -> bool:
+    return not hasattr(value, "train") and any(hasattr(value, name) for name in ("compute", "shards"))
+
+
+@dataclasses.dataclass
+class _Result:
+    value: Any
+    content: bytes | None  # encoded(value), until it is used
+
+
+def _shards_of(work: Any) -> int:
+    count = work.shards() if callable(work.shards) else work.shards
+    if not hasattr(count, "__index__") or not 1 <= count <= _MOST_SHARDS:
+        raise ConfigError([f"/task: `shards` is {count!r}; expected a whole number from 1 to 2^53"])
+    return operator.index(count)
+
+
+def _check_members(work: Any) -> None:
+    if isinstance(work, type):
+        raise ConfigError([f"/task: {work.__name__} is a class; expected an object, such as {work.__name__}()"])
+    missing = [name for name in ("shards", "state") if not hasattr(work, name)]
+    missing += [name for name in ("compute", "merge", "apply") if not callable(getattr(work, name, None))]
+    if missing:
+        expected = "shards, state, compute(range), merge(all, next) and apply(all)"
+        raise ConfigError([f"/task: the object has no `{name}`; expected {expected}" for name in missing])
+    try:
+        encoded(work.state)
+    except TypeError as error:
+        raise ConfigError([f"/task: {error}"]) from None
+
+
+def _learns_missing(work: Any) -> bool:
+    """A second parameter with a default is something else, unless it has the documented name."""
+    further = list(inspect.signature(work.apply).parameters.values())[1:2]
+    return any(
+        one.kind <= one.POSITIONAL_OR_KEYWORD and (one.name == "missing" or one.default is one.empty) for one in further
+    )
+
+
+def _compute_in_worker(work: Any, state: bytes, shards: range) -> _Result:
+    work.state = pickle.loads(state)
+    value = work.compute(shards)
+    return _Result(value, encoded(value))
+
+
+def _copied(value: Any) -> Any:
+    try:
+        return pickle.loads(pickle.dumps(value))  # This is many times as fast as deepcopy.
+    except (pickle.PicklingError, AttributeError):
+        return copy.deepcopy(value)
+
+
+class WorkCode:
+    """The object as the compiled half calls it. Each run has a copy with a state of its own."""
+
+    def __init__(self, work: Any) -> None:
+        _check_members(work)
+        self.work, self.name, self.shards = work, type(work).__name__, _shards_of(work)
+        self.workers: Workers | None = None
+        self._key, self._saved = 0, b""
+        # All copies share these.
+        self.notes: list[str] = []
+        self.raised: list[Exception] = []
+        self._errors: dict[str, Exception] = {}
+
+    def use_workers(self, workers: Workers, keys: dict[int, int]) -> None:
+        """`keys` has the objects that the workers know already, by their id."""
+        if id(self.work) not in keys:
+            keys[id(self.work)] = workers.share(self.work, "/task")
+        self.workers, self._key = workers, keys[id(self.work)]
+
+    def copy(self) -> WorkCode:
+        code = copy.copy(self)
+        code.work = copy.copy(self.work)
+        code.work.state = _copied(self.work.state)
+        return code
+
+    def compute(self, first: int, count: int) -> _Result:
+        shards = range(first, first + count)
+        if self.workers is not None:
+            result: _Result = self.workers.call(_compute_in_worker, (self._key,), self._saved, shards)
+            return result
+        value = self.work.compute(shards)
+        content = encoded(value)
+        return _Result(_copied(value), content)  # It may be a view of the data, which a merge would change.
+
+    def merge(self, merged: _Result, following: _Result) -> None:
+        value = self.work.merge(merged.value, following.value)
+        if value is None and merged.value is not None:
+            raise TypeError("merge(all, next) returned None; it must return the merged result")
+        merged.value, merged.content = value, None
+
+    def apply(self, merged: _Result, missing: list[tuple[int, int]]) -> None:
+        before = dict(getattr(self.work, "__dict__", {}))
+        if _learns_missing(self.work):
+            self.work.apply(merged.value, [range(first, first + count) for first, count in missing])
+        else:
+            self.work.apply(merged.value)
+        if _shards_of(self.work) != self.shards:
+            raise ValueError("the number of shards has changed; it must stay the same")
+        for name, value in getattr(self.work, "__dict__", {}).items():
+            note = f"/task: apply changes `{name}`, which workers and checkpoints do not get; keep it in `state`"
+            if value is not self.work.state and before.get(name) is not value and note not in self.notes:
+                self.notes.append(note)
+
+    def result_bytes(self, result: _Result) -> bytes:
+        content, result.content = result.content, None
+        return encoded(result.value) if content is None else content
+
+    def state_bytes(self) -> bytes:
+        return encoded(self.work.state)
+
+    def save_state(self) -> bytes:
+        try:
+            self._saved = pickle.dumps(self.work.state) if self.workers is None else b""
+        except (pickle.PicklingError, AttributeError):  # A class or a function is local.
+            self._saved = b""
+        if not self._saved:
+            import cloudpickle
+
+            self._saved = cloudpickle.dumps(self.work.state)
+        return self._saved
+
+    def load_state(self, saved: bytes) -> None:
+        self._saved, self.work.state = saved, pickle.loads(saved)
+
+    def plain_result(self, result: _Result) -> tuple[Any, float]:
+        plain = Plain()
+        return plain(result.value), plain.epsilon
+
+    def plain_state(self) -> Any:
+        return Plain()(self.work.state)
+
+    def remember(self, error: Exception) -> str:
+        """Returns a text by which raise_fault finds the exception again."""
+        text = ": ".join([type(error).__name__, *str(error).splitlines()[:1]])
+        self._errors[text] = error
+        return text
+
+    def raise_fault(self, fault: str) -> None:
+        """Raises the user's exception with a note on its place. Before Python 3.11, it is the cause of a RunError."""
+        error = next((error for text, error in self._errors.items() if fault.endswith(text)), None)
+        if error is not None and hasattr(error, "add_note"):
+            if not self.raised:
+                error.add_note(fault)
+        else:
+            cause, error = error, RunError(fault)
+            error.__cause__ = cause
+        self.raised.append(error)
+        raise error
+
+
+class Session:
+    """One call of this module. It gives workers to the own work of its requests."""
+
+    def __init__(self, workers: Workers | None) -> None:
+        self._workers = workers
+        self._keys: dict[int, int] = {}
+        self.codes: list[WorkCode] = []
+
+    def add(self, functions: Mapping[str, Any]) -> None:
+        if PLACE in functions:
+            self.codes.append(functions[PLACE])
+            if self._workers is not None:
+                functions[PLACE].use_workers(self._workers, self._keys)
+        elif self._workers is not None:
+            raise without_work()
+
+
+def without_work() -> ConfigError:
+    return ConfigError(["workers: in a study, they compute only an object with `compute` at /task; use `threads`"])
+
+
+@contextlib.contextmanager
+def session(workers: object) -> Iterator[Session]:
+    """A run that fails in its first round ends with a RunError. The user's own exception replaces it here."""
+    with contextlib.ExitStack() as stack:
+        running = None
+        if workers is not None:
+            from ._workers.calls import started
+
+            running = stack.enter_context(started(workers))
+        opened = Session(running)
+        try:
+            yield opened
+        except RunError:
+            for code in opened.codes:
+                if code.raised:
+                    raise code.raised[0] from code.raised[0].__cause__
+            raise

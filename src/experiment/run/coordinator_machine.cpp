@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/run/coordinator_machine.hpp"
+
+#include "stakemine/core/error.hpp"
+#include "stakemine/experiment/memory.hpp"
+
+#include "protocol/chunk_queues.hpp"
+
+#include <limits>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+
+CoordinatorMachine::CoordinatorMachine(const ExperimentConfig& config, FaultyNetwork& faulty,
+                                       protocol::ProtocolSetup& setup)
+    : carrier_{.messages = faulty.of_messages(), .nodes = faulty.of_miners(), .tallies = &faulty.faults_by_request()} {
+  // A tree has the queues of all its parents, also that of the coordinator.
+  if (config.runtime.clock == Clock::wall || config.exchange.is_tree()) return;
+  carrier_.message_time = config.protocol.message_time();
+  const bool can_be_late = config.protocol.deadline_s || !config.validators.empty();
+  if (carrier_.message_time > Duration{0} && can_be_late)
+    setup.queue_times = carrier_.queue_times = &times_.emplace(setup.population->latency_s.size());
+  setup.carrier = &carrier_;
+}
+
+engine::Transport& CoordinatorMachine::connect(network::Network& links, engine::Transport& inner) {
+  carrier_.links = &links;
+  if (carrier_.message_time == Duration{0}) return inner;
+  return transport_.emplace(inner, carrier_.message_time, carrier_.queue_times);
+}
+
+void check_chunks(const ExperimentConfig& config, const protocol::Workload& workload) {
+  if (!config.protocol.dispatch) return;
+  // A miner has a queue and an open message. A chunk has entries in the plan, the books and the history, and an update
+  // that attackers may need twice.
+  constexpr double kMinerBytes = 1500, kChunkBytes = 400, kNumberBytes = 16, kUsableShare = 0.8;
+  const std::uint64_t chunks = protocol::most_chunks(config.protocol, workload.shards(), config.miner_count());
+  const double bytes =
+      kMinerBytes * static_cast<double>(config.miner_count()) +
+      static_cast<double>(chunks) * (kChunkBytes + kNumberBytes * static_cast<double>(workload.update_size()));
+  const double limit = config.runtime.memory_limit_bytes.value_or(
+      kUsableShare * free_memory_bytes().value_or(std::numeric_limits<double>::infinity()));
+  if (bytes <= limit) return;
+  throw UserError(
+      fmt::format("{}: /protocol/dispatch/chunk: up to {} chunks in a round would need about {:.3g} GB of memory, and "
+                  "{:.3g} GB may "
+                  "be used; choose larger chunks, or fewer backups or miners",
+                  config.file, chunks, bytes / 1e9, limit / 1e9));
+}
+
+}  // namespace stakemine::experiment

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The parts of a run in virtual time that /protocol/message_time and /protocol/dispatch need.
+#pragma once
+
+#include "stakemine/experiment/config.hpp"
+#include "stakemine/protocol/protocol_run.hpp"
+
+#include "experiment/run/faulty_network.hpp"
+#include "protocol/queued_transport.hpp"
+#include "protocol/virtual_carrier.hpp"
+
+#include <optional>
+
+namespace stakemine::experiment {
+
+class CoordinatorMachine {
+ public:
+  /// Enters its parts in the setup. \param faulty must outlive this.
+  CoordinatorMachine(const ExperimentConfig& config, FaultyNetwork& faulty, protocol::ProtocolSetup& setup);
+  CoordinatorMachine(const CoordinatorMachine&) = delete;
+  CoordinatorMachine& operator=(const CoordinatorMachine&) = delete;
+
+  /// Returns the transport for the engine: `inner` behind the coordinator's queue, if there is one.
+  [[nodiscard]] engine::Transport& connect(network::Network& links, engine::Transport& inner);
+
+  void serialize(Archive& archive) {
+    if (transport_) archive(*transport_);
+  }
+
+ private:
+  protocol::VirtualCarrier carrier_;
+  std::optional<protocol::QueueTimes> times_;
+  std::optional<protocol::QueuedTransport> transport_;
+};
+
+/// \throws UserError if the chunks of a round need too much memory. Their number is known only with the data.
+void check_chunks(const ExperimentConfig& config, const protocol::Workload& workload);
+
+}  // namespace stakemine::experiment

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/run/wall_run.hpp"
+
+#include "stakemine/engine/workers.hpp"
+
+#include "protocol/recording.hpp"
+
+#include <algorithm>
+#include <bit>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+
+bool timing_decides(const ExperimentConfig& config) {
+  const protocol::ProtocolConfig& rules = config.protocol;
+  if (config.consensus) {
+    const auto consensus = config.consensus.make();
+    const auto ratings = consensus->ratings();
+    if (consensus->vote_options() || (ratings && ratings->deadline)) return true;
+  }
+  return config.faults.any() || rules.dispatch || rules.is_asynchronous() || rules.may_end_early() ||
+         rules.replication.copies > 1 || config.allocation_or_default().speed == stake::SpeedSource::measured;
+}
+
+double real_time_factor(const ExperimentConfig& config, double pace) {
+  constexpr double kSmallest = 1e-6;  // The config's time then reaches its limit after two real hours.
+  if (pace == 0) pace = config.runtime.delay_scale;
+  return config.runtime.clock == Clock::wall && pace > 0 ? std::max(pace, kSmallest) : 1;
+}
+
+std::optional<protocol::RealTime> real_time_of(const ExperimentConfig& config, const SimulateOptions& options,
+                                               protocol::RequestFaults& tallies, const std::stop_token& stop) {
+  if (config.runtime.clock != Clock::wall) return std::nullopt;
+  const protocol::Recording* const recording = options.recording;
+  const double own_pace = recording != nullptr ? recording->pace : 0;
+  const bool is_paced = own_pace > 0 || config.runtime.delay_scale > 0;
+  const bool is_watched = options.history != nullptr || (recording != nullptr && recording->has_timing);
+  if (!is_paced && !is_watched && !timing_decides(config)) return std::nullopt;
+  return protocol::RealTime{.pace = is_paced ? real_time_factor(config, own_pace) : 0,
+                            .paces_rating_deadline = own_pace > 0,
+                            .tallies = &tallies,
+                            .runner = engine::block_runner(config.runtime.threads),
+                            .stop = stop};
+}
+
+engine::RunReport run_under_wall_clock(protocol::ProtocolRun& run, const protocol::ProtocolSetup& setup,
+                                       engine::RuntimeOptions runtime, const SimulateOptions& options) {
+  if (setup.recording != nullptr && setup.recording->replays()) {
+    engine::RunReport report;
+    report.ending = run.replay() ? engine::Ending::stopped : engine::Ending::quiescent;
+    report.threads = 1;
+    return report;
+  }
+  engine::Program program;
+  run.add_actors(program);
+  if (setup.real_time != nullptr) {
+    // A node that shares a mailbox would wait for its slow neighbours.
+    constexpr std::uint32_t kMostMailboxes = 4096;
+    if (runtime.lp_size == 0) runtime.lp_size = std::bit_ceil(1 + (program.actor_count() - 2) / kMostMailboxes);
+    runtime.is_punctual = true;
+  }
+  return (options.chaos ? engine::make_chaotic_wall_runtime(runtime, *options.chaos)
+                        : engine::make_wall_runtime(runtime))
+      ->run(program);
+}
+
+std::string explain_standstill(const engine::RunReport& report, Clock clock) {
+  std::uint64_t missing = 0;
+  for (const engine::MailboxReport& mailbox : report.mailboxes)
+    missing += mailbox.counters.dropped + mailbox.counters.refused;
+  if (clock == Clock::wall && missing > 0)
+    return fmt::format(
+        "full mailboxes have dropped or refused {} messages for which the round waits; set "
+        "/runtime/mailbox/when_full to \"block\", or give a larger capacity or a /protocol/deadline",
+        missing);
+  return "a message or a computation would end after 292 years, the limit of simulated time; check latencies, "
+         "bandwidths, speeds and deadlines";
+}
+
+}  // namespace stakemine::experiment

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/summary/approximation_warnings.hpp"
+
+#include "stakemine/aggregation/rules.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <functional>
+#include <optional>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+namespace {
+
+std::optional<consensus::RatingOptions> yuma_options_of(const ExperimentConfig& config) {
+  return config.consensus ? config.consensus.make()->ratings() : std::nullopt;
+}
+
+std::string quorum_rounded_in_tree(const ExperimentConfig& config, const NetworkRun& run) {
+  constexpr double kNotableExcess = 1.05;
+  if (!config.exchange.is_tree()) return {};
+  double asked = 0, wanted = 0, taken = 0;
+  for (const RoundRecord& round : run.rounds) {
+    const auto participants = static_cast<std::uint64_t>(round["participants"].value_or(0));
+    if (participants == 0) continue;
+    asked += static_cast<double>(participants);
+    wanted += static_cast<double>(std::min(participants, config.protocol.required_responses(participants)));
+    taken += round["results"].value_or(0);
+  }
+  if (wanted >= asked || taken < std::min(asked, kNotableExcess * wanted)) return {};
+  const auto rounds = static_cast<double>(run.rounds.size());
+  return fmt::format(
+      "/protocol/{} asks for {:.0f} of {:.0f} updates, but the tree waits for {:.0f}, because each aggregator "
+      "rounds its part up; give each aggregator more miners, or set /exchange/wait",
+      config.protocol.quorum ? "quorum" : "over_provisioning", wanted / rounds, asked / rounds, taken / rounds);
+}
+
+// The sum of the aggregation weights of all updates of the run.
+double weight_of_all_updates(const Network& network, const NetworkRun& run, const protocol::Workload& workload) {
+  const auto held = workload.shards_of_miners();
+  const double rows_of_shard = workload.samples({0, workload.shards()}) / static_cast<double>(workload.shards());
+  double sum = 0;
+  for (MinerIndex miner = 0; miner < run.results.size(); ++miner) {
+    const auto updates = static_cast<double>(run.results[miner]);
+    if (run.weighting == aggregation::WeightSource::equal) {
+      sum += updates;
+    } else if (run.weighting == aggregation::WeightSource::stake) {
+      sum += updates * static_cast<double>(network.population.stake.units[miner]);
+    } else {
+      sum += held.empty() ? rows_of_shard * static_cast<double>(run.shards[miner])
+                          : updates * workload.samples(held[miner]);
+    }
+  }
+  return sum;
+}
+
+std::string nothing_trimmed(const Network& network, const NetworkRun& run, const protocol::Workload& workload) {
+  const ExperimentConfig& config = network.config;
+  const auto* const rule = config.aggregation.rule.options_as<aggregation::TrimmedMean::Options>();
+  if (rule == nullptr || workload.update_size() == 0 || run.totals.rounds() == 0) return {};
+  double weight = weight_of_all_updates(network, run, workload) / static_cast<double>(run.totals.rounds());
+  if (run.tree && !run.tree->by_level.empty()) weight /= static_cast<double>(run.tree->by_level.front().aggregators);
+  return rule->warning_at(weight);
+}
+
+std::string free_retransmissions(const ExperimentConfig& config, const NetworkRun& run) {
+  constexpr double kNotableShare = 0.05, kNotableOnIdleLinks = 0.15;
+  const double messages = run.totals["messages"].sum.value(), time_s = run.totals["virtual_time_s"].last;
+  if (!run.hub || messages <= 0 || time_s <= 0) return {};
+  const double again = static_cast<double>(run.messages.retransmissions) / messages;
+  const double busy = run.hub->busy_to_nodes_s / time_s;
+  const bool is_priced = config.prices && config.prices->gigabyte > 0;
+  if (again * (is_priced ? 1 : busy) < kNotableShare && again < kNotableOnIdleLinks) return {};
+  return fmt::format(
+      "retransmissions would add about {:.0f} % to the traffic, but only their delay is simulated, so bytes, "
+      "costs and the load of the links are too low; to allow for them, make the messages larger by this share",
+      100 * again);
+}
+
+std::string tie_at_last_permit(const Network& network) {
+  const std::uint64_t permits =
+      yuma_options_of(network.config).value_or(consensus::RatingOptions{}).permits.value_or(0);
+  std::vector<std::uint64_t> stakes = network.population.validators.stake_units;
+  if (permits == 0 || permits >= stakes.size()) return {};
+  std::ranges::sort(stakes, std::greater<>{});
+  if (stakes[permits] == 0 || stakes[permits] != stakes[permits - 1]) return {};
+  return "/consensus/permits ends among validators of equal stake; the first ones get a permit here, but the last ones "
+         "on "
+         "Bittensor's chain; give them different stakes";
+}
+
+std::string last_round_without_scores(const NetworkRun& run) {
+  if (!run.report.interrupted() || run.parameters.empty() || run.rounds.empty() || run.rounds.back()["parameter_norm"])
+    return {};
+  return "the run has no scores, because /task/evaluation/every leaves out the round after which it was interrupted; "
+         "resume it, or look for earlier scores in rounds.csv";
+}
+
+}  // namespace
+
+void add_approximation_warnings(const Network& network, const NetworkRun& run, const protocol::Workload& workload,
+                                std::vector<std::string>& warnings) {
+  warnings.push_back(quorum_rounded_in_tree(network.config, run));
+  warnings.push_back(nothing_trimmed(network, run, workload));
+  warnings.push_back(free_retransmissions(network.config, run));
+  warnings.push_back(tie_at_last_permit(network));
+  warnings.push_back(last_round_without_scores(run));
+}
+
+void add_differences_from_chain(const ExperimentConfig& config, std::vector<std::string>& not_modelled) {
+  const auto options = yuma_options_of(config);
+  if (!options) return;
+  if (options->yuma.liquid_alpha) not_modelled.emplace_back("that the chain drops a bond without a weight at once");
+  if (options->reveal_epochs > 0) not_modelled.emplace_back("that commit and reveal also delay the miners' pay");
+  if (options->permits && *options->permits < config.validator_count())
+    not_modelled.emplace_back("that the chain moves a permit one epoch after the stake");
+}
+
+}  // namespace stakemine::experiment

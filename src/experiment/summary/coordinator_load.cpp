@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/summary/coordinator_load.hpp"
+
+#include "stakemine/core/tree_sum.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+namespace stakemine::experiment {
+namespace {
+
+struct OwnMessages {
+  double all = 0;
+  double at_once = 0;  // the most that it sends at the beginning of a round
+};
+
+OwnMessages messages_of_coordinator(const RunResult& result) {
+  const Summary& summary = result.summary;
+  const protocol::MetricTotal& participants = result.totals["participants"];
+  if (!summary.tree) return {static_cast<double>(summary.messages), participants.maximum};
+  const double children =
+      std::min(participants.maximum, static_cast<double>(summary.tree->by_level.back().aggregators));
+  return {2 * children * static_cast<double>(summary.rounds), children};
+}
+
+void report_messages(const ExperimentConfig& config, RunResult& result) {
+  // A toy network without latencies has a high rate too, but its time says nothing anyway.
+  constexpr double kManyInASecond = 50'000, kFewInARun = 1000;
+  Summary& summary = result.summary;
+  const std::optional<double> each_s = config.protocol.message_time_s;
+  if (config.exchange.is_direct()) {
+    if (each_s > 0)
+      summary.warnings.emplace_back(
+          "/protocol/message_time does not delay updates that miners exchange among themselves");
+    return;
+  }
+  const OwnMessages messages = messages_of_coordinator(result);
+  const double per_s = messages.all / summary.virtual_time_s;
+  if (each_s) {
+    summary.coordinator = {per_s, std::min(1.0, per_s * *each_s)};
+  } else if (std::max(per_s, messages.at_once) > kManyInASecond && messages.all >= kFewInARun) {
+    summary.coordinator = CoordinatorReport{per_s};
+    summary.warnings.emplace_back(
+        "the coordinator handles more than 50,000 messages in a second, and no time was assumed for them; set "
+        "/protocol/message_time");
+  }
+}
+
+}  // namespace
+
+std::optional<double> moved_from_stake(const MinerTable& miners, std::span<const std::uint64_t> amounts) {
+  std::vector<double> parts(amounts.begin(), amounts.end());
+  const double total = tree_sum(parts), total_stake = tree_sum(miners.stake);
+  if (total == 0 || total_stake == 0) return std::nullopt;
+  for (std::size_t miner = 0; miner < parts.size(); ++miner)
+    parts[miner] = std::abs(parts[miner] / total - miners.stake[miner] / total_stake);
+  constexpr double kSteps = 1e6;  // Smaller differences come from rounding money.
+  return std::round(kSteps * tree_sum(parts) / 2) / kSteps;
+}
+
+void report_coordinator(const ExperimentConfig& config, const protocol::DispatchTotals& chunks, RunResult& result) {
+  if (result.summary.hub) report_messages(config, result);
+  if (!config.protocol.dispatch) return;
+  result.summary.dispatch = {.chunks = chunks.chunks,
+                             .stolen_shards = chunks.stolen_shards,
+                             .backup_shards = chunks.backup_shards,
+                             .work_moved = moved_from_stake(result.miners, result.miners.shards),
+                             .pay_moved = moved_from_stake(result.miners, result.miners.reward)};
+}
+
+}  // namespace stakemine::experiment

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Reports the coordinator's messages, and how far work and pay are from stake.
+#pragma once
+
+#include "stakemine/experiment/config.hpp"
+#include "stakemine/experiment/result.hpp"
+#include "stakemine/protocol/run_outcome.hpp"
+
+#include <optional>
+#include <span>
+
+namespace stakemine::experiment {
+
+/// Sets Summary::coordinator and Summary::dispatch, and adds their warnings. The tables and times must be there.
+void report_coordinator(const ExperimentConfig& config, const protocol::DispatchTotals& chunks, RunResult& result);
+
+/// Whether the coordinator has so many messages that they would take a real one notable time, but the config gives
+/// none.
+[[nodiscard]] inline bool has_untimed_messages(const Summary& summary) {
+  return summary.coordinator && !summary.coordinator->utilisation;
+}
+/// What a study says if a run has them.
+inline constexpr const char* kUntimedMessages =
+    "The coordinator handles more than 50,000 messages in a second, and no time was assumed for them; set "
+    "`/protocol/message_time`.";
+
+/// As DispatchReport::pay_moved. \param amounts [miners].
+[[nodiscard]] std::optional<double> moved_from_stake(const MinerTable& miners, std::span<const std::uint64_t> amounts);
+
+}  // namespace stakemine::experiment

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "game/range_ends.hpp"
+
+#include <algorithm>
+#include <cstdint>
+
+namespace stakemine::game {
+namespace {
+
+constexpr std::uint64_t kWideningFactor = 4, kWidestNumber = 512;
+constexpr double kLeastShare = 0.01, kLargestShare = 0.99;
+
+std::optional<config::Value> value_above(const config::Override& change) {
+  const double number = change.value.number();
+  if (change.path.back() == "share")
+    return number < kLargestShare ? std::optional<config::Value>{kLargestShare} : std::nullopt;
+  if (number <= 0 || number >= kWidestNumber) return std::nullopt;
+  const double next = std::min<double>(number * kWideningFactor, kWidestNumber);
+  return change.value.is_unsigned_integer() ? config::Value{static_cast<std::uint64_t>(next)} : config::Value{next};
+}
+
+// Ranges of whole numbers begin with the least one that makes a difference.
+std::optional<config::Value> value_below(const config::Override& change) {
+  if (change.value.is_unsigned_integer() || change.value.number() <= kLeastShare) return std::nullopt;
+  return change.path.back() == "share" ? kLeastShare : change.value.number() / kWideningFactor;
+}
+
+}  // namespace
+
+std::optional<std::vector<config::AxisPoint>> beyond_end(const Option& option, std::vector<config::AxisPoint> points,
+                                                         std::size_t axis) {
+  const config::AxisPoint& own = points[axis];
+  if ((!option.is_built_in && axis + option.varied_axes < points.size()) || !own.number) return std::nullopt;
+  const std::vector<config::AxisPoint> range = config::make_axis(option.change.axes[axis], "").points;
+  const auto [least, most] = std::ranges::minmax_element(range, {}, &config::AxisPoint::number);
+  if (range.size() < 2 || (own.number > least->number && own.number < most->number)) return std::nullopt;
+  const std::optional<config::Value> next =
+      own.number >= most->number ? value_above(own.changes.front()) : value_below(own.changes.front());
+  if (!next) return std::nullopt;
+  config::AxisConfig single;
+  single.pointer = option.change.axes[axis].pointer;
+  single.values = {*next};
+  points[axis] = config::make_axis(single, "").points.front();
+  return points;
+}
+
+}  // namespace stakemine::game

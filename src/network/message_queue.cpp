@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "network/message_queue.hpp"
+
+#include "core/tie_rank.hpp"
+
+namespace stakemine::network {
+
+void MessageQueue::send_all(VirtualTime due, const SendingOrder& order, std::span<VirtualTime> departures) {
+  if (order.tie_seed != 0) {
+    std::vector<KeyedIndex> drawn(departures.size());
+    for (std::uint32_t i = 0; i < drawn.size(); ++i) drawn[i] = {tie_rank(order.tie_seed, i), i};
+    radix_sort(drawn);
+    for (const KeyedIndex& next : drawn) departures[next.index] = handle(due);
+    return;
+  }
+  constexpr std::uint64_t kGoldenRatio = 0x9E3779B9, kWhole = std::uint64_t{1} << 32U;
+  const std::size_t first = (order.request - 1) * kGoldenRatio % kWhole * departures.size() / kWhole;
+  for (VirtualTime& departure : departures.subspan(first)) departure = handle(due);
+  for (VirtualTime& departure : departures.first(first)) departure = handle(due);
+}
+
+void MessageQueue::receive_all(std::span<VirtualTime> arrivals, const BlockRunner& runner) {
+  for (const KeyedIndex& next : in_order_of_time(arrivals, runner)) {
+    const VirtualTime arrival{Duration{static_cast<Duration::rep>(next.key)}};
+    if (arrival == kNever) break;
+    arrivals[next.index] = handle(arrival);
+  }
+}
+
+std::vector<KeyedIndex> in_order_of_time(std::span<const VirtualTime> times, const BlockRunner& runner) {
+  std::vector<KeyedIndex> order(times.size());
+  for (std::uint32_t i = 0; i < order.size(); ++i)
+    order[i] = {static_cast<std::uint64_t>(times[i].time_since_epoch().count()), i};
+  // Equal miners respond in the order in which they were asked.
+  const auto first = std::is_sorted_until(times.begin(), times.end());
+  if (first == times.end()) return order;
+  if (times.back() < times.front() && std::is_sorted(first, times.end())) {
+    std::rotate(order.begin(), order.begin() + (first - times.begin()), order.end());
+  } else {
+    radix_sort(order, runner);
+  }
+  return order;
+}
+
+}  // namespace stakemine::network

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// The time that the parents of a tree need for the messages of their children.
+#include "network/tree_relay.hpp"
+
+#include <deque>
+
+namespace stakemine::network {
+
+MessageQueue TreeNetwork::State::queue_messages(std::uint32_t parent, std::vector<VirtualTime>& departures) const {
+  MessageQueue queue{message_time};
+  departures.resize(parents[parent].count);
+  queue.send_all(parents[parent].received, {round.request, round.tie_seed}, departures);
+  return queue;
+}
+
+void TreeNetwork::State::queue_updates(const Pass& pass, HopTransfers& transfers) {
+  const Parent& parent = parents[transfers.parent];
+  const std::span<const std::uint32_t> own = children_of(transfers.parent);
+  std::vector<VirtualTime> departures;
+  MessageQueue queue = queue_messages(transfers.parent, departures);
+  for (std::size_t i = 0; pass.level == 1 && i < own.size(); ++i) {
+    const Duration delay = departures[i] - parent.received;
+    const bool is_explained = transfers.arrivals[i] != kNever ? transfers.arrivals[i] - delay < parent.gives_up
+                                                              : delay > (parent.gives_up - parent.received) / 2;
+    was_queued[own[i]] = is_explained ? 1 : 0;
+  }
+  queue.receive_all(transfers.arrivals);
+}
+
+// A response that has been handled is due to be passed on, behind those that have arrived meanwhile.
+VirtualTime TreeNetwork::State::Relay::queue_uploads(std::uint32_t parent) {
+  const Parent& own = tree_.parents[parent];
+  Inbox& inbox = inboxes_[parent];
+  std::vector<VirtualTime>& arrivals = inbox.transfers.arrivals;
+  std::vector<VirtualTime> departures;
+  inbox.queue = tree_.queue_messages(parent, departures);
+  inbox.queue.drop_after(own.gives_up);
+  inbox.passed_on.assign(arrivals.size(), kNever);
+  std::deque<std::size_t> due;
+  const auto pass_on_before = [&](VirtualTime time) {
+    for (; !due.empty() && arrivals[due.front()] < time; due.pop_front())
+      inbox.passed_on[due.front()] = inbox.queue.handle(arrivals[due.front()]);
+  };
+  VirtualTime last = own.received;
+  const std::span<const std::uint32_t> below = tree_.children_of(parent);
+  for (const KeyedIndex& next : in_order_of_time(arrivals)) {
+    const std::size_t i = next.index;
+    const std::uint32_t index = inbox.uploads[i].index;
+    if (arrivals[i] == kNever) break;
+    if (is_lowest(parent)) {
+      const auto place = static_cast<std::size_t>(std::ranges::lower_bound(below, index) - below.begin());
+      tree_.was_queued[index] = arrivals[i] - (departures[place] - own.received) < own.gives_up ? 1 : 0;
+    }
+    pass_on_before(arrivals[i]);
+    MessageQueue queue = inbox.queue;
+    last = arrivals[i] = queue.handle(arrivals[i]);
+    if (last < own.gives_up) {
+      inbox.queue = queue;
+      if (index != kNotice && parent != tree_.shape.coordinator()) due.push_back(i);
+    } else if (index != kNotice) {
+      drops_[index] = {.time = own.gives_up, .has_failed = own.fails <= own.gives_up};
+    }
+  }
+  pass_on_before(kNever);
+  return last;
+}
+
+}  // namespace stakemine::network

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Follows each chunk of a round from its message to its entry in the WorkBook, and measures the round.
+#pragma once
+
+#include "protocol/conversation.hpp"
+#include "protocol/run_parts.hpp"
+
+#include <optional>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// For the coordinator's thread, except serve().
+class ChunkBook {
+ public:
+  /// \param parts, round must outlive this.
+  ChunkBook(RunParts& parts, RoundState& round, VirtualTime now);
+
+  /// Adds a chunk to the round's plan, and returns its message.
+  [[nodiscard]] Errand open(MinerIndex miner, ShardRange shards, VirtualTime now);
+  /// As Conversation::serve().
+  [[nodiscard]] std::optional<Duration> serve(const Errand& errand, VirtualTime arrival);
+  /// As Conversation::correct_end().
+  void correct_end(const Errand& errand, VirtualTime done);
+  /// \param outcome `counted` or `not_needed`.
+  void arrive(const Errand& errand, WorkOutcome outcome, VirtualTime now);
+  /// Ends the wait for the miner's chunk. \param otherwise as in Wait.
+  void stop_waiting(MinerIndex miner, WorkOutcome otherwise, VirtualTime now);
+  /// Enters the chunks without a response, once no miner is served any more. Returns the updates that count, ascending.
+  [[nodiscard]] std::vector<std::size_t> close(VirtualTime now);
+
+ private:
+  struct Miner {
+    // These describe its latest chunk. serve() writes `wait.times` and `effort`.
+    Wait wait{};
+    Effort effort{};
+    ShardRange shards{};
+    std::uint64_t bytes = 0;
+    // These are sums over the round.
+    std::uint64_t chunks = 0;
+    double compute_s = 0, transfer_s = 0;
+  };
+
+  [[nodiscard]] std::uint64_t bytes_of(MinerIndex miner, ShardRange shards) const;
+  void enter(const Miner& own, AssignmentRecord record);
+  void show(const Miner& own, EndedWork work) const;
+
+  RunParts& parts_;
+  RoundState& round_;
+  std::optional<Duration> deadline_;
+  std::vector<Miner> miners_;
+  std::vector<std::size_t> counted_;
+  VirtualTime last_counted_;
+};
+
+}  // namespace stakemine::protocol

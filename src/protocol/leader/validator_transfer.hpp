@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Sends large messages to validators, and waits until they have worked on them. No timeout limits such a transfer,
+/// because its receiver sees it progress. Nobody waits for a validator that is down, or whose message is lost.
+#pragma once
+
+#include "protocol/run_parts.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+namespace stakemine::protocol {
+
+class ValidatorTransfer final : private engine::WaitCondition {
+ public:
+  struct Delivery {
+    std::uint32_t validator = 0;
+    std::uint64_t bytes = 0;
+    Duration work{};  ///< after the message has arrived
+    bool is_lost = false;
+    bool is_done = false;  ///< valid after end()
+  };
+
+  /// \param parts must outlive this.
+  explicit ValidatorTransfer(RunParts& parts) : parts_(parts), leadership_(parts.leadership.value()) {}
+
+  /// \param deliveries at least one, ascending by validator.
+  [[nodiscard]] Request begin(std::vector<Delivery> deliveries, VirtualTime now);
+  [[nodiscard]] Duration respond(std::size_t target, VirtualTime now);
+  [[nodiscard]] std::span<const Delivery> end(const engine::Responses& responses);
+
+  /// Whether the validator is neither down nor cut off.
+  [[nodiscard]] bool is_up(std::uint32_t validator, VirtualTime now) const;
+  /// What a validator must fetch if it has missed a commit.
+  [[nodiscard]] std::uint64_t state_bytes() const;
+
+ private:
+  [[nodiscard]] bool is_met_by(std::uint64_t index) override { return !deliveries_[index].is_lost && --awaited_ == 0; }
+  [[nodiscard]] std::optional<Duration> time_limit() const;
+
+  RunParts& parts_;
+  Leadership& leadership_;
+  std::vector<Delivery> deliveries_;
+  std::vector<engine::ActorId> targets_;
+  std::vector<std::uint64_t> bytes_;
+  std::size_t awaited_ = 0;
+  VirtualTime sent_{};
+};
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+/// One request to one node on real threads. The record owns the result, so a node that is late writes nothing that the
+/// coordinator has given to somebody else.
+#pragma once
+
+#include "stakemine/engine/scatter_gather.hpp"
+#include "stakemine/protocol/workload.hpp"
+
+#include <atomic>
+#include <exception>
+#include <functional>
+#include <optional>
+#include <vector>
+
+namespace stakemine::protocol {
+
+struct LiveErrand {
+  // Set before it is sent:
+  std::uint32_t node = 0;
+  std::uint64_t tag = 0, bytes = 0, response_bytes = 0;
+  engine::Travelling travelling = engine::Travelling::both;
+  /// Decides how long the node is busy; nothing: it does not respond. The end of the wait never interrupts this.
+  std::function<std::optional<Duration>(VirtualTime arrival)> serve;
+  bool is_served_by_node = true;  ///< false: `serve` uses the coordinator's state, and runs on its thread
+  std::function<void(std::vector<double>& values)> compute;  ///< follows on the node's thread; may be null
+  /// Called at most once on the coordinator's thread, also after the wait has ended.
+  std::function<void(const LiveErrand& errand, VirtualTime arrival)> on_response;
+
+  // Written by the coordinator:
+  std::uint64_t id = 0;
+  VirtualTime sent{}, began{};
+  VirtualTime done = kNever;  ///< when the work ended; kNever if the wait ended before that was known
+  std::uint8_t copies = 0;    ///< of the request, to which the node has not replied yet
+  bool is_collected = false, has_responded = false;
+  bool is_under_way = false;  ///< a response may still arrive
+  std::atomic<bool> is_cancelled{false};
+
+  // Written by the node. The coordinator reads them once the state is `finished`.
+  std::optional<Duration> busy;
+  std::vector<double> values;
+  bool has_computed = false;
+  std::exception_ptr failure;
+
+  enum class State : std::uint32_t { waiting, serving, computing, finished, dropped };
+  std::atomic<State> state{State::waiting};
+
+  /// The node's side. It does nothing for a second copy of the request, or after the wait has ended.
+  /// \param around_computing is called with true before a computation, and with false after it.
+  void run(Workload& workload, const std::function<void(bool)>& around_computing);
+  /// Keeps the node from beginning, or waits until `serve` has returned. \return whether it had begun.
+  [[nodiscard]] bool withdraw();
+
+ private:
+  void compute_unless_cancelled(Workload& workload);
+  void enter(State next);
+};
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/live/live_network.hpp"
+
+#include "stakemine/core/digest.hpp"
+#include "stakemine/protocol/link_delay.hpp"
+
+#include "protocol/live/real_time.hpp"
+
+namespace stakemine::protocol {
+
+LiveNetwork::LiveNetwork(RunParts& parts, Agenda& agenda, std::function<void(LiveErrand&)> post)
+    : parts_(parts),
+      agenda_(agenda),
+      recording_(parts.setup.recording),
+      post_(std::move(post)),
+      on_stop_(parts.setup.real_time->stop, [this] { abandon(); }) {}
+
+LiveNetwork::Passage LiveNetwork::carry(const LiveErrand& errand, network::Direction direction, VirtualTime departure) {
+  const bool is_request = direction == network::Direction::to_node;
+  if (!(is_request ? requests_travel(errand.travelling) : responses_travel(errand.travelling))) return {departure};
+  const RealTime& time = *parts_.setup.real_time;
+  Duration takes{};
+  if (time.spends_time()) {
+    Population::LinkBytes bytes;
+    (is_request ? bytes.to_node : bytes.from_node) =
+        static_cast<double>(is_request ? errand.bytes : errand.response_bytes);
+    takes = duration_from_seconds(parts_.population.latency_s[errand.node] +
+                                  own_link_s(parts_.population, parts_.setup.tcp, errand.node, bytes));
+  }
+  network::MessageFaults* const faults = parts_.setup.messages;
+  if (faults == nullptr) return {later(departure, takes)};
+  network::MessageFate fate = faults->fate(errand.node, direction, errand.tag, departure);
+  if (!time.spends_time()) fate.jitter = {};
+  const VirtualTime arrival = faults->arrival(fate, departure, takes);
+  if (!fate.plain()) (*time.tallies)[errand.tag].count(fate);
+  return {arrival, static_cast<std::uint8_t>(fate.duplicated ? 2 : 1)};
+}
+
+void LiveNetwork::send(const Handle& errand) {
+  errand->id = ++errands_;
+  errand->sent = agenda_.now();
+  const Passage passage = carry(*errand, network::Direction::to_node, errand->sent);
+  errand->is_under_way = passage.arrival != kNever;
+  if (passage.arrival == errand->sent) {
+    at_once_.emplace_back(errand, passage);
+  } else {
+    agenda_.at(passage.arrival, [this, errand, passage](VirtualTime) { deliver(errand, passage); });
+  }
+}
+
+void LiveNetwork::deliver_at_once() {
+  for (; !at_once_.empty(); at_once_.pop_front()) deliver(at_once_.front().first, at_once_.front().second);
+}
+
+void LiveNetwork::deliver(const Handle& errand, const Passage& passage) {
+  errand->began = passage.arrival;
+  if (!errand->is_served_by_node && !errand->is_cancelled) errand->busy = errand->serve(passage.arrival);
+  errand->copies = passage.copies;
+  provoked_.duplicates += passage.copies - 1U;
+  {
+    const std::lock_guard lock{mutex_};
+    posted_.emplace(errand->id, errand);
+  }
+  for (std::uint8_t copy = 0; copy < passage.copies && !replays(); ++copy) post_(*errand);
+}
+
+bool LiveNetwork::take_reply(std::uint64_t id, VirtualTime finished) {
+  const auto found = posted_.find(id);
+  if (found == posted_.end()) return false;
+  const Handle errand = found->second;
+  const bool is_first = !errand->is_collected;
+  collect(*errand);
+  if (is_first && !errand->is_cancelled) respond(errand, finished);
+  if (--errand->copies > 0) return true;
+  if (errand->is_cancelled && errand->done == kNever) ++provoked_.late;
+  const std::lock_guard lock{mutex_};
+  posted_.erase(id);
+  return true;
+}
+
+// The response leaves when both the real and the simulated work are done.
+void LiveNetwork::respond(const Handle& errand, VirtualTime finished) {
+  const std::optional<Duration> busy = errand->busy;
+  errand->is_under_way = false;
+  if (!busy) return;
+  const VirtualTime ready = std::max(finished, later(errand->began, std::max(*busy, Duration{1})));
+  errand->done = parts_.faults.work(errand->node, errand->sent, ready, {}).done;
+  if (errand->done == kNever) return;
+  const Passage passage = carry(*errand, network::Direction::to_hub, errand->done);
+  const VirtualTime arrival = std::max(passage.arrival, agenda_.reached());
+  if (parts_.faults.fails_at(errand->node, errand->sent) < arrival) return;
+  errand->is_under_way = arrival != kNever;
+  for (std::uint8_t copy = 0; copy < passage.copies; ++copy)
+    agenda_.at(arrival, [this, errand](VirtualTime due) {
+      if (std::exchange(errand->has_responded, true)) {
+        ++provoked_.duplicates;
+        return;
+      }
+      errand->is_under_way = false;
+      if (errand->is_cancelled) ++provoked_.late;
+      errand->on_response(*errand, due);
+    });
+}
+
+bool LiveNetwork::decide(Recording::Kind kind, const LiveErrand& errand, bool value) {
+  return recording_ == nullptr ? value : recording_->decide({kind, errand.id, value ? 1U : 0U}) != 0;
+}
+
+void LiveNetwork::replay_serving(LiveErrand& errand) const {
+  if (replays() && errand.state.exchange(LiveErrand::State::finished) == LiveErrand::State::waiting &&
+      errand.is_served_by_node)
+    errand.busy = errand.serve(errand.began);
+}
+
+void LiveNetwork::collect(LiveErrand& errand) {
+  if (std::exchange(errand.is_collected, true)) return;
+  replay_serving(errand);
+  errand.state.wait(LiveErrand::State::computing);
+  if (errand.failure) std::rethrow_exception(errand.failure);
+  if (recording_ == nullptr || !errand.compute || !decide(Recording::Kind::computed, errand, errand.has_computed))
+    return;
+  if (replays()) errand.compute(errand.values);
+  recording_->witness({Recording::Kind::update, errand.node, hash_numbers(errand.values)});
+}
+
+void LiveNetwork::cancel(const Handle& errand) {
+  errand->is_cancelled = true;
+  if (errand->is_collected) return;
+  if (!decide(Recording::Kind::served, *errand, !replays() && errand->withdraw())) {
+    errand->is_collected = true;
+    return;
+  }
+  replay_serving(*errand);
+  unsettled_.push_back(errand);
+}
+
+void LiveNetwork::settle() {
+  for (const Handle& errand : std::exchange(unsettled_, {})) collect(*errand);
+}
+
+void LiveNetwork::abandon() {
+  const std::lock_guard lock{mutex_};
+  for (const auto& [id, errand] : posted_) errand->is_cancelled = true;
+}
+
+}  // namespace stakemine::protocol

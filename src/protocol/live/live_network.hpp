@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Carries errands between the coordinator and the nodes on real threads. It delays, loses and duplicates messages with
+/// the same draws as in virtual time. In a replay it runs the nodes' side itself.
+#pragma once
+
+#include "protocol/live/agenda.hpp"
+#include "protocol/live/live_errand.hpp"
+#include "protocol/recording.hpp"
+#include "protocol/run_parts.hpp"
+
+#include <deque>
+#include <memory>
+#include <mutex>
+#include <stop_token>
+#include <unordered_map>
+
+namespace stakemine::protocol {
+
+/// For the coordinator's thread.
+class LiveNetwork {
+ public:
+  using Handle = std::shared_ptr<LiveErrand>;
+
+  /// \param parts, \param agenda must outlive this. \param post puts a request into its node's mailbox.
+  LiveNetwork(RunParts& parts, Agenda& agenda, std::function<void(LiveErrand&)> post);
+
+  void send(const Handle& errand);
+  /// Delivers the requests that take no time. Call it after each action.
+  void deliver_at_once();
+  /// A node has handled a copy of a request. \return false if there is no such errand.
+  [[nodiscard]] bool take_reply(std::uint64_t id, VirtualTime finished);
+  /// Ends the wait for an errand. Its computation stops as soon as it can, but may still run afterwards.
+  void cancel(const Handle& errand);
+  /// Waits for the computations of cancelled errands, so that the workload may change.
+  void settle();
+  /// Tells all computations to stop, at the end of the run. Any thread.
+  void abandon();
+
+  [[nodiscard]] const ProvokedEvents& provoked() const { return provoked_; }
+
+ private:
+  struct Passage {
+    VirtualTime arrival = kNever;
+    std::uint8_t copies = 1;
+  };
+  [[nodiscard]] Passage carry(const LiveErrand& errand, network::Direction direction, VirtualTime departure);
+  void deliver(const Handle& errand, const Passage& passage);
+  void respond(const Handle& errand, VirtualTime finished);
+  void replay_serving(LiveErrand& errand) const;
+  /// Takes over what the node has written, once.
+  void collect(LiveErrand& errand);
+  [[nodiscard]] bool replays() const { return recording_ != nullptr && recording_->replays(); }
+  [[nodiscard]] bool decide(Recording::Kind kind, const LiveErrand& errand, bool value);
+
+  RunParts& parts_;
+  Agenda& agenda_;
+  Recording* recording_;
+  std::function<void(LiveErrand&)> post_;
+  std::uint64_t errands_ = 0;
+  std::deque<std::pair<Handle, Passage>> at_once_;
+  std::vector<Handle> unsettled_;
+  ProvokedEvents provoked_;
+  std::mutex mutex_;                                  // guards changes of the next member against abandon()
+  std::unordered_map<std::uint64_t, Handle> posted_;  // errands to which a node may still refer
+  std::stop_callback<std::function<void()>> on_stop_;
+};
+
+}  // namespace stakemine::protocol

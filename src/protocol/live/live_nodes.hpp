@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The actors of miners and validators on real threads. A request names an errand, and each copy of it gets a reply.
+#pragma once
+
+#include "stakemine/engine/actor.hpp"
+#include "stakemine/protocol/messages.hpp"
+
+#include "protocol/live/live_errand.hpp"
+
+namespace stakemine::protocol {
+
+class LiveNodes final : public engine::ActorGroup {
+ public:
+  struct Order {
+    LiveErrand* errand = nullptr;  ///< lives until the reply has arrived
+  };
+  struct Reply {
+    std::uint64_t errand = 0;
+    VirtualTime finished{};  ///< in real time
+  };
+
+  /// \param workload must outlive this.
+  explicit LiveNodes(Workload& workload) : workload_(workload) {}
+
+  void receive(const engine::Message& message, engine::Context& context) override {
+    LiveErrand& errand = *message.body.as<Order>().errand;
+    errand.run(workload_, [this](bool begins) {
+      if (computing_.fetch_add(begins ? 1 : -1, std::memory_order_relaxed) > 0 && begins)
+        overlapping_.fetch_add(1, std::memory_order_relaxed);
+    });
+    context.send(kCoordinator, static_cast<std::uint32_t>(MessageKind::response),
+                 engine::Body::of(Reply{errand.id, context.now()}), errand.response_bytes);
+  }
+  /// The number of computations that began while another one ran.
+  [[nodiscard]] std::uint64_t overlapping() const { return overlapping_.load(std::memory_order_relaxed); }
+
+ private:
+  Workload& workload_;
+  std::atomic<int> computing_{0};
+  std::atomic<std::uint64_t> overlapping_{0};
+};
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Runs a coordinator on real threads, with deadlines and faults (docs/internals/stress.md). This actor stands
+/// between the engine and the coordinator, whose Context it is. Only replies, timers and readings of the clock enter
+/// from outside, so a recording of those replays the run.
+#pragma once
+
+#include "stakemine/engine/program.hpp"
+
+#include "protocol/live/live_conversation.hpp"
+#include "protocol/live/live_nodes.hpp"
+
+namespace stakemine::protocol {
+
+class LiveRun final : private engine::ActorGroup, private engine::Context {
+ public:
+  /// All parameters must outlive this.
+  LiveRun(RunParts& parts, RoundPipeline& stages, RoundState& round, engine::ActorGroup& coordinator);
+
+  void add_actors(engine::Program& program);
+  /// Replays the setup's recording on this thread. \return whether the coordinator has ended the run.
+  [[nodiscard]] bool replay();
+  [[nodiscard]] LiveNetwork& network() { return network_; }
+
+ private:
+  // Towards the engine:
+  void start(engine::Context& context) override;
+  void receive(const engine::Message& message, engine::Context& context) override;
+  void handle(const Recording::Entry& event);
+  void set_alarm();
+  [[nodiscard]] VirtualTime from_real(VirtualTime real) const;
+  void before_stage();
+
+  // Towards the coordinator:
+  [[nodiscard]] engine::ActorId self() const override { return kCoordinator; }
+  [[nodiscard]] VirtualTime now() const override { return agenda_.now(); }
+  engine::Sent send(engine::ActorId target, std::uint32_t kind, const engine::Body& body, std::uint64_t bytes,
+                    Duration after) override;
+  void scatter(const engine::ScatterRequest& /*request*/) override {
+    around_.round.request.conversation != nullptr ? conversation_.open() : request_.open();
+  }
+  engine::TimerId set_timer(Duration after, std::uint32_t kind, const engine::Body& body) override;
+  bool cancel(engine::TimerId timer) override { return agenda_.cancel(timer); }
+  void note(std::uint64_t value) override;
+  void stop() override;
+  [[nodiscard]] engine::Totals totals() const override;
+  void run_blocks(std::size_t count, const BlockWork& work) override;
+
+  RunParts& parts_;
+  Recording* recording_;
+  engine::ActorGroup& coordinator_;
+  Agenda agenda_;
+  LiveNetwork network_;
+  LiveRequest::Surroundings around_;
+  LiveRequest request_;
+  LiveConversation conversation_{around_};
+  LiveNodes nodes_;
+  engine::Context* engine_ = nullptr;  // of the current event; null in a replay
+  engine::TimerId alarm_;              // the engine's timer for the next action
+  VirtualTime alarm_for_ = kNever;
+  bool has_stopped_ = false;
+};
+
+}  // namespace stakemine::protocol

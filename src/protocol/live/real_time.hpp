@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+/// How a run uses the wall clock.
+#pragma once
+
+#include "stakemine/core/blocks.hpp"
+#include "stakemine/protocol/faulty_transport.hpp"
+
+#include <stop_token>
+
+namespace stakemine::protocol {
+
+struct RealTime {
+  /// Real seconds for each second of the config. 0: links and computing take only the time that they really take,
+  /// and time limits and outages are real seconds.
+  double pace = 0;
+  bool paces_rating_deadline = false;  ///< otherwise that is in real seconds
+  RequestFaults* tallies = nullptr;    ///< receives the faults of messages
+  BlockRunner runner{};                ///< for the coordinator's own work
+  std::stop_token stop{};              ///< abandons the computations that run
+
+  [[nodiscard]] bool spends_time() const { return pace > 0; }
+  /// The protocol counts the config's seconds. This factor turns them into real ones.
+  [[nodiscard]] double factor() const { return spends_time() ? pace : 1; }
+};
+
+}  // namespace stakemine::protocol

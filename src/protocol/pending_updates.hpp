@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Computes the updates of an asynchronous run, each on the model that its assignment has carried. They wait until that
+/// model is about to change, so that many can be computed at once. On real threads, a miner gets a snapshot instead.
+#pragma once
+
+#include "stakemine/protocol/model_workload.hpp"
+
+#include "protocol/run_parts.hpp"
+
+#include <memory>
+#include <optional>
+#include <vector>
+
+namespace stakemine::protocol {
+
+struct LiveErrand;
+
+struct OrderedUpdate {
+  std::vector<double> values;
+  std::vector<double> true_values;  ///< empty unless the miner is an attacker and updates are verified
+  std::optional<double> reported_samples;
+};
+
+/// Null if there is no update, or if it has no numbers.
+struct UpdateHandle : std::shared_ptr<OrderedUpdate> {
+  void serialize(Archive& archive);
+};
+
+class PendingUpdates {
+ public:
+  /// \param parts must outlive this.
+  explicit PendingUpdates(RunParts& parts) : parts_(parts), own_(parts.workload.miners_of_ranks().own()) {}
+
+  /// \param errand null in virtual time. If it gets a computation, the values will be in the errand.
+  [[nodiscard]] UpdateHandle order(MinerIndex miner, ShardRange shards, LiveErrand* errand);
+  /// Computes all that were ordered. The model may change afterwards.
+  void compute_all(const BlockRunner& runner);
+  void forget() { orders_.clear(); }
+
+ private:
+  struct Order {
+    MinerIndex miner = 0;
+    ShardRange shards;
+    Round release = 0;  // its number in a private run
+    bool is_with_miner = false;
+    std::weak_ptr<OrderedUpdate> update;  // expires if the assignment times out
+  };
+  void make_release(const Order& order) const;
+  void compute(const Order& order) const;
+
+  RunParts& parts_;
+  IndexRange own_;  // each rank computes the updates of its own miners
+  std::vector<Order> orders_;
+  std::shared_ptr<const ModelSnapshot> snapshot_;
+};
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/stages/censor_updates.hpp"
+
+#include <algorithm>
+#include <tuple>
+#include <vector>
+
+namespace stakemine::protocol {
+
+std::optional<Request> CensorUpdates::begin(RoundState& round, engine::Context& context) {
+  if (!leadership_.round.has_leader_at(context.now())) return std::nullopt;
+  const auto& conduct = parts_.setup.validators->group_of(*leadership_.round.leader).as_leader;
+  if (!conduct || conduct->censors.empty()) return std::nullopt;
+  const Population& miners = parts_.population;
+  std::vector<bool> is_censored;
+  for (const PopulationGroup& group : miners.groups)
+    is_censored.push_back(std::ranges::count(conduct->censors, group.name) > 0);
+  std::vector<std::uint64_t> dropped(miners.groups.size());
+  std::vector<std::size_t> kept;
+  for (std::size_t update = 0; update < round.plan.size(); ++update) {
+    if (const std::uint32_t group = miners.group[round.plan.miner[update]]; is_censored[group]) {
+      dropped[group] += round.plan.shards[update].count;
+      parts_.book.revise(round, update, {.outcome = WorkOutcome::late});
+      continue;
+    }
+    if (!round.copy_arrivals.empty()) round.copy_arrivals[kept.size()] = round.copy_arrivals[update];
+    kept.push_back(update);
+  }
+  if (kept.empty() && round.plan.size() > 0) round.why_no_update = "the leader censored all updates";
+  if (!round.copy_arrivals.empty()) round.copy_arrivals.resize(kept.size());
+  keep_updates(round.plan, round.updates, kept);
+  for (std::size_t group = 0; group < dropped.size(); ++group)
+    if (dropped[group] > 0) count(miners.groups[group].name, dropped[group]);
+  return std::nullopt;
+}
+
+void CensorUpdates::count(const std::string& group, std::uint64_t shards) {
+  std::vector<CensoredWork>& all = leadership_.totals.censored;
+  const CensoredWork wanted{.leader = *leadership_.round.leader, .group = group};
+  const auto key = [](const CensoredWork& work) { return std::tie(work.leader, work.group); };
+  auto place = std::ranges::lower_bound(all, key(wanted), {}, key);
+  if (place == all.end() || key(*place) != key(wanted)) place = all.insert(place, wanted);
+  place->shards += shards;
+}
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/stages/elect_leader.hpp"
+
+#include "protocol/stake_lottery.hpp"
+
+#include <algorithm>
+
+namespace stakemine::protocol {
+
+ElectLeader::ElectLeader(RunParts& parts)
+    : parts_(parts),
+      leadership_(parts.leadership.value()),
+      transfer_(parts),
+      rotation_(parts.setup.validators->size()),
+      retries_(rotation_) {}
+
+std::optional<Request> ElectLeader::begin(RoundState& round, engine::Context& context) {
+  leadership_.round = {};
+  parts_.faults.let_leader_fail_at(kNever);
+  stakes_ = scale_to_62_bits(parts_.payroll.effective_stakes().subspan(parts_.population.size()));
+  if (std::ranges::max(stakes_) == 0) {
+    attempts_left_ = 1;
+    return Request{.timeout = leadership_.timeout};
+  }
+  if (rounds_left_ == 0 || stakes_[term_leader_] == 0) {
+    term_leader_ = rotation_.next(stakes_);
+    rounds_left_ = leadership_.options.term;
+  }
+  --rounds_left_;
+  retries_ = rotation_;
+  candidate_ = term_leader_;
+  attempts_left_ = parts_.setup.consensus->vote_options()->attempts;
+  return try_candidate(round, context.now());
+}
+
+std::optional<Request> ElectLeader::try_candidate(RoundState& round, VirtualTime now) {
+  const bool is_silent =
+      parts_.setup.validators->group_of(candidate_).rater->voting() == consensus::VotingBehavior::silent;
+  if (is_silent || !transfer_.is_up(candidate_, now)) return Request{.timeout = leadership_.timeout};
+  if (leadership_.is_behind[candidate_] != 0)
+    return transfer_.begin({{.validator = candidate_, .bytes = transfer_.state_bytes()}}, now);
+  take_office(round, now);
+  return std::nullopt;
+}
+
+std::optional<Request> ElectLeader::on_responses(RoundState& round, const engine::Responses& responses,
+                                                 engine::Context& context) {
+  if (!round.request.targets.empty()) {
+    const ValidatorTransfer::Delivery state = transfer_.end(responses).front();
+    if (state.is_done) {
+      leadership_.is_behind[candidate_] = 0;
+      return try_candidate(round, context.now());
+    }
+    if (!state.is_lost) return Request{.timeout = leadership_.timeout};  // A lost message has cost the timeout already.
+  }
+  ++leadership_.totals.timeouts;
+  if (--attempts_left_ == 0) {
+    leave_without_work(round);
+    return std::nullopt;
+  }
+  candidate_ = retries_.next(stakes_);
+  return try_candidate(round, context.now());
+}
+
+void ElectLeader::take_office(RoundState& round, VirtualTime now) {
+  static const MetricId kLeaderColumn{"leader"};
+  LedRound& led = leadership_.round;
+  led.leader = candidate_;
+  led.fails = parts_.faults.fails_at(parts_.population.size() + candidate_, now);
+  led.extra = now - round.began;
+  if (parts_.setup.validators->group_of(candidate_).as_leader) led.last_aggregate = round.aggregate.result;
+  parts_.faults.let_leader_fail_at(led.fails);
+  round.record.metrics.set(kLeaderColumn, candidate_);
+}
+
+// The leader's stages are left out, so the later ones must not find the work of the round before.
+void ElectLeader::leave_without_work(RoundState& round) const {
+  round.plan.clear();
+  round.updates.resize(0);
+  round.aggregate = {};
+  round.accepted_work.resize(parts_.population.size());
+  if (parts_.differential_privacy)
+    round.record.metrics.set(MetricId{"epsilon"}, parts_.differential_privacy->epsilon());
+}
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Finds the validator that leads the round. Turns follow the stakes. A leader that is down costs a timeout; the next
+/// ones come from a copy of the priorities, so that later turns stay as they are (CometBFT, "Proposer selection").
+#pragma once
+
+#include "stakemine/consensus/proposer_rotation.hpp"
+
+#include "protocol/leader/validator_transfer.hpp"
+
+#include <cstdint>
+#include <vector>
+
+namespace stakemine::protocol {
+
+class ElectLeader final : public RoundStage {
+ public:
+  static constexpr Metric kMetrics[] = {{"leader", "", Combine::last, MetricGroup::leader}};
+
+  /// \param parts must outlive this.
+  explicit ElectLeader(RunParts& parts);
+  [[nodiscard]] std::string_view name() const override { return "elect_leader"; }
+  std::optional<Request> begin(RoundState& round, engine::Context& context) override;
+  std::optional<Request> on_responses(RoundState& round, const engine::Responses& responses,
+                                      engine::Context& context) override;
+  std::optional<Duration> respond(RoundState&, std::size_t target, VirtualTime now) override {
+    return transfer_.respond(target, now);
+  }
+  void serialize(Archive& archive) override { archive(leadership_, rotation_, term_leader_, rounds_left_); }
+  void report(const RoundState&, RunOutcome& outcome) const override { outcome.leaders = leadership_.totals; }
+
+ private:
+  std::optional<Request> try_candidate(RoundState& round, VirtualTime now);
+  void take_office(RoundState& round, VirtualTime now);
+  void leave_without_work(RoundState& round) const;
+
+  RunParts& parts_;
+  Leadership& leadership_;
+  ValidatorTransfer transfer_;
+  consensus::ProposerRotation rotation_;
+  std::uint32_t term_leader_ = 0;
+  std::uint64_t rounds_left_ = 0;  // of its term
+  // These members describe the current round.
+  consensus::ProposerRotation retries_;
+  std::vector<std::uint64_t> stakes_;
+  std::uint32_t candidate_ = 0;
+  std::uint64_t attempts_left_ = 0;
+};
+
+}  // namespace stakemine::protocol

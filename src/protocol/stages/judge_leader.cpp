@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/stages/judge_leader.hpp"
+
+#include "protocol/shared_metrics.hpp"
+
+#include <algorithm>
+
+namespace stakemine::protocol {
+
+std::optional<Request> JudgeLeader::begin(RoundState& round, engine::Context& context) {
+  const LedRound& led = leadership_.round;
+  const VirtualTime now = context.now();
+  if (parts_.payroll.ends_epoch(round.number - 1)) leadership_.void_in_epoch = 0;
+  if (led.is_committed) {
+    count_commit();
+    return std::nullopt;
+  }
+  round.last_refusal = led.leader ? "the validators did not commit the aggregate" : "no validator could lead";
+  if (std::ranges::count(led.opinions, Opinion::objects) > 0) {
+    round.last_refusal = "the validators rejected a forged aggregate";
+    ++leadership_.totals.forgeries_rejected;
+    round.offences.push_back({.kind = RoundOffence::Kind::forgery, .holder = parts_.population.size() + *led.leader});
+  }
+  if (led.fails <= now) {
+    round.last_refusal = "the leader failed";
+    ++leadership_.totals.timeouts;
+    if (now < leadership_.given_up_at()) return Request{.timeout = leadership_.given_up_at() - now};
+  }
+  make_void(round, now);
+  return std::nullopt;
+}
+
+std::optional<Request> JudgeLeader::on_responses(RoundState& round, const engine::Responses&,
+                                                 engine::Context& context) {
+  make_void(round, context.now());
+  return std::nullopt;
+}
+
+void JudgeLeader::count_commit() {
+  const LedRound& led = leadership_.round;
+  leadership_.totals.extra_s += seconds(led.extra);
+  if (led.is_forged) ++leadership_.totals.forgeries_committed;
+  for (std::size_t validator = 0; validator < led.opinions.size(); ++validator)
+    if (led.opinions[validator] == Opinion::none) leadership_.is_behind[validator] = 1;
+}
+
+void JudgeLeader::make_void(RoundState& round, VirtualTime now) {
+  ++leadership_.totals.void_rounds;
+  ++leadership_.void_in_epoch;
+  leadership_.totals.extra_s += seconds(now - round.began);
+  parts_.book.lose_round(round);
+  if (parts_.clocks) (void)parts_.clocks->finish(round.number, {}, now);  // Miners that worked ahead begin anew.
+  round.aggregate = {};
+  MetricRow& metrics = round.record.metrics;
+  metrics.set(kLostShards, metrics[kShards].value_or(0));
+  if (parts_.workload.update_size() > 0) metrics.set(kUpdated, 0);
+}
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Merges the accepted results of a user's own work. The stages after it see only their hashes.
+#pragma once
+
+#include "stakemine/protocol/round_stage.hpp"
+#include "stakemine/protocol/round_state.hpp"
+
+#include "protocol/result_merger.hpp"
+#include "protocol/run_parts.hpp"
+
+#include <utility>
+#include <vector>
+
+namespace stakemine::protocol {
+
+class MergeResults final : public RoundStage {
+ public:
+  [[nodiscard]] static bool is_wanted(const ProtocolSetup& setup) { return setup.merger != nullptr; }
+
+  explicit MergeResults(RunParts& parts) : merger_(*parts.setup.merger) {}
+  [[nodiscard]] std::string_view name() const override { return "merge_results"; }
+
+  std::optional<Request> begin(RoundState& round, engine::Context&) override {
+    std::vector<MinerShards> accepted;
+    for (std::size_t update = 0; update < round.plan.size(); ++update) {
+      accepted.push_back({.miner = round.plan.miner[update], .shards = round.plan.shards[update]});
+      if (round.updates.is_stored()) accepted.back().update = round.updates.row(update).front();
+    }
+    if (merger_.merge(std::move(accepted))) return std::nullopt;
+    round.combine = [](RoundState&, const aggregation::Updates&) {
+      aggregation::Aggregate none;
+      none.refusal = "all accepted results were empty";
+      return none;
+    };
+    return std::nullopt;
+  }
+
+ private:
+  ResultMerger& merger_;
+};
+
+}  // namespace stakemine::protocol

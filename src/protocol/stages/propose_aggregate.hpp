@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The leader sends the aggregate, true or forged, to all other validators. Those that check it then download the
+/// updates and recompute it. The result is an opinion of each validator, by which it votes in commit_aggregate.
+#pragma once
+
+#include "protocol/leader/validator_transfer.hpp"
+
+#include <cstdint>
+#include <vector>
+
+namespace stakemine::protocol {
+
+class ProposeAggregate final : public RoundStage {
+ public:
+  /// \param parts must outlive this.
+  explicit ProposeAggregate(RunParts& parts)
+      : parts_(parts),
+        validators_(*parts.setup.validators),
+        leadership_(parts.leadership.value()),
+        led_(leadership_.round),
+        transfer_(parts) {}
+  [[nodiscard]] std::string_view name() const override { return "propose_aggregate"; }
+  std::optional<Request> begin(RoundState& round, engine::Context& context) override;
+  std::optional<Request> on_responses(RoundState& round, const engine::Responses& responses,
+                                      engine::Context& context) override;
+  std::optional<Duration> respond(RoundState&, std::size_t target, VirtualTime now) override {
+    return transfer_.respond(target, now);
+  }
+
+ private:
+  enum class Step { aggregate, checks };
+
+  [[nodiscard]] bool forge(RoundState& round) const;
+  [[nodiscard]] bool is_honest(std::uint32_t validator) const;
+  /// Whether over two thirds of the stake has another opinion than this one.
+  [[nodiscard]] bool has_quorum_without(Opinion opinion) const;
+  void draw_checks(const RoundState& round);
+  void receive(const RoundState& round, std::uint32_t validator);
+  std::optional<Request> next_request(const RoundState& round, VirtualTime now);
+
+  RunParts& parts_;
+  const ValidatorPopulation& validators_;
+  Leadership& leadership_;
+  LedRound& led_;
+  ValidatorTransfer transfer_;
+  // These members describe the current round.
+  Step step_ = Step::aggregate;
+  std::vector<ValidatorTransfer::Delivery> unsent_;
+  std::vector<std::uint64_t> stakes_;
+  std::uint64_t attempts_ = 0;
+};
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+/// How busy the coordinator is, and what handing out chunks does to work and pay.
+#include "report/answer/run_topics.hpp"
+
+namespace stakemine::report {
+namespace {
+
+Clause price_of_dispatch(const JudgedRun& run, const experiment::DispatchReport& dispatch) {
+  if (!dispatch.work_moved) return {};
+  if (dispatch.work_moved == 0 && dispatch.pay_moved == 0) return "Work and pay are in proportion to stake.";
+  return say("With `dispatch`, {} of the work {} to other miners than by stake.", run.at("dispatch/work_moved"),
+             dispatch.pay_moved ? say("and {} of the pay go", run.at("dispatch/pay_moved")) : "goes");
+}
+
+Clause chunks_line(const JudgedRun& run, const experiment::DispatchReport& dispatch) {
+  Clause line = say("{}; {} taken from other queues", run.count("dispatch/chunks", "chunk"),
+                    run.count("dispatch/stolen_shards", "shard"));
+  if (dispatch.backup_shards > 0) line += say("; {} sent as backups", run.count("dispatch/backup_shards", "shard"));
+  return line;
+}
+
+}  // namespace
+
+void find_coordinator(const JudgedRun& run, Findings& findings) {
+  using enum FindingRank;
+  constexpr double kMostly = 0.5;
+  const experiment::Summary& summary = run.summary;
+  if (summary.coordinator && summary.coordinator->utilisation > 0) {
+    const Clause busy = say("busy with messages {} of the time", run.at("coordinator/utilisation"));
+    const bool limits = summary.coordinator->utilisation >= kMostly;
+    findings.add("coordinator", limits ? answer : line, limits ? say("The coordinator is {}.", busy) : busy);
+  }
+  if (!summary.dispatch) return;
+  if (run.judgement.is_usable()) findings.add("dispatch", answer, price_of_dispatch(run, *summary.dispatch));
+  findings.add("dispatch", line, chunks_line(run, *summary.dispatch));
+}
+
+}  // namespace stakemine::report

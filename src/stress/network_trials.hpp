@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Runs a network on threads and checks each run: against its replay on one thread, and against the laws of a round.
+#pragma once
+
+#include "stakemine/stress/stress.hpp"
+#include "stakemine/tasks/loaded_data.hpp"
+
+#include "stress/checked_history.hpp"
+#include "stress/recording_text.hpp"
+
+namespace stakemine::stress {
+
+class NetworkTrials {
+ public:
+  /// Simulates the network once. \param config has nothing that needs simulated time. \param options, \param verdicts
+  /// must outlive this.
+  NetworkTrials(experiment::ExperimentConfig config, const StressOptions& options, Verdicts& verdicts);
+
+  /// How the run with this number, from 0, should differ from the config.
+  [[nodiscard]] RunVariation variation(std::uint64_t run) const;
+  /// Whether the speed of such a run is that of `run --clock wall`, as far as the test has such runs.
+  [[nodiscard]] bool is_measured(const RunVariation& variation) const;
+  /// Makes one run and checks it. \param options for the run on threads. \param longest_s it ends with the round in
+  /// which so much time has passed, unless it is batched.
+  void run(const RunVariation& variation, experiment::SimulateOptions options, double longest_s, StressCell& cell);
+  /// Checks a recorded run again.
+  void replay(std::string_view text, const experiment::SimulateOptions& options, StressCell& cell);
+
+  /// Whether a run has done something since the last call, or waits for a timer. For one other thread.
+  [[nodiscard]] bool is_alive();
+  [[nodiscard]] const experiment::RunResult& simulated() const { return simulated_; }
+  [[nodiscard]] double longest_round_s() const { return longest_round_s_; }
+  [[nodiscard]] tasks::LoadedData& data() { return data_; }
+
+ private:
+  /// A run, or why it has none: late miners may be slashed until nobody can work.
+  struct Ending {
+    experiment::RunResult result{};
+    std::string error{};
+  };
+  [[nodiscard]] experiment::ExperimentConfig prepare(const RunVariation& variation);
+  [[nodiscard]] Ending play(const experiment::ExperimentConfig& config, experiment::SimulateOptions options);
+  /// Absent if it differs.
+  [[nodiscard]] std::optional<Ending> play_again(experiment::ExperimentConfig config,
+                                                 const experiment::SimulateOptions& options);
+  void compare_with_simulation();
+  void check_books(const experiment::ExperimentConfig& config, const Ending& ending, CheckedHistory& history);
+
+  experiment::ExperimentConfig config_;
+  const StressOptions& options_;
+  Verdicts& verdicts_;
+  bool timing_decides_, can_batch_;
+  tasks::LoadedData data_;
+  protocol::Recording expected_, recording_;
+  experiment::RunResult simulated_;
+  double longest_round_s_ = 0, usual_pace_ = 0;
+  std::uint64_t events_seen_ = 0;
+};
+
+}  // namespace stakemine::stress

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/dispatch_designs.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include <fmt/core.h>
+
+namespace stakemine::study {
+namespace {
+
+constexpr std::string_view kSlowMiners = "slow miners";
+
+// A change of one key to this number, or to `true` for 0.
+Candidates dispatch_setting(const char* key, double number) {
+  static const config::FieldOptions kSetting{.relief = config::becomes("true", "the way of handing out work")};
+  return {Candidate{.path = {"protocol", "dispatch", key}, .field = &kSetting, .target = number}};
+}
+
+// On shared links other than the hub's, the cost of simulating a message grows with the number of miners.
+double affordable_chunks(const experiment::ExperimentConfig& config) {
+  constexpr double kInAStar = 5e6, kOnSharedLinks = 1e8;
+  const bool is_star = config.network.make()->places().empty();
+  return (is_star ? kInAStar : kOnSharedLinks / static_cast<double>(config.miner_count())) /
+         static_cast<double>(config.rounds);
+}
+
+// The size of a chunk at which the mean miner gets at least so many, if there are enough shards.
+double chunk_for_turns(const experiment::ExperimentConfig& config, double shards, double turns) {
+  double cores = 0;
+  for (const experiment::MinerGroup& group : config.miners)
+    cores += static_cast<double>(group.nodes()) * static_cast<double>(group.cores);
+  return std::floor(round_number(step_at_most(std::clamp(shards / cores / turns, 1.0, 1e9))));
+}
+
+}  // namespace
+
+Candidates strongest_of(std::initializer_list<std::string_view> limits, const Candidates& reliefs, ChangeJudge& judge) {
+  Candidates strongest;
+  for (const std::string_view limit : limits) {
+    Candidates own = of_limit(reliefs, limit);
+    if (!own.empty() && (strongest.empty() || judge.gain(own) > judge.gain(strongest))) strongest = std::move(own);
+  }
+  return strongest;
+}
+
+std::vector<DispatchDesign> dispatch_designs(const experiment::ExperimentConfig& config, const Candidates& reliefs,
+                                             ChangeJudge& judge) {
+  const std::optional<protocol::DispatchConfig>& rules = config.protocol.dispatch;
+  const double shards = judge.base().shards, present = rules ? static_cast<double>(rules->chunk) : shards;
+  if (judge.is_stalled() || config.task.make()->miners_hold_data()) return {};
+  std::vector<DispatchDesign> designs;
+  const auto add = [&](const char* key, std::vector<double> numbers, const Candidates& relieves) {
+    numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
+    if (numbers.empty() || relieves.empty()) return;
+    DispatchDesign& design = designs.emplace_back();
+    design.relieves = relieves;
+    for (const double number : numbers) design.variants.push_back(dispatch_setting(key, number));
+  };
+
+  const Candidates imbalance = strongest_of({name_of(Limit::stake), kSlowMiners}, reliefs, judge);
+  std::vector<double> smaller, larger;
+  for (const double turns : {4, 16})
+    if (const double chunk = chunk_for_turns(config, shards, turns);
+        chunk < present && shards / chunk <= affordable_chunks(config))
+      smaller.push_back(chunk);
+  add("chunk", smaller, imbalance);
+  if (!rules) return designs;
+
+  if (!rules->steal) add("steal", {0}, imbalance);
+  if (rules->backups == 0) add("backups", {1}, of_limit(reliefs, kSlowMiners));
+  for (const double turns : {64.0, 16.0, 4.0, 2.0, 1.0, 0.25})
+    if (const double chunk = chunk_for_turns(config, shards, turns); chunk > present) larger.push_back(chunk);
+  add("chunk", larger,
+      strongest_of({name_of(Limit::messages), name_of(Limit::latency), name_of(Limit::hub), name_of(Limit::links)},
+                   reliefs, judge));
+  return designs;
+}
+
+std::string effect_on_pay(const Candidates& change, const Probe& before, const Probe& after) {
+  const auto is_of_dispatch = [](const Candidate& one) { return one.path.size() > 1 && one.path[1] == "dispatch"; };
+  if (std::ranges::none_of(change, is_of_dispatch) || !before.pay_moved || !after.pay_moved) return {};
+  return fmt::format("Then {:.0f} % of the pay goes to other miners than by stake; now it is {:.0f} %.",
+                     100 * *after.pay_moved, 100 * *before.pay_moved);
+}
+
+}  // namespace stakemine::study

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The changes of /protocol/dispatch that the search for a better design tries.
+#pragma once
+
+#include "stakemine/study/limits.hpp"
+
+#include "study/change_judge.hpp"
+
+#include <initializer_list>
+#include <string>
+#include <vector>
+
+namespace stakemine::study {
+
+struct DispatchDesign {
+  std::vector<Candidates> variants;  ///< the mildest first; they may be illegal
+  Candidates relieves;               ///< the limit that they work against, relieved completely
+};
+
+/// Without `dispatch` in the config: using it, unless that takes too long to simulate. With it: other sizes of chunks,
+/// stealing and backups. \param reliefs the candidates of all limits.
+[[nodiscard]] std::vector<DispatchDesign> dispatch_designs(const experiment::ExperimentConfig& config,
+                                                           const Candidates& reliefs, ChangeJudge& judge);
+
+/// The candidates of the limit whose end gains most; empty if the network has none of them.
+[[nodiscard]] Candidates strongest_of(std::initializer_list<std::string_view> limits, const Candidates& reliefs,
+                                      ChangeJudge& judge);
+
+/// A sentence about what a change of /protocol/dispatch does to pay; empty for other changes.
+[[nodiscard]] std::string effect_on_pay(const Candidates& change, const Probe& before, const Probe& after);
+
+}  // namespace stakemine::study

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The workload of a user's own computation. An update is the hash of a result, and the one parameter that of the
+/// state.
+///
+/// In virtual time, the size of a result decides when it arrives. So the results of a request are computed when it is
+/// sent, and compute() only looks them up. Under the wall clock, each miner really computes its result.
+///
+/// If the user's code throws, the run is abandoned with Interrupted, and fault() tells why.
+#pragma once
+
+#include "stakemine/tasks/own_work_report.hpp"
+
+#include "tasks/own/own_work_task.hpp"
+#include "tasks/own/round_results.hpp"
+
+#include <mutex>
+
+namespace stakemine::tasks {
+
+class MergingWorkload final : public protocol::Workload, private protocol::ResultMerger {
+ public:
+  struct Outcome {
+    OwnWorkReport report;
+    std::shared_ptr<ShardCode> code;  ///< with the state after the last finished round
+    std::string warning;              ///< may be empty
+  };
+
+  MergingWorkload(const OwnWorkTask::Options& options, const TaskRequest& request);
+
+  /// Why the user's code has ended the run; empty if it has not. Call these two after the run.
+  [[nodiscard]] const std::string& fault() const { return fault_; }
+  [[nodiscard]] Outcome finish();
+
+  [[nodiscard]] std::uint64_t shards() const override { return report_.shards; }
+  [[nodiscard]] std::uint64_t assignment_bytes(protocol::ShardRange range) const override;
+  /// Without "result_size", the mean size of the latest results.
+  [[nodiscard]] std::uint64_t update_message_bytes() const override;
+  [[nodiscard]] double flops(MinerIndex, protocol::ShardRange range) const override {
+    return samples(range) * report_.shard_work_flop;
+  }
+  [[nodiscard]] double samples(protocol::ShardRange range) const override { return static_cast<double>(range.count); }
+  [[nodiscard]] std::size_t update_size() const override { return 1; }
+  void begin_round(Round round, const protocol::WorkPlan&) override;
+  void pause_attackers(std::span<const std::uint8_t> paused) override { paused_ = paused; }
+  void compute(MinerIndex miner, protocol::ShardRange range, std::span<double> update) override;
+  [[nodiscard]] bool can_recompute() const override { return true; }
+  void recompute(MinerIndex miner, protocol::ShardRange range, std::span<double> update) const override;
+  [[nodiscard]] protocol::ResultMerger* merger() const override { return merger_; }
+  void apply(std::span<const double>) override;
+  [[nodiscard]] protocol::Evaluation evaluate(const BlockRunner&) const override { return {}; }
+  [[nodiscard]] std::span<const double> parameters() const override { return {&state_.hash, 1}; }
+  void serialize(Archive& archive) override;
+
+ private:
+  struct State {
+    std::string saved;
+    double hash = 0;
+    std::uint64_t bytes = 0;
+  };
+  struct OpenRound {
+    Round number = 0;
+    ShardResult merged{};
+    std::vector<protocol::ShardRange> missing{};
+    OwnWorkReport report_before{};
+  };
+
+  void compute_ahead(const protocol::WorkPlan& plan, std::span<const std::size_t> updates) override;
+  [[nodiscard]] std::vector<std::uint64_t> expect(const protocol::WorkPlan& plan,
+                                                  const protocol::Assignments& assignments) override;
+  [[nodiscard]] bool merge(std::vector<protocol::MinerShards> accepted) override;
+  [[nodiscard]] bool works(MinerIndex miner) const;
+  void note_state();
+  void note_missing(std::span<const protocol::MinerShards> merged);
+  void note_sizes(std::span<const protocol::MinerShards> parts);
+  void end_run_on_fault(const std::function<void()>& calls) const;
+
+  OwnWorkTask::Options options_;
+  protocol::ResultMerger* merger_ = this;
+  const protocol::Population* population_;
+  bool runs_in_real_time_;
+  std::shared_ptr<ShardCode> code_;
+  mutable RoundResults results_;
+  std::span<const std::uint8_t> paused_;
+  State state_;
+  std::uint64_t identity_ = 0;  // of the work as it was before the first round
+  OpenRound round_;
+  OwnWorkReport report_;
+  mutable std::mutex mutex_;  // guards the members below
+  mutable std::optional<std::uint64_t> mean_result_bytes_;
+  mutable std::string fault_;
+};
+
+}  // namespace stakemine::tasks

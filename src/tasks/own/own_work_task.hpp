@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The task "own": a user's computation on shards (stakemine/shard_work.hpp).
+#pragma once
+
+#include "stakemine/tasks/shard_code.hpp"
+#include "stakemine/tasks/task.hpp"
+
+#include "protocol/result_merger.hpp"
+
+namespace stakemine::tasks {
+
+class OwnWorkTask final : public Task {
+ public:
+  static constexpr double kAssumedShardWork_flop = 1e6;
+
+  struct Options {
+    std::optional<double> shard_work_flop;
+    double shard_size_bytes = 0;
+    std::optional<double> result_size_bytes;
+
+    // These are not fields of the document.
+    std::shared_ptr<const ShardCode> code;  ///< null in a program that can only read this config
+    /// Sees the accepted ranges of each round in their order, before the state changes; may be empty.
+    std::function<void(Round, const ShardCode&, std::span<const protocol::MinerShards>)> inspect;
+    std::function<void(const std::string&)> notice_fault;  ///< learns why the user's code ends the run; may be empty
+    std::uint64_t most_held_bytes = std::uint64_t{128} << 20;  ///< of results that wait for their merge
+
+    static const config::ObjectDescription& description();
+  };
+  explicit OwnWorkTask(const Options& options) : options_(options) {}
+  [[nodiscard]] static config::Choice<Task> choose(Options options);
+
+  [[nodiscard]] std::unique_ptr<protocol::Workload> build(const TaskRequest& request) override;
+  [[nodiscard]] std::string summary() const override { return summary_; }
+  [[nodiscard]] TaskNeeds needs() const override;
+
+ private:
+  Options options_;
+  std::string summary_;
+};
+
+/// Null for any other task.
+[[nodiscard]] inline const OwnWorkTask::Options* own_work_of(const config::Choice<Task>& task) {
+  return task.options_as<OwnWorkTask::Options>();
+}
+/// Gives the code to a task "own". Other tasks stay as they are.
+void bind_code(config::Choice<Task>& task, std::shared_ptr<const ShardCode> code);
+/// Whether the miners run a user's code: the task "own", or one that is not in the family's table.
+[[nodiscard]] bool runs_users_code(const config::Choice<Task>& task);
+
+}  // namespace stakemine::tasks

@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tasks/own/round_results.hpp"
+
+#include "stakemine/core/digest.hpp"
+#include "stakemine/core/now_ns.hpp"
+
+#include "tasks/own/users_call.hpp"
+
+#include <algorithm>
+
+namespace stakemine::tasks {
+
+using protocol::MinerShards;
+
+double hash_as_number(std::string_view bytes) {
+  return 1 + 0x1p-52 * static_cast<double>(hash_text(bytes) >> 12);
+}
+
+void RoundResults::begin_round(Round round) {
+  const std::scoped_lock lock{mutex_};
+  round_ = round;
+  merged_.reset();
+  merged_ranges_.clear();
+  entries_.clear();
+  held_bytes_ = 0;
+}
+
+RoundResults::Entry RoundResults::make(const MinerShards& part) {
+  interruption_point();
+  const std::int64_t began_ns = now_ns();
+  ShardResult result = call_users("compute", round_, &part, [&] { return setup_.code->compute(part.shards); });
+  const std::int64_t took_ns = now_ns() - began_ns;
+  const std::string bytes = call_users("serialize", round_, &part, [&] { return setup_.code->result_bytes(result); });
+  Entry entry{.figures = {hash_as_number(bytes), bytes.size()}, .result = std::move(result)};
+  const std::scoped_lock lock{mutex_};
+  observed_.compute_s += 1e-9 * static_cast<double>(took_ns);
+  observed_.shards += static_cast<double>(part.shards.count);
+  return entry;
+}
+
+void RoundResults::keep(const MinerShards& part, Entry entry) {
+  const std::scoped_lock lock{mutex_};
+  Entry& kept = entries_.try_emplace(entries_.end(), key_of(part), Entry{.figures = entry.figures})->second;
+  if (kept.figures.hash != entry.figures.hash && observed_.unequal_at.empty())
+    observed_.unequal_at = place_of_work(round_, part);
+  largest_bytes_ = std::max({largest_bytes_, entry.figures.bytes, std::uint64_t{1}});
+  if (kept.result != nullptr || entry.result == nullptr) return;
+  held_bytes_ += entry.figures.bytes;
+  kept = std::move(entry);
+}
+
+ShardResult RoundResults::take(const MinerShards& part) {
+  const std::scoped_lock lock{mutex_};
+  const auto found = entries_.find(key_of(part));
+  if (found == entries_.end() || found->second.result == nullptr) return nullptr;
+  Entry& entry = found->second;
+  held_bytes_ -= entry.figures.bytes;
+  ShardResult result = std::move(entry.result);
+  if (part.update && *part.update != entry.figures.hash) result.reset();  // Another copy was accepted.
+  return result;
+}
+
+bool RoundResults::is_full() const {
+  const std::scoped_lock lock{mutex_};
+  return held_bytes_ > setup_.most_held_bytes;
+}
+
+RoundResults::Figures RoundResults::compute(const MinerShards& part) {
+  Entry entry = make(part);
+  const Figures figures = entry.figures;
+  // The order of the threads decides what is dropped, but all ranks must hold the same results.
+  if (setup_.ranks->count() == 1 && is_full()) entry.result.reset();
+  keep(part, std::move(entry));
+  return figures;
+}
+
+std::optional<RoundResults::Figures> RoundResults::known(protocol::ShardRange shards) const {
+  const std::scoped_lock lock{mutex_};
+  const auto found = entries_.find({shards.first, shards.count});
+  return found != entries_.end() ? std::optional{found->second.figures} : std::nullopt;
+}
+
+// The first batch of a run is small, because the size of a result is not known yet.
+std::span<const MinerShards> RoundResults::next_batch(std::span<const MinerShards>& rest) const {
+  constexpr std::uint64_t kLeast = 16, kMost = 4096, kBatchesHeld = 4;
+  const std::scoped_lock lock{mutex_};
+  const std::uint64_t fitting = largest_bytes_ == 0 ? 0 : setup_.most_held_bytes / kBatchesHeld / largest_bytes_;
+  const auto batch = rest.first(std::min<std::size_t>(rest.size(), std::clamp(fitting, kLeast, kMost)));
+  rest = rest.subspan(batch.size());
+  return batch;
+}
+
+// Exceptions are shared like results, so that all ranks end with the same one.
+void RoundResults::compute_batch(std::span<const MinerShards> batch) {
+  if (batch.empty()) return;
+  std::vector<double> sizes;
+  for (const MinerShards& part : batch) sizes.push_back(static_cast<double>(part.shards.count));
+  const Division division = Division::by_weight(*setup_.ranks, sizes);
+  std::vector<Entry> made(batch.size());
+  std::vector<std::string> faults(batch.size());
+  run_blocks(setup_.runner, division.own().size(), [&](std::size_t block) {
+    const std::size_t index = division.own().begin + block;
+    try {
+      made[index] = make(batch[index]);
+    } catch (const WorkFault& fault) {
+      faults[index] = fault.what();
+    }
+  });
+  division.share([&](std::size_t index, Archive& archive) {
+    Entry& entry = made[index];
+    std::string bytes = entry.result != nullptr ? setup_.code->result_bytes(entry.result) : "";
+    archive(faults[index], bytes);
+    if (archive.reads() && faults[index].empty())
+      entry = {{hash_as_number(bytes), bytes.size()}, setup_.code->read_result(bytes)};
+  });
+  for (std::size_t index = 0; index < batch.size(); ++index) {
+    if (!faults[index].empty()) throw WorkFault{faults[index]};
+    keep(batch[index], std::move(made[index]));
+  }
+}
+
+void RoundResults::compute_all(std::vector<MinerShards> parts) {
+  std::erase_if(parts, [&](const MinerShards& part) { return known(part.shards).has_value(); });
+  std::ranges::stable_sort(parts, {}, key_of);
+  parts.erase(std::ranges::unique(parts, {}, key_of).begin(), parts.end());
+  std::size_t released = 0;
+  for (std::span<const MinerShards> rest = parts; !rest.empty();) {
+    compute_batch(next_batch(rest));
+    if (merged_ == nullptr && !is_full()) continue;
+    const std::size_t computed = parts.size() - rest.size();
+    merge_ahead(std::span{parts}.subspan(released, computed - released));
+    released = computed;
+  }
+}
+
+void RoundResults::merge_ahead(std::span<const MinerShards> parts) {
+  for (const MinerShards& part : parts) {
+    ShardResult result = take(part);
+    if (merged_ranges_.empty() || part.shards.first >= merged_ranges_.back().first + merged_ranges_.back().second)
+      append(part, std::move(result));
+  }
+}
+
+void RoundResults::append(const MinerShards& part, ShardResult result) {
+  interruption_point();
+  if (merged_ == nullptr) {
+    merged_ = std::move(result);
+  } else {
+    call_users("merge", round_, &part, [&] { setup_.code->merge(merged_, result); });
+  }
+  merged_ranges_.push_back(key_of(part));
+}
+
+ShardResult RoundResults::merge(std::span<const MinerShards> accepted) {
+  if (std::ranges::mismatch(merged_ranges_, accepted, {}, {}, key_of).in1 != merged_ranges_.end()) {
+    merged_.reset();
+    merged_ranges_.clear();
+  }
+  for (auto rest = accepted.subspan(merged_ranges_.size()); !rest.empty();) {
+    const auto batch = next_batch(rest);
+    std::vector<ShardResult> held;
+    std::vector<MinerShards> dropped;
+    for (const MinerShards& part : batch)
+      if (held.emplace_back(take(part)) == nullptr) dropped.push_back(part);
+    compute_batch(dropped);
+    for (std::size_t index = 0; index < batch.size(); ++index)
+      append(batch[index], held[index] != nullptr ? std::move(held[index]) : take({.shards = batch[index].shards}));
+  }
+  merged_ranges_.clear();
+  return std::exchange(merged_, nullptr);
+}
+
+}  // namespace stakemine::tasks

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Computes, holds and merges the results of one round, in bounded memory.
+///
+/// A result waits until the round has decided which ones count. If too many wait, they are merged ahead, in the hope
+/// that all will count. If that turns out wrong, or a result had to be dropped, it is computed again. In every case the
+/// merged result is the same fold from the left.
+#pragma once
+
+#include "stakemine/core/ranks.hpp"
+#include "stakemine/tasks/shard_code.hpp"
+
+#include "protocol/result_merger.hpp"
+
+#include <map>
+#include <mutex>
+
+namespace stakemine::tasks {
+
+/// A hash as a number in [1, 2), so that it is a valid update and differs from the 0 of an empty result.
+[[nodiscard]] double hash_as_number(std::string_view bytes);
+
+/// compute() and known() are thread-safe. The rest belongs to the coordinator's thread. \throws WorkFault
+class RoundResults {
+ public:
+  static constexpr double kBytesPerRange = 250;  ///< of memory, besides the result
+
+  struct Setup {
+    const ShardCode* code = nullptr;
+    BlockRunner runner;
+    Ranks* ranks = nullptr;
+    std::uint64_t most_held_bytes = 0;
+  };
+  struct Figures {
+    double hash = 0;
+    std::uint64_t bytes = 0;
+  };
+  /// Covers all rounds.
+  struct Observed {
+    double compute_s = 0, shards = 0;
+    std::string unequal_at;  ///< the first range that had two different results; empty if there is none
+  };
+
+  explicit RoundResults(Setup setup) : setup_(std::move(setup)) {}
+
+  void begin_round(Round round);
+  /// Computes the result on this thread, even if it is known.
+  Figures compute(const protocol::MinerShards& part);
+  [[nodiscard]] std::optional<Figures> known(protocol::ShardRange shards) const;
+  /// Collective: computes the unknown results on all threads and ranks, each range once.
+  void compute_all(std::vector<protocol::MinerShards> parts);
+  /// Collective. \param accepted in the order of their shards. \return null if there are none.
+  [[nodiscard]] ShardResult merge(std::span<const protocol::MinerShards> accepted);
+  [[nodiscard]] const Observed& observed() const { return observed_; }
+
+ private:
+  using Key = std::pair<std::uint64_t, std::uint64_t>;
+  struct Entry {
+    Figures figures{};
+    ShardResult result{};  // null if it is not held
+  };
+
+  [[nodiscard]] static Key key_of(const protocol::MinerShards& part) { return {part.shards.first, part.shards.count}; }
+  [[nodiscard]] Entry make(const protocol::MinerShards& part);
+  [[nodiscard]] std::span<const protocol::MinerShards> next_batch(std::span<const protocol::MinerShards>& rest) const;
+  void compute_batch(std::span<const protocol::MinerShards> batch);
+  void keep(const protocol::MinerShards& part, Entry entry);
+  [[nodiscard]] ShardResult take(const protocol::MinerShards& part);
+  void append(const protocol::MinerShards& part, ShardResult result);
+  void merge_ahead(std::span<const protocol::MinerShards> parts);
+  [[nodiscard]] bool is_full() const;
+
+  Setup setup_;
+  Round round_ = 0;
+  ShardResult merged_;
+  std::vector<Key> merged_ranges_;
+  mutable std::mutex mutex_;  // guards the members below
+  std::map<Key, Entry> entries_;
+  std::uint64_t held_bytes_ = 0, largest_bytes_ = 0;
+  Observed observed_;
+};
+
+}  // namespace stakemine::tasks

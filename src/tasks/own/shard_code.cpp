@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/tasks/shard_code.hpp"
+
+#include <mutex>
+
+#include <boost/core/demangle.hpp>
+
+namespace stakemine::tasks {
+namespace {
+
+struct OpenScopes {
+  std::mutex mutex;
+  std::vector<const WorkScope*> list;
+};
+
+OpenScopes& open_scopes() {
+  static OpenScopes scopes;
+  return scopes;
+}
+
+}  // namespace
+
+WorkScope::WorkScope(std::shared_ptr<const ShardCode> code) : code_(std::move(code)) {
+  const std::scoped_lock lock{open_scopes().mutex};
+  open_scopes().list.push_back(this);
+}
+
+WorkScope::~WorkScope() {
+  const std::scoped_lock lock{open_scopes().mutex};
+  std::erase(open_scopes().list, this);
+}
+
+std::shared_ptr<const ShardCode> WorkScope::current() {
+  const std::scoped_lock lock{open_scopes().mutex};
+  return open_scopes().list.empty() ? nullptr : open_scopes().list.back()->code_;
+}
+
+std::string name_of_type(const std::type_info& type) {
+  std::string name = boost::core::demangle(type.name());
+  name = name.substr(0, name.find('<'));
+  return name.substr(name.rfind(':') + 1);
+}
+
+}  // namespace stakemine::tasks

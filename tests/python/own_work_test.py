@@ -1,0 +1,119 @@
+# SPDX-License-Identifier: Apache-2.0
+"""An object with compute, merge and apply as the task."""
+
+from __future__ import annotations
+
+import collections
+import tempfile
+import traceback
+import unittest
+from typing import Any
+
+import manual_examples
+import numpy
+
+import stakemine as sm
+
+LOSS = {"faults": {"loss": {"rate": 0.3}}, "protocol": {"deadline": 5}}
+
+
+class Listing:
+    """Its merge is not commutative, and each round depends on the one before."""
+
+    shards = 100
+
+    def __init__(self) -> None:
+        self.state: Any = []
+
+    def compute(self, shards: range) -> Any:
+        return [len(self.state) + shard for shard in shards]
+
+    def merge(self, merged: Any, following: Any) -> Any:
+        merged += following
+        return merged
+
+    def apply(self, merged: Any) -> None:
+        self.state += merged
+
+
+def network(task: object, **sections: object) -> dict[str, Any]:
+    return {"seed": 1, "rounds": 3, "task": task, "miners": [{"stake": 70}, {"stake": 20}, {"stake": 10}], **sections}
+
+
+def listing_with(**members: object) -> Any:
+    return type("Changed", (Listing,), members)()
+
+
+class OwnWork(unittest.TestCase):
+    def test_work_follows_stake_and_the_object_stays_as_it_was(self) -> None:
+        work = Listing()
+        for clock in ("virtual", "wall"):
+            run = sm.run(network({"type": work, "shard_work": 5}, runtime={"clock": clock}))
+            self.assertEqual((run.state, work.state), (list(range(300)), []))
+            self.assertEqual(list(run.miners["shards"]), [210, 60, 30])
+
+    def test_apply_learns_the_missing_shards(self) -> None:
+        work = listing_with(
+            compute=lambda _, shards: list(shards),
+            apply=lambda own, merged, missing: own.state.append(sorted(merged + [i for part in missing for i in part])),
+        )
+        run = sm.run(network(work, **LOSS, miners=[{"count": 10}]))
+        self.assertEqual(run.state, 3 * [list(range(100))])
+        self.assertRegex(str(run.answer), "^The result is incomplete")
+
+    def test_a_merge_does_not_change_the_data(self) -> None:
+        rows = numpy.ones((100, 2))
+        work = listing_with(compute=lambda _, shards: rows[shards.start], apply=lambda own, got: own.state.append(got))
+        self.assertEqual((numpy.sum(sm.run(network(work)).state), rows.sum()), (18, 200))
+
+    def test_a_stopped_run_is_resumed_and_opened(self) -> None:
+        def stop(_: object) -> None:
+            raise StopIteration
+
+        with tempfile.TemporaryDirectory() as folder:
+            out = f"{folder}/run"
+            self.assertEqual(sm.run(network(Listing()), out=out, on_round=stop).state, list(range(100)))
+            self.assertEqual(sm.run(network(Listing()), out=out, resume=True).digest, sm.run(network(Listing())).digest)
+            self.assertEqual(sm.open(out).state, list(range(300)))
+
+    def test_studies_and_workers_give_the_digest_of_a_run(self) -> None:
+        work = listing_with(compute=lambda own, shards: [collections.Counter({f"{len(own.state)}{i}" for i in shards})])
+        config = network(work, miners=[{"count": 4}])
+        digest = sm.run(config).digest
+        self.assertEqual(sm.run(config, workers=2).digest, digest)
+        self.assertEqual(sm.sweep(config, {"/task/shard_size": [9, 0]}, seeds=1, workers=1).runs["digest"][1], digest)
+        self.assertIn(digest, list(sm.scale(config, nodes=[2, 4], repetitions=1).runs["digest"]))
+
+    def test_an_exception_keeps_its_type_and_gets_its_place(self) -> None:
+        for failing in (1, 2):
+            work = listing_with(compute=lambda own, shards: [1 // (len(own.state) + i - own.bad) for i in shards])
+            work.bad = 100 * failing - 5
+            with tempfile.TemporaryDirectory() as folder, self.subTest(failing):
+                with self.assertRaises(ZeroDivisionError) as caught:
+                    sm.run(network(work), out=f"{folder}/run")
+                text = "".join(traceback.format_exception_only(ZeroDivisionError, caught.exception))
+                self.assertIn(f"round {failing}, miner 2, shards 90 to 99", text)
+                if failing > 1:
+                    self.assertEqual(len(sm.open(f"{folder}/run").state), 100)
+                with self.assertRaises(ZeroDivisionError):
+                    sm.sweep(network(work), {"/rounds": [3]}, seeds=1)
+
+    def test_mistakes_are_named(self) -> None:
+        with self.assertRaisesRegex(sm.ConfigError, "no `merge`"):
+            sm.run(network(listing_with(merge=None)))
+        with self.assertRaisesRegex(TypeError, "must return the merged result"):
+            sm.run(network(listing_with(merge=lambda _, merged, following: merged.extend(following))))
+        with self.assertWarnsRegex(RuntimeWarning, "apply changes `latest`"):
+            sm.run(network(listing_with(apply=lambda own, merged: setattr(own, "latest", merged))))
+
+    def test_stress_finds_a_dependence_on_the_division(self) -> None:
+        self.assertTrue(sm.stress(network(Listing()), duration=0.01).passed)
+        wrong = sm.stress(network(listing_with(merge=lambda _, merged, following: following + merged)), duration=0.01)
+        self.assertRegex(str(wrong.summary), "The fault is in your code.*round 1, miner 1")
+
+    def test_the_manual(self) -> None:
+        manual_examples.check_example(self, "own-work.md")
+
+
+if __name__ == "__main__":
+    unittest.main()

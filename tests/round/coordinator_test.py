@@ -1,0 +1,216 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A coordinator that needs time for messages and hands out chunks. The right figures follow from arithmetic."""
+
+import json
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+from stored_run import run_tables
+
+PROGRAM = sys.argv.pop(1)
+# A shard takes 1 s, and a message 1 ns.
+TASK = {"type": "synthetic", "shard_work": "1 Gflop", "shard_size": 0, "result_size": 0}
+STAKES = [{"name": "a", "stake": 50}, {"name": "b", "stake": 30}, {"name": "c", "stake": 20}]
+BASE = {"seed": 1, "rounds": 1, "task": TASK | {"shards": 30}, "network": {"link": {"latency": 0}}, "miners": STAKES}
+ONE_EACH = TASK | {"shards_per_miner": 1}
+LEARNING = {
+    "type": "learning",
+    "data": {"type": "make_classification", "n_samples": 150},
+    "placement": {"type": "coordinator", "shards": 30},
+}
+STEALING = {"dispatch": {}}
+
+
+def run(**fields) -> dict:
+    return run_tables(PROGRAM, BASE | fields)
+
+
+def column(table: list, name: str) -> list[float]:
+    return [float(row.get(name) or 0) for row in table]
+
+
+def end_s(tables: dict) -> float:
+    return round(column(tables["rounds"], "virtual_time_s")[-1], 5)
+
+
+def said(command: str, *flags: str, status: int = 0, **fields) -> str:
+    """What a command prints, in one line. A sweep gets the config as its base."""
+    with tempfile.TemporaryDirectory() as scratch:
+        Path(scratch, "network.json").write_text(json.dumps(BASE | fields))
+        sweep = {
+            "base": "network.json",
+            "axes": [{"pointer": "/rounds", "values": [1, 2]}],
+            "repetitions": 1,
+            "metrics": ["round_s"],
+        }
+        Path(scratch, "sweep.json").write_text(json.dumps(sweep))
+        file = Path(scratch, "sweep.json" if command == "sweep" else "network.json")
+        words = [PROGRAM, command, file, "--out", Path(scratch, "out"), *flags]
+        ended = subprocess.run(words, capture_output=True, text=True, check=False)
+    if ended.returncode != status:
+        raise RuntimeError(f"status {ended.returncode}: {ended.stderr}")
+    return " ".join((ended.stdout + ended.stderr).split())
+
+
+class MessageTime(unittest.TestCase):
+    def test_a_round_follows_the_formula(self) -> None:
+        link = {"link": {"latency": 0.02}}
+        for count in (1, 10, 104, 300):
+            for network, rules in (
+                (link, {}),
+                (link, STEALING),
+                (link | {"hub": {"servers": 4}, "tcp": {}}, {"deadline": 100}),
+            ):
+                protocol = {"message_time": 0.01, **rules}
+                tables = run(rounds=3, miners=[{"count": count}], task=ONE_EACH, network=network, protocol=protocol)
+                self.assertAlmostEqual(end_s(tables), 3 * max(2 * count * 0.01, (count + 1) * 0.01 + 0.04 + 1))
+
+    def test_aggregators_divide_the_messages(self) -> None:
+        tree = {"type": "tree", "aggregators": 10, "latency": 0}
+        tables = run(miners=[{"count": 300}], task=ONE_EACH, exchange=tree, protocol={"message_time": 0.01})
+        self.assertAlmostEqual(end_s(tables), 0.01 * (11 + 2 + 31) + 1)
+
+    def test_an_asynchronous_update_needs_two_messages(self) -> None:
+        protocol = {"message_time": 0.1, "mode": "asynchronous", "asynchronous": {"buffer": 20}}
+        tables = run(rounds=6, miners=[{"count": 20}], task=ONE_EACH, protocol=protocol)
+        self.assertAlmostEqual(column(tables["rounds"], "duration_s")[-1], 20 * 0.2, delta=0.21)
+
+    def test_a_time_of_zero_changes_nothing(self) -> None:
+        self.assertEqual(run(protocol={"message_time": 0}), run())
+
+    def test_the_queue_is_fair_and_nobody_is_slashed_for_it(self) -> None:
+        fields = {"rounds": 50, "task": ONE_EACH, "incentives": {"slashing": {"downtime": 0.01}}}
+        miners = [{"count": 10}, {"speed": 1e8}]
+        tables = run(
+            miners=miners, allocation={"weighting": "equal"}, protocol={"message_time": 0.1, "deadline": 1.65}, **fields
+        )
+        *stakes, of_slow = column(tables["miners"], "stake_at_end")
+        self.assertEqual(stakes, [1] * 10)
+        self.assertLess(of_slow, 0.8)
+        rewards = column(tables["miners"], "reward")[:10]
+        self.assertLess(max(rewards), 1.4 * min(rewards))
+
+    def test_runs_and_studies_say_that_many_messages_took_no_time(self) -> None:
+        fields = {"miners": [{"count": 600}], "task": ONE_EACH | {"shard_work": 2e7}}
+        plan = ("plan", "--most", "/rounds=1,2", "--require", "round_s <= 1", "--seeds", "1")
+        for command in (("run",), ("sweep",), ("scale", "--nodes", "600", "--repetitions", "1"), plan):
+            self.assertIn("no time was assumed", said(*command, **fields))
+        self.assertNotIn("assumed", said("run", **fields, protocol={"message_time": 0}))
+        self.assertNotIn("assumed", said("run", "--set", "/task/shard_work=3e7", **fields))
+
+
+class Dispatch(unittest.TestCase):
+    def test_stealing_evens_out_time_and_pay(self) -> None:
+        self.assertEqual(end_s(run(protocol={"dispatch": {"steal": False}})), 15)
+        tables = run(protocol=STEALING)
+        self.assertEqual((end_s(tables), column(tables["miners"], "shards")), (10, [10, 10, 10]))
+        of_last = [row for row in tables["history"] if row["miner"] == "2"]
+        self.assertEqual(column(of_last, "first_shard")[:9], [24, 25, 26, 27, 28, 29, 14, 13, 12])
+        self.assertIn("16.7 % of the work and 16.7 % of the pay", said("run", protocol=STEALING))
+
+    def test_a_chunk_has_shards_for_each_core(self) -> None:
+        tables = run(miners=[{"cores": 4}], protocol={"dispatch": {"chunk": 2}})
+        self.assertEqual((end_s(tables), column(tables["history"], "shards")), (8, [8, 8, 8, 6]))
+
+    def test_stake_is_the_first_right_and_other_ties_are_drawn(self) -> None:
+        tables = run(rounds=20, miners=[{"stake": 1}, {"stake": 2}], task=TASK | {"shards": 3}, protocol=STEALING)
+        self.assertEqual(column(tables["miners"], "shards"), [20, 40])
+        tables = run(rounds=300, miners=[{"count": 3}, {"stake": 1e6}], task=TASK | {"shards": 2}, protocol=STEALING)
+        for shards in column(tables["miners"], "shards")[:3]:
+            self.assertAlmostEqual(shards, 100, delta=30)
+
+    def test_a_backup_overtakes_a_straggler_and_is_paid(self) -> None:
+        fields = {"miners": [{"count": 3}, {"speed": 1e7}], "task": ONE_EACH}
+        self.assertEqual(end_s(run(protocol=STEALING, **fields)), 100)
+        tables = run(protocol={"dispatch": {"backups": 1}}, **fields)
+        self.assertEqual(end_s(tables), 2)
+        self.assertEqual([row["outcome"] for row in tables["history"] if row["miner"] == "3"], ["not_needed"])
+        self.assertEqual(sorted(column(tables["miners"], "reward")), [0, 2.5e8, 2.5e8, 5e8])
+
+    def test_others_take_the_queue_of_an_overdue_miner(self) -> None:
+        faults = {"churn": [{"groups": ["a"], "from": 0.5, "until": 1}]}
+        for reassign, lost in ((0, 1), (1, 0)):
+            tables = run(faults=faults, protocol={"dispatch": {"steal": False}, "deadline": 2, "reassign": reassign})
+            self.assertEqual((end_s(tables), column(tables["rounds"], "lost_shards")), (15, [lost]))
+            self.assertEqual([row["outcome"] for row in tables["history"] if row["miner"] == "0"], ["down"])
+
+    def test_an_overdue_miner_gets_no_copies_to_verify(self) -> None:
+        protocol = STEALING | {"deadline": 2, "reassign": 1, "verification": "majority"}
+        tables = run(faults={"churn": [{"groups": ["a"], "from": 1.5}]}, protocol=protocol)
+        self.assertEqual([row["outcome"] for row in tables["history"] if row["miner"] == "0"], ["counted", "down"])
+
+    def test_shards_are_lost_if_no_miner_is_left(self) -> None:
+        tables = run(faults={"churn": [{"from": 1.5}]}, protocol=STEALING | {"deadline": 2, "reassign": 3})
+        self.assertEqual((end_s(tables), column(tables["rounds"], "lost_shards")), (3, [27]))
+
+    def test_the_model_travels_once_and_the_gradient_stays(self) -> None:
+        whole, chunked = (run(rounds=3, task=LEARNING, protocol=rules)["rounds"] for rules in ({}, STEALING))
+        self.assertAlmostEqual(column(whole, "train_loss")[-1], column(chunked, "train_loss")[-1], places=12)
+        update_bytes = 2 * 21 * 8  # two classes, each with 20 weights and a bias
+        self.assertEqual(column(chunked, "bytes")[0] - column(whole, "bytes")[0], 27 * update_bytes)
+
+    def test_measured_speeds_fill_the_queues(self) -> None:
+        protocol = {"dispatch": {"steal": False, "backups": 1}}
+        tables = run(rounds=3, miners=[{}, {"speed": 2e9}], allocation={"speed": "measured"}, protocol=protocol)
+        self.assertEqual([round(time_s, 5) for time_s in column(tables["rounds"], "duration_s")], [14.5, 10, 10])
+
+    def test_too_many_chunks_are_refused_before_the_run(self) -> None:
+        fields = {"task": TASK | {"shards": 10**9}, "runtime": {"memory_limit": "1 GB"}}
+        self.assertIn("choose larger chunks", said("run", status=2, protocol=STEALING, **fields))
+
+
+class Studies(unittest.TestCase):
+    def test_scale_finds_the_fastest_size_and_advises_a_tree(self) -> None:
+        fields = {"miners": [{}], "task": TASK | {"shards": 1000, "shard_work": 1e7}}
+        text = said("scale", "--nodes", "25,100,500", "--repetitions", "1", protocol={"message_time": 0.001}, **fields)
+        for words in ("coordinator's time per message holds", "/exchange/type=tree", "fastest size tried is 100 nodes"):
+            self.assertIn(words, text)
+
+    def test_scale_advises_larger_chunks(self) -> None:
+        fields = {"miners": [{}], "task": TASK | {"shards": 640}, "protocol": STEALING | {"message_time": 1}}
+        text = said("scale", "--nodes", "10", "--repetitions", "1", **fields)
+        self.assertIn("time per message holds this network back. With `/protocol/dispatch/chunk=", text)
+
+    def test_scale_advises_stealing_with_its_price(self) -> None:
+        miners = [{"slowdown": {"type": "share_of_rounds", "share": 0.2, "factor": 5}}]
+        text = said("scale", "--nodes", "20", "--repetitions", "1", miners=miners, task=TASK | {"shards": 400})
+        self.assertIn("With `/protocol/dispatch/chunk=", text)
+        self.assertRegex(text, r"Then [1-9]\d? % of the pay goes to other miners than by stake; now it is 0 %")
+
+    def test_an_identity_brings_a_place_in_the_queue(self) -> None:
+        game = {"deviations": [{"name": "splitting", "group": "c", "set": {"/identities": 3}}]}
+        self.assertIn("splitting gains 80 %", said("incentives", game=game, protocol=STEALING))  # 3/5 against 1/3
+        self.assertNotIn("splitting gains", said("incentives", game=game))
+
+
+class Repeats(unittest.TestCase):
+    def test_a_killed_run_continues_on_other_threads(self) -> None:
+        for rules in ({"dispatch": {"backups": 1}, "reassign": 1}, {"mode": "asynchronous"}):
+            config = BASE | {
+                "rounds": 1000,
+                "miners": [{"count": 6, "slowdown": "lognormal"}],
+                "task": TASK | {"shards": 10, "result_size": "1 MB"},
+                "protocol": {"message_time": 0.2, "deadline": 4, **rules},
+                "faults": {"loss": {"rate": 0.05}, "churn": [{"type": "exponential", "up": 50, "down": 5}]},
+                "report": {"fault_baselines": False},
+            }
+            with self.subTest(rules), tempfile.TemporaryDirectory() as scratch:
+                file, whole, killed = (Path(scratch, name) for name in ("network.json", "whole", "killed"))
+                file.write_text(json.dumps(config))
+                command = [PROGRAM, "run", str(file), "--history", "--quiet", "--out"]
+                subprocess.run([*command, whole, "--threads", "1"], check=True)
+                with subprocess.Popen([*command, killed, "--checkpoint-every", "0"]) as process:
+                    while process.poll() is None and not any(Path(scratch).glob("killed.checkpoints/*.checkpoint")):
+                        time.sleep(0.002)
+                    process.kill()
+                subprocess.run([*command, killed, "--resume", "--threads", "3"], check=True)
+                for name in ("history.csv", "rounds.csv", "miners.csv"):
+                    self.assertTrue((whole / name).read_bytes() == (killed / name).read_bytes(), name)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,158 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Compares runs with rotating leaders with the formulas of docs/leaders.md. Usage: leaders_test.py PROGRAM"""
+
+import math
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from typing import Any
+
+from whole_run import WholeRun
+
+PROGRAM = sys.argv.pop(1)
+TOKEN, TIMEOUT_S = 10**9, 5
+FORGER = {"name": "x", "as_leader": {"forges": "sign_flip"}}
+LEARNING = {"type": "learning", "placement": "iid", "data": {"type": "make_classification", "n_samples": 80}}
+
+
+def run(leader: dict[str, Any] | None, **changes: object) -> WholeRun:
+    """Five miners compute for a second. Validator 0 is the group "x"."""
+    config = {
+        "seed": 1,
+        "rounds": 8,
+        "task": {"type": "synthetic", "shards": 5, "shard_work": "1 Gflop", "shard_size": 0, "result_size": 1000},
+        "miners": [{"count": 3}, {"name": "rivals", "count": 2}],
+        "validators": [{"name": "x"}, {"count": 3}],
+        "consensus": {"type": "quorum", **({} if leader is None else {"leader": leader})},
+    }
+    return WholeRun(PROGRAM, {**config, **changes})
+
+
+def outage(start_s: float, end_s: float = 1e6) -> dict[str, Any]:
+    return {"churn": [{"groups": ["x"], "from": start_s, "until": end_s, "effect": "crash"}]}
+
+
+class Turns(unittest.TestCase):
+    def test_honest_leaders_train_the_same_model_and_report_their_cost(self) -> None:
+        led, plain = run({"check": 0.5}, task=LEARNING), run(None, task=LEARNING)
+        self.assertEqual(led.column("rounds", "parameter_norm"), plain.column("rounds", "parameter_norm"))
+        self.assertEqual(led.column("miners", "reward"), plain.column("miners", "reward"))
+        for extra, total in (("extra_s", "virtual_time_s"), ("extra_bytes", "bytes")):
+            self.assertAlmostEqual(led.summary["quorum"]["leaders"][extra], led.summary[total] - plain.summary[total])
+
+    def test_turns_follow_stake_and_term(self) -> None:
+        leaders = run({"term": 2}, rounds=24, validators=[{"stake": stake} for stake in (1, 2, 3)]).column(
+            "rounds", "leader"
+        )
+        self.assertEqual(leaders[::2], leaders[1::2])
+        self.assertEqual(leaders[::2], [2, 1, 0, 2, 1, 2] * 2)
+
+    def test_a_dead_validator_costs_its_timeouts_and_its_successor_leads_twice(self) -> None:
+        dead, alive = run({}, faults=outage(0)), run({})
+        self.assertEqual(dead.column("rounds", "leader"), [1, 1, 2, 3] * 2)
+        self.assertAlmostEqual(dead.summary["virtual_time_s"] - alive.summary["virtual_time_s"], 8 * TIMEOUT_S / 4, 3)
+
+    def test_without_a_leader_nobody_works(self) -> None:
+        result = run({}, rounds=2, validators=[{"name": "x"}], faults=outage(0, 49))
+        self.assertEqual(result.column("rounds", "shards"), [0, 5])
+        self.assertEqual(result.column("rounds", "duration_s")[0], 10 * TIMEOUT_S)
+
+    def test_a_crash_makes_the_round_void_and_blames_no_miner(self) -> None:
+        for reward, speed in (("work", 1e9), ("stake", 1e7)):
+            rules = {"reward": reward, "slashing": {"downtime": 0.5}}
+            result = run({}, rounds=1, faults=outage(0.5), incentives=rules, miners=[{"count": 5, "speed": speed}])
+            self.assertEqual(result.column("rounds", "duration_s"), [0.5 + TIMEOUT_S])
+            self.assertEqual(result.summary["outcomes"]["lost"], 5)
+            self.assertEqual(result.column("miners", "reward"), [0] * 5)
+            self.assertEqual(result.summary["ledger"]["slashed"], 0)
+
+    def test_only_what_a_failed_leader_has_read_costs_epsilon(self) -> None:
+        privacy = {"unit": "miner", "clip": 1, "noise_multiplier": 2}
+        result = run({}, rounds=1, task=LEARNING, privacy=privacy, miners=[{}, {"latency": 0.4}], faults=outage(0.5))
+        self.assertEqual([epsilon > 0 for epsilon in result.column("miners", "epsilon")], [True, False])
+        self.assertEqual(result.column("rounds", "parameter_norm"), [0])
+
+    def test_a_validator_that_missed_a_commit_fetches_the_state(self) -> None:
+        for first in (1, 3):  # It returns as the leader, or as a voter.
+            validators = [{"count": first}, {"name": "x"}, {"count": 4 - first}]
+            result = run({"check": 0}, rounds=3, validators=validators, faults=outage(0, 1.15))
+            self.assertEqual(result.summary["quorum"]["leaders"]["extra_bytes"], (3 * 4 + 1) * 1000)
+
+
+class Transfers(unittest.TestCase):
+    def test_aggregate_and_checks_take_the_time_of_their_bytes(self) -> None:
+        bits, link, latency_s = 8e6, 1e6, 0.03  # Each transfer is longer than both timeouts.
+        for hub in (2e6, 1e9):
+            network = {"link": {"bandwidth": link, "latency": latency_s}, "hub": {"bandwidth": hub}}
+            task = {"type": "synthetic", "shards": 5, "result_size": bits / 8}
+            validators = [{"count": 4, "evaluation_time": 2, "evaluation_cost": TOKEN}]
+            runs = [run(None, rounds=1, network=network, task=task)]
+            runs += [run({"check": p}, rounds=1, network=network, task=task, validators=validators) for p in (0, 1)]
+            plain_s, sent_s, checked_s = (one.summary["virtual_time_s"] for one in runs)
+            self.assertAlmostEqual(sent_s - plain_s, latency_s + bits * max(1 / link, 3 / hub), 6)
+            self.assertAlmostEqual(checked_s - sent_s, latency_s + 5 * bits * max(1 / link, 3 / hub) + 5 * 2, 6)
+            self.assertEqual(runs[2].summary["quorum"]["leaders"]["check_cost"], 3 * 5)
+
+
+class Attacks(unittest.TestCase):
+    def test_victims_lose_the_pay_of_the_censors_rounds(self) -> None:
+        result = run({}, validators=[{"count": 3}, {"as_leader": {"censors": ["rivals"]}}])
+        self.assertAlmostEqual(sum(result.column("miners", "reward")[3:]) / (8 * TOKEN), 2 / 5 * (1 - 1 / 4))
+        self.assertEqual(
+            result.summary["quorum"]["leaders"]["censored"], [{"leader": 3, "group": "rivals", "shards": 4}]
+        )
+        self.assertEqual(result.summary["outcomes"]["late"], 4)
+
+    def test_forgeries_pass_with_the_binomial_probability(self) -> None:
+        result = run({"check": 0.5}, rounds=900, validators=[{**FORGER, "count": 4}, {"count": 5}]).summary["quorum"]
+        chance = sum(math.comb(5, checkers) for checkers in range(3)) / 2**5  # Three of nine are enough to stop it.
+        self.assertEqual(result["forgeries_committed"] + result["forgeries_rejected"], 400)
+        self.assertAlmostEqual(result["forgeries_committed"], 400 * chance, delta=35)
+
+    def test_a_forgery_is_slashed_or_changes_the_model(self) -> None:
+        rules = {"slashing": {"forgery": 0.1}}
+        passed, caught = (
+            run({"check": check}, rounds=1, task=LEARNING, validators=[FORGER, {"count": 3}], incentives=rules)
+            for check in (0, 1)
+        )
+        self.assertGreater(passed.summary["train_loss"], math.log(2) + 1e-3)
+        self.assertEqual(passed.summary["ledger"]["slashed"], 0)
+        self.assertAlmostEqual(caught.summary["train_loss"], math.log(2))
+        self.assertEqual(
+            caught.summary["ledger"]["by_offence"], [{"offence": "forgery", "offences": 1, "slashed": 100 * TOKEN}]
+        )
+        self.assertEqual(caught.column("miners", "reward"), [0] * 5)
+
+    def test_attacks_without_effect_are_refused(self) -> None:
+        for leader, conduct in (
+            (None, FORGER["as_leader"]),
+            ({"term": 1}, {"forges": "label_flip"}),
+            ({"term": 1}, {"censors": ["nobody"]}),
+        ):
+            with self.assertRaisesRegex(RuntimeError, "status 2: .*/validators/0/as_leader"):
+                run(leader, validators=[{"as_leader": conduct}])
+
+
+class Studies(unittest.TestCase):
+    def study(self, command: str, *flags: str) -> str:
+        """Runs it on one turn of each validator of the shipped network, without learning."""
+        config = str(Path(__file__).parents[2] / "configs" / "leaders.json")
+        with tempfile.TemporaryDirectory() as scratch:
+            small = ["--set", "/rounds=6", "--set", "/validators/0/count=4", "--set", "/task=synthetic"]
+            arguments = [PROGRAM, command, config, *small, *flags, "--out", f"{scratch}/study"]
+            return " ".join(subprocess.run(arguments, capture_output=True, text=True, check=True).stdout.split())
+
+    def test_plan_finds_a_check_that_stops_all_forgeries(self) -> None:
+        answer = self.study(
+            "plan", "--least", "/consensus/leader/check=0,1", "--require", "quorum/forgeries_committed <= 0"
+        )
+        self.assertRegex(answer, r"The least .* is 0\.[3-9]")
+
+    def test_incentives_finds_that_censorship_pays(self) -> None:
+        self.assertRegex(self.study("incentives"), r"censors [^a-z]* profitable")
+
+
+if __name__ == "__main__":
+    unittest.main()

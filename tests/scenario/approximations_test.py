@@ -1,0 +1,96 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Where a rounding or a simplification would mislead, a run is exact or warns."""
+
+import json
+import subprocess
+import unittest
+from pathlib import Path
+
+from table_files import PROGRAM, TIMING, InFolder, column_of
+
+LEARNING = {"type": "learning", "data": "make_classification", "placement": "iid"}
+PAID = {"reward": "consensus"}
+
+
+class Approximations(InFolder):
+    def result(self, count=4, **sections):
+        self.run_config({**TIMING, "miners": [{"count": count}], **sections})
+        return self.summary()
+
+    def warnings(self, count=4, **sections):
+        return " ".join(self.result(count, **sections).get("warnings", []))
+
+    def test_a_ring_enters_each_region_once(self):
+        def time_s(**part):
+            regions = [{"name": "a", **part}, {"name": "b", "uplink": "100 Mbit/s", **part}]
+            network = {"type": "regions", "regions": regions, "latency": "30 ms"}
+            return self.result(20, exchange="all_reduce", network=network)["round_s"]
+
+        self.assertEqual(time_s(share=0.5), time_s(count=10))
+
+    def test_a_ring_pays_for_no_server(self):
+        prices = {"server_hour": 1, "gigabit_hour": 1}
+        self.assertEqual(self.result(exchange="all_reduce", prices=prices)["cost"]["total"], 0)
+        self.assertGreater(self.result(exchange="all_gather", prices=prices)["cost"]["servers"], 0)
+
+    def test_a_quorum_that_aggregators_round_up(self):
+        def said(quorum):
+            return self.warnings(1000, exchange={"type": "tree", "fan_in": 8}, protocol={"quorum": quorum})
+
+        self.assertIn("asks for 900 of 1000 updates, but the tree waits for 1000", said(0.9))
+        self.assertIn("asks for 100 of 1000 updates, but the tree waits for 125", said(100))
+        self.assertNotIn("asks for", said(0.75))
+
+    def test_a_trimmed_mean_that_trims_nothing(self):
+        rule = {"type": "trimmed_mean", "fraction": 0.2, "weighting": "equal"}
+        self.assertIn("trims nothing", self.warnings(4, task=LEARNING, aggregation=rule))
+        self.assertNotIn("trims nothing", self.warnings(5, task=LEARNING, aggregation=rule))
+        request = {"aggregation": rule, "updates": [[1], [2]], "weights": [0.5, 0.5]}
+        words = [PROGRAM, "calc", "aggregate"]
+        done = subprocess.run(words, input=json.dumps(request), capture_output=True, text=True, check=True)
+        self.assertIn("trims nothing", done.stderr)
+
+    def test_many_retransmissions(self):
+        for rate, is_notable in ((0.3, True), (0.01, False)):
+            said = self.warnings(100, faults={"loss": {"rate": rate, "retransmit": {}}}, protocol={"deadline": 1e4})
+            self.assertEqual("retransmissions would add" in said, is_notable)
+
+    def test_a_validator_loses_its_bonds_with_its_permit(self):
+        validators = [{"stake": 100}, {"name": "leaving", "stake": 100}, {"stake": 50}]
+        incentives = {**PAID, "withdrawals": [{"group": "leaving", "round": 3, "share": 0.9}]}
+        consensus = {"type": "yuma", "variant": "yuma2", "permits": 2}
+        pay = []
+        for rounds in (4, 8):
+            self.result(rounds=rounds, validators=validators, consensus=consensus, incentives=incentives)
+            pay.append(column_of("run/validators.csv", "reward", float)[1])
+        self.assertEqual(pay[0], pay[1])
+        self.assertGreater(pay[0], 0)
+        self.assertIn("equal stake", self.warnings(validators=[{"count": 3}], consensus=consensus, incentives=PAID))
+
+    def test_a_minority_leaves_miners_unpaid_under_a_high_kappa(self):
+        self.result(
+            miners=[{"count": 4}, {"name": "friends", "count": 4}],
+            validators=[{"stake": 70}, {"stake": 30, "behavior": {"type": "favour", "group": "friends"}}],
+            consensus={"type": "yuma", "kappa": 0.8},
+            incentives=PAID,
+        )
+        self.assertIn("see /validators/1/behavior", Path("run/findings.json").read_text())
+
+    def test_a_schedule_multiplies_the_typed_decimals(self):
+        for decay, emitted in ((0.7, 100 + 70 + 49), (0.29, 100 + 29 + 8)):
+            incentives = {"emission_per_epoch": 100, "emission_schedule": {"type": "exponential", "decay": decay}}
+            self.assertEqual(self.result(rounds=3, incentives=incentives)["ledger"]["emitted"], emitted)
+
+    def test_a_name_cannot_turn_the_text_around(self):
+        miners = [{"name": "a\u202eb", "count": 2, "behavior": "free_rider"}, {"count": 2}]
+        self.result(miners=miners)
+        said = self.command("run", "config.json", "--verbose", "--out=again").stdout
+        for text in (said, Path("run/report.html").read_text()):
+            self.assertTrue("a\u200bb" in text and "\u202e" not in text)
+
+    def test_rows_times_stake_take_data_without_classes(self):
+        self.assertEqual(self.result(task={"type": "row_times_stake", "data": "make_regression"})["rounds"], 1)
+
+
+if __name__ == "__main__":
+    unittest.main()
