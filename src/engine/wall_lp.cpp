@@ -29,7 +29,7 @@ void WallLp::discard_mail(ChunkCache& cache) {
 void WallLp::work(WallThread& thread, Turn turn) {
   thread_ = &thread;
   has_filled_ = false;
-  flushes_ = run_.room.is_small || run_.is_punctual.load(std::memory_order_relaxed);
+  flushes_ = run_.room.is_small || run_.is_punctual.load();
   work_began_ = thread.now;
   try {
     const Running running(*this);
@@ -186,7 +186,7 @@ Sent WallLp::send(ActorId target, std::uint32_t kind, const Body& body, std::uin
 
 /// Returns the chunk for the next message to an actor; null if the message is refused.
 Chunk* WallLp::open_chunk_for(ActorId target) {
-  if (run_.is_punctual.load(std::memory_order_relaxed)) work_began_ = now();
+  if (run_.is_punctual.load()) work_began_ = now();
   const std::size_t lp = run_.table->lp_of(target);
   if (run_.mailbox.policy == MailboxPolicy::refuse) {
     // With this policy, room is reserved for each message separately.
@@ -265,7 +265,7 @@ void WallLp::dispatch(OpenRequest& open) {
   open.await_responses();
   // A slice points to its request, so the request must not be able to end before all slices have been handled.
   const bool may_end_early = open.request.deadline || open.needs_only_some();
-  if (may_end_early) run_.is_punctual.store(true, std::memory_order_relaxed);
+  if (may_end_early) run_.is_punctual.store(true);
   const bool in_slices = !may_end_early && run_.delay == nullptr && run_.mailbox.policy != MailboxPolicy::drop_oldest;
   if (!in_slices) {
     tally_.sent -= open.request.targets.size();  // send() counts them again

@@ -416,7 +416,7 @@ bool WallScheduler<Chaos>::help() {
 
 template <class Chaos>
 bool WallScheduler<Chaos>::cheap(std::size_t lps) const {
-  if (run_.is_punctual.load(std::memory_order_relaxed)) return false;
+  if (run_.is_punctual.load()) return false;
   const double ns = ns_per_run_.load(std::memory_order_relaxed);
   return ns > 0 && ns * static_cast<double>(lps) < static_cast<double>(sequential_below_.count());
 }

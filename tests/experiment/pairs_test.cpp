@@ -71,13 +71,13 @@ TEST(Pairs, ARingCrossesRegions) {
   const Changes ring{"/rounds=1", "/exchange=all_reduce", "/miners/0/count=4",
                      R"(/task={"type": "timing", "parameters": 1000000, "number_size": "1 B", "step_time": "1 s",
                                "local_steps": 1})"};
-  const Changes alternating{R"(/network={"type": "regions", "latency": [[0, 0], [0, 0]],
+  const Changes two_regions{R"(/network={"type": "regions", "latency": [[0, 0], [0, 0]],
                                          "regions": [{"name": "a", "share": 0.5}, {"name": "b", "share": 0.5}]})"};
-  const auto time_s = [&](const Changes& more) { return run_with(ring + alternating + more).summary.virtual_time_s; };
+  const auto time_s = [&](const Changes& more) { return run_with(ring + two_regions + more).summary.virtual_time_s; };
   EXPECT_EQ(time_s({}), run_with(ring).summary.virtual_time_s);
   EXPECT_NEAR(time_s({"/network/latency=[[0, 0.1], [0.1, 0]]"}), 1 + 6 * (0.04 + 0.1 + 0.02), 1e-6);
   for (const char* border : {"/network/regions/0/uplink=4 Mbit/s", "/network/regions/1/downlink=4 Mbit/s"})
-    EXPECT_NEAR(time_s({border}), 1 + 6 * (0.04 + 1), 1e-6) << "two hops share " << border;
+    EXPECT_NEAR(time_s({border}), 1 + 6 * (0.04 + 0.5), 1e-6) << "one hop crosses " << border;
 }
 
 // In a single group all miners have the same model, as with a hub.

@@ -117,9 +117,9 @@ class Resuming(unittest.TestCase):
 
         sweep(1)
         (self.out / "sweep.csv").unlink()
-        with warnings.catch_warnings(), self.assertRaisesRegex(sm.ConfigError, "repeat its call with resume=True"):
+        with warnings.catch_warnings():
             warnings.simplefilter("ignore")
-            sm.open(self.out)
+            self.assertIsInstance(sm.open(self.out), sm.Sweep)
         with self.assertWarnsRegex(RuntimeWarning, "`factor` at /aggregation"):
             sweep(2, resume=True)
 

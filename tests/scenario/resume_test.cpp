@@ -58,11 +58,11 @@ class Interrupter final : public protocol::WorkObserver {
   [[nodiscard]] std::stop_token stop() const { return source_.get_token(); }
   void run_begins(const protocol::RunInfo&) override {}
   [[nodiscard]] bool observes(Round round) override { return round == round_; }
-  void request_ended(const protocol::EndedRequest&) override {
+  void request_ended(const protocol::EndedRequest&) override { work_ended({}); }
+  void work_ended(const protocol::EndedWork&) override {
     source_.request_stop();
     for (;; std::this_thread::sleep_for(std::chrono::milliseconds{1})) interruption_point();
   }
-  void work_ended(const protocol::EndedWork&) override {}
   void serialize(Archive&) override {}
 
  private:

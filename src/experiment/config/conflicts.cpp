@@ -124,6 +124,7 @@ std::vector<Conflict> conflict_rows() {
     {Step::otherwise, {&kQuorum, &kOverProvisioning, &kReplication, &kMatchSpeed}, &kDispatch, contradicts,
      "both say what happens to the work of slow miners", R"(remove it; "backups" in "dispatch" replace slow miners)"},
     {Step::privacy, {&kDispatch}, &kPrivacy},
+    {Step::sections, {&kDispatch}, &kPeers, contradicts, "no coordinator collects the chunks"},
     {Step::sections, {&kMessageTime}, &kWallClock, contradicts, "there, a message takes the time that it really needs"},
 
     {Step::model, {&kClassWeights}, &kOwnLoss},

@@ -2,6 +2,7 @@
 #include "experiment/summary/approximation_warnings.hpp"
 
 #include "stakemine/aggregation/rules.hpp"
+#include "stakemine/protocol/model_workload.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -90,7 +91,9 @@ std::string tie_at_last_permit(const Network& network) {
          "Bittensor's chain; give them different stakes";
 }
 
-std::string last_round_without_scores(const NetworkRun& run) {
+std::string last_round_without_scores(const NetworkRun& run, const protocol::Workload& workload) {
+  const auto* const model = dynamic_cast<const protocol::ModelWorkload*>(&workload);
+  if (model == nullptr || model->evaluation_interval() == 1) return {};
   if (!run.report.interrupted() || run.parameters.empty() || run.rounds.empty() || run.rounds.back()["parameter_norm"])
     return {};
   return "the run has no scores, because /task/evaluation/every leaves out the round after which it was interrupted; "
@@ -105,7 +108,7 @@ void add_approximation_warnings(const Network& network, const NetworkRun& run, c
   warnings.push_back(nothing_trimmed(network, run, workload));
   warnings.push_back(free_retransmissions(network.config, run));
   warnings.push_back(tie_at_last_permit(network));
-  warnings.push_back(last_round_without_scores(run));
+  warnings.push_back(last_round_without_scores(run, workload));
 }
 
 void add_differences_from_chain(const ExperimentConfig& config, std::vector<std::string>& not_modelled) {

@@ -20,7 +20,7 @@ void check_work_while_down(const CheckedRun& run, const Assignment& work, const 
                "a miner does not finish during a pause", work);
   }
   // An update may also wait in the coordinator's queue.
-  if (work.arrived_s != kNoTime && !(run.message_s > 0 && run.overlaps))
+  if (work.arrived_s != kNoTime && (run.message_s == 0 || !run.overlaps))
     law.expect(not_after(run.is_tree || (run.message_s > 0 && !run.is_ring) ? work.done_s + latency_s : work.arrived_s,
                          fails_s),
                "a miner that is down delivers nothing", work, fails_s);

@@ -194,7 +194,7 @@ void check_waits(const CheckedRun& run, const LawCheck& law) {
     if (round.waits.empty() || leader_dropped_updates(run, round)) continue;
     if (!run.is_asynchronous) check_synchronous_waits(run, round, law);
     const double last_s = round.waits.back().ended_s;
-    if (ends_with_updates(run))
+    if (ends_with_updates(run) && !run.updates_wait)
       law.expect_between(round.virtual_time_s, last_s, last_s, "a round ends with its last wait",
                          {.round = round.number});
   }

@@ -73,9 +73,11 @@ class HubRound {
     static std::size_t requests = 0;
     if (work.empty()) return;
     caller_.clear_queue();
+    const std::size_t earlier = calls_.size();
+    calls_.resize(earlier + work.size());  // They stay in the order of the miners.
     for (const std::size_t index : sending_order(++requests, work.size())) {
       const auto& [miner, ranges] = *std::next(work.begin(), static_cast<std::ptrdiff_t>(index));
-      calls_.push_back(caller_.call_miner(*miner, ranges));
+      calls_[earlier + index] = caller_.call_miner(*miner, ranges);
     }
     std::size_t open = work.size();
     while (open > 0 && !is_served() && caller_.next_response(deadline_s)) --open;
