@@ -278,7 +278,9 @@ void LearningWorkload::observe(std::span<const protocol::ShardRange> from, std::
   if (penalties != 0) parts_.model->add_penalty_gradient(shape_, shared_parameters(), penalty);
   gradient.resize(shared_parameters().size());
   for (std::size_t i = 0; i < gradient.size(); ++i) gradient[i] = seen[i] - penalties * penalty[i];
-  for (const protocol::ShardRange shards : from) record_reader_->read(rows(shards), gradient);
+  // Merged updates of an asynchronous miner count the same shards several times.
+  for (const protocol::ShardRange range : from)
+    record_reader_->read(rows({range.first, std::min(range.count, shards() - range.first)}), gradient);
 }
 
 std::optional<protocol::Leakage> LearningWorkload::leakage() const {

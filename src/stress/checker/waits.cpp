@@ -178,6 +178,7 @@ void check_masked_updates(const CheckedRun& run, const LawCheck& law) {
 
 // Whether nothing that takes time follows the updates.
 bool ends_with_updates(const CheckedRun& run) {
+  if (run.updates_wait) return false;
   if (run.config.protocol.verification && run.config.exchange.error_feedback > 0)
     return false;  // Audits fetch residuals.
   return run.is_simulated && run.config.validators.empty() && !run.config.protocol.coordinator_speed_flops &&
@@ -194,7 +195,7 @@ void check_waits(const CheckedRun& run, const LawCheck& law) {
     if (round.waits.empty() || leader_dropped_updates(run, round)) continue;
     if (!run.is_asynchronous) check_synchronous_waits(run, round, law);
     const double last_s = round.waits.back().ended_s;
-    if (ends_with_updates(run) && !run.updates_wait)
+    if (ends_with_updates(run))
       law.expect_between(round.virtual_time_s, last_s, last_s, "a round ends with its last wait",
                          {.round = round.number});
   }
