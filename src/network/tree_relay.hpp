@@ -40,7 +40,7 @@ class TreeNetwork::State::Relay {
     std::vector<VirtualTime> passed_on;  ///< like the transfers; empty unless messages take time
     MessageQueue queue;
   };
-  /// Where the way of a response has ended below the coordinator.
+  /// Says where a response has stopped below the coordinator.
   struct Drop {
     VirtualTime time = kNever;
     bool has_failed = false;  ///< else a time limit has passed

@@ -105,7 +105,7 @@ class TreeNetwork::State {
   [[nodiscard]] bool carry_level(const Pass& pass);
   [[nodiscard]] VirtualTime departure_of(const Pass& pass, std::uint32_t parent, std::uint32_t child) const;
   void draw_fates(const Pass& pass, std::uint32_t parent);
-  /// Of the message between the parent and its child `index`.
+  /// Concerns the message between the parent and its child `index`.
   [[nodiscard]] MessageFate fate_of(const Parent& parent, std::size_t index) const {
     return fates.empty() ? MessageFate{} : fates[parent.first + index];
   }

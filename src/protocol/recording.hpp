@@ -20,7 +20,7 @@ class ReplayDiffers final : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-/// What the threads have met in a run.
+/// Counts the events of a run that can expose a race.
 struct ProvokedEvents {
   std::uint64_t late = 0;         ///< requests and responses that were under way when their wait ended
   std::uint64_t duplicates = 0;   ///< second copies of messages that arrived

@@ -37,7 +37,7 @@ class ShardCode {
   [[nodiscard]] virtual std::string state_bytes() const = 0;
   /// Reads what result_bytes() has written on another rank.
   [[nodiscard]] virtual ShardResult read_result(std::string_view bytes) const = 0;
-  /// What load_state() needs. Absent if that is state_bytes().
+  /// Returns the bytes for load_state(), or nothing if they equal state_bytes().
   [[nodiscard]] virtual std::optional<std::string> save_state() const { return std::nullopt; }
   virtual void load_state(std::string_view saved) = 0;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What a run does at its end if its miners compute a user's own work. For other tasks, these functions do nothing.
+/// Ends a run whose miners compute a user's own work. For other tasks, these functions do nothing.
 #pragma once
 
 #include "experiment/run/network_run.hpp"

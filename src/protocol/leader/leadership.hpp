@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What the stages share if validators take turns as the coordinator (docs/leaders.md). The coordinator's actor stays,
+/// Holds shared state if validators take turns as the coordinator (docs/leaders.md). The coordinator's actor stays,
 /// and acts for the leader of the round.
 #pragma once
 

@@ -8,7 +8,7 @@ namespace stakemine::protocol {
 
 class LiveRequest {
  public:
-  /// What a request refers to. All of it must outlive the run.
+  /// Holds the objects that a request uses. They must outlive the run.
   struct Surroundings {
     RunParts& parts;
     RoundPipeline& stages;

@@ -16,7 +16,7 @@ namespace stakemine::report {
 [[nodiscard]] std::string describe_excess(const StressReport& report);
 /// A sentence that names what the test of a network has left out; empty if there is nothing.
 [[nodiscard]] std::string describe_left_out(const StressReport& report);
-/// What the runs of a network on threads have met, and what they have not; empty for a load.
+/// Says which events the runs on threads have provoked, and which they have not; empty for a load.
 [[nodiscard]] std::string describe_coverage(const StressReport& report);
 /// A sentence if the test has sent far more messages than it was asked for; else empty.
 [[nodiscard]] std::string describe_surplus(const StressReport& report);
