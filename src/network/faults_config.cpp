@@ -144,7 +144,7 @@ const config::ObjectDescription& HubOutageConfig::description() {
 
 const config::ObjectDescription& FaultsConfig::description() {
   static const auto described =
-      Description<FaultsConfig>("faults", "Faults of the network and of miners. Virtual clock only.")
+      Description<FaultsConfig>("faults", "Faults of the network and of miners.")
           .field("loss", &FaultsConfig::loss, "Messages that are lost.")
           .field("duplicates", &FaultsConfig::duplicates, "Messages that are sent twice.")
           .field("reordering", &FaultsConfig::reordering,

@@ -272,7 +272,8 @@ class SizingSearch {
     confirm(goal_);
   }
 
-  // Figures have steps, for example where one slow miner decides. Neither the models nor short moves see across them.
+  // A figure can jump, for example where one slow miner decides. The fitted models and short moves miss a better
+  // design beyond such a jump, so this tries distant designs.
   // To say wrongly that no design meets the goal is the worst answer, so the search then goes on for longer.
   void widen() {
     constexpr std::size_t kMostPasses = 8;

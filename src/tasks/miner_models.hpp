@@ -40,7 +40,7 @@ class MinerModels {
   virtual void forge(MinerIndex, std::span<const double> /*update*/) {}
   /// Tells whose updates count in this round.
   virtual void meet(Round, std::span<const MinerIndex> /*present*/) {}
-  /// Collective: gives the shared model its next value, by the server's step if there is a server.
+  /// Gives the shared model its next value, by `server_step` if the exchange has a server. All ranks must call this.
   virtual void change_shared(const Division& /*miners*/, std::span<double> /*shared*/,
                              const std::function<void()>& server_step) {
     server_step();

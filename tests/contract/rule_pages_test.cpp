@@ -68,14 +68,14 @@ void expect_options(const std::string& page, const std::string& heading, const N
 }
 
 TEST(RulePages, HaveARowForEveryMemberOfAFamily) {
-  expect_members("stake-and-pay.md", "Allocation", stake::Apportionment::family());
-  expect_members("stake-and-pay.md", "Weighting", stake::Weighting::family());
+  expect_members("allocation.md", "Apportionment", stake::Apportionment::family());
+  expect_members("allocation.md", "Weighting", stake::Weighting::family());
   expect_members("stake-and-pay.md", "Rewards", incentive::RewardRule::family());
-  expect_members("stake-and-pay.md", "Reputation", incentive::Reputation::family());
+  expect_members("verification.md", "Reputation", incentive::Reputation::family());
   expect_members("attacks.md", "Attackers", adversary::Behavior::family());
   expect_members("attacks.md", "Aggregation rules", aggregation::Aggregator::family());
   expect_members("attacks.md", "Steps before a rule", aggregation::PreAggregator::family());
-  expect_members("attacks.md", "Verification", protocol::Verification::family());
+  expect_members("verification.md", "Rules", protocol::Verification::family());
   expect_members("consensus.md", "Validators", consensus::Rater::family());
 }
 

@@ -16,7 +16,7 @@
 namespace stakemine::report {
 namespace {
 
-// A label does not tell the elements of a list apart.
+// All elements of a list have the same label, so a figure in a list is named by its path.
 std::string label_of_goal_figure(const study::GoalFigure& figure) {
   const ResultFigure described = figure_of(figure.path);
   return described.path.find('*') == std::string::npos ? described.label : figure.path;

@@ -220,7 +220,8 @@ RuleComparison compare_rules(const experiment::Summary& summary) {
   if (best.withstands && ranking.is_by_success()) {
     sentences.push_back(say("With `{}`, the {} is {}.", best.name, measure_label(own), best.measure()));
   } else if (best.withstands && best.judgement.attack_success) {
-    // A good accuracy must not hide an attack that mostly succeeds. But a rare class is also missed without one.
+    // A good accuracy must not hide an attack that mostly succeeds. But a model can miss a rare class even without an
+    // attack, so the success of the attack does not come first if the measure is the AUC.
     const bool leads = best.judgement.attack_success > 0.5 && own.measure != experiment::Measure::auc;
     sentences.insert(leads ? sentences.begin() : sentences.end(), ranking.successes());
   }

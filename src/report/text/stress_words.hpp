@@ -8,9 +8,9 @@
 
 namespace stakemine::report {
 
-/// The cell that comes nearest to its bounds, or exceeds them most; null if none has figures of them.
+/// The cell whose mailboxes come nearest to their bounds, or exceed them most; null if no cell has measured them.
 [[nodiscard]] const stress::StressCell* fullest_cell(const StressReport& report);
-/// A sentence with the most messages that waited, and their bounds. \pre the cell has figures of them.
+/// A sentence with the most messages that waited, and their bounds. \pre the cell has measured its mailboxes.
 [[nodiscard]] std::string describe_waiting(const stress::StressCell& cell);
 /// A sentence that says by how much cycles of actors or timers have exceeded a bound; empty if they have not.
 [[nodiscard]] std::string describe_excess(const StressReport& report);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Miners add up their updates in a ring, piece by piece (docs/network.md).
+// Miners add up their updates in a ring, piece by piece (docs/internals/network.md).
 #include "round/reference/reference.hpp"
 
 #include <simgrid/Exception.hpp>
