@@ -18,12 +18,35 @@ bool is_listed(std::string_view key, const std::vector<std::string_view>& keys) 
   return std::ranges::find(keys, key) != keys.end();
 }
 
-void refuse_key(const Entry& entry, Reader& reader, const std::vector<std::string_view>& legal) {
+// Adds the places at which `key` is legal, `depth` levels below a section.
+void find_key_below(const ObjectDescription& section, const std::string& pointer, std::string_view key, int depth,
+                    std::vector<std::string>& places) {
+  for (const auto& field : section.fields()) {
+    if (field->options().is_deprecated) continue;
+    const std::string place = pointer + "/" + field->name();
+    if (depth == 0 && field->name() == key) places.push_back(place);
+    if (depth > 0 && field->nested() != nullptr)
+      find_key_below(*field->nested(), field->streamable() ? place + "/0" : place, key, depth - 1, places);
+  }
+}
+
+// The nearest places below a section at which a misplaced key belongs; empty if there is none.
+std::string places_of_key(const ObjectDescription& section, const std::string& pointer, std::string_view key) {
+  constexpr int kMostDepth = 3;
+  std::vector<std::string> places;
+  for (int depth = 1; depth <= kMostDepth && places.empty(); ++depth) find_key_below(section, pointer, key, depth, places);
+  return places.empty() ? "" : quoted_list(std::vector<std::string_view>(places.begin(), places.end()));
+}
+
+void refuse_key(const Entry& entry, Reader& reader, const std::vector<std::string_view>& legal,
+                const ObjectDescription* section = nullptr) {
   constexpr std::size_t kMostSuggestions = 50;  // finding them takes long, and the reader shows no more errors
   if (reader.error_count() >= kMostSuggestions) return reader.error(entry.value, "unknown key");
   const auto near = nearest_name(entry.key, legal);
+  std::string meant = section != nullptr ? places_of_key(*section, reader.pointer(), entry.key) : "";
+  if (near) meant = fmt::format("\"{}\"{}{}", *near, meant.empty() ? "" : ", or ", meant);
   reader.error_at(entry.key, entry.value,
-                  near ? fmt::format("unknown key; did you mean \"{}\"?", *near)
+                  !meant.empty() ? fmt::format("unknown key; did you mean {}?", meant)
                        : fmt::format("unknown key; legal here: {}", quoted_list(legal)));
 }
 
@@ -130,7 +153,7 @@ void ObjectDescription::refuse_unknown(const Value& value, Reader& reader, const
   for (const Entry& entry : value.object())
     if (!is_listed(entry.key, legal) && !is_old_key(*this, entry.key) &&
         (member == nullptr || !is_old_key(*member->options, entry.key)))
-      refuse_key(entry, reader, legal);
+      refuse_key(entry, reader, legal, this);
 }
 
 void ObjectDescription::refuse_unknown(const Value& value, Reader& reader, const std::vector<std::string_view>& legal) {

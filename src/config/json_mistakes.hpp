@@ -21,6 +21,8 @@ namespace stakemine::config {
       return R"(curly quotes, as a word processor writes them; replace them by straight quotes (") in a text editor)";
   if (has(message, "unexpected '}'; expected string literal") || has(message, "unexpected ']'; expected '[', '{'"))
     return "nothing follows the last comma before this bracket; remove that comma";
+  if (token.empty() && has(message, "unexpected end of input"))
+    return "it is empty; if a command was to write it, see the error of that command";
   if (has(message, "ill-formed UTF-8")) return "a text that is not UTF-8; save the file with the encoding UTF-8";
   if (has(message, "after backslash") || has(message, "must be followed by 4 hex digits"))
     return R"(a backslash in a text; write it twice (\\), or write a path with "/")";

@@ -37,6 +37,13 @@ std::size_t column_of_sources(const config::TableReader& table) {
 
 }  // namespace
 
+bool is_matrix_without_names(const config::TableReader& table) {
+  const auto& rows = table.sample();
+  if (table.header().size() < 2 || table.header().front() != "column_1" || rows.size() < 2) return false;
+  // If only the corner of the diagonal is empty, the first row and column have names that are numbers.
+  return !has_names_in(table, 0) && rows[0][0].empty() == rows[1][1].empty();
+}
+
 PairTable::PairTable(const MatrixFile& file, const config::FieldOptions& values)
     : path_(file.path.path), values_(values), is_round_trip_(file.round_trip) {
   if (file.unit) config::check_unit(path_, *file.unit, values_.dimension);
@@ -45,6 +52,8 @@ PairTable::PairTable(const MatrixFile& file, const config::FieldOptions& values)
                                       .column = file.columns ? file.columns->back() : std::string{}}}};
   if (file.columns) {
     read_pairs(table, *file.columns, file.unit.value_or(""));
+  } else if (is_matrix_without_names(table)) {
+    read_numbered_matrix(table, file.unit.value_or(""));
   } else {
     read_matrix(table, file.unit.value_or(""));
   }
@@ -63,6 +72,22 @@ void PairTable::read_matrix(config::TableReader& table, const std::string& unit)
     for (std::size_t i = 0; i < destinations.size(); ++i)
       add_cell(table, sources + 1 + i, {source, destinations[i]}, unit);
   }
+}
+
+void PairTable::read_numbered_matrix(config::TableReader& table, const std::string& unit) {
+  std::vector<Name> destinations;
+  for (std::size_t i = 0; i < table.header().size(); ++i)
+    destinations.push_back(add_name(std::to_string(i), &NameUse::is_destination));
+  std::size_t rows = 0;
+  for (; table.next(); ++rows) {
+    const Name source = add_name(std::to_string(rows), &NameUse::is_source);
+    for (std::size_t i = 0; i < destinations.size(); ++i) add_cell(table, i, {source, destinations[i]}, unit);
+  }
+  if (rows != destinations.size())
+    throw UserError(fmt::format(R"({}: has {} rows and {} columns without names; expected as many rows as columns, or )"
+                                R"(a header with the regions, or "columns" if each row is a pair)",
+                                path_, rows, destinations.size()));
+  note_input(path_, fmt::format(R"(the matrix has no names, so its regions are called "0" to "{}")", rows - 1));
 }
 
 void PairTable::read_pairs(config::TableReader& table, std::span<const std::string> columns, std::string unit) {

@@ -134,6 +134,7 @@ stakemine_module(NAME report
     answer/run_own_work.cpp
     answer/run_leaders.cpp
     answer/run_coordinator.cpp answer/scale_coordinator.cpp
+    job/matrix_proposal.cpp
   DEPENDS core config engine experiment statistics study game stress
   PRIVATE_LIBRARIES fmt::fmt)
 target_include_directories(stakemine_report PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)

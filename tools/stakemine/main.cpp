@@ -86,7 +86,7 @@ void add_run(CLI::App& app, RunArguments& arguments) {
                  "Under mpirun or srun: end the run if a rank is silent for this time (default: 10 s)")
       ->type_name("SECONDS");
   run.add_flag("--history", arguments.history,
-               "Also write history.csv, the times and the outcome of every assignment (virtual clock only)");
+               "Also write history.csv, the times and the outcome of every assignment");
   run.add_flag("--trace", arguments.trace,
                "Also write trace.json, a timeline of the miners for Perfetto (virtual clock only)");
   run.add_flag("--force", arguments.force, "Replace the folder if it exists");
@@ -265,8 +265,8 @@ void add_table_format(CLI::App& command, std::vector<std::string>& settings) {
 
 void add_inspect(CLI::App& app, InspectArguments& arguments) {
   CLI::App& inspect = *app.add_subcommand(
-      "inspect", "Show what the columns of a CSV file hold, and print a config that trains a model on it.");
-  inspect.add_option("file", arguments.files, "The table: CSV or xlsx. Of several files, each is a miner")
+      "inspect", "Show what a file of rows, nodes or links holds, and print a config that uses it.");
+  inspect.add_option("file", arguments.files, "A table, LIBSVM file or topology. Of several tables, each is a miner")
       ->required()
       ->type_name("FILE");
   inspect.add_option("--label", arguments.label, "The column to predict (default: guessed from names and values)")

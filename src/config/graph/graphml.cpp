@@ -101,7 +101,7 @@ class GraphmlParser {
       keys_[key_] = {given("attr.name"), given("for"), ""};
     }
     if (tag == "data") key_ = given("key");
-    if (tag == "data" || tag == "default") text_.clear();
+    if (tag == "data" || tag == "default" || tag == kDrawnLabel) text_.clear();
     if (open_.size() != kItemDepth || (tag != "node" && tag != "edge")) return;
     item_ = tag == "node" ? &graph_.add_node(line()) : &graph_.add_link(line());
     for (const char* key : {"id", "source", "target"}) graph_.add_attribute(*item_, key, given(key));
@@ -115,7 +115,9 @@ class GraphmlParser {
       if (tag == "default" && is_named) key->second.fallback = text_;
       if (tag == "data" && item_ != nullptr) graph_.add_attribute(*item_, is_named ? key->second.name : key_, text_);
     }
+    if (tag == kDrawnLabel && item_ != nullptr && drawn_label_.empty()) drawn_label_ = text_;
     if (open_.size() == kItemDepth && item_ != nullptr) {
+      graph_.add_attribute(*item_, "name", std::exchange(drawn_label_, {}));
       // The first attribute of a name counts, so defaults come last.
       for (const auto& [id, key] : keys_)
         if (key.owner == tag || key.owner == "all" || key.owner.empty())
@@ -128,12 +130,13 @@ class GraphmlParser {
   void add_text(const char* text, int length) { text_.append(text, static_cast<std::size_t>(length)); }
 
   static constexpr std::size_t kItemDepth = 3;
+  static constexpr std::string_view kDrawnLabel = "ynodelabel";  // yEd keeps the name of a node in its drawing.
   // The text has been converted, whatever encoding it declares.
   std::unique_ptr<XML_ParserStruct, void (*)(XML_Parser)> parser_{XML_ParserCreate("UTF-8"), &XML_ParserFree};
   GraphFile& graph_;
   std::map<std::string, Key> keys_;
   std::vector<std::string> open_;
-  std::string key_, text_;
+  std::string key_, text_, drawn_label_;
   GraphItem* item_ = nullptr;
   std::uint64_t lines_before_ = 0;
   bool has_graph_ = false;

@@ -2,6 +2,7 @@
 #include "config/table/file_kinds.hpp"
 
 #include "stakemine/config/cell_text.hpp"
+#include "stakemine/config/csv.hpp"
 #include "stakemine/core/error.hpp"
 
 #include <algorithm>
@@ -72,16 +73,29 @@ bool begins_like_json(std::string_view text) {
   return rest.starts_with('"') || rest.starts_with('{') || rest.starts_with('[') || has_at(text, 1, "\n");
 }
 
-// A number, a space, and index:value.
-bool begins_like_libsvm(std::string_view text) {
-  const std::size_t space = text.find_first_not_of("+-.0123456789");
-  if (space == 0 || !has_at(text, space, " ")) return false;
-  const std::string_view line = text.substr(0, text.find_first_of("\r\n"));
-  return line.find_first_not_of("+-.0123456789eE: ") == std::string_view::npos &&
-         line.find(':') != std::string_view::npos;
+bool is_libsvm_entry(std::string_view word) {
+  const std::size_t colon = word.starts_with("qid") ? 3 : word.find_first_not_of("0123456789");
+  return colon > 0 && has_at(word, colon, ":") &&
+         word.find_first_not_of("+-.0123456789eE", colon + 1) == std::string_view::npos;
 }
 
 }  // namespace
+
+bool begins_like_libsvm(std::string_view text) {
+  constexpr std::size_t kEnoughEntries = 8;  // The text may end within a long line.
+  while (text.starts_with('#')) text = after_white_space(text.substr(std::min(text.find('\n'), text.size())));
+  std::string_view line = text.substr(0, text.find_first_of("#\r\n"));
+  const auto next_word = [&] {
+    const std::string_view word = line.substr(0, line.find(' '));
+    line = after_white_space(line.substr(word.size()));
+    return word;
+  };
+  if (line.starts_with('+')) line.remove_prefix(1);
+  if (double label = 0; !parse_number(next_word(), label) || line.empty()) return false;
+  for (std::size_t entry = 0; entry < kEnoughEntries && !line.empty(); ++entry)
+    if (!is_libsvm_entry(next_word())) return false;
+  return true;
+}
 
 void refuse_file_kind(const std::string& path, std::string_view what, std::string_view remedy) {
   throw UserError(fmt::format("{}: is {}; {}", path, what, remedy));

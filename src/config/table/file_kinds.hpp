@@ -10,6 +10,9 @@ namespace stakemine::config {
 /// "UTF-16LE", "UTF-16BE", "UTF-32LE" or "UTF-32BE"; empty for any other encoding.
 [[nodiscard]] std::string_view wide_encoding_of(std::string_view head);
 
+/// Whether the first line after any comments has a number, and then entries index:value.
+[[nodiscard]] bool begins_like_libsvm(std::string_view text);
+
 /// \throws UserError that names the format and how to make CSV of it, if the file is not text.
 void refuse_binary_file(const std::string& path, std::string_view head);
 

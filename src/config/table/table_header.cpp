@@ -144,6 +144,14 @@ std::size_t comments_from(std::span<const HeadRecord> records, std::size_t row) 
   return !has_values && has_word_above_values(records, row) ? static_cast<std::size_t>(rows - below.begin()) : 0;
 }
 
+// Markdown and the clients of databases draw a line such as "|---|:-:|" below the header.
+bool is_drawn_line(const HeadRecord& record) {
+  return std::ranges::all_of(record.cells, [](const std::string& cell) {
+    return cell.empty() || (cell.size() > 1 && cell.find_first_not_of("-=:+") == std::string::npos &&
+                            cell.find_first_of("-=") != std::string::npos);
+  });
+}
+
 // A row such as ",kg,cm,-": no value above the columns of values, and nothing above the others. A name that is merged
 // with the header's counts as nothing.
 bool is_row_of_units(std::span<const HeadRecord> records, std::size_t row, const std::vector<std::string>& names) {
@@ -283,6 +291,8 @@ std::size_t take_header(const std::string& path, const TableRequest& request, co
     note_input(path, "the header has one name too few, so the first column is taken for the names of the rows");
   }
   std::size_t last = probe.header;
+  if (last + 1 < probe.records.size() && is_drawn_line(probe.records[last + 1]))
+    note_input(path, fmt::format("line {} only underlines the header, and is skipped", probe.records[++last].line));
   if (const std::size_t comments = comments_from(probe.records, last + 1); comments > 0) {
     last += comments;
     note_input(path,

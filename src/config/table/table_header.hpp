@@ -24,6 +24,7 @@ struct HeadRecord {
 /// The first records of a sheet, or of a text that is read with one separator.
 struct Probe {
   TableSeparator separator = TableSeparator::comma;
+  std::size_t least_gap = 1;  ///< as in TableLayout
   std::vector<HeadRecord> records{};
   std::size_t width = 0, agreeing = 0;  ///< the most frequent number of fields, and how many records have it
   std::size_t header = 0;               ///< in `records`; or the first row, if the table has no header

@@ -67,11 +67,37 @@ Probe read_records(CsvReader reader, TableSeparator separator, std::size_t most_
 }
 
 Probe read_head(const std::shared_ptr<const ByteSource>& head, TableSeparator separator, std::size_t most_records,
-                std::uint64_t first_line) {
+                std::uint64_t first_line, std::size_t least_gap = 1) {
   if (separator != TableSeparator::spaces)
     return read_records({head, static_cast<char>(separator)}, separator, most_records, first_line);
-  return read_records({std::make_shared<const ByteSource>(head->path(), with_tabs_for_spaces(*head, {})), '\t'},
-                      separator, most_records, first_line);
+  const auto with_tabs = std::make_shared<const ByteSource>(head->path(), with_tabs_for_spaces(*head, {}, least_gap));
+  Probe probe = read_records({with_tabs, '\t'}, separator, most_records, first_line);
+  probe.least_gap = least_gap;
+  return probe;
+}
+
+bool has_cell(const Probe& probe, bool (*fits)(const std::string& cell)) {
+  return std::ranges::any_of(probe.records,
+                             [&](const HeadRecord& record) { return std::ranges::any_of(record.cells, fits); });
+}
+
+bool is_one_number(const std::string& cell) {
+  double number = 0;
+  return parse_number(cell, number);
+}
+
+bool begins_with_two_numbers(const std::string& cell) {
+  const std::size_t space = cell.find(' ');
+  return space != std::string::npos && is_one_number(cell.substr(0, space)) &&
+         is_one_number(cell.substr(space + 1, cell.find(' ', space + 1) - space - 1));
+}
+
+// In aligned columns, single spaces stand within texts such as "New York", and wider gaps between the fields.
+void prefer_aligned_columns(const std::shared_ptr<const ByteSource>& head, std::uint64_t first_line, Probe& probe) {
+  if (probe.separator != TableSeparator::spaces || probe.agreeing == probe.records.size()) return;
+  Probe aligned = read_head(head, TableSeparator::spaces, kProbedRecords, first_line, 2);
+  if (aligned.width > 1 && aligned.agreeing > probe.agreeing && !has_cell(aligned, begins_with_two_numbers))
+    probe = std::move(aligned);
 }
 
 // The best separator gives a header with the wanted column, and then the most records of one width.
@@ -79,6 +105,7 @@ Probe find_separator(const std::shared_ptr<const ByteSource>& head, const TableR
                      std::optional<TableSeparator> given, std::uint64_t first_line) {
   const auto probe_with = [&](TableSeparator separator) {
     Probe probe = read_head(head, separator, kProbedRecords, first_line);
+    prefer_aligned_columns(head, first_line, probe);
     find_header(request.text, probe);
     return probe;
   };
@@ -103,8 +130,13 @@ Probe find_separator(const std::shared_ptr<const ByteSource>& head, const TableR
   // Spaces also stand within texts, so they must divide nearly all records alike.
   Probe spaced = probe_with(TableSeparator::spaces);
   const bool is_regular = spaced.width > 1 && 10 * spaced.agreeing >= 9 * spaced.records.size();
-  const bool is_better =
-      best.width <= 1 || fits(spaced) || (best.separator == TableSeparator::comma && spaced.agreeing > best.agreeing);
+  // In "Oslo,Norway Lima,Peru 7", the commas belong to the names.
+  const bool frees_numbers =
+      spaced.agreeing == best.agreeing && !has_cell(best, is_one_number) &&
+      std::ranges::all_of(spaced.records, [](const HeadRecord& record) { return is_one_number(record.cells.back()); });
+  const bool beats_commas =
+      best.separator == TableSeparator::comma && (spaced.agreeing > best.agreeing || frees_numbers);
+  const bool is_better = best.width <= 1 || fits(spaced) || beats_commas;
   if (is_regular && is_better) return spaced;
   return best;
 }
@@ -120,8 +152,8 @@ std::optional<TableSeparator> separator_in_first_line(std::string_view head) {
   return std::nullopt;
 }
 
-std::string separator_in_words(TableSeparator separator) {
-  if (separator == TableSeparator::spaces) return "spaces";
+std::string separator_in_words(TableSeparator separator, std::size_t least_gap) {
+  if (separator == TableSeparator::spaces) return least_gap > 1 ? "two or more spaces" : "spaces";
   return separator == TableSeparator::tab ? "tabs" : fmt::format(R"("{}")", static_cast<char>(separator));
 }
 
@@ -139,6 +171,7 @@ TableLayout layout_of(const std::string& path, const TableRequest& request, Prob
   TableLayout layout;
   layout.sheet = std::move(sheet);
   layout.separator = probe.separator;
+  layout.least_gap = probe.least_gap;
   const std::size_t first_row = take_header(path, request, probe, layout);
   layout.has_separators_at_ends = probe.width > layout.names.size();
   if (probe.records.size() == kProbedRecords) probe = read_sample();
@@ -173,10 +206,11 @@ void tell_of_cells(const Sheet& sheet, const TableLayout& layout) {
 
 }  // namespace
 
-std::string with_tabs_for_spaces(const ByteSource& text, const TextRequest& request) {
+std::string with_tabs_for_spaces(const ByteSource& text, const TextRequest& request, std::size_t least_gap) {
   TextInMemory converted{text.path(), request.memory_bytes};
   std::string piece(std::size_t{1} << 16, '\0'), out;
-  bool is_in_quotes = false, has_gap = false, is_at_line_begin = true;
+  bool is_in_quotes = false, is_at_line_begin = true;
+  std::size_t gap = 0;
   for (std::uint64_t offset = 0;;) {
     const std::size_t count = text.read(offset, piece);
     if (count == 0) return converted.take();
@@ -184,15 +218,15 @@ std::string with_tabs_for_spaces(const ByteSource& text, const TextRequest& requ
     out.clear();
     for (const char byte : std::string_view{piece}.substr(0, count)) {
       if (!is_in_quotes && (byte == ' ' || byte == '\t')) {
-        has_gap = true;
+        gap += byte == ' ' ? 1 : least_gap;
         continue;
       }
       const bool ends_line = byte == '\n' || byte == '\r';
-      if (has_gap && !is_at_line_begin && !ends_line) out += '\t';
+      if (gap > 0 && !is_at_line_begin && !ends_line) out += gap < least_gap ? ' ' : '\t';
       out += byte;
       is_in_quotes = !ends_line && is_in_quotes != (byte == '"');
       is_at_line_begin = ends_line;
-      has_gap = false;
+      gap = 0;
     }
     converted.append(out);
   }
@@ -209,11 +243,13 @@ TableLayout find_layout(const ByteSource& text, const TableRequest& request) {
   Probe probe = find_separator(head, request, format.separator ? format.separator : stated, first_line);
   refuse_empty_table(path, probe, first_line);
   if (!format.separator && probe.separator != request.usual_separator && probe.width > 1)
-    note_input(path, fmt::format("its fields are separated by {}", separator_in_words(probe.separator)));
+    note_input(path,
+               fmt::format("its fields are separated by {}", separator_in_words(probe.separator, probe.least_gap)));
   if (std::ranges::any_of(probe.records, &HeadRecord::is_converted)) note_windows_1252(path);
   const TableSeparator separator = probe.separator;
+  const std::size_t least_gap = probe.least_gap;
   return layout_of(path, request, std::move(probe), nullptr,
-                   [&] { return read_head(head, separator, kSampledRecords, first_line); });
+                   [&] { return read_head(head, separator, kSampledRecords, first_line, least_gap); });
 }
 
 TableLayout find_layout(const std::shared_ptr<const Sheet>& sheet, const TableRequest& request) {

@@ -29,6 +29,7 @@ struct NumberStyle {
 struct TableLayout {
   std::shared_ptr<const Sheet> sheet;  ///< null: the table is a text
   TableSeparator separator = TableSeparator::comma;
+  std::size_t least_gap = 1;  ///< so many spaces separate two fields, if the separator is `spaces`
   std::uint64_t header_line = 1;
   std::size_t records_above = 0;  ///< all records before the first row, also empty lines
   std::vector<std::string> names;
@@ -52,8 +53,9 @@ inline constexpr std::string_view kSaveFormulas = "open the workbook in a spread
 /// Sets `styles` and `has_decimal_comma` from the other members.
 void find_number_styles(const std::string& path, const TableRequest& request, TableLayout& layout);
 
-/// Replaces each run of spaces and tabs between two fields by one tab.
-[[nodiscard]] std::string with_tabs_for_spaces(const ByteSource& text, const TextRequest& request);
+/// Replaces each run of spaces and tabs between two fields by one tab. Fewer spaces than `least_gap` stay.
+[[nodiscard]] std::string with_tabs_for_spaces(const ByteSource& text, const TextRequest& request,
+                                               std::size_t least_gap);
 
 /// Says that texts which are not UTF-8 are taken for Windows-1252.
 void note_windows_1252(const std::string& path);

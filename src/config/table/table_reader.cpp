@@ -63,7 +63,8 @@ TableReader::Opened TableReader::open(const std::string& path, const TableReques
   }
   TableLayout layout = find_layout(*file.bytes, request);
   if (layout.separator == TableSeparator::spaces)
-    file.bytes = std::make_shared<const ByteSource>(path, with_tabs_for_spaces(*file.bytes, request.text));
+    file.bytes =
+        std::make_shared<const ByteSource>(path, with_tabs_for_spaces(*file.bytes, request.text, layout.least_gap));
   return {std::move(file), std::move(layout)};
 }
 

@@ -267,6 +267,19 @@ bool has_name_of_label(const ColumnProfile& column) {
          has_word_of(column, kAmountWords);
 }
 
+bool may_be_time_until(const ColumnProfile& column, const ColumnProfile& label) {
+  constexpr std::array<std::string_view, 3> kEvents{"status", "event", "cens"};
+  constexpr std::array<std::string_view, 10> kTimes{"time",   "futime",   "stime",  "rectime",   "rfstime",
+                                                    "lenfol", "osmonths", "ostime", "dfsmonths", "pfsmonths"};
+  constexpr std::array<std::string_view, 10> kTimeParts{"followup",     "survtime",   "survivaltime", "survivalmonths",
+                                                        "survivaldays", "todeath",    "toevent",      "eventtime",
+                                                        "deathdate",    "dateofdeath"};
+  const LabelCandidate event{.key = config::name_key(label.name)}, time{.key = config::name_key(column.name)};
+  return (event.mentions_any(kFates) || event.mentions_any(kEvents)) && !holds_quantity(label) &&
+         (holds_quantity(column) || column.kind == FieldKind::date) &&
+         (is_listed_in(kTimes, time.key) || time.mentions_any(kTimeParts));
+}
+
 std::optional<std::size_t> guess_holder(const CsvProfile& profile, std::size_t label) {
   std::optional<std::size_t> best;
   int best_likeness = 0;

@@ -37,4 +37,7 @@ namespace stakemine::learning {
 /// Whether the column identifies the rows, by its name or because it numbers them or has a text of its own in each.
 [[nodiscard]] bool names_rows(const ColumnProfile& column, std::uint64_t rows);
 
+/// Whether the names say that the label is an event such as a death, and the column the time until it.
+[[nodiscard]] bool may_be_time_until(const ColumnProfile& column, const ColumnProfile& label);
+
 }  // namespace stakemine::learning

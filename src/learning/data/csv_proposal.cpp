@@ -242,6 +242,17 @@ void doubt_texts(CsvProposal& proposal) {
   }
 }
 
+// A table of survival has the time until the event or the last visit. It is short for those who had the event.
+void doubt_follow_up(CsvProposal& proposal) {
+  const std::vector<ColumnProfile>& columns = proposal.profile.columns;
+  for (std::size_t i = 0; i < columns.size(); ++i)
+    if (proposal.is_feature(i) && may_be_time_until(columns[i], columns[proposal.label]))
+      proposal.doubts.push_back(fmt::format(
+          R"(column "{}" may be the time of follow-up, which is not known before "{}" is; if so, the scores )"
+          R"(are too good until you add it to "ignore")",
+          columns[i].name, columns[proposal.label].name));
+}
+
 // Each file is a miner. A column that would name the miners then only repeats the file.
 void place_by_files(std::span<const std::string> files, CsvProposal& proposal) {
   proposal.file_miners = names_of_files(files);
@@ -306,6 +317,11 @@ CsvProposal propose_learning(const ProposalRequest& request) {
   };
   const std::optional<std::size_t> label =
       request.label.empty() ? guess_label(profile) : named(request.label, "--label");
+  if (!label && profile.columns.size() == 1)
+    throw UserError(
+        fmt::format("{}: has only one column; expected features and a label, so check the file, or set "
+                    "--format separator=…",
+                    request.file));
   if (!label)
     throw UserError(fmt::format("{}: no column has 2 to {} different values; name the one to predict with --label",
                                 request.file, CsvProposal::kMostClasses));
@@ -333,6 +349,7 @@ CsvProposal propose_learning(const ProposalRequest& request) {
     proposal.doubts.push_back("a run of this config will be refused: " + problem.lines().front());
   }
   doubt_texts(proposal);
+  doubt_follow_up(proposal);
   for (std::size_t i = 0; i < profile.columns.size(); ++i) {
     if (!proposal.reasons_to_ignore[i].empty()) continue;
     const ColumnProfile& column = profile.columns[i];

@@ -10,6 +10,7 @@
 
 #include "core/printable.hpp"
 #include "core/text_stream.hpp"
+#include "learning/data/libsvm_proposal.hpp"
 #include "report/job/network_inspection.hpp"
 
 #include <algorithm>
@@ -216,7 +217,7 @@ std::string quoted_json(const std::string& text) {
   return std::move(out).str();
 }
 
-std::string proposed_config(const CsvProposal& proposal, const InspectOptions& options) {
+std::string proposed_config(const CsvProposal& proposal, const std::string& data) {
   const bool has_holders = proposal.holder || !proposal.file_miners.empty();
   const std::string column = proposal.holder ? proposal.profile.columns[*proposal.holder].name
                                              : std::string{learning::CsvFilesSource::kFileColumn};
@@ -242,14 +243,39 @@ std::string proposed_config(const CsvProposal& proposal, const InspectOptions& o
   "miners": [{{"name": "miners", "count": {}}}]
 }}
 )",
-                     CsvProposal::kSeed, proposal.rounds, data_section(proposal, options), placement,
+                     CsvProposal::kSeed, proposal.rounds, data, placement,
                      proposal.predicts_number ? "linear_regression" : "softmax_regression", training, proposal.miners);
+}
+
+Inspection inspect_libsvm(const learning::LibsvmProposal& found) {
+  CsvProposal proposal = found.training;
+  const learning::LibsvmSource::Options& data = found.data;
+  std::string text = fmt::format(
+      "{}: a LIBSVM file of {} and {}\n\nIts labels are taken for {}.\n", printable(data.path.path),
+      plural(found.rows, "row"), plural(found.features, "feature"),
+      proposal.predicts_number ? R"(numbers; if they are classes, set "model" to "softmax_regression")" : "classes");
+  if (proposal.trial && !proposal.trial->beats_guess())
+    text +=
+        fmt::format("Warning: {}.\n", proposal.doubts.emplace_back("in a trial, nothing beats a guess of the label"));
+  const std::string section = fmt::format(
+      R"({{"type": "libsvm", "path": {}, "first_index": {}, {}}})", quoted_json(data.path.path), data.first_index,
+      data.standardize ? R"("standardize": true)" : fmt::format(R"("divide_by": {})", data.divide_by));
+  return {proposal, text + describe_trial(proposal), proposed_config(proposal, section)};
+}
+
+// Whether the options leave open what the file is, and it can be read several times to find out.
+bool may_be_no_learning_table(const InspectOptions& options) {
+  return options.label.empty() && options.miners.empty() && options.more_files.empty() &&
+         config::FileStamp::of(options.file).is_regular;
 }
 
 }  // namespace
 
 Inspection inspect(const InspectOptions& options) {
-  if (std::optional<Inspection> network = inspect_network(options)) return std::move(*network);
+  if (may_be_no_learning_table(options)) {
+    if (const auto found = learning::propose_for_libsvm(options.file, options.format)) return inspect_libsvm(*found);
+    if (std::optional<Inspection> network = inspect_network(options)) return std::move(*network);
+  }
   CsvProposal proposal = learning::propose_learning({.file = options.file,
                                                      .label = options.label,
                                                      .holder = options.miners,
@@ -261,7 +287,7 @@ Inspection inspect(const InspectOptions& options) {
                     "be too few, or a test row may have an extreme number",
                     proposal.profile.columns[proposal.label].name));
   std::string description = describe_columns(proposal, options);
-  std::string config = proposed_config(proposal, options);
+  std::string config = proposed_config(proposal, data_section(proposal, options));
   return {std::move(proposal), std::move(description), std::move(config)};
 }
 

@@ -10,6 +10,7 @@
 #include "config/table/quantity_column.hpp"
 #include "core/printable.hpp"
 #include "network/topology.hpp"
+#include "report/job/matrix_proposal.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -95,22 +96,25 @@ Inspection inspect_topology(const InspectOptions& options) {
 // Guesses what the columns of a list of nodes mean.
 class NodeListProposal {
  public:
-  explicit NodeListProposal(const InspectOptions& options)
-      : options_(options),
-        table_(options.file, {.text = {.format = options.format, .extent = config::TextRequest::Extent::head}}),
-        section_(section_of_file(options)) {}
+  NodeListProposal(const InspectOptions& options, const config::TableReader& table)
+      : options_(options), table_(table), section_(section_of_file(options)) {}
 
   std::optional<Inspection> propose() {
     using enum config::Dimension;
-    const auto name = column({"moniker", "name", "hostname", "host", "node", "validator", "miner", "hotkey",
-                              "nodepubkey", "operatoraddress", "address"});
-    const auto stake = column({"stake", "tokens", "activatedstake", "votingpower", "totalstake"});
-    if (!name || table_.sample().empty() || column({"label", "class", "target", "outcome"})) return std::nullopt;
-    add("name", *name, table_.header()[*name]);
+    if (table_.sample().empty() || column({"label", "class", "target", "outcome"})) return std::nullopt;
+    auto name = column({"moniker", "name", "hostname", "host", "node", "validator", "miner", "hotkey", "nodepubkey",
+                        "operatoraddress", "address"});
+    auto stake = column({"stake", "tokens", "activatedstake", "votingpower", "totalstake"});
+    // Tables to learn from also have columns such as "tokens" and "latency", but hardly one that speaks of stake.
+    const auto sure_stake = column_about_stake();
+    if (!stake) stake = sure_stake;
+    if (!name && sure_stake) name = column_about_owner();
+    if (!name && (!sure_stake || table_.header().size() > kFewColumns)) return std::nullopt;
+    if (name) add("name", *name, table_.header()[*name]);
     add_quantity("latency", {"latency", "rtt", "ping"}, duration, "ms");
     add_quantity("bandwidth", {"bandwidth"}, bandwidth, "Mbit/s");
     const bool has_stake = stake && has_numbers(*stake);
-    if (!has_stake && used_.size() == 1) return std::nullopt;
+    if (!has_stake && used_.size() <= 1) return std::nullopt;
     add_quantity("upload", {"upload", "up"}, bandwidth, "Mbit/s");
     add_quantity("download", {"download", "down"}, bandwidth, "Mbit/s");
     if (has_stake) add_stake(*stake);
@@ -127,6 +131,8 @@ class NodeListProposal {
   }
 
  private:
+  static constexpr std::size_t kFewColumns = 3;
+
   // The column whose last key is one of the names, perhaps with a unit.
   [[nodiscard]] std::optional<std::size_t> column(std::initializer_list<std::string_view> names,
                                                   config::Dimension dimension = config::Dimension::none) const {
@@ -137,6 +143,38 @@ class NodeListProposal {
         if (key == wanted || (key.starts_with(wanted) && !config::unit_in_name(name, dimension).empty())) return i;
       }
     return std::nullopt;
+  }
+
+  // Such as "Active Stake (SOL)". Of several, the largest is taken: the others are parts of it, shares or ranks.
+  [[nodiscard]] std::optional<std::size_t> column_about_stake() const {
+    const auto is_stake = [](const std::string& word) {
+      const std::string key = config::name_key(word);
+      return key == "stake" || key == "stakes" || key == "staked";
+    };
+    std::optional<std::size_t> best;
+    for (std::size_t i = 0; i < table_.header().size(); ++i) {
+      const std::string& name = table_.header()[i];
+      const bool fits = std::ranges::any_of(config::words_of_name(name), is_stake) ||
+                        config::name_key(name).find("votingpower") != std::string::npos;
+      if (fits && has_numbers(i) && largest_in(i) > (best ? largest_in(*best) : 0)) best = i;
+    }
+    return best;
+  }
+
+  // Such as "identityPubkey" and "stash_address".
+  [[nodiscard]] std::optional<std::size_t> column_about_owner() const {
+    for (const std::string_view end :
+         {"moniker", "validatorname", "poolname", "ticker", "identity", "pubkey", "publickey", "hotkey", "coldkey",
+          "address", "account", "validator", "delegator", "operator", "owner", "poolid", "nodeid", "validatorid"})
+      for (std::size_t i = 0; i < table_.header().size(); ++i)
+        if (config::name_key(table_.header()[i]).ends_with(end)) return i;
+    return std::nullopt;
+  }
+
+  [[nodiscard]] double largest_in(std::size_t index) const {
+    double largest = 0;
+    for (const auto& row : table_.sample()) largest = std::max(largest, table_.parse(index, row[index]).value_or(0));
+    return largest;
   }
 
   [[nodiscard]] bool has_numbers(std::size_t index) const {
@@ -165,8 +203,7 @@ class NodeListProposal {
 
   // Chains count in units of 10^-6, 10^-9 or 10^-18 token, and a total must stay below 2^62.
   void add_stake(std::size_t index) {
-    double largest = 0;
-    for (const auto& row : table_.sample()) largest = std::max(largest, table_.parse(index, row[index]).value_or(0));
+    const double largest = largest_in(index);
     config::Value value = config::Value::make_object({{"column", table_.header()[index]}});
     if (largest > 1e9) value.set("divide_by", largest > 1e18 ? 1e18 : (largest > 1e15 ? 1e9 : 1e6));
     add("stake", index, value);
@@ -190,7 +227,7 @@ class NodeListProposal {
   }
 
   const InspectOptions& options_;
-  config::TableReader table_;
+  const config::TableReader& table_;
   config::Value section_;
   std::set<std::size_t> used_;
   std::string text_;
@@ -199,11 +236,13 @@ class NodeListProposal {
 }  // namespace
 
 std::optional<Inspection> inspect_network(const InspectOptions& options) {
-  if (!options.label.empty() || !options.miners.empty() || !options.more_files.empty() ||
-      !config::FileStamp::of(options.file).is_regular)
-    return std::nullopt;
   if (config::looks_like_graph_file(options.file, options.format)) return inspect_topology(options);
-  return NodeListProposal{options}.propose();
+  const config::TableReader table{options.file,
+                                  {.text = {.format = options.format, .extent = config::TextRequest::Extent::head}}};
+  if (const auto matrix = propose_matrix(table, options.format, section_of_file(options)))
+    return timed_proposal(matrix->description, matrix->network,
+                          config::Value::make_object({{"count", matrix->regions}}));
+  return NodeListProposal{options, table}.propose();
 }
 
 }  // namespace stakemine::report

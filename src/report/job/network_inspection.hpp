@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Proposes a config for a topology or a list of nodes.
+/// Proposes a config for a topology, a matrix between regions, or a list of nodes.
 #pragma once
 
 #include "stakemine/report/inspection.hpp"
@@ -8,8 +8,7 @@
 
 namespace stakemine::report {
 
-/// Nothing if the file is neither, or if the options ask for learning. The result has an empty `proposal`. \throws
-/// UserError
+/// Nothing if the regular file is none of these. The result has an empty `proposal`. \throws UserError
 [[nodiscard]] std::optional<Inspection> inspect_network(const InspectOptions& options);
 
 }  // namespace stakemine::report

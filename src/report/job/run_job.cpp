@@ -94,6 +94,7 @@ struct RunJob::State {
   void set_aside(experiment::Checkpoints& checkpoints, std::string_view reason) const;
   void set_aside_other_results(experiment::Checkpoints& checkpoints) const;
   void store(RunJobResult& job);
+  void advise_resuming(const RunError& error) const;
 };
 
 RunJob::RunJob(const experiment::ExperimentConfig& config, RunJobOptions options)
@@ -117,7 +118,7 @@ RunJob::RunJob(const experiment::ExperimentConfig& config, RunJobOptions options
 
 RunJob::~RunJob() = default;
 
-RunJobResult RunJob::run(std::stop_token stop) {
+RunJobResult RunJob::run(std::stop_token stop) try {
   State& state = *state_;
   RunJobResult job;
   if (state.place) job.target = state.place->target;
@@ -189,6 +190,19 @@ RunJobResult RunJob::run(std::stop_token stop) {
   spool.reset();               // On NFS and Windows, its open file would keep the folder from being removed.
   if (!interrupted) checkpoints.remove();
   return job;
+} catch (const RunError& error) {
+  state_->advise_resuming(error);
+  throw;
+}
+
+// After a full disk, the user must learn that the work is not lost.
+void RunJob::State::advise_resuming(const RunError& error) const {
+  if (!place || !std::string_view{error.what()}.starts_with("cannot write") ||
+      !experiment::Checkpoints::exist_in(place->checkpoints))
+    return;
+  throw RunError(fmt::format("{}; a checkpoint is saved, so make room, and repeat the command with {}{}", error.what(),
+                             shell_command({"--resume", "--out", place->target.string()}),
+                             options.writes_trace ? " and without --trace" : ""));
 }
 
 // Keeps the checkpoints and the interrupted run under another name.

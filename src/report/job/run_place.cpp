@@ -111,7 +111,7 @@ RunPlace place_run(const experiment::ExperimentConfig& config, const fs::path& o
     throw UserError("--resume: a run on the wall clock can't be resumed; expected the clock \"virtual\"");
   const std::string name = fs::path{config.file}.stem().string();
   if (out.empty() && !resumes) return place_numbered_run(name);
-  RunPlace place = place_at(out.empty() ? last_target(name) : out);
+  RunPlace place = place_at(out.empty() ? last_target(name) : resolve_own_link(out));
   experiment::Checkpoints::adopt_unmarked(place.checkpoints);
   experiment::Checkpoints::check_folder(place.checkpoints);
   const bool has_checkpoints = experiment::Checkpoints::exist_in(place.checkpoints);

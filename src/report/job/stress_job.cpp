@@ -256,7 +256,7 @@ StressJob::StressJob(const ConfigInput& input, StressJobOptions options) : state
   // This finds an impossible size before the first test runs.
   for (const std::uint64_t count : options.nodes)
     state.subject->resize(count, static_cast<std::uint32_t>(options.threads.front()));
-  if (options.out) state.place = place_stress(input, *options.out, options.overwrite);
+  if (options.out) state.place = place_stress(input, resolve_own_link(*options.out), options.overwrite);
   state.options = std::move(options);
 }
 

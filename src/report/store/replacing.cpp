@@ -4,6 +4,7 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/content_hash.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/file_owner.hpp"
 #include "stakemine/core/owned_folder.hpp"
 #include "stakemine/report/advice.hpp"
 #include "stakemine/report/stored_run.hpp"
@@ -26,9 +27,10 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::string_view kFilesOfAllKinds[] = {"config.json", "manifest.json", "report.html"};
-constexpr std::string_view kRunFiles[] = {"summary.json",   "timeline.json", "rounds.csv",  "miners.csv", "results.csv",
-                                          "baselines.csv",  "stress.csv",    "trace.json",  "model.json", kAdviceName,
-                                          "validators.csv", kFindingsName,   "history.csv", "links.csv",  "state.json"};
+constexpr std::string_view kRunFiles[] = {"summary.json", "timeline.json", "rounds.csv",     "miners.csv",
+                                          "results.csv",  "baselines.csv", "stress.csv",     "trace.json",
+                                          "model.json",   kAdviceName,     "validators.csv", kFindingsName,
+                                          "history.csv",  "links.csv",     "state.json",     "recording.csv"};
 constexpr std::string_view kSweepFiles[] = {"sweep.json",   "sweep.csv", "summary.csv", "times.csv",
                                             "failures.csv", kAdviceName, kFindingsName, kStoredBaseName};
 constexpr std::string_view kScaleFiles[] = {"scale.json",   "scale.csv", "summary.csv",       "limits.csv",
@@ -236,6 +238,14 @@ void refuse_results_of_user(const fs::path& study, FolderKind kind) {
 }
 
 }  // namespace
+
+fs::path resolve_own_link(const fs::path& path) {
+  const fs::path name = path.has_filename() ? path : path.parent_path();
+  std::error_code error;
+  if (!fs::is_symlink(name, error) || has_other_owner(name)) return path;
+  const fs::path folder = fs::canonical(name, error);
+  return error ? path : folder;
+}
 
 FolderKind kind_of_folder(const fs::path& folder) {
   std::error_code ignored;

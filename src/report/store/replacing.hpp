@@ -45,4 +45,7 @@ void check_same_kind(const std::filesystem::path& study, FolderKind wanted);
 void check_replacement(const std::filesystem::path& folder, FolderKind wanted,
                        std::span<const config::NamedFile> inputs = {});
 
+/// Follows a symbolic link only if it belongs to this user, since another user's link may lead anywhere.
+[[nodiscard]] std::filesystem::path resolve_own_link(const std::filesystem::path& path);
+
 }  // namespace stakemine::report

@@ -62,14 +62,6 @@ void rename_file(const fs::path& from, const fs::path& to) {
 
 constexpr const char* kParts = "parts";
 
-// Follows a symbolic link only if it belongs to this user, since another user's link may lead anywhere.
-fs::path resolve_own_link(const fs::path& path) {
-  std::error_code error;
-  if (!fs::is_symlink(path, error) || has_other_owner(path)) return path;
-  fs::path folder = fs::canonical(path, error);
-  return error ? path : folder;
-}
-
 // Removes the unfinished files of killed processes. A process that is still writing holds a lock on its file.
 void remove_partial_files(const fs::path& folder) {
   std::vector<fs::path> partial;
