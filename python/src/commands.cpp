@@ -156,7 +156,7 @@ report::StressJobOptions stress_options_of(const py::dict& given) {
           .limits = given["fail_if"].cast<Texts>(),
           .out = given["out"].cast<std::optional<std::string>>(),
           .overwrite = given["force"].cast<bool>() ? report::Overwrite::replace : report::Overwrite::refuse,
-          .command_line = {"python"}};
+          .command_line = {"python", "stress"}};
 }
 
 py::dict stress_engine(const py::object& request, const py::dict& given, const py::object& show) {

@@ -181,7 +181,7 @@ py::dict run(const std::string& text, const std::string& file, const std::vector
                                : start == "force" ? report::RunStart::replace
                                                   : report::RunStart::fresh,
                       .wanted_rounds = all_rounds(config.rounds),
-                      .command_line = {"python"},
+                      .command_line = {"python", "run"},
                       .progress = &watcher,
                       .notify = [&](const std::string& line) { notes.push_back(printable(line)); },
                       .writes_history = writes_history,

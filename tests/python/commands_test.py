@@ -67,7 +67,9 @@ class Tables(InFolder):
         patients().to_csv("rows.csv", index=False)
         self.assertEqual(
             sm.inspect(pathlib.Path("rows.csv"), label="weight", miners="ward", format={"decimal_comma": False}),
-            json.loads(command("inspect", "rows.csv", "--label=weight", "--miners=ward", "--format=decimal_comma=false")),
+            json.loads(
+                command("inspect", "rows.csv", "--label=weight", "--miners=ward", "--format=decimal_comma=false")
+            ),
         )
         with contextlib.redirect_stdout(io.StringIO()) as printed:
             sm.inspect("rows.csv", describe=True)
@@ -173,7 +175,9 @@ class Reference(InFolder):
 
     def test_calc_takes_arrays_and_infinite_numbers(self):
         updates = [[1, 2], [3, 4], ["inf", 0]]
-        expected = json.loads(command("calc", "aggregate", given=json.dumps({"aggregation": "mean", "updates": updates})))
+        expected = json.loads(
+            command("calc", "aggregate", given=json.dumps({"aggregation": "mean", "updates": updates}))
+        )
         self.assertEqual(sm.calc("aggregate", {"aggregation": "mean", "updates": np.array(updates, float)}), expected)
         self.assertEqual(expected["result"], [2, 3])
         self.assert_refused("/seats", sm.calc, "apportion", {"allocation": "webster", "seats": -1, "weights": [1]})
@@ -205,6 +209,21 @@ class Stress(InFolder):
         with contextlib.redirect_stderr(Interrupting()), self.assertRaises(sm.Interrupted) as raised:
             sm.stress("stress/burst", duration=200, nodes=[4, 8], threads=1, progress=True)
         self.assertEqual(list(raised.exception.result.table["nodes"]), [4])
+
+
+class RunsInStudies(unittest.TestCase):
+    def test_a_run_from_python_stays_under_the_name_of_a_cell(self):
+        network = {"seed": 1, "rounds": 1, "task": "synthetic", "miners": [{"count": 2}]}
+        with tempfile.TemporaryDirectory() as folder:
+            base, grid, out = (pathlib.Path(folder, name) for name in ("base.json", "grid.json", "out"))
+            base.write_text(json.dumps(network))
+            axes = [{"pointer": "/rounds", "values": [1, 2]}]
+            grid.write_text(json.dumps({"base": "base.json", "axes": axes, "metrics": ["round_s"]}))
+            command("sweep", grid, "--out", out)
+            sm.run(network, out=out / "runs/cell-1-seed-1")
+            for option in ("--resume", "--force"):
+                command("sweep", grid, "--out", out, option, status=2)
+            self.assertTrue((out / "runs/cell-1-seed-1/summary.json").exists())
 
 
 class Import(unittest.TestCase):

@@ -83,7 +83,7 @@ class Matrices(Proposals):
         for text in (
             "from,Oslo,Lima,Pune\nOslo,,20,900\nLima,20,,50\nPune,900,50,\n",
             "| ms | Oslo | Pune |\n| --- | :-: | :-: |\n| **Oslo** | 0 | 900 |\n| **Pune** | 900 | 0 |\n",
-            "0\t0.8\t0.02\n1.0\t0\t0.05\n0.02\t0.05\t0\n",
+            "0\t0.8\t0.02\n1.0\t0\t0.05\n0.02\t0.05\t0.01\n",
         ):
             self.run_file(text)
             self.assertAlmostEqual(self.summary()["round_s"], 1 + 0.9 + 2 * (0.001 + 0.08), 5, text)

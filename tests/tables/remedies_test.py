@@ -38,6 +38,17 @@ class Remedies(InFolder):
         self.run_config(NETWORK)
         self.assertFalse(Path("run/recording.csv").exists())
 
+    def test_an_unfinished_sweep_keeps_a_run_that_has_the_name_of_a_cell(self):
+        self.run_config(NETWORK)
+        axes = [{"pointer": "/rounds", "values": [1, 2]}]
+        Path("grid.json").write_text(
+            json.dumps({"base": "config.json", "axes": axes, "metrics": ["round_s"], "keep_runs": "all"})
+        )
+        self.command("sweep", "grid.json", "--out=s", "--part=1/2")
+        self.command("run", "config.json", "--out=s/runs/cell-1-seed-1", "--force")
+        for option in ("--resume", "--part=2/2"):
+            self.assertIn("seed-1: is yours", self.command("sweep", "grid.json", "--out=s", option, status=2).stderr)
+
     def test_a_full_disk_says_how_to_go_on(self):
         self.run_config(NETWORK)
         words = ["run", "config.json", "--checkpoint-every=0", "--threads=1"]

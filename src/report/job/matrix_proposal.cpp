@@ -39,8 +39,10 @@ std::vector<std::string> regions_in_header(const config::TableReader& table, std
 std::vector<std::string> regions_by_number(const config::TableReader& table, const config::TableFormat& format) {
   const auto& rows = table.sample();
   const std::size_t size = table.header().size();
-  for (std::size_t i = 0; i < rows.size(); ++i)
-    if (i >= size || table.parse(i, rows[i][i]) != 0.0) return {};
+  if (rows.size() > size) return {};
+  std::size_t zeros = 0;  // Some nodes have measured the time to themselves.
+  for (std::size_t i = 0; i < rows.size(); ++i) zeros += table.parse(i, rows[i][i]).value_or(0) == 0 ? 1 : 0;
+  if (2 * zeros <= rows.size()) return {};
   std::size_t all_rows = 0;
   for (config::TableReader all{table.path(), {.text = {.format = format}}}; all_rows <= size && all.next();) ++all_rows;
   if (all_rows != size) return {};

@@ -17,7 +17,7 @@ struct MatrixProposal {
   std::uint64_t regions = 0;
 };
 
-/// Nothing unless rows and columns have the same names, or have none and form a square with zeros on its diagonal.
+/// Nothing unless rows and columns have the same names, or have none and form a square whose diagonal is mostly 0.
 /// \param section names the file in the config. \throws UserError
 [[nodiscard]] std::optional<MatrixProposal> propose_matrix(const config::TableReader& table,
                                                            const config::TableFormat& format, config::Value section);

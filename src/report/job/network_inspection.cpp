@@ -110,6 +110,7 @@ class NodeListProposal {
     if (!stake) stake = sure_stake;
     if (!name && sure_stake) name = column_about_owner();
     if (!name && (!sure_stake || table_.header().size() > kFewColumns)) return std::nullopt;
+    if (!name) name = column({"id"});
     if (name) add("name", *name, table_.header()[*name]);
     add_quantity("latency", {"latency", "rtt", "ping"}, duration, "ms");
     add_quantity("bandwidth", {"bandwidth"}, bandwidth, "Mbit/s");

@@ -245,6 +245,7 @@ SweepJobResult SweepJob::run(std::stop_token stop) {
   const study::SweepConfig& definition = sweep_.sweep_config();
   StudyPlace place{FolderKind::sweep, std::filesystem::path{definition.file}.stem().string(), {}};
   if (options_.out && options_.start == StudyStart::replace) place.files = files_of_cells(sweep_);
+  if (how_.part) check_names_of_cells(kept_runs_);
   StudySession session{options_, place, options_.out ? sweep_.identity() : std::vector<NamedHash>{}, inputs_};
   session.check_journal(sweep_);
   const StudyDirectory& directory = session.directory();

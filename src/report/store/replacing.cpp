@@ -171,14 +171,19 @@ void refuse_unlisted_files(const fs::path& run) {
       refuse_file_of_user(run / name);
 }
 
-// A kept run has the command line of its study. That of Python names no command, but a plan ends after its runs begin.
+// A kept run has the command line of its study.
+bool is_single_run(const Manifest& manifest) {
+  const std::vector<std::string>& words = manifest.command_line;
+  return words.size() > 1 && (words[1] == "run" || words[1] == "stress");
+}
+
+// C++ jobs, and Python before 0.6.0, name no command. But a plan ends after its runs begin.
 void refuse_runs_of_user(const fs::path& study, FolderKind kind) {
   const std::string end = kind == FolderKind::plan ? manifest_in(study).finished : "";
   for (const fs::path& run : kept_run_folders(study, kind)) {
     const Manifest manifest = manifest_in(run);
-    const std::string command = manifest.command_line.size() > 1 ? manifest.command_line[1] : "";
-    const bool is_later = command.empty() && !end.empty() && manifest.started > end;
-    if (command == "run" || command == "stress" || is_later || contains_study(run)) refuse_file_of_user(run);
+    const bool is_later = manifest.command_line.size() < 2 && !end.empty() && manifest.started > end;
+    if (is_single_run(manifest) || is_later || contains_study(run)) refuse_file_of_user(run);
     refuse_unlisted_files(run);
   }
 }
@@ -281,9 +286,16 @@ std::vector<fs::path> kept_run_folders(const fs::path& study, FolderKind kind) {
   return folders;
 }
 
+void check_names_of_cells(const fs::path& sweep) {
+  for (const fs::path& run : kept_run_folders(sweep, FolderKind::sweep))
+    if (run.filename().string().find("-seed-") != std::string::npos && is_single_run(manifest_in(run)))
+      refuse_file_of_user(run);
+}
+
 void check_continuation(const fs::path& study) {
   const FolderKind kind = kind_of_folder(study);
   if (kind == FolderKind::plan) refuse_runs_of_user(study, kind);
+  check_names_of_cells(study);
   refuse_findings_of_user(study);
   refuse_results_of_user(study, kind);
 }

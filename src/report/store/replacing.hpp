@@ -32,6 +32,9 @@ enum class FolderKind : std::uint8_t {
 /// The folders of the runs that a study of this kind has kept in `study`.
 [[nodiscard]] std::vector<std::filesystem::path> kept_run_folders(const std::filesystem::path& study, FolderKind kind);
 
+/// \throws UserError if a run of the user has a name such as runs/cell-0-seed-1 in the folder of a sweep.
+void check_names_of_cells(const std::filesystem::path& sweep);
+
 /// Checks that the study in this folder can write its tables, and a plan its runs, again without losing a file of the
 /// user. Changes nothing. \throws UserError
 void check_continuation(const std::filesystem::path& study);
