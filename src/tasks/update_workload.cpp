@@ -3,6 +3,7 @@
 
 #include "stakemine/core/tree_sum.hpp"
 #include "stakemine/learning/clipping.hpp"
+#include "stakemine/learning/scaffold.hpp"
 #include "stakemine/protocol/work_plan.hpp"
 
 #include "tasks/group_models.hpp"
@@ -41,6 +42,8 @@ UpdateWorkload::UpdateWorkload(Setup setup)
       participation_(participation_of(setup_)) {
   round_to_precision(parameters_);
   if (training_memory() > 0 || setup_.compressor.has_residual()) memory_.resize(miner_count());
+  if (dynamic_cast<const learning::Scaffold*>(setup_.training.get()) != nullptr)
+    earlier_variates_.resize(miner_count());
   if (setup_.sharing.has_own_models())
     miner_models_ = std::make_unique<OwnModels>(setup_.sharing, miner_count(), *this);
   if (setup_.gossip) form_groups(*setup_.gossip);
@@ -140,6 +143,7 @@ void UpdateWorkload::compute_on(const protocol::ModelSnapshot* model, MinerIndex
                                 std::span<double> update) {
   const std::span<double> memory = memory_of(miner);
   const std::size_t of_training = memory.empty() ? 0 : training_memory();
+  if (has_control_variates()) earlier_variates_[miner].assign(memory.data(), memory.data() + of_training);
   bool has_learned = false;
   const auto train = [&](const learning::OwnModel* own) {
     has_learned = learn(
@@ -185,6 +189,12 @@ void UpdateWorkload::forge_own_model(MinerIndex miner, std::span<const double> u
 
 void UpdateWorkload::accept(const protocol::WorkPlan& plan) {
   miner_models_->meet(begun_, plan.miner);
+}
+
+void UpdateWorkload::confirm_control_variates(std::span<const MinerIndex> miners) {
+  for (const MinerIndex miner : miners) earlier_variates_[miner].clear();
+  for (std::size_t miner = 0; miner < earlier_variates_.size(); ++miner)
+    std::ranges::copy(std::exchange(earlier_variates_[miner], {}), memory_[miner].begin());
 }
 
 void UpdateWorkload::step_model(const learning::ServerStep& step, std::span<double> moved) const {

@@ -20,6 +20,7 @@ class WholeRun:
             if not (folder / "summary.json").exists():
                 raise RuntimeError(f"status {ended.returncode}: {ended.stderr}")
             self.summary = json.loads((folder / "summary.json").read_text())
+            self.findings = (folder / "findings.json").read_text()
             self.tables = {table.stem: read_table(table.read_text()) for table in folder.glob("*.csv")}
 
     def column(self, table: str, name: str) -> list[float]:

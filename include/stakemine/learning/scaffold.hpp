@@ -17,9 +17,9 @@ namespace stakemine::learning {
 ///     it sends (W_i − W, c_i⁺ − c_i), and c_i ← c_i⁺
 ///     W ← W + η · aggregate of the moves,    c ← c + (|S| / N) · aggregate of the second parts
 ///
-/// where |S| / N is the share of the miners with data that take part in a round. The aggregation rule combines the two
-/// parts as one vector of 2p numbers. Miners must hold their own rows. Karimireddy, Kale, Mohri, Reddi, Stich and
-/// Suresh 2020,
+/// where |S| / N is the share of all miners' weight that the aggregate contains. A miner whose update does not count
+/// keeps its old c_i. The aggregation rule combines the two parts as one vector of 2p numbers. Miners must hold their
+/// own rows. Karimireddy, Kale, Mohri, Reddi, Stich and Suresh 2020,
 /// "SCAFFOLD: stochastic controlled averaging for federated learning", algorithm 1.
 class Scaffold final : public Training {
  public:

@@ -55,6 +55,13 @@ class ModelWorkload : public Workload {
   virtual bool serialize_miner(MinerIndex, Archive&) { return false; }
   /// For the library itself; null unless miners combine their models in groups.
   [[nodiscard]] virtual GossipModels* gossip_models() { return nullptr; }
+
+  /// Whether the server and the miners keep control variates. Only then are the next two functions called.
+  [[nodiscard]] virtual bool has_control_variates() const { return false; }
+  /// These miners keep their new control variates. All others return to those with which they began the round.
+  virtual void confirm_control_variates(std::span<const MinerIndex> /*miners*/) {}
+  /// The share of all miners' weight that the next aggregate contains, in (0, 1].
+  virtual void set_participation(double /*share*/) {}
 };
 
 /// ModelWorkload::worker_runner() for any workload.

@@ -81,6 +81,9 @@ class UpdateWorkload : public protocol::ModelWorkload {
   [[nodiscard]] std::span<const double> parameters() const override { return parameters_; }
   void gather_state() override;
   [[nodiscard]] protocol::GossipModels* gossip_models() override;
+  [[nodiscard]] bool has_control_variates() const override { return !earlier_variates_.empty(); }
+  void confirm_control_variates(std::span<const MinerIndex> miners) override;
+  void set_participation(double share) override { participation_ = share; }
   void serialize(Archive& archive) override;
 
  protected:
@@ -147,6 +150,7 @@ class UpdateWorkload : public protocol::ModelWorkload {
   Setup setup_;
   std::vector<double> parameters_, state_;   // state_: server state of the training method
   std::vector<std::vector<double>> memory_;  // [miners] each from its first round on; empty if miners have no state
+  std::vector<std::vector<double>> earlier_variates_;  // [miners] until the new ones are confirmed; or empty
   std::unique_ptr<MinerModels> miner_models_;
   std::unique_ptr<ModelBroadcast> model_broadcast_;  // null: miners get the whole model
   protocol::ReleaseSource release_source_;

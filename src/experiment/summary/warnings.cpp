@@ -2,6 +2,7 @@
 /// Finds settings that are legal, but do not do in this run what their users expect.
 #include "stakemine/experiment/config_warnings.hpp"
 #include "stakemine/learning/client_sampling.hpp"
+#include "stakemine/protocol/model_workload.hpp"
 
 #include "experiment/run/network_run.hpp"
 #include "experiment/summary/approximation_warnings.hpp"
@@ -120,6 +121,29 @@ std::string steering_by_test_rows(const Network& network, const NetworkRun& run,
   return {};
 }
 
+// The setting by which the aggregate differs from the mean of what the miners have computed; empty if there is none.
+std::string_view changer_of_updates(const ExperimentConfig& config, const NetworkRun& run) {
+  if (config.privacy) return "/privacy";
+  if (!config.exchange.compression.empty() && config.exchange.error_feedback < 1) return "/exchange/compression";
+  if (!config.aggregation.rule.make()->is_weighted_mean() || !config.aggregation.pre.empty()) return "/aggregation";
+  if (!config.protocol.is_asynchronous()) return {};
+  const auto options = config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{});
+  const bool drops = run.totals["lost_shards"].count() > 0 || run.totals["updated"].count() < run.totals.rounds();
+  return drops || options.mixing < 1 || options.staleness.name() != "constant" ? "the asynchronous mode" : "";
+}
+
+std::string drifting_control_variates(const Network& network, const NetworkRun& run,
+                                      const protocol::Workload& workload) {
+  const auto* const model = dynamic_cast<const protocol::ModelWorkload*>(&workload);
+  if (model == nullptr || !model->has_control_variates()) return {};
+  const std::string_view cause = changer_of_updates(network.config, run);
+  if (cause.empty()) return {};
+  return fmt::format(
+      R"("scaffold" may settle at a worse model, because {} changes or drops what miners send of their control )"
+      R"(variates; compare it with "federated_averaging")",
+      cause);
+}
+
 }  // namespace
 
 std::vector<std::string> find_warnings(const Network& network, const NetworkRun& run,
@@ -127,6 +151,7 @@ std::vector<std::string> find_warnings(const Network& network, const NetworkRun&
   std::vector<std::string> warnings = config_warnings(network.config, run.totals.rounds());
   add_privacy_warnings(network, run, workload, warnings);
   warnings.push_back(hostile_weight_below_one_update(network, run, workload));
+  warnings.push_back(drifting_control_variates(network, run, workload));
   add_offence_warnings(network, run, warnings);
   warnings.push_back(steering_by_test_rows(network, run, workload));
   add_late_traces(network.config.faults, run, warnings);

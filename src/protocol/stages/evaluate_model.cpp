@@ -3,6 +3,8 @@
 
 #include "stakemine/protocol/round_state.hpp"
 
+#include "protocol/control_variates.hpp"
+
 #include <algorithm>
 #include <vector>
 
@@ -25,6 +27,8 @@ std::vector<std::size_t> unused_updates(const RoundState& round) {
 }  // namespace
 
 std::optional<Request> EvaluateModel::begin(RoundState& round, engine::Context& context) {
+  if (model_ != nullptr && model_->has_control_variates())
+    settle_control_variates(parts_, round, unused_updates(round), *model_);
   if (!round.aggregate.result.empty()) {
     if (model_ != nullptr)
       model_->combine_buffers({.round = round.number,

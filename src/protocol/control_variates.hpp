@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+/// SCAFFOLD needs the server's control variate to be the weighted mean of the miners' ones. Only their changes are
+/// sent, so a difference would stay for ever, and move the point at which the training settles.
+#pragma once
+
+#include "stakemine/core/tree_sum.hpp"
+#include "stakemine/protocol/model_workload.hpp"
+#include "stakemine/protocol/round_state.hpp"
+
+#include "protocol/run_parts.hpp"
+
+#include <algorithm>
+#include <span>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// Tells the model which updates the aggregate contains. \param unused indices in the round's plan, ascending.
+inline void settle_control_variates(const RunParts& parts, const RoundState& round, std::span<const std::size_t> unused,
+                                    ModelWorkload& model) {
+  std::vector<MinerIndex> used;
+  std::vector<double> used_weights, all_weights;
+  for (std::size_t update = 0; update < round.plan.size(); ++update) {
+    if (round.aggregate.result.empty() || std::ranges::binary_search(unused, update)) continue;
+    used.push_back(round.plan.miner[update]);
+    used_weights.push_back(round.plan.weight[update]);
+  }
+  // An asynchronous miner has begun its next update before it could know.
+  if (!parts.setup.protocol.is_asynchronous()) model.confirm_control_variates(used);
+
+  const std::span<const ShardRange> owned = model.shards_of_miners();
+  for (MinerIndex miner = 0; miner < owned.size(); ++miner)
+    if (owned[miner].count > 0) all_weights.push_back(parts.assigner.weight_of(miner, owned[miner]));
+  double weight = tree_sum(used_weights);
+  // A private sum is divided by its expected weight, so that it does not tell who took part.
+  if (parts.differential_privacy) weight = parts.differential_privacy->expected_weight(round.number).value_or(weight);
+  if (weight > 0) model.set_participation(weight / std::max(weight, tree_sum(all_weights)));
+}
+
+}  // namespace stakemine::protocol
