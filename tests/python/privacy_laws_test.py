@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Laws of random private configs: no noise is used twice, and epsilon covers every release in the trace.
+"""Laws of random private configs: no noise is used twice, and epsilon covers every release in the history.
 
-PRIVACY_CASES sets the number of configs, and PRIVACY_SEED chooses others.
+PRIVACY_CASES sets the number of further configs, and PRIVACY_SEED chooses others.
 """
 
-import collections
+import copy
 import csv
 import functools
 import json
@@ -36,6 +36,7 @@ LOSS = {**DEADLINE, "/faults/loss": {"rate": 0.25}}
 FEEDBACK = {"/exchange/compression": TOP_K, "/exchange/error_feedback": 1}
 OVERLAP = {"/exchange/compression": TOP_K, "/protocol/verification": {"type": "overlap", "threshold": 0.5}}
 MASKS = {"/privacy/secure_aggregation": {"dropout": 0.3, "colluding": 0}}
+ASYNCHRONOUS = {"/protocol/mode": "asynchronous", "/protocol/asynchronous/buffer": 3}
 FEATURES = {
     "lost messages": LOSS,
     "duplicates": {"/faults/duplicates": {"rate": 0.3}},
@@ -67,6 +68,31 @@ FEATURES = {
     "clipping coordinator": {"/privacy/noise_by": "coordinator", "/aggregation/pre": ["norm_clipping"]},
     "leaders": {**VALIDATORS, "/consensus": {"type": "quorum", "leader": {"check": 0}}},
     "trusted coordinator": {"/privacy/noise_by": "coordinator"},
+    "asynchronous": ASYNCHRONOUS,
+    "large buffer": {**ASYNCHRONOUS, "/protocol/asynchronous/buffer": 2 * MINERS},
+    "stale updates": {**ASYNCHRONOUS, "/protocol/asynchronous/max_staleness": 1},
+    "jitter": {"/network/link/jitter": 0.002},
+    "reordering": {"/faults/reordering": {"rate": 0.3}},
+    "pauses": {**DEADLINE, "/faults/churn": [{"type": "window", "from": "30 ms", "until": "90 ms", "effect": "pause"}]},
+    "partition": {**DEADLINE, "/faults/partitions": [{"groups": ["group0"], "type": "window", "until": "400 ms"}]},
+    "hub outage": {**DEADLINE, "/faults/hub_outage": [{"from": 0, "until": "400 ms"}]},
+    "pay by contribution": {"/incentives/reward": "contribution"},
+    "rule with memory": {"/aggregation/type": "centered_clipping"},
+    "private steps": {
+        "/privacy/unit": "record",
+        "/aggregation/weighting": "samples",
+        "/task/training": {"type": "federated_averaging", "local_steps": 2},
+    },
+}
+ON_THE_WAY = ["lost messages", "duplicates", "jitter", "reordering", "pauses", "partition", "failed vote", "ratings"]
+# These pairs change who reads a release, or when. Every run of the test has all of them.
+PAIRS = {
+    "secure aggregation": ["private steps", "tree", "leaders"],
+    "private steps": ["common grid", "masked quorum", "masked over-provisioning"],
+    "asynchronous": [*ON_THE_WAY, "private steps", "error feedback", "clients", "clipping coordinator"],
+    "trusted coordinator": ["asynchronous", "large buffer", "stale updates"],
+    "tree": [*ON_THE_WAY, "hub outage", "overlap", "pay by contribution", "rule with memory"],
+    "all_reduce": [*ON_THE_WAY, "quorum", "over-provisioning", "robust rule"],
 }
 TRAININGS = [
     {"type": "distributed_gradient"},
@@ -98,7 +124,7 @@ def network(unit, training, changes, seed=1):
     config = json.loads(json.dumps(config))
     for pointer, value in changes.items():
         *sections, key = pointer.split("/")[1:]
-        functools.reduce(lambda at, name: at.setdefault(name, {}), sections, config)[key] = value
+        functools.reduce(lambda at, name: at.setdefault(name, {}), sections, config)[key] = copy.deepcopy(value)
     return config
 
 
@@ -111,19 +137,19 @@ def is_legal(config):
 
 
 def random_networks():
-    """Each feature in turn, with up to three others."""
+    """Each pair and then each feature in turn, with up to three others."""
     draw = random.Random(SEED)
-    for case in range(CASES):
-        feature = list(FEATURES)[case % len(FEATURES)]
+    pairs = [[one, other] for one, others in PAIRS.items() for other in others]
+    for wanted in pairs + [[list(FEATURES)[case % len(FEATURES)]] for case in range(CASES)]:
         for _ in range(200):
-            names = [*draw.sample(list(FEATURES), draw.randint(0, 3)), feature]
+            names = [*draw.sample(list(FEATURES), draw.randint(0, 3)), *wanted]
             changes = {pointer: value for name in names for pointer, value in FEATURES[name].items()}
             config = network(draw.choice(["record", "miner"]), draw.choice(TRAININGS), changes, draw.randrange(10**6))
             if is_legal(config):
                 yield config
                 break
         else:
-            raise AssertionError(f"privacy does not run with {feature}")
+            raise AssertionError(f"privacy does not run with {wanted}")
 
 
 # Each pair has once been counted too low, or is the reason for a rule of the count.
@@ -133,46 +159,48 @@ KNOWN = [
     network("miner", TRAININGS[0], {**FEEDBACK, **LOSS}),
     network("record", TRAININGS[4], LOSS),
     network("miner", TRAININGS[4], LOSS),
-    *(
-        network("miner", TRAININGS[0], FEATURES[exchange] | FEATURES[other])
-        for exchange, others in (
-            ("tree", ("secure aggregation", "ratings")),
-            ("all_reduce", ("quorum", "lost messages")),
-        )
-        for other in others
-    ),
+    network("miner", TRAININGS[0], FEATURES["tree"] | LOSS),
+    network("record", TRAININGS[1], FEATURES["large buffer"] | FEATURES["trusted coordinator"]),
     network("record", TRAININGS[3], {**MASKS, **LOSS, "/faults/loss": {"rate": 0.04}}),
     network("record", TRAININGS[4], {**MASKS, **LOSS, "/faults/loss": {"rate": 0.04}}),
 ]
 
 
-def run_traced(config):
-    """Returns the rows of miners.csv and rounds.csv, and the events of the trace."""
+def tables_of(config):
+    """Runs it, and returns the rows of miners.csv, rounds.csv and history.csv."""
     with tempfile.TemporaryDirectory() as name:
         folder = pathlib.Path(name)
         (folder / "config.json").write_text(json.dumps(config))
-        command = [PROGRAM, "run", "config.json", "--out", "run", "--trace", "--threads", "1"]
+        command = [PROGRAM, "run", "config.json", "--out", "run", "--history", "--threads", "1"]
         done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
-        if not (folder / "run" / "trace.json").exists():
+        if not (folder / "run" / "history.csv").exists():
             raise AssertionError(done.stderr)
-        tables = [(folder / "run" / f"{table}.csv").read_text().splitlines() for table in ("miners", "rounds")]
-        events = json.loads((folder / "run" / "trace.json").read_text())["traceEvents"]
-        return *(list(csv.DictReader(lines)) for lines in tables), events
+        files = [folder / "run" / f"{table}.csv" for table in ("miners", "rounds", "history")]
+        return [list(csv.DictReader(file.read_text().splitlines())) for file in files]
 
 
-def work_in(events):
-    """For each miner, the rounds in which it computed an update and those in which its update arrived."""
-    miner_of_lane, current = {}, {}
-    computed, arrived = collections.defaultdict(list), collections.defaultdict(list)
-    for event in events:
-        lane = event["pid"], event["tid"]
-        if event["name"] == "thread_name" and event["args"]["name"].endswith("(group0)"):
-            miner_of_lane[lane] = int(event["args"]["name"].split()[1])
-        elif lane in miner_of_lane and event["name"] == "assignment":
-            current[lane] = event["args"]["round"]
-        elif lane in miner_of_lane and event["name"] in ("compute", "result"):
-            (computed if event["name"] == "compute" else arrived)[miner_of_lane[lane]].append(current[lane])
-    return computed, arrived
+def lost_on_own_link(config):
+    """The rounds and miners whose own link loses a message. A star with the same seed draws the same losses."""
+    changes = {**DEADLINE, "/faults/loss": config.get("faults", {}).get("loss", {})}
+    *_, history = tables_of(network("miner", TRAININGS[0], changes, config["seed"]))
+    return {(row["round"], row["miner"]) for row in history if row["outcome"] == "lost"}
+
+
+def mark_readings(config, rounds, history):
+    """Gives each row "read": whether anybody could read its release, or None if the history does not tell."""
+    exchange = config.get("exchange", {}).get("type")
+    lost = lost_on_own_link(config) if exchange == "tree" else set()
+    given_up = {row["round"] for row in rounds if row.get("given_up") == "1"}
+    for row in history:
+        if config["privacy"].keys() & {"secure_aggregation", "noise_by"}:
+            is_in_sum = row["outcome"] != "late" and row["round"] not in given_up
+            row["read"] = bool(row["arrived_s"]) and is_in_sum
+        elif row["arrived_s"] or not row["done_s"] or exchange not in ("tree", "all_reduce"):
+            row["read"] = bool(row["arrived_s"])
+        elif row["outcome"] in ("not_needed", "down"):
+            row["read"] = None  # Its first hop may have ended before the quorum or the crash.
+        else:
+            row["read"] = (row["round"], row["miner"]) not in lost
 
 
 @functools.cache
@@ -181,36 +209,43 @@ def epsilon_of(rate, steps):
     return sm.calc("privacy", request)["epsilon"] if steps > 0 else 0
 
 
-def counted_epsilons(config, rounds, events):
-    """Each miner's epsilon by the trace and the rules of the manual."""
+def counted_epsilons(config, rounds, history, *, in_doubt):
+    """Each miner's epsilon by the history and the rules of the manual. `in_doubt` replaces a reading of None."""
     privacy, training = config["privacy"], config["task"]["training"]
     of_records = privacy["unit"] == "record"
     rate, steps = (training.get("batch_share", 1), training.get("local_steps", 1)) if of_records else (1, 1)
-    published = {int(row["round"]) for row in rounds if row.get("given_up") != "1"}
-    if privacy.get("noise_by") == "coordinator" and not of_records and "client_sampling" in training:
-        return [epsilon_of(training["clients_per_round"] / MINERS, len(published))] * MINERS
+    is_asynchronous = "asynchronous" in config.get("protocol", {})
+    hides_miners = privacy.get("noise_by") == "coordinator" and not of_records
+    if hides_miners and "client_sampling" in training and not is_asynchronous:
+        published = sum(row.get("given_up") != "1" for row in rounds)
+        return [epsilon_of(training["clients_per_round"] / MINERS, published)] * MINERS
     remembers = "error_feedback" in config.get("exchange", {}) or (of_records and "local_optimizer" in training)
-    computed, arrived = work_in(events)
-    counts = [
-        sum(made <= max(published.intersection(arrived[miner]), default=0) for made in computed[miner])
-        if remembers
-        else len(published.intersection(arrived[miner]))
-        for miner in range(MINERS)
-    ]
-    return [epsilon_of(rate, count * steps) for count in counts]
+
+    def releases(miner):
+        own = [row for row in history if int(row["miner"]) == miner]
+        read = [row for row in own if (in_doubt if row["read"] is None else row["read"])]
+        if hides_miners:
+            return len({row["round"] for row in read})
+        if not remembers:
+            return len(read)
+        # An asynchronous update changes its miner's memory as soon as it is ordered.
+        last_s = max((float(row["sent_s"]) for row in read), default=-1)
+        return sum(float(row["sent_s"]) <= last_s for row in own if row["done_s"] or is_asynchronous)
+
+    return [epsilon_of(rate, releases(miner) * steps) for miner in range(MINERS)]
 
 
 def watched(config):
     """Runs the config with a further miner that notes what it sees: the honest updates and the last aggregate."""
-    updates, sums = [], []
+    updates, sums = {}, {}  # by round, because an asynchronous spy can have several updates in one
 
     def spy(view):
-        updates.extend(view.visible)
-        sums.append(view.last_aggregate)
+        updates[view.round] = list(view.visible)
+        sums[view.round] = view.last_aggregate
         return np.zeros_like(view.update)
 
     sm.run({**config, "miners": [*config["miners"], {"behavior": spy}]}, threads=1, progress=False)
-    return updates, sums
+    return [update for of_round in updates.values() for update in of_round], list(sums.values())
 
 
 def largest_cosine(vectors):
@@ -223,21 +258,19 @@ class PrivacyLaws(unittest.TestCase):
     def setUpClass(cls):
         cls.configs = [*KNOWN, *random_networks()]
 
-    def test_epsilon_is_that_of_the_releases_in_the_trace(self):
-        counted_in_all = 0
+    def test_epsilon_is_that_of_the_releases_in_the_history(self):
+        exact = 0
         for config in self.configs:
             with self.subTest(config=json.dumps(config)):
-                miners, rounds, events = run_traced(config)
+                miners, rounds, history = tables_of(config)
+                mark_readings(config, rounds, history)
                 reported = np.array([float(miner["epsilon"]) for miner in miners])
-                counted = np.array(counted_epsilons(config, rounds, events))
-                np.testing.assert_array_less(counted, reported + 1e-9)
-                # The trace has no transfers of updates that travel around a ring, or reach only an aggregator.
-                exchange = config.get("exchange", {}).get("type")
-                stop_in_tree = exchange == "tree" and any(row.get("lost_shards", "0") != "0" for row in rounds)
-                if exchange != "all_reduce" and not stop_in_tree:
-                    np.testing.assert_allclose(reported, counted, rtol=1e-6)
-                counted_in_all += np.count_nonzero(counted)
-        self.assertGreater(counted_in_all, MINERS * len(self.configs) / 2)
+                least, most = (
+                    np.array(counted_epsilons(config, rounds, history, in_doubt=read)) for read in (False, True)
+                )
+                np.testing.assert_allclose(reported, np.clip(reported, least, most), rtol=1e-6)
+                exact += np.count_nonzero(least[least == most])
+        self.assertGreater(exact, MINERS * len(self.configs) * 3 / 4)
 
     def test_no_two_releases_have_the_same_noise(self):
         seen = 0

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What privacy and audits mean together with other features. Usage: protected_pairs_test.py PROGRAM"""
 
+import re
 import sys
 import unittest
 
@@ -12,6 +13,7 @@ TASK = {"type": "learning", "placement": "iid", "data": DATA}
 PARAMETERS, ROUNDS = 16, 4
 NOISY = {"unit": "miner", "clip": 1, "noise_multiplier": 1}
 MASKED = {**NOISY, "secure_aggregation": {"dropout": 0.3}}
+ASYNCHRONOUS = {"mode": "asynchronous", "asynchronous": {"buffer": 2}}
 
 
 def run(**changes: object) -> WholeRun:
@@ -54,7 +56,33 @@ class SecureAggregation(unittest.TestCase):
         self.assertEqual(["common grid" in warnings_of(result) for result in (fine, coarse)], [False, True])
 
 
+class Budget(unittest.TestCase):
+    def test_the_run_without_protection_ends_with_the_budget(self) -> None:
+        privacy = {**NOISY, "noise_multiplier": 5, "budget": 3}
+        for protocol in ({}, ASYNCHRONOUS):
+            result = run(rounds=200, privacy=privacy, protocol=protocol, report={})
+            rounds = result.summary["rounds"]
+            plain = run(rounds=rounds, protocol=protocol).summary
+            for figure in ("rounds", "bytes", "train_loss"):
+                self.assertEqual(result.summary["privacy"]["unprotected"][figure], plain[figure])
+            self.assertIn(f"The budget lasts for {rounds} of 200 rounds", result.findings)
+            self.assertNotIn("times the bytes", result.findings)
+
+    def test_the_advised_noise_uses_the_budget_and_lasts_for_all_rounds(self) -> None:
+        privacy = {"unit": "miner", "clip": 1, "budget": 3}
+        first = run(rounds=100, privacy=privacy, protocol=ASYNCHRONOUS)
+        (noise,) = re.findall(r"noise_multiplier to (\S+)", warnings_of(first))
+        second = run(rounds=100, privacy={**privacy, "noise_multiplier": float(noise)}, protocol=ASYNCHRONOUS)
+        self.assertEqual(second.summary["rounds"], 100)
+        self.assertAlmostEqual(second.summary["privacy"]["epsilon"], 2.85, delta=0.15)
+
+
 class Coordinator(unittest.TestCase):
+    def test_its_noise_does_not_hide_pay_for_single_updates(self) -> None:
+        for noise_by in ("coordinator", "miners"):
+            result = run(privacy={**NOISY, "noise_by": noise_by}, incentives={"reward": "contribution"})
+            self.assertEqual("does not cover the miners' pay" in warnings_of(result), noise_by == "coordinator")
+
     def test_clipping_before_the_noise_stops_a_long_update_at_the_same_epsilon(self) -> None:
         miners = [{"count": 9}, {"behavior": {"type": "sign_flip", "scale": 100}}]
         unclipped, clipped = (
@@ -65,6 +93,16 @@ class Coordinator(unittest.TestCase):
         self.assertLess(clipped.summary["train_loss"], 0.69)
         self.assertGreater(unclipped.summary["train_loss"], 1)
         self.assertIn("norm_clipping", warnings_of(unclipped))
+
+    def test_an_update_without_a_copy_is_not_called_detected(self) -> None:
+        result = run(
+            task={"type": "synthetic"},
+            miners=[{"name": "gone", "count": 5}, {"behavior": "free_rider"}],
+            protocol={"deadline": 100, "verification": "majority"},
+            faults={"churn": [{"from": 0, "groups": ["gone"], "effect": "leave"}]},
+        )
+        self.assertIn("dropped all updates unchecked", result.findings)
+        self.assertNotIn("detect", result.findings)
 
     def test_audits_fetch_the_residuals_of_error_feedback(self) -> None:
         sparse = {

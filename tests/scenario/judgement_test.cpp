@@ -100,8 +100,9 @@ TEST_F(Judged, TheSpeedUpCountsEachAcceptedShardOnce) {
 }
 
 TEST_F(Judged, ANetworkThatDeliversNothingHasNoSpeedUp) {
-  EXPECT_THAT(run({"/protocol/deadline=1 s"}, kEqualMiners),
-              AllOf(StartsWith("The miners delivered no work"), HasSubstr("no update arrived")));
+  EXPECT_THAT(
+      run({"/protocol/deadline=1 s"}, kEqualMiners),
+      AllOf(StartsWith("The miners delivered no work"), HasSubstr("no update arrived before /protocol/deadline")));
   EXPECT_EQ(summary()["speed_up"], 0);
   EXPECT_THAT(run({"/miners/0/behavior=free_rider"}, kEqualMiners), StartsWith("The miners delivered no work"));
   EXPECT_EQ(summary()["speed_up"], 0);

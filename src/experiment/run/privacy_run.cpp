@@ -42,6 +42,11 @@ double mean_by_stake(const std::vector<double>& epsilons, const protocol::Popula
   return stakes.empty() ? 0 : tree_sum(weighted) / tree_sum(stakes);
 }
 
+bool has_spent_budget(const Summary& summary) {
+  const bool has_stopped = summary.stop_when && summary.stop_when->reached;
+  return summary.rounds < summary.rounds_configured && summary.failure.empty() && !has_stopped;
+}
+
 std::string numbered_miner(const protocol::Population& population, MinerIndex miner) {
   return population.groups[population.group[miner]].name + " " + std::to_string(miner);
 }
@@ -132,7 +137,10 @@ std::optional<UnprotectedRun> run_unprotected(const Network& network, const RunR
   if (!config.privacy || !config.report.privacy_costs || run.summary.interrupted) return std::nullopt;
   SimulateOptions measuring = options;
   measuring.measures_leakage = true;
-  const Variant variant{.name = "without privacy", .edits = {{{"privacy"}, nullptr}}};
+  Variant variant{.name = "without privacy", .edits = {{{"privacy"}, nullptr}}};
+  // A smaller "rounds" would also change the schedules that depend on it.
+  if (has_spent_budget(run.summary))
+    variant.edits.push_back({{"stop_when"}, "round >= " + std::to_string(run.summary.rounds)});
   std::optional<UnprotectedRun> unprotected;
   run_variants(config, network.task, {&variant, 1}, {&config.seed, 1}, measuring,
                [&](std::size_t, std::uint64_t, const RunResult& other) {

@@ -129,19 +129,27 @@ Judgement judge_model(const Summary& summary, const FinalScores& scores) {
   return judgement;
 }
 
+std::string why_none_arrived(const Summary& summary) {
+  constexpr const char* kNone = "no update arrived";
+  if (!summary.last_refusal.empty() && summary.last_refusal != kNone) return summary.last_refusal;
+  const bool are_late = summary.outcomes && (*summary.outcomes)[protocol::WorkOutcome::late] > 0;
+  return fmt::format("{}{}", kNone, are_late ? " before /protocol/deadline" : "");
+}
+
 // Returns nothing if some update counted.
 std::optional<std::string> why_no_updates(const Summary& summary) {
   if (summary.rounds == 0) return std::nullopt;
+  const bool has_no_results = round_metric(summary, "results") == 0.0;
   if (summary.rounds_without_update >= summary.rounds) {
     const bool few_hold_rows = summary.skew && summary.skew->holders < summary.miners && summary.privacy &&
                                summary.privacy->rounds_given_up > 0;
-    if (!few_hold_rows) return summary.last_refusal;
+    if (!few_hold_rows) return has_no_results ? why_none_arrived(summary) : summary.last_refusal;
     return fmt::format("{} (only {} of {} miners hold rows)", summary.last_refusal, summary.skew->holders,
                        summary.miners);
   }
   if (summary.train_loss) return std::nullopt;
-  if (round_metric(summary, "results") == 0.0)
-    return summary.last_refusal.empty() ? "no update arrived" : summary.last_refusal;
+  if (has_no_results) return why_none_arrived(summary);
+  if (summary.quorum && summary.quorum->leaders.void_rounds == summary.rounds) return summary.last_refusal;
   if (summary.speed_up == 0.0) return "no update was both computed and accepted";
   return std::nullopt;
 }

@@ -2,8 +2,10 @@
 #include "experiment/summary/privacy_warnings.hpp"
 
 #include "stakemine/core/interruption.hpp"
+#include "stakemine/privacy/accounting.hpp"
 #include "stakemine/tasks/learning_workload.hpp"
 
+#include "experiment/config/check_tree.hpp"
 #include "experiment/run/carried_privacy.hpp"
 #include "privacy/total_loss.hpp"
 
@@ -56,6 +58,34 @@ void warn_of_unclipped_attackers(const Network& network, std::vector<std::string
         R"("norm_clipping" to /aggregation/pre)");
 }
 
+void warn_of_readers_without_noise(const ExperimentConfig& config, std::vector<std::string>& warnings) {
+  const std::string_view reader = reader_of_single_updates(config);
+  if (config.privacy->noise_by != privacy::NoiseBy::coordinator || reader.empty()) return;
+  warnings.push_back(fmt::format(
+      R"(epsilon does not cover the miners' pay or what it changes, because {} reads their updates before the )"
+      R"(coordinator adds noise; set /privacy/noise_by to "miners")",
+      reader));
+}
+
+// The noise that follows from a budget lets each miner take part in every round.
+void warn_of_unused_budget(const ExperimentConfig& config, const NetworkRun& run, std::vector<std::string>& warnings) {
+  const privacy::PrivacyConfig& wanted = *config.privacy;
+  if (!wanted.budget || wanted.noise_multiplier || run.totals.rounds() < config.rounds) return;
+  const double used = run.privacy->planned_epsilon;
+  const std::uint64_t most = std::ranges::max(run.results);
+  const std::uint64_t needed = most + 1;  // A run goes on only while each miner can afford a further update.
+  if (used == 0 || 2 * used > *wanted.budget || 2 * needed > config.rounds) return;
+  const protocol::PrivacySetup setup = privacy_setup(config).value();
+  constexpr double kRoomForRounding = 1.01;
+  const double noise =
+      privacy::required_noise(wanted.unit == privacy::Unit::record ? setup.record_rate : 1,
+                              static_cast<double>(needed * setup.record_steps), *wanted.budget, wanted.delta);
+  warnings.push_back(fmt::format(
+      "most of /privacy/budget is unused, because the noise is chosen for {} updates of each miner, and none computed "
+      "more than {}; set /privacy/noise_multiplier to {:.3g} instead of {:.3g}",
+      config.rounds, most, kRoomForRounding * noise, run.privacy->noise_multiplier));
+}
+
 }  // namespace
 
 void add_privacy_warnings(const Network& network, const NetworkRun& run, const protocol::Workload& workload,
@@ -67,6 +97,8 @@ void add_privacy_warnings(const Network& network, const NetworkRun& run, const p
   if (!run.report.interrupted()) warn_of_clipped_weights(workload, warnings);
   warn_of_unclipped_attackers(network, warnings);
   if (!std::isfinite(lost.epsilon)) return;
+  warn_of_readers_without_noise(network.config, warnings);
+  warn_of_unused_budget(network.config, run, warnings);
   if (run.secure_aggregation && run.secure_aggregation->grid_step_per_noise > 1)
     warnings.push_back(
         fmt::format("epsilon may be too low, because it ignores rounding, and a step of the common grid is {:.3g} "

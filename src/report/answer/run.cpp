@@ -23,7 +23,7 @@ void find_other_pay(const JudgedRun& run, Findings& findings) {
 }
 
 // The most important topic is first.
-constexpr std::array kTopics{find_outcome,   find_leading_pay,  find_model,        find_leaders,
+constexpr std::array kTopics{find_outcome, find_failed_votes,   find_leading_pay,  find_model,        find_leaders,
                              find_round_time, find_privacy,
                              find_warnings,  find_joining,      find_predictions,  find_leakage,    find_attack,
                              find_checks,    find_traffic,      find_coordinator,  find_cost,       find_work,

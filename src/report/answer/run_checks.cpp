@@ -5,7 +5,16 @@
 namespace stakemine::report {
 namespace {
 
+// Whether updates arrived, and all were dropped without a copy or an audit. "overlap" needs neither.
+bool lacks_copies(const JudgedRun& run, const experiment::VerificationReport& checks) {
+  const protocol::RoundTotals& totals = run.result.totals;
+  return checks.type != "overlap" && totals["results"].count() > 0 && totals["checked_shards"].rounds > 0 &&
+         totals["checked_shards"].count() == 0 && totals["accepted_results"].count() == 0;
+}
+
 Clause verification_sentence(const JudgedRun& run, const experiment::VerificationReport& checks) {
+  if (lacks_copies(run, checks))
+    return "Verification dropped all updates unchecked, because it got nothing to compare them with.";
   if (!checks.caught_share) return {};
   return say("Verification detects {} of {}{}.", run.at("verification/caught_share"),
              run.count("verification/wrong", "wrong update"),
@@ -14,7 +23,7 @@ Clause verification_sentence(const JudgedRun& run, const experiment::Verificatio
 
 Clause verification_line(const JudgedRun& run, const experiment::VerificationReport& checks) {
   Clause line = say("{}: {} more work", checks.type, run.at("verification/overhead"));
-  if (checks.caught_share)
+  if (checks.caught_share && !lacks_copies(run, checks))
     line += say("; {} of {} detected", run.at("verification/caught_share"),
                 run.count("verification/wrong", "wrong update"));
   if (checks.error_rate && checks.wrong > 0)
@@ -29,7 +38,20 @@ Clause commits_sentence(const JudgedRun& run, const experiment::QuorumReport& qu
              quorum.latency_median_s ? say(", in {} (median)", run.at("quorum/latency_median_s")) : "");
 }
 
+bool mostly_fails(const experiment::QuorumReport& quorum) {
+  return quorum.uncommitted > quorum.committed + quorum.forged;
+}
+
 }  // namespace
+
+void find_failed_votes(const JudgedRun& run, Findings& findings) {
+  const auto& quorum = run.summary.quorum;
+  if (!quorum || !mostly_fails(*quorum)) return;
+  findings.add("commits", FindingRank::answer, commits_sentence(run, *quorum));
+  if (quorum->timeouts >= quorum->uncommitted)
+    findings.add("commits", FindingRank::answer,
+                 say("In {}, too few votes arrived before the timeout.", run.count("quorum/timeouts", "phase")));
+}
 
 void find_checks(const JudgedRun& run, Findings& findings) {
   using enum FindingRank;
@@ -49,7 +71,7 @@ void find_checks(const JudgedRun& run, Findings& findings) {
   if (quorum->forged > 0)
     findings.add("commits", warning,
                  say("Validators committed a forged aggregate in {}.", run.count("quorum/forged", "round")));
-  findings.add("commits", answer, commits_sentence(run, *quorum));
+  if (!mostly_fails(*quorum)) findings.add("commits", answer, commits_sentence(run, *quorum));
   findings.add("commits", line,
                say("{}, {}; {} of the stake is Byzantine", run.count("quorum/attempts", "proposal"),
                    run.count("quorum/timeouts", "timeout"), run.at("quorum/byzantine_stake_share")));

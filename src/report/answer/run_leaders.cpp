@@ -11,7 +11,7 @@ namespace stakemine::report {
 namespace {
 
 Clause forgeries_sentence(const JudgedRun& run, const experiment::QuorumReport& quorum) {
-  if (quorum.forgeries_committed + quorum.forgeries_rejected == 0) return "No forged aggregate passed.";
+  if (quorum.forgeries_committed + quorum.forgeries_rejected == 0) return {};
   return say("{} passed the vote, and checks stopped {}.", run.count("quorum/forgeries_committed", "forged aggregate"),
              run.at("quorum/forgeries_rejected"));
 }
@@ -41,6 +41,8 @@ void find_leaders(const JudgedRun& run, Findings& findings) {
   findings.add("leaders", quorum->forgeries_committed > 0 ? warning : answer, forgeries_sentence(run, *quorum));
   findings.add("leaders", answer, leaders_cost_sentence(run, quorum->leaders));
   findings.add("leaders", answer, censorship_sentence(run, quorum->leaders));
+  if (quorum->forgeries_committed + quorum->forgeries_rejected == 0)
+    findings.add("leaders", basis, "No forged aggregate passed.");
   findings.add("leaders", line,
                say("{}, {}, {}; votes pass an honest relay", run.count("quorum/leaders/void_rounds", "void round"),
                    run.count("quorum/leaders/timeouts", "timeout"), run.count("quorum/leaders/checks", "check")));

@@ -33,13 +33,19 @@ std::vector<Clause> costs_of_protection(const JudgedRun& run) {
                                             both({"virtual_time_s", "rounds"})))};
 }
 
-// Says why the run without protection is not like this one.
+// Says what limits the comparison with the run without protection.
 Clause unequal_comparison(const JudgedRun& run) {
   const auto& other = run.summary.privacy->unprotected;
   if (!other) return {};
   if (const experiment::Judgement unprotected = experiment::judge(run.summary, *other); !unprotected.is_usable())
     return say("Without protection, the model {}, so the cost in quality is not known.", outcome_words(unprotected));
-  if (run.summary.rounds >= other->rounds || run.summary.stop_when || !run.summary.failure.empty()) return {};
+  const experiment::Summary& own = run.summary;
+  if (!own.failure.empty() || (own.stop_when && own.stop_when->reached)) return {};
+  if (own.rounds == other->rounds && own.rounds < own.rounds_configured)
+    return say("The budget lasts for {} of {}; the run without protection ends there too.", run.at("rounds"),
+               run.count("rounds_configured", "round"));
+  // Earlier releases let the run without protection go on.
+  if (own.rounds >= other->rounds || own.stop_when) return {};
   return say("The budget lasts for {} of {}; the run without protection has all.", run.at("rounds"),
              run.count("privacy/unprotected/rounds", "round"));
 }

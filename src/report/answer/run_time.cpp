@@ -106,7 +106,7 @@ Clause losses_line(const JudgedRun& run, const protocol::OutcomeShards& outcomes
       {down, "had a miner that crashed or left"},
       {lost, leaders.void_rounds > 0 ? "got lost in a void round or on the way"
                                      : "got lost in a message or an exchange that failed"},
-      {rejected, "failed a check or had a miner in jail"}};
+      {rejected, "failed a check, lacked a majority or had a miner in jail"}};
   // Work that is not needed is a loss only under a quorum. Then the other causes do not explain all lost shards.
   const std::uint64_t lost_shards = run.result.totals["lost_shards"].count();
   if (lost_shards == 0) return {};

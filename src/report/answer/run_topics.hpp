@@ -46,6 +46,7 @@ class JudgedRun {
 
 void find_own_work(const JudgedRun& run, Findings& findings);
 void find_outcome(const JudgedRun& run, Findings& findings);
+void find_failed_votes(const JudgedRun& run, Findings& findings);
 void find_pay(const JudgedRun& run, Findings& findings);
 void find_unearned_pay(const JudgedRun& run, Findings& findings);
 void find_model(const JudgedRun& run, Findings& findings);

@@ -25,9 +25,9 @@ Clause work_of_largest_holder(const JudgedRun& run) {
   const std::vector<Clause> operands{figure_in_table("miners.csv", "stake", row, miners.stake[largest], ""),
                                      figure_in_table("miners.csv", "stake", config::Value::make_object(), mean, ""),
                                      run.at("miners")};
-  return say("The miner with the most stake holds {} of it and gets {} of {}.",
-             derived_figure(format_percent(share), share, "a / (b * c)", operands), shards,
-             run.count("work/total", "shard"));
+  return say("The miner with the most stake holds {} of it and {} {} of {}.",
+             derived_figure(format_percent(share), share, "a / (b * c)", operands),
+             run.buffer() > 0 ? "finishes" : "gets", shards, run.count("work/total", "shard"));
 }
 
 Clause work_line(const JudgedRun& run) {

@@ -62,8 +62,18 @@ function addQuorum() {
     ['Median time to commit', quorum.latency_median_s === undefined ? '–' : duration(quorum.latency_median_s)],
     ['Byzantine share of the stake', percent(quorum.byzantine_stake_share)], ['Equivocations found', count(quorum.equivocations)],
     ['Rounds in which honest validators committed different digests', count(quorum.safety_violations)]]));
-  if (!quorum.leaders?.censored.length) return;
-  byId('money-tables').append(table({caption: 'Work that leaders censored', rows: quorum.leaders.censored, columns: [
+  if (quorum.leaders) addLeaders(quorum);
+}
+
+function addLeaders(quorum) {
+  const {leaders} = quorum;
+  byId('money-tables').append(factTable('Leaders', [
+    ['Forged aggregates that passed', count(quorum.forgeries_committed)], ['Forged aggregates that were stopped', count(quorum.forgeries_rejected)],
+    ['Void rounds', count(leaders.void_rounds)], ['Timeouts of leaders', count(leaders.timeouts)],
+    ['Checks', count(leaders.checks)], ['Tokens that checks cost', significant(leaders.check_cost)],
+    ['More time than with a trusted coordinator', duration(leaders.extra_s)], ['More traffic than with a trusted coordinator', bytes(leaders.extra_bytes)]]));
+  if (!leaders.censored.length) return;
+  byId('money-tables').append(table({caption: 'Work that leaders censored', rows: leaders.censored, columns: [
     {head: 'Group', cell: (row) => row.group}, {head: 'Leader', number: true, cell: (row) => count(row.leader)},
     {head: 'Shards', number: true, cell: (row) => count(row.shards)}]}));
 }

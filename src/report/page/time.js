@@ -16,9 +16,12 @@ function addTimeTables() {
 }
 
 function addRoundTime(tables) {
-  const time = summary.round_time;
-  const whole = kParts.reduce((sum, [key]) => sum + time[key], 0) || 1;
-  const rows = kParts.filter(([key]) => time[key] > 0);
+  // The stored times cover only the request for updates.
+  const request = kParts.reduce((sum, [key]) => sum + summary.round_time[key], 0);
+  const rest = summary.quorum || summary.consensus ? Math.max(0, summary.virtual_time_s / summary.rounds - request) : 0;
+  const time = {...summary.round_time, rest};
+  const whole = request + rest || 1;
+  const rows = [...kParts, ['rest', 'the rest, with the validators', 'line']].filter(([key]) => time[key] > 0);
   tables.append(table({caption: `How a miner spends a round (mean of ${plural(time.rounds, 'round')})`, rows, columns: [
     {head: 'Phase', cell: ([, name]) => name}, {head: 'Time', number: true, cell: ([key]) => duration(time[key])},
     {head: 'Share', cell: ([key, , colour]) => shareBar(time[key] / whole, colour === 'line' ? 'soft' : colour)}]}));

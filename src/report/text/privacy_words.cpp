@@ -49,7 +49,9 @@ std::string costs_text(const experiment::Summary& summary, const experiment::Unp
     constexpr double kLeastShare = 0.005;
     const double times = per_round(static_cast<double>(summary.bytes), summary.rounds) /
                          per_round(static_cast<double>(other.bytes), other.rounds);
-    if (std::abs(times - 1) > kLeastShare) costs.push_back(fmt::format("{:.3g} times the bytes", times));
+    // Noise saves no bytes. An asynchronous run only lacks the last assignments of miners whose budget is spent.
+    const bool saves = times < 1 - kLeastShare && !summary.privacy->phases.empty();
+    if (saves || times > 1 + kLeastShare) costs.push_back(fmt::format("{:.3g} times the bytes", times));
     const double before_s = per_round(other.virtual_time_s, other.rounds);
     const double longer_s = per_round(summary.virtual_time_s, summary.rounds) - before_s;
     if (longer_s > kLeastShare * before_s) costs.push_back(fmt::format("{} a round", format_duration(longer_s)));
