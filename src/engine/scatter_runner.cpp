@@ -201,6 +201,10 @@ void ScatterRunner::gather(VirtualTime limit) {
 
 void ScatterRunner::conclude(VirtualTime limit) {
   OpenRequest& open = *round_.open;
+  // The transport may not know the time limit, and then counts on responses that come after it.
+  const auto is_late = [limit](VirtualTime arrival) { return arrival >= limit && arrival != kNever; };
+  const bool is_complete =
+      cancels_late(open) && transport_->completes_request() && std::ranges::none_of(round_.arrivals, is_late);
   if (cancels_late(open)) cancel_late_responses(limit);
   // The last response in commit order: targets ascend, so the later index wins if times are equal.
   std::uint64_t arrived = 0;
@@ -211,7 +215,7 @@ void ScatterRunner::conclude(VirtualTime limit) {
     if (round_.arrivals[round_.last] == kNever || round_.arrivals[index] >= round_.arrivals[round_.last])
       round_.last = index;
   }
-  if (cancels_late(open) && arrived > 0 && transport_->completes_request()) open.request.quorum = arrived;
+  if (is_complete && arrived > 0) open.request.quorum = arrived;
   if (cancels_late(open) && arrived < open.quorum() && transport_->request_ends_at() < limit)
     lps_[run_.table->lp_of(open.requester)]->end_request_at(open, transport_->request_ends_at());
   if (cancels_late(open))

@@ -49,6 +49,8 @@ VirtualTime TreeNetwork::sent_to(std::uint32_t miner) const {
 }
 
 TreePassage TreeNetwork::passage_of(std::uint32_t miner) const {
+  // A leader that has failed sends nothing.
+  if (state_->parents.back().received == kNever) return {.fate = TreePassage::Fate::failed, .stopped = {}};
   const std::uint32_t index = state_->index_of_miner[miner];
   TreePassage passage = state_->passage_of(parent_of_miner(miner), index);
   if (state_->relay != nullptr) passage.fate = state_->relay->fate_of(index, passage);

@@ -65,9 +65,14 @@ void Assigner::sum_quotas_until(Round round) {
     earlier_quota_.sum[miner] += static_cast<double>(rounds) * quota(miner);
 }
 
-void Assigner::count_quotas(Round round, std::span<const std::uint64_t> weights) {
+void Assigner::skip_quotas(Round round) {
   sum_quotas_until(round - 1);
   earlier_quota_.until = round;
+}
+
+void Assigner::count_quotas(Round round, std::span<const std::uint64_t> weights) {
+  if (earlier_quota_.until == round) return;  // It was skipped.
+  skip_quotas(round);
   const std::span<const ShardRange> owned = workload_.shards_of_miners();
   if (owned.empty()) {
     double total = 0;

@@ -55,6 +55,7 @@ class RoundAggregator {
 
   [[nodiscard]] const aggregation::Aggregator& rule() const { return *setup_.rule; }
   [[nodiscard]] const aggregation::Memory& memory() const { return memory_; }
+  void restore(const aggregation::Memory& earlier) { memory_ = earlier; }
   /// [miners] their incentives in the last finished epoch, which rate_miners writes. Empty unless the rule uses them.
   [[nodiscard]] std::span<double> ratings() { return ratings_; }
   /// [miners] number of rounds in which each one's update was selected by its rating. Empty like ratings().

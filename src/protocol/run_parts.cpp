@@ -142,6 +142,14 @@ std::uint64_t RunParts::lost_shards(const WorkPlan& plan) const {
   return std::reduce(assigned.begin(), assigned.end(), std::uint64_t{0}) - plan.shard_count();
 }
 
+void RunParts::accept(const WorkPlan& plan) {
+  if (leadership) {
+    leadership->round.accepted = plan;
+  } else {
+    workload.accept(plan);
+  }
+}
+
 std::uint64_t RunParts::tie_seed(Tie tie, std::uint64_t number) const {
   return std::max<std::uint64_t>(
       1, KeyedRandom{setup.seed, Purpose::ties, static_cast<std::uint64_t>(tie), number}.bits());

@@ -47,6 +47,8 @@ struct RunParts {
 
   /// The shards that the round has assigned, and on which the plan has no update.
   [[nodiscard]] std::uint64_t lost_shards(const WorkPlan& plan) const;
+  /// Tells the workload which updates count. With leaders, that waits for the commit.
+  void accept(const WorkPlan& plan);
   /// What a tie is about.
   enum class Tie : std::uint8_t { stake, arrival, copy, turn };
   /// The seed that orders equal miners (core/tie_rank.hpp); never 0. \param number of the round, request or draw.

@@ -69,6 +69,8 @@ class WorkExchange {
   /// Counts the work that was done for the round's accepted updates. Call it before the updates of a miner are merged;
   /// further calls in the same round do nothing.
   void count_accepted(const RoundState& round);
+  /// [miners] the sums of count_accepted().
+  [[nodiscard]] std::vector<double>& accepted_flops() { return work_flops_; }
   /// Returns the tag for a new request or asynchronous assignment.
   [[nodiscard]] std::uint64_t next_tag() { return ++tag_; }
   [[nodiscard]] std::uint64_t last_tag() const { return tag_; }

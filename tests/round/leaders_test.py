@@ -57,6 +57,7 @@ class Turns(unittest.TestCase):
     def test_without_a_leader_nobody_works(self) -> None:
         result = run({}, rounds=2, validators=[{"name": "x"}], faults=outage(0, 49))
         self.assertEqual(result.column("rounds", "shards"), [0, 5])
+        self.assertEqual(result.column("miners", "quota"), [1] * 5)
         self.assertEqual(result.column("rounds", "duration_s")[0], 10 * TIMEOUT_S)
 
     def test_a_crash_makes_the_round_void_and_blames_no_miner(self) -> None:
@@ -81,7 +82,78 @@ class Turns(unittest.TestCase):
             self.assertEqual(result.summary["quorum"]["leaders"]["extra_bytes"], (3 * 4 + 1) * 1000)
 
 
+class VoidRounds(unittest.TestCase):
+    def test_their_work_is_no_speed_up(self) -> None:
+        result = run({}, validators=[FORGER, {"count": 3}], miners=[{"count": 5, "speed": 1e9}]).summary
+        self.assertAlmostEqual(result["speed_up"], 6 * 5 / result["virtual_time_s"])
+
+    def test_a_rejected_leader_cannot_slash_its_victims(self) -> None:
+        validators = [{"as_leader": {"forges": "sign_flip", "censors": ["rivals"]}}, {"count": 3}]
+        rules = {"slashing": {"downtime": 0.1}}
+        for check, slashed in ((1, 0), (0, 2 * TOKEN / 10)):
+            result = run({"check": check}, rounds=1, validators=validators, incentives=rules)
+            self.assertEqual(result.summary["ledger"]["slashed"], slashed)
+
+    def test_a_failed_leader_audits_nobody(self) -> None:
+        result = run(
+            {},
+            rounds=1,
+            task={**LEARNING, "placement": "coordinator"},
+            miners=[{"speed": 100}, {"behavior": "sign_flip"}],
+            protocol={"verification": {"type": "audit", "probability": 1}, "coordinator_speed": 100},
+            incentives={"slashing": {"wrong_result": 0.5}},
+            faults=outage(1),
+        )
+        self.assertEqual(result.column("rounds", "duration_s"), [1 + TIMEOUT_S])
+        self.assertEqual(result.summary["ledger"]["slashed"], 0)
+
+    def test_the_miners_of_a_failed_leader_are_no_drop_outs(self) -> None:
+        result = run({"check": 0}, rounds=1, privacy={"secure_aggregation": {}}, faults=outage(0.5)).summary
+        self.assertEqual((result["quorum"]["leaders"]["void_rounds"], result["privacy"]["rounds_given_up"]), (1, 0))
+
+    def test_they_leave_no_trace_in_the_model(self) -> None:
+        for training, rule in (
+            ("scaffold", "mean"),
+            ("distributed_gradient", {"type": "centered_clipping", "radius": 0.01}),
+        ):
+            same = {"task": {**LEARNING, "training": training}, "aggregation": rule}
+            led, plain = run({}, validators=[FORGER, {"count": 3}], **same), run(None, rounds=6, **same)
+            self.assertEqual(led.summary["train_loss"], plain.summary["train_loss"])
+
+    def test_the_leader_of_a_tree_can_fail_before_it_sends(self) -> None:
+        faults = {"churn": [*outage(0.5)["churn"], {"from": 0, "until": 2, "effect": "leave"}]}
+        result = run({"check": 0}, rounds=2, exchange={"type": "tree", "fan_in": 2}, faults=faults)
+        self.assertEqual(result.column("rounds", "lost_shards"), [5, 0])
+
+    def test_the_leader_of_a_tree_does_not_foresee_its_crash(self) -> None:
+        miners = [{"count": 4}, {"speed": 1e7}]
+        result = run({"check": 0}, rounds=1, miners=miners, exchange={"type": "tree", "fan_in": 3}, faults=outage(9))
+        self.assertEqual(result.column("rounds", "duration_s"), [9 + TIMEOUT_S])
+
+    def test_their_rows_are_no_results(self) -> None:
+        task = {"type": "row_times_stake", "data": LEARNING["data"]}
+        for rounds, rows in ((1, 0), (2, 60)):
+            result = run({}, rounds=rounds, task=task, validators=[FORGER, {"count": 3}])
+            self.assertEqual(len(result.tables["results"]), rows)
+
+    def test_failed_votes_come_first_with_their_cause(self) -> None:
+        result = run(None, consensus={"type": "quorum", "timeout": "20 ms"})
+        self.assertRegex(result.findings, "(?s)Validators commit 0 of 8.*before the timeout.*A round takes")
+
+
 class Transfers(unittest.TestCase):
+    def test_a_slow_minority_gets_a_warning(self) -> None:
+        for slow in (1, 3):
+            result = run({}, validators=[{"count": 3}, {"count": slow, "bandwidth": 1e5}])
+            self.assertEqual("a real quorum would leave behind" in result.findings, slow == 1)
+
+    def test_nobody_waits_for_the_link_of_a_dead_validator(self) -> None:
+        slow, fast = (
+            run({}, rounds=1, validators=[{"count": 3}, {"name": "x", "bandwidth": link}], faults=outage(0))
+            for link in (100, 1e8)
+        )
+        self.assertAlmostEqual(slow.summary["virtual_time_s"], fast.summary["virtual_time_s"], 3)
+
     def test_aggregate_and_checks_take_the_time_of_their_bytes(self) -> None:
         bits, link, latency_s = 8e6, 1e6, 0.03  # Each transfer is longer than both timeouts.
         for hub in (2e6, 1e9):

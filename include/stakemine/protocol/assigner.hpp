@@ -100,6 +100,8 @@ class Assigner {
   /// Adds the quotas of a round whose allocation was changed by absences, speeds or reputations. Call it before
   /// reweigh(), with the absences of that round. \param weights [n] by which its shards were divided. O(n).
   void count_quotas(Round round, std::span<const std::uint64_t> weights);
+  /// Counts a round in which no work was divided.
+  void skip_quotas(Round round);
   /// Whether every round so far had the same quotas.
   [[nodiscard]] bool has_constant_quotas() const { return earlier_quota_.sum.empty(); }
   /// The largest |shards − quota| over all rounds and miners.

@@ -3,9 +3,13 @@
 /// and acts for the leader of the round.
 #pragma once
 
+#include "stakemine/aggregation/aggregator.hpp"
 #include "stakemine/consensus/consensus_rule.hpp"
 #include "stakemine/core/time.hpp"
 #include "stakemine/protocol/run_outcome.hpp"
+#include "stakemine/protocol/work_plan.hpp"
+
+#include "protocol/downtime.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -24,6 +28,7 @@ struct LedRound {
   std::vector<Opinion> opinions{};        ///< [validators]; empty if there is no proposal
   std::vector<double> last_aggregate{};   ///< of the round before, if the leader forges
   Duration extra{};                       ///< time so far that a trusted coordinator would not have needed
+  WorkPlan accepted{};                    ///< the workload learns of it with the commit
   bool is_forged = false;
   bool is_refuted = false;  ///< the stake that objects leaves no quorum
   bool is_committed = false;
@@ -33,6 +38,13 @@ struct LedRound {
   [[nodiscard]] bool may_vote(std::uint64_t failed_attempts, VirtualTime now) const {
     return !opinions.empty() && has_leader_at(now) && (failed_attempts == 0 || !is_refuted);
   }
+};
+
+/// What the leader changes before the vote, as the round has found it. A void round returns to this state.
+struct CommittedState {
+  aggregation::Memory rule_memory;
+  std::optional<Downtime> downtime;
+  std::vector<double> accepted_flops;
 };
 
 struct Leadership {
@@ -50,6 +62,7 @@ struct Leadership {
   consensus::LeaderOptions options;
   Duration timeout;
   LedRound round;
+  CommittedState committed;
   std::vector<std::uint8_t> is_behind;  ///< [validators] 1: it lacks a committed aggregate
   std::uint64_t void_in_epoch = 0;      ///< rounds
   std::uint64_t transfers = 0;          ///< numbers the requests of ValidatorTransfer

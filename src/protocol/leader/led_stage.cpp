@@ -30,15 +30,25 @@ std::optional<Request> LedStage::on_responses(RoundState& round, const engine::R
 
 std::optional<Request> LedStage::pass_on(std::optional<Request> request, RoundState& round, engine::Context& context) {
   const VirtualTime now = context.now();
-  while (request && !request->targets.empty() && !leadership_.round.has_leader_at(now)) {
+  if (!leadership_.round.has_leader_at(now)) return end_without_leader(request, round, context);
+  const bool waits = request && (request->timeout || !request->targets.empty());
+  if (waits && leadership_.given_up_at() != kNever)
+    request->timeout = std::min(request->timeout.value_or(Duration::max()), leadership_.given_up_at() - now);
+  return request;
+}
+
+// A failed leader sends nothing and spends no time, so its requests end at once. A stage that sets its timer again
+// waits for something else, such as the return of a miner.
+std::optional<Request> LedStage::end_without_leader(std::optional<Request> request, RoundState& round,
+                                                    engine::Context& context) {
+  bool has_skipped_timer = false;
+  while (request) {
+    if (request->targets.empty() && std::exchange(has_skipped_timer, true)) break;
     round.request = *request;
-    round.request_sent = now;
+    round.request_sent = context.now();
     arrivals_.assign(request->targets.size(), kNever);
     request = stage_->on_responses(round, {.tag = request->tag, .arrivals = arrivals_}, context);
   }
-  const bool waits = request && (request->timeout || !request->targets.empty());
-  if (waits && leadership_.round.has_leader_at(now) && leadership_.given_up_at() != kNever)
-    request->timeout = std::min(request->timeout.value_or(Duration::max()), leadership_.given_up_at() - now);
   return request;
 }
 

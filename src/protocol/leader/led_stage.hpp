@@ -28,6 +28,8 @@ class LedStage final : public RoundStage {
 
  private:
   std::optional<Request> pass_on(std::optional<Request> request, RoundState& round, engine::Context& context);
+  std::optional<Request> end_without_leader(std::optional<Request> request, RoundState& round,
+                                            engine::Context& context);
 
   std::unique_ptr<RoundStage> stage_;
   const Leadership& leadership_;

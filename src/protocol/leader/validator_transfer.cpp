@@ -25,7 +25,8 @@ Request ValidatorTransfer::begin(std::vector<Delivery> deliveries, VirtualTime n
     delivery.is_done = false;
     delivery.is_lost =
         parts_.faults.carry(node, network::Direction::to_node, tag, now, {}) > later(now, leadership_.timeout);
-    if (!delivery.is_lost) ++awaited_;
+    delivery.is_down = parts_.faults.fails_at(node, now) <= now;
+    if (delivery.is_awaited()) ++awaited_;
   }
   return {.targets = targets_,
           .bytes = bytes_,
@@ -62,8 +63,9 @@ std::span<const ValidatorTransfer::Delivery> ValidatorTransfer::end(const engine
   double sent_bytes = -responses.cut.unsent_bytes;
   for (std::size_t target = 0; target < deliveries_.size(); ++target) {
     Delivery& delivery = deliveries_[target];
-    delivery.is_lost = responses.arrivals[target] == kNever;
-    if (delivery.is_lost) delivery.is_done = false;
+    const bool has_arrived = responses.arrivals[target] != kNever;
+    delivery.is_lost = !has_arrived && !delivery.is_down;
+    if (!has_arrived) delivery.is_done = false;
     sent_bytes += static_cast<double>(delivery.bytes);
   }
   leadership_.totals.extra_bytes += std::max(0.0, sent_bytes);

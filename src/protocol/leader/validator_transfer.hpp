@@ -17,9 +17,13 @@ class ValidatorTransfer final : private engine::WaitCondition {
   struct Delivery {
     std::uint32_t validator = 0;
     std::uint64_t bytes = 0;
-    Duration work{};  ///< after the message has arrived
+    Duration work{};            ///< after the message has arrived
+    bool brings_state = false;  ///< `bytes` include state_bytes()
+    bool is_down = false;       ///< the validator had crashed or left when the message was sent
     bool is_lost = false;
     bool is_done = false;  ///< valid after end()
+
+    [[nodiscard]] bool is_awaited() const { return !is_down && !is_lost; }
   };
 
   /// \param parts must outlive this.
@@ -36,7 +40,9 @@ class ValidatorTransfer final : private engine::WaitCondition {
   [[nodiscard]] std::uint64_t state_bytes() const;
 
  private:
-  [[nodiscard]] bool is_met_by(std::uint64_t index) override { return !deliveries_[index].is_lost && --awaited_ == 0; }
+  [[nodiscard]] bool is_met_by(std::uint64_t index) override {
+    return deliveries_[index].is_awaited() && --awaited_ == 0;
+  }
   [[nodiscard]] std::optional<Duration> time_limit() const;
 
   RunParts& parts_;

@@ -28,7 +28,7 @@ std::optional<Request> CloseCollection::begin(RoundState& round, engine::Context
                                   round.one_update_per_miner ? RoundAggregator::Select{} : select);
   if (!takes_first) return std::nullopt;  // TakeMajority chooses among the copies.
   if (is_replicated) remove_spare_copies(parts_, round, first_copies(round, round.plan));
-  parts_.workload.accept(round.plan);
+  parts_.accept(round.plan);
   if (parts_.setup.exchange.is_gossip()) forge_models(round);
   round.record.metrics.set(kLostShards, parts_.lost_shards(round.plan));
   return std::nullopt;

@@ -16,6 +16,9 @@ ElectLeader::ElectLeader(RunParts& parts)
 
 std::optional<Request> ElectLeader::begin(RoundState& round, engine::Context& context) {
   leadership_.round = {};
+  leadership_.committed = {.rule_memory = parts_.aggregator.memory(),
+                           .downtime = parts_.downtime,
+                           .accepted_flops = parts_.exchange.accepted_flops()};
   parts_.faults.let_leader_fail_at(kNever);
   stakes_ = scale_to_62_bits(parts_.payroll.effective_stakes().subspan(parts_.population.size()));
   if (std::ranges::max(stakes_) == 0) {
@@ -75,6 +78,7 @@ void ElectLeader::take_office(RoundState& round, VirtualTime now) {
 
 // The leader's stages are left out, so the later ones must not find the work of the round before.
 void ElectLeader::leave_without_work(RoundState& round) const {
+  parts_.assigner.skip_quotas(round.number);
   round.plan.clear();
   round.updates.resize(0);
   round.aggregate = {};

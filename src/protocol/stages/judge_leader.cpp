@@ -12,6 +12,7 @@ std::optional<Request> JudgeLeader::begin(RoundState& round, engine::Context& co
   const VirtualTime now = context.now();
   if (parts_.payroll.ends_epoch(round.number - 1)) leadership_.void_in_epoch = 0;
   if (led.is_committed) {
+    parts_.workload.accept(led.accepted);
     count_commit();
     return std::nullopt;
   }
@@ -44,13 +45,23 @@ void JudgeLeader::count_commit() {
     if (led.opinions[validator] == Opinion::none) leadership_.is_behind[validator] = 1;
 }
 
+// Only the leader has seen what the miners did. All validators have seen the offences of validators, so these stay.
+void JudgeLeader::undo_leaders_work(RoundState& round) {
+  const CommittedState& committed = leadership_.committed;
+  parts_.book.lose_round(round);
+  parts_.aggregator.restore(committed.rule_memory);
+  parts_.downtime = committed.downtime;
+  parts_.exchange.accepted_flops() = committed.accepted_flops;
+  std::erase_if(round.offences, [this](const RoundOffence& one) { return one.holder < parts_.population.size(); });
+  round.aggregate = {};
+}
+
 void JudgeLeader::make_void(RoundState& round, VirtualTime now) {
   ++leadership_.totals.void_rounds;
   ++leadership_.void_in_epoch;
   leadership_.totals.extra_s += seconds(now - round.began);
-  parts_.book.lose_round(round);
+  undo_leaders_work(round);
   if (parts_.clocks) (void)parts_.clocks->finish(round.number, {}, now);  // Miners that worked ahead begin anew.
-  round.aggregate = {};
   MetricRow& metrics = round.record.metrics;
   metrics.set(kLostShards, metrics[kShards].value_or(0));
   if (parts_.workload.update_size() > 0) metrics.set(kUpdated, 0);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Draws the consequences of the vote on a leader's aggregate. Without a commit, the round is void: the model stays,
-/// the work is lost, and nobody is paid. A forgery that a check has stopped is an offence.
+/// the work is lost, and miners are neither paid nor slashed. A forgery that a check has stopped is an offence.
 #pragma once
 
 #include "protocol/run_parts.hpp"
@@ -18,6 +18,7 @@ class JudgeLeader final : public RoundStage {
 
  private:
   void count_commit();
+  void undo_leaders_work(RoundState& round);
   void make_void(RoundState& round, VirtualTime now);
 
   RunParts& parts_;

@@ -32,7 +32,8 @@ std::optional<Request> ProposeAggregate::begin(RoundState& round, engine::Contex
     if (validator == *led_.leader) continue;
     const bool fetches = leadership_.is_behind[validator] != 0 && transfer_.is_up(validator, now);
     unsent_.push_back({.validator = validator,
-                       .bytes = parts_.workload.uncompressed_update_bytes() + (fetches ? transfer_.state_bytes() : 0)});
+                       .bytes = parts_.workload.uncompressed_update_bytes() + (fetches ? transfer_.state_bytes() : 0),
+                       .brings_state = fetches});
   }
   if (returns > now) return Request{.timeout = returns - now};
   return next_request(round, now);
@@ -64,8 +65,7 @@ std::optional<Request> ProposeAggregate::on_responses(RoundState& round, const e
                                                       engine::Context& context) {
   if (round.request.targets.empty()) return next_request(round, context.now());
   for (const ValidatorTransfer::Delivery& delivery : transfer_.end(responses)) {
-    const bool has_state = leadership_.is_behind[delivery.validator] == 0 ||
-                           delivery.bytes >= parts_.workload.uncompressed_update_bytes() + transfer_.state_bytes();
+    const bool has_state = leadership_.is_behind[delivery.validator] == 0 || delivery.brings_state;
     if (delivery.is_done && has_state) receive(round, delivery.validator);
     if (delivery.is_lost) unsent_.push_back(delivery);
   }

@@ -182,6 +182,7 @@ void SecureAggregation::give_up(RoundState& round, std::string reason, VirtualTi
   // Later updates will show parts of these ones, so their records must be drawn anew.
   if (parts_.differential_privacy && parts_.workload.remembers_releases())
     parts_.differential_privacy->releases().end_publication();
+  if (parts_.leadership && !parts_.leadership->round.has_leader_at(now)) return;  // No miner has dropped out.
   round.record.metrics.set(kGivenUp, 1);
   ++totals_.rounds_given_up;
   if (totals_.given_up.size() == SecureAggregationOutcome::kMostRounds) return;

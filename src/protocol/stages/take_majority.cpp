@@ -47,7 +47,7 @@ std::optional<Request> TakeMajority::begin(RoundState& round, engine::Context&) 
         parts_.book.revise(round, update, {.outcome = WorkOutcome::rejected});
   });
   remove_spare_copies(parts_, round, accepted);
-  parts_.workload.accept(round.plan);
+  parts_.accept(round.plan);
   round.record.metrics.set(kLostShards, parts_.lost_shards(round.plan));
   return std::nullopt;
 }
