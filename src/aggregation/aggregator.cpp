@@ -10,9 +10,27 @@
 
 #include "aggregation/screening.hpp"
 
+#include <algorithm>
+#include <optional>
+
 #include <fmt/core.h>
 
 namespace stakemine::aggregation {
+namespace {
+
+// Excluded rows lower W but not a fixed F, so attackers could stop a rule by sending infinities. If F was too large, this
+// returns the same updates without the weight of those rows, in F as well.
+std::optional<Updates> without_excluded_weight(Updates updates, const Screening& screening, const Aggregate& refused) {
+  double excluded = 0;
+  for (const std::size_t row : screening.rejected) excluded += updates.weights[row];
+  if (excluded == 0 || updates.hostile.amount == 0 || !refused.refusal.starts_with("byzantine_weight:"))
+    return std::nullopt;
+  updates.hostile.amount = std::max(0.0, updates.hostile.amount - excluded);
+  updates.weights = screening.weights;
+  return updates;
+}
+
+}  // namespace
 
 Aggregate Aggregator::try_aggregate(const Updates& updates, Memory& memory) const {
   const Screening screening = screen(updates);
@@ -24,12 +42,14 @@ Aggregate Aggregator::try_aggregate(const Updates& updates, Memory& memory) cons
   if (out.refusal.empty() && limit < 1.0 && hostile >= limit * total)
     out.refusal =
         fmt::format("byzantine_weight: must be below {} of the total weight {}, but is {}", limit, total, hostile);
-  if (out.refused()) return out;
-  out.result.assign(updates.rows.columns(), 0.0);
-  do_aggregate(screening.checked(updates), memory, out);
+  if (!out.refused()) {
+    out.result.assign(updates.rows.columns(), 0.0);
+    do_aggregate(screening.checked(updates), memory, out);
+  }
   STAKEMINE_ASSERT(out.used_shares.empty() || out.used_shares.size() == updates.weights.size(),
                    "one share for each row, or none");
   if (!out.refused()) return out;
+  if (const auto rest = without_excluded_weight(updates, screening, out)) return try_aggregate(*rest, memory);
   out.result.clear();
   out.used_shares.clear();
   return out;

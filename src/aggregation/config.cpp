@@ -25,6 +25,22 @@ void check_order_of_steps(const AggregationConfig& config, const config::ReportE
   }
 }
 
+// A hostile update spoils its bucket, so buckets of s updates raise the hostile share up to s times.
+double share_tolerated_with_steps(const AggregationConfig& config, const Aggregator& rule, std::uint64_t updates) {
+  constexpr double kMargin = 0.8;  // At its limit, a rule has no weight left to combine.
+  double growth = 1, share = 1;
+  for (const auto& step : config.pre) {
+    if (step.make()->uses_hostile_weight()) share = kMargin / growth;
+    if (const auto* const best = step.options_as<BestRated::Options>()) updates = std::min(updates, best->count);
+    if (const auto* const buckets = step.options_as<Bucketing::Options>(); buckets != nullptr && updates > 0) {
+      growth *= static_cast<double>(std::min(buckets->size, updates));
+      updates = (updates + buckets->size - 1) / buckets->size;
+    }
+  }
+  if (growth == 1 || rule.hostile_limit() >= 1) return std::min(share, rule.tolerated_share(updates));
+  return std::min(kMargin * rule.hostile_limit(), rule.tolerated_share(updates)) / growth;
+}
+
 }  // namespace
 
 std::span<const std::pair<std::string_view, WeightSource>> enum_names(WeightSource) {
@@ -74,9 +90,7 @@ void AggregationConfig::assume_hostile_share(std::uint64_t updates) {
   const PreAggregation steps = make_steps();
   const auto uses_it = [](const auto& step) { return step->uses_hostile_weight(); };
   if (made->hostile_limit() >= 1 && std::ranges::none_of(steps, uses_it)) return;
-  for (const auto& step : pre)
-    if (const auto* const best = step.options_as<BestRated::Options>()) updates = std::min(updates, best->count);
-  byzantine_share = std::min(kAssumedShare, made->tolerated_share(updates));
+  byzantine_share = std::min(kAssumedShare, share_tolerated_with_steps(*this, *made, updates));
   share_is_assumed = true;
 }
 

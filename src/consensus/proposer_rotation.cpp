@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <limits>
 
 namespace stakemine::consensus {
 namespace {
@@ -13,6 +14,20 @@ __extension__ using Wide = __int128;
 
 // A priority can reach total · ln(validators), which is less than 2^5 totals and must fit into 63 bits.
 constexpr int kTotalBits = 56;
+
+// Stands in place of the priority of a validator without stake.
+constexpr std::int64_t kOutOfRotation = std::numeric_limits<std::int64_t>::min();
+
+void centre_priorities(std::span<std::int64_t> priorities) {
+  Wide sum = 0, members = 0;
+  for (const std::int64_t priority : priorities) {
+    if (priority == kOutOfRotation) continue;
+    sum += priority;
+    ++members;
+  }
+  for (std::int64_t& priority : priorities)
+    if (priority != kOutOfRotation) priority -= static_cast<std::int64_t>(sum / members);
+}
 
 int shift_of(std::span<const std::uint64_t> stake) {
   std::uint64_t total = 0;
@@ -26,7 +41,8 @@ int shift_of(std::span<const std::uint64_t> stake) {
 
 void ProposerRotation::rescale(std::int64_t total) {
   if (total_ != 0 && total != total_)
-    for (std::int64_t& priority : priority_) priority = static_cast<std::int64_t>(Wide{priority} * total / total_);
+    for (std::int64_t& priority : priority_)
+      if (priority != kOutOfRotation) priority = static_cast<std::int64_t>(Wide{priority} * total / total_);
   total_ = total;
 }
 
@@ -36,13 +52,21 @@ std::uint32_t ProposerRotation::next(std::span<const std::uint64_t> stake) {
   std::int64_t total = 0;
   for (const std::uint64_t one : stake) total += static_cast<std::int64_t>(one >> shift);
   rescale(total);
+  bool members_changed = false;
   std::size_t proposer = priority_.size();
   for (std::size_t i = 0; i < priority_.size(); ++i) {
     const auto gained = static_cast<std::int64_t>(stake[i] >> shift);
-    priority_[i] = gained == 0 ? 0 : priority_[i] + gained;
-    if (gained != 0 && (proposer == priority_.size() || priority_[i] > priority_[proposer])) proposer = i;
+    if ((gained == 0) != (priority_[i] == kOutOfRotation)) {
+      // One that returns begins behind the others. With 0, a stay in jail would cancel the cost of its last turn.
+      priority_[i] = gained == 0 ? kOutOfRotation : -(total + total / 8);
+      members_changed = true;
+    }
+    if (gained == 0) continue;
+    priority_[i] += gained;
+    if (proposer == priority_.size() || priority_[i] > priority_[proposer]) proposer = i;
   }
   priority_[proposer] -= total;
+  if (members_changed) centre_priorities(priority_);
   return static_cast<std::uint32_t>(proposer);
 }
 

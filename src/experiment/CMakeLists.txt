@@ -66,5 +66,6 @@ stakemine_module(NAME experiment
     summary/approximation_warnings.cpp
     config/check_conflicts.cpp config/conflict_advice.cpp config/leaders.cpp run/common_grid.cpp
     run/coordinator_machine.cpp summary/coordinator_load.cpp
+    summary/aggregation_warnings.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy protocol statistics
           tasks)

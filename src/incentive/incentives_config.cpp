@@ -41,11 +41,11 @@ const config::ObjectDescription& SlashingConfig::description() {
                  "For a validator that sends contradicting votes in a round; needs validators that vote.",
                  {.range = config::between(0, 1)})
           .field("downtime", &SlashingConfig::downtime,
-                 "For each epoch in which a miner is down. With 0, downtime is not slashed and brings no jail.",
+                 "For each epoch in which a miner is down. With 0, downtime brings jail only with \"jail_absent\".",
                  {.range = config::between(0, 1)})
           .field("missed_votes", &SlashingConfig::missed_votes,
                  "For each epoch in which a validator misses its vote in more than \"missed_share\" of the rounds. "
-                 "With 0, missed votes are not slashed and bring no jail.",
+                 "With 0, missed votes bring jail only with \"jail_absent\".",
                  {.range = config::between(0, 1)})
           .field("forgery", &SlashingConfig::forgery,
                  "For a leader whose forged aggregate the validators reject. Default: 0.",
@@ -59,12 +59,16 @@ const config::ObjectDescription& SlashingConfig::description() {
           .field("jail_rounds", &SlashingConfig::jail_rounds,
                  "Number of rounds after an offence in which the offender's stake counts as 0: no work, no votes, no "
                  "pay by stake.")
+          .field("jail_absent", &SlashingConfig::jail_absent,
+                 "Whether downtime and missed votes bring jail even if their penalties are 0. Default: false.")
           .field("to", &SlashingConfig::to, "Destination of slashed stake.")
           .check([](const SlashingConfig& slashing, const ReportError& report_error) {
             const double penalties = slashing.invalid_result + slashing.wrong_result + slashing.equivocation +
                                      slashing.downtime + slashing.missed_votes + slashing.forgery.value_or(0) +
                                      slashing.correlated.correlation;
-            if (penalties == 0 && slashing.jail_rounds == 0 && slashing.missed_share == SlashingConfig{}.missed_share)
+            if (slashing.jail_absent.value_or(false) && slashing.jail_rounds == 0)
+              report_error("jail_absent", R"(has no effect without a jail; set "jail_rounds" above 0)");
+            else if (penalties == 0 && slashing.jail_rounds == 0 && slashing.missed_share == SlashingConfig{}.missed_share)
               report_error("", "has no effect; set a penalty above 0 for at least one offence");
           });
   return described;

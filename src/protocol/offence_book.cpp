@@ -9,9 +9,10 @@ namespace stakemine::protocol {
 OffenceBook::OffenceBook(RunParts& parts)
     : parts_(parts), penalties_(parts.payroll.setup().slashing.value_or(incentive::SlashingConfig{})) {
   // An asynchronous round does not expect every miner, so downtime there has the round in which it is judged.
-  if (penalties_.downtime > 0 && parts.payroll.setup().has_withdrawals() && !parts.setup.protocol.is_asynchronous())
+  if (penalties_.punishes_downtime() && parts.payroll.setup().has_withdrawals() &&
+      !parts.setup.protocol.is_asynchronous())
     first_miss_.resize(parts.population.size());
-  if (penalties_.missed_votes > 0) votes_.resize(parts.payroll.holders() - parts.population.size());
+  if (penalties_.punishes_missed_votes()) votes_.resize(parts.payroll.holders() - parts.population.size());
 }
 
 OffenceBook::Judged OffenceBook::judge(const RoundState& round) {
@@ -63,7 +64,7 @@ void OffenceBook::judge_downtime(Round round, Judged& judged) {
     // An asynchronous assignment may time out after its miner has gone to jail.
     if (parts_.setup.protocol.is_asynchronous() && !parts_.presence.is_admitted(miner)) continue;
     judged.offenders.push_back(miner);
-    if (penalties_.downtime == 0) continue;
+    if (!penalties_.punishes_downtime()) continue;
     const Round began = first_miss_.empty() || first_miss_[miner] == 0 ? round : first_miss_[miner];
     judged.slashed.push_back({miner, penalties_.downtime, incentive::OffenceKind::downtime, began});
   }

@@ -59,7 +59,7 @@ std::optional<MinerSpeeds> make_speeds(const ProtocolSetup& setup) {
 
 std::optional<Downtime> make_downtime(const ProtocolSetup& setup) {
   const incentive::SlashingConfig slashing = setup.payroll.slashing.value_or(incentive::SlashingConfig{});
-  if (slashing.downtime == 0 && setup.payroll.rule->reads() != incentive::Evidence::weight) return std::nullopt;
+  if (!slashing.punishes_downtime() && setup.payroll.rule->reads() != incentive::Evidence::weight) return std::nullopt;
   return Downtime{setup.population->size(), slashing.missed_share};
 }
 

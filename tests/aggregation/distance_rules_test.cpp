@@ -119,8 +119,26 @@ TEST(Bulyan, SelectsTheRestOfTheLastRowInOneStep) {
   Weighted input = points({4, 7});
   input.weights = {1e18, 0};
   EXPECT_THAT(combine(Bulyan{}, input).result, ElementsAre(4));
-  input.weights = {1e18, 1e18};
-  EXPECT_THROW((void)combine(Bulyan{}, input), UserError);
+}
+
+TEST(Bulyan, TakesEqualStakesAsEqualRows) {
+  Weighted input = random_rows(11, 1, 3);
+  const double expected = reference::bulyan(input.rows, 2).front();
+  for (const double stake : {1e9, 1e17}) {
+    input.weights.assign(11, stake);
+    EXPECT_NEAR(combine(Bulyan{}, input, {.amount = 2 * stake}).result.front(), expected, 1e-12);
+  }
+}
+
+TEST(Bulyan, ExcludesAStakeThatIsSplitIntoMostOfTheRows) {
+  Weighted input = points({1, 2, 3, 4, 5});
+  input.weights = {1e10, 3e10, 2e10, 1e10, 1e10};
+  for (int identity = 0; identity < 20; ++identity) input.add({1e6}, 1e9);
+  EXPECT_NEAR(combine(Bulyan{}, input, {.share = 0.2}).result.front(), 3, 2);
+}
+
+TEST(Bulyan, CountsOnlyWholeRowsAsHostile) {
+  EXPECT_THAT(combine(Bulyan{}, points({2, 2, 2, 90, 2, 2, 2}), {.share = 0.2}).result, ElementsAre(testing::DoubleEq(2)));
 }
 
 TEST(PairDistances, RefuseMoreRowsThanMemoryHolds) {

@@ -139,5 +139,32 @@ TEST(ProposerRotation, AdaptsToChangedStakes) {
   for (int k = 0; k < 10; ++k) EXPECT_EQ(rotation.next(Stakes{0, 1}), 1U);
 }
 
+// Validator 0 has 7.3 % of the stake, and is in jail for one turn after each of its own. By CometBFT's rules, it has 5
+// of 100 turns.
+TEST(ProposerRotation, GivesNoFurtherTurnsForAStayInJail) {
+  ProposerRotation rotation(20);
+  Stakes stake(20, 1000), turns(20);
+  stake[0] = 1500;
+  for (int k = 0; k < 100; ++k) {
+    const std::uint32_t proposer = rotation.next(stake);
+    ++turns[proposer];
+    stake[0] = proposer == 0 ? 0 : 1500;
+  }
+  EXPECT_EQ(turns[0], 5U);
+}
+
+TEST(ProposerRotation, StaysFairIfValidatorsLeaveAndReturnForLong) {
+  constexpr std::uint64_t kLarge = std::uint64_t{1} << 54;
+  ProposerRotation rotation(3);
+  Stakes stake(3, kLarge), turns(3);
+  for (int k = 0; k < 9000; ++k) {
+    const std::uint32_t proposer = rotation.next(stake);
+    ++turns[proposer];
+    stake.assign(3, kLarge);
+    stake[proposer] = 0;
+  }
+  EXPECT_THAT(turns, ElementsAre(3000, 3000, 3000));
+}
+
 }  // namespace
 }  // namespace stakemine::consensus::quorum_test

@@ -63,6 +63,7 @@ if(NOT STAKEMINE_SANITIZE)
 endif()
 if(NOT STAKEMINE_SANITIZE)
   add_test(NAME Approximations COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/approximations_test.py)
-  set_tests_properties(Approximations PROPERTIES TIMEOUT 300
+  add_test(NAME PublishedRules COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/published_rules_test.py)
+  set_tests_properties(Approximations PublishedRules PROPERTIES TIMEOUT 300
     ENVIRONMENT "STAKEMINE_PROGRAM=$<TARGET_FILE:stakemine>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/tables")
 endif()

@@ -103,7 +103,8 @@ class Aggregator {
   [[nodiscard]] virtual bool works_on_one_update() const { return false; }
 
   /// Combines the rows, or returns a refusal if the total weight W is 0, F ≥ hostile_limit() · W, or the rule itself
-  /// cannot handle the rows. In a run, a refusal is a normal outcome. \param[in,out] memory the state of this rule in
+  /// cannot handle the rows. A hostile amount that is too large is first lowered by the weight of the excluded rows.
+  /// In a run, a refusal is a normal outcome. \param[in,out] memory the state of this rule in
   /// this run; unchanged if the rule refuses. \throws UserError that names `weights` if a weight is negative or not
   /// finite.
   [[nodiscard]] Aggregate try_aggregate(const Updates& updates, Memory& memory) const;

@@ -25,8 +25,8 @@ class ProposerRotation {
 
   /// The next proposer; at a tie the lowest index, never a validator without stake. \param stake [validators], in
   /// units, at least one positive. A total of more than 56 bits is counted in larger units. Stakes may change between
-  /// turns: a validator's lead or lag keeps its value in turns, and a validator without stake restarts at 0.
-  /// O(validators).
+  /// turns: a validator's lead or lag keeps its value in turns, and one that had no stake begins 1.125 turns behind
+  /// the mean, as in CometBFT. O(validators).
   std::uint32_t next(std::span<const std::uint64_t> stake);
   void serialize(Archive& archive) { archive(priority_, total_); }
 

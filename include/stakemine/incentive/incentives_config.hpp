@@ -34,7 +34,11 @@ struct SlashingConfig {
   double missed_share = 0.05;  ///< a miner is down if more than this share of its shards did not arrive in time
   double missed_votes = 0;     ///< share of a validator's stake, for each epoch in which it misses too many votes
   std::optional<double> forgery{};  ///< share of a leader's stake, for a forged aggregate that is rejected; absent: 0
+  std::optional<bool> jail_absent{};  ///< whether downtime and missed votes bring jail without a slash; absent: false
   static const config::ObjectDescription& description();
+
+  [[nodiscard]] bool punishes_downtime() const { return downtime > 0 || jail_absent.value_or(false); }
+  [[nodiscard]] bool punishes_missed_votes() const { return missed_votes > 0 || jail_absent.value_or(false); }
 };
 
 /// Members of a group withdraw stake.

@@ -24,8 +24,9 @@ constexpr double kTolerance = 1e-12;
 // identified by their index in the list of live rows.
 class Selection {
  public:
-  Selection(const Aggregator::Checked& updates, const PairDistances& distances)
+  Selection(const Aggregator::Checked& updates, const PairDistances& distances, double unit)
       : distances_(distances),
+        unit_(unit),
         hostile_(updates.hostile_weight),
         remaining_total_(updates.total_weight),
         negligible_(kTolerance * updates.total_weight) {
@@ -49,7 +50,7 @@ class Selection {
       const std::size_t best = best_remaining();
       // All units of the last remaining row have the same score, so they are taken together. With stakes in their
       // smallest unit, taking them one by one would last hours.
-      const double taken = std::min(is_alone(best) ? wanted : std::min(1.0, wanted), remaining_[best]);
+      const double taken = std::min(is_alone(best) ? wanted : std::min(unit_, wanted), remaining_[best]);
       selected[best] += taken;
       remaining_[best] -= taken;
       if (remaining_[best] <= negligible_) remaining_[best] = 0.0;
@@ -82,7 +83,7 @@ class Selection {
 
   // Computes the score of one unit of this row. Other units of the same row are neighbours at distance 0.
   [[nodiscard]] double score_of(std::size_t row) const {
-    double wanted = std::max(1.0, remaining_total_ - hostile_ - 2) - std::max(0.0, remaining_[row] - 1);
+    double wanted = std::max(unit_, remaining_total_ - hostile_ - 2 * unit_) - std::max(0.0, remaining_[row] - unit_);
     double score = 0;
     for (std::size_t k = 0; k < remaining_.size() && wanted > negligible_; ++k) {
       const std::size_t other = nearest_[row * remaining_.size() + k];
@@ -94,6 +95,7 @@ class Selection {
   }
 
   const PairDistances& distances_;
+  double unit_;  // the weight that counts as one row
   double hostile_;
   double remaining_total_;
   double negligible_;
@@ -112,23 +114,28 @@ void Bulyan::do_aggregate(const Checked& updates, Memory&, Aggregate& out) const
   const double total = updates.total_weight, hostile = updates.hostile_weight;
   const double wanted = total - 2 * hostile;
   const auto rows = static_cast<double>(updates.live.size());
-  const double steps = rows > 1 ? std::ceil(wanted) * std::max(rows * rows, kMinimumUnitSteps) : 1;
+  const auto steps_with = [&](double step) {
+    return rows > 1 ? std::ceil(wanted / step) * std::max(rows * rows, kMinimumUnitSteps) : 1;
+  };
+  // Stakes have far too many units to be selected one by one. The mean weight then counts as one row.
+  const double unit = steps_with(1) > kMaximumSteps ? std::max(1.0, total / rows) : 1;
+  // Only whole rows can be hostile. A share of a round with missing updates is seldom a whole number of them.
+  const double needed = 4 * std::floor(hostile * (1 + kTolerance)) + 3;
   out.refusal = PairDistances::refusal(updates.live.size());
-  if (total * (1 + kTolerance) < 4 * hostile + 3) {
+  if (total * (1 + kTolerance) < needed) {
     out.refusal = fmt::format(
         "byzantine_weight: bulyan needs a total weight of at least 4 F + 3 = {}, but it is {} (the unit is a row of "
         "weight 1)",
-        4 * hostile + 3, total);
-  } else if (steps > kMaximumSteps) {
+        needed, total);
+  } else if (steps_with(unit) > kMaximumSteps) {
     out.refusal = fmt::format(
-        "weights: bulyan selects weight {} of {} rows by ones, about {:.2g} steps; expected at "
-        "most {:.0g}: fewer rows or a larger unit of weight",
-        wanted, rows, steps, kMaximumSteps);
+        "weights: bulyan needs about {:.2g} steps for {} rows; expected at most {:.0g}: fewer rows",
+        steps_with(unit), rows, kMaximumSteps);
   }
   if (out.refused()) return;
 
   const PairDistances distances(updates, PairDistances::Precision::double_precision);
-  const std::vector<double> taken = Selection{updates, distances}.select(wanted);
+  const std::vector<double> taken = Selection{updates, distances, unit}.select(wanted);
   std::vector<double> weights(updates.weights.size());
   std::vector<std::size_t> live;
   for (std::size_t place = 0; place < taken.size(); ++place) {

@@ -98,7 +98,11 @@ void complete(ExperimentConfig& config, config::Reader& reader) {
     group.count = count_of(group);
   }
   if (reader.error_count() == 0) name_miners_in_traces(config);
-  config.aggregation.assume_hostile_share(updates_at_once(config).fewest);
+  std::uint64_t updates = updates_at_once(config).fewest;
+  if (reader.error_count() == 0 && config.aggregation.weighting == aggregation::WeightSource::equal)
+    if (const auto clients = config.task.make()->clients())
+      updates = std::min<std::uint64_t>(updates, clients->among(config.miner_count()));
+  config.aggregation.assume_hostile_share(updates);
 }
 
 void check_sections(const ExperimentConfig& config, config::Reader& reader) {

@@ -8,7 +8,7 @@ namespace {
 
 void warn_of_paid_silence(const Network& network, const NetworkRun& run, std::vector<std::string>& warnings) {
   const auto& slashing = network.config.incentives.slashing;
-  if (!run.commits || (slashing && slashing->missed_votes > 0)) return;
+  if (!run.commits || (slashing && slashing->punishes_missed_votes())) return;
   for (std::uint32_t validator = 0; validator < run.validator_rewards.size(); ++validator) {
     const protocol::ValidatorGroup& group = network.population.validators.group_of(validator);
     if (run.validator_rewards[validator] == 0 || group.rater->voting() != consensus::VotingBehavior::silent) continue;

@@ -5,13 +5,13 @@
 #include "stakemine/protocol/model_workload.hpp"
 
 #include "experiment/run/network_run.hpp"
+#include "experiment/summary/aggregation_warnings.hpp"
 #include "experiment/summary/approximation_warnings.hpp"
 #include "experiment/summary/offence_warnings.hpp"
 #include "experiment/summary/privacy_warnings.hpp"
 #include "experiment/summary/tcp_effect.hpp"
 
 #include <algorithm>
-#include <limits>
 #include <optional>
 #include <string_view>
 
@@ -19,36 +19,6 @@
 
 namespace stakemine::experiment {
 namespace {
-
-// The smallest aggregation weight that a miner's update has in a usual round; infinite if no miner had work.
-double smallest_update_weight(const Network& network, const NetworkRun& run, const protocol::Workload& workload) {
-  if (run.weighting == aggregation::WeightSource::equal) return 1;
-  const auto held = workload.shards_of_miners();
-  const double rows_of_a_shard =
-      workload.samples({.first = 0, .count = workload.shards()}) / static_cast<double>(workload.shards());
-  double smallest = std::numeric_limits<double>::infinity();
-  for (MinerIndex miner = 0; miner < run.shards.size(); ++miner) {
-    if (run.shards[miner] == 0 || run.results[miner] == 0) continue;
-    double weight = rows_of_a_shard * static_cast<double>(run.shards[miner]) / static_cast<double>(run.results[miner]);
-    if (!held.empty()) weight = workload.samples(held[miner]);
-    if (run.weighting == aggregation::WeightSource::stake)
-      weight = static_cast<double>(network.population.stake.units[miner]);
-    if (weight > 0) smallest = std::min(smallest, weight);
-  }
-  return smallest;
-}
-
-// Users of other programs give the number of hostile miners here.
-std::string hostile_weight_below_one_update(const Network& network, const NetworkRun& run,
-                                            const protocol::Workload& workload) {
-  const double hostile = network.config.aggregation.byzantine_weight.value_or(0);
-  if (hostile <= 0 || workload.update_size() == 0) return {};
-  const double smallest = smallest_update_weight(network, run, workload);
-  if (hostile >= smallest || smallest == std::numeric_limits<double>::infinity()) return {};
-  return fmt::format(
-      "/aggregation/byzantine_weight is {}, less than any update weighs ({:.4g}); set \"byzantine_share\" instead",
-      hostile, smallest);
-}
 
 // Adds a warning for each recorded trace whose first outage comes too late to happen.
 void add_late_traces(const network::FaultsConfig& faults, const NetworkRun& run, std::vector<std::string>& warnings) {
@@ -150,7 +120,7 @@ std::vector<std::string> find_warnings(const Network& network, const NetworkRun&
                                        const protocol::Workload& workload) {
   std::vector<std::string> warnings = config_warnings(network.config, run.totals.rounds());
   add_privacy_warnings(network, run, workload, warnings);
-  warnings.push_back(hostile_weight_below_one_update(network, run, workload));
+  add_aggregation_warnings(network, run, workload, warnings);
   warnings.push_back(drifting_control_variates(network, run, workload));
   add_offence_warnings(network, run, warnings);
   warnings.push_back(steering_by_test_rows(network, run, workload));

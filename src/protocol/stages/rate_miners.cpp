@@ -20,13 +20,13 @@ std::vector<std::uint32_t> consensus_nodes(const Population& miners, const Valid
   return nodes;
 }
 
-// Returns 1 for the `count` largest stakes; with equal stakes, the lower index is first.
+// Returns 1 for the `count` largest positive stakes; with equal stakes, the lower index is first.
 std::vector<std::uint8_t> select_largest_stakes(std::span<const std::uint64_t> stakes, std::uint64_t count) {
   std::vector<std::uint32_t> order(stakes.size());
   std::iota(order.begin(), order.end(), 0U);
   std::ranges::stable_sort(order, [&](std::uint32_t a, std::uint32_t b) { return stakes[a] > stakes[b]; });
   std::vector<std::uint8_t> has(stakes.size());
-  for (std::size_t i = 0; i < std::min<std::size_t>(count, order.size()); ++i) has[order[i]] = 1;
+  for (std::size_t i = 0; i < std::min<std::size_t>(count, order.size()); ++i) has[order[i]] = stakes[order[i]] > 0 ? 1 : 0;
   return has;
 }
 
@@ -304,8 +304,7 @@ void RateMiners::compute_consensus_rewards(RoundState& round, VirtualTime now) {
     row_begin.push_back(column.size());
   }
   const std::vector<double> stake(stakes.begin(), stakes.end());
-  std::vector<std::uint8_t> has_permit;
-  if (options_.permits) has_permit = select_largest_stakes(stakes, *options_.permits);
+  const std::vector<std::uint8_t> has_permit = select_largest_stakes(stakes, options_.permits.value_or(stakes.size()));
   std::vector<std::uint8_t> is_active;
   if (options_.activity_cutoff)
     for (const Ratings& last : ratings_) is_active.push_back(last.silent_epochs <= *options_.activity_cutoff ? 1 : 0);
