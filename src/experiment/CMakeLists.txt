@@ -63,7 +63,7 @@ stakemine_module(NAME experiment
     run/listed_nodes.cpp
     summary/design_effect.cpp
     summary/places.cpp
-    summary/approximation_warnings.cpp
+    summary/approximation_warnings.cpp summary/round_warnings.cpp
     config/check_conflicts.cpp config/conflict_advice.cpp config/leaders.cpp run/common_grid.cpp
     run/coordinator_machine.cpp summary/coordinator_load.cpp
     summary/aggregation_warnings.cpp

@@ -46,6 +46,21 @@ bool is_over(const RoundState& round, const RunParts& parts) {
   return round.finished == parts.setup.rounds || round.ends_run;
 }
 
+// Under a bound on staleness, only the first of the updates that arrive together may count.
+bool draws_ties(const ProtocolSetup& setup) {
+  return setup.protocol.asynchronous && setup.protocol.asynchronous->max_staleness && setup.real_time == nullptr;
+}
+
+// One step of a shuffle of the updates that have arrived at the same time. Timers of that time come before them.
+void draw_place_of_last(std::deque<engine::Message>& inbox, std::uint64_t seed) {
+  constexpr std::uint64_t kTiesNode = std::uint64_t{1} << 38U;  // No miner's own draws use this key.
+  engine::Message& last = inbox.back();
+  const auto first = std::ranges::partition_point(
+      inbox, [&](const engine::Message& one) { return one.time < last.time || one.origin != last.origin; });
+  KeyedRandom random{seed, Purpose::allocation_order, kTiesNode, last.body.as<WorkReport>().tag};
+  std::swap(last, first[static_cast<std::ptrdiff_t>(random.below(static_cast<std::uint64_t>(inbox.end() - first)))]);
+}
+
 }  // namespace
 
 AsynchronousCoordinator::AsynchronousCoordinator(RunParts& parts, RoundPipeline& stages, RoundState& round)
@@ -251,7 +266,19 @@ void AsynchronousCoordinator::receive(const engine::Message& message, engine::Co
   if (is_over(round_, parts_) && !is_in_stages_) return;  // The run is about to stop.
   if (message.target != kCoordinator) return work(message, context);
   if (message.kind == number_of(MessageKind::stages_over)) return end_stages(context);
-  is_in_stages_ ? inbox_.push_back(message) : handle(message, context);
+  if (message.kind == number_of(MessageKind::ties_gathered)) return handle_inbox(context);
+  const bool may_tie = draws_ties(parts_.setup) && message.origin == engine::Origin::message;
+  if (!is_in_stages_ && inbox_.empty()) {
+    if (!may_tie) return handle(message, context);
+    context.set_timer(Duration{1}, number_of(MessageKind::ties_gathered), {});
+  }
+  inbox_.push_back(message);
+  if (may_tie) draw_place_of_last(inbox_, parts_.setup.seed);
+}
+
+void AsynchronousCoordinator::handle_inbox(engine::Context& context) {
+  for (; !inbox_.empty() && !is_in_stages_ && !is_over(round_, parts_); inbox_.pop_front())
+    handle(inbox_.front(), context);
 }
 
 // The message may have waited, so its own time says when something has happened.
@@ -288,11 +315,10 @@ void AsynchronousCoordinator::take_update(const engine::Message& message, engine
   }
   if (!observers_.empty())
     show_work(miner, {.began = report.began, .done = report.done, .arrived = message.time, .ended = message.time});
-  if (const WorkOutcome outcome = work_->take(miner, message.time); outcome == WorkOutcome::counted) {
+  if (work_->take(miner, message.time) == WorkOutcome::counted) {
     last_miner_ = miner;
   } else {
     round_.record.metrics.add(kLateMessages, 1);
-    if (outcome == WorkOutcome::late) round_.record.metrics.add(kLostShards, work_->of(miner).shards.count);
     offer_work(miner, context);
   }
   finish_rounds(context);
@@ -306,9 +332,7 @@ void AsynchronousCoordinator::time_out(const engine::Message& timer, engine::Con
   if (std::string reason = work_->time_out(miner, timer.time); !reason.empty())
     return end_run(std::move(reason), context);
   if (!observers_.empty()) show_work(miner, {.ended = timer.time});
-  const std::uint64_t shards = work_->of(miner).shards.count;
-  round_.record.metrics.add(kLostShards, shards);
-  round_.record.metrics.add(kReassignedShards, shards);
+  round_.record.metrics.add(kReassignedShards, work_->of(miner).shards.count);
   offer_work(miner, context);
   finish_rounds(context);
 }
@@ -344,8 +368,7 @@ void AsynchronousCoordinator::end_stages(engine::Context& context) {
   last_arrival_ = context.now();  // No miner can begin on the new model before it exists.
   leave_round(context);
   finish_rounds(context);
-  for (; !inbox_.empty() && !is_in_stages_ && !is_over(round_, parts_); inbox_.pop_front())
-    handle(inbox_.front(), context);
+  handle_inbox(context);
 }
 
 VirtualTime AsynchronousCoordinator::finish_round(engine::Context& context) {
@@ -398,7 +421,8 @@ void AsynchronousCoordinator::serialize(Archive& archive) {
   archive(round_.number, round_.began, round_.record, round_.paused_attackers);
   const ProtocolSetup& setup = parts_.setup;
   if (setup.allocation_speed == stake::SpeedSource::measured) archive(*parts_.speeds, measured_);
-  if (setup.protocol.coordinator_speed_flops || (setup.consensus != nullptr && setup.consensus->vote_options()))
+  if (setup.protocol.coordinator_speed_flops || draws_ties(setup) ||
+      (setup.consensus != nullptr && setup.consensus->vote_options()))
     archive(is_in_stages_, last_miner_, stake_version_, inbox_);
   if (!archive.reads()) return;
   match_speeds();

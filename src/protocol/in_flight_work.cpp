@@ -22,7 +22,7 @@ constexpr double kLongestLimit_s = 1e8;
 
 }  // namespace
 
-InFlightWork::InFlightWork(RunParts& parts, const RoundState& round)
+InFlightWork::InFlightWork(RunParts& parts, RoundState& round)
     : parts_(parts),
       round_(round),
       config_(parts.setup.protocol.asynchronous.value_or(AsynchronousConfig{})),
@@ -111,13 +111,15 @@ WorkOutcome InFlightWork::take(MinerIndex miner, VirtualTime now) {
   } else {
     ended_.push_back(ended);
   }
-  pass_on(std::move(piece));
+  // The own work of a miner that is no longer admitted is neither repeated nor lost: the next plan divides it anew.
+  if (outcome != WorkOutcome::rejected || piece.asked.size() > 1) pass_on(std::move(piece));
   return outcome;
 }
 
 void InFlightWork::pass_on(WorkPiece piece) {
   std::optional<WorkPiece> closed = owed_.pass_on(std::move(piece));
-  if (!closed || closed->copies.empty()) return;
+  if (!closed) return;
+  if (closed->copies.empty()) return round_.record.metrics.add(kLostShards, closed->shards.count);
   if (owed_.has_copies()) gathered_.push_back({closed->copies.size(), closed->draw});
   for (WorkPiece::Copy& copy : closed->copies) {
     ended_.push_back(copy.ended);

@@ -41,7 +41,7 @@ class InFlightWork {
   };
 
   /// \param parts, \param round must outlive this.
-  InFlightWork(RunParts& parts, const RoundState& round);
+  InFlightWork(RunParts& parts, RoundState& round);
 
   [[nodiscard]] const Assignment& of(MinerIndex miner) const { return miners_[miner].assignment; }
   [[nodiscard]] bool is_idle(MinerIndex miner) const { return miners_[miner].is_idle; }
@@ -109,7 +109,7 @@ class InFlightWork {
 
   /// \param wait has the members that the assignment does not give.
   [[nodiscard]] EndedAssignment end_assignment(Wait wait);
-  /// Lets another miner repeat the piece, or stores its updates for the round.
+  /// Lets another miner repeat the piece, stores its updates for the round, or counts it as lost.
   void pass_on(WorkPiece piece);
   /// Computes all updates, and weighs those that have arrived by their staleness.
   void complete_updates(const BlockRunner& runner);
@@ -119,7 +119,7 @@ class InFlightWork {
   void fill_true_updates(RoundState& round, std::span<const std::size_t> places) const;
 
   RunParts& parts_;
-  const RoundState& round_;
+  RoundState& round_;
   AsynchronousConfig config_;
   std::unique_ptr<Staleness> staleness_;
   Division ranks_;  // each rank computes the updates of its own miners

@@ -128,8 +128,11 @@ aggregation::Aggregate UpdateStore::aggregate(const aggregation::Aggregator& rul
                                               const WorkPlan& plan, aggregation::Memory& memory,
                                               const std::function<void(std::size_t update)>& on_streamed) {
   if (is_stored()) {
+    // The range of a merged update only counts its shards, so the miner's own range tells whose rows it has.
+    const std::span<const ShardRange> owned = workload_->shards_of_miners();
     for (std::size_t update = 0; update < plan.size(); ++update)
-      if (is_own(plan.miner[update])) workload_->observe({&plan.shards[update], 1}, updates_.row(update));
+      if (const MinerIndex miner = plan.miner[update]; is_own(miner))
+        workload_->observe({owned.empty() ? &plan.shards[update] : &owned[miner], 1}, updates_.row(update));
     updates.rows = updates_.view();
     return rule.try_aggregate(updates, memory);
   }

@@ -70,7 +70,11 @@ const config::ObjectDescription& AuditVerification::Options::description() {
   static const auto described =
       config::Description<Options>("audit", "The coordinator recomputes randomly chosen updates.")
           .field("probability", &Options::probability, "Probability that an update is audited.",
-                 {.range = {.minimum = 0, .maximum = 1, .open_minimum = true}});
+                 {.range = {.minimum = 0, .maximum = 1, .open_minimum = true}})
+          .field("retries", &Options::retries,
+                 "How often other miners compute shards again whose update has failed an audit. Default: 0, so that "
+                 "these shards are lost.",
+                 {.range = config::between(0, kMostCopies)});
   return described;
 }
 

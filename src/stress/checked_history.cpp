@@ -19,9 +19,9 @@ void CheckedHistory::check(const experiment::ExperimentConfig& config, const exp
                               time_s(record.began), time_s(record.done), time_s(record.arrived), time_s(record.ended),
                               static_cast<checker::Outcome>(record.outcome)});
   for (const protocol::RoundRecord& round : result.rounds)
-    tables.rounds.push_back({round["virtual_time_s"].value_or(0) / time_factor,
-                             static_cast<std::uint64_t>(round["shards"].value_or(0)),
-                             static_cast<std::uint64_t>(round["lost_shards"].value_or(0))});
+    tables.rounds.push_back(
+        {round["virtual_time_s"].value_or(0) / time_factor, static_cast<std::uint64_t>(round["shards"].value_or(0)),
+         static_cast<std::uint64_t>(round["lost_shards"].value_or(0)), round["commit_latency_s"].has_value()});
   const experiment::MinerTable& miners = result.miners;
   for (std::size_t miner = 0; miner < miners.size(); ++miner) {
     tables.miners.push_back({miners.compute_s[miner], static_cast<double>(miners.reward[miner])});

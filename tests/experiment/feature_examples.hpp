@@ -66,6 +66,7 @@ inline std::map<std::string, Changes> feature_examples() {
       {"verification by copies", central + set("/protocol/verification=majority")},
       {"a choice of copies by stake or reputation",
        central + set(R"(/protocol/verification={"type": "majority", "checkers": "stake"})")},
+      {"a retry after an audit", central + set(R"(/protocol/verification={"type": "audit", "retries": 2})")},
       {"coordinator_speed", audit + set("/protocol/coordinator_speed=1e9")},
       {R"(the speed "measured")", central + set("/allocation/speed=measured")},
       {"a condition on faults of messages", set("/stop_when=lost_messages > 99")},

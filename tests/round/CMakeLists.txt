@@ -39,6 +39,9 @@ set_tests_properties(Round.AgreesWithSimGrid PROPERTIES SKIP_RETURN_CODE 77)
 set_tests_properties(Round.RandomConfigsObeyTheLaws Round.ComparedRunsObeyTheLaws Round.AgreesWithSimGrid
   Round.HasTheKnownAnswers PROPERTIES LABELS random TIMEOUT 1800)
 
+add_test(NAME Round.AsynchronousRunsReportLosses COMMAND ${round_python}/asynchronous_test.py $<TARGET_FILE:stakemine>)
+add_test(NAME Round.ChecksAndVotesAreFair COMMAND ${round_python}/checks_and_votes_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.AsynchronousRunsReportLosses Round.ChecksAndVotesAreFair PROPERTIES LABELS random TIMEOUT 600)
 add_test(NAME Round.ExchangesHaveTheKnownAnswers COMMAND ${round_python}/exchanges_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.ExchangesHaveTheKnownAnswers PROPERTIES LABELS random TIMEOUT 1800)
 add_test(NAME Round.LeadersFollowTheFormulas COMMAND ${round_python}/leaders_test.py $<TARGET_FILE:stakemine>)

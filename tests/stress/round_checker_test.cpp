@@ -89,6 +89,26 @@ TEST_F(RoundChecker, CatchesAMaskedSumOfTooFewUpdates) {
   expect_caught("law 4 (waits), round 1", "a masked sum");
 }
 
+TEST_F(RoundChecker, CatchesACommitOfOnlyTwoThirds) {
+  changes_ = {R"(/validators=[{"count": 3}, {"name": "last", "count": 1, "behavior": "silent"}])", "/consensus=quorum",
+              "/incentives={}"};
+  for (MinerRow& miner : tables_.miners) miner.stake_at_end.reset();
+  tables_.rounds[0].is_committed = true;
+  expect_sound();
+  changes_.emplace_back("/validators/0/count=2");
+  expect_caught("law 4 (waits), round 1", "two thirds");
+  changes_.emplace_back("/validators/1/behavior=honest");
+  expect_sound();
+  changes_.emplace_back(R"(/faults/churn=[{"groups": ["last"], "from": 0}])");
+  expect_caught("law 4 (waits), round 1", "two thirds");
+}
+
+TEST_F(RoundChecker, CatchesMoreLostShardsThanHaveFailed) {
+  changes_ = {"/protocol/mode=asynchronous", "/protocol/reassign=1"};
+  tables_.rounds[0].lost_shards = 7;
+  expect_caught("law 5 (shards)", "no attempt has delivered");
+}
+
 TEST_F(RoundChecker, ALeaderLosesAllWorkOfARoundOrNone) {
   changes_ = {R"(/validators=[{"count": 4}])", R"(/consensus={"type": "quorum", "leader": {}})"};
   expect_sound();

@@ -75,6 +75,7 @@ class AsynchronousCoordinator final : public engine::ActorGroup {
   void leave_round(engine::Context& context);
   void end_stages(engine::Context& context);
   void handle(const engine::Message& message, engine::Context& context);
+  void handle_inbox(engine::Context& context);
   /// Null in virtual time.
   [[nodiscard]] std::shared_ptr<LiveErrand> make_errand(MinerIndex miner, std::uint64_t tag, engine::Context& context);
   void save_checkpoint(engine::Context& context);

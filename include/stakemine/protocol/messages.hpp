@@ -24,6 +24,7 @@ enum class MessageKind : std::uint32_t {
   new_request = 4,     ///< coordinator → miner, in asynchronous runs: an assignment of other shards than at first
   miner_returns = 5,   ///< timer of the coordinator, in asynchronous runs
   stages_over = 16,    ///< timer of the coordinator, in asynchronous runs: a round's votes and audits have ended
+  ties_gathered = 17,  ///< timer of the coordinator, in asynchronous runs: all updates of one moment have arrived
 };
 
 /// The two highest bits of a request's tag tell its kind, and the others number the requests of that kind. Network

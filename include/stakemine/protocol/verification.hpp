@@ -9,6 +9,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <utility>
@@ -66,6 +67,10 @@ class Verification {
   [[nodiscard]] virtual bool audits() const { return false; }
   /// The probability with which it does.
   [[nodiscard]] virtual double audit_rate() const { return 0; }
+  /// How often other miners compute shards again whose update has failed an audit.
+  [[nodiscard]] virtual std::uint32_t retries() const { return 0; }
+  /// The largest number of updates on one range of shards.
+  [[nodiscard]] std::uint32_t most_updates() const { return maximum_copies() + retries(); }
   /// Finds the wrong ones among the updates of a round. \param updates of equal length, from the earliest to the
   /// latest. \returns their indices, ascending.
   [[nodiscard]] virtual std::vector<std::size_t> find_wrong(std::span<const SentUpdate> /*updates*/) const {
@@ -82,10 +87,12 @@ class AuditVerification final : public Verification {
  public:
   struct Options {
     double probability = 0.1;  ///< p in (0, 1]
+    std::optional<std::uint32_t> retries{};  ///< absent: 0
     static const config::ObjectDescription& description();
   };
   explicit AuditVerification(const Options& options) : options_(options) {}
   [[nodiscard]] std::uint32_t maximum_copies() const override { return 1; }
+  [[nodiscard]] std::uint32_t retries() const override { return options_.retries.value_or(0); }
   [[nodiscard]] bool audits() const override { return true; }
   [[nodiscard]] double audit_rate() const override { return options_.probability; }
 

@@ -64,7 +64,7 @@ void check_records(const ExperimentConfig& config, const protocol::Workload& wor
 // If a miner computes several ranges of shards in a round, its updates are merged and cannot be recomputed as one.
 bool merges_updates(const protocol::ProtocolConfig& protocol) {
   return protocol.replication.copies > 1 || protocol.reassign > 0 || protocol.dispatch ||
-         (protocol.verification && protocol.verification.make()->maximum_copies() > 1);
+         (protocol.verification && protocol.verification.make()->most_updates() > 1);
 }
 
 // A validator that tests own data needs the rows of each update, and test rows to compare them with.

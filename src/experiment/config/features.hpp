@@ -79,6 +79,9 @@ constexpr Feature kCopies{
     R"(expected "audit")"};
 constexpr Feature kMessageTime{"message_time", "/protocol/message_time",
                                [](Of f) { return f.config.protocol.message_time_s > 0.0; }};
+constexpr Feature kAuditRetries{"a retry after an audit", "/protocol/verification/retries", [](Of f) {
+                                  return kVerification.is_on(f) && f.config.protocol.verification.make()->retries() > 0;
+                                }};
 constexpr Feature kWeightedCopies{
     "a choice of copies by stake or reputation", "/protocol/verification",
     [](Of f) {

@@ -77,7 +77,7 @@ std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, cons
   const auto miners = static_cast<double>(config.miner_count());
   const protocol::ProtocolConfig& protocol = config.protocol;
   const bool keeps = update_storage(config) == protocol::UpdateStorage::stored;
-  const double copies = protocol.reassign + (protocol.verification ? protocol.verification.make()->maximum_copies()
+  const double copies = protocol.reassign + (protocol.verification ? protocol.verification.make()->most_updates()
                                                                    : protocol.replication.copies);
   const bool has_own_models = config.exchange.sharing().has_own_models() || config.exchange.is_gossip();
   const double state_bytes = task.state_bytes +

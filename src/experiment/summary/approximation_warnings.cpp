@@ -4,6 +4,8 @@
 #include "stakemine/aggregation/rules.hpp"
 #include "stakemine/protocol/model_workload.hpp"
 
+#include "experiment/summary/round_warnings.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <functional>
@@ -94,8 +96,12 @@ std::string tie_at_last_permit(const Network& network) {
 std::string last_round_without_scores(const NetworkRun& run, const protocol::Workload& workload) {
   const auto* const model = dynamic_cast<const protocol::ModelWorkload*>(&workload);
   if (model == nullptr || model->evaluation_interval() == 1) return {};
-  if (!run.report.interrupted() || run.parameters.empty() || run.rounds.empty() || run.rounds.back()["parameter_norm"])
-    return {};
+  if (run.parameters.empty() || run.rounds.empty() || run.rounds.back()["parameter_norm"]) return {};
+  if (!run.report.interrupted()) {
+    if (!run.rounds.back()["staleness_mean"]) return {};
+    return "the run has no scores, because it ended early when no miner could work any more, and "
+           "/task/evaluation/every leaves out its last round; set that to 1";
+  }
   return "the run has no scores, because /task/evaluation/every leaves out the round after which it was interrupted; "
          "resume it, or look for earlier scores in rounds.csv";
 }
@@ -131,6 +137,7 @@ void add_approximation_warnings(const Network& network, const NetworkRun& run, c
   warnings.push_back(wait_for_slow_validators(network, run));
   warnings.push_back(tie_at_last_permit(network));
   warnings.push_back(last_round_without_scores(run, workload));
+  add_round_warnings(network, run, warnings);
 }
 
 void add_differences_from_chain(const ExperimentConfig& config, std::vector<std::string>& not_modelled) {

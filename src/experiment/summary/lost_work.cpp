@@ -18,19 +18,33 @@ std::optional<double> combined_column(const Summary& summary, std::string_view n
   return column < summary.metrics.size() ? summary.metrics[column] : std::nullopt;
 }
 
+// Verification rejects updates also in runs without faults.
+double lost_shards_of(const Summary& summary) {
+  return std::max(summary.faults ? static_cast<double>(summary.faults->lost_shards) : 0,
+                  combined_column(summary, "lost_shards").value_or(0));
+}
+
 }  // namespace
 
-// The rounds of an asynchronous run have only the shards that arrived. It counts those that timed out as reassigned.
+// The rounds of an asynchronous run have only the shards of their buffers, so those that were given up earlier are
+// added.
 double ended_shards(const Summary& summary) {
-  const bool is_asynchronous = combined_column(summary, "staleness_mean").has_value();
-  const std::uint64_t timed_out = is_asynchronous && summary.faults ? summary.faults->reassigned_shards : 0;
-  return static_cast<double>(summary.work_total + timed_out);
+  const auto of_rounds = static_cast<double>(summary.work_total);
+  if (!combined_column(summary, "staleness_mean")) return of_rounds;
+  // Results without outcomes count all shards that were given up as reassigned.
+  if (!summary.outcomes)
+    return of_rounds + (summary.faults ? static_cast<double>(summary.faults->reassigned_shards) : 0);
+  const double lost = lost_shards_of(summary);
+  if (!summary.verification) return of_rounds + lost;
+  // Verification also loses shards of the buffers.
+  using Outcome = protocol::WorkOutcome;
+  const auto shards = [&](Outcome outcome) { return static_cast<double>((*summary.outcomes)[outcome]); };
+  const double failed = shards(Outcome::late) + shards(Outcome::down) + shards(Outcome::lost);
+  return std::clamp(shards(Outcome::counted) + lost, of_rounds, of_rounds + std::min(lost, failed));
 }
 
 double lost_share(const Summary& summary) {
-  // Verification rejects updates also in runs without faults.
-  const double lost = std::max(summary.faults ? static_cast<double>(summary.faults->lost_shards) : 0,
-                               combined_column(summary, "lost_shards").value_or(0));
+  const double lost = lost_shards_of(summary);
   return lost > 0 ? std::min(1.0, lost / std::max(1.0, ended_shards(summary))) : 0;
 }
 

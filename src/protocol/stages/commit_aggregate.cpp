@@ -46,25 +46,24 @@ CommitAggregate::CommitAggregate(RunParts& parts)
       led_(parts.leadership ? &parts.leadership->round : nullptr),
       validators_(*parts.setup.validators),
       options_(*parts.setup.consensus->vote_options()),
-      rotation_(validators_.size()) {
-  for (std::uint32_t validator = 0; validator < validators_.size(); ++validator)
-    electorate_.actors.push_back(actor_of(parts.population.size() + validator));
-}
+      rotation_(validators_.size()) {}
 
 std::optional<Request> CommitAggregate::begin(RoundState& round, engine::Context& context) {
   round_vote_ = {};
   round_vote_.began = led_ != nullptr ? led_->proposed : context.now();
   electorate_.stakes = scale_to_62_bits(parts_.payroll.effective_stakes().subspan(parts_.population.size()));
-  STAKEMINE_ASSERT(electorate_.stakes.size() == electorate_.actors.size(), "one stake for each validator");
+  STAKEMINE_ASSERT(electorate_.stakes.size() == validators_.size(), "one stake for each validator");
   round_vote_.digest = hash_numbers(round.aggregate.result) ^ round.number;
   const std::array<std::uint64_t, 2> seed{round_vote_.digest, round.number};
   round_vote_.false_digest = hash_bytes(std::as_bytes(std::span{seed}));
   round_vote_.proven.fill({.digest = round_vote_.digest});
-  round_vote_.has_voted = round_vote_.has_failed = std::vector<std::uint8_t>(electorate_.actors.size());
+  round_vote_.has_voted = round_vote_.has_failed = std::vector<std::uint8_t>(validators_.size());
   electorate_.half = split_into_halves(validators_, electorate_.stakes);
-  electorate_.voters.assign(electorate_.actors.size(), {});
-  if (std::ranges::any_of(electorate_.stakes, [](std::uint64_t stake) { return stake > 0; }))
-    return attempt(round, context.now());
+  electorate_.voters.assign(validators_.size(), {});
+  electorate_.members.clear();
+  for (std::uint32_t validator = 0; validator < validators_.size(); ++validator)
+    if (electorate_.stakes[validator] > 0) electorate_.members.push_back(validator);
+  if (!electorate_.members.empty()) return attempt(round, context.now());
   finish(round);
   return std::nullopt;
 }
@@ -84,12 +83,14 @@ std::optional<Request> CommitAggregate::attempt(RoundState& round, VirtualTime n
 Request CommitAggregate::make_request(Phase phase) {
   static constexpr std::uint64_t kResponseBytes = kVoteBytes;
   votes_.phase = phase;
-  votes_.previous_ballots = std::exchange(votes_.ballots, std::vector<BallotPair>(electorate_.actors.size()));
-  message_.targets = phase == Phase::propose ? std::vector{electorate_.actors[votes_.proposer]} : electorate_.actors;
+  votes_.previous_ballots = std::exchange(votes_.ballots, std::vector<BallotPair>(validators_.size()));
+  message_.targets.resize(phase == Phase::propose ? 1 : electorate_.members.size());
+  for (std::size_t target = 0; target < message_.targets.size(); ++target)
+    message_.targets[target] = actor_of(parts_.population.size() + validator_of(target));
   const bool relays_votes = phase == Phase::precommit || phase == Phase::commit;
   const auto votes = static_cast<std::uint64_t>(std::ranges::count(votes_.arrived, 1));
   message_.bytes.assign(message_.targets.size(), kVoteBytes * (relays_votes ? votes : 1));
-  votes_.times.assign(electorate_.actors.size(), {});
+  votes_.times.assign(validators_.size(), {});
   for (auto& tally : votes_.so_far) tally.emplace(electorate_.stakes);
   const double timeout_s = options_.timeout_s + static_cast<double>(round_vote_.attempts - 1) * options_.timeout_step_s;
   return {.targets = message_.targets,
@@ -144,7 +145,7 @@ consensus::Ballot CommitAggregate::vote(std::uint32_t validator) {
   return voter.committed();
 }
 
-void CommitAggregate::note_absences(Wait wait, const engine::Responses& responses) {
+void CommitAggregate::note_absences(Wait wait, Duration timeout, const engine::Responses& responses) {
   if (wait.otherwise == WorkOutcome::late) ++totals_.timeouts;
   for (std::size_t target = 0; target < responses.arrivals.size(); ++target) {
     const std::uint32_t validator = validator_of(target);
@@ -152,7 +153,9 @@ void CommitAggregate::note_absences(Wait wait, const engine::Responses& response
     wait.times = votes_.times[validator];
     wait.arrived = responses.arrivals[target];
     const bool is_silent = validators_.group_of(validator).rater->voting() == consensus::VotingBehavior::silent;
-    if (is_silent || parts_.faults.judge(wait).is_missed) round_vote_.has_failed[validator] = 1;
+    // A quorum that came first does not excuse a vote that would have missed the timeout.
+    const bool is_too_slow = wait.times.done != kNever && wait.times.done > later(wait.sent, timeout);
+    if (is_silent || is_too_slow || parts_.faults.judge(wait).is_missed) round_vote_.has_failed[validator] = 1;
     if (wait.arrived != kNever && votes_.phase != Phase::propose) round_vote_.has_voted[validator] = 1;
   }
 }
@@ -167,17 +170,17 @@ std::optional<consensus::Ballot> CommitAggregate::quorum_seen(std::uint32_t vali
 }
 
 void CommitAggregate::count_votes(const engine::Responses& responses) {
-  votes_.arrived.assign(electorate_.actors.size(), 0);
+  votes_.arrived.assign(validators_.size(), 0);
   for (std::size_t i = 0; i < responses.arrivals.size(); ++i)
     if (responses.arrivals[i] != kNever) votes_.arrived[validator_of(i)] = 1;
-  for (std::uint32_t v = 0; v < electorate_.actors.size(); ++v) {
+  for (std::uint32_t v = 0; v < validators_.size(); ++v) {
     const bool differs = votes_.arrived[v] != 0 && votes_.ballots[v][0] != votes_.ballots[v][1];
     const auto next = std::ranges::lower_bound(round_vote_.equivocators, v);
     if (differs && (next == round_vote_.equivocators.end() || *next != v)) round_vote_.equivocators.insert(next, v);
   }
   for (std::size_t half = 0; half < votes_.tallies.size(); ++half) {
     votes_.tallies[half].emplace(electorate_.stakes);
-    for (std::uint32_t v = 0; v < electorate_.actors.size(); ++v)
+    for (std::uint32_t v = 0; v < validators_.size(); ++v)
       if (votes_.arrived[v] != 0) votes_.tallies[half]->add(v, votes_.ballots[v][half]);
     if (const auto& quorum = votes_.tallies[half]->quorum(); votes_.phase == Phase::prevote && quorum && *quorum)
       round_vote_.proven[half] = {**quorum, round_vote_.attempts};
@@ -199,7 +202,7 @@ std::optional<Request> CommitAggregate::on_responses(RoundState& round, const en
     finish(round);
     return std::nullopt;
   }
-  note_absences(Wait::of(round.request, round.request_sent, context.now()), responses);
+  note_absences(Wait::of(round.request, round.request_sent, context.now()), round.request.timeout.value(), responses);
   count_votes(responses);
   switch (votes_.phase) {
     case Phase::propose:
@@ -220,7 +223,7 @@ std::optional<Request> CommitAggregate::on_responses(RoundState& round, const en
 
 // Reports the digests that honest validators have committed, even if their last message did not reach the coordinator.
 void CommitAggregate::observe_safety(Round round) {
-  for (std::uint32_t v = 0; v < electorate_.actors.size(); ++v) {
+  for (std::uint32_t v = 0; v < validators_.size(); ++v) {
     const bool is_faithful = validators_.group_of(v).rater->voting() == consensus::VotingBehavior::faithful;
     const consensus::Ballot& ballot = electorate_.voters[v].committed();
     if (is_faithful && ballot) observer_.committed(round, *ballot);

@@ -54,11 +54,11 @@ class CommitAggregate final : public RoundStage, private engine::WaitCondition {
   [[nodiscard]] Request make_request(Phase phase);
   [[nodiscard]] bool is_met_by(std::uint64_t index) override;
   [[nodiscard]] std::uint32_t validator_of(std::size_t target) const {
-    return votes_.phase == Phase::propose ? votes_.proposer : static_cast<std::uint32_t>(target);
+    return votes_.phase == Phase::propose ? votes_.proposer : electorate_.members[target];
   }
   /// The vote of an honest validator in the current phase.
   [[nodiscard]] consensus::Ballot vote(std::uint32_t validator);
-  void note_absences(Wait wait, const engine::Responses& responses);
+  void note_absences(Wait wait, Duration timeout, const engine::Responses& responses);
   void count_votes(const engine::Responses& responses);
   [[nodiscard]] bool has_quorum() const;
   /// The quorum that a validator sees in the votes relayed to it and its own vote, which the coordinator may not have
@@ -68,7 +68,7 @@ class CommitAggregate final : public RoundStage, private engine::WaitCondition {
   void finish(RoundState& round);
 
   struct Electorate {
-    std::vector<engine::ActorId> actors;   // [validators]
+    std::vector<std::uint32_t> members;    // the validators with stake; one in jail has none
     std::vector<std::uint64_t> stakes;     // [validators] scaled so that the sum fits into 62 bits
     std::vector<std::uint8_t> half;        // [validators] to which half each belongs, 0 or 1; see BallotPair
     std::vector<consensus::Voter> voters;  // [validators]

@@ -11,6 +11,7 @@
 #include "protocol/stake_lottery.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <numeric>
 #include <utility>
 
@@ -119,10 +120,7 @@ std::optional<Request> VerifyUpdates::on_responses(RoundState& round, const engi
     take_residuals(round, responses, context.now());
     return next_request(round, context);
   }
-  if (is_auditing_) {
-    finish(round);
-    return std::nullopt;
-  }
+  if (std::exchange(is_auditing_, false)) return retry_or_finish(round, context.now());
   parts_.exchange.on_responses(round, responses, context);
   take_copies(round, responses);
   // Attackers must replace their updates in each batch at once, because the rule's next decisions depend on them.
@@ -133,19 +131,23 @@ std::optional<Request> VerifyUpdates::on_responses(RoundState& round, const engi
 
 std::optional<Request> VerifyUpdates::next_request(RoundState& round, engine::Context& context) {
   parts_.presence.keep_working(available_, context.now());
-  if (!assign_copies(round)) return conclude(round);
+  return assign_copies(round, undecided(round)) ? request_copies(round, context.now()) : conclude(round, context.now());
+}
+
+Request VerifyUpdates::request_copies(RoundState& round, VirtualTime now) {
   for (std::size_t update = round.assignments.first_update; update < round.plan.size(); ++update)
     parts_.exchange.count_assigned(round.plan.miner[update], round.plan.shards[update].count);
   return parts_.exchange.request(round, WorkExchange::Reason::verification,
-                                 {.timeout = parts_.setup.protocol.deadline()}, context.now());
+                                 {.timeout = parts_.setup.protocol.deadline()}, now);
 }
 
 void VerifyUpdates::recompute(RoundState& round, RangeToVerify& range) {
   Recomputation recomputation{round, parts_.population, parts_.workload};
-  range.is_checked = true;
-  const ShardRange shards = round.plan.shards[range.updates.front()];
-  round.record.metrics.add(kCheckedShards, shards.count);
-  audited_flops_ += parts_.workload.flops(round.plan.miner[range.updates.front()], shards);
+  if (!std::exchange(range.is_checked, true)) {  // A retry is compared with the result of the first audit.
+    const ShardRange shards = round.plan.shards[range.updates.front()];
+    round.record.metrics.add(kCheckedShards, shards.count);
+    audited_flops_ += parts_.workload.flops(round.plan.miner[range.updates.front()], shards);
+  }
   for (const std::size_t update : range.updates)
     if (!range.accepted && recomputation.confirms(update)) range.accepted = update;
 }
@@ -189,18 +191,25 @@ std::vector<VerifyUpdates::Copy> VerifyUpdates::draw_uniformly(const RoundState&
   KeyedRandom random{parts_.setup.seed, Purpose::allocation_order, kMinersNode + times_assigned_, round.number};
   shuffle(std::span{free}, random);
   std::vector<Copy> copies;
+  const auto has_copy_of = [&](std::size_t range, MinerIndex miner) {
+    return std::ranges::any_of(ranges_[range].updates,
+                               [&](std::size_t update) { return round.plan.miner[update] == miner; });
+  };
   for (const std::size_t index : open_ranges) {
-    const auto has_copy = [&](MinerIndex miner) {
-      return std::ranges::any_of(ranges_[index].updates,
-                                 [&](std::size_t update) { return round.plan.miner[update] == miner; });
-    };
+    const auto has_copy = std::bind_front(has_copy_of, index);
     if (free.empty()) break;
     // The search starts at a random position for each range. Otherwise, a miner that one range skips would be more
     // likely than others to get the next one.
     const auto begin = free.begin() + static_cast<std::ptrdiff_t>(random.below(free.size()));
     auto chosen = std::find_if_not(begin, free.end(), has_copy);
     if (chosen == free.end()) chosen = std::find_if_not(free.begin(), begin, has_copy);
-    if (chosen == free.end() || has_copy(*chosen)) continue;
+    // If only its own miners are left, one of them changes places with the checker of another range.
+    const std::size_t first = has_copy(*chosen) && !copies.empty() ? random.below(copies.size()) : 0;
+    for (std::size_t i = 0; i < copies.size() && has_copy(*chosen); ++i) {
+      Copy& other = copies[(first + i) % copies.size()];
+      if (!has_copy(other.miner) && !has_copy_of(other.range, *chosen)) std::swap(other.miner, *chosen);
+    }
+    if (has_copy(*chosen)) continue;
     copies.push_back({*chosen, index});
     *chosen = free.back();
     free.pop_back();
@@ -238,8 +247,7 @@ std::vector<VerifyUpdates::Copy> VerifyUpdates::draw_by_stake(const RoundState& 
   return copies;
 }
 
-bool VerifyUpdates::assign_copies(RoundState& round) {
-  const std::vector<std::size_t> open_ranges = undecided(round);
+bool VerifyUpdates::assign_copies(RoundState& round, std::span<const std::size_t> open_ranges) {
   std::vector<Copy> copies =
       rule_.checkers() == Checkers::stake ? draw_by_stake(round, open_ranges) : draw_uniformly(round, open_ranges);
   ++times_assigned_;
@@ -291,16 +299,34 @@ void VerifyUpdates::take_copies(RoundState& round, const engine::Responses& resp
 }
 
 // Audits take place one after another, when all copies have arrived.
-std::optional<Request> VerifyUpdates::conclude(RoundState& round) {
+std::optional<Request> VerifyUpdates::conclude(RoundState& round, VirtualTime now) {
   const std::optional<double> speed_flops = parts_.setup.protocol.coordinator_speed_flops;  // absent: it takes no time
-  if (!speed_flops || audited_flops_ == 0) {
-    finish(round);
-    return std::nullopt;
-  }
-  const Duration busy = duration_from_seconds(audited_flops_ / *speed_flops);
+  if (!speed_flops || audited_flops_ == 0) return retry_or_finish(round, now);
+  const Duration busy = duration_from_seconds(std::exchange(audited_flops_, 0) / *speed_flops);
   round.record.metrics.add(kCheckingS, seconds(busy));
   is_auditing_ = true;
   return Request{.timeout = busy};
+}
+
+// Shards that have failed an audit go to miners that were not caught in this round.
+std::optional<Request> VerifyUpdates::retry_or_finish(RoundState& round, VirtualTime now) {
+  std::vector<std::size_t> failed;
+  std::vector<MinerIndex> caught;
+  for (std::size_t index = 0; index < ranges_.size(); ++index) {
+    RangeToVerify& range = ranges_[index];
+    if (!range.is_checked || range.accepted || range.miners_asked > rule_.retries()) continue;
+    range.is_open = true;
+    failed.push_back(index);
+    caught.push_back(round.plan.miner[range.updates.back()]);
+  }
+  if (!failed.empty()) {
+    std::ranges::sort(caught);
+    std::erase_if(available_, [&](MinerIndex miner) { return std::ranges::binary_search(caught, miner); });
+    parts_.presence.keep_working(available_, now);
+    if (assign_copies(round, failed)) return request_copies(round, now);
+  }
+  finish(round);
+  return std::nullopt;
 }
 
 bool VerifyUpdates::is_lone_quorum(const RoundState& round, const RangeToVerify& range) const {

@@ -68,7 +68,8 @@ class VerifyUpdates final : public RoundStage {
   [[nodiscard]] bool wants_more(RoundState& round, RangeToVerify& range);
   void recompute(RoundState& round, RangeToVerify& range);
   /// Assigns the next copies to miners that have responded in this round. Returns whether there are any.
-  [[nodiscard]] bool assign_copies(RoundState& round);
+  [[nodiscard]] bool assign_copies(RoundState& round, std::span<const std::size_t> open_ranges);
+  [[nodiscard]] Request request_copies(RoundState& round, VirtualTime now);
   /// A copy to compute.
   struct Copy {
     MinerIndex miner = 0;
@@ -81,7 +82,8 @@ class VerifyUpdates final : public RoundStage {
   [[nodiscard]] std::vector<Copy> draw_by_stake(const RoundState& round, std::span<const std::size_t> open_ranges);
   [[nodiscard]] std::optional<Request> next_request(RoundState& round, engine::Context& context);
   void take_copies(RoundState& round, const engine::Responses& responses);
-  [[nodiscard]] std::optional<Request> conclude(RoundState& round);
+  [[nodiscard]] std::optional<Request> conclude(RoundState& round, VirtualTime now);
+  [[nodiscard]] std::optional<Request> retry_or_finish(RoundState& round, VirtualTime now);
   void note_offence(RoundState& round, const RangeToVerify& range, std::size_t update) const;
   [[nodiscard]] bool is_lone_quorum(const RoundState& round, const RangeToVerify& range) const;
   void finish(RoundState& round);

@@ -101,8 +101,15 @@ Clause faults_line(const JudgedRun& run, const experiment::FaultReport& faults) 
 Clause losses_line(const JudgedRun& run, const protocol::OutcomeShards& outcomes) {
   using enum protocol::WorkOutcome;
   const auto leaders = run.summary.quorum ? run.summary.quorum->leaders : experiment::LeaderReport{};
+  std::string_view why_late =
+      leaders.censored_shards > 0 ? "got censored or missed a time limit" : "missed a time limit";
+  // An asynchronous run sends overdue work again, but not work that was too old.
+  const std::uint64_t overdue = run.result.totals["reassigned_shards"].count();
+  if (run.buffer() > 0 && outcomes[late] + outcomes[down] + outcomes[lost] > overdue &&
+      run.result.totals["late_messages"].count() > 0)
+    why_late = overdue > 0 ? "missed a time limit or exceeded max_staleness" : "exceeded max_staleness";
   std::vector<std::pair<protocol::WorkOutcome, std::string_view>> causes{
-      {late, leaders.censored_shards > 0 ? "got censored or missed a time limit" : "missed a time limit"},
+      {late, why_late},
       {down, "had a miner that crashed or left"},
       {lost, leaders.void_rounds > 0 ? "got lost in a void round or on the way"
                                      : "got lost in a message or an exchange that failed"},

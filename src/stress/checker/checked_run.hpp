@@ -69,7 +69,7 @@ struct CheckedRun : RunTraits {
   const experiment::ExperimentConfig& config;
   const RunTables& tables;
   protocol::Population population;    ///< only its columns are read
-  std::vector<MinerOutages> outages;  ///< [miners]; empty: not known
+  std::vector<MinerOutages> outages;  ///< [miners + validators]; empty: not known
   std::vector<HistoryRow> rows;       ///< by round, time of sending, and miner
   std::vector<Assignment> assignments;
   std::vector<CheckedRound> rounds;
@@ -107,6 +107,7 @@ void check_causes(const CheckedRun& run, const LawCheck& law);
 void check_capacity(const CheckedRun& run, const LawCheck& law);
 void check_outages(const CheckedRun& run, const LawCheck& law);
 void check_waits(const CheckedRun& run, const LawCheck& law);
+void check_votes(const CheckedRun& run, const LawCheck& law);
 void check_shards(const CheckedRun& run, const LawCheck& law);
 void check_blame(const CheckedRun& run, const LawCheck& law);
 void check_books(const CheckedRun& run, const LawCheck& law);

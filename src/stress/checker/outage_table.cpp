@@ -65,19 +65,19 @@ std::vector<MinerOutages> list_outages(const experiment::ExperimentConfig& confi
   using network::WhenDown;
   constexpr double kMostOutages = 5e6;
   const auto& churn = config.faults.churn;
-  const std::uint64_t miners = config.miner_count();
-  if (outages_per_second(churn) * end_s * static_cast<double>(miners) > kMostOutages) return {};
+  const std::uint64_t count = config.miner_count() + config.validator_count();
+  if (outages_per_second(churn) * end_s * static_cast<double>(count) > kMostOutages) return {};
   const experiment::NodeColumns columns{config};
   const std::vector<std::string> names(columns.names.begin(), columns.names.end());
-  const network::FaultyNodes nodes{.seed = config.seed, .group = columns.group, .names = names};
+  const network::FaultyNodes nodes{
+      .seed = config.seed, .group = columns.group, .names = names, .validators = config.validator_count()};
   network::Availability failed{only_effects(churn, {WhenDown::crash, WhenDown::leave}), nodes};
   network::Availability away{only_effects(churn, {WhenDown::leave}), nodes};
   network::Availability paused{only_effects(churn, {WhenDown::pause}), nodes};
   std::vector<MinerOutages> table;
-  table.reserve(miners);
-  for (std::uint32_t miner = 0; miner < miners; ++miner)
-    table.push_back(
-        {periods_of(failed, miner, end_s), periods_of(away, miner, end_s), periods_of(paused, miner, end_s)});
+  table.reserve(count);
+  for (std::uint32_t node = 0; node < count; ++node)
+    table.push_back({periods_of(failed, node, end_s), periods_of(away, node, end_s), periods_of(paused, node, end_s)});
   return table;
 }
 

@@ -33,7 +33,7 @@ struct MinerOutages {
   Periods paused;
 };
 
-/// \return [miners] the outages until `end_s`. It is empty if more than five million are to be expected.
+/// \return [miners + validators] the outages until `end_s`. It is empty if more than five million are to be expected.
 [[nodiscard]] std::vector<MinerOutages> list_outages(const experiment::ExperimentConfig& config, double end_s);
 
 }  // namespace stakemine::stress::checker

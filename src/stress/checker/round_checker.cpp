@@ -60,6 +60,7 @@ CheckReport check_rounds(const experiment::ExperimentConfig& config, const RunTa
   check_message_time(run, {report, Law::capacity});
   check_outages(run, {report, Law::outages});
   check_waits(run, {report, Law::waits});
+  check_votes(run, {report, Law::waits});
   check_shards(run, {report, Law::shards});
   check_blame(run, {report, Law::blame});
   check_books(run, {report, Law::books});

@@ -38,6 +38,7 @@ struct HistoryRow {
 struct RoundRow {
   double virtual_time_s = 0;
   std::uint64_t shards = 0, lost_shards = 0;
+  bool is_committed = false;  ///< by a vote of validators
 };
 
 /// A row of miners.csv.

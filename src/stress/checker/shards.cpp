@@ -26,10 +26,32 @@ ShardCount count_shards(const CheckedRound& round, bool (*is_wanted)(const Histo
   return count;
 }
 
+bool passes_work_on(const CheckedRun& run) {
+  return run.is_asynchronous && (run.config.protocol.reassign > 0 || run.most_copies > 1);
+}
+
+// The history does not show which assignment repeats which. But a lost shard has failed at least once, and each miner
+// holds at most five pieces of work that have failed and are still open.
+void check_repeated_work(const CheckedRun& run, const LawCheck& law) {
+  double failed = 0, taken = 0, rejected = 0, lost = 0, largest = 0;
+  for (const HistoryRow& row : run.rows) {
+    const auto shards = static_cast<double>(row.shards);
+    largest = std::max(largest, shards);
+    if (row.outcome != Outcome::not_needed) (was_taken(row) ? taken : failed) += shards;
+    if (row.outcome == Outcome::rejected) rejected += shards;
+  }
+  for (const CheckedRound& round : run.rounds) lost += static_cast<double>(round.lost_shards);
+  const double open = 5 * largest * static_cast<double>(run.population.size());
+  const double attempts = run.most_copies + static_cast<double>(run.config.protocol.reassign);
+  law.expect_between(lost, (failed - (attempts - 1) * (taken + open)) / attempts, failed + rejected,
+                     "lost_shards are those that no attempt has delivered", {});
+}
+
 }  // namespace
 
 // An update that is not finite is reported in the column "rejected", so rejected shards may or may not be lost ones.
 void check_shards(const CheckedRun& run, const LawCheck& law) {
+  if (passes_work_on(run)) check_repeated_work(run, law);
   for (const CheckedRound& round : run.rounds) {
     const LawCheck::Place place{.round = round.number};
     const auto shards = static_cast<double>(round.shards), lost = static_cast<double>(round.lost_shards);
@@ -41,8 +63,9 @@ void check_shards(const CheckedRun& run, const LawCheck& law) {
           count_shards(round, [](const HistoryRow& row) { return row.outcome != Outcome::not_needed; }).with_copies;
       law.expect_between(shards, counted.with_copies / run.most_copies, taken.with_copies,
                          "a round has the shards of its buffer", place);
-      law.expect_between(lost, needed - taken.with_copies, needed - counted.with_copies,
-                         "lost_shards are those that timed out", place);
+      if (!passes_work_on(run))
+        law.expect_between(lost, needed - taken.with_copies, needed - counted.with_copies,
+                           "lost_shards are those that timed out", place);
       continue;
     }
     const double assigned = count_shards(round, [](const HistoryRow&) { return true; }).distinct;

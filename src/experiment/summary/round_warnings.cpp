@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/summary/round_warnings.hpp"
+
+#include <algorithm>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+namespace {
+
+// Miners that answer at once, such as free riders, can fill all buffers before the others deliver anything.
+std::string end_before_most_have_finished(const Network& network, const NetworkRun& run) {
+  if (!network.config.protocol.is_asynchronous() || run.report.interrupted()) return {};
+  std::size_t finished = 0, unfinished = 0;
+  for (std::size_t miner = 0; miner < run.results.size(); ++miner) {
+    if (run.results[miner] > 0) ++finished;
+    if (run.results[miner] == 0 && run.compute_s[miner] > 0) ++unfinished;
+  }
+  if (unfinished <= finished || run.totals["reassigned_shards"].count() > 0) return {};
+  return fmt::format(
+      "the run ended after {:.3g} s, before {} of {} working miners had finished their first assignment, so its "
+      "figures "
+      "show only the fastest miners; raise /rounds",
+      run.totals["virtual_time_s"].last, unfinished, finished + unfinished);
+}
+
+// The updates of one miner are merged before the rule sees them.
+std::string buffers_of_few_miners(const ExperimentConfig& config, const NetworkRun& run) {
+  constexpr double kFewestForMajority = 3;
+  if (!config.protocol.is_asynchronous() || config.aggregation.rule.make()->works_on_one_update()) return {};
+  const std::uint64_t buffer = config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{}).buffer;
+  if (static_cast<double>(buffer) < kFewestForMajority) return {};  // The config's own warning covers this.
+  const auto few = std::ranges::count_if(run.rounds, [](const protocol::RoundRecord& round) {
+    const double miners = round["participants"].value_or(0);
+    return miners > 0 && miners < kFewestForMajority;
+  });
+  if (few == 0) return {};
+  return fmt::format(
+      "in {:.3g} % of the rounds, one or two fast miners filled the whole buffer, so \"{}\" had no majority to compare "
+      "with; raise /protocol/asynchronous/buffer",
+      100 * static_cast<double>(few) / static_cast<double>(run.rounds.size()), config.aggregation.rule.name());
+}
+
+std::string rejected_without_retry(const protocol::ProtocolConfig& rules, const NetworkRun& run) {
+  if (rules.reassign == 0 || !rules.verification || rules.is_asynchronous()) return {};
+  const auto* const audit = rules.verification.options_as<protocol::AuditVerification::Options>();
+  if (audit == nullptr || audit->retries || run.totals["wrong_caught"].count() == 0) return {};
+  return "/protocol/reassign repeats only work that is overdue, so shards that failed an audit are lost; to repeat "
+         "them too, set /protocol/verification/retries";
+}
+
+}  // namespace
+
+void add_round_warnings(const Network& network, const NetworkRun& run, std::vector<std::string>& warnings) {
+  warnings.push_back(end_before_most_have_finished(network, run));
+  warnings.push_back(buffers_of_few_miners(network.config, run));
+  warnings.push_back(rejected_without_retry(network.config.protocol, run));
+}
+
+}  // namespace stakemine::experiment

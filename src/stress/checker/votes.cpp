@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+// Law 4 for votes: a round commits only if validators with more than two thirds of the stake could vote in it.
+#include "stress/checker/checked_run.hpp"
+
+namespace stakemine::stress::checker {
+namespace {
+
+bool could_vote(const CheckedRun& run, const CheckedRound& round, std::uint32_t validator) {
+  if (run.population.validators.group_of(validator).rater->voting() == consensus::VotingBehavior::silent) return false;
+  if (run.outages.empty()) return true;
+  const double down_s =
+      run.outages[run.population.size() + validator].failed.length_s(round.began_s, round.virtual_time_s);
+  return down_s == 0 || !not_after(round.virtual_time_s, round.began_s + down_s);
+}
+
+}  // namespace
+
+void check_votes(const CheckedRun& run, const LawCheck& law) {
+  __extension__ using Wide = unsigned __int128;
+  // The tables do not have the stakes of each round.
+  const incentive::IncentivesConfig& rules = run.config.incentives;
+  if (rules.compound || rules.slashing || !rules.withdrawals.empty() || !rules.delegation.empty()) return;
+  const std::vector<std::uint64_t>& stakes = run.population.validators.stake_units;
+  for (const CheckedRound& round : run.rounds) {
+    if (!round.is_committed) continue;
+    Wide all = 0, able = 0;
+    for (std::uint32_t validator = 0; validator < stakes.size(); ++validator) {
+      all += stakes[validator];
+      if (could_vote(run, round, validator)) able += stakes[validator];
+    }
+    law.expect_between(1, 0, 3 * able > 2 * all ? 1 : 0, "a commit needs more than two thirds of the stake",
+                       {.round = round.number});
+  }
+}
+
+}  // namespace stakemine::stress::checker

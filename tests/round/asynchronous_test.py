@@ -1,0 +1,60 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What an asynchronous run reports about lost and unfinished work. Usage: asynchronous_test.py PROGRAM"""
+
+import sys
+import unittest
+
+from whole_run import WholeRun
+
+PROGRAM = sys.argv.pop(1)
+
+
+def run(miners, rounds, **protocol):
+    task = {"type": "synthetic", "shards_per_miner": 1, "shard_work": "1 Gflop"}
+    config = {"seed": 1, "rounds": rounds, "task": task, "miners": miners}
+    return WholeRun(PROGRAM, config | {"protocol": {"mode": "asynchronous", **protocol}})
+
+
+def fast_and_slow(fast, slow):
+    return [{"count": fast, "speed": "1 Gflop/s"}, {"count": slow, "speed": "1 kflop/s"}]
+
+
+class Asynchronous(unittest.TestCase):
+    def test_a_shard_that_another_miner_delivers_is_not_lost(self):
+        for reassign in (0, 1):
+            summary = run(fast_and_slow(2, 1), 40, deadline=2, reassign=reassign).summary
+            self.assertEqual(summary["outcomes"]["late"], 3)
+            self.assertAlmostEqual(summary["lost_share"], 0 if reassign else 3 / 43)
+            self.assertEqual(summary["useful_shards"], 40)
+
+    def test_updates_that_are_too_old_are_a_share_of_all(self):
+        summary = run([{"count": 10}], 100, asynchronous={"max_staleness": 3}).summary
+        late = summary["outcomes"]["late"]
+        self.assertGreater(late, 50)
+        self.assertAlmostEqual(summary["lost_share"], late / (late + 100))
+        self.assertEqual(summary["useful_shards"], 100)
+
+    def test_equal_miners_are_too_old_equally_often(self):
+        for shards in run([{"count": 10}], 3000, asynchronous={"max_staleness": 3}).column("miners", "shards"):
+            self.assertAlmostEqual(shards, 300, delta=60)
+
+    def test_a_fast_miner_that_fills_the_buffer_warns(self):
+        config = {
+            "seed": 1,
+            "rounds": 20,
+            "task": {"type": "learning", "data": {"type": "make_classification"}},
+            "aggregation": "coordinate_median",
+            "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 5}},
+        }
+        for latency in (0.005, 0.5):
+            miners = [{"count": 9, "latency": 0.5}, {"count": 1, "latency": latency}]
+            summary = WholeRun(PROGRAM, config | {"miners": miners}).summary
+            self.assertEqual("filled the whole buffer" in str(summary), latency < 0.5)
+
+    def test_a_run_that_most_miners_miss_warns(self):
+        self.assertIn("before 3 of 5 working miners", str(run(fast_and_slow(2, 3), 10).summary))
+        self.assertNotIn("working miners", str(run(fast_and_slow(3, 2), 10).summary))
+
+
+if __name__ == "__main__":
+    unittest.main()

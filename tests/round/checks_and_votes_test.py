@@ -1,0 +1,62 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Who checks work, and who votes. Usage: checks_and_votes_test.py PROGRAM"""
+
+import sys
+import unittest
+
+from whole_run import WholeRun
+
+PROGRAM = sys.argv.pop(1)
+TASK = {"type": "synthetic", "shards": 6, "shard_work": "1 Gflop", "shard_size": 0, "result_size": 0}
+BASE = {"seed": 1, "rounds": 10, "task": TASK, "miners": [{"count": 6}]}
+
+
+def audited(audit, **protocol):
+    miners = [{"count": 4}, {"count": 2, "behavior": "free_rider"}]
+    protocol["verification"] = {"type": "audit", "probability": 1, **audit}
+    return WholeRun(PROGRAM, BASE | {"miners": miners, "protocol": protocol})
+
+
+def votes(last, **more):
+    return WholeRun(PROGRAM, BASE | {"validators": [{"count": 6}, *last], "consensus": "quorum", **more})
+
+
+class Checks(unittest.TestCase):
+    def test_each_miner_checks_one_other(self):
+        run = WholeRun(PROGRAM, BASE | {"rounds": 200, "protocol": {"verification": "majority"}})
+        self.assertEqual(run.column("miners", "shards"), [400] * 6)
+
+    def test_a_retry_completes_the_round(self):
+        run = audited({"retries": 1}, coordinator_speed="6 Gflop/s")
+        self.assertEqual(run.summary["lost_share"], 0)
+        self.assertEqual(run.summary["outcomes"]["rejected"], 20)
+        self.assertEqual(run.column("miners", "reward")[4:], [0, 0])
+        self.assertAlmostEqual(run.summary["round_s"], 1.04 + 1 + 1.04)
+
+    def test_reassign_alone_warns(self):
+        summary = audited({}, reassign=1, deadline=5).summary
+        self.assertAlmostEqual(summary["lost_share"], 1 / 3)
+        self.assertIn("/protocol/verification/retries", str(summary["warnings"]))
+
+
+class Votes(unittest.TestCase):
+    def test_a_validator_in_jail_does_not_vote(self):
+        slashing = {"equivocation": 0.05, "jail_rounds": 100}
+        run = votes([{"behavior": "equivocating"}], incentives={"slashing": slashing})
+        self.assertEqual(run.column("validators", "stake_at_end")[-1], 950)
+
+    def test_validators_without_stake_send_nothing(self):
+        self.assertEqual(
+            votes([{"count": 9, "stake": 0}]).column("rounds", "bytes"), votes([]).column("rounds", "bytes")
+        )
+
+    def test_a_vote_after_the_timeout_is_missed(self):
+        def stake_left(behavior):
+            run = votes([{"behavior": behavior}], incentives={"slashing": {"missed_votes": 0.01}})
+            return run.column("validators", "stake_at_end")[-1]
+
+        self.assertEqual(stake_left({"type": "late", "delay": "1 h"}), stake_left("silent"))
+
+
+if __name__ == "__main__":
+    unittest.main()
