@@ -43,7 +43,7 @@ class Votes(unittest.TestCase):
     def test_a_validator_in_jail_does_not_vote(self):
         slashing = {"equivocation": 0.05, "jail_rounds": 100}
         run = votes([{"behavior": "equivocating"}], incentives={"slashing": slashing})
-        self.assertEqual(run.column("validators", "stake_at_end")[-1], 950)
+        self.assertEqual(run.summary["ledger"]["slashed"], 50 * 10**9)
 
     def test_validators_without_stake_send_nothing(self):
         self.assertEqual(
@@ -51,11 +51,11 @@ class Votes(unittest.TestCase):
         )
 
     def test_a_vote_after_the_timeout_is_missed(self):
-        def stake_left(behavior):
+        def slashed(behavior):
             run = votes([{"behavior": behavior}], incentives={"slashing": {"missed_votes": 0.01}})
-            return run.column("validators", "stake_at_end")[-1]
+            return run.summary["ledger"]["slashed"]
 
-        self.assertEqual(stake_left({"type": "late", "delay": "1 h"}), stake_left("silent"))
+        self.assertEqual(slashed({"type": "late", "delay": "1 h"}), slashed("silent"))
 
 
 if __name__ == "__main__":
