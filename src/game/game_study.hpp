@@ -28,6 +28,7 @@ struct Study {
   /// The searches for repairs share their networks, by changes of the rules, and their verdicts.
   std::map<std::string, std::shared_ptr<const Setting>> repaired{};
   std::map<std::string, statistics::Verdict> verdicts{};
+  RuleLimits limits{};  ///< of the built-in rules
 
   void begin(const std::string& part) const {
     if (play.begins) play.begins(part);

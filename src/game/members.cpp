@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <functional>
+#include <map>
 #include <numeric>
 #include <optional>
 
@@ -45,6 +46,21 @@ std::vector<double> mean_by_owner(const ExperimentConfig& config, std::string_vi
   std::ranges::fill(nodes, 1);
   std::ranges::transform(means, experiment::sum_by_owner(config, group, nodes), means.begin(), std::divides<>{});
   return means;
+}
+
+// [owners] indices into the places of the network. An owner with several identities is where its middle one is.
+std::vector<double> regions_of_owners(const ExperimentConfig& config, std::string_view group) {
+  const experiment::NodeColumns nodes{config};
+  std::vector<double> numbers(nodes.group.size());
+  const std::vector<std::uint32_t> places = config.network.make()->place_of_nodes({.latency_s = numbers,
+                                                                                   .bandwidth_bps = numbers,
+                                                                                   .group = nodes.group,
+                                                                                   .groups = nodes.names,
+                                                                                   .listed_place = nodes.places});
+  std::iota(numbers.begin(), numbers.end(), 0.0);
+  std::vector<double> regions = mean_by_owner(config, group, numbers);
+  for (double& node : regions) node = places[static_cast<std::size_t>(node)];
+  return regions;
 }
 
 bool is_listed(const MaybeQuantity& quantity) {
@@ -198,14 +214,40 @@ std::vector<Deviation> extreme_members(const ExperimentConfig& config, const std
   return extremes;
 }
 
+std::vector<Deviation> members_by_region(const ExperimentConfig& config, const std::string& group,
+                                         std::span<const double> profits) {
+  constexpr std::ptrdiff_t kAtEachEnd = 3;
+  const std::vector<std::string> names = config.network.make()->places();
+  const std::vector<double> regions = regions_of_owners(config, group);
+  std::map<double, std::vector<std::uint64_t>, std::greater<>> owners;  // in the order of put_in_order()
+  for (std::uint64_t owner = 0; owner < regions.size(); ++owner) owners[regions[owner]].push_back(owner);
+  if (owners.size() < 2) return {};
+  std::vector<Deviation> each;
+  std::map<std::string, double> mean_profit;
+  Deviation one;
+  one.who = Deviators::by_property;
+  for (const auto& [region, members] : owners) {
+    one.region = names[static_cast<std::size_t>(region)];
+    one.span = members.size();
+    mean_profit[one.region] = sum_of(profits, members) / static_cast<double>(members.size());
+    each.push_back(one);
+    one.place += one.span;
+  }
+  std::ranges::stable_sort(each, {}, [&](const Deviation& members) { return mean_profit.at(members.region); });
+  if (std::ssize(each) > 2 * kAtEachEnd) each.erase(each.begin() + kAtEachEnd, each.end() - kAtEachEnd);
+  return each;
+}
+
 std::vector<double> property_of_owners(const Deviation& deviation, std::uint64_t seed) {
   if (deviation.who != Deviators::by_property) return {};
   const ExperimentConfig& config = deviation.setting->config;
+  if (deviation.property == nullptr) return regions_of_owners(config, deviation.group);
   return mean_by_owner(config, deviation.group, population_under(config, seed).*deviation.property->column);
 }
 
 std::string member_name(const Deviation& deviation) {
   if (!deviation.has_place()) return deviation.who == Deviators::largest ? "largest" : "random";
+  if (deviation.who == Deviators::by_property && deviation.property == nullptr) return "members in " + deviation.region;
   const std::uint64_t first = deviation.place, last = first + deviation.span - 1;
   if (deviation.who == Deviators::listed)
     return first == last ? fmt::format("member {}", first) : fmt::format("members {} to {}", first, last);

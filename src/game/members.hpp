@@ -41,10 +41,15 @@ inline constexpr std::uint64_t kMostSingleMembers = 64;
                                                      const std::string& group, std::uint64_t seed,
                                                      std::uint64_t other_seed);
 
+/// The same for a member of each region or place of a graph, if the group is in several. Of many, it takes those in
+/// which honest members earn least and most. \param config has places. \param profits [owners]
+[[nodiscard]] std::vector<Deviation> members_by_region(const experiment::ExperimentConfig& config,
+                                                       const std::string& group, std::span<const double> profits);
+
 /// [owners] the property by which a deviation chooses its members, under this seed; empty if it has none.
 [[nodiscard]] std::vector<double> property_of_owners(const Deviation& deviation, std::uint64_t seed);
 
-/// "random", "largest", "member 9", "rank 3 by stake" or "ranks 9 to 16 by cost".
+/// "random", "largest", "member 9", "members in asia", "rank 3 by stake" or "ranks 9 to 16 by cost".
 [[nodiscard]] std::string member_name(const Deviation& deviation);
 
 /// The owners of a group in the run without a deviation.

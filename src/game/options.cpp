@@ -190,13 +190,14 @@ std::vector<AxisConfig> repairs_of(const ExperimentConfig& config, const RuleLim
         penalty < 1)
       repairs.push_back(range("/incentives/slashing/forgery", penalty, 1));
   const double stake = limits.stake;
-  if (stake / 2 > config.identity.registration_cost)
-    repairs.push_back(range("/identity/registration_cost", config.identity.registration_cost, stake / 2));
-  if (stake > config.identity.minimum_stake)
-    repairs.push_back(range("/identity/minimum_stake", config.identity.minimum_stake, stake));
-  if (config.consensus && config.consensus.make()->ratings())
-    repairs.push_back(range("/consensus/commit_reveal_epochs",
-                            std::uint64_t{config.consensus.make()->ratings()->reveal_epochs}, 20, true));
+  if (const double cost = config.identity.registration_cost; limits.largest_stake / 2 > cost)
+    repairs.push_back(range("/identity/registration_cost", cost, std::max(cost, stake / 2)));
+  if (const double least = config.identity.minimum_stake; limits.largest_stake > least)
+    repairs.push_back(range("/identity/minimum_stake", least, std::max(least, stake)));
+  if (config.consensus && config.consensus.make()->ratings()) {
+    const std::uint64_t epochs = config.consensus.make()->ratings()->reveal_epochs;
+    repairs.push_back(range("/consensus/commit_reveal_epochs", epochs, std::max<std::uint64_t>(epochs, 20), true));
+  }
   if (auto emission = emission_rule(config, limits)) repairs.push_back(std::move(*emission));
   return repairs;
 }

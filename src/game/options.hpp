@@ -37,6 +37,7 @@ struct Option {
 struct RuleLimits {
   double stake = 0;         ///< of a typical miner, in tokens; it limits the registration cost and the minimum stake
   double cost_per_pay = 1;  ///< ≥ 1: the costs of the group that loses most, divided by its pay
+  double largest_stake = 0;
 };
 
 /// The rules that may change, with their ranges from the present value to the strictest.

@@ -144,7 +144,8 @@ std::vector<PairedRuns::Job> PairedRuns::plan(std::span<const Deviation> deviati
     const std::uint64_t owners = owners_of(deviation.setting->config, deviation.group);
     auto job = std::ranges::find(jobs, deviation.setting.get(), &Job::setting);
     if (job == jobs.end()) job = jobs.insert(job, Job{.setting = deviation.setting.get(), .seed = seed});
-    const bool is_drawn = deviation.who == Deviators::random || deviation.has_place();
+    const bool is_drawn =
+        deviation.who == Deviators::random || (deviation.has_place() && deviation.span >= owners / kMembersPerDeviator);
     const bool may_share = owners >= kManyMembers && is_drawn && !deviation.leaves;
     const auto shares = [&](const Bundle& bundle) {
       return bundle.members_each > 1 && bundle.deviations.size() < owners / kMembersPerDeviator &&
@@ -401,10 +402,6 @@ std::uint64_t PairedRuns::miners_below(const Setting& setting, double stake, std
     if (const auto found = honest->groups.find(group.name); found != honest->groups.end())
       for (const double own : found->second.stake) below += own < stake ? 1 : 0;
   return below;
-}
-
-double PairedRuns::median_stake(const Setting& setting, std::string_view group, std::uint64_t number) {
-  return statistics::median(honest_runs(setting, number, number + 1).front()->groups.find(group)->second.stake);
 }
 
 std::vector<std::vector<Pair>> PairedRuns::run(std::span<const Deviation> deviations, std::uint64_t first,

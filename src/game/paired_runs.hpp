@@ -53,6 +53,7 @@ struct Deviation {
   bool attacks = false;                 ///< shares runs only with other attacks, since it may change the pay of others
   std::uint64_t place = 0, span = 1;    ///< the first of the places from which members are taken, and their number
   const MemberProperty* property = nullptr;  ///< for by_property
+  std::string region{};                      ///< for by_property without a property: where these members are
 
   [[nodiscard]] bool has_place() const { return who >= Deviators::listed; }
 };
@@ -121,8 +122,14 @@ class PairedRuns {
   }
   /// Mean costs without a deviation; absent if the network cannot run or pays nobody.
   [[nodiscard]] std::optional<RuleCosts> costs(const Setting& setting, std::uint64_t first, std::uint64_t last);
-  /// The median stake of a group's owners in tokens, under the seed with this number. \pre the group has owners.
-  [[nodiscard]] double median_stake(const Setting& setting, std::string_view group, std::uint64_t number);
+  /// [owners] the profits of a group without a deviation, under the seed with this number.
+  [[nodiscard]] std::vector<double> profits(const Setting& setting, std::string_view group, std::uint64_t number) {
+    return honest_runs(setting, number, number + 1).front()->groups.find(group)->second.profit;
+  }
+  /// The same for the stakes, in tokens.
+  [[nodiscard]] std::vector<double> stakes(const Setting& setting, std::string_view group, std::uint64_t number) {
+    return honest_runs(setting, number, number + 1).front()->groups.find(group)->second.stake;
+  }
   /// The number of owners of miners with less than this stake in tokens, under the seed with this number.
   [[nodiscard]] std::uint64_t miners_below(const Setting& setting, double stake, std::uint64_t number);
 

@@ -6,6 +6,8 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/interruption.hpp"
 #include "stakemine/experiment/simulate.hpp"
+#include "stakemine/learning/config.hpp"
+#include "stakemine/learning/coordinator_placement.hpp"
 
 #include "experiment/config/identity_text.hpp"
 #include "game/game_study.hpp"
@@ -20,7 +22,7 @@ namespace stakemine::game {
 namespace {
 
 // The journal numbers the runs in the order in which a study asks for them. Raise this number if that order changes.
-constexpr int kOrderOfRuns = 7;
+constexpr int kOrderOfRuns = 8;
 
 Honesty honesty_of(const std::vector<Candidate>& best) {
   if (std::ranges::any_of(best, is_profitable)) return Honesty::exploitable;
@@ -87,6 +89,7 @@ class Play {
   Report run() {
     try {
       judge_network();
+      keep_number_of_shards();
       find_deviations();
       forecast_.begin(RunForecast::Part::coalitions, runs_.count());
       if (rules_.game.coalitions) test_coalitions();
@@ -128,6 +131,20 @@ class Play {
     report_.honest_run = run_as_configured(rules_, options_);
     study_.measure = experiment::judge(*report_.honest_run).measure;
     if (options_.found_so_far) options_.found_so_far(report_);
+  }
+
+  // By default, the rows are cut into four shards for each identity. Work costs money for each shard, so the same rows
+  // would cost everybody more as soon as one member splits.
+  void keep_number_of_shards() {
+    using learning::CoordinatorPlacement;
+    const auto* const task = rules_.task.options_as<learning::LearningTaskConfig>();
+    const auto* const cut = task == nullptr ? nullptr : task->placement.options_as<CoordinatorPlacement::Options>();
+    if (cut == nullptr || cut->shards || cut->shards_per_miner || report_.work_is_free) return;
+    const std::uint64_t shards = CoordinatorPlacement::kDefaultShardsPerMiner * rules_.miner_count();
+    const auto kept = study_.make_setting(experiment::edit_config(rules_, {{{"task", "placement", "shards"}, shards}}));
+    if (!runs_.can_run(*kept, 0)) return;  // There are fewer rows, so each is a shard with any number of identities.
+    rules_ = kept->config;
+    study_.honest = std::make_shared<const Setting>(Setting{.id = 0, .config = rules_, .honest = nullptr});
   }
 
   void keep_deviations(const std::vector<Candidate>& best) {

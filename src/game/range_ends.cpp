@@ -7,7 +7,7 @@
 namespace stakemine::game {
 namespace {
 
-constexpr std::uint64_t kWideningFactor = 4, kWidestNumber = 512;
+constexpr std::uint64_t kWideningFactor = 4;
 constexpr double kLeastShare = 0.01, kLargestShare = 0.99;
 
 std::optional<config::Value> value_above(const config::Override& change) {
@@ -25,7 +25,30 @@ std::optional<config::Value> value_below(const config::Override& change) {
   return change.path.back() == "share" ? kLeastShare : change.value.number() / kWideningFactor;
 }
 
+double widest_of_rule(const std::string& pointer, const experiment::ExperimentConfig& config, const RuleLimits& limits,
+                      std::uint64_t identities) {
+  constexpr double kLegalCopies = 128, kLegalEpochs = 1000, kExactEmission = 9e15, kTimesTheEmission = 640;
+  if (pointer.ends_with("/copies")) return std::min(kLegalCopies, static_cast<double>(config.miner_count()));
+  if (pointer.ends_with("/commit_reveal_epochs")) return std::min(kLegalEpochs, static_cast<double>(config.rounds));
+  if (pointer.ends_with("/emission_per_epoch"))
+    return std::min(kExactEmission, kTimesTheEmission * limits.cost_per_pay *
+                                        static_cast<double>(config.incentives.emission_per_epoch));
+  // Against a single identity, the other two could only shut the member out.
+  if (identities > 1 && pointer.ends_with("/registration_cost")) return limits.largest_stake / 2;
+  return identities > 1 && pointer.ends_with("/minimum_stake") ? limits.largest_stake : 0;
+}
+
 }  // namespace
+
+std::optional<config::Value> wider_end(const config::AxisConfig& rule, const experiment::ExperimentConfig& config,
+                                       const RuleLimits& limits, std::uint64_t identities) {
+  if (config.game.repairs || !rule.range) return std::nullopt;
+  const double end = rule.range->to.number(), widest = widest_of_rule(rule.pointer, config, limits, identities);
+  const double wider = end > 0 ? std::min(end * kWideningFactor, widest) : widest;
+  const config::Value next =
+      rule.range->whole ? config::Value{static_cast<std::uint64_t>(wider)} : config::Value{wider};
+  return next.number() > end ? std::optional{next} : std::nullopt;
+}
 
 std::optional<std::vector<config::AxisPoint>> beyond_end(const Option& option, std::vector<config::AxisPoint> points,
                                                          std::size_t axis) {

@@ -4,10 +4,13 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "game/certify.hpp"
 #include "game/members.hpp"
+#include "game/range_ends.hpp"
 #include "game/strategies.hpp"
 
 #include <algorithm>
+#include <array>
 #include <string>
 #include <utility>
 
@@ -50,6 +53,22 @@ std::uint64_t seeds_of_costs(const experiment::ExperimentConfig& config) {
   return std::clamp(kUpdates / config.rounds / config.miner_count(), kSeedsOfMeans, kMostSeeds);
 }
 
+// Returns the strategy with the most identities, for the members that gain most from them.
+std::vector<Candidate> with_most_identities(const experiment::ExperimentConfig& config, Candidate known) {
+  StrategyReport& strategy = known.deviation.strategy;
+  if (!std::exchange(known.is_derived, true)) strategy.name += "_with_identities";
+  std::erase_if(strategy.parameters, [](const auto& parameter) { return parameter.first == "/identities"; });
+  strategy.parameters.emplace_back("/identities", kWidestNumber);
+  known.changes.push_back({{"identities"}, kWidestNumber});
+  known.pairs.clear();
+  const std::optional<Deviation> smallest = for_smallest_miner(config, known.deviation);
+  if (!smallest) return {known};
+  std::vector<Candidate> both{known, known};
+  both.front().deviation = *smallest;
+  both.back().deviation.who = Deviators::largest;
+  return both;
+}
+
 }  // namespace
 
 RepairSearch::RepairSearch(Study& study, config::AxisConfig rule, std::vector<config::Override> with,
@@ -60,6 +79,15 @@ RepairSearch::RepairSearch(Study& study, config::AxisConfig rule, std::vector<co
   report_.present = report_.low = rule_.range ? rule_.range->from : rule_.values.front();
   report_.with = std::move(with);
   report_.against = std::move(against);
+  for (const experiment::MinerGroup& group : study.rules.miners) {
+    // The first built-in behaviours save the most work.
+    const Candidate* first = nullptr;
+    for (const Candidate& one : profitable_)
+      if (one.deviation.group == group.name && changes_behavior(one) && !one.deviation.attacks &&
+          (first == nullptr || one.option < first->option))
+        first = &one;
+    if (first != nullptr) behaviors_.push_back(*first);
+  }
 }
 
 RepairReport RepairSearch::run() {
@@ -101,8 +129,9 @@ bool RepairSearch::lets_the_network_run(const Value& value) {
 // Tests the known strategies, then searches among all, and tests those that seem to gain. The first one that is not
 // clearly unprofitable joins the known ones.
 Verdict RepairSearch::accept_if_enough(const Value& value) {
-  if (const Verdict known = judge_known(value, Step::decision); known != Verdict::not_profitable) return known;
   const auto setting = setting_at(value);
+  if (many_identities_gain(setting)) return Verdict::profitable;
+  if (const Verdict known = judge_known(value, Step::decision); known != Verdict::not_profitable) return known;
   if (smallest_miner_gains(setting)) return Verdict::profitable;
   const double tolerance = study_.rules.game.tolerance;
   std::vector<Candidate> found = search_all(setting);
@@ -124,8 +153,10 @@ Verdict RepairSearch::accept_if_enough(const Value& value) {
   const auto below = [&](double stake) {
     return study_.runs.miners_below(*study_.honest, stake, kFirstCertifyingSeed);
   };
-  const double minimum = study_.rules.identity.minimum_stake;
-  report_.shut_out = below(std::max(minimum, setting->config.identity.minimum_stake)) - below(minimum);
+  // The stakes are those after the present registration cost.
+  const auto &before = study_.rules.identity, &after = setting->config.identity;
+  const double needed = after.minimum_stake + after.registration_cost - before.registration_cost;
+  report_.shut_out = below(std::max(before.minimum_stake, needed)) - below(before.minimum_stake);
   report_.largest_gain = found.empty() ? std::nullopt : std::optional{row_of(found.front())};
   const std::uint64_t seeds = seeds_of_costs(setting->config);
   report_.costs_before = costs_of(*study_.honest, seeds).value_or(RuleCosts{});
@@ -147,14 +178,53 @@ bool RepairSearch::smallest_miner_gains(const std::shared_ptr<const Setting>& se
   return false;
 }
 
+// Each identity makes a slash smaller. The whole search finds that too, but with a hundred times as many runs.
+bool RepairSearch::many_identities_gain(const std::shared_ptr<const Setting>& setting) {
+  const experiment::ExperimentConfig& rules = study_.rules;
+  if (setting == nullptr || !setting->config.protocol.verification || !report_.against.empty() ||
+      !rules.game.deviations.empty() || !tried_with_identities_.insert(setting->id).second)
+    return false;
+  std::vector<Candidate> many;
+  for (const Candidate& known : behaviors_)
+    for (Candidate& one : with_most_identities(rules, known))
+      if (const auto deviation = under_rules(one, setting)) many.emplace_back(std::move(one)).deviation = *deviation;
+  for (Candidate& one : many) {
+    extend(study_.runs, std::array{&one}, kFirstPairs, rules.game.tolerance);
+    log_search(one, tried_);
+  }
+  const auto best = std::ranges::max_element(many, {}, gain_of);
+  if (best == many.end() || gain_of(*best) <= rules.game.tolerance ||
+      judge_one(*best, setting, rules.game.tolerance, Step::decision) != Verdict::profitable)
+    return false;
+  profitable_.insert(profitable_.begin(), std::move(*best));
+  return true;
+}
+
 bool RepairSearch::is_known_to_lose(const Candidate& candidate, const Setting& setting) const {
   const auto known = study_.verdicts.find(verdict_key(candidate, setting, study_.rules.game.tolerance));
   return known != study_.verdicts.end() && known->second == Verdict::not_profitable;
 }
 
+bool RepairSearch::reach_a_value_that_is_enough() {
+  for (;;) {
+    const Value end = strictest_of(rule_);
+    Verdict verdict = judge_known(end, Step::decision);
+    if (verdict == Verdict::not_profitable && many_identities_gain(setting_at(end))) verdict = Verdict::profitable;
+    if (verdict != Verdict::profitable) return verdict == Verdict::not_profitable;
+    const auto wider = wider_end(rule_, study_.rules, study_.limits, identities_of(profitable_.front().deviation));
+    if (!wider || !rule_.range || !lets_the_network_run(*wider)) return false;
+    // If stakes are drawn, a value may shut everybody out under some seeds. Nothing would then seem to gain.
+    if (judge_known(*wider, Step::decision) == Verdict::not_profitable &&
+        !study_.runs.costs(*setting_at(*wider), kFirstCertifyingSeed, kFirstCertifyingSeed + kSurePairs))
+      return false;
+    report_.low = end;
+    rule_.range->to = *wider;
+  }
+}
+
 std::optional<Value> RepairSearch::least_against_known() {
+  if (!reach_a_value_that_is_enough()) return std::nullopt;
   Value high = strictest_of(rule_);
-  if (judge_known(high, Step::decision) != Verdict::not_profitable) return std::nullopt;
   bisect(
       high, report_.low, [&](const Value& a, const Value& b) { return short_value_between(rule_, a, b); },
       [&](const Value& value) { return judge_known(value, Step::bisection); },

@@ -6,6 +6,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <vector>
 
 namespace stakemine::game {
@@ -34,6 +35,11 @@ class RepairSearch {
 
   void find_value();
   void bisect_against_all();
+  /// Moves the end of a built-in range outwards while a known strategy gains there. Returns whether none does then.
+  [[nodiscard]] bool reach_a_value_that_is_enough();
+  /// Whether a known behaviour certainly gains with many identities. If so, that is the first known strategy
+  /// afterwards.
+  [[nodiscard]] bool many_identities_gain(const std::shared_ptr<const Setting>& setting);
   /// A rule that stops the network is no repair.
   [[nodiscard]] bool lets_the_network_run(const config::Value& value);
   /// Searches among all strategies, and makes the value the repair if none gains.
@@ -57,10 +63,12 @@ class RepairSearch {
   Study& study_;
   config::AxisConfig rule_;
   std::vector<Candidate> profitable_;
+  std::vector<Candidate> behaviors_;  ///< at most one for each group of miners; see many_identities_gain()
   std::vector<GainRow>& tried_;
   RepairReport report_;
   /// Even the strictest value had no verdict after a few pairs, as with a large slash that is seldom taken.
   bool needs_many_pairs_ = false;
+  std::set<std::uint64_t> tried_with_identities_;  ///< ids of settings
 };
 
 }  // namespace stakemine::game

@@ -35,10 +35,6 @@ RepairPrice price_of(const Summary& before, const Summary& after) {
   return changed == prices.end() ? prices.back() : *changed;
 }
 
-bool is_enough(const RepairReport& repair) {
-  return repair.high.has_value();
-}
-
 bool gains_together(const Candidate& candidate, const Report& report) {
   return std::ranges::any_of(report.coalitions, [&](const CoalitionReport& one) {
     return one.high && one.group == candidate.deviation.group && one.strategy == candidate.deviation.strategy;
@@ -55,7 +51,7 @@ double strictness(const config::Value& value, const config::Value& present, cons
 class Repairs {
  public:
   Repairs(Study& study, const std::vector<Candidate>& best, Report& report, const std::function<void()>& found)
-      : study_(study), report_(report), found_(found) {
+      : study_(study), report_(report), found_(found), limits_(study.limits) {
     for (const Candidate& candidate : best)
       if (is_profitable(candidate)) profitable_.push_back(candidate);
     sort_by_gain(profitable_);
@@ -66,20 +62,26 @@ class Repairs {
     for (const Candidate& candidate : profitable_)
       if (candidate.deviation.leaves) leaving_.push_back(candidate);
     if (!leaving_.empty()) limits_.cost_per_pay = 1 + leaving_.front().measured.gain.gain;
-    for (const experiment::MinerGroup& group : study.rules.miners)
-      if (*group.count > 0)
-        limits_.stake =
-            std::max(limits_.stake, study.runs.median_stake(*study.honest, group.name, kFirstCertifyingSeed));
+    for (const experiment::MinerGroup& group : study.rules.miners) {
+      if (*group.count == 0) continue;
+      const std::vector<double> stakes = study.runs.stakes(*study.honest, group.name, kFirstCertifyingSeed);
+      limits_.stake = std::max(limits_.stake, statistics::median(stakes));
+      limits_.largest_stake = std::max(limits_.largest_stake, std::ranges::max(stakes));
+    }
   }
 
   void run() {
     rules_ = repairs_of(study_.rules, limits_);
+    bool is_repaired = false;
     for (const config::AxisConfig& rule : rules_) {
       std::vector<Candidate> known = profitable_;
       report_.repairs.push_back(search(rule, {}, known, {}));
+      // A value beyond a built-in range is drastic, so several milder changes may be the better advice.
+      if (const auto& high = report_.repairs.back().high)
+        is_repaired |= study_.rules.game.repairs || !rule.range || high->number() <= rule.range->to.number();
       found_();
     }
-    if (rules_.empty() || std::ranges::any_of(report_.repairs, is_enough)) return;
+    if (rules_.empty() || is_repaired) return;
     // A strategy that the search has derived from two others is left to the repair for all.
     std::vector<Candidate> deviations = profitable_;
     std::erase_if(deviations, [](const Candidate& one) { return one.is_derived; });
@@ -105,7 +107,8 @@ class Repairs {
   // The rules that may change after these changes.
   [[nodiscard]] std::vector<config::AxisConfig> rules_after(const Changes& changes) const {
     try {
-      return repairs_of(experiment::edit_config(study_.rules, changes), {.stake = limits_.stake});
+      return repairs_of(experiment::edit_config(study_.rules, changes),
+                        {.stake = limits_.stake, .largest_stake = limits_.largest_stake});
     } catch (const UserError&) {
       return {};  // The network cannot have these changes, such as audits.
     }
@@ -241,7 +244,7 @@ class Repairs {
   const std::function<void()>& found_;
   std::vector<Candidate> profitable_, leaving_;  // those that gain most come first
   std::vector<Candidate> behaviors_;             // with which coalitions are tested after a repair
-  RuleLimits limits_;
+  RuleLimits& limits_;
   std::vector<config::AxisConfig> rules_;
 };
 

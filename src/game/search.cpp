@@ -146,9 +146,10 @@ class Search {
                                    .eligible = eligible == task_.eligible.end() ? kAll : eligible->second,
                                    .leaves = options_[option].leaves,
                                    .attacks = options_[option].attacks,
-.place = members.place,
-.span = members.span,
-.property = members.property},
+                                   .place = members.place,
+                                   .span = members.span,
+                                   .property = members.property,
+                                   .region = members.region},
                      .pairs = {},
                      .measured = {},
                      .any_member_gains = false,
@@ -354,6 +355,15 @@ class Search {
     return false;
   }
 
+  [[nodiscard]] std::vector<Deviation> extremes_in(const std::string& group) const {
+    std::vector<Deviation> extremes = extreme_members(*task_.rules, group, runs_.seed_of(0), runs_.seed_of(1));
+    const Setting& setting = *task_.setting;
+    if (setting.config.network.make()->places().size() > 1 && runs_.can_run(setting, 0))
+      std::ranges::move(members_by_region(setting.config, group, runs_.profits(setting, group, 0)),
+                        std::back_inserter(extremes));
+    return extremes;
+  }
+
   // A mean hides that the slowest or the dearest member gains. Identities make a slash smaller, so two members also try
   // each behaviour with them: the smallest has least to lose, and the largest gets back most of the pay that it loses.
   void add_extremes_of(const Entry entry) {
@@ -362,7 +372,7 @@ class Search {
     const std::string& group = best.deviation.group;
     if (task_.goal == SearchGoal::any_gain && has_gain(group)) return;
     const auto [known, is_new] = extremes_.try_emplace(group);
-    if (is_new && best.deviation.eligible.empty()) known->second = extreme_members(*task_.rules, group, runs_.seed_of(0), runs_.seed_of(1));
+    if (is_new && best.deviation.eligible.empty()) known->second = extremes_in(group);
     const std::vector<Deviation>& extremes = known->second;
     if ((changes_behavior(best) || best.deviation.leaves) && !best.deviation.attacks && !has_gain(group, best.option))
       for (const Deviation& members : extremes) add_entry(best.option, members);
