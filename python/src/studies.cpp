@@ -108,6 +108,7 @@ py::dict sweep_axes(const py::dict& given, const py::dict& sweep, const py::obje
   for (const std::string& field : sweep["metrics"].cast<Strings>()) definition.metrics.emplace_back().field = field;
   definition.require = sweep["require"].cast<std::optional<Strings>>();
   definition.least = sweep["least"].cast<std::optional<std::string>>();
+  definition.new_seeds = sweep["new_seeds"].cast<std::optional<bool>>();
   definition.most = sweep["most"].cast<std::optional<std::string>>();
   for (const auto& [name, pointer, values, labels] : sweep["axes"].cast<Grid>()) {
     config::AxisConfig& axis = definition.axes.emplace_back();

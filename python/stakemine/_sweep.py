@@ -48,6 +48,7 @@ def sweep(
     least: str | None = None,
     most: str | None = None,
     workers: int | Executor | None = None,
+    new_seeds: bool | None = None,
 ) -> Sweep:
     """Runs a network with all combinations of the `axes`, each with the same seeds, and returns a Sweep.
 
@@ -64,6 +65,7 @@ def sweep(
     require  conditions, such as ["round_s <= 60 s"]; the answer is the best cell whose means meet them
     least    the number of summary.json by which a cell is best, such as "cost/per_round"; or else `most`
     workers  as for run(), but only for your own work
+    new_seeds  False saves the runs that measure a recommendation again under new seeds
 
     The other arguments are those of run(). Ctrl-C raises Interrupted, whose `result` has the completed runs.
     """
@@ -78,11 +80,12 @@ def sweep(
     notes: list[list[str]] = []  # Each run of a user's code fills one of these lists.
     objects: dict[str, Any] = {}
     if axes is None:
-        job = _job_of_file(config, {**(set or {}), **goal_changes(goal)}, {"/repetitions": seeds, "/metrics": metrics, "/target": target}, how)
+        fields = {"/repetitions": seeds, "/metrics": metrics, "/target": target, "/new_seeds": new_seeds}
+        job = _job_of_file(config, {**(set or {}), **goal_changes(goal)}, fields, how)
     else:
         if require is not None and least is None and most is None:
             raise ConfigError(['require: needs least or most, such as least="cost/per_round"'])
-        how.update(goal, seeds=seeds or 5, metrics=metrics or [], target=target)
+        how.update(goal, seeds=seeds or 5, metrics=metrics or [], target=target, new_seeds=new_seeds)
         values = values_by_pointer("axes", axes)
         how["labels"] = labels_of(values, labels, is_stored=out is not None)
         job = _job_of_axes(config, set or {}, values, how, notes)

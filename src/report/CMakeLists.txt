@@ -133,7 +133,7 @@ stakemine_module(NAME report
     job/python_sweep.cpp
     answer/run_own_work.cpp
     answer/run_leaders.cpp
-    answer/run_coordinator.cpp answer/scale_coordinator.cpp
+    answer/run_coordinator.cpp
     job/matrix_proposal.cpp
   DEPENDS core config engine experiment statistics study game stress
   PRIVATE_LIBRARIES fmt::fmt)

@@ -8,4 +8,5 @@ stakemine_module(NAME study
           graph_candidates.cpp
           useful_work.cpp
           dispatch_designs.cpp
+          sweep_check.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

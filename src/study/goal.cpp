@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/goal.hpp"
 
+#include "stakemine/statistics/statistics.hpp"
+
 #include "config/upper_limit.hpp"
 
 #include <algorithm>
@@ -153,6 +155,16 @@ std::vector<TradeOff> trade_offs_of(const Goal& goal, std::span<const Design> de
       trade_offs[missed.front()].binds = true;
   }
   return trade_offs;
+}
+
+bool may_hold_by_chance(const Requirement& requirement, const Design& design) {
+  if (requirement.is_implied || !design.mean(requirement.figure.metric)) return false;
+  std::vector<double> values;
+  values.reserve(design.runs.size());
+  for (const DesignRun& run : design.runs) values.push_back(run.values[requirement.figure.metric].value_or(0));
+  const std::optional<statistics::Interval> interval = statistics::student_interval(values);
+  return interval && requirement.holds(statistics::mean(values)) &&
+         !(requirement.holds(interval->low) && requirement.holds(interval->high));
 }
 
 }  // namespace stakemine::study

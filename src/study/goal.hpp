@@ -106,6 +106,9 @@ struct Standing {
 /// The indices of the requirements that these figures miss.
 [[nodiscard]] std::vector<std::size_t> missed_requirements(const Goal& goal, const Criteria& criteria);
 
+/// Whether the mean meets a condition of the user, but an end of its 95 % interval does not.
+[[nodiscard]] bool may_hold_by_chance(const Requirement& requirement, const Design& design);
+
 /// The best design with all seeds that meets the goal, or else the closest. Absent if none has a result.
 [[nodiscard]] std::optional<std::size_t> best_design(const Goal& goal, std::span<const Design> designs);
 

@@ -88,7 +88,7 @@ const config::ObjectDescription& SweepConfig::description() {
           .field("$schema", &SweepConfig::schema, "Location of the JSON Schema, for editors only.")
           .field("description", &SweepConfig::description_text,
                  "A short description of the question that the sweep answers.")
-          .field("base", &SweepConfig::base, 
+          .field("base", &SweepConfig::base,
                  "The config that all cells are based on: a file, or the name of a shipped config.", {.required = true})
           .field("set", &SweepConfig::set, "Changes of the base config in all cells. null removes a field.")
           .field("axes", &SweepConfig::axes,
@@ -99,15 +99,16 @@ const config::ObjectDescription& SweepConfig::description() {
                  {.range = config::between(1, kMostRepetitions)})
           .field("seed", &SweepConfig::seed,
                  "Seed of repetition 0; the others follow it. Default: the seed of the base config.")
-          .field("metrics", &SweepConfig::metrics, 
+          .field("metrics", &SweepConfig::metrics,
                  "The metrics to store for each run. The figures of require, least and most are added; without these, "
                  "at least one metric is required.")
           .field("require", &SweepConfig::require,
                  "Conditions that the means of a design must meet, such as \"round_s <= 60 s\". Each has a number of "
                  "summary.json, <= or >=, and a limit.")
-          .field("least", &SweepConfig::least,
-                 "A number of summary.json, such as /cost/per_round. The answer is the design that meets the conditions "
-                 "with the least of it. `stakemine plan` searches it with few runs.")
+          .field(
+              "least", &SweepConfig::least,
+              "A number of summary.json, such as /cost/per_round. The answer is the design that meets the conditions "
+              "with the least of it. `stakemine plan` searches it with few runs.")
           .field("most", &SweepConfig::most, "Instead of least: the number of which the answer has the most.")
           .field("target", &SweepConfig::target,
                  "A test accuracy. Adds the metrics time_to_target_s and bytes_to_target: the simulated time and the "
@@ -121,6 +122,9 @@ const config::ObjectDescription& SweepConfig::description() {
           .field("keep_runs", &SweepConfig::keep_runs,
                  "Which run directories to keep in addition to the tables: none, the first repetition of each cell, or "
                  "all. Each takes at least 1.3 MB.")
+          .field("new_seeds", &SweepConfig::new_seeds,
+                 "Whether `sweep` measures its recommendation again under new seeds, as `plan` always does. Default: "
+                 "true.")
           .check([](const SweepConfig& sweep, const ReportError& report_error) {
             constexpr std::size_t kMostConditions = 32;
             if (sweep.least && sweep.most)

@@ -108,6 +108,10 @@ std::optional<RunWork> work_in(std::span<const std::optional<double>> values) {
                  .lost_in_region = {regional.begin(), regional.end()}};
 }
 
+bool has_decisive_start(std::span<const std::optional<double>> values) {
+  return work_in(values).value_or(RunWork{}).is_decided_by_start;
+}
+
 bool has_untimed_messages(std::span<const std::optional<double>> values) {
   return work_in(values) && values.last(kValuesOfWork)[4] >= kUntimedFlag;
 }

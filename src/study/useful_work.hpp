@@ -36,6 +36,8 @@ void append_work(const experiment::RunResult& result, std::span<const std::strin
 [[nodiscard]] std::size_t values_before_work(std::span<const std::optional<double>> values);
 /// Absent for a failed run, and in the journals of releases before 0.6.0.
 [[nodiscard]] std::optional<RunWork> work_in(std::span<const std::optional<double>> values);
+/// As is_decided_by_start().
+[[nodiscard]] bool has_decisive_start(std::span<const std::optional<double>> values);
 /// As experiment::has_untimed_messages().
 [[nodiscard]] bool has_untimed_messages(std::span<const std::optional<double>> values);
 

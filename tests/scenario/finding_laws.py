@@ -55,6 +55,16 @@ def rows_of(folder: Path, figure: Finding) -> list[Row]:
     return [row for row in rows if all(matches(row[key], wanted) for key, wanted in figure["where"].items())]
 
 
+def rows_that_chose(folder: Path, figure: Finding) -> list[Row]:
+    """The rows of sweep.csv behind a figure, or those that its runs repeat under new seeds."""
+
+    def trial(row: Row) -> list[str]:
+        return list(row.values())[: list(row).index("seed")]
+
+    trials = [trial(row) for row in rows_of(folder, figure)]
+    return [row for row in read_rows(folder / "sweep.csv") if trial(row) in trials]
+
+
 def stored_number(folder: Path, figure: Finding) -> float:
     if "formula" in figure:
         operands = {letter: stored_number(folder, place) for letter, place in figure["from"].items()}
@@ -83,7 +93,7 @@ def own_figures(folder: Path, findings: list[Finding]) -> list[str]:
             is_near = abs(abs(value) - abs(stored) / (1e9 if is_money else 1)) <= step * (1 + 1e-9)
             if text not in clause or not is_near or not math.isclose(figure["value"], stored, abs_tol=1e-12):
                 broken.append(f"{text} is stored as {stored}: {clause}")
-            if figure.get("file") == "sweep.csv" and any(
+            if figure.get("file") in ("sweep.csv", "new_seeds.csv") and any(
                 label not in figure["subject"] for label in figure["where"].values()
             ):
                 broken.append(f"{text} is not that of {figure['subject']}: {clause}")
@@ -122,7 +132,7 @@ def like_with_like(folder: Path, findings: list[Finding]) -> list[str]:
         )
         for figure in finding["figures"]:
             losses = [float(row["lost_share"]) for row in rows_of(folder, figure)]
-            if is_best and any(row in idle for row in rows_of(folder, figure)):
+            if is_best and any(row in idle for row in rows_that_chose(folder, figure)):
                 broken.append(f"{figure['subject']} does too little: {finding['clause']}")
             beside = re.search(
                 re.escape(figure["text"]) + r"(: [^(]*)? \([^()]* of the shards lost\)", finding["clause"]
@@ -135,17 +145,21 @@ def like_with_like(folder: Path, findings: list[Finding]) -> list[str]:
 def agrees_with_table(folder: Path, findings: list[Finding]) -> list[str]:
     """Law 3, for a sweep that is judged by its time: no option that does enough work is faster than the chosen one."""
     chosen = next((one for one in findings if re.match("Choose|With one seed", one["clause"])), None)
-    if chosen is None or "rows" in (figure := chosen["figures"][0]):
+    if chosen is None:
         return []
+    figure = chosen["figures"][0]
     options: dict[tuple[str, ...], list[Row]] = {}
     for row in read_rows(folder / "sweep.csv"):
         options.setdefault(tuple(row[axis] for axis in figure["where"]), []).append(row)
+    if (own := rows_that_chose(folder, figure)) not in options.values():
+        return []  # The mean leaves out some runs.
+    mean = statistics.fmean(float(row[figure["column"]]) for row in own)
     idle = rows_with_less_work(folder)
     broken = [
         f"{name} is faster: {chosen['clause']}"
         for name, rows in options.items()
         if all(row not in idle for row in rows)
-        and statistics.fmean(float(row[figure["column"]]) for row in rows) < figure["value"] * (1 - 1e-9)
+        and statistics.fmean(float(row[figure["column"]]) for row in rows) < mean * (1 - 1e-9)
     ]
     advised = [advice["choice"] for advice in read_json(folder / "advice.json")]
     return broken + [f"the advice is {name}: {chosen['clause']}" for name in advised if name != figure["subject"]]

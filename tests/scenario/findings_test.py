@@ -156,14 +156,15 @@ class Laws(Commands):
     def test_each_law_finds_a_planted_fault(self):
         self.deadlines()
         choice = self.findings[0]
-        figure = choice["figures"][0]
+        figure = choice["figures"][0] | {"file": "sweep.csv"}
+        del figure["rows"]
 
         def planted(**changes):
             return [choice | {"figures": [figure | changes]}]
 
         self.assertTrue(laws.own_figures(self.out, planted(where={"deadline": "30 s"})))
         self.assertTrue(laws.like_with_like(self.out, planted(where={"deadline": "1.2 s"})))
-        self.assertTrue(laws.agrees_with_table(self.out, planted(value=99)))
+        self.assertTrue(laws.agrees_with_table(self.out, planted(where={"deadline": "30 s"})))
         summary = {"judgement": {"measure": "virtual_time_s", "usable": True}, "lost_share": 0}
         self.assertTrue(laws.answers_the_question(summary, self.findings))
         self.assertTrue(laws.readable("98 % ± 3"))
@@ -329,15 +330,6 @@ class Averages(Commands):
         self.assertIn("on average over the cells that work", self.answer)
         self.assertRegex(self.answer, r"Even `trimmed_mean` [^.]* in 2 of 6 runs, all with `hostile = 12`\.")
         self.assertRegex(self.answer, r"`mean` [^.]* in 4 of 6 runs, none before `hostile = 2`\.")
-
-    def test_the_cell_that_makes_the_average_is_named(self):
-        axes = [
-            {"name": "n", "pointer": "/miners/0/count", "values": [2, 3, 4, 5, 1000]},
-            {"name": "by", "pointer": "/exchange", "values": ["hub", "tree"]},
-        ]
-        base = HOMES | {"miners": [{}], "network": {"hub": {"bandwidth": "100 Mbit/s"}}}
-        self.sweep(base, {"axes": axes, "repetitions": 2, "metrics": ["round_s"]})
-        self.assertIn("The lead is largest for `n = 1000, by = tree`", self.answer)
 
     def test_a_choice_shows_its_price_in_another_metric(self):
         axis = {"name": "share", "pointer": "/protocol/verification/probability", "values": [0.1, 0.9]}

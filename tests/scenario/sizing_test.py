@@ -365,15 +365,14 @@ class Scale(Case):
         self.assertEqual((advice["set"], advice["lost_share"]), ({"/protocol/deadline": "12.5s"}, 0))
 
     def test_an_advice_that_ends_a_large_loss_comes_first(self):
-        text, advice = self.scale(faults={"loss": {"rate": 0.2}}, protocol={"deadline": "300 s"})
+        _, advice = self.scale(faults={"loss": {"rate": 0.2}}, protocol={"deadline": "300 s"})
         self.assertEqual(advice["set"], {"/faults/loss/rate": 0})
-        self.assertNotIn("with and without", text)
 
     def test_a_loss_that_stays_is_not_the_price_of_the_advice(self):
         miners = [{"count": 30}, {"count": 10, "speed": "1 kflop/s"}]
         text, advice = self.scale(miners=miners, protocol={"quorum": 0.5})
         self.assertGreater(advice["lost_share"], 0.1)
-        self.assertIn("loses over a tenth of its shards with and without this change", text)
+        self.assertRegex(text, r"Without a change, [^(]*\(50.0 % of the shards lost.*as fast \(50.0 % of the shards")
 
     def test_the_nodes_links_get_no_blame_for_the_border_of_a_region(self):
         regions = [{"name": "a", "count": 20}, {"name": "b", "count": 20, "uplink": "10 Mbit/s"}]

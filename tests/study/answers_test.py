@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Studies compare equal work, and their claims hold in plain runs."""
 
+import json
 import shlex
 import statistics
 import unittest
@@ -116,6 +117,56 @@ class UsefulWork(Case):
 
 
 class NewSeeds(Case):
+    BITS = ("/exchange/compression", [[{"type": "quantize", "bits": 4}], []])
+
+    def test_the_headline_of_a_sweep_is_from_new_seeds_and_its_tables_stay(self):
+        for question in ({"metrics": ["round_s"]}, {"least": "round_s"}):
+            text = self.study("sweep", UNEQUAL, *self.BITS, **question, repetitions=4, new_seeds=False)
+            self.assertIn("so they may be too good", text)
+            tables = {name: self.text(f"out/{name}") for name in ("sweep.csv", "summary.csv", "advice.json")}
+            self.assertNotIn("too good", self.study("sweep", UNEQUAL, *self.BITS, **question, repetitions=4))
+            self.assertEqual(tables, {name: self.text(f"out/{name}") for name in tables})
+            short = f"{self.BITS[0]}={json.dumps(self.BITS[1][0])}"
+            fresh = [self.plain("--set", short, "--seed", seed)["round_s"] for seed in "5678"]
+            self.assertAlmostEqual(self.read("out/findings.json")[0]["figures"][0]["value"], statistics.fmean(fresh))
+            self.assertEqual([row["seed"] for row in self.rows("out/new_seeds.csv")[:4]], list("5678"))
+
+    def test_parts_and_a_killed_check_give_the_same_answer(self):
+        self.study("sweep", UNEQUAL, *self.BITS, metrics=["round_s"], repetitions=4)
+        files = {name: self.text(f"out/{name}") for name in ("findings.json", "new_seeds.csv")}
+        lines = self.text("out/trials.journal").splitlines(keepends=True)
+        self.write("out/trials.journal", "".join(lines[:-3]))
+        self.call("report", "out")
+        self.assertIn("so they may be too good", str(self.page_data("out")))
+        self.call("sweep", "goal.json", "--out", "out", "--resume")
+        self.assertEqual(self.text("out/trials.journal").count("\n"), len(lines))
+        for part in ("2/2", "1/2"):
+            self.call("sweep", "goal.json", "--out", "parts", "--part", part)
+        self.call("report", "parts")
+        for out in ("out", "parts"):
+            self.assertEqual(files, {name: self.text(f"{out}/{name}") for name in files})
+
+    def test_a_sweep_warns_if_its_choice_was_luck(self):
+        self.write("network.json", TIMING | UNEQUAL)
+        times = [self.plain("--seed", str(seed))["round_s"] for seed in range(6)]
+        lucky = next(seed for seed in range(5) if times[seed + 1] > 1.1 * times[seed])
+        limit, network = 1.05 * times[lucky], UNEQUAL | {"seed": lucky}
+        goal = {"least": "cost/total", "require": [f"round_s <= {limit}"]}
+        text = self.study("sweep", network, "/prices/server_hour", [1, 2], **goal, repetitions=1)
+        self.assertIn("But under 1 new seed, it misses `round_s", text)
+        # Under the next seed, this deadline loses the work of the slowest miner.
+        ends = ("/protocol", [{"deadline": limit}, {"quorum": 0.95}])
+        text = self.study("sweep", network, *ends, metrics=["lost_share"], repetitions=1)
+        self.assertIn("But new seeds show no clear lead", text)
+
+    def test_a_limit_within_the_scatter_of_the_seeds_is_named(self):
+        self.write("network.json", TIMING | UNEQUAL)
+        longest = max(self.plain("--seed", seed)["round_s"] for seed in "1234")
+        for limit in (longest, 100 * longest):
+            goal = {"least": "cost/total", "require": [f"round_s <= {limit}"]}
+            text = self.study("sweep", UNEQUAL, "/prices/server_hour", [1, 2], **goal)
+            self.assertEqual("may hold only by chance" in text, limit == longest)
+
     def test_the_headline_of_a_plan_has_the_figures_of_its_check(self):
         self.study("plan", UNEQUAL, "/network/link/latency", ["20 ms"], least="round_s")
         fresh = statistics.fmean(self.plain("--seed", seed)["round_s"] for seed in "345")
@@ -174,6 +225,14 @@ class Scale(Case):
         waits = [one for one in self.read("out/advice.json") if "/exchange/wait" in one["set"]]
         self.assertLess(waits[0]["lost_share"], 0.1)
 
+    def test_the_page_knows_whether_its_results_repeat(self):
+        network = {"task": {"type": "synthetic", "shard_work": 1}, "rounds": 2}
+        for clock in ("virtual", "wall"):
+            self.on_network(
+                "scale", network, "--nodes", "2", "--repetitions", "1", "--threads", "1,2", "--clock", clock
+            )
+            self.assertEqual(self.page_data("out")["is_in_real_time"], clock == "wall")
+
     def test_a_short_asynchronous_run_is_named(self):
         text = self.on_network("scale", {"protocol": {"mode": "asynchronous"}}, "--nodes", "20", "--repetitions", "1")
         self.assertRegex(text, "^[^.]*the start of the run")
@@ -228,6 +287,33 @@ class Incentives(Case):
         self.assertEqual(
             (self.row("leave")["member"], self.row("leave")["verdict"]), ("rank 30 by upload", "profitable")
         )
+
+    def test_the_members_of_a_far_region_gain_by_leaving(self):
+        regions = [
+            {"name": "near", "count": 14},
+            {"name": "far", "count": 2, "uplink": 1000},
+            {"name": "x", "count": 14},
+        ]
+        network = {"type": "regions", "regions": regions, "latency": "10 ms"}
+        self.game({"count": 30, "work_cost": 2_000_000}, 1, protocol={"quorum": 0.93}, network=network)
+        self.assertEqual((self.row("leave")["member"], self.row("leave")["verdict"]), ("members in far", "profitable"))
+
+    def test_the_range_of_a_repair_grows_until_it_stops_the_largest_miner(self):
+        split = {"name": "split", "group": "m", "set": {"/identities": 2}}
+        game = {"deviations": [split], "coalitions": False, "dynamics": False, "pairs": 64}
+        group = {"stake": {"type": "explicit", "values": [100, 100, 10, 10, 10]}}
+        self.game(group, 1, rounds=1, allocation={"weighting": "equal"}, game=game)
+        repairs = {one["pointer"]: one for one in self.read("out/summary.json")["repairs"]}
+        self.assertTrue(50 < repairs["/identity/minimum_stake"]["high"] < 51, repairs)
+        self.assertEqual(list(self.read("out/advice.json")[0]["set"]), ["/identity/registration_cost"])
+
+    def test_identities_do_not_make_the_same_rows_cost_more(self):
+        split = {"name": "split", "group": "m", "set": {"/identities": 4}}
+        game = {"deviations": [split], "repairs": [], "coalitions": False, "dynamics": False, "pairs": 64}
+        for rows in (200, 20):
+            task = {"type": "learning", "data": {"type": "make_classification", "n_samples": rows}}
+            self.game({"count": 5, "work_cost": 20_000_000}, 1, task=task, game=game)
+            self.assertAlmostEqual(self.row("split")["gain"], 0, delta=0.02)
 
     def test_a_gain_is_followed_beyond_the_range_of_identities(self):
         self.game({"count": 30}, 1, allocation={"weighting": "equal"})

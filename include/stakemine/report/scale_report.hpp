@@ -31,6 +31,8 @@ struct ScaleReport {
   std::string currency{};                     ///< of the network's prices
   std::string cause_of_divergence = "a bug in stakemine";
   bool is_in_real_time = false;  ///< the runs had the wall clock
+  /// Under the wall clock: `network` for each number of threads. Otherwise they are all equal, and this is empty.
+  std::vector<StudyResult> network_by_threads{};
 };
 
 [[nodiscard]] ScaleReport make_scale_report(const study::ScaleStudy& study, std::vector<study::TrialRecord> records);

@@ -52,6 +52,7 @@ class SweepJob {
   void check_cells();
   void make_paths_absolute();
   void write_base(const StudyDirectory& directory);
+  [[nodiscard]] bool check_answer(study::Journal& journal, study::StudyOptions trials);
 
   SweepOptions how_;  ///< `base` is set also if it was read from a file
   StudyJobOptions options_;

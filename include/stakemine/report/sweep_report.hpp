@@ -7,6 +7,7 @@
 #include "stakemine/report/study_tables.hpp"
 #include "stakemine/study/sweep.hpp"
 
+#include <memory>
 #include <ostream>
 #include <string>
 #include <string_view>
@@ -27,6 +28,9 @@ struct SweepReport {
   bool is_complete = false;          ///< whether all trials are finished
   bool whole = false;                ///< deprecated: a copy of `is_complete`
   std::vector<TrialCurve> curves{};  ///< one for each of `result.records`
+  /// The trials behind the recommendation, each repeated under a new seed; null if none was. It has no summaries.
+  std::shared_ptr<const SweepReport> check{};
+  bool is_check = false;  ///< whether this is the `check` of another report
 };
 
 /// \param metrics names of the metrics, in the order of the values in the records.
@@ -48,7 +52,7 @@ struct SweepReport {
 /// lists sweep.json.
 void write_definition(const StudyDirectory& directory, const study::Sweep& sweep, Manifest& manifest);
 /// Writes sweep.json, manifest.json, sweep.csv, summary.csv, times.csv, advice.json with the config that it names,
-/// findings.json, report.html, and failures.csv if a trial failed.
+/// findings.json, report.html, new_seeds.csv if there is a check, and failures.csv if a trial failed.
 void write_sweep_files(const StudyDirectory& directory, const SweepReport& report, const Manifest& manifest);
 
 /// Writes report.html: lines with bands for one axis, a heat map for two, several charts for more, and a table that can

@@ -60,6 +60,7 @@ struct SweepConfig {
   /// The goal: conditions such as "round_s <= 60 s", and the number of summary.json that is to be least or most.
   std::optional<std::vector<std::string>> require{};
   std::optional<std::string> least{}, most{};
+  std::optional<bool> new_seeds{};  ///< whether a sweep measures its recommendation again; absent: yes
 
   [[nodiscard]] bool has_goal() const { return least || most; }
   static const config::ObjectDescription& description();

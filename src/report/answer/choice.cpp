@@ -14,8 +14,6 @@
 namespace stakemine::report {
 namespace {
 
-constexpr std::size_t kMostOptionsNamed = 3;
-
 std::string percent_with_margin(double share, std::optional<double> margin) {
   if (!margin || *margin < 5e-5) return format_percent(share);
   const int decimals = std::clamp(-static_cast<int>(std::floor(std::log10(100 * *margin))), 0, 2);

@@ -36,6 +36,9 @@ namespace stakemine::report {
 
 struct Answer;
 
+/// Of more options that tie, a recommendation shows only the first and the last.
+inline constexpr std::size_t kMostOptionsNamed = 3;
+
 struct Option {
   std::string name;
   Clause value;                   ///< from format_result()

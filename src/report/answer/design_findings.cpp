@@ -4,6 +4,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "experiment/summary/coordinator_load.hpp"
+#include "report/answer/choice.hpp"
 #include "report/answer/designs.hpp"
 #include "report/text/judgement_words.hpp"
 
@@ -50,13 +51,13 @@ class DesignFindings {
     config::Value::Array rows;
     for (const study::DesignRun& run : design.runs) rows.emplace_back(run.row);
     const double value = design.mean(figure.metric).value_or(0);
-    return ShownFigure{.text = study_->value_text(figure.path, value, limit),
-                       .value = value,
-                       .place = config::Value::make_object({{"file", study_->is_plan ? "plan.csv" : "sweep.csv"},
-                                                            {"column", study_->metrics[figure.metric]},
-                                                            {"where", config::Value::make_object()},
-                                                            {"rows", rows}}),
-                       .subject = study_->name_of(design)};
+    const bool is_check = !study_->result.checks.empty() && &design == &study_->result.checks.back().design;
+    const char* const of_sweep = is_check ? kNewSeedsName : "sweep.csv";
+    ShownFigure shown =
+        figure_in_table(study_->is_plan ? "plan.csv" : of_sweep, study_->metrics[figure.metric],
+                        config::Value::make_object(), value, study_->value_text(figure.path, value, limit));
+    shown.place.set("rows", rows);
+    return Clause{shown}.of(study_->name_of(design));
   }
 
   // "time of a round 58.1 s"
@@ -157,10 +158,7 @@ class DesignFindings {
   void find_start() {
     if (std::ranges::any_of(study_->chosen_design().runs, study::has_untimed_messages, &study::DesignRun::values))
       findings_.add("coordinator", FindingRank::warning, experiment::kUntimedMessages);
-    const auto is_short = [](const study::DesignRun& run) {
-      return study::work_in(run.values).value_or(study::RunWork{}).is_decided_by_start;
-    };
-    if (std::ranges::all_of(study_->chosen_design().runs, is_short))
+    if (std::ranges::all_of(study_->chosen_design().runs, study::has_decisive_start, &study::DesignRun::values))
       findings_.add("start", FindingRank::warning, kStartWarning);
   }
 
@@ -187,25 +185,22 @@ class DesignFindings {
 
   void find_check(const study::Criteria& criteria) {
     const std::vector<study::DesignCheck>& checks = study_->result.checks;
-    if (checks.empty()) return;
+    if (checks.empty()) return basis("check", kOwnSeeds);
     const study::Design& fresh = checks.back().design;
     const std::string seeds = plural(fresh.runs.size(), "new seed");
     const std::optional<study::Criteria> figures = study::criteria_of(*goal_, fresh);
-    if (figures)
-      basis("check", say("These figures are from {}. The search's own, on which the rest is based, gave: {}.", seeds,
-                         figures_of(study_->chosen_design())));
-    if (!study::standing_of(*goal_, figures).meets()) {
+    basis("check", figures ? say("These figures are from {}; all else is from the seeds that made the choice.", seeds)
+                           : kOwnSeeds);
+    if (!study::standing_of(*goal_, figures).meets())
       findings_.add("check", FindingRank::warning,
-                    say("But under {}, it {}.", seeds,
+                    say("But under {}, it {}; set more `repetitions`.", seeds,
                         figures ? say("misses {}", misses_of(fresh, *figures)) : Clause{study_->fault_of(fresh)}));
-      basis("check", "With more `repetitions`, the answer depends less on its seeds.");
-    }
+    for (const study::Requirement& one : goal_->requirements)
+      if (study::may_hold_by_chance(one, fresh))
+        basis("check", say("`{}` may hold only by chance; leave more room, or set more `repetitions`.", one.text));
     if (const std::optional<std::size_t> safer = study_->result.safer)
       basis("check", say("`{}` leaves more room, and gives {}.", study_->name_of(study_->result.designs[*safer]),
                          objective_beside_chosen(*safer, criteria.front())));
-    if (checks.size() > 1)
-      basis("check", say("`{}` was checked first, but missed a condition under new seeds.",
-                         study_->name_of(checks.front().design)));
   }
 
   // A predicate for the limit that is looser by this share; empty if the answer stays.
@@ -245,9 +240,12 @@ class DesignFindings {
   }
 
   void find_ends() {
+    std::vector<Clause> names;
     for (const std::size_t axis : study_->result.axes_at_end)
+      names.push_back(say("`{}`", study_->sweep->axes()[axis].name));
+    if (!names.empty())
       basis("range",
-            say("`{}` is at an end of its range; nothing beyond was tried.", study_->sweep->axes()[axis].name));
+            say("The design is at an end of your range for {}; nothing beyond was tried.", list_clauses(names, "and")));
   }
 
   [[nodiscard]] Clause note_of_card(std::size_t index, const study::Criteria& criteria) const {

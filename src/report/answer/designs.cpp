@@ -43,6 +43,31 @@ std::vector<const study::Design*> designs_worth_showing(const DesignStudy& desig
   return meeting;
 }
 
+std::vector<study::Design> designs_of_cells(const SweepReport& report) {
+  const study::Sweep& sweep = *report.sweep;
+  std::vector<study::Design> cells;
+  for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell)
+    cells.push_back({.labels = report.result.cells[cell], .changes = sweep.axis_changes(cell)});
+  std::uint64_t row = 0;
+  for (const study::TrialRecord& record : report.result.records) {
+    const study::Trial& trial = report.result.trials[record.trial];
+    study::Design& design = cells[trial.cell];
+    if (!record.failure.empty() && sweep.skips(trial.cell)) {
+      design.refusal = sweep.refusal_of(design.changes);
+    } else {
+      design.runs.push_back({.seed = trial.seed, .failure = record.failure, .values = record.values, .row = row});
+      if (record.failure.empty()) {
+        const TrialJudgement judgement = judgement_in(record.values, report.result.measures.size());
+        design.runs.back().outcome = judgement.outcome;
+        design.runs.back().lost_share = judgement.lost_share.value_or(0);
+      }
+      design.has_all_seeds = design.runs.size() == sweep.sweep_config().repetitions;
+    }
+    ++row;
+  }
+  return cells;
+}
+
 constexpr std::string_view kTooClose = "too close";
 
 }  // namespace
@@ -142,31 +167,14 @@ void complete_study(DesignStudy& designs) {
 }
 
 DesignStudy designs_of_sweep(const SweepReport& report) {
-  const study::Sweep& sweep = *report.sweep;
-  DesignStudy designs{.sweep = &sweep, .goal = read_goal(sweep), .metrics = report.result.measures};
-  std::vector<study::Design>& cells = designs.result.designs;
-  for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell)
-    cells.push_back({.labels = report.result.cells[cell], .changes = sweep.axis_changes(cell)});
-  std::uint64_t row = 0;
-  for (const study::TrialRecord& record : report.result.records) {
-    const study::Trial trial = sweep.trial(record.trial);
-    study::Design& design = cells[trial.cell];
-    if (!record.failure.empty() && sweep.skips(trial.cell)) {
-      design.refusal = sweep.refusal_of(design.changes);
-    } else {
-      design.runs.push_back({.seed = trial.seed, .failure = record.failure, .values = record.values, .row = row});
-      if (record.failure.empty()) {
-        const TrialJudgement judgement = judgement_in(record.values, designs.metrics.size());
-        design.runs.back().outcome = judgement.outcome;
-        design.runs.back().lost_share = judgement.lost_share.value_or(0);
-      }
-      design.has_all_seeds = design.runs.size() == sweep.sweep_config().repetitions;
-    }
-    ++row;
-  }
-  study::find_most_work(designs.goal, cells);
-  designs.result.chosen = study::best_design(designs.goal, cells);
+  DesignStudy designs{.sweep = report.sweep, .goal = read_goal(*report.sweep), .metrics = report.result.measures};
+  designs.result.designs = designs_of_cells(report);
+  study::find_most_work(designs.goal, designs.result.designs);
+  designs.result.chosen = study::best_design(designs.goal, designs.result.designs);
   complete_study(designs);
+  if (const std::size_t cell = designs.result.chosen.value_or(0); report.check && designs.is_met())
+    if (study::Design fresh = designs_of_cells(*report.check)[cell]; fresh.has_all_seeds)
+      designs.result.checks.push_back({.index = cell, .design = std::move(fresh)});
   if (report.is_complete)
     designs.result.outcome = designs.is_met() ? study::PlanOutcome::found : study::PlanOutcome::out_of_reach;
   return designs;

@@ -19,7 +19,7 @@ struct DesignStudy {
   const study::Sweep* sweep = nullptr;  ///< must outlive this
   study::Goal goal{};
   std::vector<std::string> metrics{};  ///< the names of their columns
-  /// A sweep has a design for each cell, and no checks.
+  /// A sweep has a design for each cell, and at most one check.
   study::SearchResult result{};
   bool is_plan = false;
 

@@ -33,10 +33,8 @@ std::string beside_condition(const PlanReport& report, const config::Condition& 
 Clause mean_of_attempt(const PlanReport& report, const PlanAttempt& attempt) {
   if (!attempt.mean) return attempt.failure().empty() ? "no such number" : "a run failed";
   const config::Value rows = config::Value::make_object({{"value", attempt.number}});
-  return ShownFigure{.text = beside_condition(report, report.condition, *attempt.mean),
-                     .value = *attempt.mean,
-                     .place = config::Value::make_object({{"file", "plan.csv"}, {"column", "figure"}, {"where", rows}}),
-                     .subject = value_of_attempt(attempt.value)};
+  const std::string text = beside_condition(report, report.condition, *attempt.mean);
+  return Clause{figure_in_table("plan.csv", "figure", rows, *attempt.mean, text)}.of(value_of_attempt(attempt.value));
 }
 
 std::string loss_of_attempt(const PlanReport& report, const PlanAttempt& attempt) {
@@ -82,13 +80,12 @@ std::string defect_of_attempt(const PlanAttempt& attempt) {
                      outcome_words(worst));
 }
 
-// A warning about the runs of the answer; empty if none of them ends in this way, or if a condition is on `figure`.
-std::string ending_of_answer(const PlanReport& report, study::PlanEnding ending, std::string_view figure,
-                             std::string_view words) {
+// Warns if runs of the answer end early, unless a condition is on their rounds.
+std::string early_end_of_answer(const PlanReport& report) {
   const std::vector<config::Condition>& further = report.plan.further_conditions;
-  if (report.condition.figure == figure || std::ranges::count(further, figure, &config::Condition::figure) > 0)
+  if (report.condition.figure == "rounds" || std::ranges::count(further, "rounds", &config::Condition::figure) > 0)
     return {};
-  const std::size_t place = further.size() + ending;
+  const std::size_t place = further.size() + study::kRoundsIfCutOff;
   std::uint64_t count = 0;
   double limit = 0;
   for (const study::PlanRun& run : report.result.meets->runs)
@@ -97,9 +94,9 @@ std::string ending_of_answer(const PlanReport& report, study::PlanEnding ending,
       limit = *run.further_figures[place];
     }
   if (count == 0) return {};
-  return fmt::format("But with {}, {} in {} of {}; add the condition `{} >= {:.0f}`.",
-                     value_of_attempt(report.result.meets->value), words, format_count(count),
-                     plural(report.plan.seeds, "run"), figure, limit);
+  return fmt::format("But with {}, it ends before its last round in {} of {}; add the condition `rounds >= {:.0f}`.",
+                     value_of_attempt(report.result.meets->value), format_count(count),
+                     plural(report.plan.seeds, "run"), limit);
 }
 
 // "gives 9 s under 5 new seeds"; empty if new seeds change nothing.
@@ -169,14 +166,9 @@ Findings findings_of(const PlanReport& report) {
   if (result.meets) {
     if (std::ranges::any_of(result.meets->runs, study::has_untimed_messages, &study::PlanRun::further_figures))
       findings.add("coordinator", FindingRank::warning, experiment::kUntimedMessages);
-    const auto is_short = [](const study::PlanRun& run) {
-      return study::work_in(run.further_figures).value_or(study::RunWork{}).is_decided_by_start;
-    };
-    if (std::ranges::all_of(result.meets->runs, is_short)) findings.add("start", warning, kStartWarning);
-    findings.add("outcome", warning,
-                 ending_of_answer(report, study::kMissesItsStop, "stop_when/reached", "it does not reach `stop_when`"));
-    findings.add("outcome", warning,
-                 ending_of_answer(report, study::kRoundsIfCutOff, "rounds", "it ends before its last round"));
+    if (std::ranges::all_of(result.meets->runs, study::has_decisive_start, &study::PlanRun::further_figures))
+      findings.add("start", warning, kStartWarning);
+    findings.add("outcome", warning, early_end_of_answer(report));
   }
   if (!result.monotonic)
     findings.add("plan", warning,

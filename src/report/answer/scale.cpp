@@ -4,9 +4,9 @@
 #include "stakemine/report/wording.hpp"
 
 #include "config/value_like.hpp"
+#include "experiment/summary/coordinator_load.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
-#include "report/answer/scale_coordinator.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/limit_words.hpp"
 
@@ -67,14 +67,6 @@ std::string effect_sentence(const Remedy& remedy, std::uint64_t nodes) {
                      nodes == 1 ? "is" : "are", factor_text(remedy.factor->value), loss_beside(remedy.lost_share));
 }
 
-// The loss beside a change must not be taken for its price, nor the faster network for a sound one.
-std::string remaining_loss_sentence(const SizeLimits& size) {
-  if (size.remedies.empty() || 
-      std::min(size.lost_share, size.remedies.front().lost_share) <= experiment::kToleratedLoss)
-    return "";
-  return "The network loses over a tenth of its shards with and without this change.";
-}
-
 // The first advice may be a purchase, although a smaller gain needs none.
 std::string without_purchase_sentence(const SizeLimits& size) {
   const auto design = std::ranges::find(size.remedies, std::optional{study::AdviceKind::design}, &Remedy::kind);
@@ -99,11 +91,7 @@ std::string seeds_sentence(const Remedy& remedy) {
   if (!remedy.factor || !remedy.factor->interval) return "This compares two simulations with one seed.";
   const std::string low = factor_text(remedy.factor->interval->low), high = factor_text(remedy.factor->interval->high);
   if (low == high) return "The factor is the same under every seed.";
-  return fmt::format(
-      "The factor is the geometric mean over the seeds, and its 95 % interval is {} to {}. It leaves out the first "
-      "seed, "
-      "which the search has used, and which gives {}.",
-      low, high, factor_text(first_seed_factor(remedy)));
+  return fmt::format("The factor is from seeds that the search did not use; its 95 % interval is {} to {}.", low, high);
 }
 
 // "With 10 to 1,000 nodes, the limit is unequal stake." for each range of sizes with another limit than the largest.
@@ -174,16 +162,30 @@ Answer without_search(const ScaleReport& report) {
       basis};
 }
 
+const study::MeasureSummary& round_at(const StudyResult& sizes, std::size_t size) {
+  return sizes.summary(size, static_cast<std::size_t>(ScaleMeasure::round_time_s));
+}
+
+Clause shown_round(const StudyResult& sizes, std::size_t size) {
+  const config::Value rows = config::Value::make_object({{"nodes", sizes.cells[size][0]}});
+  const double round_s = round_at(sizes, size).mean;
+  return figure_in_table("scale.csv", "round_time_s", rows, round_s, format_duration(round_s));
+}
+
 Clause round_of_largest(const ScaleReport& report) {
-  const std::string& nodes = report.network.cells.back()[0];
-  const double round_s = largest(report, ScaleMeasure::round_time_s);
-  const config::Value rows = config::Value::make_object({{"nodes", nodes}});
-  const ShownFigure time{
-      .text = format_duration(round_s),
-      .value = round_s,
-      .place = config::Value::make_object({{"file", "scale.csv"}, {"column", "round_time_s"}, {"where", rows}})};
-  return say("Without a change, a round of {} takes {}{}.", nodes_text(report), time,
-             loss_beside(report.search.lost_share_with(std::stoull(nodes))));
+  return say("Without a change, a round of {} takes {}{}.", nodes_text(report),
+             shown_round(report.network, report.network.cells.size() - 1),
+             loss_beside(report.search.lost_share_with(std::stoull(report.network.cells.back()[0]))));
+}
+
+Clause fastest_size(const StudyResult& sizes) {
+  const std::size_t last = sizes.cells.size() - 1;
+  std::size_t best = last;
+  for (std::size_t size = 0; size < last; ++size)
+    if (round_at(sizes, size).count > 0 && round_at(sizes, size).mean < round_at(sizes, best).mean) best = size;
+  if (best == last) return {};
+  return say("The fastest size tried is {}, with {}.", plural(std::stoull(sizes.cells[best][0]), "node"),
+             shown_round(sizes, best));
 }
 
 }  // namespace
@@ -191,8 +193,7 @@ Clause round_of_largest(const ScaleReport& report) {
 Findings findings_of(const ScaleReport& report) {
   using enum FindingRank;
   Findings findings;
-  const auto measure = static_cast<std::size_t>(ScaleMeasure::round_time_s);
-  if (report.network.summary(report.network.cells.size() - 1, measure).count == 0) {
+  if (round_at(report.network, report.network.cells.size() - 1).count == 0) {
     findings.add("outcome", answer, "The largest network was not simulated, so its bottleneck is unknown.");
     return findings;
   }
@@ -205,8 +206,11 @@ Findings findings_of(const ScaleReport& report) {
   if (report.outgrows_trace)
     findings.add("trace", warning, "But added miners never fail unless the trace of outages lists them.");
   findings.add("time", answer, round_of_largest(report));
-  find_coordinator(report, findings);
-  if (!sizes.empty()) findings.add("loss", basis, remaining_loss_sentence(sizes.front()));
+  if (report.fits.kind == study::ScalingKind::strong &&
+      std::ranges::count(report.gains, study::Limit::messages, &study::Gain::limit) > 0)
+    findings.add("sizes", answer, fastest_size(report.network));
+  if (std::ranges::any_of(sizes, &SizeLimits::has_untimed_messages))
+    findings.add("coordinator", warning, experiment::kUntimedMessages);
   findings.add("limit", basis, limit.basis);
   if (sizes.empty()) return findings;
   findings.add("design", basis, without_purchase_sentence(sizes.front()));

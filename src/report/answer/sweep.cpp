@@ -49,8 +49,8 @@ class SweepFindings {
  private:
   void answer(std::string_view topic, Clause clause) { findings_.add(topic, FindingRank::answer, std::move(clause)); }
 
-  [[nodiscard]] Clause mean(const AxisRanking& ranking, const Candidate& one) const {
-    return mean_of_candidate(report_, judged_, one, ranking.axes);
+  [[nodiscard]] Clause mean(const SweepReport& runs, const AxisRanking& ranking, const Candidate& one) const {
+    return mean_of_candidate(runs, judged_, one, ranking.axes);
   }
 
   [[nodiscard]] const char* averaged_over(const AxisRanking& ranking) const {
@@ -58,24 +58,26 @@ class SweepFindings {
     return first_cells_of(sweep_, ranking.axes).size() > 1 ? " on average over the other axes" : "";
   }
 
-  [[nodiscard]] Clause plateau_sentence(const AxisRanking& ranking) const {
+  [[nodiscard]] Clause plateau_sentence(const SweepReport& runs, const AxisRanking& ranking) const {
     const Candidate& worst = ranking.ranked.back();
     const Candidate& last = *std::ranges::max_element(ranking.ranked, {}, &Candidate::cell);
-    Clause values = mean(ranking, ranking.chosen());
-    if (const Clause at_end = mean(ranking, last); at_end.text != values.text)
+    Clause values = mean(runs, ranking, ranking.chosen());
+    if (const Clause at_end = mean(runs, ranking, last); at_end.text != values.text)
       values += say(" there and {} for `{}`", at_end, last.name);
     const char* trend = judged_.figure().better == Better::higher ? "no longer rises" : "no longer falls";
     // If all earlier values were set aside, nothing shows that the figure has improved.
-    return say("From `{}` on, {} {} clearly: {}{}{}.", ranking.chosen().name, figure_name(judged_),
-               worst.is_clearly_worse ? trend : "does not change", values, averaged_over(ranking),
-               worst.is_clearly_worse ? say(", compared with {} for `{}`", mean(ranking, worst), worst.name) : "");
+    return say(
+        "From `{}` on, {} {} clearly: {}{}{}.", ranking.chosen().name, figure_name(judged_),
+        worst.is_clearly_worse ? trend : "does not change", values, averaged_over(ranking),
+        worst.is_clearly_worse ? say(", compared with {} for `{}`", mean(runs, ranking, worst), worst.name) : "");
   }
 
-  [[nodiscard]] Clause choice_sentence(const AxisRanking& ranking) const {
-    if (ranking.plateau) return plateau_sentence(ranking);
+  [[nodiscard]] Clause choice_sentence(const SweepReport& runs, const AxisRanking& ranking) const {
+    if (ranking.plateau) return plateau_sentence(runs, ranking);
     std::vector<Option> options;
     for (const Candidate& one : ranking.ranked)
-      options.push_back({.name = one.name, .value = mean(ranking, one), .is_clearly_worse = one.is_clearly_worse});
+      options.push_back(
+          {.name = one.name, .value = mean(runs, ranking, one), .is_clearly_worse = one.is_clearly_worse});
     const Option &best = options.front(), &worst = options.back();
     if (options.size() == 1)
       return say("Choose `{}`: {} {}{}.", best.name, figure_name(judged_), best.value, averaged_over(ranking));
@@ -87,20 +89,36 @@ class SweepFindings {
     return recommend(figure_name(judged_), averaged_over(ranking), options);
   }
 
+  void find_recommendation(const AxisRanking& ranking) {
+    const std::optional<AxisRanking> fresh = under_new_seeds(report_, ranking);
+    const bool has_figures = fresh && !fresh->chosen().rows.empty();
+    answer("choice", has_figures ? choice_sentence(*report_.check, *fresh) : choice_sentence(report_, ranking));
+    if (ranking.in_recommendation().empty()) return;
+    findings_.add(
+        "check", FindingRank::basis,
+        has_figures ? "The first sentence has figures from new seeds; all else is from the seeds that made the choice."
+                    : kOwnSeeds);
+    if (!fresh) return;
+    const Candidate &chosen = fresh->chosen(), &rival = fresh->ranked[ranking.in_recommendation().back()];
+    if (chosen.failures.failed > ranking.chosen().failures.failed) {
+      findings_.add("check", FindingRank::warning,
+                    say("But under new seeds, `{}` {}.", chosen.name, chosen.failures.text()));
+    } else if (has_figures && rival.is_clearly_worse && !has_clear_lead(judged_.figure().better, chosen, rival)) {
+      findings_.add("check", FindingRank::warning, "But new seeds show no clear lead; set more `repetitions`.");
+    }
+  }
+
   void find_choice(const AxisRanking& ranking) {
     const Candidate& chosen = ranking.chosen();
     seeds_ = chosen.means.size();
     has_tie_ = std::ranges::count(ranking.ranked, false, &Candidate::is_clearly_worse) > 1;
-    answer("choice", choice_sentence(ranking));
+    find_recommendation(ranking);
     find_failed_options(ranking);
-    const auto is_short = [&](std::uint64_t row) {
-      return study::work_in(report_.result.records[row].values).value_or(study::RunWork{}).is_decided_by_start;
-    };
+    const auto values_of = [&](std::uint64_t row) { return std::span{report_.result.records[row].values}; };
     if ((judged_.gains_from_loss() || judged_.figure().path == "useful_rate") &&
-        std::ranges::all_of(chosen.rows, is_short))
+        std::ranges::all_of(chosen.rows, study::has_decisive_start, values_of))
       findings_.add("start", FindingRank::warning, kStartWarning);
     answer("price", price_sentence(report_, judged_, ranking));
-    answer("lead", largest_lead_sentence(report_, judged_, ranking));
     answer("exception", exception_sentence(report_, judged_, ranking));
     if (chosen.rows.size() < chosen.failures.runs && chosen.failures.failed > 0 && !ranking.skips_failed_cells)
       findings_.add("basis", FindingRank::basis, "The means have only the runs that can be compared for all options.");
@@ -114,7 +132,7 @@ class SweepFindings {
                   [&](const Candidate& one) { return cell_on_axes(sweep_, one.cell, ranking.axes) != chosen.cell; });
     if (std::ranges::any_of(with_chosen, &Candidate::is_clearly_worse))
       answer("choice", say("The best combination with `{}` is `{}`: {}.", chosen.name, with_chosen.front().name,
-                           mean(*combined, with_chosen.front())));
+                           mean(report_, *combined, with_chosen.front())));
   }
 
   void find_failed_options(const AxisRanking& ranking) {
@@ -146,7 +164,7 @@ class SweepFindings {
     if (sweep_.axes().size() > 1 && sweep_.sweep_config().baseline.is_object() && find_effects_of_axes()) return;
     const auto only_axis = sweep_.axes().size() == 1 ? rank_axes(judged_, {0}) : std::nullopt;
     has_tie_ = only_axis && only_axis->plateau;
-    answer("range", has_tie_ ? plateau_sentence(*only_axis) : range_sentence());
+    answer("range", has_tie_ ? plateau_sentence(report_, *only_axis) : range_sentence());
   }
 
   // Says what each axis changes while the others keep the baseline's values. Returns whether there was anything to say.

@@ -122,27 +122,6 @@ Clause exception_sentence(const SweepReport& report, const JudgedSweep& judged, 
   return sentence;
 }
 
-Clause largest_lead_sentence(const SweepReport& report, const JudgedSweep& judged, const AxisRanking& ranking) {
-  constexpr double kTimesTheAverage = 3;
-  const study::Sweep& sweep = judged.sweep();
-  const Candidate& worst = ranking.ranked.back();
-  if (!has_cells_to_compare(sweep, ranking) || !worst.is_clearly_worse) return {};
-  double largest = kTimesTheAverage * std::abs(worst.mean - ranking.chosen().mean);
-  Clause sentence;
-  for (const std::uint64_t first : first_cells_of(sweep, ranking.axes)) {
-    const Candidate chosen = cell_candidate(judged, first + ranking.chosen().cell);
-    const Candidate other = cell_candidate(judged, first + worst.cell);
-    const double lead = std::abs(other.mean - chosen.mean);
-    if (chosen.failures.failed > 0 || lead <= largest || !has_clear_lead(judged.figure().better, chosen, other))
-      continue;
-    largest = lead;
-    sentence = say("The lead is largest for `{}`, with {}; `{}` has {} there.", chosen.name,
-                   mean_of_candidate(report, judged, chosen, all_axes(sweep)), worst.name,
-                   mean_of_candidate(report, judged, other, all_axes(sweep)));
-  }
-  return sentence;
-}
-
 Clause price_sentence(const SweepReport& report, const JudgedSweep& judged, const AxisRanking& ranking) {
   // A sweep without a list of metrics has all numbers of the summary, and the user has chosen none of them.
   constexpr std::size_t kMostChosenMetrics = 10;

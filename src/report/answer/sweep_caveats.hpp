@@ -11,9 +11,6 @@ namespace stakemine::report {
 /// Names the cell in which another option is most clearly better than the chosen one.
 [[nodiscard]] Clause exception_sentence(const SweepReport& report, const JudgedSweep& judged,
                                         const AxisRanking& ranking);
-/// Names the cell from which most of the lead over the worst option comes.
-[[nodiscard]] Clause largest_lead_sentence(const SweepReport& report, const JudgedSweep& judged,
-                                           const AxisRanking& ranking);
 /// Names the first further metric by which another option is clearly better than the chosen one.
 [[nodiscard]] Clause price_sentence(const SweepReport& report, const JudgedSweep& judged, const AxisRanking& ranking);
 /// Such as ", all with `attackers = 20`", to follow the number of the candidate's failed runs.

@@ -62,10 +62,10 @@ Clause mean_of_metric(const SweepReport& report, const JudgedSweep& judged, cons
       figure.path, judged.currency());
   if (metric > 0 || judged.replacement().empty()) {  // Otherwise only the journal has the figure.
     ShownFigure shown =
-        figure_in_table("sweep.csv", report.result.measures[metric],
+        figure_in_table(report.is_check ? kNewSeedsName : "sweep.csv", report.result.measures[metric],
                         rows_with_labels(judged.sweep(), candidate.cell, axes), candidate.mean, mean.text);
     shown.subject = candidate.name;
-    if (candidate.rows.size() < candidate.failures.runs)
+    if (report.is_check || candidate.rows.size() < candidate.failures.runs)
       shown.place.set("rows", config::Value::Array(candidate.rows.begin(), candidate.rows.end()));
     mean.figures.push_back(std::move(shown));
   }

@@ -82,6 +82,12 @@ void take_means(const JudgedSweep& judged, const Circumstances& circumstances, C
   one.lost_share /= std::max(1.0, static_cast<double>(circumstances.size()));
 }
 
+// A run that fails is often short and cheap for that reason.
+bool is_comparable(const JudgedSweep& judged, std::uint64_t cell, std::uint64_t repetition) {
+  const JudgedSweep::Trial& trial = judged.trial(cell, repetition);
+  return trial.value && !(trial.is_failed && judged.gains_from_loss());
+}
+
 // Averages over the other axes, where all candidates have a value, so that they are compared under equal circumstances.
 // The repetitions of an axis of seeds overlap, and each run counts once. Circumstances in which all candidates always
 // fail are left out: they do not tell these apart, and the mean would be far from that of any cell.
@@ -106,13 +112,9 @@ void average(const JudgedSweep& judged, AxisRanking& ranking) {
       continue;
     }
     for (std::uint64_t repetition = 0; repetition < judged.repetitions(); ++repetition) {
-      const auto is_comparable = [&](const Candidate& one) {
-        const JudgedSweep::Trial& trial = judged.trial(first + one.cell, repetition);
-        // A run that fails is often short and cheap for that reason.
-        return trial.value && !(trial.is_failed && judged.gains_from_loss());
-      };
+      const auto counts = [&](const Candidate& one) { return is_comparable(judged, first + one.cell, repetition); };
       const std::uint64_t seed = sweep.trial(first * judged.repetitions() + repetition).seed;
-      if (std::ranges::all_of(candidates, is_comparable) &&
+      if (std::ranges::all_of(candidates, counts) &&
           counted.emplace(cell_on_axes(sweep, first, besides_seeds), seed).second)
         common.emplace_back(first, repetition);
     }
@@ -337,6 +339,47 @@ std::optional<AxisRanking> rank_axes(const JudgedSweep& judged, const std::vecto
   const Candidate& best = ranking.ranked.front();
   for (Candidate& one : ranking.ranked) one.is_clearly_worse = has_clear_lead(better, best, one);
   if (axes.size() == 1) ranking.plateau = find_plateau(judged.sweep(), axes.front(), ranking.ranked);
+  return ranking;
+}
+
+std::vector<std::size_t> AxisRanking::in_recommendation() const {
+  std::vector<std::size_t> best, worse;
+  for (std::size_t i = 0; i < ranked.size(); ++i) (ranked[i].is_clearly_worse ? worse : best).push_back(i);
+  if (worse.empty() && set_aside.empty()) return {};
+  if (plateau) best = {*plateau, std::ranges::max(best, {}, [&](std::size_t i) { return ranked[i].cell; })};
+  if (best.size() > kMostOptionsNamed) best = {best.front(), best.back()};
+  if (!worse.empty()) best.push_back(worse.back());
+  return best;
+}
+
+std::optional<AxisRanking> under_new_seeds(const SweepReport& report, AxisRanking ranking) {
+  const std::vector<std::size_t> shown = ranking.in_recommendation();
+  if (!report.check || shown.empty()) return std::nullopt;
+  const JudgedSweep fresh{*report.check};
+  if (fresh.replacement() != JudgedSweep{report}.replacement()) return std::nullopt;
+  const Candidate chosen = ranking.chosen();
+  for (const std::size_t place : shown) {
+    Candidate& one = ranking.ranked[place];
+    one = {.cell = one.cell,
+           .name = one.name,
+           .failures = {},
+           .means = {},
+           .rows = {},
+           .is_clearly_worse = one.is_clearly_worse};
+  }
+  Circumstances common;
+  for (const std::uint64_t row : chosen.rows) {
+    const study::Trial& trial = report.result.trials[report.result.records[row].trial];
+    bool counts = true;
+    for (const std::size_t place : shown) {
+      const std::uint64_t cell = trial.cell - chosen.cell + ranking.ranked[place].cell;
+      if (!fresh.trial(cell, trial.repetition).has_record) return std::nullopt;
+      ranking.ranked[place].failures.add(fresh.trial(cell, trial.repetition));
+      counts = counts && is_comparable(fresh, cell, trial.repetition);
+    }
+    if (counts) common.emplace_back(trial.cell - chosen.cell, trial.repetition);
+  }
+  for (const std::size_t place : shown) take_means(fresh, common, ranking.ranked[place]);
   return ranking;
 }
 

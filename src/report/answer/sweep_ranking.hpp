@@ -109,7 +109,13 @@ struct AxisRanking {
   bool skips_failed_cells = false;  ///< whether the means leave out circumstances in which all of `ranked` fail
 
   [[nodiscard]] const Candidate& chosen() const { return ranked[plateau.value_or(0)]; }
+  /// The places in `ranked` whose figures the recommendation shows; none if it rejects no option.
+  [[nodiscard]] std::vector<std::size_t> in_recommendation() const;
 };
+
+/// The same order, with the means and failures of the report's check for the candidates in the recommendation. Absent
+/// if the check lacks one of their runs.
+[[nodiscard]] std::optional<AxisRanking> under_new_seeds(const SweepReport& report, AxisRanking ranking);
 
 /// Ranks the combinations of the values of these axes. Returns nothing if the figure has no better direction, or if
 /// fewer than two can be compared.

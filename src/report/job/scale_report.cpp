@@ -94,8 +94,8 @@ void average_speed_ups_by_time(StudyResult& result, std::span<const std::uint64_
   }
 }
 
-// Uses only the trials with the first number of threads, renumbered: the network's results do not depend on threads.
-StudyResult network_result(const ScaleStudy& study, const std::vector<TrialRecord>& records) {
+// Uses only the trials with the number of threads at this place of the list, renumbered.
+StudyResult network_result(const ScaleStudy& study, const std::vector<TrialRecord>& records, std::size_t place) {
   StudyResult result;
   result.axes = {"nodes"};
   result.measures.assign(study::scale_measure_names().begin(), study::scale_measure_names().end());
@@ -104,7 +104,7 @@ StudyResult network_result(const ScaleStudy& study, const std::vector<TrialRecor
   std::map<std::uint64_t, std::uint64_t> number;
   for (std::uint64_t index = 0; index < study.grid_trials(); ++index) {
     Trial trial = study.trial(index);
-    if (trial.cell % threads != 0) continue;
+    if (trial.cell % threads != place) continue;
     trial.cell /= threads;
     number[index] = result.trials.size();
     result.trials.push_back(trial);
@@ -227,7 +227,9 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   if (!report.is_in_real_time) report.diverged = diverged_sizes(study, records);
   if (tasks::runs_users_code(study.base().task))
     report.cause_of_divergence = "most likely a data race in your code; the command `stress` looks for it";
-  report.network = network_result(study, records);
+  report.network = network_result(study, records, 0);
+  for (std::size_t place = 0; report.is_in_real_time && place < study.threads().size(); ++place)
+    report.network_by_threads.push_back(network_result(study, records, place));
   report.simulator = simulator_result(study, std::move(records));
   return report;
 }

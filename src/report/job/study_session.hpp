@@ -61,12 +61,13 @@ void note_failures(const std::vector<study::TrialRecord>& records, std::string_v
 class RunCounter final : public study::TrialObserver {
  public:
   /// \param options must outlive the counter. \param before number of runs that an earlier process has finished.
-  RunCounter(const StudyJobOptions& options, std::uint64_t total, std::uint64_t before);
+  RunCounter(const StudyJobOptions& options, std::uint64_t total, std::uint64_t before, std::string noun = "run");
   void trial_finished(const study::TrialRecord& record, double share) override;
 
  private:
   const StudyJobOptions* options_;
   std::uint64_t total_, ended_;
+  std::string noun_;
 };
 
 }  // namespace stakemine::report

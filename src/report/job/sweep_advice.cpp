@@ -8,6 +8,7 @@
 #include "report/answer/sweep_ranking.hpp"
 
 #include <cmath>
+#include <set>
 #include <tuple>
 
 namespace stakemine::report {
@@ -164,6 +165,22 @@ std::optional<SweepAdvice> advise(const SweepReport& report) {
                                                       {"seeds", std::uint64_t{chosen.means.size()}}})
                               .object();
   return result;
+}
+
+std::vector<std::uint64_t> unchecked_trials(const SweepReport& report) {
+  std::set<std::uint64_t> trials;
+  if (report.sweep->sweep_config().has_goal()) {
+    if (const DesignStudy designs = designs_of_sweep(report); designs.is_met())
+      for (const study::DesignRun& run : designs.chosen_design().runs)
+        trials.insert(report.result.records[run.row].trial);
+  } else if (const std::optional<AxisRanking> ranking = rank_choices(JudgedSweep{report})) {
+    for (const std::size_t place : ranking->in_recommendation())
+      for (const std::uint64_t row : ranking->ranked[place].rows) trials.insert(report.result.records[row].trial);
+  }
+  if (report.check)
+    for (const study::TrialRecord& record : report.check->result.records)
+      if (record.failure.empty()) trials.erase(record.trial);
+  return {trials.begin(), trials.end()};
 }
 
 }  // namespace stakemine::report

@@ -7,6 +7,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace stakemine::report {
 
@@ -18,5 +19,12 @@ struct SweepAdvice {
 /// Compares two runs of the sweep that differ only in the recommended axis. Returns nothing if the answer recommends
 /// nothing.
 [[nodiscard]] std::optional<SweepAdvice> advise(const SweepReport& report);
+
+/// As make_sweep_report(), but without the bootstrap, which is slow and which no recommendation needs.
+[[nodiscard]] SweepReport report_without_summaries(const study::Sweep& sweep, std::vector<std::string> metrics,
+                                                   std::vector<study::TrialRecord> records);
+
+/// The trials behind the figures of the recommendation that have no result under a new seed yet, ascending.
+[[nodiscard]] std::vector<std::uint64_t> unchecked_trials(const SweepReport& report);
 
 }  // namespace stakemine::report

@@ -7,11 +7,15 @@
 #include "stakemine/learning/config.hpp"
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/run_directory.hpp"
+#include "stakemine/report/stored_files.hpp"
 
 #include "report/answer/goal.hpp"
 #include "report/job/stored_base.hpp"
 #include "report/job/study_session.hpp"
+#include "report/job/sweep_advice.hpp"
 #include "report/page_data/learning_curves.hpp"
+#include "study/search_trials.hpp"
+#include "study/sweep_check.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -166,6 +170,23 @@ std::uint64_t runs_of_part(const study::Sweep& sweep, const study::Part& part) {
   return runs;
 }
 
+std::vector<study::TrialRecord> records_of_grid(const study::Sweep& sweep, const study::Journal& journal) {
+  std::vector<study::TrialRecord> records = journal.records();
+  study::take_check_records(sweep, records);
+  return records;
+}
+
+// Returns nothing while some parts have not begun, or if they do not fit together. Joining them reports that.
+std::vector<study::TrialRecord> records_of_all_parts(const study::Sweep& sweep, const std::filesystem::path& folder,
+                                                     const study::Part& part) {
+  if (part_folders(folder).size() < part.of) return {};
+  try {
+    return read_trials(folder, sweep, "sweep.json").records;
+  } catch (const UserError&) {
+    return {};
+  }
+}
+
 }  // namespace
 
 std::vector<std::string> usual_metrics() {
@@ -241,6 +262,23 @@ void SweepJob::write_base(const StudyDirectory& directory) {
   sweep_.set_base_file((directory.path() / kOwnBase).string());
 }
 
+// Of several parts, the one that ends last does this. Returns false if it was interrupted.
+bool SweepJob::check_answer(study::Journal& journal, study::StudyOptions trials) {
+  if (!sweep_.sweep_config().new_seeds.value_or(true)) return true;
+  std::vector<study::TrialRecord> records =
+      how_.part ? records_of_all_parts(sweep_, kept_runs_, *how_.part) : journal.records();
+  if (records.size() < sweep_.trial_count()) return true;
+  const SweepReport report = report_without_summaries(sweep_, metrics_.names(), std::move(records));
+  if (!report.is_complete) return true;
+  const std::vector<std::uint64_t> wanted = unchecked_trials(report);
+  if (wanted.empty()) return true;
+  if (how_.part && !how_.make_cell) estimates_ = study::estimate_cells(sweep_);
+  sweep_.measure_by(meter_of(metrics_, study::KeepRuns::none, {}, {}));
+  RunCounter counter{options_, wanted.size(), 0, "new seeds, run"};
+  trials.observer = &counter;
+  return study::run_check(sweep_, wanted, estimates_, journal, std::move(trials));
+}
+
 SweepJobResult SweepJob::run(std::stop_token stop) {
   const study::SweepConfig& definition = sweep_.sweep_config();
   StudyPlace place{FolderKind::sweep, std::filesystem::path{definition.file}.stem().string(), {}};
@@ -267,13 +305,14 @@ SweepJobResult SweepJob::run(std::stop_token stop) {
   trials.part = how_.part.value_or(study::Part{});
   // The record of a skipped cell says why the config refuses it.
   trials.failures = definition.has_goal() && !how_.make_cell ? study::StudyOptions::Failures::record : how_.failures;
-  RunCounter counter{options_, runs_of_part(sweep_, trials.part), session.journal().records().size()};
+  RunCounter counter{options_, runs_of_part(sweep_, trials.part), records_of_grid(sweep_, session.journal()).size()};
   trials.observer = &counter;
   SweepJobResult result;
-  result.is_complete = study::run_study(sweep_, estimates_, session.journal(), trials);
+  result.is_complete =
+      study::run_study(sweep_, estimates_, session.journal(), trials) && check_answer(session.journal(), trials);
   session.end_work();
 
-  std::vector<study::TrialRecord> failed = session.journal().records();
+  std::vector<study::TrialRecord> failed = records_of_grid(sweep_, session.journal());
   std::erase_if(failed, [this](const study::TrialRecord& record) {
     return record.failure.empty() || sweep_.skips(sweep_.trial(record.trial).cell);
   });
@@ -281,7 +320,6 @@ SweepJobResult SweepJob::run(std::stop_token stop) {
   if (!how_.part) {
     if (definition.base.path.empty()) sweep_.set_base_file(kOwnBase);  // The page's commands need a name.
     result.report = make_sweep_report(sweep_, metrics_.names(), session.journal().records());
-    result.is_complete = result.report->is_complete;
     session.manifest().seed = sweep_.first_seed();
     write_sweep_files(directory, *result.report, session.manifest());
   }

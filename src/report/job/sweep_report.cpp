@@ -14,6 +14,7 @@
 #include "report/job/sweep_advice.hpp"
 #include "report/page_data/learning_curves.hpp"
 #include "report/store/program_name.hpp"
+#include "study/sweep_check.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -33,10 +34,19 @@ std::string change_argument(const config::Override& change) {
   return config::pointer_of(change.path) + "=" + value;
 }
 
+// \param grid has no records yet.
+std::shared_ptr<const SweepReport> report_of_check(SweepReport grid, std::vector<study::TrialRecord> records) {
+  const std::uint64_t shift = study::seed_shift_of(*grid.sweep);
+  for (Trial& trial : grid.result.trials) trial.seed += shift;
+  grid.result.records = std::move(records);
+  grid.is_check = true;
+  return std::make_shared<const SweepReport>(std::move(grid));
+}
+
 }  // namespace
 
-SweepReport make_sweep_report(const Sweep& sweep, std::vector<std::string> metrics,
-                              std::vector<study::TrialRecord> records) {
+SweepReport report_without_summaries(const Sweep& sweep, std::vector<std::string> metrics,
+                                     std::vector<study::TrialRecord> records) {
   SweepReport report;
   report.sweep = &sweep;
   StudyResult& result = report.result;
@@ -49,15 +59,24 @@ SweepReport make_sweep_report(const Sweep& sweep, std::vector<std::string> metri
   result.measures = std::move(metrics);
   result.trials.reserve(sweep.trial_count());
   for (std::uint64_t index = 0; index < sweep.trial_count(); ++index) result.trials.push_back(sweep.trial(index));
+  if (auto repeated = study::take_check_records(sweep, records); !repeated.empty())
+    report.check = report_of_check(report, std::move(repeated));
   result.records = std::move(records);
   for (study::TrialRecord& record : result.records) report.curves.push_back(take_curve(record.values));
   result.baseline = sweep.baseline_cell();
+  report.whole = report.is_complete = result.records.size() == result.trials.size();
+  return report;
+}
+
+SweepReport make_sweep_report(const Sweep& sweep, std::vector<std::string> metrics,
+                              std::vector<study::TrialRecord> records) {
+  SweepReport report = report_without_summaries(sweep, std::move(metrics), std::move(records));
+  StudyResult& result = report.result;
   std::vector<statistics::Interval> ranges(result.measures.size(), range_of(FigureUnit::signed_number));
   for (std::size_t i = 0; i < std::min(ranges.size(), sweep.sweep_config().metrics.size()); ++i)
     ranges[i] = range_of(figure_of(figure_path_of(sweep.sweep_config().metrics[i])).unit);
   result.summaries = study::summarise_cells(result.trials, result.records, result.cells.size(), ranges, result.baseline,
                                             sweep.first_seed());
-  report.whole = report.is_complete = result.records.size() == result.trials.size();
   return report;
 }
 
@@ -116,6 +135,11 @@ void write_sweep_files(const StudyDirectory& directory, const SweepReport& repor
     write("failures.csv", [&](std::ostream& out) { write_failures_csv(out, report.result); });
   } else {
     directory.remove("failures.csv");
+  }
+  if (report.check) {
+    write(kNewSeedsName, [&](std::ostream& out) { write_trials_csv(out, report.check->result); });
+  } else {
+    directory.remove(kNewSeedsName);
   }
   std::vector<Advice> advice;
   if (const std::optional<SweepAdvice> found = advise(report)) {

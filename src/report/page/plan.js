@@ -66,6 +66,7 @@ fillHead({title: '', kicker: ['plan'],
   story: unfinished ? ['Repeat the command with --resume to continue the search.'] : [], notice: unfinished});
 addCards();
 addAttempts();
+showBelowAnswer();
 fillStudyConfig('The complete configuration, with the preferred end of the range');
 fillOrigin();
 keepDrawn();

@@ -8,6 +8,7 @@ const axisCount = (n) => n >= 1e6 ? `${significant(n / 1e6)}M` : n >= 1e3 ? `${s
 const ofNetwork = (measure) => nodes.map((x, i) => ({x, y: finite(network[measure].mean[i]), low: finite(network[measure].low[i]), high: finite(network[measure].high[i])}));
 const withLosses = (measure) => ofNetwork(measure).map((point, i) => ({...point, loss: data.losses[i]}));
 const known = (points) => points.filter((p) => p.y !== null);
+const onFewestThreads = simulator.length > 1 && simulator.find((run) => run.measures.thread_speed_up?.mean[0] === 1);
 const largest = nodes[nodes.length - 1];
 const speedUps = known(withLosses('speed_up')).filter(({y}) => y > 0);  // a logarithmic axis has no 0
 
@@ -47,23 +48,32 @@ function addCards() {
   if (finite(cost) !== null) addCard('Cost of the simulation', duration(cost * 1e-9), `of real time per miner and round, with ${nodeCount(largest)}`);
 }
 
+// A change of many fields scrolls.
+function changeCell(change) {
+  const code = element('code', {}, change);
+  if (change.length < 200) return code;
+  code.tabIndex = 0;
+  Object.assign(code.style, {display: 'block', maxHeight: '6em', overflowY: 'auto'});
+  return code;
+}
+
 // The simulated changes for each size, and what the largest network would gain without each of its limits.
 function addLimits() {
   if (!gains.length && !advice.length) return;
-  addPart('limits', 'What limits the speed', 'Each row compares simulations that differ only in one change. advice.json has the configs to repeat them.');
+  addPart('limits', 'What limits the speed', 'Each row compares simulations that differ only in one change. Round and cost are those of the first seed. advice.json has the configs to repeat them.');
   const figures = [['Round', 'round'], ['Cost of the run', 'cost'], ['Kind', 'kind']]
       .filter(([, key]) => advice.some((row) => row[key])).map(([head, key]) => ({head, cell: (row) => row[key]}));
   if (advice.length) byId('limits-tables').append(table({caption: 'The limit at each size', rows: advice, columns: [{head: 'Nodes', cell: (row) => count(row.nodes)},
     {head: 'Limit', cell: (row) => row.limit},
     {head: 'Times as fast', number: true, cell: (row) => row.factor}, ...figures,
-    {head: 'Change', cell: (row) => row.change && element('code', {}, row.change)}]}));
+    {head: 'Change', cell: (row) => row.change && changeCell(row.change)}]}));
   if (!gains.length) return;
   const most = Math.max(...gains.map(({factor}) => factor.value));
   const text = ({value, low, high}) => `${significant(value)}${significant(low) !== significant(high) ? ` [${significant(low)}, ${significant(high)}]` : ''}`;
   // A bar shows the gain beyond a factor of 1, and only one that matters.
   byId('limits-tables').append(table({caption: `${nodeCount(largest)} with one limit removed completely`, rows: gains, columns: [{head: 'Without', cell: (row) => row.without},
     {head: 'Times as fast', cell: ({factor, is_idle: isIdle}) => isIdle ? 'no clear gain' : factor.value < 1.1 ? text(factor) : bar(text(factor), (factor.value - 1) / (most - 1), 'run')},
-    {head: 'Change', cell: (row) => (row.change && !row.is_idle ? element('code', {}, row.change) : '')}]}));
+    {head: 'Change', cell: (row) => (row.change && !row.is_idle ? changeCell(row.change) : '')}]}));
 }
 
 // The curve of the network with the first advice, as a list that is empty if there is none.
@@ -73,8 +83,8 @@ function advisedCurves(key) {
 }
 
 function addNetwork() {
-  const id = addPart('network', 'The simulated network', data.kind_text);
-  byId('cards').parentNode.before(byId('network'));
+  const id = addPart('network', 'The simulated network', data.kind_text + (data.is_in_real_time && simulator.length > 1 ? ` Threads of these runs: ${simulator[0].threads}.` : ''));
+  showBelowAnswer(byId('network'));
   if (speedUps.length) {
     const series = [{name: 'simulated', colour: 'run', dash: 'solid', points: speedUps}, ...advisedCurves('speed_up'), ...lawCurves()];
     const limit = known(ofNetwork('hub_limit_speed_up')).filter(({y}) => y > 0).map(({x, y}) => ({x, y}));
@@ -87,9 +97,10 @@ function addNetwork() {
   }
   const times = known(withLosses('round_time_s'));
   const durations = [{name: 'duration', colour: 'run', points: withLosses('round_time_s')}, ...advisedCurves('round_s')];
-  addChart(id, {title: 'Duration of a round', key: lineKeys(durations), gist: `${withLoss(duration(times[0].y), times[0].loss)} with ${nodeCount(times[0].x)}, ${withLoss(duration(times.at(-1).y), times.at(-1).loss)} with ${nodeCount(times.at(-1).x)}, in simulated time.${lossNote(times)}`,
+  addChart(id, {title: 'Duration of a round', key: lineKeys(durations), gist: `${withLoss(duration(times[0].y), times[0].loss)} with ${nodeCount(times[0].x)}, ${withLoss(duration(times.at(-1).y), times.at(-1).loss)} with ${nodeCount(times.at(-1).x)}, in ${data.is_in_real_time ? 'real' : 'simulated'} time.${lossNote(times)}`,
     option: (colours) => pointsOption(colours, {series: durations, xName: 'nodes', logX: true, logY: true,
       writeX: axisCount, writeY: duration, xTitle: (x) => nodeCount(x)})});
+  if (data.is_in_real_time) return;  // Only virtual time tells the parts of a round apart.
   const causes = addPart('causes', 'Where the time goes');
   addParts(causes);
   addHub(causes);
@@ -115,6 +126,12 @@ function addHub(id) {
     option: (colours) => pointsOption(colours, {series: ways, xName: 'nodes', logX: true, writeX: axisCount, writeY: finePercent, xTitle: (x) => nodeCount(x), isShare: true})});
 }
 
+// The page compares mean times, since a mean of ratios would turn noise into a speed-up.
+function compareThreads() {
+  for (const {measures} of simulator)
+    measures.thread_speed_up = {mean: nodes.map((_, i) => onFewestThreads.measures.wall_s.mean[i] / measures.wall_s.mean[i] || null), low: [], high: []};
+}
+
 function addSimulator() {
   const id = addPart('simulator', 'Speed and memory of the simulator', data.growth_text.join(' '));
   const series = (measure) => simulator.map((run, k) => ({
@@ -125,12 +142,13 @@ function addSimulator() {
       return {x, y, low, high};
     }),
   }));
-  const add = (title, measure, write, gist) => {
+  const add = (title, measure, write, gist, logY = true) => {
     const drawn = series(measure);
     if (!drawn.some((one) => known(one.points).length)) return;
-    addChart(id, {title, gist, key: lineKeys(drawn), option: (colours) => pointsOption(colours, {series: drawn, xName: 'nodes', logX: true, logY: true, writeX: axisCount, writeY: write, xTitle: (x) => nodeCount(x)})});
+    addChart(id, {title, gist, key: lineKeys(drawn), option: (colours) => pointsOption(colours, {series: drawn, xName: 'nodes', logX: true, logY, writeX: axisCount, writeY: write, xTitle: (x) => nodeCount(x)})});
   };
   const last = (measure) => simulator[0].measures[measure].mean[nodes.length - 1];
+  if (onFewestThreads) add('Speed-up by threads', 'thread_speed_up', (x) => significant(x), 'The mean real time on the fewest threads, divided by that on each number of threads. times.csv has thread_speed_up for each run.', false);
   add('Real time of a run', 'wall_s', duration, `${duration(last('wall_s'))} with ${nodeCount(largest)} and ${plural(data.rounds, 'round')}.`);
   add('Real time per miner and round', 'ns_a_miner_and_round', duration, `${duration(last('ns_a_miner_and_round') * 1e-9)} with ${nodeCount(largest)}.`);
   add('Messages per second', 'messages_a_second', (x) => withPrefix(x, '/s'), `${withPrefix(last('messages_a_second'), '/s')} with ${nodeCount(largest)}.`);
@@ -152,7 +170,8 @@ function addTables() {
     cell: ({run, i}) => finite(run.measures[measure].mean[i]) === null ? '–' : write(run.measures[measure].mean[i])});
   details.append(sortableTable({caption: 'The simulator (means from times_summary.csv; every run is in times.csv)', rows, columns: [
     {head: 'Nodes', number: true, cell: ({i}) => count(nodes[i]), by: ({i}) => nodes[i]}, {head: 'Threads', number: true, cell: ({run}) => run.threads, by: ({run}) => run.threads},
-    cost('Real time', 'wall_s', duration, false), cost('CPU time', 'cpu_s', duration), cost('Memory', 'peak_memory_bytes', (x) => bytes(Math.round(x))),
+    cost('Real time', 'wall_s', duration, false), ...(onFewestThreads ? [cost('Speed-up by threads', 'thread_speed_up', (x) => significant(x))] : []),
+    cost('CPU time', 'cpu_s', duration), cost('Memory', 'peak_memory_bytes', (x) => bytes(Math.round(x))),
     cost('Messages per second', 'messages_a_second', (x) => withPrefix(x, '/s')), cost('Per miner and round', 'ns_a_miner_and_round', (x) => duration(x * 1e-9), false)]}));
   const laws = [];
   const law = (name, fitted, parameters) => {
@@ -168,6 +187,7 @@ function addTables() {
 }
 
 fillHead({title: data.title, kicker: ['node-count scaling', `seed ${data.seed}`], story: data.story, notice: data.notice});
+if (onFewestThreads) compareThreads();
 addCards();
 addLimits();
 if (known(ofNetwork('round_time_s')).length) {
@@ -176,6 +196,7 @@ if (known(ofNetwork('round_time_s')).length) {
 }
 addTables();
 fillStudyConfig('The configuration of the study, default values included');
-footLine('All results except the real times depend only on configuration and seed: another run with the same build gives the same scale.csv, with any number of threads.');
+footLine(data.is_in_real_time ? 'Under the wall clock, results depend on this computer and its load: another run gives other numbers.' :
+  'All results except the real times depend only on configuration and seed: another run with the same build gives the same scale.csv, with any number of threads.');
 fillOrigin();
 keepDrawn();

@@ -8,6 +8,7 @@ fillHead({title: data.title, kicker: ['plan', plural(data.runs, 'run')],
 addCardsOfFindings();
 addTradeOff(data.trade_off);
 addDetails('All designs that were tried').append(designTable(data.trade_off));
+showBelowAnswer();
 fillStudyConfig('The sweep file, default values included');
 fillOrigin();
 keepDrawn();

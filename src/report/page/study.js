@@ -24,6 +24,11 @@ function addPart(id, title, note = '') {
   return `${id}-charts`;
 }
 
+// Puts the part with the main chart above the cards.
+function showBelowAnswer(part = byId('parts').firstElementChild) {
+  if (part) byId('cards').parentNode.before(part);
+}
+
 // A sentence replaces a chart that would show nothing, or only noise.
 function addFlat(id, title, means, write) {
   const known = means.filter((y) => y !== null), range = [...new Set([Math.min(...known), Math.max(...known)].map(write))].join(' to ');

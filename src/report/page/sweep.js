@@ -150,7 +150,9 @@ addMeasures();
 addCrossTables();
 addLearningCurves();
 addTables();
+showBelowAnswer();
 fillStudyConfig('The sweep file, default values included');
-footLine('sweep.csv and summary.csv depend only on the sweep file and its base configuration: another run with the same build gives the same files, with any number of threads and after any interruption.');
+footLine(data.is_in_real_time ? 'Under the wall clock, results depend on this computer and its load: another run gives other numbers.' :
+  'sweep.csv and summary.csv depend only on the sweep file and its base configuration: another run with the same build gives the same files, with any number of threads and after any interruption.');
 fillOrigin();
 keepDrawn();

@@ -2,6 +2,7 @@
 #include "stakemine/report/scale_page.hpp"
 
 #include "stakemine/config/json_writer.hpp"
+#include "stakemine/report/advice.hpp"
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/wording.hpp"
@@ -107,7 +108,7 @@ void write_limits(JsonTextWriter& json, const ScaleReport& report) {
     const study::SpeedFactor& factor = gain.factor;
     json.begin_object();
     members.text("without", limit_name(gain));
-    members.text("change", limit_change(gain));
+    members.text("change", set_arguments(gain.set));
     members.flag("is_idle", !is_clear_gain(factor));
     write_estimate(json, "factor",
                    {factor.value, factor.interval.value_or(statistics::Interval{factor.value, factor.value})});
@@ -156,6 +157,7 @@ void write_sentences(JsonTextWriter& json, const ScaleReport& report) {
                                 plural(nodes, "node"), report.cause_of_divergence));
   JsonMembers members{json};
   members.flag("notice", !report.is_complete || failures > 0 || !report.diverged.empty());
+  members.flag("is_in_real_time", report.is_in_real_time);
   members.texts("story", story);
   members.text("kind_text", sentences.front());
   members.texts("growth_text", std::vector<std::string>(sentences.begin() + 1, sentences.end()));

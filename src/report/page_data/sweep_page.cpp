@@ -135,6 +135,17 @@ void write_measure(JsonTextWriter& json, const SweepReport& report, const Shown&
   json.end_object();
 }
 
+bool uses_wall_clock(const study::Sweep& sweep) {
+  const auto is_wall = [&](std::uint64_t cell) {
+    return !sweep.skips(cell) && sweep.config(cell).runtime.clock != experiment::Clock::simulated;
+  };
+  const auto is_of_runtime = [](const config::Override& change) { return change.path.front() == "runtime"; };
+  if (std::ranges::none_of(sweep.axis_changes(0), is_of_runtime)) return is_wall(sweep.valid_cell());
+  for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell)
+    if (is_wall(cell)) return true;
+  return false;
+}
+
 std::vector<std::string> story(const SweepReport& report, const Shown& shown) {
   const StudyResult& result = report.result;
   std::vector<std::string> sentences{fmt::format("{} with {} each: {}.", plural(result.cells.size(), "cell"),
@@ -230,6 +241,7 @@ void render_sweep_page(std::ostream& out, const SweepReport& report, const Manif
   json.begin_object();
   members.text("title", sweep.sweep_config().description_text);
   write_page_findings(json, findings_of(report));
+  members.flag("is_in_real_time", uses_wall_clock(*report.sweep));
   members.texts("story", story(report, shown));
   members.flag("notice", !report.is_complete || failure_count(result) > 0);
   members.count("cells_total", result.cells.size());

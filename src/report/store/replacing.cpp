@@ -31,8 +31,8 @@ constexpr std::string_view kRunFiles[] = {"summary.json", "timeline.json", "roun
                                           "results.csv",  "baselines.csv", "stress.csv",     "trace.json",
                                           "model.json",   kAdviceName,     "validators.csv", kFindingsName,
                                           "history.csv",  "links.csv",     "state.json",     "recording.csv"};
-constexpr std::string_view kSweepFiles[] = {"sweep.json",   "sweep.csv", "summary.csv", "times.csv",
-                                            "failures.csv", kAdviceName, kFindingsName, kStoredBaseName};
+constexpr std::string_view kSweepFiles[] = {"sweep.json", "sweep.csv",   "summary.csv",   "times.csv",  "failures.csv",
+                                            kAdviceName,  kFindingsName, kStoredBaseName, kNewSeedsName};
 constexpr std::string_view kScaleFiles[] = {"scale.json",   "scale.csv", "summary.csv",       "limits.csv",
                                             "fits.csv",     "times.csv", "times_summary.csv", "times_fits.csv",
                                             "failures.csv", kAdviceName, kFindingsName};
@@ -221,10 +221,11 @@ void refuse_findings_of_user(const fs::path& study) {
 // A killed study may have written these files and not yet its manifest, so their content must tell whose they are.
 void refuse_results_of_user(const fs::path& study, FolderKind kind) {
   constexpr std::size_t kLongestHeader = std::size_t{1} << 16U;
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 8> kMarks{
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 9> kMarks{
       {{"failures.csv", "repetition,seed,failure\n"},
        {"summary.csv", "measure,count,mean,median,"},
        {"sweep.csv", "repetition,seed,digest"},
+       {kNewSeedsName, "repetition,seed,digest"},
        {"scale.csv", "repetition,seed,digest"},
        {"times.csv", "repetition,wall_s,"},
        {"limits.csv", "without,times_as_fast,"},

@@ -56,11 +56,12 @@ std::string row_verdict_text(const GainRow& row) {
                      row.members_tried, is_stratum(row.gaining_members.front()) ? " strata" : "");
 }
 
-std::string largest_gain_text(const GainRow& row) {
+std::string largest_gain_text(const GainRow& row, const std::vector<GainRow>& all) {
+  const auto alike = std::ranges::count(all, row.strategy.name, [](const GainRow& one) { return one.strategy.name; });
   const std::string gain =
       fmt::format("gains {} % of {} [{} %, {} %]", gain_percent_text(row.gain.gain), gain_basis_text(row),
                   gain_percent_text(row.gain.interval.low), gain_percent_text(row.gain.interval.high));
-  if (row.member == "random") return fmt::format("{} {}", row.strategy.text(), gain);
+  if (row.member == "random") return row.strategy.text() + (alike > 1 ? " among " + row.group : "") + " " + gain;
   const std::string who = row.member == "largest"             ? "the largest holder"
                           : row.member.starts_with("member ") ? row.member
                           : is_stratum(row.member)            ? "one of the " + row.member
@@ -377,7 +378,7 @@ std::string describe_honesty(const game::Report& report) {
   const std::size_t tried = report.deviations.size();
   switch (*report.honesty) {
     case game::Honesty::exploitable:
-      return "is not the best response: " + largest_gain_text(*most_profitable(report));
+      return "is not the best response: " + largest_gain_text(*most_profitable(report), report.deviations);
     case game::Honesty::best_response:
       return tried == 1 ? fmt::format("is the best response of the two that were tried: {} does not gain",
                                       report.deviations.front().strategy.text())

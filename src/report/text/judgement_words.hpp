@@ -23,6 +23,8 @@ inline constexpr const char* kWorkRule =
     "It is implied that the answer does at most a tenth less useful work than any other design; the condition "
     "`useful_shards >= 0` lifts this.";
 inline constexpr const char* kStartWarning = "But the start of the run decides its time and cost; set more `/rounds`.";
+inline constexpr const char* kOwnSeeds =
+    "These figures are from the seeds that made the choice, so they may be too good.";
 /// Names the implied condition against a run that ends without reaching its aim.
 inline constexpr const char* kStopRule =
     "`stop_when/reached >= 1` is implied; the condition `stop_when/reached >= 0` lifts it.";

@@ -17,9 +17,10 @@
 namespace stakemine::report {
 namespace {
 
+constexpr std::size_t kMostPrintedFields = 40;
+
 std::string printed_change(const study::Remedy& remedy) {
-  constexpr std::size_t kMostFields = 12;
-  if (remedy.set.size() <= kMostFields) return set_arguments(remedy.set);
+  if (remedy.set.size() <= kMostPrintedFields) return set_arguments(remedy.set);
   return fmt::format("{}: see {}", plural(remedy.set.size(), "field"), kAdviceName);
 }
 
@@ -62,10 +63,6 @@ std::string factor_text(double factor) {
   return factor < 0.995 ? format_significant(factor) : fmt::format("{:.{}f}", factor, factor < 9.95 ? 1 : 0);
 }
 
-double first_seed_factor(const study::Remedy& remedy) {
-  return std::max(remedy.before, remedy.after) / std::min(remedy.before, remedy.after);
-}
-
 std::vector<AdviceRow> advice_rows(const study::LimitSearch& search) {
   std::vector<AdviceRow> rows;
   for (const study::SizeLimits& size : search.sizes) {
@@ -94,9 +91,9 @@ std::string limit_name(const study::LimitGain& gain) {
 }
 
 std::string limit_change(const study::LimitGain& gain) {
-  constexpr std::size_t kMostPrinted = 40;
-  if (gain.set.size() <= kMostPrinted) return set_arguments(gain.set);
-  return fmt::format("{} and {}", set_arguments({gain.set.data(), 1}), plural(gain.set.size() - 1, "similar field"));
+  if (gain.set.size() <= kMostPrintedFields) return set_arguments(gain.set);
+  return fmt::format("{} and {}: see the page", set_arguments({gain.set.data(), 1}),
+                     plural(gain.set.size() - 1, "similar field"));
 }
 
 std::string limits_table(const ScaleReport& report) {
@@ -115,6 +112,8 @@ std::string limits_table(const ScaleReport& report) {
     text += '\n';
     if (!fits) text += change_below_row(row.change);
   }
+  if (rows.size() > 1 && report.network.trials.size() > report.network.cells.size())
+    text += "Round and cost are those of the first seed. Where there are further seeds, the factor is from these.\n";
   if (report.limits.empty()) return text;
   text += fmt::format("\nWith {} and one limit removed completely:\n",
                       plural(std::stoull(report.network.cells.back()[0]), "node"));

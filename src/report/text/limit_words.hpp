@@ -12,8 +12,6 @@ namespace stakemine::report {
 
 /// "11", "3.2", "1,200"
 [[nodiscard]] std::string factor_text(double factor);
-/// Returns the factor that a replay of the remedy gains. Requires a remedy with a factor.
-[[nodiscard]] double first_seed_factor(const study::Remedy& remedy);
 
 /// "0.0312", "4.5", "1,200"
 [[nodiscard]] std::string cost_figure(double cost);

@@ -17,8 +17,10 @@ using study::ScaleMeasure;
 using study::ScalingKind;
 
 std::optional<double> network_mean(const ScaleReport& report, std::uint64_t cell, ScaleMeasure measure) {
-  const std::uint64_t size = cell / (report.simulator.cells.size() / report.network.cells.size());
-  const MeasureSummary& summary = report.network.summary(size, static_cast<std::size_t>(measure));
+  const std::uint64_t threads = report.simulator.cells.size() / report.network.cells.size();
+  const StudyResult& network =
+      report.network_by_threads.empty() ? report.network : report.network_by_threads[cell % threads];
+  const MeasureSummary& summary = network.summary(cell / threads, static_cast<std::size_t>(measure));
   return summary.count > 0 ? std::optional{summary.mean} : std::nullopt;
 }
 
