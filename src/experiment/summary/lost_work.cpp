@@ -37,10 +37,10 @@ double ended_shards(const Summary& summary) {
   const double lost = lost_shards_of(summary);
   if (!summary.verification) return of_rounds + lost;
   // Verification also loses shards of the buffers.
-  using Outcome = protocol::WorkOutcome;
-  const auto shards = [&](Outcome outcome) { return static_cast<double>((*summary.outcomes)[outcome]); };
-  const double failed = shards(Outcome::late) + shards(Outcome::down) + shards(Outcome::lost);
-  return std::clamp(shards(Outcome::counted) + lost, of_rounds, of_rounds + std::min(lost, failed));
+  using protocol::WorkOutcome;
+  const auto shards = [&](WorkOutcome outcome) { return static_cast<double>((*summary.outcomes)[outcome]); };
+  const double failed = shards(WorkOutcome::late) + shards(WorkOutcome::down) + shards(WorkOutcome::lost);
+  return std::clamp(shards(WorkOutcome::counted) + lost, of_rounds, of_rounds + std::min(lost, failed));
 }
 
 double lost_share(const Summary& summary) {
