@@ -87,6 +87,7 @@ bool WallLp::receive_chunk() {
   Chunk& chunk = *inbox_;
   const std::uint64_t weight = chunk.weight();
   if (chunk.next != nullptr) chunk.next->prefetch_to_read();
+  if (run_.is_punctual.load()) flushes_ = true;  // The first request that can end early may arrive during a turn.
   while (chunk.size() > 0) {
     if (run_.activity.ended() || is_paused()) {
       release_capacity(chunk, weight - chunk.weight());

@@ -6,6 +6,7 @@
 #include "protocol/queue_times.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 namespace stakemine::protocol {
 
@@ -103,7 +104,8 @@ double NodeFaults::share_done(const AssignmentRecord& record, double takes_s) co
   const VirtualTime stopped = std::min(record.ended, fails_at(record.miner, record.began));
   Duration worked = stopped - record.began;
   if (nodes_ != nullptr) worked -= nodes_->time_down(record.miner, network::WhenDown::pause, {record.began, stopped});
-  return std::min(1.0, seconds(worked) / takes_s);
+  // A real computation can outlast its simulated time, and is still no result.
+  return std::min(std::nextafter(1.0, 0.0), seconds(worked) / takes_s);
 }
 
 VirtualTime NodeFaults::carry(std::uint32_t node, network::Direction direction, std::uint64_t tag,

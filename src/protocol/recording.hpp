@@ -4,6 +4,7 @@
 #pragma once
 
 #include "stakemine/core/ids.hpp"
+#include "stakemine/core/time.hpp"
 
 #include <atomic>
 #include <cstdint>
@@ -27,7 +28,18 @@ struct ProvokedEvents {
   std::uint64_t overlapping = 0;  ///< computations that began while another one ran
 };
 
-/// For the coordinator's thread, except for `is_waiting` and `events`.
+/// A message whose last copy has been handled.
+struct DeliveredMessage {
+  std::uint32_t node = 0;
+  std::uint64_t tag = 0;
+  Duration link_time{};  ///< without faults
+  bool is_request = true;
+  VirtualTime ready{};  ///< when the coordinator asked, or when the node's simulated work ended
+  VirtualTime departure{}, arrival{};
+  unsigned copies = 0;
+};
+
+/// For the coordinator's thread, except for `between_steps`, `is_waiting` and `events`.
 class Recording {
  public:
   enum class Kind : std::uint8_t {
@@ -53,6 +65,10 @@ class Recording {
   bool has_timing = true;
   double pace = 0;                   ///< if positive, it replaces delay_scale, and also applies to rating_deadline
   std::function<bool()> has_enough;  ///< ends the recorded run after the current round; may be null
+  /// Called on a node's thread between the steps of an errand, and may hold it up; may be null.
+  std::function<void(std::uint64_t errand, unsigned step)> between_steps;
+  std::function<void()> on_start;  ///< called on the coordinator's thread, but not in a replay; may be null
+  std::function<void(const DeliveredMessage&)> on_delivery;  ///< may be null
   ProvokedEvents provoked;
   bool has_ended = false;                ///< the coordinator has ended the run
   std::atomic<bool> is_waiting{false};   ///< the run waits for a timer, and so is not stuck
@@ -63,6 +79,8 @@ class Recording {
   /// The next run replays the entries.
   void rewind();
   [[nodiscard]] bool replays() const { return replays_; }
+  /// In a replay: the round that it has reached.
+  [[nodiscard]] Round round() const { return round_; }
   /// Records a value that timing has decided, and returns it. A replay returns the recorded one instead.
   /// \throws ReplayDiffers, like all functions below.
   [[nodiscard]] std::uint64_t decide(const Entry& entry);

@@ -206,10 +206,7 @@ void WorkExchange::enter_assignment(RoundState& round, std::size_t assignment, W
     received_share = network::carried_share(wait.sent, responses.cut.message_ends[assignment], wait.ended);
   }
   work.times.done = record.done;
-  double share_done = setup_.faults->share_done(record, work.effort.compute_s);
-  // A real computation can outlast its simulated time.
-  if (setup_.is_live && record.done == kNever) share_done = std::min(share_done, std::nextafter(1.0, 0.0));
-  setup_.book->count_effort(wait.node, work.effort, share_done);
+  setup_.book->count_effort(wait.node, work.effort, setup_.faults->share_done(record, work.effort.compute_s));
   if (record.arrived == kNever) record.ended = wait.ended;  // An aggregator may have stopped the miner earlier.
   const std::size_t end = assignments.end_of(assignment);
   for (std::size_t update = assignments.first_update_of(assignment); update < end; ++update) {

@@ -4,6 +4,7 @@
 #include "stakemine/core/error.hpp"
 
 #include "experiment/run/wall_run.hpp"
+#include "stress/delivery_check.hpp"
 #include "stress/random_faults.hpp"
 #include "stress/result_checks.hpp"
 
@@ -42,16 +43,27 @@ NetworkTrials::NetworkTrials(experiment::ExperimentConfig config, const StressOp
 RunVariation NetworkTrials::variation(std::uint64_t run) const {
   constexpr std::array kPaces{1.0, 0.3, 3.0, 0.1, 0.6};
   constexpr double kSmallest = 1e-6, kLargest = 1;
-  const std::uint64_t kinds = 1U + (can_batch_ ? 1U : 0U) + (options_.chaos ? 1U : 0U);
-  RunVariation chosen{.is_batched = can_batch_ && run % kinds == kinds - 1};
-  if (options_.chaos && run % kinds == 0) chosen.fault_seed = options_.chaos->seed + run / kinds;
+  const std::uint64_t kind = run % kinds(), turn = run / kinds();
+  RunVariation chosen{.is_batched = can_batch_ && kind == kinds() - 1};
+  if (options_.chaos && kind == 0) chosen.fault_seed = options_.chaos->seed + turn;
+  if (!chosen.is_batched && turn % 2 == 1) chosen.pause_seed = turn;
   if (config_.runtime.delay_scale == 0 && (timing_decides_ || chosen.fault_seed))
-    chosen.pace = std::clamp(usual_pace_ * kPaces.at(run / kinds % kPaces.size()), kSmallest, kLargest);
+    chosen.pace = std::clamp(usual_pace_ * kPaces.at(turn % kPaces.size()), kSmallest, kLargest);
   return chosen;
 }
 
 bool NetworkTrials::is_measured(const RunVariation& variation) const {
-  return variation.is_batched == can_batch_ && !variation.fault_seed;
+  return variation.is_batched == can_batch_ && !variation.fault_seed && !variation.pause_seed;
+}
+
+// A few nodes of each round pause for up to a round. More would keep all threads of the pool asleep.
+NodePauses NetworkTrials::pauses_of(const RunVariation& variation) const {
+  constexpr double kLargestChance = 0.1, kShortest_s = 1e-3, kLongest_s = 0.02;
+  if (!variation.pause_seed) return {};
+  const double pace = std::max(variation.pace, config_.runtime.delay_scale);
+  return {.seed = *variation.pause_seed,
+          .chance = std::min(kLargestChance, 1 / static_cast<double>(config_.miner_count())),
+          .longest_s = std::clamp(pace * longest_round_s_, kShortest_s, kLongest_s)};
 }
 
 experiment::ExperimentConfig NetworkTrials::prepare(const RunVariation& variation) {
@@ -75,6 +87,7 @@ std::optional<NetworkTrials::Ending> NetworkTrials::play_again(experiment::Exper
                                                                const experiment::SimulateOptions& options) {
   config.runtime.threads = 1;
   recording_.rewind();
+  const DeliveryCheck deliveries{config, recording_, verdicts_};
   try {
     Ending again = play(config, options);
     verdicts_.checked(Invariant::equals_replay, again.result.summary.rounds);
@@ -115,6 +128,7 @@ void NetworkTrials::run(const RunVariation& variation, experiment::SimulateOptio
       return history.is_nearly_full(miners) || std::chrono::steady_clock::now() > end;
     };
   }
+  const NodeWatch watch{recording_, pauses_of(variation), verdicts_};
   const Ending real = play(config, options);
   recording_.has_enough = nullptr;
   if (options.stop.stop_requested()) return;
@@ -128,7 +142,9 @@ void NetworkTrials::run(const RunVariation& variation, experiment::SimulateOptio
       own_error.clear();
     if (options.stop.stop_requested()) return;
     check_books(config, real, history);
-    if (!recording_.has_ended && real.error.empty()) own_error = "the run has stopped with nothing left to do";
+    const bool has_cause =
+        !real.error.empty() && !real.error.ends_with(experiment::explain_standstill({}, config.runtime.clock));
+    if (!recording_.has_ended && !has_cause) own_error = "the run has stopped with nothing left to do";
   }
   verdicts_.expect(Invariant::quiescent, own_error.empty(), [&] { return own_error; });
   if (verdicts_.clean()) verdicts_.checked(Invariant::not_duplicated, provoked.duplicates);

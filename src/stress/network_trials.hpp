@@ -6,6 +6,7 @@
 #include "stakemine/tasks/loaded_data.hpp"
 
 #include "stress/checked_history.hpp"
+#include "stress/node_watch.hpp"
 #include "stress/recording_text.hpp"
 
 namespace stakemine::stress {
@@ -18,6 +19,8 @@ class NetworkTrials {
 
   /// How the run with this number, from 0, should differ from the config.
   [[nodiscard]] RunVariation variation(std::uint64_t run) const;
+  /// So many runs in a row have each kind once: with random faults, recorded, and batched.
+  [[nodiscard]] std::uint64_t kinds() const { return 1U + (can_batch_ ? 1U : 0U) + (options_.chaos ? 1U : 0U); }
   /// Whether the speed of such a run is that of `run --clock wall`, as far as the test has such runs.
   [[nodiscard]] bool is_measured(const RunVariation& variation) const;
   /// Makes one run and checks it. \param options for the run on threads. \param longest_s it ends with the round in
@@ -39,6 +42,7 @@ class NetworkTrials {
     std::string error{};
   };
   [[nodiscard]] experiment::ExperimentConfig prepare(const RunVariation& variation);
+  [[nodiscard]] NodePauses pauses_of(const RunVariation& variation) const;
   [[nodiscard]] Ending play(const experiment::ExperimentConfig& config, experiment::SimulateOptions options);
   /// Absent if it differs.
   [[nodiscard]] std::optional<Ending> play_again(experiment::ExperimentConfig config,

@@ -15,6 +15,7 @@ struct RunVariation {
   bool is_batched = false;                    ///< requests travel in batches, and the run must equal virtual time
   double pace = 0;                            ///< as in protocol::Recording
   std::optional<std::uint64_t> fault_seed{};  ///< for with_random_faults()
+  std::optional<std::uint64_t> pause_seed{};  ///< for NodePauses; a replay does not need it
 };
 
 [[nodiscard]] std::string recording_text(const RunVariation& variation, const protocol::Recording& recording);

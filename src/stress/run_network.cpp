@@ -5,6 +5,7 @@
 
 #include "stress/checked_history.hpp"
 #include "stress/delivery_record.hpp"
+#include "stress/early_ends.hpp"
 #include "stress/network_trials.hpp"
 #include "stress/random_faults.hpp"
 #include "stress/usage.hpp"
@@ -116,6 +117,9 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   whole.report.split_pairs = 0;
   whole.stop_when.reset();  // Runs under both clocks must have the same rounds.
   Verdicts verdicts, of_simulations;
+  constexpr Duration kTick = std::chrono::milliseconds{100};
+  std::optional<engine::Ticker> preparing;  // The first simulation may take longer than the test should.
+  if (options.tick) preparing.emplace(kTick, [&, waited = Duration{}]() mutable { options.tick(0, seconds(waited += kTick)); });
   NetworkTrials trials{without_simulated_time(whole), options, verdicts};
   StressCell cell;
   cell.nodes = whole.miner_count();
@@ -123,6 +127,7 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   cell.left_out = left_out_of(network.config);
   cell.asked_messages = network.messages;
   if (!cell.left_out.empty()) check_first_rounds(whole, {.stop = options.stop, .data = &trials.data()}, of_simulations);
+  preparing.reset();
 
   RoundClock measured, others, simulated;
   const auto messages = [&] { return measured.messages() + others.messages(); };
@@ -132,6 +137,8 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   const Watchdog watchdog{patient, verdicts, messages, [&, seen = std::uint64_t{0}]() mutable {
                             return trials.is_alive() || std::exchange(seen, simulated.messages()) != simulated.messages();
                           }};
+  if (network.replay.empty())
+    check_early_ends(whole.runtime.threads, watchdog.stop(), verdicts);
   const auto began = SteadyClock::now();
   const double until_s = network.duration_s.value_or(network.messages ? 1e9 : kUsualDurationS);
   if (!network.replay.empty()) trials.replay(network.replay, {.stop = watchdog.stop()}, cell);
@@ -145,9 +152,10 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
                          {.stop = watchdog.stop(), .observers = {&simulated}, .data = &trials.data()}, of_simulations);
     cell.messages = messages();
     cell.elapsed_s = std::chrono::duration<double>(SteadyClock::now() - began).count();
-    // The measured run is the last one of all kinds.
-    if (is_measured && (cell.elapsed_s >= until_s || cell.messages >= network.messages.value_or(UINT64_MAX))) break;
+    if ((run + 1) % trials.kinds() == 0 && (cell.elapsed_s >= until_s || cell.messages >= network.messages.value_or(UINT64_MAX))) break;
   }
+  // The new folder may replace the one that had the recording.
+  if (!network.replay.empty() && !verdicts.clean()) cell.failed_run = FailedRun{network.replay, {}};
   cell.interrupted = watchdog.stop().stop_requested() && !watchdog.stuck();
   meter.report(cell);
   measured.report(cell);

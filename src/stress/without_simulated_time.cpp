@@ -37,7 +37,6 @@ void add_differences(const config::Value& before, const config::Value* after, co
 
 experiment::ExperimentConfig without_simulated_time(experiment::ExperimentConfig config) {
   std::erase_if(config.faults.churn, [](const network::ChurnConfig& churn) { return churn.aggregators.has_value(); });
-  if (config.protocol.message_time_s > 0.0) config.protocol.message_time_s.reset();
   config.exchange.pattern = protocol::ExchangeConfig{}.pattern;
   config.exchange.overlap = {};
   if (config.privacy) config.privacy->secure_aggregation.reset();

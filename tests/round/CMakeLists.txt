@@ -55,3 +55,11 @@ add_test(NAME Round.RunsOnRealThreads COMMAND ${round_python}/threads_test.py $<
 set_tests_properties(Round.RunsOnRealThreads PROPERTIES LABELS random TIMEOUT 600)
 add_test(NAME Round.ScaffoldReachesTheOptimum COMMAND ${round_python}/scaffold_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.ScaffoldReachesTheOptimum PROPERTIES LABELS random TIMEOUT 600)
+set(shipped_stress ${round_python}/shipped_stress_test.py $<TARGET_FILE:stakemine>)
+add_test(NAME Stress.RunsShippedNetworksWhole COMMAND ${shipped_stress})
+add_test(NAME Stress.HazardsCanBePlanted COMMAND python3 -B ${PROJECT_SOURCE_DIR}/tests/bench/planted_hazards.py --check)
+set_tests_properties(Stress.RunsShippedNetworksWhole Stress.HazardsCanBePlanted PROPERTIES LABELS random TIMEOUT 600)
+add_test(NAME Stress.RunsShippedNetworksAtFullSize COMMAND ${shipped_stress} --full CONFIGURATIONS long)
+add_test(NAME Stress.RaisesNoFalseAlarm CONFIGURATIONS long
+  COMMAND random_rounds --stress 5 --cases 200 --seed ${STAKEMINE_LONG_SEED})
+set_tests_properties(Stress.RunsShippedNetworksAtFullSize Stress.RaisesNoFalseAlarm PROPERTIES LABELS long TIMEOUT 3600)

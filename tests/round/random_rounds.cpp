@@ -2,11 +2,13 @@
 // Runs the program on random configs, and gives each folder to the checker (docs/internals/checks.md).
 #include "round/round_cases.hpp"
 #include "round/stored_tables.hpp"
+#include "stress/without_simulated_time.hpp"
 #include "support/program.hpp"
 
 #include <fstream>
 #include <map>
 #include <stdexcept>
+#include <thread>
 
 #include <fmt/core.h>
 
@@ -20,12 +22,14 @@ Flags read_flags(std::span<char*> words) {
               {"--cases", "200"},
               {"--case", ""},
               {"--folder", ""},
+              {"--stress", ""},
               {"--program", STAKEMINE_PROGRAM},
               {"--keep", "random_rounds.failures"}};
   for (std::size_t word = 1; word < words.size(); word += 2) {
     if (!flags.contains(words[word]) || word + 1 == words.size())
       throw std::invalid_argument(
-          "usage: random_rounds [--seed N] [--cases N | --case N | --folder RUN] [--program FILE] [--keep DIR]");
+          "usage: random_rounds [--seed N] [--cases N | --case N | --folder RUN] [--stress SECONDS] [--program FILE] "
+          "[--keep DIR]");
     flags[words[word]] = words[word + 1];
   }
   return flags;
@@ -132,6 +136,40 @@ bool cases_pass(const Flags& flags) {
   return failing.empty() && 4 * checked >= 3 * cases;
 }
 
+// Real threads do not repeat a failure, so its folder is kept instead of a smaller config.
+bool stress_tests_pass(const Flags& flags) {
+  const std::jthread busy{[](const std::stop_token& stop) {
+    while (!stop.stop_requested()) {
+    }
+  }};
+  const std::uint64_t wanted = std::stoull(flags.at("--cases"));
+  std::uint64_t tests = 0, alarms = 0;
+  for (std::uint64_t number = 0; tests < wanted && number < 10 * wanted; ++number) {
+    const RoundCase drawn = draw_round_case(std::stoull(flags.at("--seed")), number);
+    const auto config = drawn.config();
+    if (!config || !stress::left_out_of(*config).empty()) continue;
+    const std::string file = keep(drawn, flags, std::to_string(number)), folder = file + ".stress";
+    std::vector<std::string> words{
+        "stress",  file,    "--duration", flags.at("--stress"), "--threads", std::to_string(2 + number % 3),
+        "--force", "--out", folder};
+    if (number % 4 == 0) words.insert(words.end(), {"--chaos", std::to_string(number)});
+    RunningProgram running{words, "", flags.at("--program")};
+    if (!running.ends_within(std::chrono::minutes{2})) running.send(SIGKILL);
+    const Outcome outcome = running.wait();
+    const bool is_sound = outcome.status != 2 && outcome.err.find("no round could be finished") == std::string::npos;
+    tests += is_sound ? 1 : 0;
+    if (is_sound && outcome.status != 0) {
+      ++alarms;
+      fmt::print("{}: status {}\n{}{}\n", file, outcome.status, outcome.out, outcome.err);
+    } else {
+      std::filesystem::remove_all(folder);
+      std::filesystem::remove(file);
+    }
+  }
+  fmt::print("{} of {} stress tests beside a busy process have failed.\n", alarms, tests);
+  return alarms == 0 && tests == wanted;
+}
+
 bool folder_passes(const std::string& folder) {
   const auto report =
       stress::checker::check_rounds(experiment::read_config(folder + "/config.json"), read_stored_tables(folder));
@@ -146,6 +184,7 @@ int main(int count, char** words) {
   namespace test = stakemine::test;
   try {
     const auto flags = test::read_flags({words, static_cast<std::size_t>(count)});
+    if (!flags.at("--stress").empty()) return test::stress_tests_pass(flags) ? 0 : 1;
     return (flags.at("--folder").empty() ? test::cases_pass(flags) : test::folder_passes(flags.at("--folder"))) ? 0 : 1;
   } catch (const std::exception& error) {
     (void)std::fprintf(stderr, "%s\n", error.what());

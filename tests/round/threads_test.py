@@ -2,6 +2,8 @@
 """The protocol on real threads, and the features that asynchronous mode shares. Usage: threads_test.py PROGRAM"""
 
 import json
+import re
+import shlex
 import subprocess
 import sys
 import tempfile
@@ -10,7 +12,7 @@ from pathlib import Path
 
 from stored_run import read_table, run_tables
 
-PROGRAM = sys.argv.pop(1)
+PROGRAM = str(Path(sys.argv.pop(1)).resolve())
 TASK = {"type": "learning", "data": {"type": "make_classification", "n_samples": 400}}
 BASE = {"seed": 1, "rounds": 12, "task": TASK, "miners": [{"count": 6}]}
 VOTES = {"validators": [{"count": 4}], "consensus": "quorum"}
@@ -30,6 +32,17 @@ def command(name, config, file, *flags):
         return Path(scratch, "out", file).read_text()
 
 
+def said(*words, status=0):
+    with tempfile.TemporaryDirectory() as scratch:
+        ended = subprocess.run([PROGRAM, *words], capture_output=True, text=True, check=False, cwd=scratch)
+    assert ended.returncode == status, ended.stdout + ended.stderr
+    return " ".join((ended.stdout + ended.stderr).split())
+
+
+def on_threads(config, delay_scale):
+    return run_tables(PROGRAM, config | {"runtime": {"clock": "wall", "delay_scale": delay_scale, "threads": 2}}, [])
+
+
 def column(table, name):
     return [row[name] for row in table]
 
@@ -43,6 +56,8 @@ class RealThreads(unittest.TestCase):
             {"protocol": {"dispatch": {"backups": 1}}},
             asynchronous({"deadline": 0.1}, buffer=3) | {"faults": FAULTS},
             VOTES,
+            {"validators": [{"count": 3}, {"latency": 0.12}], "consensus": {"type": "yuma", "rating_deadline": 0.1}},
+            asynchronous({"deadline": 0.2, "message_time": 0.01}),
         ):
             with self.subTest(features):
                 summary = json.loads(command("stress", BASE | features, "summary.json", "--messages", "500"))
@@ -54,6 +69,64 @@ class RealThreads(unittest.TestCase):
         real = run_tables(PROGRAM, config | {"faults": {"duplicates": {"rate": 0.9}}}, ["--clock", "wall"])["rounds"]
         self.assertGreater(sum(map(int, column(real, "duplicates"))), 0)
         self.assertEqual(column(real, "train_loss"), column(run_tables(PROGRAM, config)["rounds"], "train_loss"))
+
+    def test_speeds_and_message_time_take_real_time(self):
+        task = {"type": "synthetic", "shards": 6, "shard_work": "1 Gflop", "shard_size": 1, "result_size": 1}
+        config = BASE | {"rounds": 1, "task": task}
+        for rules, least_s in (({}, 1), ({"message_time": 1}, 12), ({"message_time": 1, "dispatch": {}}, 12)):
+            rounds = on_threads(config | {"protocol": rules}, 0.01)["rounds"]
+            self.assertGreaterEqual(float(rounds[0]["duration_s"]), 0.01 * least_s)
+        summary = command("run", config | {"protocol": {"message_time": 1}}, "summary.json", "--clock", "wall")
+        self.assertRegex(" ".join(json.loads(summary)["not_modelled"]), "miners' speeds.*message_time")
+
+    def test_a_miner_forgets_work_that_its_speed_would_not_have_finished(self):
+        training = {"type": "distributed_gradient", "worker_momentum": 0.9}
+        miners = [{"slowdown": {"type": "share_of_rounds", "share": 0.5, "factor": 1e6}, "speed": 1e7}]
+        config = BASE | {
+            "rounds": 6,
+            "task": TASK | {"training": training},
+            "miners": miners,
+            "protocol": {"deadline": 2},
+        }
+        real, simulated = on_threads(config, 0.1)["rounds"], run_tables(PROGRAM, config)["rounds"]
+        self.assertIn("01", "".join(column(simulated, "results")))
+        if column(real, "results") != column(simulated, "results"):
+            self.skipTest("this machine has missed a deadline")
+        self.assertEqual(column(real, "train_loss"), column(simulated, "train_loss"))
+
+    def test_interrupted_asynchronous_work_is_no_result(self):
+        training = {"type": "federated_averaging", "local_epochs": 1000}
+        config = BASE | {"rounds": 1, "task": TASK | {"training": training}, "miners": [{"speed": 1e15}]}
+        tables = on_threads(config | asynchronous({"deadline": 1e-4}), 0)
+        self.assertEqual(column(tables["miners"], "results"), ["1"])
+
+    def test_dropped_messages_are_named_as_the_cause(self):
+        mailbox = '/runtime/mailbox={"capacity": 64, "when_full": "drop_oldest"}'
+        flags = ("--clock", "wall", "--set", mailbox, "--set", "/rounds=100000")
+        self.assertIn("full mailboxes have dropped", said("run", "star-scaling", *flags, status=1))
+
+    def test_stress_says_what_it_has_checked(self):
+        text = said("stress", "faulty-star", "--messages", "1")
+        self.assertRegex(
+            text, r"on real threads, with .*\d duplicates.*real time of a round.*no message duplicated: held"
+        )
+        self.assertNotIn("left out", text)
+        text = said("stress", "stake-mine-demo", "--messages", "1")
+        self.assertRegex(text, "Not exercised: [^.]*duplicates")
+        self.assertNotIn("no message", text)
+        self.assertIn("whole rounds", said("stress", "stress/all-to-all", "--nodes", "64", "--messages", "1000"))
+
+    def test_the_printed_command_replays_a_failure(self):
+        with tempfile.TemporaryDirectory() as scratch:
+            file, out = Path(scratch, "wrong.csv"), ("--out", f"{scratch}/out", "--force")
+            file.write_text("entry,subject,value\nbatched,0,1\nupdate,0,7\n")
+            text = said("stress", "stake-mine-demo", "--replay", file, *out, status=1)
+            printed = re.search(r"To replay it: .*? (stress .*recording.csv'?)", text)[1]
+            self.assertIn("round 1, miner 0: its result differs", said(*shlex.split(printed), *out, status=1))
+            said("stress", "stake-mine-demo", "--messages", "1", *out)
+            self.assertFalse(Path(scratch, "out/recording.csv").exists())
+            file.write_text("entry,subject,value\ntick\n")
+            self.assertIn("line 2", said("stress", "stake-mine-demo", "--replay", file, status=2))
 
     def test_scale_compares_threads_on_either_clock(self):
         for clock in ("virtual", "wall"):

@@ -232,8 +232,6 @@ TEST(Faults, ImpossibleConfigsAreRefused) {
   EXPECT_THAT(refusal(R"("protocol": {"reassign": 1})"), HasSubstr("/protocol/reassign: has no effect"));
   EXPECT_THAT(refusal(R"("faults": {"partitions": [{"groups": ["n"]}]}, "protocol": {"deadline": "1 s"})"),
               HasSubstr("/faults/partitions/0/groups/0: there is no group \"n\""));
-  EXPECT_THAT(refusal(R"("protocol": {"message_time": 1}, "runtime": {"clock": "wall"})"),
-              HasSubstr("/protocol/message_time: contradicts the clock \"wall\""));
 }
 
 }  // namespace

@@ -128,7 +128,6 @@ std::vector<Conflict> conflict_rows() {
      "both say what happens to the work of slow miners", R"(remove it; "backups" in "dispatch" replace slow miners)"},
     {Step::privacy, {&kDispatch}, &kPrivacy},
     {Step::sections, {&kDispatch}, &kPeers, contradicts, "no coordinator collects the chunks"},
-    {Step::sections, {&kMessageTime}, &kWallClock, contradicts, "there, a message takes the time that it really needs"},
 
     {Step::model, {&kClassWeights}, &kOwnLoss},
 

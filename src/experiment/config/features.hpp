@@ -77,8 +77,6 @@ constexpr Feature kCopies{
     "verification by copies", "/protocol/verification",
     [](Of f) { return kVerification.is_on(f) && f.config.protocol.verification.make()->maximum_copies() > 1; },
     R"(expected "audit")"};
-constexpr Feature kMessageTime{"message_time", "/protocol/message_time",
-                               [](Of f) { return f.config.protocol.message_time_s > 0.0; }};
 constexpr Feature kAuditRetries{"a retry after an audit", "/protocol/verification/retries", [](Of f) {
                                   return kVerification.is_on(f) && f.config.protocol.verification.make()->retries() > 0;
                                 }};

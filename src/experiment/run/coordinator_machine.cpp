@@ -16,7 +16,7 @@ CoordinatorMachine::CoordinatorMachine(const ExperimentConfig& config, FaultyNet
                                        protocol::ProtocolSetup& setup)
     : carrier_{.messages = faulty.of_messages(), .nodes = faulty.of_miners(), .tallies = &faulty.faults_by_request()} {
   // A tree has the queues of all its parents, also that of the coordinator.
-  if (config.runtime.clock == Clock::wall || config.exchange.is_tree()) return;
+  if (config.exchange.is_tree()) return;
   carrier_.message_time = config.protocol.message_time();
   const bool can_be_late = config.protocol.deadline_s || !config.validators.empty();
   if (carrier_.message_time > Duration{0} && can_be_late)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The parts of a run in virtual time that /protocol/message_time and /protocol/dispatch need.
+/// The parts of a run that /protocol/message_time and /protocol/dispatch need.
 #pragma once
 
 #include "stakemine/experiment/config.hpp"
@@ -26,6 +26,8 @@ class CoordinatorMachine {
   void serialize(Archive& archive) {
     if (transport_) archive(*transport_);
   }
+  /// Null if nobody can be blamed for the coordinator's queue.
+  [[nodiscard]] protocol::QueueTimes* queue_times() const { return carrier_.queue_times; }
 
  private:
   protocol::VirtualCarrier carrier_;

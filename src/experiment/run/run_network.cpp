@@ -298,10 +298,11 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   setup.ring_faults = &faulty.faults_by_request();
   setup.messages = faulty.of_messages();
   setup.history = options.history;
-  const auto real_time = real_time_of(config, options, faulty.faults_by_request(), stop.token());
+  auto real_time = real_time_of(config, options, faulty.faults_by_request(), stop.token());
   setup.real_time = real_time ? &*real_time : nullptr;
   setup.recording = options.recording;
   CoordinatorMachine machine{config, faulty, setup};
+  if (real_time) real_time->queue_times = machine.queue_times();
   // The spool is first, so that it has the round when a checkpoint is saved.
   if (options.spool != nullptr) setup.observers.insert(setup.observers.begin(), options.spool);
   if (keeper.saves()) setup.checkpoints = &keeper;

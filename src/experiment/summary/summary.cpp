@@ -257,6 +257,8 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
         config.runtime.delay_scale > 0
             ? "shared links (under the wall clock, a message waits only for its own link)"
             : "the network (the wall clock measures the simulator), and the time that miners' speeds stand for";
+  if (config.runtime.clock == Clock::wall && config.runtime.delay_scale == 0 && config.protocol.message_time_s > 0.0)
+    summary.not_modelled.emplace_back("message_time (under the wall clock, it needs /runtime/delay_scale)");
   add_differences_from_chain(config, summary.not_modelled);
   if (config.not_modelled)
     summary.not_modelled.insert(summary.not_modelled.end(), config.not_modelled->begin(), config.not_modelled->end());

@@ -11,15 +11,16 @@ void LiveErrand::enter(State next) {
   state.notify_one();
 }
 
-void LiveErrand::run(Workload& workload, const std::function<void(bool)>& around_computing) {
+void LiveErrand::run(Workload& workload, const std::function<void(Step)>& on_step) {
   if (State expected = State::waiting; !state.compare_exchange_strong(expected, State::serving)) return;
   try {
+    on_step(Step::before_serving);
     if (is_served_by_node) busy = serve(began);
     if (busy && compute) {
       enter(State::computing);
-      around_computing(true);
+      on_step(Step::before_computing);
       compute_unless_cancelled(workload);
-      around_computing(false);
+      on_step(Step::after_computing);
     }
   } catch (...) {
     failure = std::current_exception();
@@ -27,19 +28,33 @@ void LiveErrand::run(Workload& workload, const std::function<void(bool)>& around
   enter(State::finished);
 }
 
+void LiveErrand::save_memory(Workload& workload) {
+  auto* const model = dynamic_cast<ModelWorkload*>(&workload);
+  if (Archive saved; workload.compute_has_effects() && model != nullptr && model->serialize_miner(node, saved))
+    memory_before = std::move(saved).bytes();
+}
+
+void LiveErrand::undo(Workload& workload) const {
+  if (!memory_before) return;
+  Archive saved{std::string_view{*memory_before}};
+  dynamic_cast<ModelWorkload&>(workload).serialize_miner(node, saved);
+}
+
+void LiveErrand::compute_again(Workload& workload) {
+  save_memory(workload);
+  compute(values);
+}
+
 // A computation that stops halfway must leave no trace in its miner's memory.
 void LiveErrand::compute_unless_cancelled(Workload& workload) {
-  auto* const model = dynamic_cast<ModelWorkload*>(&workload);
-  Archive before;
-  const bool has_effects = workload.compute_has_effects();
-  const bool is_saved = has_effects && model != nullptr && model->serialize_miner(node, before);
-  const Interruptible scope{is_saved || !has_effects ? &is_cancelled : Interruptible::flag()};
+  save_memory(workload);
+  const Interruptible scope{memory_before || !workload.compute_has_effects() ? &is_cancelled : Interruptible::flag()};
   try {
     compute(values);
     has_computed = true;
   } catch (const Interrupted&) {
     if (!is_cancelled) throw;
-    if (Archive saved{std::string_view{before.bytes()}}; is_saved) model->serialize_miner(node, saved);
+    undo(workload);
   }
 }
 

@@ -10,6 +10,7 @@
 #include <exception>
 #include <functional>
 #include <optional>
+#include <string>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -28,10 +29,11 @@ struct LiveErrand {
 
   // Written by the coordinator:
   std::uint64_t id = 0;
-  VirtualTime sent{}, began{};
-  VirtualTime done = kNever;  ///< when the work ended; kNever if the wait ended before that was known
-  std::uint8_t copies = 0;    ///< of the request, to which the node has not replied yet
-  bool is_collected = false, has_responded = false;
+  VirtualTime sent{}, departed{}, began{};
+  VirtualTime done = kNever;             ///< when the work ended; kNever if the wait ended before that was known
+  std::uint8_t copies = 0, replies = 0;  ///< of the request: those in the node's mailbox so far, and those handled
+  std::uint8_t responses = 0;            ///< copies that have arrived
+  bool is_collected = false;
   bool is_under_way = false;  ///< a response may still arrive
   std::atomic<bool> is_cancelled{false};
 
@@ -39,18 +41,24 @@ struct LiveErrand {
   std::optional<Duration> busy;
   std::vector<double> values;
   bool has_computed = false;
+  std::optional<std::string> memory_before;  ///< of the miner, if computing changes it and it can be saved
   std::exception_ptr failure;
 
   enum class State : std::uint32_t { waiting, serving, computing, finished, dropped };
   std::atomic<State> state{State::waiting};
 
+  enum class Step : std::uint8_t { before_serving, before_computing, after_computing };
   /// The node's side. It does nothing for a second copy of the request, or after the wait has ended.
-  /// \param around_computing is called with true before a computation, and with false after it.
-  void run(Workload& workload, const std::function<void(bool)>& around_computing);
+  void run(Workload& workload, const std::function<void(Step)>& on_step);
+  /// Computes to the end, in a replay.
+  void compute_again(Workload& workload);
+  /// Gives the miner the memory that it had before. No other computation of it may have begun since.
+  void undo(Workload& workload) const;
   /// Keeps the node from beginning, or waits until `serve` has returned. \return whether it had begun.
   [[nodiscard]] bool withdraw();
 
  private:
+  void save_memory(Workload& workload);
   void compute_unless_cancelled(Workload& workload);
   void enter(State next);
 };

@@ -5,6 +5,7 @@
 #include "stakemine/protocol/link_delay.hpp"
 
 #include "protocol/live/real_time.hpp"
+#include "protocol/queue_times.hpp"
 
 namespace stakemine::protocol {
 
@@ -13,20 +14,23 @@ LiveNetwork::LiveNetwork(RunParts& parts, Agenda& agenda, std::function<void(Liv
       agenda_(agenda),
       recording_(parts.setup.recording),
       post_(std::move(post)),
+      queue_(parts.setup.real_time->spends_time() ? parts.setup.protocol.message_time() : Duration{0}),
       on_stop_(parts.setup.real_time->stop, [this] { abandon(); }) {}
+
+Duration LiveNetwork::link_time(const LiveErrand& errand, network::Direction direction) const {
+  if (!parts_.setup.real_time->spends_time()) return {};
+  const auto bytes = direction == network::Direction::to_node
+                         ? Population::LinkBytes{.to_node = static_cast<double>(errand.bytes)}
+                         : Population::LinkBytes{.from_node = static_cast<double>(errand.response_bytes)};
+  return duration_from_seconds(parts_.population.latency_s[errand.node] +
+                               own_link_s(parts_.population, parts_.setup.tcp, errand.node, bytes));
+}
 
 LiveNetwork::Passage LiveNetwork::carry(const LiveErrand& errand, network::Direction direction, VirtualTime departure) {
   const bool is_request = direction == network::Direction::to_node;
   if (!(is_request ? requests_travel(errand.travelling) : responses_travel(errand.travelling))) return {departure};
   const RealTime& time = *parts_.setup.real_time;
-  Duration takes{};
-  if (time.spends_time()) {
-    Population::LinkBytes bytes;
-    (is_request ? bytes.to_node : bytes.from_node) =
-        static_cast<double>(is_request ? errand.bytes : errand.response_bytes);
-    takes = duration_from_seconds(parts_.population.latency_s[errand.node] +
-                                  own_link_s(parts_.population, parts_.setup.tcp, errand.node, bytes));
-  }
+  const Duration takes = link_time(errand, direction);
   network::MessageFaults* const faults = parts_.setup.messages;
   if (faults == nullptr) return {later(departure, takes)};
   network::MessageFate fate = faults->fate(errand.node, direction, errand.tag, departure);
@@ -36,10 +40,19 @@ LiveNetwork::Passage LiveNetwork::carry(const LiveErrand& errand, network::Direc
   return {arrival, static_cast<std::uint8_t>(fate.duplicated ? 2 : 1)};
 }
 
-void LiveNetwork::send(const Handle& errand) {
+void LiveNetwork::send_all(std::span<const Handle> errands, const network::SendingOrder& order) {
+  std::vector<VirtualTime> departures(errands.size(), agenda_.now());
+  if (has_queue() && requests_travel(errands.front()->travelling)) queue_.send_all(agenda_.now(), order, departures);
+  for (std::size_t i = 0; i < errands.size(); ++i) depart(errands[i], departures[i]);
+}
+
+void LiveNetwork::depart(const Handle& errand, VirtualTime departure) {
   errand->id = ++errands_;
   errand->sent = agenda_.now();
-  const Passage passage = carry(*errand, network::Direction::to_node, errand->sent);
+  errand->departed = departure;
+  if (QueueTimes* const times = parts_.setup.real_time->queue_times; times != nullptr && has_queue())
+    times->note_request(errand->node, errand->tag, departure - errand->sent);
+  const Passage passage = carry(*errand, network::Direction::to_node, departure);
   errand->is_under_way = passage.arrival != kNever;
   if (passage.arrival == errand->sent) {
     at_once_.emplace_back(errand, passage);
@@ -56,7 +69,6 @@ void LiveNetwork::deliver(const Handle& errand, const Passage& passage) {
   errand->began = passage.arrival;
   if (!errand->is_served_by_node && !errand->is_cancelled) errand->busy = errand->serve(passage.arrival);
   errand->copies = passage.copies;
-  provoked_.duplicates += passage.copies - 1U;
   {
     const std::lock_guard lock{mutex_};
     posted_.emplace(errand->id, errand);
@@ -71,7 +83,9 @@ bool LiveNetwork::take_reply(std::uint64_t id, VirtualTime finished) {
   const bool is_first = !errand->is_collected;
   collect(*errand);
   if (is_first && !errand->is_cancelled) respond(errand, finished);
-  if (--errand->copies > 0) return true;
+  if (++errand->replies > 1) ++provoked_.duplicates;
+  if (errand->replies < errand->copies) return true;
+  show_delivery(*errand, network::Direction::to_node, errand->began);
   if (errand->is_cancelled && errand->done == kNever) ++provoked_.late;
   const std::lock_guard lock{mutex_};
   posted_.erase(id);
@@ -91,15 +105,40 @@ void LiveNetwork::respond(const Handle& errand, VirtualTime finished) {
   if (parts_.faults.fails_at(errand->node, errand->sent) < arrival) return;
   errand->is_under_way = arrival != kNever;
   for (std::uint8_t copy = 0; copy < passage.copies; ++copy)
-    agenda_.at(arrival, [this, errand](VirtualTime due) {
-      if (std::exchange(errand->has_responded, true)) {
-        ++provoked_.duplicates;
-        return;
-      }
-      errand->is_under_way = false;
-      if (errand->is_cancelled) ++provoked_.late;
-      errand->on_response(*errand, due);
+    agenda_.at(arrival, [this, errand, passage](VirtualTime due) {
+      if (++errand->responses == passage.copies) show_delivery(*errand, network::Direction::to_hub, due);
+      if (errand->responses == 1) return queue_response(errand, due);
+      ++provoked_.duplicates;
     });
+}
+
+// As in virtual time, only the asynchronous coordinator spends time on a response for which it no longer waits.
+void LiveNetwork::queue_response(const Handle& errand, VirtualTime arrival) {
+  const bool is_ignored = errand->is_cancelled && !parts_.setup.protocol.is_asynchronous();
+  if (!has_queue() || is_ignored || !responses_travel(errand->travelling)) return hand_over(*errand, arrival);
+  if (QueueTimes* const times = parts_.setup.real_time->queue_times)
+    times->note_response(errand->node, errand->tag, arrival);
+  agenda_.at(queue_.handle(arrival), [this, errand](VirtualTime handled) { hand_over(*errand, handled); });
+}
+
+void LiveNetwork::hand_over(LiveErrand& errand, VirtualTime arrival) {
+  errand.is_under_way = false;
+  if (errand.is_cancelled) ++provoked_.late;
+  errand.on_response(errand, arrival);
+}
+
+void LiveNetwork::show_delivery(const LiveErrand& errand, network::Direction direction, VirtualTime arrival) const {
+  if (recording_ == nullptr || !recording_->on_delivery) return;
+  const bool is_request = direction == network::Direction::to_node;
+  if (!(is_request ? requests_travel(errand.travelling) : responses_travel(errand.travelling))) return;
+  recording_->on_delivery({.node = errand.node,
+                           .tag = errand.tag,
+                           .link_time = link_time(errand, direction),
+                           .is_request = is_request,
+                           .ready = is_request ? errand.sent : later(errand.began, *errand.busy),
+                           .departure = is_request ? errand.departed : errand.done,
+                           .arrival = arrival,
+                           .copies = is_request ? errand.replies : errand.responses});
 }
 
 bool LiveNetwork::decide(Recording::Kind kind, const LiveErrand& errand, bool value) {
@@ -119,7 +158,7 @@ void LiveNetwork::collect(LiveErrand& errand) {
   if (errand.failure) std::rethrow_exception(errand.failure);
   if (recording_ == nullptr || !errand.compute || !decide(Recording::Kind::computed, errand, errand.has_computed))
     return;
-  if (replays()) errand.compute(errand.values);
+  if (replays()) errand.compute_again(parts_.workload);
   recording_->witness({Recording::Kind::update, errand.node, hash_numbers(errand.values)});
 }
 

@@ -3,6 +3,7 @@
 /// the same draws as in virtual time. In a replay it runs the nodes' side itself.
 #pragma once
 
+#include "network/message_queue.hpp"
 #include "protocol/live/agenda.hpp"
 #include "protocol/live/live_errand.hpp"
 #include "protocol/recording.hpp"
@@ -24,7 +25,11 @@ class LiveNetwork {
   /// \param parts, \param agenda must outlive this. \param post puts a request into its node's mailbox.
   LiveNetwork(RunParts& parts, Agenda& agenda, std::function<void(LiveErrand&)> post);
 
-  void send(const Handle& errand);
+  void send(const Handle& errand) { send_all({&errand, 1}, {}); }
+  /// Sends errands that are due together. \param order in which they leave, if the coordinator needs time for each.
+  void send_all(std::span<const Handle> errands, const network::SendingOrder& order);
+  /// The wait of a stage has ended, so the coordinator spends no more time on its messages.
+  void empty_queue() { queue_.drop_after(agenda_.now()); }
   /// Delivers the requests that take no time. Call it after each action.
   void deliver_at_once();
   /// A node has handled a copy of a request. \return false if there is no such errand.
@@ -43,9 +48,15 @@ class LiveNetwork {
     VirtualTime arrival = kNever;
     std::uint8_t copies = 1;
   };
+  [[nodiscard]] Duration link_time(const LiveErrand& errand, network::Direction direction) const;
   [[nodiscard]] Passage carry(const LiveErrand& errand, network::Direction direction, VirtualTime departure);
+  void depart(const Handle& errand, VirtualTime departure);
   void deliver(const Handle& errand, const Passage& passage);
   void respond(const Handle& errand, VirtualTime finished);
+  void queue_response(const Handle& errand, VirtualTime arrival);
+  void hand_over(LiveErrand& errand, VirtualTime arrival);
+  void show_delivery(const LiveErrand& errand, network::Direction direction, VirtualTime arrival) const;
+  [[nodiscard]] bool has_queue() const { return queue_.message_time() > Duration{0}; }
   void replay_serving(LiveErrand& errand) const;
   /// Takes over what the node has written, once.
   void collect(LiveErrand& errand);
@@ -56,6 +67,7 @@ class LiveNetwork {
   Agenda& agenda_;
   Recording* recording_;
   std::function<void(LiveErrand&)> post_;
+  network::MessageQueue queue_;  // of the coordinator
   std::uint64_t errands_ = 0;
   std::deque<std::pair<Handle, Passage>> at_once_;
   std::vector<Handle> unsettled_;

@@ -6,6 +6,7 @@
 #include "stakemine/protocol/messages.hpp"
 
 #include "protocol/live/live_errand.hpp"
+#include "protocol/recording.hpp"
 
 namespace stakemine::protocol {
 
@@ -19,13 +20,16 @@ class LiveNodes final : public engine::ActorGroup {
     VirtualTime finished{};  ///< in real time
   };
 
-  /// \param workload must outlive this.
-  explicit LiveNodes(Workload& workload) : workload_(workload) {}
+  /// \param workload must outlive this, like \param recording, which may be null.
+  LiveNodes(Workload& workload, const Recording* recording) : workload_(workload), recording_(recording) {}
 
   void receive(const engine::Message& message, engine::Context& context) override {
     LiveErrand& errand = *message.body.as<Order>().errand;
-    errand.run(workload_, [this](bool begins) {
-      if (computing_.fetch_add(begins ? 1 : -1, std::memory_order_relaxed) > 0 && begins)
+    errand.run(workload_, [this, &errand](LiveErrand::Step step) {
+      if (step == LiveErrand::Step::after_computing) computing_.fetch_sub(1, std::memory_order_relaxed);
+      if (recording_ != nullptr && recording_->between_steps)
+        recording_->between_steps(errand.id, static_cast<unsigned>(step));
+      if (step == LiveErrand::Step::before_computing && computing_.fetch_add(1, std::memory_order_relaxed) > 0)
         overlapping_.fetch_add(1, std::memory_order_relaxed);
     });
     context.send(kCoordinator, static_cast<std::uint32_t>(MessageKind::response),
@@ -36,6 +40,7 @@ class LiveNodes final : public engine::ActorGroup {
 
  private:
   Workload& workload_;
+  const Recording* recording_;
   std::atomic<int> computing_{0};
   std::atomic<std::uint64_t> overlapping_{0};
 };

@@ -21,7 +21,12 @@ void LiveRequest::Surroundings::ask_for_updates(LiveErrand& errand, IndexRange u
 }
 
 void LiveRequest::Surroundings::take_updates(LiveErrand& errand, IndexRange updates) const {
-  if (!errand.compute || errand.done > agenda.now()) return;
+  if (!errand.compute) return;
+  if (errand.done > agenda.now()) {
+    // The real computation may have been faster than the miner that it stands for.
+    if (errand.is_collected) errand.undo(parts.workload);
+    return;
+  }
   const std::vector<double> values = std::exchange(errand.values, {});
   const std::size_t size = values.size() / updates.size();
   for (std::size_t i = 0; i < updates.size(); ++i)
@@ -62,8 +67,8 @@ void LiveRequest::open() {
         is_real ? duration_from_seconds(seconds(*request.timeout) / time.factor()) : *request.timeout;
     deadline_ = around_.agenda.at(later(around_.agenda.now(), limit), [this](VirtualTime) { close(); });
   }
-  for (std::size_t target = 0; target < arrivals_.size(); ++target)
-    around_.network.send(errands_.emplace_back(make_errand(target)));
+  for (std::size_t target = 0; target < arrivals_.size(); ++target) errands_.push_back(make_errand(target));
+  around_.network.send_all(errands_, {request.tag, request.tie_seed});
 }
 
 void LiveRequest::take_response(std::size_t target, VirtualTime arrival) {

@@ -19,7 +19,7 @@ class LiveRequest {
 
     /// Lets the miner of the errand compute the updates [first, end) of the round's plan, if the workload allows it.
     void ask_for_updates(LiveErrand& errand, IndexRange updates) const;
-    /// Moves them into the round, if the miner is done.
+    /// Moves them into the round, if the miner is done. Otherwise the miner forgets them.
     void take_updates(LiveErrand& errand, IndexRange updates) const;
   };
   explicit LiveRequest(const Surroundings& around) : around_(around) {}

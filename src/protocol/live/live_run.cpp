@@ -27,11 +27,17 @@ LiveRun::LiveRun(RunParts& parts, RoundPipeline& stages, RoundState& round, engi
                  engine_->send(actor_of(errand.node), static_cast<std::uint32_t>(MessageKind::request),
                                engine::Body::of(LiveNodes::Order{&errand}), errand.bytes);
                }),
-      around_{parts,    stages,
-              round,    agenda_,
-              network_, [this](const engine::Responses& responses) { coordinator_.on_gathered(responses, *this); }},
+      around_{parts,
+              stages,
+              round,
+              agenda_,
+              network_,
+              [this](const engine::Responses& responses) {
+                network_.empty_queue();
+                coordinator_.on_gathered(responses, *this);
+              }},
       request_(around_),
-      nodes_(parts.workload) {
+      nodes_(parts.workload, recording_) {
   round.before_stage = [this] { before_stage(); };
 }
 
@@ -60,6 +66,7 @@ VirtualTime LiveRun::from_real(VirtualTime real) const {
 
 void LiveRun::start(engine::Context& context) {
   engine_ = &context;
+  if (recording_ != nullptr && recording_->on_start) recording_->on_start();
   coordinator_.start(*this);
   network_.deliver_at_once();
   set_alarm();

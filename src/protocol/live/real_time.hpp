@@ -9,6 +9,8 @@
 
 namespace stakemine::protocol {
 
+class QueueTimes;
+
 struct RealTime {
   /// Real seconds for each second of the config. 0: links and computing take only the time that they really take,
   /// and time limits and outages are real seconds.
@@ -17,6 +19,7 @@ struct RealTime {
   RequestFaults* tallies = nullptr;    ///< receives the faults of messages
   BlockRunner runner{};                ///< for the coordinator's own work
   std::stop_token stop{};              ///< abandons the computations that run
+  QueueTimes* queue_times = nullptr;   ///< receives the delays by `message_time`; may be null
 
   [[nodiscard]] bool spends_time() const { return pace > 0; }
   /// The protocol counts the config's seconds. This factor turns them into real ones.

@@ -26,7 +26,8 @@ std::string fault_of_users_code(const StressReport& report) {
   if (!report.runs_users_code || broken.empty() || broken.front().examples.empty()) return {};
   const std::string& example = broken.front().examples.front();
   if (broken.front().invariant >= stress::Invariant::work_repeats) return fmt::format("The fault is in your code. {}.", example);
-  if (broken.size() > 1 || broken.front().invariant != stress::Invariant::equals_virtual) return {};
+  const stress::Invariant first = broken.front().invariant;
+  if (broken.size() > 1 || (first != stress::Invariant::equals_virtual && first != stress::Invariant::equals_replay)) return {};
   return fmt::format("The fault is most likely a data race in your code, since only results differ: {}.", example);
 }
 
@@ -49,6 +50,8 @@ void add_stress_verdict(const StressReport& report, Findings& findings) {
   }
   if (checked == 0) return answer("The test ended before anything was checked.");
   const auto& fastest = *std::ranges::max_element(report.cells, {}, &stress::StressCell::messages_a_second);
+  if (fastest.messages_a_second == 0)  // A replay measures nothing.
+    return answer(say("The engine passed: {} held for {}.", plural(checked, "invariant"), plural(messages, "message")));
   answer(say("The engine passed: {} held for {}. It delivered up to {} messages per second.",
              plural(checked, "invariant"), plural(messages, "message"),
              count_of_cell(report, fastest, "messages_a_second", fastest.messages_a_second)));

@@ -183,7 +183,7 @@ class SpeedCourse {
   // Called in regular intervals. A run consists of several phases, each of which begins with 0 messages; the last one
   // is the measured run.
   void add(std::uint64_t messages, double elapsed_s) {
-    if (messages < messages_ || elapsed_s < elapsed_s_) *this = {};
+    if (messages < messages_ || elapsed_s <= elapsed_s_) *this = {};
     messages_ = messages;
     elapsed_s_ = elapsed_s;
     if (++calls_ % calls_a_part_ != 0) return;
@@ -230,8 +230,10 @@ struct StressJob::State {
       course.add(messages, elapsed_s);
       if (!options.progress) return;
       const double rate = elapsed_s > 0 ? static_cast<double>(messages) / elapsed_s : 0;
-      options.progress(fmt::format("{} nodes on {} threads: {} messages in {:.1f} s, {} per second", nodes, threads,
-                                   format_count(messages), elapsed_s, format_count(static_cast<std::uint64_t>(rate))));
+      const bool is_overdue = elapsed_s > options.duration_s.value_or(elapsed_s) + 1;
+      options.progress(fmt::format("{} nodes on {} threads: {} messages in {:.1f} s, {} per second{}", nodes, threads,
+                                   format_count(messages), elapsed_s, format_count(static_cast<std::uint64_t>(rate)),
+                                   is_overdue ? "; finishing a run" : ""));
     };
     stress::StressCell& cell = result.report.cells.emplace_back(subject->run(test));
     cell.course = course.take();

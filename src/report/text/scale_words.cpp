@@ -121,12 +121,16 @@ std::vector<std::string> describe(const ScaleReport& report) {
     if (report.fits.cost_growth[i].law)
       sentences.push_back(describe_growth(report.simulator.cells[i][1], report.fits.cost_growth[i]));
   const std::uint64_t cells = report.simulator.cells.size(), threads = cells / report.network.cells.size();
-  for (std::uint64_t cell = cells - threads; cell < cells && threads > 1; ++cell) {
-    const auto speed_up = cost_mean(report, cell, report.simulator.measures.size() - 1);
-    if (speed_up.value_or(1) == 1) continue;
+  // The mean times are compared, since a mean of ratios would turn noise into a speed-up.
+  std::optional<double> fewest_s;
+  for (std::uint64_t cell = cells - threads; cell < cells; ++cell)
+    if (cost_mean(report, cell, report.simulator.measures.size() - 1) == 1.0) fewest_s = cost_mean(report, cell, 0);
+  for (std::uint64_t cell = cells - threads; cell < cells && fewest_s; ++cell) {
+    const auto own_s = cost_mean(report, cell, 0);
+    if (own_s.value_or(0) == 0 || own_s == fewest_s) continue;
     sentences.push_back(fmt::format("On {} threads, the largest network runs {} times as fast in real time as on the "
                                     "fewest (thread_speed_up in times.csv).",
-                                    report.simulator.cells[cell][1], as_figure(*speed_up)));
+                                    report.simulator.cells[cell][1], as_figure(*fewest_s / *own_s)));
   }
   return sentences;
 }

@@ -74,9 +74,9 @@ std::string describe_coverage(const StressReport& report) {
   std::string text = fmt::format("It checked {} in {} on real threads{}.", plural(sum.rounds, "round"),
                                  plural(sum.runs, "run"), met.empty() ? "" : ", with " + listed_words(met));
   if (!missing.empty()) text += fmt::format(" Not exercised: {}.", listed_words(missing));
-  if (sum.most_pace > 0)
-    text += fmt::format(" The test chose a delay_scale of {:.2g} to {:.2g}.", sum.least_pace, sum.most_pace);
-  return text;
+  if (sum.most_pace == 0) return text;
+  return text + fmt::format(" The test chose a delay_scale of {:.2g}{}.", sum.least_pace,
+                            sum.most_pace > sum.least_pace ? fmt::format(" to {:.2g}", sum.most_pace) : "");
 }
 
 std::string describe_surplus(const StressReport& report) {
