@@ -69,6 +69,7 @@ Request WorkExchange::request(RoundState& round, Reason reason, const Request& w
     assignments.began.assign(assignments.size(), kNever);
     assignments.done.assign(assignments.size(), kNever);
   }
+  if (setup_.is_live) assignments.really_done.assign(assignments.size(), kNever);  // A failed leader sends nothing.
   request_ = wait;
   request_.targets = assignments.actor;
   request_.bytes = assignments.bytes;

@@ -57,8 +57,10 @@ class RoundClock final : public protocol::RoundObserver {
 constexpr std::uint64_t kMostFaultyRounds = 100;
 
 // The updates of an asynchronous round may have been assigned in earlier ones, and secure aggregation has several
-// phases.
+// phases. A checker sends several copies in one response, and a leader that has failed ignores responses.
 bool has_one_exchange_per_round(const experiment::ExperimentConfig& config) {
+  const auto votes = config.consensus ? config.consensus.make()->vote_options() : std::nullopt;
+  if (config.protocol.verification || (votes && votes->leader)) return false;
   return !config.protocol.is_asynchronous() && !config.protocol.dispatch &&
          !(config.privacy && config.privacy->secure_aggregation);
 }

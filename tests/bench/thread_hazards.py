@@ -83,7 +83,7 @@ HAZARDS = [
         REQUEST,
         OWN_ROW,
         SHARED_ROW,
-        {"protocol": {"deadline": 0.1, "reassign": 2}},
+        {"protocol": {"deadline": 0.1, "reassign": 2}, "task": TASK},
     ),
     Hazard(
         "verification reallocates rows beneath writers",
@@ -111,7 +111,7 @@ HAZARDS = [
     Hazard(
         "a miner that has crashed still delivers",
         MESSAGES,
-        "if (parts_.faults.fails_at(errand->node, errand->sent) < arrival) return;",
+        "if (travels && parts_.faults.fails_at(errand->node, errand->sent) < arrival) return;",
         "",
         FAULTS,
     ),
@@ -142,7 +142,7 @@ HAZARDS = [
         "an asynchronous timer is not recognised by its time",
         RUN,
         ".time = due,",
-        ".time = now() + Duration{1},",
+        ".time = now(),",
         ASYNCHRONOUS | {"rounds": 100, "faults": {"churn": [CHURN | {"effect": "leave", "down": 3}]}},
     ),
     Hazard(

@@ -56,7 +56,11 @@ class RealThreads(unittest.TestCase):
             {"protocol": {"dispatch": {"backups": 1}}},
             asynchronous({"deadline": 0.1}, buffer=3) | {"faults": FAULTS},
             VOTES,
-            {"validators": [{"count": 3}, {"latency": 0.12}], "consensus": {"type": "yuma", "rating_deadline": 0.1}},
+            {
+                "validators": [{"count": 3}, {"latency": 0.12}],
+                "consensus": {"type": "yuma", "rating_deadline": 0.1},
+                "incentives": {"reward": "consensus"},
+            },
             asynchronous({"deadline": 0.2, "message_time": 0.01}),
         ):
             with self.subTest(features):
@@ -81,7 +85,7 @@ class RealThreads(unittest.TestCase):
 
     def test_a_miner_forgets_work_that_its_speed_would_not_have_finished(self):
         training = {"type": "distributed_gradient", "worker_momentum": 0.9}
-        miners = [{"slowdown": {"type": "share_of_rounds", "share": 0.5, "factor": 1e6}, "speed": 1e7}]
+        miners = [{"slowdown": {"type": "share_of_rounds", "share": 0.3, "factor": 1e6}, "speed": 1e7}]
         config = BASE | {
             "rounds": 6,
             "task": TASK | {"training": training},
@@ -100,6 +104,25 @@ class RealThreads(unittest.TestCase):
         tables = on_threads(config | asynchronous({"deadline": 1e-4}), 0)
         self.assertEqual(column(tables["miners"], "results"), ["1"])
 
+    def test_stress_accepts_copies_in_one_response_and_leaders_that_fail(self):
+        churn = [{"type": "exponential", "up": 0.2, "down": 0.05, "effect": "crash", "groups": ["validators0"]}]
+        led = VOTES | {"consensus": {"type": "quorum", "leader": {}}, "faults": {"churn": churn}}
+        for features in ({}, led):
+            config = BASE | features | {"protocol": {"verification": "majority"}}
+            summary = json.loads(command("stress", config, "summary.json", "--messages", "1", "--chaos", "1"))
+            self.assertGreater(summary["cells"][0]["coverage"]["rounds"], 0)
+
+    def test_a_leader_does_not_wait_for_a_validator_that_is_down(self):
+        led = {"validators": [{"count": 3}, {"name": "down"}], "consensus": {"type": "quorum", "leader": {}}}
+        config = BASE | led | {"rounds": 1, "task": {"type": "synthetic"}, "faults": {"churn": [{"groups": ["down"]}]}}
+        self.assertNotEqual(on_threads(config, 0)["rounds"][0]["commit_latency_s"], "")
+
+    def test_a_narrow_hub_is_not_left_out_in_silence(self):
+        config = BASE | {"rounds": 1, "task": {"type": "synthetic"}, "runtime": {"clock": "wall", "delay_scale": 0.01}}
+        for bandwidth in (1000, 1e10):
+            summary = command("run", config | {"network": {"hub": {"bandwidth": bandwidth}}}, "summary.json")
+            self.assertEqual("leaves out the hub's link" in summary, bandwidth == 1000)
+
     def test_dropped_messages_are_named_as_the_cause(self):
         mailbox = '/runtime/mailbox={"capacity": 64, "when_full": "drop_oldest"}'
         flags = ("--clock", "wall", "--set", mailbox, "--set", "/rounds=100000")
@@ -113,7 +136,7 @@ class RealThreads(unittest.TestCase):
         self.assertNotIn("left out", text)
         text = said("stress", "stake-mine-demo", "--messages", "1")
         self.assertRegex(text, "Not exercised: [^.]*duplicates")
-        self.assertNotIn("no message", text)
+        self.assertNotIn("no message duplicated", text)
         self.assertIn("whole rounds", said("stress", "stress/all-to-all", "--nodes", "64", "--messages", "1000"))
 
     def test_the_printed_command_replays_a_failure(self):

@@ -364,6 +364,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   run.leakage = parts.workload->leakage();
   run.has_work = run.work_flops > 0 || parts.workload->flops(0, {.first = 0, .count = parts.workload->shards()}) > 0;
   run.warnings = find_warnings(network, run, *parts.workload);
+  if (const auto warning = missing_hub_link(config, population, run)) run.warnings.push_back(*warning);
   finish_own_work(*parts.workload, run);
   return run;
 }

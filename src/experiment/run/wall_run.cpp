@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/run/wall_run.hpp"
 
+#include "stakemine/core/tree_sum.hpp"
 #include "stakemine/engine/workers.hpp"
+#include "stakemine/network/star.hpp"
 
 #include "protocol/recording.hpp"
 
@@ -63,6 +65,19 @@ engine::RunReport run_under_wall_clock(protocol::ProtocolRun& run, const protoco
   return (options.chaos ? engine::make_chaotic_wall_runtime(runtime, *options.chaos)
                         : engine::make_wall_runtime(runtime))
       ->run(program);
+}
+
+std::optional<std::string> missing_hub_link(const ExperimentConfig& config, const protocol::Population& population,
+                                            const protocol::RunOutcome& run) {
+  constexpr double kNotableShare = 0.1;
+  const auto* const star = config.network.options_as<network::Star::Options>();
+  if (config.runtime.clock != Clock::wall || config.runtime.delay_scale == 0 || star == nullptr) return std::nullopt;
+  const double hub_bps = std::min(star->hub.from_hub_bps(), star->hub.to_hub_bps());
+  const double busy_s = real_time_factor(config) * 8 * run.totals["bytes"].sum.value() / hub_bps;
+  if (tree_sum(population.bandwidth_bps) <= hub_bps || busy_s <= kNotableShare * run.totals["virtual_time_s"].last)
+    return std::nullopt;
+  return "the wall clock leaves out the hub's link (/network/hub), which would slow this network down; use the virtual "
+         "clock to see its effect";
 }
 
 std::string explain_standstill(const engine::RunReport& report, Clock clock) {

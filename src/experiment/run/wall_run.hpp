@@ -24,6 +24,10 @@ namespace stakemine::experiment {
 /// Runs the protocol on threads, or replays the setup's recording.
 [[nodiscard]] engine::RunReport run_under_wall_clock(protocol::ProtocolRun& run, const protocol::ProtocolSetup& setup,
                                                      engine::RuntimeOptions runtime, const SimulateOptions& options);
+/// A warning if links take real time, but the link of a star's hub, which takes none, would have mattered.
+[[nodiscard]] std::optional<std::string> missing_hub_link(const ExperimentConfig& config,
+                                                          const protocol::Population& population,
+                                                          const protocol::RunOutcome& run);
 /// Why a run has nothing left to do before its last round.
 [[nodiscard]] std::string explain_standstill(const engine::RunReport& report, Clock clock);
 

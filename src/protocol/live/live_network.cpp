@@ -98,11 +98,13 @@ void LiveNetwork::respond(const Handle& errand, VirtualTime finished) {
   errand->is_under_way = false;
   if (!busy) return;
   const VirtualTime ready = std::max(finished, later(errand->began, std::max(*busy, Duration{1})));
-  errand->done = parts_.faults.work(errand->node, errand->sent, ready, {}).done;
+  // A response that does not travel only marks the end of a transfer, also to a node that is down.
+  const bool travels = responses_travel(errand->travelling);
+  errand->done = travels ? parts_.faults.work(errand->node, errand->sent, ready, {}).done : ready;
   if (errand->done == kNever) return;
   const Passage passage = carry(*errand, network::Direction::to_hub, errand->done);
   const VirtualTime arrival = std::max(passage.arrival, agenda_.reached());
-  if (parts_.faults.fails_at(errand->node, errand->sent) < arrival) return;
+  if (travels && parts_.faults.fails_at(errand->node, errand->sent) < arrival) return;
   errand->is_under_way = arrival != kNever;
   for (std::uint8_t copy = 0; copy < passage.copies; ++copy)
     agenda_.at(arrival, [this, errand, passage](VirtualTime due) {

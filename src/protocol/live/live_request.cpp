@@ -81,14 +81,13 @@ void LiveRequest::take_response(std::size_t target, VirtualTime arrival) {
 void LiveRequest::close() {
   RoundState& round = around_.round;
   around_.agenda.cancel(deadline_);
-  round.assignments.really_done.clear();
   std::uint64_t cancelled = 0;
   for (std::size_t target = 0; target < errands_.size(); ++target) {
     LiveErrand& errand = *errands_[target];
     if (errand.is_under_way) ++cancelled;
     around_.network.cancel(errands_[target]);
     if (!round.request.asks_for_updates) continue;
-    round.assignments.really_done.push_back(errand.done);
+    round.assignments.really_done[target] = errand.done;
     around_.take_updates(errand, updates_of(target));
   }
   errands_.clear();
