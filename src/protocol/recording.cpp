@@ -31,6 +31,10 @@ void Recording::witness(const Entry& entry) {
     if (entry.kind == Kind::money) round_ = entry.subject + 1;
     return;
   }
+  if (entry.kind == Kind::busy)
+    throw ReplayDiffers(
+        fmt::format("round {}, node {}: at the end of its wait, it was in another state than on a single thread",
+                    round_, entry.subject));
   if (entry.kind == Kind::update)
     throw ReplayDiffers(fmt::format("round {}, miner {}: its result differs from the one that a single thread computes",
                                     round_, entry.subject));

@@ -54,6 +54,7 @@ class Recording {
     update,  ///< of the miner `subject`
     model,   ///< after the round `subject`
     money,   ///< after the round `subject`
+    busy,    ///< how long the node `subject` had decided to work when its wait ended
   };
   struct Entry {
     Kind kind = Kind::tick;

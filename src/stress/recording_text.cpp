@@ -15,8 +15,8 @@ namespace {
 
 constexpr std::string_view kRecordingHeader = "entry,subject,value";
 // In the order of protocol::Recording::Kind.
-constexpr std::array<std::string_view, 9> kEntryNames{"tick", "reply",  "clock", "served", "computed",
-                                                      "last", "update", "model", "money"};
+constexpr std::array<std::string_view, 10> kEntryNames{"tick", "reply",  "clock", "served", "computed",
+                                                       "last", "update", "model", "money",  "busy"};
 
 std::string_view take_until(std::string_view& text, char separator) {
   std::string_view part = text.substr(0, text.find(separator));

@@ -97,7 +97,7 @@ HAZARDS = [
         MAILBOX,
         "if (run_.is_punctual.load()) work_began_ = now();",
         "",
-        {"protocol": {"replication": {"copies": 2}}},
+        {"protocol": {"replication": {"copies": 2}}, "task": TASK},
     ),
     Hazard("a duplicate is never delivered", MESSAGES, "fate.duplicated ? 2 : 1", "1", FAULTS),
     Hazard(

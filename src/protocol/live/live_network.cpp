@@ -172,6 +172,9 @@ void LiveNetwork::cancel(const Handle& errand) {
     return;
   }
   replay_serving(*errand);
+  if (recording_ != nullptr)
+    recording_->witness({Recording::Kind::busy, errand->node,
+                         static_cast<std::uint64_t>(errand->busy.value_or(Duration::max()).count())});
   unsettled_.push_back(errand);
 }
 

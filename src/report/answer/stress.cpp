@@ -50,7 +50,7 @@ void add_stress_verdict(const StressReport& report, Findings& findings) {
   }
   if (checked == 0) return answer("The test ended before anything was checked.");
   const auto& fastest = *std::ranges::max_element(report.cells, {}, &stress::StressCell::messages_a_second);
-  if (fastest.messages_a_second == 0)  // A replay measures nothing.
+  if (fastest.messages_a_second < 1)  // A replay measures nothing.
     return answer(say("The engine passed: {} held for {}.", plural(checked, "invariant"), plural(messages, "message")));
   answer(say("The engine passed: {} held for {}. It delivered up to {} messages per second.",
              plural(checked, "invariant"), plural(messages, "message"),
