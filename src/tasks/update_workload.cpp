@@ -194,7 +194,9 @@ void UpdateWorkload::accept(const protocol::WorkPlan& plan) {
 void UpdateWorkload::confirm_control_variates(std::span<const MinerIndex> miners) {
   for (const MinerIndex miner : miners) earlier_variates_[miner].clear();
   for (std::size_t miner = 0; miner < earlier_variates_.size(); ++miner)
-    std::ranges::copy(std::exchange(earlier_variates_[miner], {}), memory_[miner].begin());
+    // On real threads, a late miner's first computation is undone, and leaves it without memory.
+    if (const auto earlier = std::exchange(earlier_variates_[miner], {}); !memory_[miner].empty())
+      std::ranges::copy(earlier, memory_[miner].begin());
 }
 
 void UpdateWorkload::step_model(const learning::ServerStep& step, std::span<double> moved) const {

@@ -57,6 +57,11 @@ class RealThreads(unittest.TestCase):
             asynchronous({"deadline": 0.1}, buffer=3) | {"faults": FAULTS},
             VOTES,
             {
+                "task": TASK | {"placement": "iid", "training": "scaffold"},
+                "miners": [{"count": 5}, {"speed": 1}],
+                "protocol": {"quorum": 4},
+            },
+            {
                 "validators": [{"count": 3}, {"latency": 0.12}],
                 "consensus": {"type": "yuma", "rating_deadline": 0.1},
                 "incentives": {"reward": "consensus"},
