@@ -31,15 +31,18 @@ std::vector<KeyedIndex> in_order_of_time(std::span<const VirtualTime> times, con
   std::vector<KeyedIndex> order(times.size());
   for (std::uint32_t i = 0; i < order.size(); ++i)
     order[i] = {static_cast<std::uint64_t>(times[i].time_since_epoch().count()), i};
-  // Equal miners respond in the order in which they were asked.
-  const auto first = std::is_sorted_until(times.begin(), times.end());
-  if (first == times.end()) return order;
-  if (times.back() < times.front() && std::is_sorted(first, times.end())) {
-    std::rotate(order.begin(), order.begin() + (first - times.begin()), order.end());
-  } else {
-    radix_sort(order, runner);
-  }
+  sort_by_time(order, runner);
   return order;
+}
+
+void sort_by_time(std::vector<KeyedIndex>& times, const BlockRunner& runner) {
+  const auto first = std::ranges::is_sorted_until(times, {}, &KeyedIndex::key);
+  if (first == times.end()) return;
+  if (times.back().key < times.front().key && std::ranges::is_sorted(first, times.end(), {}, &KeyedIndex::key)) {
+    std::rotate(times.begin(), first, times.end());
+  } else {
+    radix_sort(times, runner);
+  }
 }
 
 }  // namespace stakemine::network

@@ -46,5 +46,7 @@ class MessageQueue {
 /// The indices of the times, which are ≥ 0, from the earliest; the key is the time. Equal times keep their order.
 [[nodiscard]] std::vector<KeyedIndex> in_order_of_time(std::span<const VirtualTime> times,
                                                        const BlockRunner& runner = {});
+/// As radix_sort(), but faster for times that go around, as in a SendingOrder without a seed.
+void sort_by_time(std::vector<KeyedIndex>& times, const BlockRunner& runner);
 
 }  // namespace stakemine::network

@@ -7,6 +7,8 @@
 #include "stakemine/core/tree_sum.hpp"
 
 #include "network/link_clock.hpp"
+#include "network/load_bound.hpp"
+#include "network/message_queue.hpp"
 #include "network/monotone_queue.hpp"
 #include "network/sharing_line.hpp"
 
@@ -65,6 +67,7 @@ class SingleBatch {
     if (arrive_at_own_rates() <= links_.capacity()) return;
     if (may_queue && are_equal()) return carry_in_order(sorted_joins());
     if (all_share_from_the_start()) return carry_together();
+    if (surely_leave_room()) return;
     const std::vector<KeyedIndex> joins = sorted_joins();
     const std::vector<std::vector<Joins>> blocks = blocks_of_periods(joins);
     const NodePositions positions{batch_.node};
@@ -139,6 +142,18 @@ class SingleBatch {
     return tree_sum(rates);
   }
 
+  // True only if the transfers' own rates never add up to the hub's.
+  bool surely_leave_room() const {
+    constexpr double kLongest_ns = 1e18;
+    const double usual_ns = std::min(kLongest_ns, 2 * bytes(0) / alone_.rate);
+    LoadBound load{links_.capacity(), arrivals_.size(), static_cast<std::uint64_t>(usual_ns)};
+    for (std::size_t i = 0; i < arrivals_.size(); ++i)
+      if (const VirtualTime join = join_time(i);
+          join != kNever && !load.add(LinkClock::key_of(join), LinkClock::key_of(arrivals_[i]), own_rate(i)))
+        return false;
+    return load.leaves_room();
+  }
+
   bool are_equal() const {
     return has_one_size_ &&
            std::ranges::all_of(batch_.node, [&](std::uint32_t node) { return links_.are_alike(node, batch_.node[0]); });
@@ -201,8 +216,7 @@ class SingleBatch {
       for (std::size_t i = block * kTransfersPerBlock; i < end; ++i)
         joins[i] = {LinkClock::key_of(join_time(i)), static_cast<std::uint32_t>(i)};
     });
-    const auto is_earlier = [](const KeyedIndex& a, const KeyedIndex& b) { return a.key < b.key; };
-    if (!std::ranges::is_sorted(joins, is_earlier)) radix_sort(joins, batch_.runner);
+    sort_by_time(joins, batch_.runner);
     while (!joins.empty() && joins.back().key == LinkClock::key_of(kNever)) joins.pop_back();
     return joins;
   }
@@ -292,9 +306,9 @@ class SingleBatch {
   }
 
   // Does the work of share_the_hub() for as long as a line holds. Returns the transfers that have not joined.
-  [[gnu::noinline]] Joins share_in_line(Joins period, const LineStarts& all_starts, WaterFilling& solver,
-                                        const LinkClock clock) {
+  [[gnu::noinline]] Joins share_in_line(Joins period, WaterFilling& solver, const LinkClock clock) {
     SharingLine line{solver, batch_.node, period.size()};
+    if (!line_starts_) line.become_heap();
     std::vector<SharingLine::Start> starts;
     std::span<const SharingLine::Start> ahead;  // of the first transfers of the period, up to the end of an instant
     std::array<SharingLine::Finish, kLineBlock> finished;
@@ -310,13 +324,16 @@ class SingleBatch {
       if (period.empty() || !line.holds()) break;
       if (ahead.empty()) {
         starts.resize(end_of_instant(period, std::min(kLineBlock, period.size()) - 1));
-        for (std::size_t i = 0; i < starts.size(); ++i) starts[i] = line.start_of(all_starts, period[i].index);
+        for (std::size_t i = 0; i < starts.size(); ++i)
+          starts[i] = line_starts_ ? line.start_of(*line_starts_, period[i].index)
+                                   : line.start_of(period[i].index, bytes(period[i].index));
         ahead = starts;
       }
       const std::size_t together = end_of_instant(period, 0);
       if (!line.start(joins, ahead.first(together))) break;
       ahead = ahead.subspan(together);
       period = period.subspan(together);
+      if (period.empty()) line.sort();
     }
     store(std::span{finished}.first(count), clock);
     line.hand_back();
@@ -332,9 +349,9 @@ class SingleBatch {
       interruption_point();
       const VirtualTime joins = period.empty() ? kNever : LinkClock::time_of(period.front().key);
       const WaterFilling::Finish finish = solver.next();
-      if (may_try_line && line_starts_ && solver.active() < period.size() && SharingLine::suits(solver)) {
+      if (may_try_line && solver.active() < period.size() && SharingLine::suits(solver)) {
         may_try_line = false;
-        period = share_in_line(period, *line_starts_, solver, clock);
+        period = share_in_line(period, solver, clock);
         continue;
       }
       // A finish between two whole nanoseconds may round up to the time of a join, but still comes first.

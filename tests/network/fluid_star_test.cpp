@@ -2,6 +2,7 @@
 #include "stakemine/network/fluid_star.hpp"
 
 #include "network/fluid_testing.hpp"
+#include "network/load_bound.hpp"
 #include "network/network_testing.hpp"
 #include "support/block_runners.hpp"
 
@@ -371,6 +372,36 @@ TEST(FluidStar, CarriesACrowdOfEqualTransfersExactlyLikeSingleOnes) {
       EXPECT_TRUE(arrivals == expected) << key;
     }
   }
+}
+
+TEST(FluidStar, CarriesUnequalTransfersThatJoinInTurnLikeSingleOnes) {
+  for (std::uint64_t key = 0; key < 60; ++key) {
+    KeyedRandom random(key, Purpose::test);
+    Nodes nodes = random_nodes(2000, key);
+    if (key % 2 == 0) std::ranges::fill(nodes.penalty, 0.02);
+    // The hub is crowded, or so rarely full that a bound on its load must not miss that.
+    const bool is_crowded = key < 30;
+    nodes.capacity_Bps = is_crowded ? 3 * std::ranges::min(nodes.bandwidth_Bps) : 8 * std::ranges::max(nodes.bandwidth_Bps);
+    const double spread_s = 2000 * 1e5 / nodes.capacity_Bps * (is_crowded ? 1 : 6) * random.uniform();
+    Transfers transfers;
+    for (std::uint32_t node = 0; node < nodes.latency.size(); ++node) {
+      const double share = static_cast<double>(random.below(5000)) / 5000;
+      transfers.add(1s + duration_from_seconds(spread_s * share) - nodes.latency[node], 50'000 * random.below(5), node);
+    }
+    std::vector<VirtualTime> arrivals(transfers.node.size());
+    ASSERT_TRUE(nodes.star().carry(transfers.batch(), kNever, arrivals));
+    for (const Arrival& arrival : run(nodes.star(), transfers))
+      ASSERT_LE(std::abs((arrivals[arrival.id] - arrival.time).count()), is_crowded ? 0 : 1) << key;
+  }
+}
+
+TEST(LoadBound, CountsTransfersThatOverlapAlsoAcrossTheEndOfItsRing) {
+  for (std::uint64_t begin_ns = 0; begin_ns < 300; ++begin_ns)
+    for (const std::uint64_t length_ns : {9U, 10U, 40U, 1000U}) {
+      LoadBound load{10, 1000, 1};
+      const bool fits = load.add(begin_ns, begin_ns + length_ns, 6) && load.add(begin_ns + 10, begin_ns + 20, 6);
+      EXPECT_EQ(fits && load.leaves_room(), length_ns < 10) << begin_ns << " " << length_ns;
+    }
 }
 
 TEST(FluidStar, CarryRefusesTransfersThatOnlySharingMakesEndless) {
