@@ -51,7 +51,10 @@ def encoded(value: Any) -> bytes:
         return value.to_bytes(max(8, value.bit_length() // 8 + 1), "little", signed=True)
     if isinstance(value, float):
         return _real(value)
-    return _encoded_container(value)
+    try:
+        return _encoded_container(value)
+    except RecursionError:
+        raise TypeError("a result or `state` contains itself, or is nested too deeply") from None
 
 
 def _encoded_container(value: Any) -> bytes:

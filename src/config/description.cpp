@@ -85,7 +85,9 @@ const Field* ObjectDescription::find(std::string_view key) const {
 
 void ObjectDescription::read(void* object, const Value& value, Reader& reader) const {
   if (!value.is_object() && !(inline_.family != nullptr && value.is_string())) {
-    reader.error(value, fmt::format("{} is not legal; expected an object", value.kind()));
+    const std::vector<std::string_view> keys = legal_keys(nullptr);
+    reader.error(value, fmt::format("{} is not legal; expected an object{}{}", value.kind(),
+                                    keys.empty() ? "" : " with keys such as ", quoted_list(keys)));
     return;
   }
   Value bare_name;

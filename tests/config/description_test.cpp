@@ -200,7 +200,7 @@ TEST(Description, ChecksTypesAndRanges) {
   EXPECT_EQ(error(R"("doors": -1)"), "car.json:1: /doors: -1 is not legal; expected a whole number from 0 to 5");
   EXPECT_EQ(error(R"("doors": 1)"), "car.json:1: /doors: one door is too few");
   EXPECT_EQ(error(R"("wheels": 3)"), "car.json:1: /wheels: 3 is not legal; expected a list");
-  EXPECT_EQ(error(R"("drive": 3)"), "car.json:1: /drive: a number is not legal; expected an object");
+  EXPECT_EQ(error(R"("drive": 3)"), R"(car.json:1: /drive: a number is not legal; expected an object with keys such as "type" or "turbo")");
   EXPECT_EQ(error(R"("spare": {"type": "steam", "cylinders": 2})"),
             "car.json:1: /spare/cylinders: unknown key; legal here: \"type\"");
   EXPECT_THAT(error(R"("speed": "nan")"), HasSubstr("/speed: \"nan\" is not legal; expected a speed in flop/s"));

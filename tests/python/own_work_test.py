@@ -103,6 +103,8 @@ class OwnWork(unittest.TestCase):
             sm.run(network(listing_with(merge=None)))
         with self.assertRaisesRegex(TypeError, "must return the merged result"):
             sm.run(network(listing_with(merge=lambda _, merged, following: merged.extend(following))))
+        with self.assertRaisesRegex(TypeError, "contains itself"):
+            sm.run(network(listing_with(apply=lambda own, _: own.state.append(own.state))))
         with self.assertWarnsRegex(RuntimeWarning, "apply changes `latest`"):
             sm.run(network(listing_with(apply=lambda own, merged: setattr(own, "latest", merged))))
 

@@ -50,7 +50,7 @@ void MergingWorkload::end_run_on_fault(const std::function<void()>& calls) const
 }
 
 void MergingWorkload::note_state() {
-  state_ = call_users("serialize", round_.number, nullptr, [&] {
+  state_ = call_users("state", round_.number, nullptr, [&] {
     State state{.saved = code_->state_bytes()};
     state.hash = hash_as_number(state.saved);
     state.bytes = state.saved.size();
