@@ -7,13 +7,12 @@
 
 namespace stakemine::protocol {
 
-// Only the last chunk of a queue is short. Each miner is overdue at most once, which adds a chunk and a queue. Backups
-// begin when the queues are empty, with at most one open chunk for each miner.
+// Only the last chunk of a queue is short. Backups begin when the queues are empty, with at most one open chunk for
+// each miner. With `reassign`, they can begin again, and an overdue chunk leaves its place to the next one.
 std::uint64_t most_chunks(const ProtocolConfig& protocol, std::uint64_t shards, std::uint64_t miners) {
   const DispatchConfig& rules = *protocol.dispatch;
   const std::uint64_t first = std::min(shards, shards / rules.chunk + miners);
-  if (protocol.reassign == 0) return first + rules.backups * std::min(first, miners);
-  return std::min(first + 2 * miners, (1 + protocol.reassign) * shards) * (1 + rules.backups);
+  return first + rules.backups * (protocol.reassign == 0 ? std::min(first, miners) : first);
 }
 
 ChunkQueues::ChunkQueues(const ProtocolConfig& protocol, std::span<const ShardRange> own)

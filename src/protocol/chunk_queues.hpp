@@ -13,7 +13,7 @@
 
 namespace stakemine::protocol {
 
-/// An upper bound on the chunks and copies that a round sends.
+/// An upper bound on the chunks and copies in a round's plan.
 [[nodiscard]] std::uint64_t most_chunks(const ProtocolConfig& protocol, std::uint64_t shards, std::uint64_t miners);
 
 /// The queues of one round. Each call takes O(log n), amortised.
@@ -36,7 +36,7 @@ class ChunkQueues {
   [[nodiscard]] bool deliver(std::size_t chunk);
   /// A copy is overdue. If it was the last one, the chunk returns to the queues or is lost.
   void give_up(std::size_t chunk);
-  /// The miner gets no more work, so that others may take its queue.
+  /// The miner is overdue or has left. From now on, others may take its queue.
   void abandon(std::size_t queue);
 
   [[nodiscard]] bool is_empty(std::size_t queue) const { return queues_[queue].shards.count == 0; }

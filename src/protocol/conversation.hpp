@@ -7,7 +7,8 @@
 ///       an errand reaches its node:  busy = conversation.serve(errand, now); the response departs after `busy`
 ///       its response arrives:        conversation.on_response(errand, post, now)
 ///       its timeout passes first:    conversation.on_overdue(errand, post, now); a later response is ignored
-///     drop the open errands, and wait until no call of serve() runs
+///       a reminder is due:           conversation.on_reminder(target, post, now)
+///     drop the open errands and reminders, and wait until no call of serve() runs
 ///     stage.on_responses(round, {}, context)
 ///
 /// The carrier adds the round's `messages`, `bytes` and `late_messages`.
@@ -35,13 +36,18 @@ struct Errand {
   std::size_t update = 0;
   ShardRange shards{};     ///< of that update
   std::uint64_t rank = 0;  ///< of responses that arrive at the same time, the one with the lowest rank comes first
+
+  /// A probe only asks whether its node is there. It has no update.
+  [[nodiscard]] bool is_probe() const { return shards.count == 0; }
 };
 
 class Post {
  public:
   virtual ~Post() = default;
-  /// The target must have responded to all its earlier errands of this conversation in time.
+  /// The target must have no open errand.
   virtual void send(const Errand& errand) = 0;
+  /// \param due in the future; kNever does nothing.
+  virtual void remind(engine::ActorId target, VirtualTime due) = 0;
 };
 
 /// All functions but serve() are called on the coordinator's thread, with times that do not decrease.
@@ -51,7 +57,10 @@ class Conversation {
   virtual void begin(Post& post, VirtualTime now) = 0;
   virtual void on_response(const Errand& errand, Post& post, VirtualTime now) = 0;
   virtual void on_overdue(const Errand& errand, Post& post, VirtualTime now) = 0;
+  virtual void on_reminder(engine::ActorId target, Post& post, VirtualTime now) = 0;
   [[nodiscard]] virtual bool is_complete() const = 0;
+  /// Only for speed: a call for this node will follow soon.
+  virtual void prefetch(engine::ActorId target) const = 0;
   /// On real threads, when the wait for an errand ends: the time at which its node was really done, or kNever.
   virtual void correct_end(const Errand& errand, VirtualTime done) = 0;
 

@@ -32,7 +32,8 @@ void QueuedTransport::queue_request(std::span<engine::Message> messages) {
   queue_.send_all(due, {tag, tie_seed_}, departures_);
   for (std::size_t i = 0; i < messages.size(); ++i) {
     messages[i].time = departures_[i];
-    if (times_ != nullptr) times_->note_request(miner_of(messages[i].target), tag, departures_[i] - due);
+    if (times_ != nullptr && messages[i].kind != kProbeKind)
+      times_->note_request(miner_of(messages[i].target), tag, departures_[i] - due);
   }
 }
 

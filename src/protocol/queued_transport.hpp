@@ -14,6 +14,9 @@
 
 namespace stakemine::protocol {
 
+/// The kind of a probe's message (conversation.hpp). Nobody is judged by it, so QueueTimes does not note it.
+inline constexpr std::uint32_t kProbeKind = 0;
+
 /// The coordinator's messages must be passed in the order of their times.
 class QueuedTransport final : public engine::Transport {
  public:
@@ -35,6 +38,12 @@ class QueuedTransport final : public engine::Transport {
   void begin_request(std::uint64_t tie_seed) override;
   [[nodiscard]] bool couples_directions() const override { return inner_.couples_directions(); }
   engine::CutTransfers end_request(VirtualTime end) override;
+
+  /// The queue at the coordinator's present time, for messages that do not pass through this transport.
+  [[nodiscard]] network::MessageQueue& queue_at(VirtualTime now) {
+    queue_responses(now);
+    return queue_;
+  }
 
   void serialize(Archive& archive);
 

@@ -6,6 +6,7 @@
 #include "stakemine/protocol/messages.hpp"
 
 #include "protocol/live/agenda.hpp"
+#include "protocol/queue_ahead.hpp"
 #include "protocol/stage_driver.hpp"
 
 namespace stakemine::protocol {
@@ -42,8 +43,10 @@ struct AnsweredAhead {
   VirtualTime end = kNever;
 };
 
-AnsweredAhead ask_over_own_links(const RunParts& parts, RoundStage& stage, RoundState& round, bool cancels) {
+AnsweredAhead ask_over_own_links(const RunParts& parts, RoundStage& stage, RoundState& round, bool cancels,
+                                 VirtualTime now) {
   const Request& request = round.request;
+  QueueAhead queue{parts, request, now};
   AnsweredAhead answered{.arrivals = std::vector<VirtualTime>(request.targets.size(), kNever),
                          .end = request.timeout ? later(round.request_sent, *request.timeout) : kNever};
   const auto carry = [&](std::size_t target, network::Direction direction, VirtualTime departure,
@@ -53,7 +56,8 @@ AnsweredAhead ask_over_own_links(const RunParts& parts, RoundStage& stage, Round
         parts.population.latency_s[node] + own_link_s(parts.population, parts.setup.tcp, node, bytes);
     return parts.faults.carry(node, direction, request.tag, departure, duration_from_seconds(takes_s));
   };
-  const auto take = [&](std::size_t target, VirtualTime arrival) {
+  const auto take = [&](std::size_t target, VirtualTime reached) {
+    const VirtualTime arrival = queue.receive(target, reached);
     if (arrival > answered.end) return;
     answered.arrivals[target] = arrival;
     ++answered.count;
@@ -70,8 +74,9 @@ AnsweredAhead ask_over_own_links(const RunParts& parts, RoundStage& stage, Round
     const VirtualTime arrival = carry(target, network::Direction::to_hub, later(asked, *busy), {.from_node = bytes});
     if (arrival < deadline) agenda.at(arrival, std::bind_front(take, target));
   };
+  const std::vector<VirtualTime> departures = queue.send_all(round.request_sent);
   for (std::size_t target = 0; target < request.targets.size(); ++target)
-    agenda.at(carry(target, network::Direction::to_node, round.request_sent,
+    agenda.at(carry(target, network::Direction::to_node, departures[target],
                     {.to_node = static_cast<double>(request.bytes[target])}),
               std::bind_front(serve, target));
   while (agenda.next() != kNever && (!cancels || agenda.next() <= answered.end)) agenda.run_next();
@@ -84,7 +89,7 @@ VirtualTime run_stages_ahead(RunParts& parts, RoundPipeline& stages, RoundState&
   ContextAhead ahead{context};
   for (bool has_request = run_stages(stages, round, ahead); has_request;) {
     const bool takes_time = (round.request.tag & kStageTag) != kRatingTag;
-    const AnsweredAhead answered = ask_over_own_links(parts, *stages[round.stage], round, takes_time);
+    const AnsweredAhead answered = ask_over_own_links(parts, *stages[round.stage], round, takes_time, context.now());
     if (takes_time) ahead.go_to(answered.end);
     has_request = continue_stages(stages, round, {round.request.tag, answered.count, answered.arrivals}, ahead);
   }

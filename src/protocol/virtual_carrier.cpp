@@ -33,9 +33,13 @@ class VirtualPost final : public Post {
                           .bytes = errand.bytes,
                           .source = kCoordinator,
                           .target = errand.target,
-                          .kind = static_cast<std::uint32_t>(MessageKind::new_request),
+                          .kind = errand.is_probe() ? kProbeKind : static_cast<std::uint32_t>(MessageKind::new_request),
                           .body = engine::Body::of(engine::ScatterItem{errand.tag, errand.id})});
     count(departing_.back());
+  }
+
+  void remind(engine::ActorId target, VirtualTime due) override {
+    if (due != kNever) timers_.emplace(due, kReminder, target);
   }
 
   // Returns when the conversation is complete; kNever if that is beyond the end of virtual time.
@@ -48,6 +52,7 @@ class VirtualPost final : public Post {
       if (next == kNever) return kNever;
       const VirtualTime until = later(next, transport_.lookahead());
       advance(until);
+      for (const engine::Message& message : arriving_) fetch(std::max(message.source, message.target));
       order_simultaneous_responses();
       for (const engine::Message& message : arriving_) {
         expire(message.time);
@@ -76,6 +81,11 @@ class VirtualPost final : public Post {
     bool is_open = false;
   };
   using Timer = std::tuple<VirtualTime, std::uint64_t, engine::ActorId>;  // with the errand's id and target
+  static constexpr std::uint64_t kReminder = ~std::uint64_t{0};           // in the place of an id
+
+  [[nodiscard]] bool is_open(engine::ActorId target, std::uint64_t id) const {
+    return latest_[target].is_open && latest_[target].errand.id == id;
+  }
 
   void count(const engine::Message& message) {
     ++messages_;
@@ -97,6 +107,13 @@ class VirtualPost final : public Post {
     transport_.advance(until, arriving_);
   }
 
+  // With many nodes, these cache misses overlap.
+  [[gnu::always_inline]] void fetch(engine::ActorId node) const {
+    __builtin_prefetch(&latest_[node]);
+    __builtin_prefetch(&latest_[node].is_open);
+    conversation_.prefetch(node);
+  }
+
   void order_simultaneous_responses() {
     const auto is_first = [this](const engine::Message& a, const engine::Message& b) {
       if (a.time != b.time) return a.time < b.time;
@@ -108,8 +125,7 @@ class VirtualPost final : public Post {
 
   VirtualTime next_timeout() {
     for (; !timers_.empty(); timers_.pop())
-      if (const auto& [due, id, target] = timers_.top(); latest_[target].is_open && latest_[target].errand.id == id)
-        return due;
+      if (const auto& [due, id, target] = timers_.top(); id == kReminder || is_open(target, id)) return due;
     return kNever;
   }
 
@@ -122,7 +138,10 @@ class VirtualPost final : public Post {
   void expire(VirtualTime time) {
     while (next_timeout() <= time && !conversation_.is_complete()) {
       const auto [due, id, target] = timers_.top();
-      conversation_.on_overdue(close(target, due), *this, due);
+      timers_.pop();
+      now_ = due;
+      id == kReminder ? conversation_.on_reminder(target, *this, due)
+                      : conversation_.on_overdue(close(target, due), *this, due);
     }
   }
 
@@ -130,7 +149,7 @@ class VirtualPost final : public Post {
     const bool is_response = message.target == kCoordinator, is_over = conversation_.is_complete();
     const Latest& own = latest_[is_response ? message.source : message.target];
     if (is_response && !is_over) count(message);
-    if (is_over || !own.is_open) {
+    if (is_over || !is_open(own.errand.target, message.sequence)) {
       ++late_messages_;
     } else if (is_response) {
       conversation_.on_response(close(message.source, message.time), *this, message.time);

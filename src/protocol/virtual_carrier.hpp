@@ -10,6 +10,7 @@
 
 namespace stakemine::protocol {
 
+class QueuedTransport;
 class QueueTimes;
 
 /// Everything that this refers to must outlive the run.
@@ -20,6 +21,7 @@ struct VirtualCarrier {
   RequestFaults* tallies = nullptr;              ///< receives the counts of faults
   Duration message_time{};
   QueueTimes* queue_times = nullptr;  ///< may be null
+  QueuedTransport* queue = nullptr;   ///< that of the engine's messages; null if they take no time
 
   /// Returns how long the conversation takes from context.now(), and adds its events to the digest. The links must be
   /// idle, and are idle afterwards. An overdue transfer keeps its share of them until the conversation ends.

@@ -79,6 +79,19 @@ class MessageTime(unittest.TestCase):
         tables = run(rounds=6, miners=[{"count": 20}], task=ONE_EACH, protocol=protocol)
         self.assertAlmostEqual(column(tables["rounds"], "duration_s")[-1], 20 * 0.2, delta=0.21)
 
+    def test_votes_take_their_time_also_beside_a_tree_and_in_asynchronous_mode(self) -> None:
+        protocol = {"message_time": 0.01}
+        votes = {"validators": [{"count": 3}], "consensus": "quorum"}
+        one = {"miners": [{}], "task": ONE_EACH, "protocol": protocol}
+        for way in (
+            {},
+            {"exchange": {"type": "tree", "aggregators": 1}},
+            {"protocol": protocol | {"mode": "asynchronous"}},
+        ):
+            alone_s, voted_s = (end_s(run(**one | way | more)) for more in ({}, votes))
+            # The proposer is asked once, and all three validators three times.
+            self.assertAlmostEqual(voted_s - alone_s, 0.01 * 2 * (1 + 3 * 3), places=3, msg=way)
+
     def test_a_time_of_zero_changes_nothing(self) -> None:
         self.assertEqual(run(protocol={"message_time": 0}), run())
 
@@ -132,7 +145,7 @@ class Dispatch(unittest.TestCase):
         self.assertEqual(sorted(column(tables["miners"], "reward")), [0, 2.5e8, 2.5e8, 5e8])
 
     def test_others_take_the_queue_of_an_overdue_miner(self) -> None:
-        faults = {"churn": [{"groups": ["a"], "from": 0.5, "until": 1}]}
+        faults = {"churn": [{"groups": ["a"], "from": 0.5}]}
         for reassign, lost in ((0, 1), (1, 0)):
             tables = run(faults=faults, protocol={"dispatch": {"steal": False}, "deadline": 2, "reassign": reassign})
             self.assertEqual((end_s(tables), column(tables["rounds"], "lost_shards")), (15, [lost]))
@@ -145,7 +158,45 @@ class Dispatch(unittest.TestCase):
 
     def test_shards_are_lost_if_no_miner_is_left(self) -> None:
         tables = run(faults={"churn": [{"from": 1.5}]}, protocol=STEALING | {"deadline": 2, "reassign": 3})
-        self.assertEqual((end_s(tables), column(tables["rounds"], "lost_shards")), (3, [27]))
+        self.assertEqual((end_s(tables), column(tables["rounds"], "lost_shards")), (3 + 5 * 2, [27]))  # five probes
+
+    def test_lost_messages_cost_neither_shards_nor_miners(self) -> None:
+        protocol = STEALING | {"deadline": 2, "reassign": 8}
+        tables = run(task=TASK | {"shards": 300}, faults={"loss": {"rate": 0.1}}, protocol=protocol)
+        self.assertEqual(column(tables["rounds"], "lost_shards"), [0])
+        losses = 1 / 0.9**2 - 1  # for each chunk or probe that succeeds
+        self.assertAlmostEqual(end_s(tables), 100 * (1 + 2 * losses * (1 + losses)), delta=25)
+
+    def test_miners_work_again_after_an_outage(self) -> None:
+        # The second chunks are overdue at 3 s. Only a paused miner answers the probe that is sent then.
+        for effect, back_s in (("pause", 4), ("crash", 5)):
+            faults = {"churn": [{"from": 1.5, "until": 4, "effect": effect}]}
+            tables = run(faults=faults, protocol=STEALING | {"deadline": 2, "reassign": 1})
+            self.assertEqual((end_s(tables), column(tables["rounds"], "lost_shards")), (back_s + 9, [0]))
+
+    def test_a_miner_that_is_too_slow_gets_no_more(self) -> None:
+        tables = run(miners=[{}, {"speed": 4e8}], protocol=STEALING | {"deadline": 2, "reassign": 1})
+        self.assertEqual((end_s(tables), column(tables["miners"], "shards")), (30, [30, 1]))
+
+    def test_a_miner_that_joins_gets_work_at_once(self) -> None:
+        faults = {"churn": [{"groups": ["b", "c"], "from": 0, "until": 2.5, "effect": "leave"}]}
+        tables = run(faults=faults, protocol=STEALING | {"deadline": 2})
+        self.assertEqual((end_s(tables), column(tables["miners"], "reward")), (12, [4e8, 3e8, 3e8]))
+
+    def test_a_round_that_begins_without_miners_ends_at_the_deadline(self) -> None:
+        faults = {"churn": [{"from": 0, "until": 1, "effect": "leave"}]}
+        miners = [{"count": 2}, {"stake": 0.001}]  # The last one has no shard, and is back at the deadline.
+        tables = run(rounds=2, miners=miners, faults=faults, protocol=STEALING | {"deadline": 2, "reassign": 1})
+        self.assertEqual((end_s(tables), column(tables["rounds"], "lost_shards")), (12, [30, 0]))
+
+    def test_one_chunk_for_each_miner_moves_its_memory_as_without_dispatch(self) -> None:
+        task = LEARNING | {"training": {"type": "distributed_gradient", "worker_momentum": 0.9}}
+        fields = {"rounds": 20, "miners": [{}], "task": task, "faults": {"loss": {"rate": 0.2}}}
+        whole, chunked = (
+            column(run(protocol={"deadline": 2, **rules}, **fields)["rounds"], "train_loss")
+            for rules in ({}, {"dispatch": {"chunk": 30}})
+        )
+        self.assertEqual(whole, chunked)
 
     def test_the_model_travels_once_and_the_gradient_stays(self) -> None:
         whole, chunked = (run(rounds=3, task=LEARNING, protocol=rules)["rounds"] for rules in ({}, STEALING))

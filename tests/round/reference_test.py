@@ -34,6 +34,8 @@ def rounds_of(network: Network, history: Table) -> Table:
             lost = sum(miner.shards for miner in network.miners) - sum(counted.values())
         end_s = max(float(row["ended_s"]) for row in rows)
         rounds.append({"round": str(number), "virtual_time_s": str(end_s), "lost_shards": str(lost)})
+        if network.way == "dispatch" and lost > 0:
+            del rounds[-1]["virtual_time_s"]  # It may end with probes. The rows of the next round show when.
     return rounds
 
 

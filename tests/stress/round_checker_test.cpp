@@ -218,6 +218,19 @@ TEST_F(ChunkChecker, CatchesAChunkThatIsGivenUpEarly) {
   expect_broken("only at its deadline");
 }
 
+TEST_F(ChunkChecker, CatchesAChunkForAMinerThatHasNotAnswered) {
+  row(0).arrived_s = kNoTime;
+  expect_broken("only after a probe");
+  row(2).arrived_s = kNoTime;
+  expect_broken("misses too many chunks");
+}
+
+TEST_F(ChunkChecker, CatchesAMinerThatIsGivenUpAfterOneLoss) {
+  tables_.rounds[0].shards = 4;
+  row(3).arrived_s = kNoTime;
+  expect_broken("is probed while shards wait");
+}
+
 TEST_F(RoundChecker, CatchesAnAsynchronousRoundWithTooFewUpdates) {
   changes_ = {"/protocol/mode=asynchronous"};
   end_at_first_update();

@@ -15,8 +15,8 @@ namespace stakemine::experiment {
 CoordinatorMachine::CoordinatorMachine(const ExperimentConfig& config, FaultyNetwork& faulty,
                                        protocol::ProtocolSetup& setup)
     : carrier_{.messages = faulty.of_messages(), .nodes = faulty.of_miners(), .tallies = &faulty.faults_by_request()} {
-  // A tree has the queues of all its parents, also that of the coordinator.
-  if (config.exchange.is_tree()) return;
+  // A tree has the queues of all its parents, also that of the coordinator. Only validators are reached directly.
+  if (config.exchange.is_tree() && config.validators.empty()) return;
   carrier_.message_time = config.protocol.message_time();
   const bool can_be_late = config.protocol.deadline_s || !config.validators.empty();
   if (carrier_.message_time > Duration{0} && can_be_late)
@@ -27,7 +27,8 @@ CoordinatorMachine::CoordinatorMachine(const ExperimentConfig& config, FaultyNet
 engine::Transport& CoordinatorMachine::connect(network::Network& links, engine::Transport& inner) {
   carrier_.links = &links;
   if (carrier_.message_time == Duration{0}) return inner;
-  return transport_.emplace(inner, carrier_.message_time, carrier_.queue_times);
+  carrier_.queue = &transport_.emplace(inner, carrier_.message_time, carrier_.queue_times);
+  return *transport_;
 }
 
 void check_chunks(const ExperimentConfig& config, const protocol::Workload& workload) {
@@ -42,11 +43,13 @@ void check_chunks(const ExperimentConfig& config, const protocol::Workload& work
   const double limit = config.runtime.memory_limit_bytes.value_or(
       kUsableShare * free_memory_bytes().value_or(std::numeric_limits<double>::infinity()));
   if (bytes <= limit) return;
+  const auto in_gigabytes = [](double size) {
+    return size < 1e11 ? fmt::format("{:.3g} GB", size / 1e9) : fmt::format("{:.0f} GB", size / 1e9);
+  };
   throw UserError(
-      fmt::format("{}: /protocol/dispatch/chunk: up to {} chunks in a round would need about {:.3g} GB of memory, and "
-                  "{:.3g} GB may "
+      fmt::format("{}: /protocol/dispatch/chunk: up to {} chunks in a round would need about {} of memory, and {} may "
                   "be used; choose larger chunks, or fewer backups or miners",
-                  config.file, chunks, bytes / 1e9, limit / 1e9));
+                  config.file, chunks, in_gigabytes(bytes), in_gigabytes(limit)));
 }
 
 }  // namespace stakemine::experiment

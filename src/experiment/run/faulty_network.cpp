@@ -45,13 +45,13 @@ engine::Transport& FaultyNetwork::around(engine::Transport& proper) {
   return *transport_;
 }
 
-engine::Transport& FaultyNetwork::within(network::TreeNetwork& tree, engine::Transport& proper) {
+engine::Transport& FaultyNetwork::within(network::TreeNetwork& tree, engine::Transport& proper, const Wrapper& queued) {
   if (miners_)
     tree.fail_with_miners([this](std::uint32_t miner, VirtualTime from) { return miners_->fails_at(miner, from); });
   has_faulty_hops_ = faults_.concern_messages() || jitter_s_ != nullptr;
   if (has_faulty_hops_) add_faults_to_hops(tree);
   if (tree.attached() == nullptr) return proper;
-  return tree_transport_.emplace(proper, tree.miners(), around(to_validators_.emplace(*tree.attached())));
+  return tree_transport_.emplace(proper, tree.miners(), queued(around(to_validators_.emplace(*tree.attached()))));
 }
 
 // The lowest aggregators are inside their regions, and the others are with the coordinator.

@@ -13,6 +13,7 @@
 
 #include "protocol/tree_transport.hpp"
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -22,6 +23,8 @@ namespace stakemine::experiment {
 
 class FaultyNetwork {
  public:
+  using Wrapper = std::function<engine::Transport&(engine::Transport&)>;
+
   /// \param population, model must outlive this.
   FaultyNetwork(const network::FaultsConfig& faults, const network::NetworkModel& model,
                 const protocol::Population& population);
@@ -30,7 +33,8 @@ class FaultyNetwork {
   /// must outlive the run.
   [[nodiscard]] engine::Transport& around(engine::Transport& proper);
   /// Takes the place of around() for a tree, which has faults on each of its hops.
-  [[nodiscard]] engine::Transport& within(network::TreeNetwork& tree, engine::Transport& proper);
+  /// \param queued wraps the transport to the validators.
+  [[nodiscard]] engine::Transport& within(network::TreeNetwork& tree, engine::Transport& proper, const Wrapper& queued);
   /// Two equal schedules of when miners are down, for the miners' threads and for the coordinator's; null if they never
   /// are.
   [[nodiscard]] network::Availability* of_miners() { return miners_ ? &*miners_ : nullptr; }

@@ -321,9 +321,9 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
     const auto links = links_of(network, parts);
     protocol::NetworkTransport transport{*links};
     check_deadlines(config, parts.consensus.get(), *links);
-    engine::Transport& faulty_transport =
-        parts.tree != nullptr ? faulty.within(*parts.tree, transport) : faulty.around(transport);
-    engine::Transport& whole_transport = machine.connect(*links, faulty_transport);
+    const auto queued = [&](engine::Transport& inner) -> engine::Transport& { return machine.connect(*links, inner); };
+    engine::Transport& whole_transport =
+        parts.tree != nullptr ? faulty.within(*parts.tree, transport, queued) : queued(faulty.around(transport));
     runtime.begin = keeper.begin({.workload = parts.workload.get(),
                                   .protocol = &protocol,
                                   .faulty = &faulty,

@@ -27,7 +27,7 @@ void LiveConversation::send(const Errand& errand) {
     conversation_->on_response(end(id), *this, arrival);
     close_if_complete();
   };
-  around_.ask_for_updates(*live, {errand.update, errand.update + 1});
+  if (!errand.is_probe()) around_.ask_for_updates(*live, {errand.update, errand.update + 1});
   engine::TimerId deadline;
   if (errand.timeout)
     deadline = around_.agenda.at(later(around_.agenda.now(), *errand.timeout), [this, id = errand.id](VirtualTime due) {
@@ -38,6 +38,11 @@ void LiveConversation::send(const Errand& errand) {
   around_.round.record.metrics.add(kMessages, 1);
   around_.round.record.metrics.add(kBytes, errand.bytes);
   around_.network.send(live);
+}
+
+void LiveConversation::remind(engine::ActorId target, VirtualTime due) {
+  reminders_.push_back(
+      around_.agenda.at(due, [this, target](VirtualTime now) { conversation_->on_reminder(target, *this, now); }));
 }
 
 Errand LiveConversation::end(std::uint64_t id) {
@@ -53,6 +58,7 @@ Errand LiveConversation::end(std::uint64_t id) {
 void LiveConversation::close_if_complete() {
   if (!conversation_->is_complete()) return;
   while (!open_.empty()) end(open_.begin()->first);
+  for (const engine::TimerId reminder : std::exchange(reminders_, {})) around_.agenda.cancel(reminder);
   around_.on_end({});
 }
 

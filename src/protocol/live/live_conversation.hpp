@@ -23,6 +23,7 @@ class LiveConversation final : private Post {
     engine::TimerId deadline;
   };
   void send(const Errand& errand) override;
+  void remind(engine::ActorId target, VirtualTime due) override;
   /// Ends the wait for an errand, and returns it.
   Errand end(std::uint64_t id);
   void close_if_complete();
@@ -30,6 +31,7 @@ class LiveConversation final : private Post {
   const LiveRequest::Surroundings& around_;
   Conversation* conversation_ = nullptr;
   std::map<std::uint64_t, Open> open_;
+  std::vector<engine::TimerId> reminders_;
 };
 
 }  // namespace stakemine::protocol

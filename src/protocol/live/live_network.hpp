@@ -30,6 +30,8 @@ class LiveNetwork {
   void send_all(std::span<const Handle> errands, const network::SendingOrder& order);
   /// The wait of a stage has ended, so the coordinator spends no more time on its messages.
   void empty_queue() { queue_.drop_after(agenda_.now()); }
+  /// Null if messages take no time.
+  [[nodiscard]] network::MessageQueue* message_queue() { return has_queue() ? &queue_ : nullptr; }
   /// Delivers the requests that take no time. Call it after each action.
   void deliver_at_once();
   /// A node has handled a copy of a request. \return false if there is no such errand.

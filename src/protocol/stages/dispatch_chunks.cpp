@@ -9,14 +9,15 @@
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 namespace stakemine::protocol {
 
 std::optional<Request> DispatchChunks::begin(RoundState& round, engine::Context& context) {
-  fill_queues(round);
+  fill_queues(round, context.now());
   book_.emplace(parts_, round, context.now());
   idle_.clear();
-  open_errands_ = returned_shards_ = 0;
+  awaited_ = returned_shards_ = 0;
   if (round.plan.size() == 0) return Request{.timeout = parts_.setup.protocol.deadline()};
   most_errands_ = most_chunks(parts_.setup.protocol, round.plan.shard_count(), owners_.size());
   round.updates.resize(most_errands_);
@@ -25,19 +26,24 @@ std::optional<Request> DispatchChunks::begin(RoundState& round, engine::Context&
   return Request{.conversation = this};
 }
 
-void DispatchChunks::fill_queues(const RoundState& round) {
+void DispatchChunks::fill_queues(const RoundState& round, VirtualTime now) {
   std::span<const std::uint64_t> weights = parts_.presence.changed_weights();
   if (weights.empty()) weights = parts_.assigner.weights();
   const std::uint64_t seed = parts_.tie_seed(RunParts::Tie::turn, round.number);
   std::vector<ShardRange> allocated(weights.size()), of_queues;
   for (std::size_t i = 0; i < round.plan.size(); ++i) allocated[round.plan.miner[i]] = round.plan.shards[i];
+  const auto may_join = [&](MinerIndex miner) {
+    return parts_.presence.has_left(miner, now) && parts_.assigner.weights()[miner] > 0 &&
+           parts_.assigner.weights_of_clients().empty();
+  };
   std::vector<KeyedIndex> drawn;
   for (MinerIndex miner = 0; miner < weights.size(); ++miner)
-    if (weights[miner] > 0 || allocated[miner].count > 0) drawn.push_back({tie_rank(seed, miner), miner});
+    if (weights[miner] > 0 || allocated[miner].count > 0 || may_join(miner))
+      drawn.push_back({tie_rank(seed, miner), miner});
   radix_sort(drawn);
 
   owners_.clear();
-  places_.resize(weights.size());
+  places_.assign(weights.size(), {});
   for (const KeyedIndex& next : drawn) {
     const MinerIndex miner = next.index;
     places_[miner].queue = owners_.size();
@@ -53,22 +59,71 @@ void DispatchChunks::begin(Post& post, VirtualTime now) {
   employ_idle_miners(post, now);
 }
 
+void DispatchChunks::prefetch(engine::ActorId target) const {
+  __builtin_prefetch(&places_[miner_of(target)]);
+  book_->prefetch(miner_of(target));
+}
+
 void DispatchChunks::on_response(const Errand& errand, Post& post, VirtualTime now) {
   const MinerIndex miner = miner_of(errand.target);
-  --open_errands_;
-  book_->arrive(errand, queues_->deliver(places_[miner].chunk) ? WorkOutcome::counted : WorkOutcome::not_needed, now);
-  if (!offer_work(miner, post, now)) idle_.push_back(miner);
-  employ_idle_miners(post, now);
+  Place& place = places_[miner];
+  end_errand(errand);
+  if (!errand.is_probe()) {
+    place.missed_chunks = 0;
+    book_->arrive(errand, queues_->deliver(place.chunk) ? WorkOutcome::counted : WorkOutcome::not_needed, now);
+  }
+  make_free(miner, post, now);
 }
 
 void DispatchChunks::on_overdue(const Errand& errand, Post& post, VirtualTime now) {
   const MinerIndex miner = miner_of(errand.target);
-  const Place& place = places_[miner];
-  --open_errands_;
+  Place& place = places_[miner];
+  end_errand(errand);
+  if (errand.is_probe()) {
+    ++place.missed_probes;
+    return send_probe(miner, post, now);
+  }
   book_->stop_waiting(miner, queues_->is_open(place.chunk) ? WorkOutcome::late : WorkOutcome::not_needed, now);
   queues_->give_up(place.chunk);
   queues_->abandon(place.queue);
-  parts_.presence.set_aside(miner);
+  place.is_overdue = true;
+  ++place.missed_chunks;
+  employ_idle_miners(post, now);
+  if (place.missed_chunks < patience() && !book_->is_too_slow(errand) && !queues_->is_settled())
+    send_probe(miner, post, now);
+}
+
+void DispatchChunks::on_reminder(engine::ActorId target, Post& post, VirtualTime now) {
+  make_free(miner_of(target), post, now);
+}
+
+void DispatchChunks::end_errand(const Errand& errand) {
+  if (places_[miner_of(errand.target)].missed_probes < patience()) --awaited_;
+}
+
+// The round waits only for the first probes. Each further one gets twice the time, so that dead miners cost little.
+void DispatchChunks::send_probe(MinerIndex miner, Post& post, VirtualTime now) {
+  if (is_deserted()) return;
+  if (parts_.presence.has_left(miner, now)) return await_return(miner, post, now);
+  const Place& place = places_[miner];
+  const int doublings = std::max(0, place.missed_probes + 1 - static_cast<int>(patience()));
+  if (doublings == 0) ++awaited_;
+  if (awaited_ == 0) return;
+  Errand errand = book_->probe(
+      miner, duration_from_seconds(std::ldexp(seconds(*parts_.setup.protocol.deadline()), doublings)), now);
+  errand.rank = place.queue + 2 * owners_.size();
+  post.send(errand);
+}
+
+void DispatchChunks::await_return(MinerIndex miner, Post& post, VirtualTime now) {
+  queues_->abandon(places_[miner].queue);
+  post.remind(actor_of(miner), parts_.presence.next_return(miner, now));
+}
+
+void DispatchChunks::make_free(MinerIndex miner, Post& post, VirtualTime now) {
+  places_[miner].is_overdue = false;
+  places_[miner].missed_probes = 0;
+  if (!offer_work(miner, post, now)) idle_.push_back(miner);
   employ_idle_miners(post, now);
 }
 
@@ -77,8 +132,8 @@ void DispatchChunks::employ_idle_miners(Post& post, VirtualTime now) {
 }
 
 bool DispatchChunks::offer_work(MinerIndex miner, Post& post, VirtualTime now) {
-  if (!queues_->has_work_for(places_[miner].queue)) return false;
-  parts_.presence.has_left(miner, now) ? queues_->abandon(places_[miner].queue) : send_chunk(miner, post, now);
+  if (is_deserted() || !queues_->has_work_for(places_[miner].queue)) return false;
+  parts_.presence.has_left(miner, now) ? await_return(miner, post, now) : send_chunk(miner, post, now);
   return true;
 }
 
@@ -97,13 +152,15 @@ void DispatchChunks::send_chunk(MinerIndex miner, Post& post, VirtualTime now) {
   STAKEMINE_ASSERT(errand.update < most_errands_, "the store has room for every chunk");
   // Stake is the first right to work: a miner takes its own shards before another one steals at the same moment.
   errand.rank = place.queue + (queues_->is_empty(place.queue) ? owners_.size() : 0);
-  ++open_errands_;
+  ++awaited_;
   post.send(errand);
 }
 
 std::optional<Request> DispatchChunks::on_responses(RoundState& round, const engine::Responses& /*responses*/,
                                                     engine::Context& context) {
   const std::vector<std::size_t> counted = book_->close(context.now());
+  for (const MinerIndex miner : owners_)
+    if (places_[miner].is_overdue) parts_.presence.set_aside(miner);
   round.updates.resize(round.plan.size());
   if (parts_.workload.update_size() > 0) compute_finished(round, counted, context);
   round.updates.complete(round.plan);
@@ -116,9 +173,13 @@ std::optional<Request> DispatchChunks::on_responses(RoundState& round, const eng
 }
 
 // One thread computes all chunks of a miner, in their order.
-void DispatchChunks::compute_finished(RoundState& round, std::span<const std::size_t> updates,
+void DispatchChunks::compute_finished(RoundState& round, std::vector<std::size_t> updates,
                                       engine::Context& context) const {
   constexpr std::size_t kMostBlocks = 256;
+  if (parts_.workload.compute_has_effects()) {  // A chunk that does not count has changed its miner's memory too.
+    std::ranges::copy(book_->finished_in_vain(), std::back_inserter(updates));
+    std::ranges::sort(updates);
+  }
   if (auto* merger = parts_.workload.merger()) merger->compute_ahead(round.plan, updates);
   std::vector<std::vector<std::size_t>> blocks(kMostBlocks);
   for (const std::size_t update : updates) blocks[round.plan.miner[update] % kMostBlocks].push_back(update);

@@ -34,23 +34,36 @@ class DispatchChunks final : public RoundStage, private Conversation {
   void begin(Post& post, VirtualTime now) override;
   void on_response(const Errand& errand, Post& post, VirtualTime now) override;
   void on_overdue(const Errand& errand, Post& post, VirtualTime now) override;
+  void on_reminder(engine::ActorId target, Post& post, VirtualTime now) override;
+  void prefetch(engine::ActorId target) const override;
   void correct_end(const Errand& errand, VirtualTime done) override { book_->correct_end(errand, done); }
-  [[nodiscard]] bool is_complete() const override { return open_errands_ == 0 || queues_->is_settled(); }
+  [[nodiscard]] bool is_complete() const override { return awaited_ == 0 || queues_->is_settled(); }
   [[nodiscard]] std::optional<Duration> serve(const Errand& errand, VirtualTime arrival) override {
     return book_->serve(errand, arrival);
   }
 
-  /// Gives a queue to each miner that may work, also if the allocation leaves it empty.
-  void fill_queues(const RoundState& round);
+  /// Gives a queue to each miner that may work or may join, also if the allocation leaves it empty.
+  void fill_queues(const RoundState& round, VirtualTime now);
   void send_chunk(MinerIndex miner, Post& post, VirtualTime now);
+  /// Asks an overdue miner whether it is there.
+  void send_probe(MinerIndex miner, Post& post, VirtualTime now);
+  void end_errand(const Errand& errand);
+  void await_return(MinerIndex miner, Post& post, VirtualTime now);
+  void make_free(MinerIndex miner, Post& post, VirtualTime now);
+  /// A round that begins without any miner ends at its first deadline, as it does without chunks.
+  [[nodiscard]] bool is_deserted() const { return parts_.presence.attendance().all_have_left; }
+  /// How many chunks or probes in a row a miner may miss.
+  [[nodiscard]] std::uint32_t patience() const { return parts_.setup.protocol.reassign + 2; }
   /// Returns false if there is no work for the miner yet.
   bool offer_work(MinerIndex miner, Post& post, VirtualTime now);
   void employ_idle_miners(Post& post, VirtualTime now);
-  void compute_finished(RoundState& round, std::span<const std::size_t> updates, engine::Context& context) const;
+  void compute_finished(RoundState& round, std::vector<std::size_t> updates, engine::Context& context) const;
 
   struct Place {
     std::size_t queue = 0;
-    std::size_t chunk = 0;  // its latest
+    std::size_t chunk = 0;                              // its latest
+    std::uint8_t missed_chunks = 0, missed_probes = 0;  // in a row
+    bool is_overdue = false;                            // and has not been heard of since
   };
 
   RunParts& parts_;
@@ -62,7 +75,8 @@ class DispatchChunks final : public RoundStage, private Conversation {
   std::vector<MinerIndex> owners_;  // [queues] in a drawn order, which decides all ties
   std::vector<Place> places_;       // [miners]
   std::deque<MinerIndex> idle_;     // the one that has waited longest first
-  std::uint64_t open_errands_ = 0, most_errands_ = 0, returned_shards_ = 0;
+  std::uint64_t awaited_ = 0;       // errands for which the round waits
+  std::uint64_t most_errands_ = 0, returned_shards_ = 0;
 };
 
 }  // namespace stakemine::protocol

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Law 4 for /protocol/dispatch: each chunk has its own wait, and a free miner waits only if there is no work for it.
+#include "stakemine/tasks/task.hpp"
+
 #include "stress/checker/checked_run.hpp"
 
 #include <algorithm>
@@ -10,6 +12,10 @@ namespace stakemine::stress::checker {
 namespace {
 
 using Chunks = std::vector<const Assignment*>;  // in the order of sending
+
+std::uint32_t patience_of(const CheckedRun& run) {
+  return run.config.protocol.reassign + 2;
+}
 
 class FirstResponses {
  public:
@@ -97,22 +103,53 @@ double check_repeated_chunks(const CheckedRun& run, const CheckedRound& round, c
   return waiting_until_s;
 }
 
+bool can_leave(const CheckedRun& run, const Assignment& last) {
+  return run.outages.empty() ? !run.config.faults.churn.empty()
+                             : run.outages[last.miner].away.first_s(last.sent_s) != kNoTime;
+}
+
+// Probes are not in the history, but they take time. A miner that has delivered a chunk is fast enough for another one
+// of that size, so the round must not give up shards without waiting for its probes.
+void check_overdue_miners(const CheckedRun& run, const CheckedRound& round, const Chunks& chunks,
+                          double waiting_until_s, const LawCheck& law) {
+  struct Miner {
+    const Assignment* last = nullptr;
+    std::uint64_t missed = 0, largest_delivered = 0;
+  };
+  std::map<std::uint32_t, Miner> miners;
+  for (const Assignment* work : chunks) {
+    Miner& own = miners[work->miner];
+    law.expect(own.missed < patience_of(run), "a miner that misses too many chunks gets no more", *work);
+    if (own.missed > 0 && run.is_simulated && !can_leave(run, *own.last))
+      law.expect(not_after(own.last->ended_s + 2 * run.population.latency_s[work->miner], work->sent_s),
+                 "an overdue miner gets a chunk only after a probe", *work, own.last->ended_s);
+    own.last = work;
+    own.missed = work->arrived_s == kNoTime ? own.missed + 1 : 0;
+    if (own.missed == 0) own.largest_delivered = std::max(own.largest_delivered, work->shards);
+  }
+  // The shards of other tasks can differ in size.
+  if (waiting_until_s != kNoTime || run.config.task.options_as<tasks::SyntheticTask::Options>() == nullptr) return;
+  for (const auto& [miner, own] : miners)
+    if (own.missed > 0 && own.missed < patience_of(run) && own.last->shards <= own.largest_delivered &&
+        !can_leave(run, *own.last))
+      law.expect(not_after(own.last->ended_s + patience_of(run) * run.deadline_s, round.virtual_time_s),
+                 "an overdue miner is probed while shards wait", *own.last, round.virtual_time_s);
+}
+
 void check_turns(const CheckedRun& run, const Chunks& chunks, double waiting_until_s, const LawCheck& law) {
   const bool steals = run.config.protocol.dispatch->steal;
   const auto check_pause = [&](const Assignment& last, double next_s) {
-    const bool may_leave = run.outages.empty() ? !run.config.faults.churn.empty()
-                                               : run.outages[last.miner].away.first_s(last.sent_s) != kNoTime;
     // Shards that are never sent have lost their miner, so that everybody may take them in the end.
     const bool may_take_any = steals || (waiting_until_s == kNoTime && next_s == kNoTime);
-    if (may_take_any && last.arrived_s < waiting_until_s && !may_leave)
+    if (may_take_any && last.arrived_s < waiting_until_s && !can_leave(run, last))
       law.expect(same_time(next_s, last.arrived_s), "a free miner gets the shards that wait", last, waiting_until_s);
   };
   std::map<std::uint32_t, const Assignment*> last_of;
   for (const Assignment* work : chunks) {
     const Assignment*& last = last_of[work->miner];
     if (last != nullptr) {
-      law.expect(not_after(last->arrived_s, work->sent_s), "a miner gets a chunk only after its response", *work,
-                 last->arrived_s);
+      law.expect(not_after(last->ended_s, work->sent_s), "a miner gets a chunk only after its response or deadline",
+                 *work, last->ended_s);
       check_pause(*last, work->sent_s);
     }
     last = work;
@@ -121,6 +158,11 @@ void check_turns(const CheckedRun& run, const Chunks& chunks, double waiting_unt
 }
 
 }  // namespace
+
+double longest_probing_s(const CheckedRun& run, const CheckedRound& round) {
+  return run.is_dispatched && round.lost_shards > 0 && run.deadline_s != kNoTime ? patience_of(run) * run.deadline_s
+                                                                                 : 0;
+}
 
 double end_of_chunks_s(const CheckedRun& run, const CheckedRound& round) {
   if (!run.config.protocol.verification) return kNoTime;
@@ -135,7 +177,9 @@ void check_chunks(const CheckedRun& run, const CheckedRound& round, const LawChe
   Chunks chunks = round.waits.front().assignments;
   std::ranges::stable_sort(chunks, {}, [](const Assignment* work) { return std::tuple{work->sent_s, -work->ended_s}; });
   check_ends_of_chunks(run, round, law);
-  check_turns(run, chunks, check_repeated_chunks(run, round, chunks, law), law);
+  const double waiting_until_s = check_repeated_chunks(run, round, chunks, law);
+  check_turns(run, chunks, waiting_until_s, law);
+  check_overdue_miners(run, round, chunks, waiting_until_s, law);
 }
 
 }  // namespace stakemine::stress::checker

@@ -196,8 +196,8 @@ void check_waits(const CheckedRun& run, const LawCheck& law) {
     if (!run.is_asynchronous) check_synchronous_waits(run, round, law);
     const double last_s = round.waits.back().ended_s;
     if (ends_with_updates(run))
-      law.expect_between(round.virtual_time_s, last_s, last_s, "a round ends with its last wait",
-                         {.round = round.number});
+      law.expect_between(round.virtual_time_s, last_s, last_s + longest_probing_s(run, round),
+                         "a round ends with its last wait", {.round = round.number});
   }
 }
 
