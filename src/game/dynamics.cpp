@@ -21,6 +21,8 @@ using incentive::DynamicsStatus;
 using Alternative = std::shared_ptr<const experiment::ExperimentConfig>;
 
 constexpr int kMostMoves = 12, kMixtureHalvings = 8;
+// A race for identities may have no end, and each step makes all further runs slower.
+constexpr std::uint64_t kMostGrowth = 32;
 
 class Dynamics {
  public:
@@ -57,6 +59,7 @@ class Dynamics {
         break;
       }
       if (!study_.runs.can_run(*setting, kFirstCertifyingSeed)) break;
+      if (setting->config.miner_count() > kMostGrowth * study_.rules.miner_count()) break;
       best = search(setting, {});
     }
     return std::move(report_);
