@@ -17,7 +17,10 @@ const config::ObjectDescription& DispatchConfig::description() {
           .field("backups", &DispatchConfig::backups,
                  "Maximum number of further copies of a chunk. If no shard waits, a free miner gets a copy of the "
                  "oldest open chunk. The first response counts and is paid.",
-                 {.range = config::between(0, 64)});
+                 {.range = config::between(0, 64)})
+          .field("probe", &DispatchConfig::probe,
+                 "Whether an overdue miner is sent empty messages, and gets work again when it answers one. Otherwise "
+                 "it gets no more work in this round.");
   return described;
 }
 

@@ -29,7 +29,7 @@ COMPLETE: list[dict[str, Any]] = [
     {"miners": [{"count": 300}]},
     {"runtime": {"clock": "wall"}},
     REASSIGNED,
-    {**LOSS, "protocol": {"deadline": 5, "reassign": 16, "dispatch": {}}},
+    {**LOSS, "protocol": {"deadline": 5, "reassign": 16, "dispatch": {"probe": True}}},
     {"protocol": {"dispatch": {"backups": 1}}},
     {"runtime": {"clock": "wall"}, "protocol": {"dispatch": {"backups": 1}}},
     {"runtime": {"clock": "wall"}, "protocol": {"replication": {"copies": 2}}, "faults": {"duplicates": {"rate": 0.5}}},

@@ -38,6 +38,14 @@ class Checks(unittest.TestCase):
         self.assertAlmostEqual(summary["lost_share"], 1 / 3)
         self.assertIn("/protocol/verification/retries", str(summary["warnings"]))
 
+    def test_chunks_that_are_lost_for_lack_of_probes_warn(self):
+        for probe in (False, True):
+            protocol = {"deadline": 2, "reassign": 8, "dispatch": {"probe": probe}}
+            lossy = {"task": TASK | {"shards": 60}, "faults": {"loss": {"rate": 0.1}}, "protocol": protocol}
+            summary = WholeRun(PROGRAM, BASE | lossy).summary
+            self.assertEqual(summary["lost_share"] == 0, probe)
+            self.assertNotEqual("/protocol/dispatch/probe" in str(summary), probe)
+
 
 class Votes(unittest.TestCase):
     def test_a_validator_in_jail_does_not_vote(self):

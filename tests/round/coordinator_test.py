@@ -23,6 +23,7 @@ LEARNING = {
     "placement": {"type": "coordinator", "shards": 30},
 }
 STEALING = {"dispatch": {}}
+PROBING: dict[str, Any] = {"dispatch": {"probe": True}}
 
 
 def run(**fields) -> dict:
@@ -158,10 +159,10 @@ class Dispatch(unittest.TestCase):
 
     def test_shards_are_lost_if_no_miner_is_left(self) -> None:
         tables = run(faults={"churn": [{"from": 1.5}]}, protocol=STEALING | {"deadline": 2, "reassign": 3})
-        self.assertEqual((end_s(tables), column(tables["rounds"], "lost_shards")), (3 + 5 * 2, [27]))  # five probes
+        self.assertEqual((end_s(tables), column(tables["rounds"], "lost_shards")), (3, [27]))
 
     def test_lost_messages_cost_neither_shards_nor_miners(self) -> None:
-        protocol = STEALING | {"deadline": 2, "reassign": 8}
+        protocol = PROBING | {"deadline": 2, "reassign": 8}
         tables = run(task=TASK | {"shards": 300}, faults={"loss": {"rate": 0.1}}, protocol=protocol)
         self.assertEqual(column(tables["rounds"], "lost_shards"), [0])
         losses = 1 / 0.9**2 - 1  # for each chunk or probe that succeeds
@@ -171,11 +172,16 @@ class Dispatch(unittest.TestCase):
         # The second chunks are overdue at 3 s. Only a paused miner answers the probe that is sent then.
         for effect, back_s in (("pause", 4), ("crash", 5)):
             faults = {"churn": [{"from": 1.5, "until": 4, "effect": effect}]}
-            tables = run(faults=faults, protocol=STEALING | {"deadline": 2, "reassign": 1})
+            tables = run(faults=faults, protocol=PROBING | {"deadline": 2, "reassign": 1})
             self.assertEqual((end_s(tables), column(tables["rounds"], "lost_shards")), (back_s + 9, [0]))
 
+    def test_without_probes_an_overdue_miner_gets_no_more(self) -> None:
+        faults = {"churn": [{"from": 1.5, "until": 4, "effect": "pause"}]}
+        tables = run(faults=faults, protocol=STEALING | {"deadline": 2, "reassign": 1})
+        self.assertEqual((end_s(tables), column(tables["rounds"], "lost_shards")), (3, [27]))
+
     def test_a_miner_that_is_too_slow_gets_no_more(self) -> None:
-        tables = run(miners=[{}, {"speed": 4e8}], protocol=STEALING | {"deadline": 2, "reassign": 1})
+        tables = run(miners=[{}, {"speed": 4e8}], protocol=PROBING | {"deadline": 2, "reassign": 1})
         self.assertEqual((end_s(tables), column(tables["miners"], "shards")), (30, [30, 1]))
 
     def test_a_miner_that_joins_gets_work_at_once(self) -> None:

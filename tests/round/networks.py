@@ -42,6 +42,7 @@ class Network:
     chunk: int = 1
     backups: int = 0
     steals: bool = True
+    probes: bool = False
 
     def aggregators(self) -> list[Node]:
         return [node for level in self.levels for node in level]
@@ -113,6 +114,7 @@ def draw_busy_network(seed: int, number: int, *, plain: bool = False) -> Network
     if way == "dispatch":
         network.chunk, network.backups, network.steals = draw.randint(12, 50), draw.randint(0, 2), draw.random() < 0.7
         network.deadline_s *= 0.7
+        network.probes = draw.random() < 0.5
     return network
 
 
@@ -125,7 +127,7 @@ def reference_input(network: Network, *, switches_off: bool) -> str:
     words += [network.quorum, network.deadline_s, network.wait_s]
     words += [*nodes([network.hub]), *nodes(network.miners), len(network.levels)]
     words += [word for level in network.levels for word in nodes(level)]
-    words += [network.message_s, network.chunk, network.backups, int(network.steals)]
+    words += [network.message_s, network.chunk, network.backups, int(network.steals), int(network.probes)]
     rounds = range(1, network.rounds + 1 if network.way == "dispatch" else 1)
     words += [len(rounds), *(miner for number in rounds for miner in drawn_order(1, number, len(network.miners)))]
     return " ".join(map(str, words))
@@ -176,7 +178,12 @@ def config_of(network: Network) -> dict[str, Any]:
     if network.message_s > 0:
         config["protocol"]["message_time"] = network.message_s
     if network.way == "dispatch":
-        config["protocol"]["dispatch"] = {"chunk": network.chunk, "backups": network.backups, "steal": network.steals}
+        config["protocol"]["dispatch"] = {
+            "chunk": network.chunk,
+            "backups": network.backups,
+            "steal": network.steals,
+            "probe": network.probes,
+        }
     if network.quorum < 1:
         config["protocol"]["quorum"] = network.quorum
     if network.way == "asynchronous":

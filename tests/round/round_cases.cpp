@@ -152,7 +152,8 @@ class CaseDrawer {
   void draw_coordinator() {
     add(0.25, {"/protocol/message_time=" + one_of({"0.001", "0.07", "0.4"})});
     add(0.5, {"/protocol/dispatch/chunk=" + whole(1, 3), "/protocol/dispatch/backups=" + whole(0, 2),
-              "/protocol/dispatch/steal=" + one_of({"true", "true", "false"})});
+              "/protocol/dispatch/steal=" + one_of({"true", "true", "false"}),
+              "/protocol/dispatch/probe=" + one_of({"true", "false"})});
   }
 
   KeyedRandom random_;

@@ -54,7 +54,7 @@ class RealThreads(unittest.TestCase):
             {"protocol": {"quorum": 4, "verification": "majority"}},
             {"protocol": {"replication": {"copies": 2}}, "allocation": {"speed": "measured"}},
             {"protocol": {"dispatch": {"backups": 1}}},
-            {"protocol": {"dispatch": {}, "deadline": 0.1, "reassign": 2}, "faults": FAULTS},
+            {"protocol": {"dispatch": {"probe": True}, "deadline": 0.1, "reassign": 2}, "faults": FAULTS},
             asynchronous({"deadline": 0.1}, buffer=3) | {"faults": FAULTS},
             VOTES,
             {

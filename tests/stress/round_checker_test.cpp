@@ -219,6 +219,7 @@ TEST_F(ChunkChecker, CatchesAChunkThatIsGivenUpEarly) {
 }
 
 TEST_F(ChunkChecker, CatchesAChunkForAMinerThatHasNotAnswered) {
+  changes_.emplace_back("/protocol/dispatch/probe=true");
   row(0).arrived_s = kNoTime;
   expect_broken("only after a probe");
   row(2).arrived_s = kNoTime;
@@ -226,6 +227,7 @@ TEST_F(ChunkChecker, CatchesAChunkForAMinerThatHasNotAnswered) {
 }
 
 TEST_F(ChunkChecker, CatchesAMinerThatIsGivenUpAfterOneLoss) {
+  changes_.emplace_back("/protocol/dispatch/probe=true");
   tables_.rounds[0].shards = 4;
   row(3).arrived_s = kNoTime;
   expect_broken("is probed while shards wait");

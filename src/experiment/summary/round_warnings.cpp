@@ -49,11 +49,19 @@ std::string rejected_without_retry(const protocol::ProtocolConfig& rules, const 
          "them too, set /protocol/verification/retries";
 }
 
+std::string miners_lost_with_messages(const protocol::ProtocolConfig& rules, const NetworkRun& run) {
+  if (!rules.dispatch || rules.dispatch->probe || rules.reassign == 0) return {};
+  if (run.totals["lost_shards"].count() == 0 || run.totals["lost_messages"].count() == 0) return {};
+  return "a miner whose message is lost gets no more chunks in that round; to let it work again, set "
+         "/protocol/dispatch/probe to true";
+}
+
 }  // namespace
 
 void add_round_warnings(const Network& network, const NetworkRun& run, std::vector<std::string>& warnings) {
   warnings.push_back(end_before_most_have_finished(network, run));
   warnings.push_back(buffers_of_few_miners(network.config, run));
+  warnings.push_back(miners_lost_with_messages(network.config.protocol, run));
   warnings.push_back(rejected_without_retry(network.config.protocol, run));
 }
 

@@ -89,6 +89,7 @@ void DispatchChunks::on_overdue(const Errand& errand, Post& post, VirtualTime no
   place.is_overdue = true;
   ++place.missed_chunks;
   employ_idle_miners(post, now);
+  if (!parts_.setup.protocol.dispatch->probe) return;
   if (place.missed_chunks < patience() && !book_->is_too_slow(errand) && !queues_->is_settled())
     send_probe(miner, post, now);
 }

@@ -14,7 +14,7 @@ namespace {
 using Chunks = std::vector<const Assignment*>;  // in the order of sending
 
 std::uint32_t patience_of(const CheckedRun& run) {
-  return run.config.protocol.reassign + 2;
+  return run.config.protocol.dispatch->probe ? run.config.protocol.reassign + 2 : 1;
 }
 
 class FirstResponses {
@@ -160,8 +160,8 @@ void check_turns(const CheckedRun& run, const Chunks& chunks, double waiting_unt
 }  // namespace
 
 double longest_probing_s(const CheckedRun& run, const CheckedRound& round) {
-  return run.is_dispatched && round.lost_shards > 0 && run.deadline_s != kNoTime ? patience_of(run) * run.deadline_s
-                                                                                 : 0;
+  const bool probes = run.is_dispatched && run.config.protocol.dispatch->probe;
+  return probes && round.lost_shards > 0 && run.deadline_s != kNoTime ? patience_of(run) * run.deadline_s : 0;
 }
 
 double end_of_chunks_s(const CheckedRun& run, const CheckedRound& round) {

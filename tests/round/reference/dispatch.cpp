@@ -52,7 +52,7 @@ class ChunkRound {
 
   static bool is_needed(const Copy& copy) { return copy.chunk != nullptr && !copy.chunk->has_arrived; }
   [[nodiscard]] bool is_settled() const { return !shards_wait() && std::ranges::none_of(open_, is_needed); }
-  [[nodiscard]] std::size_t patience() const { return network_.reassign + 2; }
+  [[nodiscard]] std::size_t patience() const { return network_.probes ? network_.reassign + 2 : 1; }
   [[nodiscard]] bool is_too_slow(const Node& miner, std::uint64_t shards) const {
     const auto bits = static_cast<double>(8 * (shards * network_.shard_bytes + network_.update_bytes));
     const double compute_s = static_cast<double>(shards) * network_.shard_flop / miner.speed_flops;

@@ -51,7 +51,7 @@ Network read_network() {
   network.levels.resize(read_count());
   for (std::vector<Node>& level : network.levels) level = read_nodes(*zone);
   zone->seal();
-  std::cin >> network.message_s >> network.chunk >> network.backups >> network.steals;
+  std::cin >> network.message_s >> network.chunk >> network.backups >> network.steals >> network.probes;
   network.drawn.assign(read_count(), std::vector<std::size_t>(network.miners.size()));
   for (std::vector<std::size_t>& order : network.drawn) std::ranges::generate(order, read_count);
   return network;

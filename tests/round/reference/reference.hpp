@@ -44,7 +44,7 @@ struct Network {
   std::vector<std::vector<Node>> levels;  ///< of aggregators, from the lowest
   double message_s = 0;
   std::size_t chunk = 1, backups = 0;
-  bool steals = true;
+  bool steals = true, probes = false;
   std::vector<std::vector<std::size_t>> drawn;  ///< with dispatch, for each round: the miners in the order for ties
 };
 
