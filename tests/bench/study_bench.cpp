@@ -55,7 +55,7 @@ void cell_of_a_study(benchmark::State& state) {
   options.threads = static_cast<std::uint32_t>(state.range(0));
   for (auto _ : state) {
     std::filesystem::remove(file);
-    study::Journal journal = Journal::begin(file, "bench");
+    study::Journal journal = study::Journal::begin(file, "bench");
     benchmark::DoNotOptimize(study::run_study(study, estimates, journal, options));
   }
   std::filesystem::remove(file);
