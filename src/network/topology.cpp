@@ -62,6 +62,7 @@ class TopologyBuilder {
     if (file_.nodes.empty()) file_.refuse(1, "has no nodes; expected at least one");
     add_nodes();
     for (const config::GraphItem& link : file_.links) add_link(link);
+    warn_of_repeated_measurements();
     UniqueNames unique;
     for (auto& [ends, link] : links_) {
       link.name = unique(link.name);
@@ -165,6 +166,24 @@ class TopologyBuilder {
     first.bandwidth_bps = std::min(first.bandwidth_bps, link.bandwidth_bps);
     one_way_.erase(found);
     return true;
+  }
+
+  // A log of pings looks like a table of links, but routes would take only the best ping of each pair.
+  void warn_of_repeated_measurements() const {
+    constexpr std::size_t kMostLatencies = 4;  // Real cables between two places seldom take more ways.
+    for (auto next = links_.begin(); next != links_.end();) {
+      const auto first = next;
+      std::set<double> latencies_s;
+      for (; next != links_.end() && next->first == first->first; ++next) latencies_s.insert(next->second.latency_s);
+      if (latencies_s.size() <= kMostLatencies) continue;
+      return warn_of_input(
+          file_.path,
+          fmt::format(R"(the links between "{}" and "{}" have {} different latencies, and shortest routes use only )"
+                      R"(the lowest; if these are repeated measurements, keep one mean for each pair, or read a table )"
+                      R"(of them with "columns" as the "latency" of the network "regions")",
+                      config::shown_text(first->second.from), config::shown_text(first->second.to),
+                      latencies_s.size()));
+    }
   }
 
   void add_remarks() {

@@ -44,6 +44,24 @@ class Topologies(InFolder):
         Path("net").write_text("from,to,latency\nOslo,Lima,1\nLIMA,Pune,2\n")
         self.assertIn('"LIMA" and "Lima" count as two nodes', self.inspect("net")[1])
 
+    def test_a_log_of_pings_gets_a_warning(self):
+        for latencies, is_log in ((range(1, 6), True), (range(1, 5), False), ([3] * 9, False)):
+            Path("net").write_text("from,to,latency\nPune,Oslo,7\n" + "".join(f"Oslo,Lima,{n}\n" for n in latencies))
+            config, proposed = self.inspect("net")
+            for said in (proposed, self.run_config(config).stderr):
+                self.assertEqual("repeated measurements" in said, is_log)
+                self.assertEqual('"Oslo" and "Lima" have 5 different latencies' in said, is_log)
+
+    def test_a_file_of_brite_is_refused_by_its_name(self):
+        Path("net").write_text(
+            "Topology: ( 2 Nodes, 1 Edges )\nModel (3 - ASWaxman): 2 10 10\n\nNodes: ( 2 )\n"
+            "0 1 1 1 1 0 AS_NODE\n1 4 5 1 1 1 AS_NODE\n\nEdges: ( 1 )\n0 0 1 5.0 0.02 10.0 0 1 E_AS U\n"
+        )
+        config = graph(topology={"path": "net"})
+        for done in (self.command("inspect", "net", status=2), self.run_config(config, status=2)):
+            (line,) = done.stderr.splitlines()
+            self.assertIn("net: is a topology of BRITE", line)
+
     def test_a_bad_file_gets_one_line(self):
         for text, expected in {
             "graph [\nnode [ id 0 ]\nedge [ source 0 target 7 ] ]": 'net:3: the target of a link is "7"',

@@ -150,6 +150,10 @@ void refuse_other_text(const std::string& path, std::string_view head) {
                      "make CSV of it: keep the lines after @data, and write the names of the attributes above them");
   if (begins_like_libsvm(text))
     refuse_file_kind(path, "a LIBSVM file, not a table", R"(read it with the data of "type": "libsvm")");
+  if (text.starts_with("Topology: (") && text.find("Nodes: (") != std::string_view::npos)
+    refuse_file_kind(path, "a topology of BRITE, which is not read",
+                     R"(make a table of fields 2, 3, 5 and 6 of the lines after "Edges:", and name its columns )"
+                     R"("from", "to", "latency_ms" and "bandwidth_mbps")");
   if (text.starts_with("version https://git-lfs"))
     refuse_file_kind(path, "a pointer of Git LFS, not the data", "fetch them first: git lfs pull");
 }
