@@ -56,6 +56,10 @@ class UsefulWork(Case):
             text = self.study(command, {}, *MODES, least="cost/per_round", require=["useful_shards >= 0"])
             self.assertRegex(text, "Choose `mode = asynchronous`.*the start of the run")
 
+    def test_options_that_only_do_less_work_have_not_failed(self):
+        text = self.study("sweep", UNEQUAL, "/protocol/quorum", [0.4, 0.5, 0.6, 0.7, 1], metrics=["round_s"])
+        self.assertIn("1 other option did too little useful work.", text)
+
     def test_a_goal_with_a_quality_implies_nothing(self):
         audits = {
             "task": {"type": "synthetic", "shards": 40},

@@ -153,9 +153,11 @@ class SweepFindings {
     }
     for (std::size_t i = 0; i < std::min(most_named, set_aside.size()); ++i)
       answer("failures", failures_of(set_aside[i]));
-    if (set_aside.size() > most_named)
-      answer("failures",
-             say("{} failed more often than the best.", plural(set_aside.size() - most_named, "other option")));
+    if (set_aside.size() <= most_named) return;
+    const bool only_lack_work = std::all_of(set_aside.begin() + static_cast<std::ptrdiff_t>(most_named), set_aside.end(),
+        [](const Candidate& one) { return one.failures.lossy == one.failures.failed; });
+    answer("failures", say("{} {}.", plural(set_aside.size() - most_named, "other option"),
+        only_lack_work ? "did too little useful work" : "failed more often than the best"));
   }
 
   // The answer of a sweep that recommends nothing.
