@@ -50,6 +50,8 @@ class Asynchronous(unittest.TestCase):
             miners = [{"count": 9, "latency": 0.5}, {"count": 1, "latency": latency}]
             summary = WholeRun(PROGRAM, config | {"miners": miners}).summary
             self.assertEqual("filled the whole buffer" in str(summary), latency < 0.5)
+        pair = WholeRun(PROGRAM, config | {"miners": [{"count": 2}]}).summary
+        self.assertIn("needs at least three miners", str(pair["warnings"]))
 
     def test_a_run_that_most_miners_miss_warns(self):
         self.assertIn("before 3 of 5 working miners", str(run(fast_and_slow(2, 3), 10).summary))

@@ -33,6 +33,23 @@ class Checks(unittest.TestCase):
         self.assertEqual(run.column("miners", "reward")[4:], [0, 0])
         self.assertAlmostEqual(run.summary["round_s"], 1.04 + 1 + 1.04)
 
+    def test_a_miner_that_fails_a_last_retry_gets_no_other(self):
+        miners = [{"stake": 1}, {"stake": 1, "behavior": "free_rider"}, {"stake": 40, "behavior": "free_rider"}]
+        protocol = {"dispatch": {"steal": False}, "verification": {"type": "audit", "probability": 0.3, "retries": 1}}
+        changes = {"rounds": 1, "task": TASK | {"shards": 42}, "miners": miners, "protocol": protocol}
+        run = WholeRun(PROGRAM, BASE | changes)
+        self.assertEqual(run.column("miners", "shards")[1], 2)  # its own, which is not audited, and one retry
+        self.assertAlmostEqual(run.summary["lost_share"], 1 / 42)
+
+    def test_probes_are_not_advised_for_rejected_shards(self):
+        miners = [{"count": 5}, {"count": 1, "behavior": "free_rider"}]
+        protocol = {"deadline": 2, "reassign": 8, "dispatch": {}, "verification": {"type": "audit", "probability": 1}}
+        changes = {"miners": miners, "faults": {"loss": {"rate": 0.03}}, "protocol": protocol}
+        summary = WholeRun(PROGRAM, BASE | changes).summary
+        self.assertGreater(summary["outcomes"]["lost"], 0)
+        self.assertEqual(summary["faults"]["lost_shards"], summary["outcomes"]["rejected"])
+        self.assertNotIn("/protocol/dispatch/probe", str(summary))
+
     def test_reassign_alone_warns(self):
         summary = audited({}, reassign=1, deadline=5).summary
         self.assertAlmostEqual(summary["lost_share"], 1 / 3)

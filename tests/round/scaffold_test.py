@@ -40,6 +40,13 @@ class Scaffold(unittest.TestCase):
     def test_a_rule_that_changes_the_control_variates_gets_a_warning(self) -> None:
         self.assertIn("control variates", run(SCAFFOLD, rounds=2, aggregation="coordinate_median").findings)
 
+    def test_error_feedback_gets_a_warning_only_if_updates_are_lost(self) -> None:
+        exchange = {"compression": [{"type": "top_k", "share": 0.5}], "error_feedback": 1}
+        for rate in (0, 0.2):
+            lossy = {"faults": {"loss": {"rate": rate}}, "protocol": {"deadline": 1}}
+            summary = run(SCAFFOLD, rounds=10, exchange=exchange, **lossy).summary
+            self.assertEqual("control variates" in str(summary), rate > 0)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -35,6 +35,9 @@ std::string buffers_of_few_miners(const ExperimentConfig& config, const NetworkR
     return miners > 0 && miners < kFewestForMajority;
   });
   if (few == 0) return {};
+  if (static_cast<double>(config.miner_count()) < kFewestForMajority)
+    return fmt::format(R"("{}" needs at least three miners to find a majority, however large the buffer is)",
+                       config.aggregation.rule.name());
   return fmt::format(
       "in {:.3g} % of the rounds, one or two fast miners filled the whole buffer, so \"{}\" had no majority to compare "
       "with; raise /protocol/asynchronous/buffer",
@@ -51,7 +54,8 @@ std::string rejected_without_retry(const protocol::ProtocolConfig& rules, const 
 
 std::string miners_lost_with_messages(const protocol::ProtocolConfig& rules, const NetworkRun& run) {
   if (!rules.dispatch || rules.dispatch->probe || rules.reassign == 0) return {};
-  if (run.totals["lost_shards"].count() == 0 || run.totals["lost_messages"].count() == 0) return {};
+  const auto rejected = run.outcomes[protocol::WorkOutcome::rejected];  // Probes would not save these shards.
+  if (run.totals["lost_shards"].count() <= rejected || run.totals["lost_messages"].count() == 0) return {};
   return "a miner whose message is lost gets no more chunks in that round; to let it work again, set "
          "/protocol/dispatch/probe to true";
 }

@@ -94,7 +94,9 @@ std::string steering_by_test_rows(const Network& network, const NetworkRun& run,
 // The setting by which the aggregate differs from the mean of what the miners have computed; empty if there is none.
 std::string_view changer_of_updates(const ExperimentConfig& config, const NetworkRun& run) {
   if (config.privacy) return "/privacy";
-  if (!config.exchange.compression.empty() && config.exchange.error_feedback < 1) return "/exchange/compression";
+  // Error feedback sends the rest of an update later, also if the update itself has not counted.
+  const bool loses_parts = config.exchange.error_feedback < 1 || run.totals["lost_shards"].count() > 0;
+  if (!config.exchange.compression.empty() && loses_parts) return "/exchange/compression";
   if (!config.aggregation.rule.make()->is_weighted_mean() || !config.aggregation.pre.empty()) return "/aggregation";
   if (!config.protocol.is_asynchronous()) return {};
   const auto options = config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{});

@@ -314,10 +314,11 @@ std::optional<Request> VerifyUpdates::retry_or_finish(RoundState& round, Virtual
   std::vector<MinerIndex> caught;
   for (std::size_t index = 0; index < ranges_.size(); ++index) {
     RangeToVerify& range = ranges_[index];
-    if (!range.is_checked || range.accepted || range.miners_asked > rule_.retries()) continue;
+    if (!range.is_checked || range.accepted) continue;
+    caught.push_back(round.plan.miner[range.updates.back()]);
+    if (range.miners_asked > rule_.retries()) continue;
     range.is_open = true;
     failed.push_back(index);
-    caught.push_back(round.plan.miner[range.updates.back()]);
   }
   if (!failed.empty()) {
     std::ranges::sort(caught);
