@@ -34,6 +34,12 @@ class Asynchronous(unittest.TestCase):
         self.assertAlmostEqual(summary["lost_share"], late / (late + 100))
         self.assertEqual(summary["useful_shards"], 100)
 
+    def test_rejected_work_is_not_useful(self):
+        miners = [{"count": 3}, {"count": 1, "behavior": "free_rider"}]
+        summary = run(miners, 100, verification={"type": "audit", "probability": 1}).summary
+        self.assertGreater(summary["outcomes"]["rejected"], 50)
+        self.assertEqual(summary["useful_shards"], summary["outcomes"]["counted"])
+
     def test_equal_miners_are_too_old_equally_often(self):
         for shards in run([{"count": 10}], 3000, asynchronous={"max_staleness": 3}).column("miners", "shards"):
             self.assertAlmostEqual(shards, 300, delta=60)

@@ -23,7 +23,7 @@ LEARNING = {
     "placement": {"type": "coordinator", "shards": 30},
 }
 STEALING = {"dispatch": {}}
-PROBING: dict[str, Any] = {"dispatch": {"probe": True}}
+PROBING = {"dispatch": {"probe": True}}
 
 
 def run(**fields) -> dict:

@@ -157,6 +157,11 @@ class RealThreads(unittest.TestCase):
             file.write_text("entry,subject,value\ntick\n")
             self.assertIn("line 2", said("stress", "stake-mine-demo", "--replay", file, status=2))
 
+    def test_the_time_of_leaders_is_a_part_of_the_real_time(self):
+        config = BASE | VOTES | {"consensus": {"type": "quorum", "leader": {}}, "runtime": {"delay_scale": 0.05}}
+        summary = json.loads(command("run", config, "summary.json", "--clock", "wall"))
+        self.assertLess(summary["quorum"]["leaders"]["extra_s"], summary["virtual_time_s"])
+
     def test_scale_compares_threads_on_either_clock(self):
         for clock in ("virtual", "wall"):
             flags = ("--nodes", "6", "--threads", "1,2", "--repetitions", "1", "--clock", clock)

@@ -207,7 +207,6 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   summary.outcomes = run.outcomes;
   summary.work_total = run.totals["shards"].count();
   if (!run.parameters.empty()) summary.rounds_without_update = summary.rounds - run.totals["updated"].nonzero;
-  summary.useful_shards = useful_shards(summary, run.rounds);
   if (!run.rounds.empty()) {
     summary.virtual_time_s = run.rounds.back()["virtual_time_s"].value_or(0);
     summary.longest_round_s = run.totals["duration_s"].maximum;
@@ -268,6 +267,7 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   summary.consensus = report_consensus(network, run);
   summary.quorum = report_quorum(network, run);
   summary.verification = report_verification(config, run);
+  summary.useful_shards = useful_shards(summary, run.rounds);
   summary.reputation = report_reputation(network, run);
   summary.privacy = report_privacy(network, run);
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/stages/elect_leader.hpp"
 
+#include "protocol/live/real_time.hpp"
 #include "protocol/stake_lottery.hpp"
 
 #include <algorithm>
@@ -85,6 +86,11 @@ void ElectLeader::leave_without_work(RoundState& round) const {
   round.accepted_work.resize(parts_.population.size());
   if (parts_.differential_privacy)
     round.record.metrics.set(MetricId{"epsilon"}, parts_.differential_privacy->epsilon());
+}
+
+void ElectLeader::report(const RoundState& /*round*/, RunOutcome& outcome) const {
+  outcome.leaders = leadership_.totals;
+  if (const RealTime* const time = parts_.setup.real_time) outcome.leaders->extra_s *= time->factor();
 }
 
 }  // namespace stakemine::protocol

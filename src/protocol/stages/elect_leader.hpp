@@ -26,7 +26,7 @@ class ElectLeader final : public RoundStage {
     return transfer_.respond(target, now);
   }
   void serialize(Archive& archive) override { archive(leadership_, rotation_, term_leader_, rounds_left_); }
-  void report(const RoundState&, RunOutcome& outcome) const override { outcome.leaders = leadership_.totals; }
+  void report(const RoundState& round, RunOutcome& outcome) const override;
 
  private:
   std::optional<Request> try_candidate(RoundState& round, VirtualTime now);

@@ -325,23 +325,24 @@ void add_network_figures(FigureTable& table) {
           {"lost", "shards lost on the way", count, lower, "A message, a server or secure aggregation failed."},
           {"rejected", "rejected shards", count, neither, "Verification or screening refused them."},
       });
-  table.add("faults/",
-            {
-                {"lost_shards", "lost shards", count, lower, "Assigned shards without an accepted update."},
-                {"incomplete_rounds", "incomplete rounds", count, lower, "Rounds with lost shards."},
-                {"reassigned_shards", "reassigned shards", count, lower, "Shards that were assigned again."},
-                {"late_messages", "late messages", count, lower, "Messages in transit when the round went on."},
-                {"retransmissions", "retransmissions", count, lower, "Messages that were sent again."},
-                {"duplicates", "duplicates", count, neither, "Messages that arrived twice."},
-                {"reordered", "reordered messages", count, neither, "Messages that others overtook."},
-                {"idle_wait_s", "wait for missing updates", seconds, lower,
-                 "Time spent waiting for responses that did not arrive."},
-                {"reassign_s", "time for reassigned shards", seconds, lower, "Time spent on them."},
-                {"retransmission_s", "delay by retransmissions", seconds, lower, "The sum over all messages."},
-                {"reordering_s", "delay by reordering", seconds, lower, "The sum over all messages."},
-                {"vain_s", "wait for missing updates", seconds, lower, "An old name of `idle_wait_s`."},
-                {"fallen_behind_s", "delay by reordering", seconds, lower, "An old name of `reordering_s`."},
-            });
+  table.add(
+      "faults/",
+      {
+          {"lost_shards", "lost shards", count, lower, "Assigned shards without an accepted update."},
+          {"incomplete_rounds", "incomplete rounds", count, lower, "Rounds with lost shards."},
+          {"reassigned_shards", "reassigned shards", count, lower, "Shards that were assigned again after a deadline."},
+          {"late_messages", "late messages", count, lower, "Messages in transit when the round went on."},
+          {"retransmissions", "retransmissions", count, lower, "Messages that were sent again."},
+          {"duplicates", "duplicates", count, neither, "Messages that arrived twice."},
+          {"reordered", "reordered messages", count, neither, "Messages that others overtook."},
+          {"idle_wait_s", "wait for missing updates", seconds, lower,
+           "Time spent waiting for responses that did not arrive."},
+          {"reassign_s", "time for reassigned shards", seconds, lower, "Time spent on them."},
+          {"retransmission_s", "delay by retransmissions", seconds, lower, "The sum over all messages."},
+          {"reordering_s", "delay by reordering", seconds, lower, "The sum over all messages."},
+          {"vain_s", "wait for missing updates", seconds, lower, "An old name of `idle_wait_s`."},
+          {"fallen_behind_s", "delay by reordering", seconds, lower, "An old name of `reordering_s`."},
+      });
   table.repeat("faults/baselines/*/",
                {.from = "", .whose = "without a fault", .remark = "in a run without some faults"},
                {"virtual_time_s", "train_loss", "test_accuracy"});
