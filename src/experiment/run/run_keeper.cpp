@@ -55,13 +55,12 @@ const engine::RunState* RunKeeper::restore(const Checkpoint& checkpoint) {
 }
 
 bool RunKeeper::is_due() const {
-  const bool is_due =
-      checkpoints_ != nullptr && (stop_.is_requested() || checkpoints_->is_due() || SteadyClock::now() >= next_);
+  asked_ = SteadyClock::now();
+  const bool is_due = checkpoints_ != nullptr && (stop_.is_requested() || checkpoints_->is_due() || asked_ >= next_);
   return ranks_.broadcast(is_due ? "yes" : "no") == "yes";
 }
 
 void RunKeeper::save(Round finished, const engine::RunState& state) {
-  const auto began = SteadyClock::now();
   parts_.workload->gather_state();
   if (!ranks_.is_first()) return;
   engine::RunState engine_state = state;
@@ -92,7 +91,7 @@ void RunKeeper::save(Round finished, const engine::RunState& state) {
   }
   // The first save takes longer than the next ones, because it allocates memory and hashes the data.
   // On the disk, every save is slow.
-  if (saved_++ > 0 || !fits_in_memory_) next_ = SteadyClock::now() + kPause * (SteadyClock::now() - began);
+  if (saved_++ > 0 || !fits_in_memory_) next_ = SteadyClock::now() + kPause * (SteadyClock::now() - asked_);
   if (stop_.is_requested()) stop_.end_now();
 }
 

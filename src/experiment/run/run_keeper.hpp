@@ -71,6 +71,8 @@ class RunKeeper final : public protocol::CheckpointSink {
   std::size_t state_bytes_ = 0;  // expected size of the next copy in memory
   bool fits_in_memory_ = true;
   SteadyClock::time_point next_{};  // when to save the next state in memory
+  // The cost of a save counts from here, because an asynchronous run first computes its pending updates on one thread.
+  mutable SteadyClock::time_point asked_ = SteadyClock::now();
 };
 
 }  // namespace stakemine::experiment
