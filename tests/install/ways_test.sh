@@ -46,8 +46,12 @@ case $way in
     ;;
   fetch-content)
     cmake -S "$root/tests/install/parent" -B build -G Ninja -DURL="file://$root" -DCOMMIT="$commit"
-    cmake --build build --parallel "$(nproc)"
+    cmake --build build --parallel "$(nproc)" --target all words
     [[ $(cd build && ./simulate) == "$expected" ]]
+    echo 'to be or not to be' >book.txt
+    echo '{"seed": 1, "rounds": 1, "miners": [{"count": 3}]}' >network.json
+    build/words run network.json --quiet --out counted
+    [[ $(tr -d ' \n' <counted/state.json) == '{"be":2,"not":1,"or":1,"to":2}' ]]
     ;;
   git)
     /usr/bin/python3 -m venv --system-site-packages venv || exit 77
