@@ -12,7 +12,7 @@ cd "$scratch"
 
 # This repository also has the changes that are not committed yet.
 git init --quiet source
-tar -C "$root" --exclude=node_modules -c CMakeLists.txt include python src tools | tar -C source -x
+tar -C "$root" --exclude=node_modules -c CMakeLists.txt docs/examples include python src tools | tar -C source -x
 git -C source add --force .
 git -C source -c user.name=test -c user.email=test@stakemine.invalid commit --quiet --no-gpg-sign --message=test
 
