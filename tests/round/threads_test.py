@@ -74,6 +74,18 @@ class RealThreads(unittest.TestCase):
                 self.assertEqual(summary["left_out"], [])
                 self.assertGreater(summary["cells"][0]["coverage"]["rounds"], 0)
 
+    def test_stress_accepts_a_chunk_for_a_miner_that_has_just_joined(self):
+        config = BASE | {
+            "rounds": 2,
+            "task": {"type": "synthetic", "shards": 40, "shard_work": "1 Gflop"},
+            "miners": [{"count": 1}, {"name": "late", "count": 1}],
+            "faults": {"churn": [{"groups": ["late"], "from": 0, "until": 20, "effect": "leave"}]},
+            "protocol": {"dispatch": {}, "deadline": 100},
+            "runtime": {"delay_scale": 0.002},
+        }
+        summary = json.loads(command("stress", config, "summary.json", "--messages", "10"))
+        self.assertGreater(summary["cells"][0]["coverage"]["rounds"], 0)
+
     def test_a_duplicate_advances_momentum_once(self):
         config = BASE | {"task": TASK | {"training": {"type": "distributed_gradient", "worker_momentum": 0.9}}}
         real = run_tables(PROGRAM, config | {"faults": {"duplicates": {"rate": 0.9}}}, ["--clock", "wall"])["rounds"]

@@ -44,6 +44,7 @@ class LiveNetwork {
   void abandon();
 
   [[nodiscard]] const ProvokedEvents& provoked() const { return provoked_; }
+  [[nodiscard]] bool has_busy_nodes() const { return !posted_.empty(); }
 
  private:
   struct Passage {

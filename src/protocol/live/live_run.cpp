@@ -61,7 +61,7 @@ bool LiveRun::replay() {
 }
 
 VirtualTime LiveRun::from_real(VirtualTime real) const {
-  return VirtualTime{duration_from_seconds(seconds(real) / parts_.setup.real_time->factor())};
+  return VirtualTime{duration_from_seconds(seconds(real) / parts_.setup.real_time->factor()) + skipped_};
 }
 
 void LiveRun::start(engine::Context& context) {
@@ -105,10 +105,22 @@ void LiveRun::handle(const Recording::Entry& event) {
   }
 }
 
+// Asynchronous retries double their time, so a stress test could sleep for hours while no node works.
+bool LiveRun::skip_idle_time(VirtualTime next) {
+  constexpr double kLongestSleepS = 0.1;
+  const bool is_paced_by_test = recording_ != nullptr && recording_->pace > 0;
+  if (!is_paced_by_test || !parts_.setup.protocol.is_asynchronous() || next == kNever || network_.has_busy_nodes())
+    return false;
+  const Duration idle = next - from_real(engine_->now());
+  if (seconds(idle) * recording_->pace <= kLongestSleepS) return false;
+  skipped_ += idle;
+  return true;
+}
+
 void LiveRun::set_alarm() {
   const VirtualTime next = has_stopped_ ? kNever : agenda_.next();
   if (recording_ != nullptr) recording_->is_waiting = next != kNever;
-  if (next >= alarm_for_) return;
+  if (!skip_idle_time(next) && next >= alarm_for_) return;
   if (alarm_for_ != kNever) engine_->cancel(alarm_);
   const VirtualTime present = from_real(engine_->now()), due = std::max(next, present);
   alarm_for_ = next;

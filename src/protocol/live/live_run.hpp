@@ -27,6 +27,7 @@ class LiveRun final : private engine::ActorGroup, private engine::Context {
   void receive(const engine::Message& message, engine::Context& context) override;
   void handle(const Recording::Entry& event);
   void set_alarm();
+  [[nodiscard]] bool skip_idle_time(VirtualTime next);
   [[nodiscard]] VirtualTime from_real(VirtualTime real) const;
   void before_stage();
 
@@ -57,6 +58,7 @@ class LiveRun final : private engine::ActorGroup, private engine::Context {
   engine::Context* engine_ = nullptr;  // of the current event; null in a replay
   engine::TimerId alarm_;              // the engine's timer for the next action
   VirtualTime alarm_for_ = kNever;
+  Duration skipped_{};  // seconds of the config that took no real time
   bool has_stopped_ = false;
 };
 

@@ -54,8 +54,9 @@ void check_absent_get_no_work(const CheckedRun& run, const Wait& wait, const Law
   if (!run.is_asynchronous && std::ranges::all_of(wait.assignments, was_away)) return;
   for (const Assignment* work : wait.assignments) {
     const double away_s = run.outages[work->miner].away.length_s(planned_s(work), work->sent_s);
-    law.expect(!was_away(work) || !not_after(work->sent_s - planned_s(work), away_s),
-               "a miner that has left gets no work", *work);
+    const bool is_back = run.outages[work->miner].away.first_s(work->sent_s) > work->sent_s;
+    law.expect(is_back || !not_after(work->sent_s - planned_s(work), away_s), "a miner that has left gets no work",
+               *work);
   }
 }
 
