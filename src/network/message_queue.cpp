@@ -36,9 +36,10 @@ std::vector<KeyedIndex> in_order_of_time(std::span<const VirtualTime> times, con
 }
 
 void sort_by_time(std::vector<KeyedIndex>& times, const BlockRunner& runner) {
-  const auto first = std::ranges::is_sorted_until(times, {}, &KeyedIndex::key);
+  const auto key_of = [](const KeyedIndex& one) { return one.key; };  // A reference to a packed member is misaligned.
+  const auto first = std::ranges::is_sorted_until(times, {}, key_of);
   if (first == times.end()) return;
-  if (times.back().key < times.front().key && std::ranges::is_sorted(first, times.end(), {}, &KeyedIndex::key)) {
+  if (times.back().key < times.front().key && std::ranges::is_sorted(first, times.end(), {}, key_of)) {
     std::rotate(times.begin(), first, times.end());
   } else {
     radix_sort(times, runner);
