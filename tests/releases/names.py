@@ -100,7 +100,8 @@ def is_answered(link: urllib.parse.SplitResult, method: str, path: str) -> bool:
     headers = {"Authorization": f"Bearer {token}", "Content-Type": "application/json"}
 
     def answer(target: str) -> tuple[int, bytes]:
-        connection = http.client.HTTPConnection(link.netloc, timeout=60)
+        # A system without /etc/hosts does not know the name localhost.
+        connection = http.client.HTTPConnection("127.0.0.1", link.port, timeout=60)
         connection.request(method, target, None if method == "GET" else "{}", headers)
         response = connection.getresponse()
         result = response.status, response.read()
