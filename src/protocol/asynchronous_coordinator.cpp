@@ -51,7 +51,7 @@ bool draws_ties(const ProtocolSetup& setup) {
   return setup.protocol.asynchronous && setup.protocol.asynchronous->max_staleness && setup.real_time == nullptr;
 }
 
-// One step of a shuffle of the updates that have arrived at the same time. Timers of that time come before them.
+// Moves the last update to a random place among those that arrived with it. Timers of that time stay before them.
 void draw_place_of_last(std::deque<engine::Message>& inbox, std::uint64_t seed) {
   constexpr std::uint64_t kTiesNode = std::uint64_t{1} << 38U;  // No miner's own draws use this key.
   engine::Message& last = inbox.back();

@@ -67,9 +67,9 @@ class Verification {
   [[nodiscard]] virtual bool audits() const { return false; }
   /// The probability with which it does.
   [[nodiscard]] virtual double audit_rate() const { return 0; }
-  /// How often other miners compute shards again whose update has failed an audit.
+  /// Returns how often shards go to another miner after their update has failed an audit.
   [[nodiscard]] virtual std::uint32_t retries() const { return 0; }
-  /// The largest number of updates on one range of shards.
+  /// Returns the largest number of updates on one range of shards.
   [[nodiscard]] std::uint32_t most_updates() const { return maximum_copies() + retries(); }
   /// Finds the wrong ones among the updates of a round. \param updates of equal length, from the earliest to the
   /// latest. \returns their indices, ascending.

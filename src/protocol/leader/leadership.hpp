@@ -40,7 +40,7 @@ struct LedRound {
   }
 };
 
-/// What the leader changes before the vote, as the round has found it. A void round returns to this state.
+/// Saves, at the start of a round, the state that the leader changes before the vote. A void round restores it.
 struct CommittedState {
   aggregation::Memory rule_memory;
   std::optional<Downtime> downtime;

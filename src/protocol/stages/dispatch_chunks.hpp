@@ -52,7 +52,7 @@ class DispatchChunks final : public RoundStage, private Conversation {
   void make_free(MinerIndex miner, Post& post, VirtualTime now);
   /// A round that begins without any miner ends at its first deadline, as it does without chunks.
   [[nodiscard]] bool is_deserted() const { return parts_.presence.attendance().all_have_left; }
-  /// How many chunks or probes in a row a miner may miss.
+  /// Returns how many chunks or probes in a row a miner may miss.
   [[nodiscard]] std::uint32_t patience() const { return parts_.setup.protocol.reassign + 2; }
   /// Returns false if there is no work for the miner yet.
   bool offer_work(MinerIndex miner, Post& post, VirtualTime now);

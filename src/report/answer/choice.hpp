@@ -36,7 +36,7 @@ namespace stakemine::report {
 
 struct Answer;
 
-/// Of more options that tie, a recommendation shows only the first and the last.
+/// If more options than this tie, a recommendation names only the first and the last.
 inline constexpr std::size_t kMostOptionsNamed = 3;
 
 struct Option {

@@ -262,7 +262,8 @@ void SweepJob::write_base(const StudyDirectory& directory) {
   sweep_.set_base_file((directory.path() / kOwnBase).string());
 }
 
-// Of several parts, the one that ends last does this. Returns false if it was interrupted.
+// Repeats the recommended runs under new seeds. If the sweep has parts, the last one to finish does so.
+// Returns false if it was interrupted.
 bool SweepJob::check_answer(study::Journal& journal, study::StudyOptions trials) {
   if (!sweep_.sweep_config().new_seeds.value_or(true)) return true;
   std::vector<study::TrialRecord> records =
