@@ -61,6 +61,11 @@ LinkAttributes::LinkAttributes(const config::GraphFile& file, const TopologyConf
         fmt::format(R"("{}" is halved, unless "round_trip" is false)", config::shown_text(latency_.name)));
   for (const std::string_view name : {"packet_loss", "loss", "jitter", "weight", "column_4"})
     if (names_.contains(name)) remarks_.push_back(fmt::format(R"("{}" is not used)", name));
+  if (!latency_.name.empty()) return;
+  for (const std::string_view name : names_)
+    if (const std::string key = config::name_key(name);
+        key.find("delay") != std::string::npos || key.find("latency") != std::string::npos)
+      remarks_.push_back(fmt::format(R"("{}" is not used, unless "latency_key" names it)", config::shown_text(name)));
 }
 
 void LinkAttributes::find_name(Attribute& attribute, const std::optional<std::string>& given,

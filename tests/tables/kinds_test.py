@@ -46,6 +46,14 @@ class Layouts(Proposals):
         self.assertEqual(column_of("run/miners.csv", "place"), ["Oslo,NO", "Lima,PE", "Pune,IN"])
         self.assertAlmostEqual(column_of("run/miners.csv", "path_latency_s", float)[2], 0.038)
 
+    def test_an_unused_delay_is_named_with_its_remedy(self):
+        graph = "graph [ node [ id 0 ] node [ id 1 ] edge [ source 0 target 1 LinkDelay 10 ] ]"
+        config, said = self.run_file(graph, "a.gml")
+        self.assertIn('"LinkDelay" is not used, unless "latency_key" names it', said)
+        config["network"]["topology"]["latency_key"] = "LinkDelay"
+        self.assertNotIn("is not used", self.run_config(config).stderr)
+        self.assertAlmostEqual(column_of("run/miners.csv", "path_latency_s", float)[1], 0.011)
+
     def test_one_column_is_named_as_the_cause(self):
         path = write_csv("a.csv", [[f"word{i}"] for i in range(30)])
         self.assertIn("has only one column", self.command("inspect", path, status=2).stderr)
@@ -68,12 +76,18 @@ class Stakes(Proposals):
             self.assertEqual(column_of("run/miners.csv", "name"), ["alder", "birch"], header)
             self.assertEqual(column_of("run/miners.csv", "stake", float), [500, 300], header)
 
+    def test_the_amount_of_a_staker_is_a_stake(self):
+        for header in ("staker,amount", "delegator_address,balance", "Validator,Amount"):
+            self.run_file(f"{header},deposit,lock\nalder,500,1,60\nbirch,300,0,90\n")
+            self.assertEqual(column_of("run/miners.csv", "name"), ["alder", "birch"], header)
+            self.assertEqual(column_of("run/miners.csv", "stake", float), [500, 300], header)
+
     def test_the_largest_stake_counts_and_needs_no_name(self):
         self.run_file("self_stake,active_stake,stake_share\n5,500,0.6\n9,300,0.4\n")
         self.assertEqual(column_of("run/miners.csv", "stake", float), [500, 300])
 
     def test_other_tables_are_still_learned_from(self):
-        for column in ("mistakes", "tokens"):
+        for column in ("mistakes", "tokens", "amount"):
             path = write_csv("a.csv", [["account", column, "pressure", "ill"], *patients()])
             self.assertEqual(self.inspect(path)[0]["task"]["type"], "learning")
 
@@ -121,6 +135,7 @@ class Survival(InFolder):
         for name, label, warns in (
             ("time", "status", True),
             ("Follow-up days", "died", True),
+            ("stop", "event", True),
             ("time", "class", False),
             ("clotting_time", "died", False),
         ):

@@ -30,14 +30,18 @@ class Ledger(InFolder):
         config, _ = self.inspect(write_csv("a.csv", [HEADER, *ROWS]))
         write_csv("a.csv", [HEADER, *ROWS, *[["east", 50, "", "dead"]] * 4])
         said = self.run_config(config, "--rounds=1", "--set=/task/data/missing=drop_row").stderr
-        self.assertRegex(said, r'warning: .*64 rows read, 60 used, 4 left out \(6.25 %\): 4 with no value in "pressure"')
+        self.assertRegex(
+            said, r'warning: .*64 rows read, 60 used, 4 left out \(6.25 %\): 4 with no value in "pressure"'
+        )
         self.assertRegex(said, 'warning: .*the class "dead" vanishes')
         self.assertRegex(said, 'warning: .*the holder "east" vanishes')
 
     def test_a_large_table_is_counted_whole_and_keeps_its_small_holders(self):
         rows = patients(13_000)
         rows[7001][0], rows[9002][3] = "east", ""
-        config, said = self.inspect(write_csv("a.csv", with_column("rare", lambda i, _: i % 7 if i % 2000 == 1 else "", rows)))
+        config, said = self.inspect(
+            write_csv("a.csv", with_column("rare", lambda i, _: i % 7 if i % 2000 == 1 else "", rows))
+        )
         self.assertIn("13000 rows read, 12999 used, 1 left out", said)
         self.assertNotIn("vanishes", said)
         self.assertEqual(config["miners"][0]["count"], 4)
@@ -65,7 +69,11 @@ class SeveralFiles(InFolder):
             write_csv(name, [HEADER[1:], *(change(*row[1:]) for row in rows)])
         config, said = self.inspect("north.csv", "south.csv")
         found = [
-            [line[line.index("column") :].replace(f"{Path.cwd()}/", "") for line in text.splitlines() if "warning:" in line]
+            [
+                line[line.index("column") :].replace(f"{Path.cwd()}/", "")
+                for line in text.splitlines()
+                if "warning:" in line
+            ]
             for text in (said, self.run_config(config, "--rounds=1").stderr)
         ]
         self.assertEqual(*found)
@@ -97,7 +105,9 @@ class SeveralFiles(InFolder):
         def zero(age, _, outcome):
             return age, 0, outcome
 
-        self.assertRegex(self.warnings(zero, lambda *row: row), '"pressure" has the median 1.*but 0 in.*if 0 stands for')
+        self.assertRegex(
+            self.warnings(zero, lambda *row: row), '"pressure" has the median 1.*but 0 in.*if 0 stands for'
+        )
         self.assertRegex(self.warnings(lambda *row: row, zero), '"pressure" has the median 0, .*if 0 stands for')
         config, _ = self.inspect("north.csv", "south.csv")
         config["task"]["data"].update(missing="fill", missing_in_columns=[{"column": "pressure", "texts": ["0"]}])
@@ -241,7 +251,9 @@ class Proposals(InFolder):
             ("strength", "sex", "rooms", "bmi", "strength"),
             ("total_cost", "rooms", "diabetic", "total_cost", "bmi"),
         ):
-            rows = [[cells.get(name, lambda i, k=k: i // k % 2)(i) for k, name in enumerate(header, 1)] for i in range(60)]
+            rows = [
+                [cells.get(name, lambda i, k=k: i // k % 2)(i) for k, name in enumerate(header, 1)] for i in range(60)
+            ]
             config, said = self.inspect(write_csv("a.csv", [header, *rows]))
             self.assertEqual(config["task"]["data"]["label"], label, header)
             self.assertEqual("a guess by place is often wrong" in said, label in ("fell", "strength"), header)
@@ -254,6 +266,8 @@ class Proposals(InFolder):
 
     def test_measurements_of_a_small_table_are_no_classes(self):
         for count, cell, model in (
+            (8, lambda i: 17.5 + 3 * i, "linear_regression"),
+            (8, lambda i: i % 5 / 2, "softmax_regression"),
             (18, lambda i: 100 + 3 * i, "linear_regression"),
             (60, lambda i: 36 + i % 15 / 10, "linear_regression"),
             (60, lambda i: 1 + i % 12 if i else 45, "linear_regression"),
@@ -276,14 +290,18 @@ class Proposals(InFolder):
 
     def test_other_negative_codes_are_named_and_their_remedy_matches_every_spelling(self):
         def table(code, number):
-            rows = [[(code, f"{code},0")[i % 20 == 3] if i % 10 == 3 else number(i), row[3]] for i, row in enumerate(ROWS)]
+            rows = [
+                [(code, f"{code},0")[i % 20 == 3] if i % 10 == 3 else number(i), row[3]] for i, row in enumerate(ROWS)
+            ]
             return write_csv("a.csv", [["level", "outcome"], *rows], ";")
 
         self.assertNotIn("far from", self.inspect(table(-1, lambda i: i % 9))[1])
         for code, least in ((-200, -3), (-1, 30)):
             config, said = self.inspect(table(code, lambda i, least=least: least + i % 30))
             self.assertIn(f'column "level": {code} is far from its other numbers', said)
-            config["task"]["data"].update(missing="fill", missing_in_columns=[{"column": "level", "texts": [str(code)]}])
+            config["task"]["data"].update(
+                missing="fill", missing_in_columns=[{"column": "level", "texts": [str(code)]}]
+            )
             self.assertNotIn("far from", self.run_config(config, "--rounds=1").stderr)
             new = write_csv("new.csv", [["level", "x"], ["", 1], [f"{code}.00", 1]])
             empty, coded = self.command("predict", "run", new).stdout.splitlines()[1:]
@@ -303,7 +321,9 @@ class Proposals(InFolder):
         self.assertRegex(said, "town +text +0 +ignored: too many texts")
 
     def test_a_range_of_years_is_shown_whole(self):
-        self.assertIn("1990 to 2024", self.inspect(write_csv("a.csv", with_column("born", lambda i, _: 1990 + i % 35)))[1])
+        self.assertIn(
+            "1990 to 2024", self.inspect(write_csv("a.csv", with_column("born", lambda i, _: 1990 + i % 35)))[1]
+        )
 
 
 class Joining(InFolder):
@@ -341,8 +361,15 @@ class Predictions(InFolder):
         said = self.command("predict", "run", new, status=2).stderr
         self.assertEqual((said.count("there is no column"), said.count('"weight"')), (10, 1))
         self.assertIn("lacks 3 more", said)
-        said = self.command("validate", "config.json", "--set", f"/task/data/path={new}",
-                            "--set", f"/task/data/ignore={json.dumps(names[:3])}", status=2).stderr
+        said = self.command(
+            "validate",
+            "config.json",
+            "--set",
+            f"/task/data/path={new}",
+            "--set",
+            f"/task/data/ignore={json.dumps(names[:3])}",
+            status=2,
+        ).stderr
         self.assertEqual((said.count("there is no column"), said.count('"weight"')), (3, 1))
 
     def test_only_doubtful_values_get_warnings(self):

@@ -180,9 +180,11 @@ std::size_t label_by_place(const CsvProfile& profile, std::span<const LabelCandi
 }  // namespace
 
 bool holds_quantity(const ColumnProfile& column) {
-  constexpr std::size_t kMostGrades = 10;
+  constexpr std::size_t kMostGrades = 10, kFewValues = 4;
   const std::size_t values = column.values.size();
-  if (column.kind != FieldKind::number || values <= kMostGrades) return false;
+  if (column.kind != FieldKind::number) return false;
+  // Grades may have fractions, but some of them would repeat.
+  if (values <= kMostGrades) return values > kFewValues && !column.has_whole_numbers && !column.has_repeated_values;
   // A small table cannot have many different numbers. But classes would be whole numbers, and would repeat. Counts such
   // as days leave gaps between their rare large values.
   std::uint64_t rows = 0;
@@ -275,9 +277,10 @@ bool may_be_time_until(const ColumnProfile& column, const ColumnProfile& label) 
                                                         "survivaldays", "todeath",    "toevent",      "eventtime",
                                                         "deathdate",    "dateofdeath"};
   const LabelCandidate event{.key = config::name_key(label.name)}, time{.key = config::name_key(column.name)};
+  const bool ends_interval = time.key == "stop" || time.key == "tstop";  // of a patient with several rows
   return (event.mentions_any(kFates) || event.mentions_any(kEvents)) && !holds_quantity(label) &&
          (holds_quantity(column) || column.kind == FieldKind::date) &&
-         (is_listed_in(kTimes, time.key) || time.mentions_any(kTimeParts));
+         (ends_interval || is_listed_in(kTimes, time.key) || time.mentions_any(kTimeParts));
 }
 
 std::optional<std::size_t> guess_holder(const CsvProfile& profile, std::size_t label) {

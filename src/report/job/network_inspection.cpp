@@ -109,6 +109,10 @@ class NodeListProposal {
     const auto sure_stake = column_about_stake();
     if (!stake) stake = sure_stake;
     if (!name && sure_stake) name = column_about_owner();
+    if (const auto staker = column_of_stakers()) {
+      if (!name) name = staker;
+      if (!stake) stake = column({"amount", "balance"});
+    }
     if (!name && (!sure_stake || table_.header().size() > kFewColumns)) return std::nullopt;
     if (!name) name = column({"id"});
     if (name) add("name", *name, table_.header()[*name]);
@@ -160,6 +164,12 @@ class NodeListProposal {
       if (fits && has_numbers(i) && largest_in(i) > (best ? largest_in(*best) : 0)) best = i;
     }
     return best;
+  }
+
+  // Beside such a column, a plain "amount" is a stake.
+  [[nodiscard]] std::optional<std::size_t> column_of_stakers() const {
+    return column(
+        {"staker", "stakeraddress", "delegator", "delegatoraddress", "nominator", "validator", "validatoraddress"});
   }
 
   // Such as "identityPubkey" and "stash_address".
