@@ -57,7 +57,7 @@ READERS = {
 }
 WITHOUT_NAMES = {"schema"}
 CONTROL = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\udc80-\udc9f]|^broken", re.MULTILINE)
-AWKWARD = "Anna's run $(touch gone) \"x\""
+AWKWARD = 'Anna\'s run $(touch gone) "x"'
 
 
 def word_of(command):
@@ -322,6 +322,23 @@ class AllCommands(ProgramTest):
             self.call("sweep", "out/sweep.json", "--out", out, "--force", status=0)
         self.assertEqual(self.read("out/config.json"), self.read("network.json"))
 
+    def test_a_study_says_how_to_go_on_after_a_full_disk(self):
+        for command in self.each(STUDIES):
+            for size in (200, 100_000):  # The journal does not fit, or a page.
+                with self.subTest(command, size=size):
+                    said = self.make(command, "--force", out=str(size), status=1, preexec_fn=disk_for(size)).stderr
+                    self.assertIn("repeat the command with --resume and without --force", said)
+                    self.assertNotIn("checkpoint", said)
+                    self.make(command, "--resume", out=str(size))
+
+    def test_a_run_says_whether_it_can_go_on_after_a_full_disk(self):
+        self.begin()
+        full = {"status": 1, "preexec_fn": disk_for(100_000)}
+        said = self.make("run", *FOREVER, "--checkpoint-every", "1000", **full).stderr
+        self.assertRegex(said, "run.rounds: .*no checkpoint for --resume")
+        said = self.make("run", "--force", "--checkpoint-every", "0", **full).stderr
+        self.assertRegex(said, "with --resume .* and without --force")
+
     def test_predict_leaves_no_part_of_its_file_on_a_full_disk(self):
         self.begin()
         self.make("run")
@@ -395,7 +412,9 @@ class AllCommands(ProgramTest):
         for command in self.each(name for name, (_, longer) in WRITERS.items() if longer):
             for out in (AWKWARD, NAME):
                 with self.subTest(command=command, out=out):
-                    advice = re.search("with (--resume.*?)( starts .*)?$", self.stop_midway(command, signal.SIGINT, out))
+                    advice = re.search(
+                        "with (--resume.*?)( starts .*)?$", self.stop_midway(command, signal.SIGINT, out)
+                    )
                     *options, folder = self.words_of(advice[1])
                     self.assertEqual(options, ["--resume", "--out"])
                     self.assertEqual((self.folder / folder).resolve(), (self.folder / out).resolve())

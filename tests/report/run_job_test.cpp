@@ -6,6 +6,7 @@
 #include "stakemine/report/stored_run.hpp"
 
 #include "report/scratch_folder.hpp"
+#include "report/store/replacing.hpp"
 
 #include <stop_token>
 #include <string>
@@ -56,6 +57,13 @@ TEST(RunJob, EndsAtItsTimeLimitAndKeepsTheFinishedRounds) {
   EXPECT_TRUE(job.result.summary.interrupted);
   EXPECT_TRUE(job.has_checkpoints);
   EXPECT_LT(job.result.summary.rounds, config.rounds);
+}
+
+TEST(RunJob, ItsRunIsNotTakenForThatOfAStudy) {
+  const ScratchFolder scratch;
+  const experiment::ExperimentConfig config = network(1, 1);
+  (void)RunJob{config, {.out = scratch.path() / "runs" / "cell-0-seed-1"}}.run();
+  EXPECT_THROW(check_names_of_cells(scratch.path()), UserError);
 }
 
 TEST(RunJob, IsStoppedByItsCaller) {

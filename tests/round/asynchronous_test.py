@@ -58,6 +58,14 @@ class Asynchronous(unittest.TestCase):
             self.assertEqual("filled the whole buffer" in str(summary), latency < 0.5)
         pair = WholeRun(PROGRAM, config | {"miners": [{"count": 2}]}).summary
         self.assertIn("needs at least three miners", str(pair["warnings"]))
+        idle = WholeRun(PROGRAM, config | {"miners": [{"count": 2}, {"count": 3, "stake": 0}]}).summary
+        self.assertIn("needs at least three miners", str(idle["warnings"]))
+
+    def test_more_rounds_are_not_advised_after_a_stop(self):
+        task = {"type": "synthetic", "shards_per_miner": 1, "shard_work": "1 Gflop"}
+        config = {"seed": 1, "rounds": 100, "task": task, "miners": fast_and_slow(2, 3), "stop_when": "round >= 10"}
+        summary = WholeRun(PROGRAM, config | {"protocol": {"mode": "asynchronous"}}).summary
+        self.assertIn("fastest miners; change /stop_when", str(summary["warnings"]))
 
     def test_a_run_that_most_miners_miss_warns(self):
         self.assertIn("before 3 of 5 working miners", str(run(fast_and_slow(2, 3), 10).summary))

@@ -37,6 +37,11 @@ class Scaffold(unittest.TestCase):
     def test_in_asynchronous_mode(self) -> None:
         self.expect_optimum(run(SCAFFOLD, protocol={"mode": "asynchronous", "asynchronous": {"buffer": 2}}))
 
+    def test_a_buffer_with_more_updates_than_miners_gets_a_warning(self) -> None:
+        for buffer in (5, 6):  # Five miners hold rows.
+            result = run(SCAFFOLD, rounds=10, protocol={"mode": "asynchronous", "asynchronous": {"buffer": buffer}})
+            self.assertEqual("control variates" in str(result.summary), buffer > 5)
+
     def test_a_rule_that_changes_the_control_variates_gets_a_warning(self) -> None:
         self.assertIn("control variates", run(SCAFFOLD, rounds=2, aggregation="coordinate_median").findings)
 

@@ -19,9 +19,9 @@ std::string end_before_most_have_finished(const Network& network, const NetworkR
   if (unfinished <= finished || run.totals["reassigned_shards"].count() > 0) return {};
   return fmt::format(
       "the run ended after {:.3g} s, before {} of {} working miners had finished their first assignment, so its "
-      "figures "
-      "show only the fastest miners; raise /rounds",
-      run.totals["virtual_time_s"].last, unfinished, finished + unfinished);
+      "figures show only the fastest miners; {}",
+      run.totals["virtual_time_s"].last, unfinished, finished + unfinished,
+      run.stop_value ? "change /stop_when" : "raise /rounds");
 }
 
 // The updates of one miner are merged before the rule sees them.
@@ -35,8 +35,11 @@ std::string buffers_of_few_miners(const ExperimentConfig& config, const NetworkR
     return miners > 0 && miners < kFewestForMajority;
   });
   if (few == 0) return {};
-  if (static_cast<double>(config.miner_count()) < kFewestForMajority)
-    return fmt::format(R"("{}" needs at least three miners to find a majority, however large the buffer is)",
+  std::size_t working = 0;
+  for (std::size_t miner = 0; miner < run.results.size(); ++miner)
+    if (run.results[miner] > 0 || run.quota[miner] > 0) ++working;
+  if (static_cast<double>(working) < kFewestForMajority)
+    return fmt::format(R"("{}" needs at least three miners with work to find a majority, however large the buffer is)",
                        config.aggregation.rule.name());
   return fmt::format(
       "in {:.3g} % of the rounds, one or two fast miners filled the whole buffer, so \"{}\" had no majority to compare "

@@ -104,11 +104,31 @@ std::string_view changer_of_updates(const ExperimentConfig& config, const Networ
   return drops || options.mixing < 1 || options.staleness.name() != "constant" ? "the asynchronous mode" : "";
 }
 
+// A buffer with several updates of a miner can weigh more than all miners. The server then takes only a part of its
+// change of the control variates, because the whole could make them diverge.
+bool may_overfill_buffers(const ExperimentConfig& config, const NetworkRun& run, const protocol::Workload& workload) {
+  if (!config.protocol.is_asynchronous()) return false;
+  const auto buffer = static_cast<double>(config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{}).buffer);
+  double heaviest = 0, total = 0;
+  for (const protocol::ShardRange& own : workload.shards_of_miners()) {
+    if (own.count == 0) continue;
+    const double weight = run.weighting == aggregation::WeightSource::equal ? 1 : workload.samples(own);
+    heaviest = std::max(heaviest, weight);
+    total += weight;
+  }
+  const auto repeats_miner = [&](const protocol::RoundRecord& round) {
+    return round["participants"].value_or(buffer) < buffer;
+  };
+  return buffer * heaviest > total && std::ranges::any_of(run.rounds, repeats_miner);
+}
+
 std::string drifting_control_variates(const Network& network, const NetworkRun& run,
                                       const protocol::Workload& workload) {
   const auto* const model = dynamic_cast<const protocol::ModelWorkload*>(&workload);
   if (model == nullptr || !model->has_control_variates()) return {};
-  const std::string_view cause = changer_of_updates(network.config, run);
+  std::string_view cause = changer_of_updates(network.config, run);
+  if (cause.empty() && may_overfill_buffers(network.config, run, workload))
+    cause = "a buffer with several updates of one miner";
   if (cause.empty()) return {};
   return fmt::format(
       R"("scaffold" may settle at a worse model, because {} changes or drops what miners send of their control )"

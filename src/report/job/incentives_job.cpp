@@ -160,7 +160,7 @@ IncentivesJob::IncentivesJob(experiment::ExperimentConfig config, std::optional<
   game::check_changes(config_);
 }
 
-IncentivesJobResult IncentivesJob::run(std::stop_token stop) {
+IncentivesJobResult IncentivesJob::run(std::stop_token stop) try {
   const auto began = std::chrono::steady_clock::now();
   IncentivesJobResult result;
   game::PlayOptions play;
@@ -207,6 +207,9 @@ IncentivesJobResult IncentivesJob::run(std::stop_token stop) {
   result.is_complete = report.is_complete;
   result.wall_s = std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
   return result;
+} catch (const RunError& error) {
+  advise_resuming_study(options_, error);
+  throw;
 }
 
 }  // namespace stakemine::report

@@ -14,6 +14,7 @@
 #include "experiment/config/identity_text.hpp"
 #include "report/answer/goal.hpp"
 #include "report/job/study_session.hpp"
+#include "report/store/library_command.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -193,7 +194,8 @@ bool PlanJob::keep_run(const std::filesystem::path& folder, const std::optional<
   show_progress(options_, {.what = fmt::format("writing the run `{}`", folder.filename().string()), .share = {}});
   experiment::ExperimentConfig config = config_with(attempt->value);
   if (question_.threads) config.runtime.threads = *question_.threads;
-  RunJob job{config, {.out = folder, .start = RunStart::replace, .command_line = options_.command_line}};
+  RunJob job{config,
+             {.out = folder, .start = RunStart::replace, .command_line = command_of_kept_run(options_.command_line)}};
   return !job.run(stop).result.summary.interrupted;
 }
 
@@ -208,7 +210,7 @@ NamedHash PlanJob::identity_of_network() const {
   return {"network", fmt::format("{:016x}", hash_text(text))};
 }
 
-PlanJobResult PlanJob::run(const std::stop_token& stop) {
+PlanJobResult PlanJob::run(const std::stop_token& stop) try {
   const study::PlanConfig& plan = report_.plan;
   const experiment::ExperimentConfig first = config_with(study::first_values(plan).front());
   const std::string resolved = experiment::resolved_text(first);
@@ -239,6 +241,9 @@ PlanJobResult PlanJob::run(const std::stop_token& stop) {
   write_plan_files(session.directory(), report, resolved, session.manifest());
   session.hand_over(result);
   return result;
+} catch (const RunError& error) {
+  advise_resuming_study(options_, error);
+  throw;
 }
 
 }  // namespace stakemine::report

@@ -17,7 +17,9 @@
 #include "stakemine/report/trace.hpp"
 
 #include "experiment/run/wall_run.hpp"
+#include "report/job/failed_write.hpp"
 #include "report/store/history_file.hpp"
+#include "report/store/library_command.hpp"
 
 #include <functional>
 #include <utility>
@@ -109,7 +111,7 @@ RunJob::RunJob(const experiment::ExperimentConfig& config, RunJobOptions options
   if (wanted.writes_trace && wanted.start == RunStart::resume)
     throw UserError("--trace: a resumed run has no complete trace; expected --resume or --trace, not both");
   if (wanted.writes_trace && !wanted.out) throw UserError("--trace: needs a run directory; add --out");
-  state_->manifest = begin_manifest(wanted.command_line);
+  state_->manifest = begin_manifest(command_of_single_run(wanted.command_line));
   state_->manifest.python_code = wanted.python_code;
   state_->manifest.inputs = state_->inputs.hashes();
   if (wanted.ranks->count() > 1) check_ranks(*wanted.ranks, config, state_->manifest);
@@ -195,14 +197,14 @@ RunJobResult RunJob::run(std::stop_token stop) try {
   throw;
 }
 
-// After a full disk, the user must learn that the work is not lost.
 void RunJob::State::advise_resuming(const RunError& error) const {
-  if (!place || !std::string_view{error.what()}.starts_with("cannot write") ||
-      !experiment::Checkpoints::exist_in(place->checkpoints))
-    return;
-  throw RunError(fmt::format("{}; a checkpoint is saved, so make room, and repeat the command with {}{}", error.what(),
-                             shell_command({"--resume", "--out", place->target.string()}),
-                             options.writes_trace ? " and without --trace" : ""));
+  if (!place || !is_failed_write(error)) return;
+  if (!experiment::Checkpoints::exist_in(place->checkpoints))
+    throw FailedWrite(error, "there is no checkpoint for --resume, so make room, and start the run again");
+  throw FailedWrite(error, fmt::format("a checkpoint is saved, so make room, and repeat the command with {}{}{}",
+                                       shell_command({"--resume", "--out", place->target.string()}),
+                                       options.start == RunStart::replace ? " and without --force" : "",
+                                       options.writes_trace ? " and without --trace" : ""));
 }
 
 // Keeps the checkpoints and the interrupted run under another name.

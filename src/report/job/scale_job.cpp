@@ -104,7 +104,7 @@ ScaleJob::ScaleJob(const experiment::ExperimentConfig& config, study::ScaleOptio
       inputs_(config.files),
       estimates_(study::check_cells(study_)) {}
 
-ScaleJobResult ScaleJob::run(std::stop_token stop) {
+ScaleJobResult ScaleJob::run(std::stop_token stop) try {
   const experiment::ExperimentConfig& config = study_.base();
   StudySession session{options_,
                        {FolderKind::scale, std::filesystem::path{config.file}.stem().string() + "-scale", config.files},
@@ -141,6 +141,9 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) {
                                           plural(nodes, "node"), result.report.cause_of_divergence));
   note_failures(result.report.simulator.records, ": see failures.csv", result);
   return result;
+} catch (const RunError& error) {
+  advise_resuming_study(options_, error);
+  throw;
 }
 
 }  // namespace stakemine::report

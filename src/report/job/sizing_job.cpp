@@ -10,6 +10,7 @@
 #include "report/job/sizing_report.hpp"
 #include "report/job/stored_base.hpp"
 #include "report/job/study_session.hpp"
+#include "report/store/library_command.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -74,7 +75,7 @@ bool keep_chosen_run(const DesignStudy& designs, const std::filesystem::path& fo
              {.out = folder / name,
               .start = RunStart::replace,
               .target_accuracy = designs.sweep->sweep_config().target,
-              .command_line = options.command_line}};
+              .command_line = command_of_kept_run(options.command_line)}};
   return !job.run(stop).result.summary.interrupted;
 }
 
@@ -109,7 +110,7 @@ void SizingJob::collect_files() {
   }
 }
 
-SizingJobResult SizingJob::run(const std::stop_token& stop) {
+SizingJobResult SizingJob::run(const std::stop_token& stop) try {
   const study::SweepConfig& definition = sweep_.sweep_config();
   StudySession session{options_,
                        {FolderKind::plan, std::filesystem::path{definition.file}.stem().string() + "-plan", files_},
@@ -157,6 +158,9 @@ SizingJobResult SizingJob::run(const std::stop_token& stop) {
   write_sizing_files(session.directory(), designs, session.manifest());
   session.hand_over(result);
   return result;
+} catch (const RunError& error) {
+  advise_resuming_study(options_, error);
+  throw;
 }
 
 }  // namespace stakemine::report

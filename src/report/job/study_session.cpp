@@ -4,6 +4,8 @@
 #include "stakemine/report/stored_files.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/job/failed_write.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -69,6 +71,12 @@ void StudySession::end_work() {
 void StudySession::hand_over(StudyJobResult& result) {
   result.directory = directory_.path();
   result.files = directory_.take_files();
+}
+
+void advise_resuming_study(const StudyJobOptions& options, const RunError& error) {
+  if (!options.out || !is_failed_write(error)) return;
+  throw FailedWrite(error, fmt::format("to keep the saved runs, make room, and repeat the command with --resume{}",
+                                       options.start == StudyStart::replace ? " and without --force" : ""));
 }
 
 void show_progress(const StudyJobOptions& options, const StudyProgress& progress) {

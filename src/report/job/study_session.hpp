@@ -3,6 +3,7 @@
 #pragma once
 
 #include "stakemine/config/input_files.hpp"
+#include "stakemine/core/error.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/study_job.hpp"
 #include "stakemine/study/journal.hpp"
@@ -50,6 +51,9 @@ class StudySession {
   StudyDirectory directory_;
   study::Journal journal_;
 };
+
+/// \throws RunError with advice, if the error is that a file of the study could not be written.
+void advise_resuming_study(const StudyJobOptions& options, const RunError& error);
 
 /// Passes progress to the caller of a job, if it has asked for it.
 void show_progress(const StudyJobOptions& options, const StudyProgress& progress);

@@ -280,7 +280,7 @@ bool SweepJob::check_answer(study::Journal& journal, study::StudyOptions trials)
   return study::run_check(sweep_, wanted, estimates_, journal, std::move(trials));
 }
 
-SweepJobResult SweepJob::run(std::stop_token stop) {
+SweepJobResult SweepJob::run(std::stop_token stop) try {
   const study::SweepConfig& definition = sweep_.sweep_config();
   StudyPlace place{FolderKind::sweep, std::filesystem::path{definition.file}.stem().string(), {}};
   if (options_.out && options_.start == StudyStart::replace) place.files = files_of_cells(sweep_);
@@ -326,6 +326,9 @@ SweepJobResult SweepJob::run(std::stop_token stop) {
   }
   session.hand_over(result);
   return result;
+} catch (const RunError& error) {
+  advise_resuming_study(options_, error);
+  throw;
 }
 
 }  // namespace stakemine::report

@@ -177,7 +177,7 @@ bool is_single_run(const Manifest& manifest) {
   return words.size() > 1 && (words[1] == "run" || words[1] == "stress");
 }
 
-// C++ jobs, and Python before 0.6.0, name no command. But a plan ends after its runs begin.
+// Before 0.6.0, C++ jobs and Python named no command. But a plan ends after its runs begin.
 void refuse_runs_of_user(const fs::path& study, FolderKind kind) {
   const std::string end = kind == FolderKind::plan ? manifest_in(study).finished : "";
   for (const fs::path& run : kept_run_folders(study, kind)) {

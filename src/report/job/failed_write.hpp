@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+/// After a full disk, the user must learn whether the work is lost, and how to go on.
+#pragma once
+
+#include "stakemine/core/error.hpp"
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+namespace stakemine::report {
+
+[[nodiscard]] inline bool is_failed_write(const RunError& error) {
+  const std::string_view text = error.what();
+  return text.starts_with("cannot write") || text.starts_with("cannot sync");
+}
+
+/// An error with advice. The advice of a study replaces that of a run inside it.
+class FailedWrite final : public RunError {
+ public:
+  FailedWrite(const RunError& error, const std::string& advice)
+      : RunError(cause_of(error) + "; " + advice), cause_size_(cause_of(error).size()) {}
+
+ private:
+  static std::string cause_of(const RunError& error) {
+    const auto* const advised = dynamic_cast<const FailedWrite*>(&error);
+    return advised != nullptr ? std::string(error.what(), advised->cause_size_) : std::string(error.what());
+  }
+
+  std::size_t cause_size_;
+};
+
+}  // namespace stakemine::report
