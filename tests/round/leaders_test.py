@@ -94,6 +94,20 @@ class VoidRounds(unittest.TestCase):
             result = run({"check": check}, rounds=1, validators=validators, incentives=rules)
             self.assertEqual(result.summary["ledger"]["slashed"], slashed)
 
+    def test_reputations_forget_their_checks(self) -> None:
+        for whitewash in (False, True):
+            same = {
+                "miners": [{"count": 4}, {"behavior": "free_rider", "whitewash": whitewash}],
+                "protocol": {
+                    "verification": {"type": "audit", "probability": 1},
+                    "reputation": {"applies_to": ["audit_rate"]},
+                },
+            }
+            led, plain = run({}, validators=[FORGER, {"count": 3}], **same), run(None, rounds=6, **same)
+            self.assertEqual(led.summary["quorum"]["leaders"]["void_rounds"], 2)
+            self.assertEqual(led.summary["reputation"]["newcomers"], 8 if whitewash else 0)
+            self.assertEqual(led.column("miners", "reputation"), plain.column("miners", "reputation"))
+
     def test_a_failed_leader_audits_nobody(self) -> None:
         result = run(
             {},

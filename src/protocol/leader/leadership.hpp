@@ -14,6 +14,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -45,6 +46,7 @@ struct CommittedState {
   aggregation::Memory rule_memory;
   std::optional<Downtime> downtime;
   std::vector<double> accepted_flops;
+  std::string reputations;  ///< the bytes of an archive
 };
 
 struct Leadership {

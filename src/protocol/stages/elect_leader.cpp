@@ -17,9 +17,12 @@ ElectLeader::ElectLeader(RunParts& parts)
 
 std::optional<Request> ElectLeader::begin(RoundState& round, engine::Context& context) {
   leadership_.round = {};
+  Archive reputations;
+  if (parts_.reputations) reputations(*parts_.reputations);
   leadership_.committed = {.rule_memory = parts_.aggregator.memory(),
                            .downtime = parts_.downtime,
-                           .accepted_flops = parts_.exchange.accepted_flops()};
+                           .accepted_flops = parts_.exchange.accepted_flops(),
+                           .reputations = std::move(reputations).bytes()};
   parts_.faults.let_leader_fail_at(kNever);
   stakes_ = scale_to_62_bits(parts_.payroll.effective_stakes().subspan(parts_.population.size()));
   if (std::ranges::max(stakes_) == 0) {

@@ -52,6 +52,11 @@ void JudgeLeader::undo_leaders_work(RoundState& round) {
   parts_.aggregator.restore(committed.rule_memory);
   parts_.downtime = committed.downtime;
   parts_.exchange.accepted_flops() = committed.accepted_flops;
+  if (parts_.reputations) {
+    Archive saved{std::string_view{committed.reputations}};
+    saved(*parts_.reputations);
+    parts_.reputations->observe({}, round.new_identities);  // A miner keeps the new identity that it has taken.
+  }
   std::erase_if(round.offences, [this](const RoundOffence& one) { return one.holder < parts_.population.size(); });
   round.aggregate = {};
 }
