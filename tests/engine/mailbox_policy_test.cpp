@@ -143,7 +143,8 @@ TEST(MailboxPolicy, AChainOfFullMailboxesKeepsItsBounds) {
     }
 }
 
-// The receivers of one scatter request each send to a third actor.
+// The receivers of one scatter request each send to a third actor. That actor sends nothing to itself: it must run
+// while its mailbox is full, so its own messages are a cycle, for which the bound does not hold.
 TEST(MailboxPolicy, AFullMailboxInterruptsAScatterRequest) {
   constexpr std::uint32_t kTargets = 600;
   std::vector<ActorId> targets(kTargets);
@@ -160,7 +161,7 @@ TEST(MailboxPolicy, AFullMailboxInterruptsAScatterRequest) {
   InTransit third;
   ScriptedGroup actors([&](const Message& message, Context& context) {
     if (message.kind == 2) return third.receive();
-    third.send(context, 5, 30);
+    if (message.target != 5) third.send(context, 5, 30);
     context.send(0, 3, message.body, 0);
   });
   Program program;
@@ -168,7 +169,7 @@ TEST(MailboxPolicy, AFullMailboxInterruptsAScatterRequest) {
   program.add(kTargets, actors, Placement::arena);
   EXPECT_EQ(run_blocking(program, 2, 64).undelivered, 0U);
   EXPECT_EQ(requester.gathered, kTargets);
-  EXPECT_EQ(third.received, kTargets * 30);
+  EXPECT_EQ(third.received, (kTargets - 1) * 30);
   EXPECT_LE(third.most, 64 + 2 * 30);
 }
 
