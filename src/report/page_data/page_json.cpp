@@ -8,6 +8,7 @@
 
 #include "core/printable.hpp"
 #include "report/answer/finding.hpp"
+#include "report/store/library_command.hpp"
 
 #include <cstddef>
 
@@ -90,7 +91,8 @@ void write_page_origin(config::JsonWriter& json, const Manifest& manifest) {
   members.text("version", manifest.version);
   members.text("git_id", manifest.git_id);
   members.text("made", manifest.finished.empty() ? manifest.started : manifest.finished);
-  members.text("command", shell_command(manifest.command_line));
+  const bool is_stand_in = !manifest.command_line.empty() && manifest.command_line.front() == kLibraryCaller;
+  members.text("command", is_stand_in ? std::string{} : shell_command(manifest.command_line));
 }
 
 }  // namespace stakemine::report
