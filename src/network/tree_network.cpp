@@ -106,6 +106,7 @@ std::uint64_t TreeNetwork::request() const {
 
 void TreeNetwork::end_round(VirtualTime end) {
   if (state_->relay != nullptr) state_->relay->end_at(end);
+  state_->messages_of_aggregators += round_traffic().messages - state_->parents.back().traffic.messages;
 }
 
 bool TreeNetwork::carry(const TransferBatch& batch, VirtualTime before, std::span<VirtualTime> arrivals) {
@@ -170,6 +171,11 @@ TreeLoad TreeNetwork::load_of(std::uint32_t level) const {
   return load;
 }
 
+std::optional<std::uint64_t> TreeNetwork::messages_of_aggregators() const {
+  if (state_->message_time == Duration{0}) return std::nullopt;
+  return state_->messages_of_aggregators;
+}
+
 TreeLateness TreeNetwork::lateness() const {
   return state_->lateness;
 }
@@ -191,6 +197,7 @@ Duration TreeNetwork::lookahead() const {
 void TreeNetwork::serialize(Archive& archive) {
   archive(state_->bytes_to_children, state_->bytes_from_children, state_->dropped);
   archive(state_->lateness.after_wait, state_->lateness.held, state_->lateness.on_the_way);
+  if (messages_of_aggregators()) archive(state_->messages_of_aggregators);
   if (attached() != nullptr) attached()->serialize(archive);
 }
 

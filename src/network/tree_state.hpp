@@ -88,6 +88,7 @@ class TreeNetwork::State {
   // Of the whole run:
   std::vector<double> bytes_to_children, bytes_from_children;  ///< [parents]
   std::uint64_t dropped = 0;
+  std::uint64_t messages_of_aggregators = 0;
   TreeLateness lateness;
 
  private:

@@ -93,6 +93,20 @@ class MessageTime(unittest.TestCase):
             # The proposer is asked once, and all three validators three times.
             self.assertAlmostEqual(voted_s - alone_s, 0.01 * 2 * (1 + 3 * 3), places=3, msg=way)
 
+    def test_the_utilisation_above_a_tree_counts_votes_and_relayed_updates(self) -> None:
+        tree = {"rounds": 3, "miners": [{"count": 6}], "task": LEARNING, "exchange": {"type": "tree", "aggregators": 2}}
+        audits = {"verification": {"type": "audit", "probability": 1}}
+        for protocol, more, messages in (
+            ({}, {}, 2 + 2),
+            (audits, {}, 2 + 6),
+            ({}, {"validators": [{"count": 3}], "consensus": "quorum"}, 2 + 2 + 2 * (1 + 3 * 3)),
+        ):
+            summary = json.loads(
+                said("run", "--json", "--quiet", protocol=protocol | {"message_time": 0.01}, **tree | more)
+            )
+            busy_s = summary["coordinator"]["utilisation"] * summary["virtual_time_s"]
+            self.assertAlmostEqual(busy_s, 3 * messages * 0.01, msg=protocol | more)
+
     def test_a_time_of_zero_changes_nothing(self) -> None:
         self.assertEqual(run(protocol={"message_time": 0}), run())
 

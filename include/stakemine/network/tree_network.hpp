@@ -156,6 +156,8 @@ class TreeNetwork final : public Network {
   [[nodiscard]] std::uint32_t parent_of(std::uint32_t aggregator) const;
 
   [[nodiscard]] TreeLoad load_of(std::uint32_t level) const;
+  /// The messages between aggregators and their children in the whole run. They are counted only with a `message_time`.
+  [[nodiscard]] std::optional<std::uint64_t> messages_of_aggregators() const;
   [[nodiscard]] TreeLateness lateness() const;
   [[nodiscard]] HubTraffic traffic() const override;
   [[nodiscard]] std::uint64_t dropped() const override;

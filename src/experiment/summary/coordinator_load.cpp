@@ -3,6 +3,9 @@
 
 #include "stakemine/core/tree_sum.hpp"
 
+#include "experiment/config/check_tree.hpp"
+#include "experiment/run/network_run.hpp"
+
 #include <algorithm>
 #include <cmath>
 
@@ -14,16 +17,21 @@ struct OwnMessages {
   double at_once = 0;  // the most that it sends at the beginning of a round
 };
 
-OwnMessages messages_of_coordinator(const RunResult& result) {
+OwnMessages messages_of_coordinator(const ExperimentConfig& config, const NetworkRun& run, const RunResult& result) {
   const Summary& summary = result.summary;
   const protocol::MetricTotal& participants = result.totals["participants"];
   if (!summary.tree) return {static_cast<double>(summary.messages), participants.maximum};
   const double children =
       std::min(participants.maximum, static_cast<double>(summary.tree->by_level.back().aggregators));
-  return {2 * children * static_cast<double>(summary.rounds), children};
+  if (run.messages_of_aggregators)
+    return {static_cast<double>(summary.messages - std::min(summary.messages, *run.messages_of_aggregators)), children};
+  // Without a message_time, an estimate suffices to ask for one.
+  const double requests = children * static_cast<double>(summary.rounds);
+  const bool is_relayed = !reader_of_single_updates(config).empty();
+  return {requests + (is_relayed ? result.totals["results"].sum.value() : requests), children};
 }
 
-void report_messages(const ExperimentConfig& config, RunResult& result) {
+void report_messages(const ExperimentConfig& config, const NetworkRun& run, RunResult& result) {
   // A toy network without latencies has a high rate too, but its time says nothing anyway.
   constexpr double kManyInASecond = 50'000, kFewInARun = 1000;
   Summary& summary = result.summary;
@@ -34,7 +42,7 @@ void report_messages(const ExperimentConfig& config, RunResult& result) {
           "/protocol/message_time does not delay updates that miners exchange among themselves");
     return;
   }
-  const OwnMessages messages = messages_of_coordinator(result);
+  const OwnMessages messages = messages_of_coordinator(config, run, result);
   const double per_s = messages.all / summary.virtual_time_s;
   if (each_s) {
     summary.coordinator = {per_s, std::min(1.0, per_s * *each_s)};
@@ -58,9 +66,10 @@ std::optional<double> moved_from_stake(const MinerTable& miners, std::span<const
   return std::round(kSteps * tree_sum(parts) / 2) / kSteps;
 }
 
-void report_coordinator(const ExperimentConfig& config, const protocol::DispatchTotals& chunks, RunResult& result) {
-  if (result.summary.hub) report_messages(config, result);
+void report_coordinator(const ExperimentConfig& config, const NetworkRun& run, RunResult& result) {
+  if (result.summary.hub) report_messages(config, run, result);
   if (!config.protocol.dispatch) return;
+  const protocol::DispatchTotals& chunks = run.dispatch;
   result.summary.dispatch = {.chunks = chunks.chunks,
                              .stolen_shards = chunks.stolen_shards,
                              .backup_shards = chunks.backup_shards,

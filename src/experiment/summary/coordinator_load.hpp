@@ -4,15 +4,16 @@
 
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/experiment/result.hpp"
-#include "stakemine/protocol/run_outcome.hpp"
 
 #include <optional>
 #include <span>
 
 namespace stakemine::experiment {
 
+struct NetworkRun;
+
 /// Sets Summary::coordinator and Summary::dispatch, and adds their warnings. The tables and times must be there.
-void report_coordinator(const ExperimentConfig& config, const protocol::DispatchTotals& chunks, RunResult& result);
+void report_coordinator(const ExperimentConfig& config, const NetworkRun& run, RunResult& result);
 
 /// Whether the coordinator has so many messages that they would take a real one notable time, but the config gives
 /// none.
