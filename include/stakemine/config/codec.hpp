@@ -239,6 +239,8 @@ struct Codec<std::vector<T>> {
   static void read_element(std::vector<T>& out, std::size_t index, const Value& value, const FieldOptions& options,
                            Reader& reader) {
     const auto step = reader.enter(index);
+    // A streamed list has no known length. It needs twice its memory while it moves, so it moves seldom.
+    if (out.size() == out.capacity()) out.reserve(4 * out.size());
     Codec<T>::read(out.emplace_back(), value, options, reader);
   }
   static void write(const std::vector<T>& value, const FieldOptions& options, JsonWriter& writer) {
