@@ -167,7 +167,8 @@ VirtualTime WorkExchange::early_departure(MinerIndex miner, VirtualTime done) co
   const VirtualTime departure = setup_.clocks->departure(miner);
   if (departure >= done) return departure;
   if (request_.timeout && done >= later(sent_at_, *request_.timeout)) return kNever;
-  if (!request_.required) return departure;
+  const bool takes_first_updates = request_.required > 0 && request_.required < request_.targets.size();
+  if (!takes_first_updates) return departure;
   if (!engine::responses_travel(setup_.travelling)) return done;
   const auto bytes = static_cast<double>(setup_.workload->update_message_bytes());
   const double upload_s = own_link_s(*setup_.population, {}, miner, {.from_node = bytes});

@@ -67,6 +67,19 @@ TEST(Exchange, OverlapHidesTheTimeOfTheExchange) {
         }
 }
 
+TEST(Exchange, ADistantDeadlineKeepsTheOverlapOfTheBackwardPass) {
+  for (const std::string_view type : {"hub", "all_gather", "all_reduce"}) {
+    const auto time_s = [&](double backward, std::string_view protocol) {
+      const std::string config = fmt::format(R"({{"seed": 1, "rounds": 5, "miners": [{{"count": 4}}], "protocol": {},
+        "task": {{"type": "timing", "parameters": 1000, "step_time": "10 ms"}},
+        "exchange": {{"type": "{}", "overlap": {{"backward": {}}}}}}})",
+                                             protocol, type, backward);
+      return simulate(read_config_text(config, "overlap")).summary.virtual_time_s;
+    };
+    EXPECT_NEAR(time_s(0.1, "{}") - time_s(0.6, R"({"deadline": 1000})"), 5 * 0.005, 1e-6) << type;
+  }
+}
+
 /// 16 miners train on their own digits.
 RunResult train(std::string_view exchange, std::string_view miners = R"([{"count": 16}])") {
   return simulate(read_config_text(fmt::format(R"({{"seed": 1, "rounds": 3, "miners": {}, "exchange": {},
