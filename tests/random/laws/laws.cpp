@@ -83,11 +83,12 @@ bool pays_without_work(const Json& config) {
 
 // Exceptions: its stake stays locked. It earns the rewards "stake" and "weight", it is part of the total or the largest
 // stake by which weightings and penalties are scaled, and the noise of differential privacy must be able to hide its
-// update.
+// update. The control variate of "scaffold" is a weighted mean over all miners.
 bool stake_of_absent_counts(const Json& config) {
   const Json weighting = at(config, "/allocation/weighting/type");
   return pays_without_work(config) || weighting == "capped" || weighting == "power" || weighting == "collateral" ||
-         config.contains("privacy") || at(config, "/incentives/slashing/correlated/correlation") > 0;
+         at(config, "/task/training/type") == "scaffold" || config.contains("privacy") ||
+         at(config, "/incentives/slashing/correlated/correlation") > 0;
 }
 
 // Exception: the usual work of the miners, which decides about TCP's slow start, includes that of absent ones.
@@ -150,8 +151,9 @@ std::vector<Json> other_neutral_configs(const Json& config) {
   if (at(config, "/consensus/type") == "yuma" && !mentions(config["validators"], "sample")) {
     for (Json& group : configs.emplace_back(config)["validators"]) group["sample"] = 1000;
   }
-  // Exception: in a tree, each region has its own aggregators.
-  if (at(config, "/network/type") == "star" && !has_tree(config)) {
+  // Exceptions: in a tree, each region has its own aggregators. A ring is ordered by regions.
+  const bool has_ring = at(config, "/exchange/type") == "all_reduce";
+  if (at(config, "/network/type") == "star" && !has_tree(config) && !has_ring) {
     Json& network = configs.emplace_back(config)["network"];
     network.merge_patch(Json::parse(R"({"type": "regions", "latency": [[0, 0], [0, 0]],
         "regions": [{"name": "a", "share": 0.5}, {"name": "b", "share": 0.5}]})"));
@@ -254,12 +256,15 @@ void miner_below_the_minimum_gets_nothing(const LawCase& law_case) {
 // A miner that is out after half of the rounds has no more work and pay after all of them.
 //
 // Exceptions: the epoch in which it drops out pays for its earlier work, so each round is an epoch here. With a budget
-// of privacy, the number of rounds changes the noise.
+// of privacy, the number of rounds changes the noise. An asynchronous update that arrived in time can wait for
+// its copies during many rounds.
 void miner_that_is_out_gets_no_more(const LawCase& law_case) {
   constexpr double kStake = 40;
   constexpr std::uint64_t kRounds = 12;
   Json config = with_minimum_stake(law_case.base.resolved);
   require(at(config, "/privacy/budget").is_null());
+  const Json check = at(config, "/protocol/verification/type");
+  require(!is_asynchronous(config) || (check != "majority" && check != "adaptive" && check != "credibility"));
   Json& incentives = config["incentives"];
   incentives.erase("rounds_per_epoch");
   incentives["compound"] = false;
