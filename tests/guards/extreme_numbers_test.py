@@ -24,7 +24,10 @@ FEDERATED = {"type": "learning", "data": DATA, "placement": "iid", "training": {
 TIMING = {"type": "timing", "parameters": 1000, "step_time": "1 s"}
 MINERS = [{"name": "a", "count": 2}, {"name": "b", "count": 6}]
 DEADLINE = {"deadline": "100 s"}
-RATED = {"validators": [{"name": "v", "count": 2}, {"name": "w", "count": 3}], "consensus": {"type": "yuma", "rating_deadline": "100 s"}}
+RATED = {
+    "validators": [{"name": "v", "count": 2}, {"name": "w", "count": 3}],
+    "consensus": {"type": "yuma", "rating_deadline": "100 s"},
+}
 REGIONS = {"type": "regions", "latency": "5 ms", "regions": [{"name": "x", "count": 4}, {"name": "y", "count": 4}]}
 INTERMITTENT = {"type": "intermittent", "share": 0.5, "behavior": "sign_flip"}
 GRAPH = {
@@ -121,7 +124,9 @@ def allows(form, number):
 
 
 def name_of(place):
-    kinds = (step["properties"].get("type", {}).get("const") if isinstance(step, dict) else f"/{step}" for step in place)
+    kinds = (
+        step["properties"].get("type", {}).get("const") if isinstance(step, dict) else f"/{step}" for step in place
+    )
     return "".join(kind if kind[0] == "/" else f"({kind})" for kind in kinds if kind)
 
 
@@ -155,7 +160,11 @@ class ExtremeNumbers(ProgramTest):
                 homes[index] += [base] * is_valid
         self.assertGreater(sum(map(bool, homes.values())), (0.5 if IS_LONG else 0.75) * len(fields))
         cases = [
-            (f"{name_of(place)}={number} in base {BASES.index(base)}", schema.put(base, place, number), allows(form, number))
+            (
+                f"{name_of(place)}={number} in base {BASES.index(base)}",
+                schema.put(base, place, number),
+                allows(form, number),
+            )
             for index, (place, form) in enumerate(fields)
             for base in homes[index] or BASES[:2]
             for number in EXTREMES
@@ -184,6 +193,11 @@ class ExtremeNumbers(ProgramTest):
                 with self.subTest(link=link, network=network["type"]):
                     config = {**BASES[-1], "network": {**network, "link": link}}
                     self.expect_clear_end("run", self.write("network.json", config))
+
+    def test_a_drawn_slowdown_beyond_the_largest_double(self):
+        miners = [{"count": 20, "slowdown": {"type": "exponential", "mean": 1.7e308}}]
+        for base in (BASES[0], BASES[1], BASES[5], BASES[-1]):
+            self.expect_clear_end("run", self.write("network.json", {**base, "miners": miners}))
 
     def test_ranges(self):
         self.write("network.json", {**BASES[-1], "protocol": {}})

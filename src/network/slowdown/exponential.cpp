@@ -2,6 +2,9 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/network/slowdowns.hpp"
 
+#include <algorithm>
+#include <limits>
+
 namespace stakemine::network {
 
 const config::ObjectDescription& ExponentialSlowdown::Options::description() {
@@ -13,7 +16,7 @@ const config::ObjectDescription& ExponentialSlowdown::Options::description() {
 }
 
 double ExponentialSlowdown::do_factor(KeyedRandom& random) const {
-  return 1 + options_.mean * random.exponential();
+  return std::min(1 + options_.mean * random.exponential(), std::numeric_limits<double>::max());
 }
 
 }  // namespace stakemine::network
