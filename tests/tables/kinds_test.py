@@ -82,6 +82,10 @@ class Stakes(Proposals):
             self.assertEqual(column_of("run/miners.csv", "name"), ["alder", "birch"], header)
             self.assertEqual(column_of("run/miners.csv", "stake", float), [500, 300], header)
 
+    def test_a_bare_column_of_numbers_is_a_list_of_stakes(self):
+        self.run_file("500.5\n300\n20\n")
+        self.assertEqual(column_of("run/miners.csv", "stake", float), [500.5, 300, 20])
+
     def test_the_largest_stake_counts_and_needs_no_name(self):
         self.run_file("self_stake,active_stake,stake_share\n5,500,0.6\n9,300,0.4\n")
         self.assertEqual(column_of("run/miners.csv", "stake", float), [500, 300])

@@ -274,10 +274,11 @@ std::size_t take_header(const std::string& path, const TableRequest& request, co
     for (std::size_t column = 1; column <= first.cells.size(); ++column)
       layout.names.push_back(fmt::format("column_{}", column));
     if (!given)
-      warn_of_input(path,
-                    fmt::format(R"(line {} looks like a row, not like a header, so the columns are named column_1 )"
-                                R"(to column_{}; if it is the header, set "header_line" in "format")",
-                                first.line, first.cells.size()));
+      warn_of_input(
+          path, fmt::format(R"(line {} looks like a row, not like a header, so the {}{}; if it is the header, )"
+                            R"(set "header_line" in "format")",
+                            first.line, first.cells.size() == 1 ? "column is named " : "columns are named column_1 to ",
+                            layout.names.back()));
     layout.records_above = first.index;
     return probe.header;
   }

@@ -106,7 +106,8 @@ class NodeListProposal {
                         "operatoraddress", "address"});
     auto stake = column({"stake", "tokens", "activatedstake", "votingpower", "totalstake"});
     // Tables to learn from also have columns such as "tokens" and "latency", but hardly one that speaks of stake.
-    const auto sure_stake = column_about_stake();
+    const bool is_bare_list = table_.header().size() == 1 && table_.header().front() == "column_1";
+    const auto sure_stake = is_bare_list ? std::optional<std::size_t>{0} : column_about_stake();
     if (!stake) stake = sure_stake;
     if (!name && sure_stake) name = column_about_owner();
     if (const auto staker = column_of_stakers()) {
