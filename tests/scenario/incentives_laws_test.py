@@ -85,13 +85,15 @@ def each_figure_is_its_subjects(study):
 
 
 def gains_follow_from_their_pairs(study):
-    """The pairs of a certification are the last ones of their strategy and member."""
+    """The pairs of a certification have the newest seeds of their strategy and member. Other searches repeat seeds."""
+    seeds = dict.fromkeys(pair["seed"] for pair in study["pairs"])
     for row in study["summary.json"]["deviations"]:
         if not row["member"].startswith("member "):
             continue
         subject = ("0", row["group"], row["name"], row["member"].split()[1], "1")
         keys = ("network", "group", "name", "member", "members")
-        pairs = [pair for pair in study["pairs"] if tuple(pair[key] for key in keys) == subject][-row["pairs"] :]
+        own = {pair["seed"]: pair for pair in study["pairs"] if tuple(pair[key] for key in keys) == subject}
+        pairs = [own[seed] for seed in seeds if seed in own][-row["pairs"] :]
         gained = sum(float(pair["deviating"]) - float(pair["honest"]) for pair in pairs)
         assert abs(gained / sum(float(pair[row["share_of"]]) for pair in pairs) - row["gain"]) < 1e-9, row
 
