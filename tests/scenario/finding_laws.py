@@ -165,15 +165,18 @@ def agrees_with_table(folder: Path, findings: list[Finding]) -> list[str]:
     return broken + [f"the advice is {name}: {chosen['clause']}" for name in advised if name != figure["subject"]]
 
 
+def names_of_rule(baseline: Finding) -> list[str]:
+    rule = baseline["aggregation"]
+    return [f"`{rule}`", f"`{rule} with byzantine_share {baseline.get('byzantine_share')}`"]
+
+
 def agrees_with_baselines(summary: Finding, findings: list[Finding]) -> list[str]:
     """Law 3, for an attacked run: a chosen rule keeps half of the accuracy, and the answer names its limits."""
     baselines = summary.get("attack", {}).get("baselines", [])
     chosen = re.search(r"Choose (`.*?`)(?: or `.*?`)*: accuracy", answer_of(findings))
     if not chosen:
         return []
-    accuracy = next(
-        one["test_accuracy"] for one in baselines if one["attacked"] and f"`{one['aggregation']}`" == chosen[1]
-    )
+    accuracy = next(one["test_accuracy"] for one in baselines if one["attacked"] and chosen[1] in names_of_rule(one))
     best = max(one["test_accuracy"] for one in baselines if one["attacked"])
     honest = next(one["test_accuracy"] for one in baselines if not one["attacked"])
     broken = [f"{chosen[1]} has {accuracy}"] if accuracy < best or accuracy <= honest / 2 else []

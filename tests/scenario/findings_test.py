@@ -132,6 +132,13 @@ class Commands(unittest.TestCase):
 
 
 class Laws(Commands):
+    def test_the_own_rule_with_another_share_is_named_with_it(self):
+        miners = [{"count": 13}, ATTACKED["miners"][1] | {"count": 4}]
+        self.command("run", ATTACKED | {"seed": 880, "miners": miners, "aggregation": "trimmed_mean"})
+        self.assertEqual(laws.agrees_with_baselines(self.stored(), self.findings), [])
+        compared = next(one["clause"] for one in self.findings if one["topic"] == "compare")
+        self.assertIn("attacked under trimmed_mean (byzantine_share 0.236)", compared)
+
     def test_random_runs(self):
         for case in range(2 * ARGUMENTS.cases):
             with self.subTest(config=(config := random_network(random.Random(case)))):

@@ -39,11 +39,14 @@ Clause effect_line(const JudgedRun& run, const experiment::AttackReport& attack)
 
 Clause baseline_result(const JudgedRun& run, const experiment::Baseline& other, std::size_t index) {
   const experiment::Judgement judgement = experiment::judge(run.summary, other);
+  std::string name = other.name;
+  if (other.byzantine_share && other.aggregation == run.summary.attack->baselines.front().aggregation)
+    name += fmt::format(" (byzantine_share {})", *other.byzantine_share);
   if (!judgement.value)
-    return judgement.is_usable() ? other.name : fmt::format("{} {}", other.name, outcome_words(judgement.outcome));
-  Clause result = say("{}{} {}", other.name,
-                      judgement.measure == experiment::Measure::accuracy ? "" : " " + measure_label(judgement),
-                      run.at(baseline_path(index, judgement.measure), plain_measure_text(judgement)));
+    return judgement.is_usable() ? name : fmt::format("{} {}", name, outcome_words(judgement.outcome));
+  Clause result =
+      say("{}{} {}", name, judgement.measure == experiment::Measure::accuracy ? "" : " " + measure_label(judgement),
+          run.at(baseline_path(index, judgement.measure), plain_measure_text(judgement)));
   if (judgement.attack_success)
     result +=
         say(" (the attack succeeds on {})", run.at(fmt::format("attack/baselines/{}/targeted_success_rate", index)));
