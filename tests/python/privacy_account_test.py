@@ -118,5 +118,21 @@ class ClassWeights(unittest.TestCase):
         self.assertEqual(warnings_of(wide), "")
 
 
+class SmallClip(unittest.TestCase):
+    def test_that_slows_a_regression_gets_advice_that_helps(self):
+        with tempfile.TemporaryDirectory() as name:
+            folder = pathlib.Path(name)
+            (folder / "stays.csv").write_text("age,days\n" + "".join(f"{i / 10},{15 + i / 100}\n" for i in range(900)))
+            data = {"type": "csv", "path": str(folder / "stays.csv"), "label": "days", "standardize": True}
+            task = {"type": "learning", "data": data, "placement": "iid", "model": "linear_regression"}
+            task["training"] = {"type": "distributed_gradient", "learning_rate": 0.1}
+            config = {"seed": 1, "rounds": 100, "task": task, "miners": [{"count": 3}]}
+            for clip, is_too_small in ((1, True), (10, False)):
+                out = folder / str(clip)
+                made = sm.run({**config, "privacy": {"clip": clip, "budget": 2}}, out=out)
+                self.assertEqual("no better than a guess" in made.answer, is_too_small)
+                self.assertEqual("clipping may have made the steps too short" in str(made.findings), is_too_small)
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -50,6 +50,17 @@ Clause unequal_comparison(const JudgedRun& run) {
              run.count("privacy/unprotected/rounds", "round"));
 }
 
+// The gradients of a regression grow with its labels, so a clip that suits a classifier can make each step too short.
+std::string clip_advice(const experiment::Summary& summary) {
+  const experiment::PrivacyReport& privacy = *summary.privacy;
+  if (!privacy.unprotected || summary.rounds_without_update > 0) return {};
+  const experiment::Judgement own = experiment::judge(summary);
+  if (own.measure != experiment::Measure::rmse || own.outcome != experiment::Outcome::not_learned) return {};
+  const bool loss_fell = summary.train_loss && summary.train_loss < summary.first_train_loss;
+  if (!loss_fell || !experiment::judge(summary, *privacy.unprotected).is_usable()) return {};
+  return "The training loss fell, but clipping may have made the steps too short; try a larger `/privacy/clip`.";
+}
+
 }  // namespace
 
 void find_privacy(const JudgedRun& run, Findings& findings) {
@@ -63,6 +74,7 @@ void find_privacy(const JudgedRun& run, Findings& findings) {
   shown.insert(shown.end(), {epsilon(format_significant(privacy.epsilon)), given_up.front()});
   findings.add("privacy", answer, citing(protection_sentence(summary), shown));
   findings.add("privacy", answer, unequal_comparison(run));
+  findings.add("privacy", basis, clip_advice(summary));
   findings.add("privacy", basis, citing(drop_outs_sentence(summary), given_up));
   findings.add(
       "privacy", line,

@@ -89,7 +89,7 @@ function addDynamics() {
 
 function addRepairs() {
   if (!repairs.length) return;
-  addPart('repairs', 'What prevents it', 'The smallest change of each rule, by itself, after which no single member gains by a deviation, and what it costs if all are honest.');
+  addPart('repairs', 'What prevents it', 'A change of each rule, by itself, after which no single member gains by a deviation, and what it costs if all are honest. A smaller change may also be enough.');
   const cost = (key) => (row) => row.high === null ? '–' : `${significant(100 * row[`${key}_before`])} % → ${significant(100 * row[`${key}_after`])} %`;
   byId('repairs-tables').append(table({caption: 'Rules (repairs.csv)', rows: repairs, columns: [{head: 'Rule', cell: (row) => row.pointer}, {head: 'Now', number: true, cell: (row) => valueText(row.present)},
     {head: 'Still profitable at', number: true, cell: (row) => valueText(row.low)}, {head: 'Enough', number: true, cell: (row) => row.high !== null ? valueText(row.high) : row.undecided ? 'undecided' : 'no value in the range'},
