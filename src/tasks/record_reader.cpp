@@ -42,6 +42,11 @@ double square_of(const learning::LabelledRows& rows, std::size_t row) {
   return sum;
 }
 
+// With one or two features, a random guess is often within 1 % of some record. It must then be much closer.
+bool may_match_by_chance(std::size_t features, double relative_square_error) {
+  return (features == 1 && relative_square_error > 1e-12) || (features == 2 && relative_square_error > 1e-8);
+}
+
 }  // namespace
 
 RecordReader::RecordReader(const learning::FirstLayer& layer, const learning::LabelledRows& records,
@@ -63,8 +68,10 @@ void RecordReader::read(learning::RowRange rows, std::span<const double> gradien
     for (std::size_t row = rows.begin; row < rows.end; ++row) {
       // Most records have another length, so that their product need not be computed.
       const double most_similar = std::sqrt(square * squares_[row]);
-      if (is_read_[row] == 0 && privacy::is_record(square, most_similar, squares_[row]) &&
-          privacy::is_record(square, product(records_, row, guess), squares_[row]))
+      if (is_read_[row] != 0 || !privacy::is_record(square, most_similar, squares_[row])) continue;
+      const double similar = product(records_, row, guess);
+      if (privacy::is_record(square, similar, squares_[row]) &&
+          !may_match_by_chance(guess.size(), (square - 2 * similar + squares_[row]) / squares_[row]))
         is_read_[row] = 1;
     }
   }

@@ -134,5 +134,21 @@ class SmallClip(unittest.TestCase):
                 self.assertEqual("clipping may have made the steps too short" in str(made.findings), is_too_small)
 
 
+class FewFeatures(unittest.TestCase):
+    def records_read(self, rows, miners):
+        data = {"type": "make_regression", "n_samples": rows, "n_features": 1, "n_informative": 1}
+        task = {"type": "learning", "data": data, "placement": "iid", "model": "linear_regression"}
+        task["training"] = {"type": "distributed_gradient", "learning_rate": 0.1}
+        config = {"seed": 1, "rounds": 100, "task": task, "miners": [{"count": miners}]}
+        privacy = sm.run({**config, "privacy": {"clip": 10, "budget": 2}}).summary["privacy"]
+        return privacy["records_read"], privacy["unprotected"]["records_read"]
+
+    def test_noise_reads_no_record(self):
+        self.assertEqual(self.records_read(900, 3), (0, 0))
+
+    def test_the_only_record_of_a_miner_is_read_without_noise(self):
+        self.assertEqual(self.records_read(20, 15), (0, 15))
+
+
 if __name__ == "__main__":
     unittest.main()
