@@ -67,6 +67,8 @@ class RandomAnswers : public testing::Test {
       const Json advice = read_json(path("scale") / "advice.json");
       double most = 1;
       for (const Json& one : advice) most = std::max(most, one.value("times_as_fast", 1.0));
+      // To make all miners faster always helps, so `scale` advises it only if nothing else doubles the speed.
+      if (planted->field == "/miners/0/speed" && planted->config.at("miners").size() == 1 && most >= 2) continue;
       // Advice buys at most ten times today's value, which leaves a tenth of the planted time.
       const double share = most / (planted->gain / (1 + (planted->gain - 1) / 10));
       least_share = std::min(least_share, share);
@@ -165,8 +167,9 @@ class RandomAnswers : public testing::Test {
     return std::nullopt;
   }
 
-  // `scale` gives no advice for a network that fails.
+  // `scale` gives no advice for a network that fails, and no factor for one without useful work.
   static bool learns_or_needs_not(const Json& summary) {
+    if (summary.value("useful_shards", 0.0) == 0) return false;
     const std::string outcome = summary.value("/judgement/outcome"_json_pointer, "");
     return outcome == "completed" || outcome == "learned" || outcome == "not_learned";
   }
