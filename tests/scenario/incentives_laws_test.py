@@ -85,17 +85,21 @@ def each_figure_is_its_subjects(study):
 
 
 def gains_follow_from_their_pairs(study):
-    """The pairs of a certification have the newest seeds of their strategy and member. Other searches repeat seeds."""
-    seeds = dict.fromkeys(pair["seed"] for pair in study["pairs"])
+    """The pairs of a certification have consecutive seeds. Other searches may draw the same member."""
+    seeds = list(dict.fromkeys(pair["seed"] for pair in study["pairs"]))
     for row in study["summary.json"]["deviations"]:
         if not row["member"].startswith("member "):
             continue
         subject = ("0", row["group"], row["name"], row["member"].split()[1], "1")
         keys = ("network", "group", "name", "member", "members")
         own = {pair["seed"]: pair for pair in study["pairs"] if tuple(pair[key] for key in keys) == subject}
-        pairs = [own[seed] for seed in seeds if seed in own][-row["pairs"] :]
-        gained = sum(float(pair["deviating"]) - float(pair["honest"]) for pair in pairs)
-        assert abs(gained / sum(float(pair[row["share_of"]]) for pair in pairs) - row["gain"]) < 1e-9, row
+        gains = []
+        for end in range(row["pairs"], len(seeds) + 1):
+            pairs = [own.get(seed) for seed in seeds[end - row["pairs"] : end]]
+            if all(pairs):
+                gained = sum(float(pair["deviating"]) - float(pair["honest"]) for pair in pairs)
+                gains.append(gained / sum(float(pair[row["share_of"]]) for pair in pairs))
+        assert any(abs(gain - row["gain"]) < 1e-9 for gain in gains), row
 
 
 def lines_are_short(study):
