@@ -162,7 +162,8 @@ AssignedWork WorkExchange::work_of(const RoundState& round, std::size_t assignme
   return departure - now;
 }
 
-// An upload may begin during the backward pass, but no update is complete before its miner is done.
+// An upload may begin during the backward pass, but it does not help a miner to meet a deadline or a quorum
+// before it is done.
 VirtualTime WorkExchange::early_departure(MinerIndex miner, VirtualTime done) const {
   const VirtualTime departure = setup_.clocks->departure(miner);
   if (departure >= done) return departure;
