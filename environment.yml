@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Everything that builds stakemine, for machines without Debian's packages or without root access:
+# Everything that builds and tests stakemine, for machines without Debian's packages or without root access:
 #   conda env create --file environment.yml && conda activate stakemine
 #   tools/run quickstart        # or: pip install .
 name: stakemine
@@ -8,6 +8,7 @@ channels:
   - nodefaults
 dependencies:
   - gxx
+  - binutils  # gxx alone has no `ar`.
   - sysroot_linux-64 >=2.28  # The compiler uses the one for its processor. Both install on any machine.
   - sysroot_linux-aarch64 >=2.28
   - cmake >=3.25
@@ -28,3 +29,9 @@ dependencies:
   - pybind11
   - numpy
   - pandas
+  # The tests need these. Those that also need MPI, Chromium, SimGrid or Dask are skipped without them.
+  - gtest
+  - gmock
+  - cloudpickle
+  - matplotlib-base
+  - networkx

@@ -16,7 +16,6 @@ if(STAKEMINE_HAS_GOLD AND NOT STAKEMINE_SANITIZE AND NOT CMAKE_EXE_LINKER_FLAGS 
   target_link_options(stakemine_test_options INTERFACE -fuse-ld=gold)
 endif()
 
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 32)  # More tests in one unit need too much memory.
 if(CMAKE_UNITY_BUILD)
   # A clean build parses the usual headers once for tests of whole runs, and once for all others. nlohmann/json is not
   # among them: each unit would instantiate its parser, and most do not use it.
@@ -45,6 +44,20 @@ set_tests_properties(long.all_cases PROPERTIES LABELS long TIMEOUT 7200 RUN_SERI
 # Declares a test whose command gets one more argument: the number of cases, which is `few` or `all`.
 function(stakemine_add_counted_test name few all)
   add_test(NAME ${name} COMMAND sh -c "exec \"$@\" $((STAKEMINE_ALL_CASES == 1 ? ${all} : ${few}))" - ${ARGN})
+endfunction()
+# Declares a test that could not be built, so that it is reported as skipped. A reason begins with "needs" if a tool is
+# missing; .ci/run counts such a test as failed.
+function(stakemine_add_skipped_test name reason)
+  add_test(NAME ${name} COMMAND ${CMAKE_COMMAND} -E echo "skipped: ${reason}")
+  set_tests_properties(${name} PROPERTIES SKIP_REGULAR_EXPRESSION "skipped: ")
+endfunction()
+# stakemine_add_test_with_tools(NAME name TOOLS tool… COMMAND word…): the test is skipped if a tool is missing when it
+# starts. support/with_tools lists the tools.
+function(stakemine_add_test_with_tools)
+  cmake_parse_arguments(PARSE_ARGV 0 arg "" "NAME" "TOOLS;COMMAND")
+  add_test(NAME ${arg_NAME}
+    COMMAND ${PROJECT_SOURCE_DIR}/tests/support/with_tools ${PROJECT_BINARY_DIR} ${arg_TOOLS} -- ${arg_COMMAND})
+  set_tests_properties(${arg_NAME} PROPERTIES SKIP_RETURN_CODE 77)
 endfunction()
 # The scheduled workflow passes a new seed each time.
 set(STAKEMINE_LONG_SEED 2 CACHE STRING "Seed of the random configs of the long tests")

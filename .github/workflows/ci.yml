@@ -15,7 +15,7 @@ jobs:
     runs-on: ubuntu-latest
     container:
       image: debian:bookworm
-      options: --init --shm-size=1g
+      options: --init --shm-size=1g --privileged  # Two tests make a network namespace.
     timeout-minutes: 180
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git

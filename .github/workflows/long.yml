@@ -31,7 +31,7 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
       - run: tools/bootstrap --torch --reference
       - name: Configure with the seed ${{ env.SEED }}
-        run: cmake --preset release -DCMAKE_UNITY_BUILD=ON "-DSTAKEMINE_LONG_SEED=$SEED"
+        run: cmake --preset release "-DSTAKEMINE_LONG_SEED=$SEED"
       - run: tools/test -L long
       - if: failure()
         uses: actions/upload-artifact@v4

@@ -177,7 +177,7 @@ TEST_F(Tables, ReadsTheSheetOfAWorkbookThatHasTheColumn) {
                        <c t="str"><v>y</v></c></row>
                        <row r="3"><c r="B3" s="1"><v>45382.5</v></c><c r="D3" t="s"><v>1</v></c></row>
                        <row r="5"><c r="B5" s="1"><v>25569</v></c><c s="0"><f>A1</f><v>2.5</v></c></row></w>)"}});
-  if (error(bytes).find("build stakemine with") != std::string::npos) GTEST_SKIP() << "built without minizip or Expat";
+  if (error(bytes).find("build stakemine with") != std::string::npos) GTEST_SKIP() << "needs minizip and Expat";
   EXPECT_EQ(read(bytes),
             (Texts{{"seen", "x", "y"}, {"2024-03-31 12:00:00", "", "a, \"b\""}, {"1970-01-01", "2.5", ""}}));
   EXPECT_THAT(input.notes(), HasSubstr(R"(the sheet "Data" is read)"));

@@ -13,10 +13,9 @@ import shutil
 import signal
 import subprocess
 import time
-import unittest
 import warnings
 
-from program import LONGEST_S, PROGRAM, ProgramTest, main, some_of
+from program import LONGEST_S, PROGRAM, ProgramTest, main, needs, some_of
 
 # The commands that write a folder: their arguments, and more of them that make the work last. A second word
 # names another form of a command.
@@ -394,7 +393,7 @@ class AllCommands(ProgramTest):
                 self.assertTrue((self.folder / "out" / "report.html").exists())
                 self.assertIn("unfinished", self.call("diff", "out", "whole", status=1).stderr)
 
-    @unittest.skipUnless(all(map(importlib.util.find_spec, ("stakemine", "pandas"))), "needs the Python module")
+    @needs("the Python module and pandas", all(map(importlib.util.find_spec, ("stakemine", "pandas"))))
     def test_a_killed_study_opens_in_python(self):
         import stakemine
 

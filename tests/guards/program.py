@@ -11,6 +11,7 @@ import unittest
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
 from few_cases import some_of  # noqa: E402, F401  The tests import it from here.
+from needs import needs  # noqa: E402, F401
 
 PROGRAM = str(pathlib.Path(sys.argv[1]).absolute())
 LONGEST_S = 120

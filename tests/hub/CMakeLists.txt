@@ -5,10 +5,16 @@ stakemine_test(NAME hub_test
 
 # Uses the pages like a person, with the keyboard and in Chromium. ctest finds `node` in the PATH of each run.
 if(NOT STAKEMINE_SANITIZE)
-  add_test(NAME HubPages COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/pages_test.mjs $<TARGET_FILE:stakemine>)
-  add_test(NAME SavedFigures COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/figures_test.mjs $<TARGET_FILE:stakemine>)
-  add_test(NAME HubBehindProxy COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/proxy_test.mjs $<TARGET_FILE:stakemine>)
-  set_tests_properties(HubPages HubBehindProxy SavedFigures PROPERTIES TIMEOUT 300)
+  set(tools chromium node puppeteer charts)
+  stakemine_add_test_with_tools(NAME HubPages TOOLS ${tools}
+    COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/pages_test.mjs $<TARGET_FILE:stakemine>)
+  stakemine_add_test_with_tools(NAME SavedFigures TOOLS ${tools}
+    COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/figures_test.mjs $<TARGET_FILE:stakemine>)
+  stakemine_add_test_with_tools(NAME HubBehindProxy TOOLS ${tools}
+    COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/proxy_test.mjs $<TARGET_FILE:stakemine>)
+  stakemine_add_test_with_tools(NAME PagesWithoutCharts TOOLS ${tools}
+    COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/no_charts_test.mjs $<TARGET_FILE:stakemine>)
+  set_tests_properties(HubPages HubBehindProxy SavedFigures PagesWithoutCharts PROPERTIES TIMEOUT 300)
   # tools/test -C latex -L latex
   add_test(NAME LatexPaper COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/paper_test.sh $<TARGET_FILE:stakemine> paper CONFIGURATIONS latex)
   set_tests_properties(LatexPaper PROPERTIES LABELS latex SKIP_RETURN_CODE 77 TIMEOUT 600)

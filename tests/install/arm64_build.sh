@@ -42,6 +42,6 @@ unpack_libraries() {
 [[ -f $system/unpacked && $(<"$system/unpacked") == "${libraries[*]}" ]] || unpack_libraries
 [[ -f $folder/build/build.ninja ]] ||
   cmake -S "$root" -B "$folder/build" -G Ninja --log-level=WARNING --toolchain "$root/tests/install/arm64_toolchain.cmake" \
-    "-DCMAKE_SYSROOT=$system" -DCMAKE_BUILD_TYPE=Release -DCMAKE_UNITY_BUILD=ON -DBUILD_TESTING=ON -DSTAKEMINE_MPI=OFF \
+    "-DCMAKE_SYSROOT=$system" -DCMAKE_BUILD_TYPE=Release -DSTAKEMINE_WERROR=ON -DBUILD_TESTING=ON -DSTAKEMINE_MPI=OFF \
     -DCMAKE_DISABLE_FIND_PACKAGE_pybind11=ON -DCMAKE_GTEST_DISCOVER_TESTS_DISCOVERY_MODE=PRE_TEST
-ninja -C "$folder/build" -k 0 -j "${CMAKE_BUILD_PARALLEL_LEVEL:-$(build_jobs)}" "$@"
+ninja -C "$folder/build" -k 0 -j "$(build_jobs)" "$@"

@@ -17,6 +17,7 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
 
 from few_cases import slow  # noqa: E402
+from needs import skip_without  # noqa: E402
 
 ROOT = Path(__file__).resolve().parents[2]
 BUILD = Path(sys.argv.pop(1)).resolve()
@@ -70,24 +71,23 @@ class BackendTest(unittest.TestCase):
         self.assertIn("apt-get install g++ cmake ninja-build", self.failure(*build, PYTHONPATH=path, PATH="/none", CXX=""))
         hidden = "-DCMAKE_DISABLE_FIND_PACKAGE_TBB=ON -DCMAKE_DISABLE_FIND_PACKAGE_fmt=ON"
         message = self.failure(*build, PYTHONPATH=path, CMAKE_ARGS=hidden)
-        self.assertIn("apt-get install libtbb-dev libfmt-dev", message)
-        self.assertIn("conda-forge tbb-devel fmt", message)
-        for name in ("package.json", "package-lock.json"):
-            shutil.copy(ROOT / "tools/web" / name, self.folder)
-        fetch = (shutil.which("cmake"), "-DSOURCE=.", "-DTARGET=web", "-P", ROOT / "tools/cmake/FetchCharts.cmake")
-        self.assertIn("apt-get install npm", self.failure(*fetch, PATH="/none"))
+        self.assertRegex(message, "TBB 2021 or later is missing fmt 9 or later is missing .* conda env create")
+        if Path(sys.prefix, "conda-meta").exists():
+            self.assertIn("conda-forge tbb-devel fmt", message)
+        elif shutil.which("apt-get"):
+            self.assertIn("apt-get install libtbb-dev libfmt-dev", message)
 
     def test_a_wheel_has_module_command_and_libraries(self):
         wheel = self.folder / backend.pack_wheel(BUILD, str(self.folder))
         with zipfile.ZipFile(wheel) as archive:
             notices = next(name for name in archive.namelist() if name.endswith("third-party.txt"))
-            self.assertIn(b"Apache ECharts", archive.read(notices))
+            self.assertEqual(b"Apache ECharts" in archive.read(notices), not (BUILD / "web/no_charts").exists())
             self.assertLessEqual({"stakemine/py.typed", "stakemine/_run.pyi"}, set(archive.namelist()))
         # A virtual environment with NumPy 2 if tools/bootstrap has installed that.
         self.output(NUMPY_2 if NUMPY_2.exists() else sys.executable, "-m", "venv", "--system-site-packages", "--without-pip", "env")
         python = self.folder / "env/bin/python"
         if subprocess.run([python, "-m", "pip", "--version"], capture_output=True).returncode != 0:
-            self.skipTest("pip is missing")
+            skip_without(self, "pip")
         self.output(python, "-m", "pip", "install", "--no-index", wheel)
         digests = [
             json.loads(self.output(program, "run", "quickstart", "--json", "--quiet"))["digest"]

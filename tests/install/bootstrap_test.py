@@ -1,27 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs tools/bootstrap as on a new machine. Its PATH has only stand-ins for the installers, so nothing is installed."""
 
-import os
 import re
-import shutil
-import subprocess
-import tempfile
 import unittest
-from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-REAL_COMMANDS = ("bash", "cat", "cmp", "cp", "dirname", "mkdir", "mktemp", "rm", "tail", "touch")
-STAND_INS = {
-    "apt-get": '[[ $1 == update ]] || printf "installed %s\\n" "${@:4}" >>"$HOME/debian"',
-    "dpkg-query": 'cat "$HOME/debian"',
-    "node": "",
-    "npm": """[[ $* != *--prefix* ]] || cd "${@: -1}"
-              [[ -f package-lock.json ]] && mkdir -p node_modules && touch node_modules/.package-lock.json""",
-    # Like the real one, `install` fails if `create` has not made the environment.
-    "micromamba": '''[[ $1 != create ]] || mkdir -p "$4"
-                     echo "${@:8}" >>"$4/packages"''',
-}
-NPM_FOLDERS = {"web": "source/tools/web", "hub": "source/tests/hub", "eslint": "cache/stakemine/eslint"}
+from new_machine import ROOT, STAND_INS, NewMachine
+
 # These names stand for the groups of packages. An option must install its own, and none of the others.
 SUITE = {"g++", "libgtest-dev", "pybind11-dev", "web", "hub"}
 EXPECTED = {
@@ -39,46 +23,8 @@ EXPECTED = {
 }
 
 
-class NewMachine:
-    def __init__(self, test):
-        self.home = Path(tempfile.mkdtemp())
-        test.addCleanup(shutil.rmtree, self.home)
-        for folder in ("tools/web", "tools/linters", "tests/hub"):
-            (self.home / "source" / folder).mkdir(parents=True)
-            for name in ("package.json", "package-lock.json"):
-                shutil.copy(ROOT / folder / name, self.home / "source" / folder)
-        self.script = shutil.copy(ROOT / "tools/bootstrap", self.home / "source/tools")
-        for folder in ("bin", "cache"):
-            (self.home / folder).mkdir()
-        for name in REAL_COMMANDS:
-            (self.home / "bin" / name).symlink_to(shutil.which(name))
-        for name, body in STAND_INS.items():
-            self.stand_in(name, body)
-
-    def stand_in(self, name, body):
-        file = self.home / "bin" / name
-        file.write_text(f"#!/usr/bin/env bash\n{body}\n")
-        file.chmod(0o755)
-
-    def run(self, *command):
-        variables = {"HOME": self.home, "PATH": f"{self.home}/bin", "XDG_CACHE_HOME": self.home / "cache"}
-        variables["TMPDIR"] = self.home
-        return subprocess.run(command, env=variables, stdin=subprocess.DEVNULL, capture_output=True, text=True)
-
-    def bootstrap(self, options):
-        """Without root, the script only prints a command. This runs that command and tries again, as a user would."""
-        done = self.run(self.script, *options.split())
-        if os.geteuid() != 0 and "--check" not in options and (advice := re.search("apt-get install.*", done.stderr)):
-            self.run(*advice[0].split())
-            return self.run(self.script, *options.split())
-        return done
-
-    def installed(self):
-        names = {name for name, folder in NPM_FOLDERS.items() if (self.home / folder / "node_modules").exists()}
-        for file in (self.home / "debian", self.home / "cache/stakemine/python/packages"):
-            if file.exists():
-                names.update(re.split(r"[\s=]", file.read_text()))
-        return names & set().union(*EXPECTED.values())
+def installed(machine):
+    return machine.installed() & set().union(*EXPECTED.values())
 
 
 class Bootstrap(unittest.TestCase):
@@ -92,9 +38,9 @@ class Bootstrap(unittest.TestCase):
             with self.subTest(option):
                 machine = NewMachine(self)
                 self.assertIn("missing", self.expect(1, machine, f"--check {option}"))
-                self.assertEqual(machine.installed(), set())
+                self.assertEqual(installed(machine), set())
                 self.expect(0, machine, option)
-                self.assertEqual(machine.installed(), expected)
+                self.assertEqual(installed(machine), expected)
                 for installer in ("apt-get", "npm", "micromamba"):
                     machine.stand_in(installer, "exit 1")
                 self.assertEqual(self.expect(0, machine, option), "")
@@ -103,19 +49,19 @@ class Bootstrap(unittest.TestCase):
     def test_the_usage_has_the_options_that_are_tested(self):
         machine = NewMachine(self)
         usage = self.expect(0, machine, "--help")
-        self.assertEqual(set(re.findall(r"--\w+", usage)), {*EXPECTED, "--check"} - {""})
+        self.assertEqual(set(re.findall(r"--[\w-]+", usage)), {*EXPECTED, "--check", "--best-effort"} - {""})
         self.assertEqual(self.expect(2, machine, "--unknown"), usage)
 
     def test_the_first_step_of_ci_works(self):
         machine = NewMachine(self)
         self.expect(0, machine, re.search(r"^\./tools/bootstrap (.*)", (ROOT / ".ci/run").read_text(), re.MULTILINE)[1])
-        self.assertEqual(machine.installed(), EXPECTED["--tsan"] | EXPECTED["--torch"] | EXPECTED["--reference"])
+        self.assertEqual(installed(machine), EXPECTED["--tsan"] | EXPECTED["--torch"] | EXPECTED["--reference"])
 
     def test_without_micromamba_the_rest_is_installed(self):
         machine = NewMachine(self)
         (machine.home / "bin/micromamba").unlink()
         self.assertIn("micromamba is not installed", self.expect(0, machine, "--torch"))
-        self.assertEqual(machine.installed(), SUITE)
+        self.assertEqual(installed(machine), SUITE)
 
     def test_a_failed_installation_is_shown_and_tried_again(self):
         machine = NewMachine(self)
@@ -124,7 +70,49 @@ class Bootstrap(unittest.TestCase):
         self.assertIn("the disk is full", self.expect(1, machine, "--torch"))
         machine.stand_in("micromamba", STAND_INS["micromamba"])
         self.expect(0, machine, "--torch")
-        self.assertEqual(machine.installed(), EXPECTED["--torch"])
+        self.assertEqual(installed(machine), EXPECTED["--torch"])
+
+    def test_a_version_that_is_too_old_is_named_before_anything_is_installed(self):
+        machine = NewMachine(self)
+        machine.offer({"g++": "4:11.2.0-1ubuntu1", "cmake": "3.22.1-1ubuntu1", "libfmt-dev": "8.1.1+ds1-2"})
+        machine.offer({"nlohmann-json3-dev": "3.10.5-2", "python3": "3.10.6-1~22.04"})
+        message = self.expect(1, machine, "--best-effort")
+        for name in ("g++ 11.2.0", "CMake 3.22.1", "fmt 8.1.1", "nlohmann/json 3.10.5", "Python 3.10.6"):
+            self.assertIn(f"{name} is too old", message)
+        self.assertIn(f"conda env create --file {machine.source}/environment.yml && conda activate stakemine", message)
+        self.assertNotIn("apt-get", message)
+        self.assertEqual(machine.installed(), set())
+
+    def test_a_program_of_another_source_replaces_the_package(self):
+        machine = NewMachine(self)
+        machine.offer({"cmake": "3.22.1-1ubuntu1"})
+        machine.stand_in("cmake", "echo cmake version 3.30.1")
+        self.expect(0, machine, "--compile")
+        self.assertIn("ninja-build", machine.installed())
+        self.assertNotIn("cmake", machine.installed())
+
+    def test_an_old_library_is_accepted_if_cmake_is_told_of_another_place(self):
+        machine = NewMachine(self)
+        machine.offer({"libfmt-dev": "8.1.1+ds1-2"})
+        self.assertIn("fmt 8.1.1 is too old; stakemine needs 9 or later", self.expect(1, machine, "--compile"))
+        machine.variables["CMAKE_ARGS"] = "-Dfmt_DIR=/opt/fmt"
+        self.expect(0, machine, "--compile")
+
+    def test_a_package_that_the_system_does_not_offer_is_never_asked_for(self):
+        machine = NewMachine(self)
+        machine.offer({"chromium": None})
+        self.assertIn("offers no package of these names: chromium", self.expect(1, machine, ""))
+        self.assertNotRegex(self.expect(0, machine, "--best-effort"), "apt-get install.*chromium")
+        self.assertEqual(installed(machine), SUITE)
+
+    def test_without_a_network_only_the_best_effort_goes_on(self):
+        machine = NewMachine(self)
+        self.expect(0, machine, "--compile")
+        machine.stand_in("python3", "echo Python 3.11.2")
+        for installer in ("apt-get", "npm"):
+            machine.stand_in(installer, "echo no network; exit 1")
+        self.expect(1, machine, "")
+        self.assertIn("the npm packages of tests/hub are not installed", self.expect(0, machine, "--best-effort"))
 
 
 if __name__ == "__main__":

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Checks that a build with ccache still works after a comment has changed in a precompiled header.
 set -euo pipefail
-command -v ccache >/dev/null || { echo "needs the Debian package ccache"; exit 77; }
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 scratch=$(mktemp -d)

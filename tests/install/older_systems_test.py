@@ -19,7 +19,6 @@ import cmake_build  # noqa: E402
 # The versions of Red Hat 9's C and C++ libraries, and the libraries that every bare system has.
 NEWEST = {"GLIBC": (2, 34), "GLIBCXX": (3, 4, 29), "CXXABI": (1, 3, 13)}
 EVERYWHERE = re.compile(r"(ld-linux.*|lib(c|m|z|gcc_s|stdc\+\+))\.so\.\d+")
-on_debian_12 = unittest.skipUnless(platform.libc_ver()[1] == "2.36", "the packages are built on Debian 12")
 
 
 def objdump(option, file):
@@ -36,7 +35,6 @@ def not_provided(file, shipped):
     return [name for name in needed if not EVERYWHERE.fullmatch(name) and name not in {path.name for path in shipped}]
 
 
-@on_debian_12
 class OlderSystems(unittest.TestCase):
     def setUp(self):
         self.shipped = cmake_build.libraries_to_ship(BUILD)
@@ -76,4 +74,7 @@ class OlderSystems(unittest.TestCase):
 
 
 if __name__ == "__main__":
+    if platform.libc_ver()[1] != "2.36" or Path(sys.prefix, "conda-meta").exists():
+        print("skipped: only for the compiler of Debian 12, which builds the packages")
+        sys.exit(77)
     unittest.main()

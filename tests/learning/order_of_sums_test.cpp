@@ -71,7 +71,7 @@ bool kernels_fuse_products() {
 }
 
 TEST(RoundingOfProducts, IsThatOfStoredRunsInSinglePrecision) {
-  if (!kernels_fuse_products()) GTEST_SKIP() << "needs an optimised build for AVX2 without sanitizers";
+  if (!kernels_fuse_products()) GTEST_SKIP() << "only for optimised AVX2 builds without sanitizers";
   constexpr std::size_t kRows = 9, kOutputs = 7;
   KeyedRandom random{1, Purpose::test};
   for (std::size_t d = 1; d < 140; ++d) {

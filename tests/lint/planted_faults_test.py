@@ -14,6 +14,7 @@ ROOT = Path(__file__).resolve().parents[2]
 SETTINGS = [
     "tools/lint",
     "tools/bootstrap",
+    "tools/requirements",
     ".clang-format",
     ".clang-tidy",
     "pyproject.toml",
@@ -111,6 +112,8 @@ class Lint(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    if subprocess.run([ROOT / "tools/bootstrap", "--lint", "--check"]).returncode != 0:
+    has_programs = all(map(shutil.which, ("clang-format-16", "clang-tidy-16", "shellcheck", "node")))
+    if not has_programs or subprocess.run([ROOT / "tools/bootstrap", "--lint", "--check"]).returncode != 0:
+        print("skipped: needs the linters, which `tools/bootstrap --lint` installs")
         sys.exit(77)
     unittest.main()

@@ -3,7 +3,7 @@
 # cannot follow, and replaces the global operator new, so that it has a program of its own.
 find_path(RELACY_INCLUDE_DIR relacy/relacy.hpp)
 if(NOT RELACY_INCLUDE_DIR)
-  message(STATUS "Relacy not found (Debian: relacy-dev): the model checks are left out")
+  stakemine_add_skipped_test(model_check_test "needs Relacy (Debian: relacy-dev)")
   return()
 endif()
 if(STAKEMINE_SANITIZE)

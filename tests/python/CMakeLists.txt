@@ -4,8 +4,7 @@ if(STAKEMINE_SANITIZE OR STAKEMINE_COVERAGE)
   return()
 endif()
 if(NOT TARGET stakemine_python)
-  add_test(NAME python.module COMMAND ${CMAKE_COMMAND} -E echo "skipped: the packages of the Python module are missing; run tools/bootstrap")
-  set_tests_properties(python.module PROPERTIES SKIP_REGULAR_EXPRESSION "skipped:")
+  stakemine_add_skipped_test(python.module "needs Python's headers and pybind11")
   return()
 endif()
 
@@ -14,8 +13,7 @@ find_program(STAKEMINE_NUMPY2_PYTHON python${STAKEMINE_PYTHON_VERSION} NO_DEFAUL
   PATHS $ENV{XDG_CACHE_HOME}/stakemine/python/bin $ENV{HOME}/.cache/stakemine/python/bin
   DOC "A second Python of the module's version, with NumPy 2, pandas and matplotlib")
 if(NOT STAKEMINE_NUMPY2_PYTHON)
-  add_test(NAME python.numpy2 COMMAND ${CMAKE_COMMAND} -E echo "skipped: no Python with NumPy 2; run tools/bootstrap --numpy2")
-  set_tests_properties(python.numpy2 PROPERTIES SKIP_REGULAR_EXPRESSION "skipped:")
+  stakemine_add_skipped_test(python.numpy2 "needs a second Python, which `tools/bootstrap --numpy2` installs")
 endif()
 
 # These are slow, and pass arrays only in ways that other scripts try. With NumPy 2, they are long tests.

@@ -1,12 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
 """/task/compare with arrays, with a training function and, if PyTorch is there, with its modules."""
 
-import importlib.util
+import pathlib
+import sys
 import unittest
 
 import numpy as np
 
 import stakemine as sm
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+
+from needs import needs_module  # noqa: E402
 
 X = np.random.default_rng(0).normal(size=(160, 4))
 Y = (X[:, 0] + X[:, 1] > 0).astype(int)
@@ -41,7 +46,7 @@ class Compare(unittest.TestCase):
     def test_works_with_a_training_function(self):
         self.assert_equals_one_miner(training=step)
 
-    @unittest.skipUnless(importlib.util.find_spec("torch"), "needs PyTorch")
+    @needs_module("torch")
     def test_works_with_a_module_that_has_buffers(self):
         from torch import nn
 

@@ -30,7 +30,7 @@ def isolate():
         sys.exit("skipped: No module named 'distributed'")
     environment = {**os.environ, "PATH": f"{os.environ['PATH']}:/usr/sbin:/sbin"}
     if subprocess.run([*ISOLATE, "true"], env=environment, check=False).returncode != 0:
-        sys.exit("skipped: this machine allows no network namespace")
+        sys.exit("skipped: needs `unshare`, `ip` and the right to make a network namespace")
     os.execvpe(ISOLATE[0], [*ISOLATE, sys.executable, __file__, "--isolated", *sys.argv[1:]], environment)
 
 

@@ -18,6 +18,7 @@ import manual_examples
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
 from few_cases import slow  # noqa: E402
+from needs import needs, skip_without  # noqa: E402
 
 DATA = {"type": "make_blobs", "n_samples": 90, "n_features": 2, "centers": 3, "cluster_std": 6}
 NETWORK = {"seed": 1, "rounds": 4, "miners": [{"count": 5}], "task": {"type": "learning", "data": DATA}}
@@ -95,9 +96,11 @@ class Sweeps(unittest.TestCase):
             self.assertAlmostEqual(point[1], expected, 5)
         self.assertEqual(curves_of(sm.report(self.folder / "sweep").read_text(encoding="utf-8")), curves)
 
-    @unittest.skipUnless(shutil.which("chromium"), "needs Chromium")
+    @needs("Chromium", shutil.which("chromium"))
     @slow
     def test_are_saved_as_figures(self):
+        if "Apache ECharts, which draws" not in self.sweep.page:
+            skip_without(self, "the chart library, which `tools/bootstrap --page` installs")
         figures = self.folder / "figures"
         sm.report(self.folder / "sweep", figures=figures)
         self.assertTrue((figures / "learning-curves-aggregation-trim-20.pdf").read_bytes().startswith(b"%PDF"))

@@ -3,7 +3,6 @@
 
 import concurrent.futures
 import functools
-import importlib.util
 import math
 import multiprocessing
 import pathlib
@@ -27,6 +26,10 @@ from flower_test import (
     strategies,
 )
 from flwr import common
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+
+from needs import needs_module  # noqa: E402
 
 PRIVATE = {"/privacy": {"unit": "miner", "clip": 1, "noise_multiplier": 1}}
 CACHING_MODULE = """
@@ -132,7 +135,7 @@ class State(unittest.TestCase):
             sweep = sm.sweep(config, axes, seeds=1, threads=threads, metrics=["train_loss", "train_accuracy"])
             np.testing.assert_allclose(sweep.runs[["train_loss", "train_accuracy"]], [[49.5, 0.2]] * 3)
 
-    @unittest.skipUnless(importlib.util.find_spec("cloudpickle"), "needs cloudpickle")
+    @needs_module("cloudpickle")
     def test_no_cache_outlives_its_run_in_a_worker(self):
         app = mean_app(self.from_module)
         with concurrent.futures.ProcessPoolExecutor(1, multiprocessing.get_context("spawn")) as pool:

@@ -23,6 +23,7 @@ import numpy as np
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
 from few_cases import slow  # noqa: E402
+from needs import needs_module  # noqa: E402
 
 os.environ["FLWR_TELEMETRY_ENABLED"] = "0"
 HAS_FLOWER = importlib.util.find_spec("flwr") is not None
@@ -304,7 +305,7 @@ class Runs(Case):
         self.assertGreater(rounds.count((1, 0)), 5)
         self.assertEqual({number - done for number, done in rounds}, {1})
 
-    @unittest.skipUnless(importlib.util.find_spec("cloudpickle"), "needs cloudpickle")
+    @needs_module("cloudpickle")
     @slow
     def test_have_the_same_digest_with_workers(self):
         config = network(task_of(make_app(draws=True), strategy=strategies.FedAdam()))

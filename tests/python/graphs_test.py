@@ -1,15 +1,21 @@
 # SPDX-License-Identifier: Apache-2.0
 """A NetworkX graph is a topology."""
 
-import importlib.util
+import importlib
+import pathlib
+import sys
 import unittest
 
 import numpy as np
 
 import stakemine as sm
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
-@unittest.skipUnless(importlib.util.find_spec("networkx"), "NetworkX is not installed")
+from needs import needs_module  # noqa: E402
+
+
+@needs_module("networkx")
 class Graphs(unittest.TestCase):
     def test_routes_have_the_lengths_that_networkx_finds(self):
         nx = importlib.import_module("networkx")

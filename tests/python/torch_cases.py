@@ -3,7 +3,8 @@
 
 import concurrent.futures
 import copy
-import importlib.util
+import pathlib
+import sys
 import tempfile
 import unittest
 import warnings
@@ -16,6 +17,10 @@ import torch
 from torch import nn
 from torch.nn import functional
 from torch.nn.utils import prune
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+
+from needs import needs_module  # noqa: E402
 
 RANDOM = np.random.default_rng(0)
 X = RANDOM.normal(size=(132, 4))
@@ -418,7 +423,7 @@ class StoredRuns(Case):
                 sm.run(network(nn.Sequential(nn.Linear(4, 3, bias=False), nn.Linear(3, 2, bias=False))), set=start)
 
 
-@unittest.skipUnless(importlib.util.find_spec("cloudpickle"), "needs cloudpickle")
+@needs_module("cloudpickle")
 class Workers(Case):
     FEATURES = {
         "Adam with its state": {"/task/training/local_optimizer": "adam", "/task/training/keep_optimizer_state": True},

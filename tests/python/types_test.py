@@ -3,7 +3,6 @@
 
 import ast
 import importlib
-import importlib.util
 import inspect
 import pathlib
 import re
@@ -13,6 +12,10 @@ import tempfile
 import unittest
 
 import stakemine as sm
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+
+from needs import needs_module  # noqa: E402
 
 PACKAGE = pathlib.Path(sm.__path__[0])
 USER = """\
@@ -94,7 +97,7 @@ class Types(unittest.TestCase):
                     if isinstance(node, ast.ClassDef):
                         self.assertEqual(attributes_of(node), attributes_of(real[name]))
 
-    @unittest.skipUnless(importlib.util.find_spec("mypy"), "this Python has no mypy")
+    @needs_module("mypy")
     def test_mypy_finds_the_mistakes_of_a_user(self):
         with tempfile.TemporaryDirectory() as folder:
             pathlib.Path(folder, "user.py").write_text(USER)

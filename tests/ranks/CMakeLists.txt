@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # Runs on several ranks, under Open MPI's mpirun.
 if(NOT TARGET stakemine_mpi)
-  message(STATUS "MPI not found (Debian: libopenmpi-dev): the tests of several ranks are left out")
-  add_test(NAME Ranks COMMAND ${CMAKE_COMMAND} -E echo "skipped: the program was built without MPI (Debian: libopenmpi-dev)")
-  set_tests_properties(Ranks PROPERTIES SKIP_REGULAR_EXPRESSION "skipped:")
+  if(NOT STAKEMINE_SANITIZE)
+    stakemine_add_skipped_test(Ranks "needs Open MPI (Debian: libopenmpi-dev)")
+  endif()
   return()
 endif()
 add_executable(allreduce_control allreduce_control.cpp)
@@ -11,7 +11,7 @@ target_link_libraries(allreduce_control PRIVATE stakemine::core MPI::MPI_CXX)
 
 set(ranks_test python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ranks_test.py $<TARGET_FILE:stakemine> $<TARGET_FILE:allreduce_control>)
 foreach(part EqualResults Failures)
-  add_test(NAME Ranks.${part} COMMAND ${ranks_test} ${part})
+  stakemine_add_test_with_tools(NAME Ranks.${part} TOOLS open-mpi COMMAND ${ranks_test} ${part})
   set_tests_properties(Ranks.${part} PROPERTIES TIMEOUT 300)
 endforeach()
 # Every shipped config in 60 ways, and 20 kills: ctest -C long -R Ranks.Long

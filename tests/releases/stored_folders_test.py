@@ -16,6 +16,10 @@ import unittest.mock
 import urllib.parse
 import urllib.request
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+
+from needs import skip_without  # noqa: E402
+
 PROGRAM = sys.argv.pop(1)
 RELEASES = sorted(pathlib.Path(__file__).resolve().parent.glob("*/folders"))
 RUNS = ["run", "validators", "model", "interrupted-run"]
@@ -137,7 +141,7 @@ class Release:
         try:
             import stakemine as sm
         except ImportError:
-            self.skipTest("the Python module is not built")
+            skip_without(self, "the Python module")
         for name in RUNS:
             run = sm.open(name)
             self.assertEqual(run.digest, read_json(f"{name}/summary.json")["digest"])
@@ -147,7 +151,7 @@ class Release:
         try:
             import stakemine as sm
         except ImportError:
-            self.skipTest("the Python module is not built")
+            skip_without(self, "the Python module")
         for name in ["sweep", "scale"]:
             study = sm.open(name)
             self.assertEqual(study.runs["digest"].tolist(), [row["digest"] for row in read_rows(f"{name}/{name}.csv")])

@@ -6,6 +6,7 @@
 #include "report/example_result.hpp"
 
 #include <cstddef>
+#include <filesystem>
 #include <limits>
 #include <regex>
 #include <string>
@@ -111,6 +112,7 @@ TEST(Page, GivesEveryScriptTheNonceOfThePolicy) {
 TEST(Page, FillsEverySlotOfTheTemplates) {
   const std::string page = render_report(example_result(), "{}");
   EXPECT_EQ(markup_of(page).find("{{"), std::string::npos);
+  if (std::filesystem::exists(STAKEMINE_BINARY_DIR "/web/no_charts")) GTEST_SKIP() << "needs the chart library";
   EXPECT_THAT(page, HasSubstr("Licensed to the Apache Software Foundation"));
   EXPECT_THAT(page, HasSubstr("Copyright (c) 2017, Baidu Inc."));
   EXPECT_THAT(page, HasSubstr("Copyright 2010-2016 Mike Bostock"));

@@ -33,9 +33,11 @@ if(SIMGRID_INCLUDE_DIR AND SIMGRID_LIBRARY AND NOT STAKEMINE_SANITIZE)
     ${round_python}/reference_test.py $<TARGET_FILE:stakemine> $<TARGET_FILE:round_reference> --busy --cases)
   set_tests_properties(Round.BusyCoordinatorAgreesWithSimGrid PROPERTIES LABELS random TIMEOUT 1800)
 else()
-  add_test(NAME Round.AgreesWithSimGrid COMMAND sh -c "echo 'It needs libsimgrid-dev and no sanitizer.' && exit 77")
+  foreach(name Round.AgreesWithSimGrid Round.BusyCoordinatorAgreesWithSimGrid)
+    stakemine_add_skipped_test(${name} "needs SimGrid (Debian: libsimgrid-dev), and a build without sanitizers")
+  endforeach()
+  set_tests_properties(Round.BusyCoordinatorAgreesWithSimGrid PROPERTIES LABELS random)
 endif()
-set_tests_properties(Round.AgreesWithSimGrid PROPERTIES SKIP_RETURN_CODE 77)
 set_tests_properties(Round.RandomConfigsObeyTheLaws Round.ComparedRunsObeyTheLaws Round.AgreesWithSimGrid
   Round.HasTheKnownAnswers PROPERTIES LABELS random TIMEOUT 1800)
 

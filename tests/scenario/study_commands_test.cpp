@@ -376,7 +376,9 @@ TEST(ShippedSweeps, AreValidAndTheirSchemaIsCurrent) {
     if (entry.path().extension() == ".json") files.push_back(entry.path().string());
   EXPECT_GE(files.size(), 4U);
   std::vector<std::string> arguments{"validate"};
-  arguments.insert(arguments.end(), files.begin(), files.end());
+  const bool has_images = std::filesystem::exists("/usr/share/datasets/fashion-mnist/t10k-images-idx3-ubyte.gz");
+  for (const std::string& file : files)
+    if (has_images || read_file(file).find("fashion-mnist") == std::string::npos) arguments.push_back(file);
   const Outcome outcome = run_program(arguments);
   EXPECT_EQ(outcome.status, 0) << outcome.err;
   EXPECT_EQ(read_file(std::string{STAKEMINE_SOURCE_DIR} + "/tools/stakemine.sweep.schema.json"),
@@ -390,6 +392,7 @@ TEST(ShippedSweeps, AreValidAndTheirSchemaIsCurrent) {
     for (const auto& [key, value] : sweep.items())
       EXPECT_TRUE(schema["properties"].contains(key)) << file << " " << key;
   }
+  if (!has_images) GTEST_SKIP() << "needs Fashion-MNIST (Debian: dataset-fashion-mnist) for one of the sweeps";
 }
 
 TEST(ShippedSweeps, AreExplained) {

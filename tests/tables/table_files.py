@@ -9,11 +9,16 @@ import posixpath
 import random
 import resource
 import subprocess
+import sys
 import tempfile
 import unittest
 import zipfile
 from pathlib import Path
 from xml.sax.saxutils import escape, quoteattr
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from needs import skip_without  # noqa: E402
 
 PROGRAM = os.path.abspath(os.environ.get("STAKEMINE_PROGRAM", "stakemine"))
 HEADER = ["hospital", "age", "pressure", "outcome"]
@@ -110,7 +115,7 @@ class InFolder(unittest.TestCase):
     def need_workbooks(self):
         done = self.command("inspect", write_workbook("probe.xlsx", [[]]), status=2)
         if "build stakemine with" in done.stderr:
-            self.skipTest("built without minizip or Expat")
+            skip_without(self, "minizip and Expat")
 
     def command(self, *words, status=0, most_bytes=None):
         """With `most_bytes`, the program ends if it allocates more, or needs a minute of CPU time."""

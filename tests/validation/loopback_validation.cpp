@@ -66,7 +66,7 @@ void compare(const LinkShape& shape, const Run& run) {
 int run() {
   const LinkShape shape;
   if (const auto obstacle = shape_loopback(shape)) {
-    fmt::print("skipped: {}\n", *obstacle);
+    fmt::print("skipped: needs root, `ip` and `tc` ({})\n", *obstacle);
     return kSkipped;
   }
   fmt::print("{:.0f} Mbit/s on the wire, {:.1f} Mbit/s for messages, 20 ms of delay, {}\n\n", shape.rate_bps / 1e6,

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-# Finds the libraries. If some are missing, one error names their packages.
+# Finds the libraries. If some are missing, one error names their versions and packages.
 
 # A compiler of conda has its own C library, and cannot use the headers and libraries of the system.
 cmake_path(GET CMAKE_CXX_COMPILER PARENT_PATH compiler_prefix)
 cmake_path(GET compiler_prefix PARENT_PATH compiler_prefix)
 if(IS_DIRECTORY "${compiler_prefix}/conda-meta")
+  set(STAKEMINE_CONDA_PREFIX "${compiler_prefix}")
   list(APPEND CMAKE_PREFIX_PATH "${compiler_prefix}")
   list(APPEND CMAKE_IGNORE_PREFIX_PATH / /usr /usr/local)
   if(NOT EXISTS "${compiler_prefix}/bin/mpicxx" AND (NOT STAKEMINE_MPI OR STAKEMINE_MPI STREQUAL "AUTO"))
@@ -15,37 +16,64 @@ if(POLICY CMP0167)
   cmake_policy(SET CMP0167 OLD)  # CMake's own search also finds Boost's headers without a package file.
 endif()
 
+set(problems "")
 set(missing_debian "")
 set(missing_conda "")
-# stakemine_need(variable debian conda): notes the packages of a library, unless the variable says that it was found.
-macro(stakemine_need found debian conda)
+set(has_old_library OFF)
+# stakemine_need(name least debian conda found version): notes a library that is missing, or older than `least`. The last
+# two arguments are the names of variables.
+macro(stakemine_need name least debian conda found version)
   if(NOT ${found})
+    string(APPEND problems "  ${name} ${least} or later is missing\n")
     string(APPEND missing_debian " ${debian}")
     string(APPEND missing_conda " ${conda}")
+  elseif(${version} AND ${version} VERSION_LESS ${least})
+    string(APPEND problems "  ${name} ${${version}} is too old; stakemine needs ${least} or later\n")
+    set(has_old_library ON)
   endif()
+endmacro()
+# stakemine_find(package least debian conda): prefers a version that is new enough. An older one is found for the message.
+macro(stakemine_find package least debian conda)
+  find_package(${package} ${least} QUIET)
+  if(NOT ${package}_FOUND)
+    find_package(${package} QUIET)
+  endif()
+  stakemine_need(${package} ${least} ${debian} ${conda} ${package}_FOUND ${package}_VERSION)
 endmacro()
 
 find_package(Threads REQUIRED)
-find_package(Boost 1.74 QUIET)
-stakemine_need(Boost_FOUND libboost-dev libboost-headers)
-find_package(TBB QUIET)
-stakemine_need(TBB_FOUND libtbb-dev tbb-devel)
-find_package(nlohmann_json 3.11 QUIET)
-stakemine_need(nlohmann_json_FOUND nlohmann-json3-dev nlohmann_json)
-find_package(fmt 9 QUIET)
-stakemine_need(fmt_FOUND libfmt-dev fmt)
-find_package(ZLIB QUIET)
-stakemine_need(ZLIB_FOUND zlib1g-dev zlib)
+stakemine_find(Boost 1.74 libboost-dev libboost-headers)
+stakemine_find(TBB 2021 libtbb-dev tbb-devel)
+stakemine_find(nlohmann_json 3.11 nlohmann-json3-dev nlohmann_json)
+stakemine_find(fmt 9 libfmt-dev fmt)
+stakemine_find(ZLIB 1.2 zlib1g-dev zlib)
 find_path(STAKEMINE_XXHASH_INCLUDE_DIR xxhash.h DOC "Folder with xxhash.h")
-stakemine_need(STAKEMINE_XXHASH_INCLUDE_DIR libxxhash-dev xxhash)
-find_package(CLI11 QUIET)
+stakemine_need(xxHash 0.8 libxxhash-dev xxhash STAKEMINE_XXHASH_INCLUDE_DIR xxhash_VERSION)
 if(PROJECT_IS_TOP_LEVEL)  # Only the program needs it.
-  stakemine_need(CLI11_FOUND libcli11-dev cli11)
+  stakemine_find(CLI11 2.1 libcli11-dev cli11)
+else()
+  find_package(CLI11 QUIET)
 endif()
-if(missing_debian)
-  message(FATAL_ERROR "Libraries are missing or too old. Install them with one of these commands:\n"
-    "  sudo apt-get install${missing_debian}\n"
-    "  conda install --channel conda-forge${missing_conda}")
+if(problems)
+  set(remedies "")
+  find_program(STAKEMINE_APT apt-get NO_CACHE)
+  if(STAKEMINE_CONDA_PREFIX AND NOT has_old_library)
+    string(APPEND remedies "  conda install --channel conda-forge${missing_conda}\n")
+  elseif(STAKEMINE_APT AND NOT has_old_library)  # apt would bring the same version again.
+    string(APPEND remedies "  sudo apt-get install${missing_debian}\n")
+  endif()
+  message(FATAL_ERROR "stakemine cannot be built with these libraries:\n${problems}"
+    "Install them in one of these ways. After a change to conda, plain CMake needs the option --fresh.\n"
+    "${remedies}  conda env create --file ${PROJECT_SOURCE_DIR}/environment.yml && conda activate stakemine")
+endif()
+
+if(BUILD_TESTING)
+  find_package(GTest QUIET)
+  if(NOT TARGET GTest::gmock)
+    message(STATUS "The tests are left out: they need GoogleTest with GoogleMock")
+    set(BUILD_TESTING OFF)
+    file(REMOVE ${PROJECT_BINARY_DIR}/tests/CTestTestfile.cmake)  # tools/test looks for this file.
+  endif()
 endif()
 
 if(fmt_VERSION VERSION_GREATER_EQUAL 12.2)

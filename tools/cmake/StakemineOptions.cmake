@@ -7,7 +7,7 @@ set(STAKEMINE_ARCH "${default_arch}" CACHE STRING "Value of -march, such as 'nat
 set(STAKEMINE_SANITIZE "" CACHE STRING "Value of -fsanitize= (address,undefined or thread), empty for none")
 option(STAKEMINE_COVERAGE "Instrument for line coverage" OFF)
 option(STAKEMINE_BENCHMARKS "Build the benchmarks of tests/bench (needs Google Benchmark)" OFF)
-option(STAKEMINE_WERROR "Ask for many warnings, and treat those of g++ as errors" ${BUILD_TESTING})
+option(STAKEMINE_WERROR "Ask for many warnings, and treat those of g++ as errors" OFF)
 
 if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "Build type" FORCE)
@@ -15,10 +15,11 @@ endif()
 set(CMAKE_CXX_FLAGS_RELEASE "-O3")
 
 if(PROJECT_IS_TOP_LEVEL)
+  option(CMAKE_UNITY_BUILD "Compile the sources of a module together, which makes a clean build faster" ON)
   include(StakemineCompilerCache)
 endif()
 
-# With CMAKE_UNITY_BUILD, the sources of a module are compiled as one. tools/run and tools/test use it for new build folders.
+# A unity build compiles the sources of a target as one, unless StakemineUnits splits it.
 if(NOT DEFINED CMAKE_UNITY_BUILD_BATCH_SIZE)
   set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
 endif()
@@ -57,8 +58,10 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     $<BUILD_INTERFACE:-Wno-stringop-overread>)
   # Without AVX, vector types are passed in another way. No public function has such an argument.
   target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:-Wno-psabi>)
-  # g++ collects its garbage from 1 GB on, instead of 0.25 GB. This saves about 7 % of its time.
-  target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:--param=ggc-min-heapsize=500000>)
+  # g++ collects its garbage from 0.75 GB on, instead of 0.25 GB, which saves time. After that, it collects whenever its
+  # heap has grown by 40 %, instead of 100 %, which keeps the peak low.
+  target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:--param=ggc-min-heapsize=530000>
+    $<BUILD_INTERFACE:--param=ggc-min-expand=40>)
   if(STAKEMINE_SANITIZE)
     # With sanitizers, it also gives a false warning about the constructor of std::stop_source.
     target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:-Wno-maybe-uninitialized>)

@@ -1,19 +1,30 @@
 # SPDX-License-Identifier: Apache-2.0
 # Embeds the parts of report.html in the library: our own files, and the npm packages of tools/web.
 
-set(STAKEMINE_NODE_MODULES "${PROJECT_SOURCE_DIR}/tools/web/node_modules" CACHE PATH
-  "Folder with the npm packages of tools/web")
+set(stakemine_own_node_modules ${PROJECT_SOURCE_DIR}/tools/web/node_modules)
+if(NOT "$ENV{STAKEMINE_NODE_MODULES}" STREQUAL "")
+  set(STAKEMINE_NODE_MODULES "$ENV{STAKEMINE_NODE_MODULES}" CACHE PATH "Folder with the npm packages of tools/web")
+endif()
+set(STAKEMINE_NODE_MODULES ${stakemine_own_node_modules} CACHE PATH "Folder with the npm packages of tools/web")
+include(${CMAKE_CURRENT_LIST_DIR}/ChartFiles.cmake)
 
-# stakemine_find_charts(variable): returns the folder with the npm packages. If STAKEMINE_NODE_MODULES lacks them, as in a
-# fresh clone, they are fetched into the build folder when the page is compiled.
+# stakemine_find_charts(variable): returns the folder with the npm packages. If tools/web lacks them, as in a fresh clone,
+# they are fetched into the build folder when the page is compiled. The next build notices if npm installs them later.
 function(stakemine_find_charts result)
-  if(EXISTS ${STAKEMINE_NODE_MODULES}/echarts/dist/echarts.min.js)
+  list(TRANSFORM chart_files PREPEND ${STAKEMINE_NODE_MODULES}/ OUTPUT_VARIABLE missing)
+  file(GLOB present CONFIGURE_DEPENDS ${missing})
+  list(REMOVE_ITEM missing ${present})
+  if(NOT missing)
+    file(REMOVE_RECURSE ${PROJECT_BINARY_DIR}/web)
     set(${result} ${STAKEMINE_NODE_MODULES} PARENT_SCOPE)
     return()
+  elseif(NOT STAKEMINE_NODE_MODULES STREQUAL stakemine_own_node_modules)
+    list(GET missing 0 file)
+    message(FATAL_ERROR "STAKEMINE_NODE_MODULES: ${file} is missing. Name a copy of the folder tools/web/node_modules, "
+      "which `npm ci --prefix tools/web` makes, or reset the option with -USTAKEMINE_NODE_MODULES.")
   endif()
   set(web ${PROJECT_BINARY_DIR}/web)
-  set(files echarts/dist/echarts.min.js echarts/NOTICE echarts/LICENSE echarts/licenses/LICENSE-d3 zrender/LICENSE)
-  list(TRANSFORM files PREPEND ${web}/node_modules/)
+  list(TRANSFORM chart_files PREPEND ${web}/node_modules/ OUTPUT_VARIABLE files)
   set(script ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/FetchCharts.cmake)
   add_custom_command(OUTPUT ${files}
     COMMAND ${CMAKE_COMMAND} -DSOURCE=${PROJECT_SOURCE_DIR}/tools/web -DTARGET=${web} -P ${script}
@@ -57,11 +68,14 @@ function(stakemine_embed_page source)
   list(TRANSFORM names PREPEND ${folder}/ OUTPUT_VARIABLE own_files)
 
   stakemine_find_charts(modules)
-  set(npm_names echarts/dist/echarts.min.js echarts/NOTICE echarts/LICENSE echarts/licenses/LICENSE-d3 zrender/LICENSE)
-  list(TRANSFORM npm_names PREPEND ${modules}/ OUTPUT_VARIABLE npm_files)
-  list(APPEND names ${npm_names})
+  list(TRANSFORM chart_files PREPEND ${modules}/ OUTPUT_VARIABLE npm_files)
+  list(APPEND names ${chart_files})
   set(files ${own_files} ${npm_files})
   set(embedded "")
+  if(NOT modules STREQUAL STAKEMINE_NODE_MODULES)  # This header tells ccache whether the fetching has succeeded.
+    set(outcome "\"${PROJECT_BINARY_DIR}/web/outcome.inc\"")
+    set(embedded "#if __has_include(${outcome})\n#include ${outcome}\n#endif\n")
+  endif()
   foreach(name file IN ZIP_LISTS names files)
     string(TOLOWER ${name} name)
     string(MAKE_C_IDENTIFIER ${name} symbol)

@@ -43,6 +43,7 @@ class Outcome:
 def read_flags() -> Flags:
     """The include folders and definitions of each source, from a configuration without unity builds."""
     options = ["-GNinja", "-DBUILD_TESTING=ON", "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON", "--log-level=ERROR"]
+    options += ["-DCMAKE_UNITY_BUILD=OFF"]
     subprocess.run(["cmake", "-S.", f"-B{BUILD}", *options], check=True, stdout=subprocess.DEVNULL)
     flags = {}
     for entry in json.loads((BUILD / "compile_commands.json").read_text()):

@@ -26,11 +26,9 @@ def build(settings: Optional[dict[str, str]]) -> Path:
     # The interpreter outside the virtual environment, so that the build folder does not depend on that.
     options = ["-DSTAKEMINE_PYTHON=ON", f"-DPython_EXECUTABLE={os.path.realpath(sys.executable)}"]
     if not (folder / "build.ninja").exists():
-        options += ["-G", "Ninja", "-DCMAKE_BUILD_TYPE=Release", "-DBUILD_TESTING=OFF", "-DCMAKE_UNITY_BUILD=ON"]
+        options += ["-G", "Ninja", "-DCMAKE_BUILD_TYPE=Release", "-DBUILD_TESTING=OFF"]
     _run("cmake", "-S", ROOT, "-B", folder, *options, *shlex.split(os.environ.get("CMAKE_ARGS", "")))
-    jobs = os.environ.get("CMAKE_BUILD_PARALLEL_LEVEL") or _output(
-        "bash", "-c", 'source "$0" && build_jobs', ROOT / "tools/build_jobs"
-    )
+    jobs = _output("bash", "-c", 'source "$0" && build_jobs', ROOT / "tools/build_jobs")
     _run("cmake", "--build", folder, "--parallel", jobs.strip(), "--target", "stakemine", "stakemine_python")
     return folder
 

@@ -51,6 +51,9 @@ FigureFiles draw_figures(Browser& browser, const std::filesystem::path& page) {
   browser.show(std::string{std::istreambuf_iterator<char>{in}, {}});
   if (!browser.evaluate("typeof savedCharts === 'function'").boolean())
     throw UserError(fmt::format("{}: is missing or from an older version; repeat the study", page.string()));
+  if (browser.evaluate("document.getElementById('no-charts') !== null").boolean())
+    throw UserError(fmt::format("--figures: {} was written without the chart library; its first lines say how to get it",
+                                page.string()));
   FigureFiles files;
   const auto text = [](const config::Entry& saved, std::size_t i) { return saved.value.array().at(i).string(); };
   const config::Value tables = browser.evaluate("savedTables()"), charts = browser.evaluate("savedCharts()");

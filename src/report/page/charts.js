@@ -30,12 +30,30 @@ const strokeOf = ({colour, dash}, width) => ({fill: 'none', stroke: `var(--${col
 const keyMark = (entry, lineWidth) => shape('path', entry.symbol ? {d: kSymbolPaths[entry.symbol], fill: `var(--${entry.colour})`} : {d: 'M0 6H28', ...strokeOf(entry, lineWidth)});
 const swatch = (entry) => shape('svg', {width: entry.symbol ? 12 : 28, height: 12, 'aria-hidden': 'true'}, keyMark(entry, 2.5));
 
+const kNoCharts = 'This page has tables in place of its charts, because the program was built without the chart library. ' +
+    'To get it, install npm and enter tools/bootstrap --page in the folder of the sources. Without a network, set ' +
+    'STAKEMINE_NODE_MODULES to a copy of tools/web/node_modules. Then tools/run report FOLDER writes this page again.';
+
+// Shows the first values of a chart as a table. Its buttons copy all of them.
+function addChartValues(parentId, {title, gist, values: [head, ...rows]}) {
+  if (!byId('no-charts')) byId('story').after(element('p', {class: 'notice', id: 'no-charts'}, kNoCharts));
+  const limit = 12, part = rows.length > limit ? ` The table shows ${limit} of ${count(rows.length)} rows; its buttons copy all.` : '';
+  const columns = head.map((name, i) => ({head: name, number: typeof rows[0]?.[i] === 'number',
+                                          cell: (row) => (typeof row[i] === 'number' ? significant(row[i], 6) : row[i] ?? '')}));
+  byId(parentId).append(element('div', {}, element('h3', {}, title), element('p', {class: 'gist'}, `${gist ?? ''}${part}`),
+                                table({label: title, columns, rows, limit})));
+}
+
 // Adds a figure. gist: a sentence that sums the chart up; key: the legend, [{name, colour, dash | symbol}]; option: palette => ECharts option.
 // rows: the height of the plot in rows of text, if it depends on the data. quantity: what the chart measures, if the title does not say it.
 // name: the title of the saved figure, which has no section around it.
 function addChart(parentId, {title, name = title, quantity = title[0].toLowerCase() + title.slice(1), gist, key = [], option, square = false, rows = 0}) {
   const id = `chart-${charts.length}`;
   const figure = chartFigure({name, quantity, key, option, height: rows ? Math.round(60 + 15 * rows) : square ? 300 : kFigure.height});
+  if (typeof echarts === 'undefined') {
+    addChartValues(parentId, {title, gist, values: figure.values()});
+    return;
+  }
   const plot = element('div',
       {class: square ? 'plot square' : 'plot', role: 'img', 'aria-labelledby': `${id}-title`, 'aria-describedby': `${id}-gist`});
   if (rows) plot.style.height = `${Math.round(50 + 22 * rows)}px`;

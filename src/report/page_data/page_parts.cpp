@@ -46,6 +46,7 @@ std::string escaped(std::string_view text) {
 }
 
 std::string licenses() {
+  if (STAKEMINE_EMBEDDED(echarts_dist_echarts_min_js).empty()) return "This page contains no software of others.";
   std::string text = "Apache ECharts, which draws the charts of this page\n\n";
   text += STAKEMINE_EMBEDDED(echarts_notice);
   text += '\n';
