@@ -20,6 +20,7 @@ EXPECTED = {
     "--numpy2": SUITE | {"numpy"},
     "--torch": SUITE | {"numpy", "pytorch-cpu"},
     "--reference": SUITE | {"libsimgrid-dev"},
+    "--site": SUITE | {"mkdocs"},
 }
 
 
@@ -54,8 +55,9 @@ class Bootstrap(unittest.TestCase):
 
     def test_the_first_step_of_ci_works(self):
         machine = NewMachine(self)
+        options = ("--tsan", "--torch", "--reference", "--site")
         self.expect(0, machine, re.search(r"^\./tools/bootstrap (.*)", (ROOT / ".ci/run").read_text(), re.MULTILINE)[1])
-        self.assertEqual(installed(machine), EXPECTED["--tsan"] | EXPECTED["--torch"] | EXPECTED["--reference"])
+        self.assertEqual(installed(machine), set().union(*map(EXPECTED.get, options)))
 
     def test_without_micromamba_the_rest_is_installed(self):
         machine = NewMachine(self)

@@ -26,6 +26,7 @@ GAP = "…"
 # Every other page in docs must have an example.
 WITHOUT_EXAMPLE = {
     *("commands", "install", "limits", "performance", "results", "upgrading", "validation"),  # These are for look-up.
+    "troubleshooting",  # It points to the pages that have examples.
     *("cpp", "flower", "python", "pytorch", "task-objects", "workers"),  # The tests of the libraries run their code.
     *("own-work", "tutorial-own-work"),  # tests/own_work builds their programs.
 }

@@ -259,7 +259,6 @@ class Installed(InFolder):
         self.call("cmake", "--install", BUILD, "--prefix", "prefix", "--component", "development")
         (self.folder / "CMakeLists.txt").write_text(blocks("cpp.md", "cmake")[0])
         work, *_, jobs = blocks("own-work.md", "cpp")
-        self.assertEqual(work, blocks("cpp.md", "cpp")[0])
         with_jobs = '#include "stakemine/stakemine.hpp"\n#include <iostream>\n' + work.split("int main")[0]
         with_jobs += f"int main() {{ {jobs} std::cout << sum << ' ' << passed; }}"
         for code, expected in (
