@@ -37,6 +37,7 @@ stakemine_module(NAME experiment
     summary/cost.cpp
     summary/delegation_report.cpp
     summary/judgement.cpp
+    summary/long_shards.cpp
     summary/lost_work.cpp
     summary/money.cpp
     summary/profits.cpp

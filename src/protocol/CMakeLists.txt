@@ -15,6 +15,7 @@ stakemine_module(NAME protocol
           tree_rule.cpp
           recording.cpp live/live_errand.cpp live/live_network.cpp live/live_request.cpp live/live_run.cpp
           owed_work.cpp pending_updates.cpp stages_ahead.cpp live/live_conversation.cpp
+          shard_lengths.cpp
           matches.cpp overlap_verification.cpp
           node_faults.cpp stage_driver.cpp stages/close_collection.cpp work_book.cpp work_turns.cpp
           offence_book.cpp spare_copies.cpp

@@ -83,12 +83,12 @@ Errand ChunkBook::probe(MinerIndex miner, Duration timeout, VirtualTime now) {
 
 Effort ChunkBook::effort_of(const Errand& errand) const {
   const MinerIndex miner = miner_of(errand.target);
-  return parts_.exchange.effort_of(
-      {.miner = miner,
-       .flops = parts_.workload.flops(miner, errand.shards),
-       .shards = errand.shards.count,
-       .share = round_.is_paused_attacker(miner) ? 1 : parts_.population.work_share(miner)},
-      round_.number);
+  return parts_.exchange.effort_of({.miner = miner,
+                                    .flops = parts_.workload.flops(miner, errand.shards),
+                                    .shards = errand.shards.count,
+                                    .share = round_.is_paused_attacker(miner) ? 1 : parts_.population.work_share(miner),
+                                    .ranges = {&errand.shards, 1}},
+                                   round_.number);
 }
 
 double ChunkBook::transfers_s(const Errand& errand) const {

@@ -68,7 +68,8 @@ VirtualTime InFlightWork::work(MinerIndex miner, VirtualTime now) {
   own.effort = parts_.exchange.effort_of({.miner = miner,
                                           .flops = parts_.workload.flops(miner, own.shards),
                                           .shards = own.shards.count,
-                                          .share = parts_.population.work_share(miner)},
+                                          .share = parts_.population.work_share(miner),
+                                          .ranges = {&own.shards, 1}},
                                          miners_[miner].computed + 1);
   own.times = parts_.faults.work(miner, own.sent, now - own.head_start, duration_from_seconds(own.effort.compute_s));
   if (own.times.done != kNever) ++miners_[miner].computed;

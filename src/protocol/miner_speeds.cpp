@@ -22,6 +22,11 @@ double median_of_measured(std::vector<double> speeds) {
   return speeds.size() % 2 == 1 ? *upper : (*std::max_element(speeds.begin(), upper) + *upper) / 2;
 }
 
+double excess_time(double as_divided, double by_speed) {
+  constexpr double kRounding = 1e-12;
+  return as_divided > by_speed * (1 + kRounding) ? as_divided - by_speed : 0;
+}
+
 }  // namespace
 
 MinerSpeeds::MinerSpeeds(const Population& population, stake::SpeedSource source,
@@ -93,8 +98,20 @@ void MinerSpeeds::work_ended(const EndedWork& work) {
   if (!skipped_.empty()) skipped_[work.miner] = 0;
 }
 
+double mismatch_s_of_plan(const Population& population, const Workload& workload, const WorkPlan& plan) {
+  RunningSum total_flop, total_speed;
+  double slowest_s = 0;
+  for (std::size_t update = 0; update < plan.size(); ++update) {
+    const MinerIndex miner = plan.miner[update];
+    const double flop = workload.flops(miner, plan.shards[update]), speed = population.nominal_speed_flops(miner);
+    total_flop.add(flop);
+    total_speed.add(speed);
+    slowest_s = std::max(slowest_s, flop / speed);
+  }
+  return excess_time(slowest_s, total_flop.value() / total_speed.value());
+}
+
 double mismatch_s_per_flop(const Population& population, std::span<const std::uint64_t> weights) {
-  constexpr double kRounding = 1e-12;
   RunningSum total_weight, total_speed;
   double slowest = 0;  // the largest weight per speed
   for (MinerIndex miner = 0; miner < weights.size(); ++miner) {
@@ -105,8 +122,7 @@ double mismatch_s_per_flop(const Population& population, std::span<const std::ui
     slowest = std::max(slowest, weight / speed);
   }
   if (slowest == 0) return 0;
-  const double by_weight_s = slowest / total_weight.value(), by_speed_s = 1 / total_speed.value();
-  return by_weight_s > by_speed_s * (1 + kRounding) ? by_weight_s - by_speed_s : 0;
+  return excess_time(slowest / total_weight.value(), 1 / total_speed.value());
 }
 
 }  // namespace stakemine::protocol

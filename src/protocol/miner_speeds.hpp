@@ -56,5 +56,7 @@ class MinerSpeeds final : public WorkObserver {
 /// Returns max(weight share / speed) − 1 / Σ speed, over the nominal speeds of the miners with a positive weight. This
 /// is the time by which one flop, divided by these weights, takes longer than divided by speed. O(n).
 [[nodiscard]] double mismatch_s_per_flop(const Population& population, std::span<const std::uint64_t> weights);
+/// The same in seconds for the true work of each miner, if shards differ in length. \param plan one update per miner.
+[[nodiscard]] double mismatch_s_of_plan(const Population& population, const Workload& workload, const WorkPlan& plan);
 
 }  // namespace stakemine::protocol

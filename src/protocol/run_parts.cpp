@@ -41,8 +41,10 @@ bool pays_for_quality(const ProtocolSetup& setup) {
 incentive::PayrollSetup with_pay_window(const ProtocolSetup& setup, const Workload& workload) {
   constexpr std::uint64_t kPasses = 20;
   incentive::PayrollSetup payroll = setup.payroll;
+  const std::uint64_t pass =
+      unequal_work(workload) != nullptr ? PaidLengths::units_of_round(payroll.rounds_per_epoch) : workload.shards();
   if (setup.protocol.is_asynchronous() && payroll.rule->reads() != incentive::Evidence::stake)
-    payroll.window_shards = kPasses * std::min(workload.shards(), UINT64_MAX / kPasses);
+    payroll.window_shards = kPasses * std::min(pass, UINT64_MAX / kPasses);
   return payroll;
 }
 
@@ -120,6 +122,8 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                 .speeds = speeds ? &*speeds : nullptr}) {
   faults.follow(setup.tree);
   faults.allow_for(setup.queue_times);
+  if (const ShardAmounts* const work = unequal_work(workload))
+    book.pay_by({*work, population.size(), setup.payroll.rounds_per_epoch});
   if (speeds) setup.work_observers.push_back(&*speeds);
   if (setup.protocol.reputation) reputations.emplace(*setup.protocol.reputation, population);
   if (const auto votes = setup.consensus != nullptr ? setup.consensus->vote_options() : std::nullopt;

@@ -18,6 +18,7 @@ void WorkBook::enter(RoundState& round, const AssignmentRecord& record) {
   of_round_[record.outcome] += shards;
   if (record.outcome == WorkOutcome::counted) {
     round.accepted_work[record.miner] += shards;
+    if (paid_lengths_) paid_lengths_->accept(record.miner, record.shards);
   } else if (!record.is_missed) {
     excuse(record.miner);
   }
@@ -38,6 +39,7 @@ void WorkBook::revise(RoundState& round, std::size_t update, const Revision& rev
   of_round_[WorkOutcome::counted] -= shards.count;
   of_round_[revision.outcome] += shards.count;
   if (revision.outcome != WorkOutcome::counted) round.accepted_work[miner] -= shards.count;
+  if (revision.outcome != WorkOutcome::counted && paid_lengths_) paid_lengths_->refuse(miner, shards);
   const bool is_missed = revision.outcome == WorkOutcome::down || revision.outcome == WorkOutcome::late;
   if (is_missed && downtime_ != nullptr) downtime_->count_missed(miner, shards.count);
   if (revision.outcome == WorkOutcome::lost) excuse(miner);
@@ -74,6 +76,7 @@ void WorkBook::lose_round(RoundState& round) {
   screen(round);
   of_round_[WorkOutcome::lost] += std::exchange(of_round_[WorkOutcome::counted], 0U);
   std::ranges::fill(round.accepted_work, 0U);
+  if (paid_lengths_) paid_lengths_->clear();
   for (AssignmentRecord& record : records_)
     if (record.outcome == WorkOutcome::counted) record.outcome = WorkOutcome::lost;
 }
@@ -81,6 +84,7 @@ void WorkBook::lose_round(RoundState& round) {
 void WorkBook::close(Round round) {
   for (std::size_t i = 0; i < of_run_.shards.size(); ++i) of_run_.shards[i] += std::exchange(of_round_.shards[i], 0U);
   if (history_ != nullptr) history_->assignments_ended(round, records_);
+  if (paid_lengths_) paid_lengths_->clear();
   excused_.clear();
   records_.clear();
   by_range_.clear();

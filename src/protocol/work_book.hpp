@@ -7,6 +7,7 @@
 #include "stakemine/protocol/run_outcome.hpp"
 
 #include "protocol/downtime.hpp"
+#include "protocol/paid_lengths.hpp"
 
 #include <map>
 #include <utility>
@@ -17,7 +18,7 @@ namespace stakemine::protocol {
 /// The computing that an assignment asks of its miner.
 struct Effort {
   double compute_s = 0;
-  double shards = 0;  ///< that it really works on
+  double shards = 0;  ///< that it really works on; unequal ones count as multiples of their mean
 
   void serialize(Archive& archive) { archive(compute_s, shards); }
 };
@@ -48,6 +49,12 @@ class WorkBook {
   };
   /// \param update in the round's plan, before the updates of a miner are merged.
   void revise(RoundState& round, std::size_t update, const Revision& revision);
+  /// From here on, paid_work() follows the lengths of the shards.
+  void pay_by(PaidLengths lengths) { paid_lengths_ = std::move(lengths); }
+  /// [miners] numbers in proportion to the accepted work of the round.
+  [[nodiscard]] std::span<const std::uint64_t> paid_work(const RoundState& round) const {
+    return paid_lengths_ ? paid_lengths_->units() : round.accepted_work;
+  }
   /// Whether work of the miner has not counted in this round, for a cause that is not its own.
   [[nodiscard]] bool is_excused(MinerIndex miner) const { return !excused_.empty() && excused_[miner] != 0; }
   /// Rejects the work of the miners whose updates the aggregation has refused.
@@ -71,7 +78,8 @@ class WorkBook {
 
   // These members describe the current round.
   OutcomeShards of_round_;
-  std::vector<std::uint8_t> excused_;  // [miners], or empty if none is
+  std::optional<PaidLengths> paid_lengths_;  // absent if all shards have the same work
+  std::vector<std::uint8_t> excused_;        // [miners], or empty if none is
   std::vector<AssignmentRecord> records_;
   std::multimap<std::pair<MinerIndex, std::uint64_t>, std::size_t> by_range_;  // records by miner and first shard
   std::size_t indexed_ = 0;                                                    // `by_range_` covers so many records

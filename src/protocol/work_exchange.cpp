@@ -9,6 +9,7 @@
 
 #include "network/carried_bytes.hpp"
 #include "protocol/result_merger.hpp"
+#include "protocol/shard_lengths.hpp"
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>
@@ -43,7 +44,10 @@ std::uint64_t copies_in(const Assignments& assignments, const engine::Responses&
 }  // namespace
 
 WorkExchange::WorkExchange(const Setup& setup)
-    : setup_(setup), shards_assigned_(setup.population->size()), work_flops_(setup.population->size()) {
+    : setup_(setup),
+      unequal_work_(unequal_work(*setup.workload)),
+      shards_assigned_(setup.population->size()),
+      work_flops_(setup.population->size()) {
   if (setup.workload->model_change_bytes()) holders_.emplace(setup.population->size());
 }
 
@@ -112,9 +116,19 @@ void WorkExchange::begin_round_of_tree(const Assignments& assignments) {
 }
 
 Effort WorkExchange::effort_of(const AssignedWork& work, Round round) const {
-  return {.compute_s = setup_.population->compute_s(
-              {.miner = work.miner, .round = round, .flops = work.share * work.flops, .shards = work.shards}),
-          .shards = work.share * static_cast<double>(work.shards)};
+  const Population& population = *setup_.population;
+  Computing computing{.miner = work.miner, .round = round, .flops = work.flops, .shards = work.shards};
+  auto shards = static_cast<double>(work.shards);
+  if (work.is_on_one_core) computing.shards = 1;
+  if (unequal_work_ != nullptr && !work.ranges.empty()) {
+    // The miner takes as long as one core would for a single shard with the work of its busiest core.
+    const double cores = work.is_on_one_core ? 1 : population.groups[population.group[work.miner]].host.cores;
+    computing.flops = work_of_busiest_core(*unequal_work_, work.ranges, static_cast<std::uint64_t>(cores));
+    computing.shards = 1;
+    shards = work.flops / unequal_work_->mean();
+  }
+  computing.flops *= work.share;
+  return {.compute_s = population.compute_s(computing), .shards = work.share * shards};
 }
 
 void WorkExchange::count_accepted(const RoundState& round) {

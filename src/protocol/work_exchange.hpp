@@ -100,6 +100,7 @@ class WorkExchange {
   void record_waiting_time(MetricRow& metrics, const engine::Responses& responses, VirtualTime now) const;
 
   Setup setup_;
+  const ShardAmounts* unequal_work_;  // null if all shards have the same work
   Releases* releases_ = nullptr;  // null without differential privacy
   std::optional<ModelHolders> holders_;  // absent if all miners get the whole model
   std::uint64_t tag_ = 0;

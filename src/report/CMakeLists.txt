@@ -19,6 +19,7 @@ stakemine_module(NAME report
     answer/finding.cpp
     answer/incentives.cpp
     answer/goal.cpp
+    answer/long_shard.cpp
     answer/rules.cpp
     answer/run.cpp
     answer/run_attack.cpp

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/tasks/synthetic_workload.hpp"
 
+#include "core/byte_count.hpp"
+#include "protocol/shard_lengths.hpp"
+
 #include <cmath>
 
 namespace stakemine::tasks {
 
 std::uint64_t SyntheticWorkload::assignment_bytes(protocol::ShardRange shards) const {
+  if (lengths_ != nullptr) return byte_count(lengths_->size_bytes.sum(shards));
   return static_cast<std::uint64_t>(std::llround(static_cast<double>(shards.count) * shape_.shard_size_bytes));
 }
 
@@ -14,6 +18,7 @@ std::uint64_t SyntheticWorkload::update_message_bytes() const {
 }
 
 double SyntheticWorkload::flops(MinerIndex, protocol::ShardRange shards) const {
+  if (lengths_ != nullptr) return lengths_->work_flop.sum(shards);
   return static_cast<double>(shards.count) * shape_.shard_work_flop;
 }
 

@@ -53,7 +53,7 @@ struct MinerGroup {
   std::optional<config::Quantity> bandwidth;         ///< bit/s; absent: as the network model defines
   std::optional<config::Quantity> upload, download;  ///< bit/s; replace the bandwidth in one direction
   config::Choice<adversary::Behavior> behavior = honest();
-  config::Quantity work_cost = 0.0;  ///< of working on one shard, in units of money
+  config::Quantity work_cost = 0.0;  ///< of working on one shard of the mean length, in units of money
   bool whitewash = false;            ///< take a new identity whenever an update is found wrong
   /// Not a field of the document. A variant (variants.hpp) may describe some members of a group separately. The group
   /// is then divided into several entries with the same name; this is the index in the group of the entry's first

@@ -7,6 +7,7 @@
 #include "stakemine/experiment/coordinator_report.hpp"
 #include "stakemine/experiment/graph_report.hpp"
 #include "stakemine/experiment/joining.hpp"
+#include "stakemine/experiment/length_report.hpp"
 #include "stakemine/experiment/prices.hpp"
 #include "stakemine/experiment/quorum_report.hpp"
 #include "stakemine/experiment/region_report.hpp"
@@ -443,6 +444,7 @@ struct Summary {
   std::optional<double> useful_shards{};
   std::optional<CoordinatorReport> coordinator{};  ///< with /protocol/message_time, or if that is missing and matters
   std::optional<DispatchReport> dispatch{};        ///< with /protocol/dispatch
+  std::optional<LengthReport> lengths{};           ///< if the shards differ in work
 };
 
 /// The simulator's real time in one phase of the run.

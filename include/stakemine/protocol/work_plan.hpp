@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -63,6 +64,9 @@ struct AssignedWork {
   std::uint64_t shards = 0;
   std::uint64_t steps = 1;
   double share = 1;  ///< of this work that the miner really does
+  /// The shards, in the order in which its cores take them. Empty: they count as equally long.
+  std::span<const ShardRange> ranges{};
+  bool is_on_one_core = false;  ///< otherwise all cores of the miner share the shards
 };
 [[nodiscard]] inline AssignedWork assigned_work(const WorkPlan& plan, const Assignments& assignments,
                                                 std::size_t assignment, const Workload& workload) {
@@ -73,6 +77,7 @@ struct AssignedWork {
     work.flops += workload.flops(work.miner, plan.shards[update]);
     work.shards += plan.shards[update].count;
   }
+  work.ranges = std::span{plan.shards}.subspan(first, assignments.end_of(assignment) - first);
   work.steps = workload.steps(work.miner, plan.shards[first]);
   return work;
 }

@@ -23,6 +23,7 @@
 
 namespace stakemine::protocol {
 
+struct ShardLengths;
 struct WorkPlan;
 class ResultMerger;
 
@@ -93,6 +94,8 @@ class Workload {
   [[nodiscard]] virtual std::uint64_t steps(MinerIndex, ShardRange) const { return 1; }
   /// Work of a miner to compute an update on these shards, in flop.
   [[nodiscard]] virtual double flops(MinerIndex miner, ShardRange shards) const = 0;
+  /// The work and the size of each shard; null if all shards are alike. flops() and assignment_bytes() are their sums.
+  [[nodiscard]] virtual const ShardLengths* lengths() const { return nullptr; }
   /// Number of samples in these shards, which is the weight of an honest update.
   [[nodiscard]] virtual double samples(ShardRange shards) const = 0;
   /// Number of values in an update; 0 if only coordination is simulated.

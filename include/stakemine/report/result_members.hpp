@@ -6,6 +6,7 @@
 #include "stakemine/report/coordinator_members.hpp"
 #include "stakemine/report/cost_members.hpp"
 #include "stakemine/report/joining_members.hpp"
+#include "stakemine/report/length_members.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/members_io.hpp"
 #include "stakemine/report/money_members.hpp"
@@ -410,6 +411,7 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
   io("tree", summary.tree);
   io("coordinator", summary.coordinator);
   io("dispatch", summary.dispatch);
+  io("lengths", summary.lengths);
   regions_and_cost_of(io, summary);
   io("round_time", summary.round_time);
   io("faults", summary.faults);

@@ -33,6 +33,8 @@ struct ScaleReport {
   bool is_in_real_time = false;  ///< the runs had the wall clock
   /// Under the wall clock: `network` for each number of threads. Otherwise they are all equal, and this is empty.
   std::vector<StudyResult> network_by_threads{};
+  /// If the shards differ in work: the time of the longest on the fastest core of the largest network, mean over seeds.
+  std::optional<double> longest_shard_s{};
 };
 
 [[nodiscard]] ScaleReport make_scale_report(const study::ScaleStudy& study, std::vector<study::TrialRecord> records);

@@ -5,6 +5,9 @@
 
 #include "stakemine/protocol/workload.hpp"
 
+#include <memory>
+#include <utility>
+
 namespace stakemine::tasks {
 
 struct SyntheticShape {
@@ -18,11 +21,15 @@ struct SyntheticShape {
 class SyntheticWorkload final : public protocol::Workload {
  public:
   explicit SyntheticWorkload(const SyntheticShape& shape) : shape_(shape) {}
+  /// \param lengths replace the work and the size of the shape, unless they are null.
+  SyntheticWorkload(const SyntheticShape& shape, std::shared_ptr<const protocol::ShardLengths> lengths)
+      : shape_(shape), lengths_(std::move(lengths)) {}
 
   [[nodiscard]] std::uint64_t shards() const override { return shape_.shards; }
   [[nodiscard]] std::uint64_t assignment_bytes(protocol::ShardRange shards) const override;
   [[nodiscard]] std::uint64_t update_message_bytes() const override;
   [[nodiscard]] double flops(MinerIndex miner, protocol::ShardRange shards) const override;
+  [[nodiscard]] const protocol::ShardLengths* lengths() const override { return lengths_.get(); }
   [[nodiscard]] double samples(protocol::ShardRange shards) const override { return static_cast<double>(shards.count); }
   [[nodiscard]] std::size_t update_size() const override { return 0; }
   void compute(MinerIndex, protocol::ShardRange, std::span<double>) override {}
@@ -34,6 +41,7 @@ class SyntheticWorkload final : public protocol::Workload {
 
  private:
   SyntheticShape shape_;
+  std::shared_ptr<const protocol::ShardLengths> lengths_;
 };
 
 }  // namespace stakemine::tasks

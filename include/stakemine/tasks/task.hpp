@@ -3,6 +3,7 @@
 #pragma once
 
 #include "stakemine/config/family.hpp"
+#include "stakemine/config/quantity.hpp"
 #include "stakemine/core/blocks.hpp"
 #include "stakemine/core/ranks.hpp"
 #include "stakemine/learning/classifier_scores.hpp"
@@ -74,6 +75,7 @@ struct TaskNeeds {
   std::optional<double> clients{};  ///< number of miners that are drawn for a round; absent if all take part
   bool divides_data = false;        ///< whether each of several ranks loads only its part of the data
   double drawn_share = 1;           ///< of the miners, if a share of them is drawn for a round
+  std::vector<MemoryNeed> data_per_miner{};  ///< further memory that build() needs for each miner
 };
 
 /// The final model and how good it is.
@@ -185,6 +187,9 @@ class SyntheticTask final : public Task {
     double shard_work_flop = 250e6;
     double shard_size_bytes = 250e3;
     double result_size_bytes = 100e3;
+    /// Each replaces its number above, unless it is empty.
+    config::Choice<config::Distribution> work_distribution{}, size_distribution{};
+    std::optional<config::Quantity> shard_time_s{};  ///< on a core of 1 Gflop/s; replaces the work
     static const config::ObjectDescription& description();
   };
   explicit SyntheticTask(const Options& options) : options_(options) {}
@@ -192,7 +197,7 @@ class SyntheticTask final : public Task {
   [[nodiscard]] std::unique_ptr<protocol::Workload> build(const TaskRequest& request) override;
   [[nodiscard]] std::string summary() const override { return summary_; }
   [[nodiscard]] bool supports_secure_aggregation() const override { return true; }
-  [[nodiscard]] TaskNeeds needs() const override { return {}; }
+  [[nodiscard]] TaskNeeds needs() const override;
 
  private:
   Options options_;

@@ -256,8 +256,8 @@ const config::ObjectDescription& MinerGroup::description() {
           .field("behavior", &MinerGroup::behavior,
                  "How the miners compute and change their updates: honestly, or as an attack.")
           .field("work_cost", &MinerGroup::work_cost,
-                 "Cost of working on one shard, in units of 10^-9 token, such as electricity. It reduces the miner's "
-                 "profit, but does not change its balance.",
+                 "Cost of working on one shard of the mean length, in units of 10^-9 token, such as electricity. It "
+                 "reduces the miner's profit, but does not change its balance.",
                  {.range = config::at_least(0)})
           .field("capacity", &MinerGroup::capacity,
                  "Proven compute of each, in any unit, for the weighting \"collateral\" and the reward \"weight\". An "

@@ -75,6 +75,7 @@ double vesting_bytes(const ExperimentConfig& config) {
 std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, const tasks::TaskNeeds& task) {
   std::vector<tasks::MemoryNeed> needs = task.data;
   const auto miners = static_cast<double>(config.miner_count());
+  for (const tasks::MemoryNeed& need : task.data_per_miner) needs.push_back({need.pointer, miners * need.bytes});
   const protocol::ProtocolConfig& protocol = config.protocol;
   const bool keeps = update_storage(config) == protocol::UpdateStorage::stored;
   const double copies = protocol.reassign + (protocol.verification ? protocol.verification.make()->most_updates()

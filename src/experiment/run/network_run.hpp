@@ -57,6 +57,7 @@ struct NetworkRun : protocol::RunOutcome {
   std::optional<TreeReport> tree;              ///< with the exchange "tree"
   std::string late_in_tree;                    ///< as explain_late_updates() words it
   std::optional<std::uint64_t> messages_of_aggregators;
+  std::optional<LengthReport> lengths;         ///< as in the summary
   double absent_s = 0;                         ///< with prices: the sum of the times for which miners had left
   std::vector<std::uint64_t> bytes_to_nodes, bytes_from_nodes;  ///< as Network::bytes_of_nodes() counts them
 };

@@ -27,6 +27,7 @@
 #include "experiment/run/tcp_pauses.hpp"
 #include "experiment/run/tree_run.hpp"
 #include "experiment/run/wall_run.hpp"
+#include "experiment/summary/long_shards.hpp"
 #include "experiment/summary/places.hpp"
 
 #include <algorithm>
@@ -364,6 +365,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   run.results_table = parts.workload->results();
   run.leakage = parts.workload->leakage();
   run.has_work = run.work_flops > 0 || parts.workload->flops(0, {.first = 0, .count = parts.workload->shards()}) > 0;
+  run.lengths = report_lengths(population, parts.workload->lengths());
   run.warnings = find_warnings(network, run, *parts.workload);
   if (const auto warning = missing_hub_link(config, population, run)) run.warnings.push_back(*warning);
   finish_own_work(*parts.workload, run);

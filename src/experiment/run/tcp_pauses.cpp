@@ -4,6 +4,7 @@
 #include "stakemine/protocol/link_delay.hpp"
 
 #include "experiment/summary/cost.hpp"
+#include "protocol/shard_lengths.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -13,7 +14,7 @@ namespace stakemine::experiment {
 
 std::uint64_t usual_assignment_bytes(const protocol::Workload& workload, protocol::ShardRange shards) {
   const std::optional<std::uint64_t> change_bytes = workload.model_change_bytes();
-  const std::uint64_t bytes = workload.assignment_bytes(shards);
+  const std::uint64_t bytes = protocol::bytes_at_mean_length(workload, shards);
   return change_bytes ? bytes - workload.assignment_bytes({}) + *change_bytes : bytes;
 }
 
@@ -75,7 +76,8 @@ TcpPauses::TcpPauses(const Network& network, const protocol::Workload& workload)
   double longest_s = 0;
   for (MinerIndex miner = 0; miner < population.size(); ++miner) {
     const protocol::ShardRange shards = usual_shards(miner);
-    const double flops = shards.count == 0 ? 0 : population.work_share(miner) * workload.flops(miner, shards);
+    const double flops =
+        shards.count == 0 ? 0 : population.work_share(miner) * protocol::flops_at_mean_length(workload, miner, shards);
     pause_s_.push_back(population.usual_compute_s({.miner = miner, .flops = flops, .shards = shards.count}));
     longest_s = std::max(longest_s, pause_s_.back());
   }

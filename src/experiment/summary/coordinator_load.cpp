@@ -54,16 +54,19 @@ void report_messages(const ExperimentConfig& config, const NetworkRun& run, RunR
   }
 }
 
-}  // namespace
-
-std::optional<double> moved_from_stake(const MinerTable& miners, std::span<const std::uint64_t> amounts) {
-  std::vector<double> parts(amounts.begin(), amounts.end());
+std::optional<double> parts_moved_from_stake(const MinerTable& miners, std::vector<double> parts) {
   const double total = tree_sum(parts), total_stake = tree_sum(miners.stake);
   if (total == 0 || total_stake == 0) return std::nullopt;
   for (std::size_t miner = 0; miner < parts.size(); ++miner)
     parts[miner] = std::abs(parts[miner] / total - miners.stake[miner] / total_stake);
   constexpr double kSteps = 1e6;  // Smaller differences come from rounding money.
   return std::round(kSteps * tree_sum(parts) / 2) / kSteps;
+}
+
+}  // namespace
+
+std::optional<double> moved_from_stake(const MinerTable& miners, std::span<const std::uint64_t> amounts) {
+  return parts_moved_from_stake(miners, {amounts.begin(), amounts.end()});
 }
 
 void report_coordinator(const ExperimentConfig& config, const NetworkRun& run, RunResult& result) {
@@ -73,7 +76,9 @@ void report_coordinator(const ExperimentConfig& config, const NetworkRun& run, R
   result.summary.dispatch = {.chunks = chunks.chunks,
                              .stolen_shards = chunks.stolen_shards,
                              .backup_shards = chunks.backup_shards,
-                             .work_moved = moved_from_stake(result.miners, result.miners.shards),
+                             .work_moved = run.lengths
+                                               ? parts_moved_from_stake(result.miners, result.miners.shards_done)
+                                               : moved_from_stake(result.miners, result.miners.shards),
                              .pay_moved = moved_from_stake(result.miners, result.miners.reward)};
 }
 

@@ -231,6 +231,7 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
                          .huge_to_nodes = if_huge(run.hub->sent_bytes),
                          .huge_to_hub = if_huge(run.hub->received_bytes)};
   summary.tree = run.tree;
+  summary.lengths = run.lengths;
   report_coordinator(config, run, result);
   summary.last_refusal = run.last_refusal;
   if (!run.late_in_tree.empty())

@@ -7,6 +7,7 @@
 #include "experiment/run/network_run.hpp"
 #include "experiment/summary/aggregation_warnings.hpp"
 #include "experiment/summary/approximation_warnings.hpp"
+#include "experiment/summary/long_shards.hpp"
 #include "experiment/summary/offence_warnings.hpp"
 #include "experiment/summary/privacy_warnings.hpp"
 #include "experiment/summary/tcp_effect.hpp"
@@ -141,6 +142,7 @@ std::string drifting_control_variates(const Network& network, const NetworkRun& 
 std::vector<std::string> find_warnings(const Network& network, const NetworkRun& run,
                                        const protocol::Workload& workload) {
   std::vector<std::string> warnings = config_warnings(network.config, run.totals.rounds());
+  warnings.push_back(shard_beyond_deadline(network, run, workload.lengths()));
   add_privacy_warnings(network, run, workload, warnings);
   add_aggregation_warnings(network, run, workload, warnings);
   warnings.push_back(drifting_control_variates(network, run, workload));

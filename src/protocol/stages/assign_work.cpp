@@ -36,7 +36,9 @@ std::optional<Request> AssignWork::begin(RoundState& round, engine::Context& con
   round.record.metrics.set(kParticipants, round.plan.size());
   static const MetricId kMismatchS{"mismatch_s"};
   if (!parts_.workload.matches_speeds() && parts_.workload.shards_of_miners().empty() && round.plan.size() > 0)
-    round.record.metrics.set(kMismatchS, mismatch_s());
+    round.record.metrics.set(kMismatchS, unequal_work(parts_.workload) != nullptr
+                                             ? mismatch_s_of_plan(parts_.population, parts_.workload, round.plan)
+                                             : mismatch_s());
   replicate(parts_.setup.protocol.replication.copies, parts_.population, parts_.workload, assigner, round.plan,
             round.assignments, parts_.tie_seed(RunParts::Tie::stake, round.number));
   round.updates.resize(round.plan.size());

@@ -40,10 +40,10 @@ std::optional<Request> SettlePayments::begin(RoundState& round, engine::Context&
   incentive::Payroll& payroll = parts_.payroll;
   const std::uint64_t version = payroll.stake_version();
   incentive::PayrollRound settled = payroll_round(round.number);
-  settled.work = round.accepted_work;
+  settled.work = parts_.book.paid_work(round);
   if (!round.aggregate.rejected.empty() || payroll.holders() > miners_) {
     work_.assign(payroll.holders(), 0);
-    std::ranges::copy(round.accepted_work, work_.begin());
+    std::ranges::copy(settled.work, work_.begin());
     for (const std::size_t update : round.aggregate.rejected) work_[round.plan.miner[update]] = 0;
     settled.work = work_;
   }

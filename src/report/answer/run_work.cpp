@@ -2,6 +2,7 @@
 /// How the work of a run is divided.
 #include "stakemine/report/wording.hpp"
 
+#include "experiment/summary/long_shards.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/run_topics.hpp"
 
@@ -41,6 +42,19 @@ Clause work_line(const JudgedRun& run) {
   return line;
 }
 
+void find_longest_shard(const JudgedRun& run, const experiment::LengthReport& lengths, Findings& findings) {
+  const double round_s = experiment::round_s(run.summary).value_or(0);
+  const bool limits = run.buffer() == 0 && run.summary.clock != "wall" && run.loss().empty() &&
+                      lengths.longest_s <= round_s && lengths.longest_s >= experiment::kLimitingShardShare * round_s;
+  if (limits)
+    findings.add(
+        "lengths", FindingRank::answer,
+        say("The longest shard alone takes {}, so more miners would gain little.", run.at("lengths/longest_s")));
+  findings.add("lengths", FindingRank::line,
+               say("shard {} is the longest, with {} on the fastest core", run.at("lengths/longest_shard"),
+                   run.at("lengths/longest_s")));
+}
+
 }  // namespace
 
 void find_work(const JudgedRun& run, Findings& findings) {
@@ -50,6 +64,7 @@ void find_work(const JudgedRun& run, Findings& findings) {
   if (!run.has_model() && !run.is_about_pay() && run.judgement.is_usable())
     findings.add("work", answer, work_of_largest_holder(run));
   findings.add("work", detail, work_line(run));
+  if (summary.lengths) find_longest_shard(run, *summary.lengths, findings);
   const double mismatch_s = summary.metrics.at(protocol::MetricId{"mismatch_s"}.index()).value_or(0);
   // The estimate assumes that every miner computes its share, and that a round waits for the slowest.
   if (mismatch_s > kWorthShowing * summary.virtual_time_s && mismatch_s < summary.virtual_time_s && run.loss().empty())

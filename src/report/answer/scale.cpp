@@ -7,6 +7,7 @@
 #include "experiment/summary/coordinator_load.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
+#include "report/answer/long_shard.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/limit_words.hpp"
 
@@ -201,6 +202,7 @@ Findings findings_of(const ScaleReport& report) {
   if (!sizes.empty()) findings.add("outcome", answer, failure_sentence(sizes.front()));
   if (!sizes.empty() && sizes.front().is_decided_by_start)
     findings.add("start", warning, "This answer describes only the start of the run; set more `/rounds`.");
+  findings.add("long shard", answer, limit_by_long_shard(report));
   const Answer limit = sizes.empty() ? without_search(report) : of_largest_size(report, sizes.front());
   findings.add("limit", answer, limit.text);
   if (report.outgrows_trace)

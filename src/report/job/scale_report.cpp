@@ -9,6 +9,7 @@
 #include "stakemine/report/scale_page.hpp"
 
 #include "report/answer/findings_of.hpp"
+#include "report/answer/long_shard.hpp"
 #include "report/job/conclusions.hpp"
 #include "tasks/own/own_work_task.hpp"
 
@@ -227,6 +228,7 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   if (!report.is_in_real_time) report.diverged = diverged_sizes(study, records);
   if (tasks::runs_users_code(study.base().task))
     report.cause_of_divergence = "most likely a data race in your code; the command `stress` looks for it";
+  if (records.size() == study.grid_trials()) report.longest_shard_s = longest_shard_s_of(study);
   report.network = network_result(study, records, 0);
   for (std::size_t place = 0; report.is_in_real_time && place < study.threads().size(); ++place)
     report.network_by_threads.push_back(network_result(study, records, place));

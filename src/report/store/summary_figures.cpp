@@ -282,8 +282,15 @@ void add_network_figures(FigureTable& table) {
                 {"stolen_shards", "stolen shards", count, neither, "Taken from the queue of another miner."},
                 {"backup_shards", "shards in backups", count, lower, "Sent as further copies of open chunks."},
                 {"work_moved", "work moved from stake", share, lower,
-                 "Share of the assigned shards that goes to other miners than in proportion to stake."},
+                 "Share of the work that goes to other miners than in proportion to stake."},
                 {"pay_moved", "pay moved from stake", share, lower, "The same for the miners' pay."},
+            });
+  table.add("lengths/",
+            {
+                {"mean_flop", "mean work of a shard", number, neither, "In flop, if shards differ in work."},
+                {"longest_shard", "longest shard", count, neither, "Its index, from 0."},
+                {"longest_flop", "work of the longest shard", number, neither, "In flop."},
+                {"longest_s", "time of the longest shard", seconds, lower, "On the fastest core."},
             });
   table.add("tree/", {
                          {"aggregators", "aggregators", count, neither, "Those of all levels."},

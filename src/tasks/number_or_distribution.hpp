@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+/// A field that takes a number or a distribution, for a struct whose member for it was released as a plain number.
+#pragma once
+
+#include "stakemine/config/description.hpp"
+#include "stakemine/config/quantity.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace stakemine::tasks {
+
+template <class T>
+class NumberOrDistribution final : public config::Field {
+ public:
+  struct Members {
+    double T::*number = nullptr;
+    config::Choice<config::Distribution> T::*distribution = nullptr;  ///< replaces the number, unless it is empty
+    bool (*is_written)(const T& object) = nullptr;                    ///< null: always
+
+    [[nodiscard]] config::Quantity of(const T& object) const {
+      return object.*distribution ? config::Quantity{object.*distribution} : config::Quantity{object.*number};
+    }
+  };
+  NumberOrDistribution(std::string_view name, const Members& members, std::string_view text,
+                       const config::FieldOptions& options)
+      : Field(name, text, options), members_(members) {}
+
+  void read(void* object, const config::Value& value, config::Reader& reader) const override {
+    T& own = *static_cast<T*>(object);
+    config::Quantity quantity = members_.of(own);
+    Codec::read(quantity, value, options(), reader);
+    own.*members_.distribution = {};
+    if (quantity.is_constant()) {
+      own.*members_.number = quantity.constant();
+    } else {
+      own.*members_.distribution = quantity.distribution();
+    }
+  }
+  void write(const void* object, config::JsonWriter& writer) const override {
+    Codec::write(members_.of(*static_cast<const T*>(object)), options(), writer);
+  }
+  [[nodiscard]] bool present(const void* object) const override {
+    return members_.is_written == nullptr || members_.is_written(*static_cast<const T*>(object));
+  }
+  [[nodiscard]] config::Value schema(config::SchemaBuilder& builder) const override {
+    return Codec::schema(options(), builder);
+  }
+  [[nodiscard]] std::string type_text() const override { return Codec::type_text(options()); }
+  [[nodiscard]] const config::ObjectDescription* nested() const override { return nullptr; }
+  [[nodiscard]] const config::FamilyBase* family() const override { return Codec::family(); }
+  void read_element(void*, std::size_t, const config::Value&, config::Reader&) const override {}
+  [[nodiscard]] bool streamable() const override { return false; }
+
+ private:
+  using Codec = config::Codec<config::Quantity>;
+  Members members_;
+};
+
+/// A description with such fields among its others.
+template <class T>
+class DescriptionWithDistributions final : public config::ObjectDescription {
+ public:
+  explicit DescriptionWithDistributions(config::Description<T>&& others) : ObjectDescription(std::move(others)) {}
+
+  /// \param next the name of the field before which the new one stands.
+  DescriptionWithDistributions&& field_before(std::string_view next, NumberOrDistribution<T> field) && {
+    const auto place = std::ranges::find_if(fields_, [&](const auto& other) { return other->name() == next; });
+    fields_.insert(place, std::make_unique<NumberOrDistribution<T>>(std::move(field)));
+    return std::move(*this);
+  }
+};
+
+}  // namespace stakemine::tasks
