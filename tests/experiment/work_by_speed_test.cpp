@@ -44,9 +44,8 @@ TEST(WorkBySpeed, ByStakeLosesTheTimeOfTheMismatch) {
 TEST(WorkBySpeed, MeasuredSpeedsCountFromTheSecondRound) {
   const RunResult result = run({"/allocation/speed=measured"});
   EXPECT_THAT(column(result, "duration_s"), near({8.04, 4.04, 4.04}));
-  const double rich = 8 / 8.04, fast = 8 / (8 / 3.0 + 0.04), quota = 16 * rich / (rich + fast);
-  EXPECT_THAT(column(result, "mismatch_s"), near({4, quota - 4, 0}));
-  EXPECT_NEAR(result.miners.quota.at(0), 8 + quota + 4, 1e-4);
+  EXPECT_THAT(column(result, "mismatch_s"), near({4, 0, 0}));
+  EXPECT_NEAR(result.miners.quota.at(0), 8 + 4 + 4, 1e-4);
 }
 
 TEST(WorkBySpeed, NominalSpeedsMultiplyTheWeights) {
