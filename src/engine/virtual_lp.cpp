@@ -51,7 +51,7 @@ void VirtualLp::run_window(VirtualTime until, Outbox& outbox) {
   absorb_mail();
   try {
     const Running running(*this);
-    run_before(until);
+    run_events_of_window();
   } catch (...) {
     fail();
   }
@@ -67,8 +67,8 @@ void VirtualLp::absorb_mail() {
   }
 }
 
-void VirtualLp::run_before(VirtualTime until) {
-  while (queue_.head() < until) run_next();
+void VirtualLp::run_events_of_window() {
+  while (queue_.head() < until_) run_next();
 }
 
 void VirtualLp::run_next() {

@@ -93,6 +93,7 @@ class VirtualLp final : public LogicalProcess {
   [[nodiscard]] Totals totals() const override { return run_.totals; }
   [[nodiscard]] std::optional<RunState> at_rest() const override { return run_.services->at_rest(*this); }
   void after_window(const std::function<void(const RunState&)>& save) override;
+  void end_window() override { until_ = now(); }
   void run_blocks(std::size_t count, const BlockWork& work) override { run_.services->run_blocks(*this, count, work); }
   /// Counters of the current window, and whether events or requests of its own actors are pending.
   [[nodiscard]] const Totals& tally() const noexcept { return tally_; }
@@ -106,7 +107,7 @@ class VirtualLp final : public LogicalProcess {
   TimerId push_timer(Duration after, Origin origin, std::uint32_t kind, const Body& body);
 
   void absorb_mail();
-  void run_before(VirtualTime until);
+  void run_events_of_window();
   void run_next();
   void run_messages(ScatterRound& round, OpenRequest::Range indices);
   void receive_one_by_one(std::uint64_t first, std::uint64_t last);

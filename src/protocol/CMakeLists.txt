@@ -13,8 +13,8 @@ stakemine_module(NAME protocol
           stages/stop_when.cpp
           downtime.cpp miner_speeds.cpp old_round_members.cpp
           tree_rule.cpp
-          recording.cpp live/live_errand.cpp live/live_network.cpp live/live_request.cpp live/live_run.cpp
-          owed_work.cpp pending_updates.cpp stages_ahead.cpp live/live_conversation.cpp
+          recording.cpp live/live_errand.cpp live/live_network.cpp live/live_post.cpp live/live_run.cpp
+          owed_work.cpp pending_updates.cpp asynchronous/asynchronous_stages.cpp asynchronous/rating_traffic.cpp
           shard_lengths.cpp
           matches.cpp overlap_verification.cpp
           node_faults.cpp stage_driver.cpp stages/close_collection.cpp work_book.cpp work_turns.cpp
@@ -22,5 +22,8 @@ stakemine_module(NAME protocol
           gossip_rule.cpp local_rules.cpp ring_attempts.cpp stages/through_tree.cpp
           leader/led_stage.cpp leader/validator_transfer.cpp stages/censor_updates.cpp stages/elect_leader.cpp
           stages/judge_leader.cpp stages/propose_aggregate.cpp masked_sum.cpp residual_fetch.cpp
-          chunk_book.cpp chunk_queues.cpp dispatch_config.cpp queued_transport.cpp stages/dispatch_chunks.cpp virtual_carrier.cpp
+          dispatch_config.cpp queued_transport.cpp stages/dispatch_chunks.cpp
+          transport/engine_post.cpp transport/request_conversation.cpp transport/virtual_carrier.cpp
+          work/chunk_book.cpp work/chunk_queues.cpp work/copy_queue.cpp work/dispatched_copies.cpp work/dispatcher.cpp
+          work/dispatcher_faults.cpp work/open_assignment.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy)

@@ -3,11 +3,12 @@
 
 #include "stakemine/protocol/messages.hpp"
 
+#include "protocol/asynchronous/asynchronous_stages.hpp"
 #include "protocol/in_flight_work.hpp"
 #include "protocol/intermittent_attackers.hpp"
 #include "protocol/run_parts.hpp"
 #include "protocol/shared_metrics.hpp"
-#include "protocol/stages_ahead.hpp"
+#include "protocol/transport/post.hpp"
 #include "protocol/work_turns.hpp"
 
 #include <algorithm>
@@ -16,12 +17,6 @@
 
 namespace stakemine::protocol {
 namespace {
-
-// The body of a miner's response: the assignment's tag, and when the miner worked.
-struct WorkReport {
-  std::uint64_t tag = 0;
-  VirtualTime began{}, done{};
-};
 
 // The body of an assignment. Network faults are drawn by the tag, with which it begins.
 struct AssignmentBody {
@@ -57,16 +52,62 @@ void draw_place_of_last(std::deque<engine::Message>& inbox, std::uint64_t seed) 
   engine::Message& last = inbox.back();
   const auto first = std::ranges::partition_point(
       inbox, [&](const engine::Message& one) { return one.time < last.time || one.origin != last.origin; });
-  KeyedRandom random{seed, Purpose::allocation_order, kTiesNode, last.body.as<WorkReport>().tag};
+  KeyedRandom random{seed, Purpose::allocation_order, kTiesNode, last.body.as<std::uint64_t>()};
   std::swap(last, first[static_cast<std::ptrdiff_t>(random.below(static_cast<std::uint64_t>(inbox.end() - first)))]);
 }
 
 }  // namespace
 
+// The assignments and their updates. Both may have to wait in the coordinator's inbox, so they reach it as messages.
+class AsynchronousCoordinator::Messages final : public Conversation {
+ public:
+  explicit Messages(AsynchronousCoordinator& coordinator) : coordinator_(coordinator) {}
+
+  void on_response(const Errand& errand, Post& post, VirtualTime now) override {
+    work().note_end(miner_of(errand.target), errand.tag, errand.really_done);
+    coordinator_.receive({.time = now,
+                          .source = errand.target,
+                          .kind = number_of(MessageKind::response),
+                          .body = engine::Body::of(errand.tag)},
+                         post.context());
+  }
+  void on_late_response(const Errand& errand, Post& post, VirtualTime now) override { on_response(errand, post, now); }
+  void on_overdue(const Errand& errand, Post& post, VirtualTime now) override {
+    work().note_end(coordinator_.miner_of_slot_[errand.slot], errand.tag, errand.really_done);
+    coordinator_.receive({.time = now,
+                          .kind = number_of(MessageKind::request),
+                          .origin = engine::Origin::timer,
+                          .body = engine::Body::of(engine::ScatterItem{errand.tag, errand.slot})},
+                         post.context());
+  }
+
+  std::optional<Duration> serve(const Errand& errand, VirtualTime arrival) override {
+    const MinerIndex miner = miner_of(errand.target);
+    if (is_over(coordinator_.round_, coordinator_.parts_) && !coordinator_.is_in_stages_) return std::nullopt;
+    if (work().of(miner).tag != errand.tag) return std::nullopt;  // It has timed out on its way.
+    return busy_time({.done = work().work(miner, arrival)}, arrival);
+  }
+  [[nodiscard]] std::uint64_t response_bytes(const Errand&) const override {
+    return coordinator_.parts_.workload.update_message_bytes();
+  }
+
+  Computation computation(const Errand& errand) override { return work().let_miner_compute(miner_of(errand.target)); }
+  void take_values(const Errand& errand, std::vector<double>& values) override {
+    work().take_values(miner_of(errand.target), std::move(values));
+  }
+  [[nodiscard]] bool undoes_unfinished_work() const override { return false; }
+
+ private:
+  [[nodiscard]] InFlightWork& work() const { return *coordinator_.work_; }
+
+  AsynchronousCoordinator& coordinator_;
+};
+
 AsynchronousCoordinator::AsynchronousCoordinator(RunParts& parts, RoundPipeline& stages, RoundState& round)
     : parts_(parts),
-      stages_(stages),
       round_(round),
+      messages_(std::make_unique<Messages>(*this)),
+      stages_(std::make_unique<AsynchronousStages>(parts, stages, round)),
       work_(std::make_unique<InFlightWork>(parts, round)),
       intermittent_(std::make_unique<IntermittentAttackers>(parts.setup.seed, *parts.setup.population)),
       turns_(std::make_unique<WorkTurns>(parts)),
@@ -76,6 +117,10 @@ AsynchronousCoordinator::~AsynchronousCoordinator() = default;
 
 engine::ActorGroup& AsynchronousCoordinator::miners() {
   return *this;
+}
+
+Conversation& AsynchronousCoordinator::conversation_of(std::uint64_t tag) {
+  return (tag & kStageTag) == 0 ? *messages_ : stages_->conversation_of(tag);
 }
 
 void AsynchronousCoordinator::start(engine::Context& context) {
@@ -200,53 +245,35 @@ void AsynchronousCoordinator::dispatch(MinerIndex miner, engine::Context& contex
   const ShardRange shards = offer->shards;
   const auto deadline = parts_.setup.protocol.deadline();
   // A miner that leaves loses its work, so the coordinator waits no longer than until it is back.
-  const VirtualTime due = !deadline ? kNever
-                                    : std::clamp(later(now - head_start, work_->time_limit(miner, *deadline)), now,
-                                                 parts_.presence.next_return(miner, now));
-  const LiveNetwork::Handle errand = make_errand(miner, item.tag, context);
+  const VirtualTime limit = !deadline ? kNever
+                                      : std::clamp(later(now - head_start, work_->time_limit(miner, *deadline)), now,
+                                                   parts_.presence.next_return(miner, now));
+  const VirtualTime due = std::min(limit, parts_.presence.given_up_at(miner, now));
   work_->send(miner, {.tag = item.tag,
                       .finished_rounds = round_.finished,
                       .shards = shards,
                       .sent = now - head_start,
                       .due = due,
                       .head_start = head_start,
-                      .is_turn = offer->is_turn}, errand);
+                      .is_turn = offer->is_turn});
   const std::uint64_t bytes = parts_.workload.assignment_bytes(shards);
   const std::vector<ShardRange>& first = first_plan_.shards;
-  if (errand != nullptr) {
-    errand->bytes = bytes;
-    parts_.live->send(errand);
-  } else if (slot < first.size() && first[slot].first == shards.first && first[slot].count == shards.count) {
-    context.send(actor_of(miner), number_of(MessageKind::request), engine::Body::of(AssignmentBody{item, head_start}),
-                 bytes);
-  } else {
-    const NewAssignmentBody body{item.tag, static_cast<std::uint32_t>(shards.first),
-                                 static_cast<std::uint32_t>(shards.count), head_start};
-    context.send(actor_of(miner), number_of(MessageKind::new_request), engine::Body::of(body), bytes);
-  }
+  const bool is_as_at_first = slot < first.size() && first[slot].first == shards.first && first[slot].count == shards.count;
+  const Errand errand{
+      .target = actor_of(miner),
+      .slot = slot,
+      .tag = item.tag,
+      .bytes = bytes,
+      .timeout = deadline || due != kNever ? std::optional{due - now} : std::nullopt,
+      .kind = is_as_at_first ? MessageKind::request : MessageKind::new_request,
+      .is_served_by_node = false,
+      .body = is_as_at_first ? engine::Body::of(AssignmentBody{item, head_start})
+                             : engine::Body::of(NewAssignmentBody{item.tag, static_cast<std::uint32_t>(shards.first),
+                                                                  static_cast<std::uint32_t>(shards.count), head_start})};
+  parts_.post->send(*messages_, {&errand, 1});
   ++round_.record.requests;
   round_.record.metrics.add(kMessages, 1);
   round_.record.metrics.add(kBytes, bytes);
-  if (deadline) context.set_timer(due - now, number_of(MessageKind::request), engine::Body::of(item));
-}
-
-// On real threads, the context lasts for the whole run.
-LiveNetwork::Handle AsynchronousCoordinator::make_errand(MinerIndex miner, std::uint64_t tag, engine::Context& context) {
-  if (parts_.live == nullptr) return nullptr;
-  auto errand = std::make_shared<LiveErrand>();
-  errand->node = miner;
-  errand->tag = tag;
-  errand->response_bytes = parts_.workload.update_message_bytes();
-  errand->is_served_by_node = false;
-  errand->serve = [this, miner](VirtualTime arrival) { return busy_time({.done = work_->work(miner, arrival)}, arrival); };
-  errand->on_response = [this, &context](const LiveErrand& own, VirtualTime arrival) {
-    receive({.time = arrival,
-             .source = actor_of(own.node),
-             .kind = number_of(MessageKind::response),
-             .body = engine::Body::of(WorkReport{own.tag, own.began, own.done})},
-            context);
-  };
-  return errand;
 }
 
 void AsynchronousCoordinator::begin_again(MinerIndex miner, engine::Context& context) {
@@ -264,8 +291,8 @@ void AsynchronousCoordinator::end_grace(engine::Context& context) {
 
 void AsynchronousCoordinator::receive(const engine::Message& message, engine::Context& context) {
   if (is_over(round_, parts_) && !is_in_stages_) return;  // The run is about to stop.
-  if (message.target != kCoordinator) return work(message, context);
   if (message.kind == number_of(MessageKind::stages_over)) return end_stages(context);
+  if (message.kind == number_of(MessageKind::round_left)) return go_on(context);
   if (message.kind == number_of(MessageKind::ties_gathered)) return handle_inbox(context);
   const bool may_tie = draws_ties(parts_.setup) && message.origin == engine::Origin::message;
   if (!is_in_stages_ && inbox_.empty()) {
@@ -293,28 +320,21 @@ void AsynchronousCoordinator::handle(const engine::Message& message, engine::Con
   take_update(message, context);
 }
 
-void AsynchronousCoordinator::work(const engine::Message& message, engine::Context& context) {
-  const MinerIndex miner = miner_of(message.target);
-  const std::uint64_t tag = message.body.as<engine::ScatterItem>().tag;
-  if (work_->of(miner).tag != tag) return;  // It has timed out on its way.
-  const VirtualTime now = context.now(), departure = work_->work(miner, now);
-  if (departure == kNever) return;
-  context.send(kCoordinator, number_of(MessageKind::response), engine::Body::of(WorkReport{tag, now, departure}),
-               parts_.workload.update_message_bytes(), departure - now);
-}
-
 void AsynchronousCoordinator::take_update(const engine::Message& message, engine::Context& context) {
-  const auto report = message.body.as<WorkReport>();
+  const auto tag = message.body.as<std::uint64_t>();
   const MinerIndex miner = miner_of(message.source);
   round_.record.metrics.add(kMessages, 1);
   round_.record.metrics.add(kBytes, parts_.workload.update_message_bytes());
   if (parts_.differential_privacy) parts_.differential_privacy->releases().deliver_update(miner);
-  if (work_->of(miner).tag != report.tag) {
+  if (work_->of(miner).tag != tag) {
     round_.record.metrics.add(kLateMessages, 1);
     return;
   }
-  if (!observers_.empty())
-    show_work(miner, {.began = report.began, .done = report.done, .arrived = message.time, .ended = message.time});
+  if (const InFlightWork::Assignment& own = work_->of(miner); !observers_.empty())
+    show_work(miner, {.began = own.reached,
+                      .done = std::max(own.reached, own.open.times.done),
+                      .arrived = message.time,
+                      .ended = message.time});
   if (work_->take(miner, message.time) == WorkOutcome::counted) {
     last_miner_ = miner;
   } else {
@@ -351,27 +371,33 @@ void AsynchronousCoordinator::show_work(MinerIndex miner, EndedWork ended) {
 // While all miners are in jail, rounds pass without updates.
 void AsynchronousCoordinator::finish_rounds(engine::Context& context) {
   while (!is_over(round_, parts_) && (work_->is_complete() || !parts_.presence.somebody_is_admitted())) {
-    const VirtualTime end = finish_round(context);
-    is_in_stages_ = end > context.now();
-    if (is_in_stages_) {
-      context.set_timer(end - context.now(), number_of(MessageKind::stages_over), {});
-      return;
-    }
+    is_in_stages_ = !finish_round(context);
+    if (is_in_stages_) return;
     leave_round(context);
   }
   if (const auto miner = std::exchange(last_miner_, std::nullopt); miner && !is_over(round_, parts_))
     begin_again(*miner, context);
 }
 
+// A vote cannot be saved halfway, and the next one may begin at once. So a checkpoint gets a moment between the two.
 void AsynchronousCoordinator::end_stages(engine::Context& context) {
+  if (!stages_->end_wait()) return;
   is_in_stages_ = false;
   last_arrival_ = context.now();  // No miner can begin on the new model before it exists.
   leave_round(context);
+  if (!stages_->has_voted() || is_over(round_, parts_)) return go_on(context);
+  is_in_stages_ = true;
+  context.set_timer(Duration{0}, number_of(MessageKind::round_left), {});
+  context.end_window();
+}
+
+void AsynchronousCoordinator::go_on(engine::Context& context) {
+  is_in_stages_ = false;
   finish_rounds(context);
   handle_inbox(context);
 }
 
-VirtualTime AsynchronousCoordinator::finish_round(engine::Context& context) {
+bool AsynchronousCoordinator::finish_round(engine::Context& context) {
   work_->fill(round_, runner_of(context));
   parts_.workload.accept(round_.plan);
   // An audit needs single updates, so aggregate_updates merges them after it.
@@ -389,12 +415,16 @@ VirtualTime AsynchronousCoordinator::finish_round(engine::Context& context) {
   }
   parts_.aggregator.apply_attacks(round_, 0, runner_of(context), {});
   stake_version_ = parts_.payroll.stake_version();
-  return run_stages_ahead(parts_, stages_, round_, context);
+  return stages_->begin();
 }
 
 void AsynchronousCoordinator::leave_round(engine::Context& context) {
   save_checkpoint(context);
   if (is_over(round_, parts_)) {
+    for (MinerIndex slot = 0; slot < miner_of_slot_.size(); ++slot) {
+      const MinerIndex miner = miner_of_slot_[slot];
+      work_->note_end(miner, work_->of(miner).tag, parts_.post->cancel(*messages_, slot));
+    }
     work_->end_run(round_, context.now());
     return context.stop();
   }
@@ -409,6 +439,7 @@ void AsynchronousCoordinator::save_checkpoint(engine::Context& context) {
   CheckpointSink* const sink = parts_.setup.checkpoints;
   if (sink == nullptr || !sink->is_due()) return;
   context.after_window([this, sink](const engine::RunState& state) {
+    if (stages_->is_voting()) return;
     work_->gather_state();
     sink->save(round_.finished, state);
   });

@@ -5,7 +5,8 @@
 
 #include "protocol/request_gate.hpp"
 #include "protocol/stage_driver.hpp"
-#include "protocol/virtual_carrier.hpp"
+#include "protocol/transport/request_conversation.hpp"
+#include "protocol/transport/virtual_carrier.hpp"
 
 namespace stakemine::protocol {
 
@@ -19,8 +20,10 @@ void Coordinator::on_gathered(const engine::Responses& responses, engine::Contex
 }
 
 void Coordinator::receive(const engine::Message& message, engine::Context& context) {
-  // The timer ends the coordinator's own busy time. Any other message is a response that missed its request's timeout.
-  if (message.origin == engine::Origin::timer) on_gathered({}, context);
+  // The timer ends the coordinator's own busy time, or a conversation.
+  // Any other message is a response that missed its request's timeout.
+  if (message.origin != engine::Origin::timer) return;
+  on_gathered(round_.request.targets.empty() ? engine::Responses{} : round_.single_messages->responses(), context);
 }
 
 void Coordinator::begin_rounds(engine::Context& context) {
@@ -33,16 +36,17 @@ void Coordinator::begin_rounds(engine::Context& context) {
 
 void Coordinator::send(engine::Context& context) {
   Request& request = round_.request;
-  if (request.conversation != nullptr) {
-    if (round_.carrier == nullptr) return context.scatter({});  // On real threads, the context carries it.
-    request.timeout = round_.carrier->carry(*request.conversation, round_.record.metrics, context);
+  const auto wait = [&](Duration time) {
+    context.set_timer(time, static_cast<std::uint32_t>(MessageKind::busy_time_over), {});
+  };
+  // The coordinator is busy by itself, or no miner was drawn.
+  if (request.targets.empty() && request.conversation == nullptr) return wait(request.timeout.value_or(Duration{0}));
+  if (request.tag == 0 && request.conversation == nullptr) request.tag = kStageTag | ++requests_;
+  if (round_.carrier != nullptr && (request.conversation != nullptr || !request.given_up.empty())) {
+    VirtualCarrier::Carried carried = round_.carrier->carry(round_.single_messages->of_request(), context);
+    round_.single_messages->take(std::move(carried.traffic));
+    return wait(carried.takes);
   }
-  if (request.targets.empty()) {  // The coordinator is busy by itself, or no miner was drawn.
-    context.set_timer(request.timeout.value_or(Duration{0}), static_cast<std::uint32_t>(MessageKind::busy_time_over),
-                      {});
-    return;
-  }
-  if (request.tag == 0) request.tag = kStageTag | ++requests_;
   round_.gate->open(request.tag);
   const bool cancels = request.may_end_early() || request.travelling != engine::Travelling::both;
   context.scatter({.kind = static_cast<std::uint32_t>(MessageKind::request),

@@ -4,6 +4,12 @@
 
 namespace stakemine::protocol {
 
+std::span<const std::pair<std::string_view, QueueOrder>> enum_names(QueueOrder /*order*/) {
+  static constexpr std::pair<std::string_view, QueueOrder> kNames[] = {{"by_stake", QueueOrder::by_stake},
+                                                                       {"shared", QueueOrder::shared}};
+  return kNames;
+}
+
 const config::ObjectDescription& DispatchConfig::description() {
   static const auto described =
       config::Description<DispatchConfig>(
@@ -20,7 +26,20 @@ const config::ObjectDescription& DispatchConfig::description() {
                  {.range = config::between(0, 64)})
           .field("probe", &DispatchConfig::probe,
                  "Whether an overdue miner is sent empty messages, and gets work again when it answers one. Otherwise "
-                 "it gets no more work in this round.");
+                 "it gets no more work in this round, unless it returns from a crash or a leave.")
+          .field("per_core", &DispatchConfig::per_core,
+                 "Whether each core fetches its own chunks. Otherwise all cores of a miner wait for its slowest shard.")
+          .field("prefetch", &DispatchConfig::prefetch,
+                 "Number of further chunks that travel to a miner, or to a core, while it computes. They are not "
+                 "stolen, and the deadline of each begins when the one before has ended.",
+                 {.range = config::between(0, 64)})
+          .field("queue", &DispatchConfig::queue,
+                 "by_stake: the allocation fills a queue for each miner. shared: there is one queue in the order of "
+                 "the shards, for whoever is free.")
+          .check([](const DispatchConfig& rules, const config::ReportError& report_error) {
+            if (rules.queue == QueueOrder::shared && !rules.steal)
+              report_error("steal", R"(cannot be false, because no miner owns a shared queue; remove it or "queue")");
+          });
   return described;
 }
 

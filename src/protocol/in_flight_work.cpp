@@ -31,7 +31,6 @@ InFlightWork::InFlightWork(RunParts& parts, RoundState& round)
       miners_(parts.population.size()),
       pending_(parts),
       owed_(parts, round),
-      errands_(parts.setup.real_time != nullptr ? miners_.size() : 0),
       affordable_(parts.differential_privacy ? parts.differential_privacy->affordable_releases() : 0) {}
 
 Duration InFlightWork::time_limit(MinerIndex miner, Duration deadline) const {
@@ -53,44 +52,39 @@ std::optional<ShardRange> InFlightWork::take_owed_work(MinerIndex miner) {
   return piece != nullptr ? std::optional{piece->shards} : std::nullopt;
 }
 
-void InFlightWork::send(MinerIndex miner, const Assignment& assignment, const LiveNetwork::Handle& errand) {
+void InFlightWork::send(MinerIndex miner, const Assignment& assignment) {
   Miner& own = miners_[miner];
   own.assignment = assignment;
   if (std::exchange(own.is_idle, false)) ++busy_;
-  if (errand != nullptr) errands_[miner] = errand;
   const WorkPiece* const piece = owed_.of(miner);
   const bool is_known = piece != nullptr && !piece->copies.empty() && parts_.population.behavior(miner).is_honest();
-  own.update = is_known ? UpdateHandle{} : pending_.order(miner, assignment.shards, errand.get());
+  own.update = is_known ? UpdateHandle{} : pending_.order(miner, assignment.shards);
 }
 
 VirtualTime InFlightWork::work(MinerIndex miner, VirtualTime now) {
   Assignment& own = miners_[miner].assignment;
-  own.effort = parts_.exchange.effort_of({.miner = miner,
-                                          .flops = parts_.workload.flops(miner, own.shards),
-                                          .shards = own.shards.count,
-                                          .share = parts_.population.work_share(miner),
-                                          .ranges = {&own.shards, 1}},
-                                         miners_[miner].computed + 1);
-  own.times = parts_.faults.work(miner, own.sent, now - own.head_start, duration_from_seconds(own.effort.compute_s));
-  if (own.times.done != kNever) ++miners_[miner].computed;
-  const VirtualTime departure = std::max(now, own.times.done);
-  return own.times.done >= own.due || parts_.faults.fails_at(miner, own.sent) < departure ? kNever : departure;
+  own.reached = now;
+  own.open.serve(parts_.exchange, work_on(parts_.workload, miner, own.shards, parts_.population.work_share(miner)),
+                 miners_[miner].computed + 1, {.sent = own.sent, .begins = now - own.head_start});
+  const VirtualTime done = own.open.times.done;
+  if (done != kNever) ++miners_[miner].computed;
+  const VirtualTime departure = std::max(now, done);
+  return done >= own.due || parts_.faults.fails_at(miner, own.sent) < departure ? kNever : departure;
 }
 
 EndedAssignment InFlightWork::end_assignment(Wait wait) {
-  Assignment& own = miners_[wait.node].assignment;
+  const MinerIndex miner = wait.node;
+  Assignment& own = miners_[miner].assignment;
   wait.tag = std::exchange(own.tag, 0U);
   wait.sent = own.sent;
-  wait.times = own.times;
-  if (!errands_.empty()) {
-    const LiveNetwork::Handle errand = std::move(errands_[wait.node]);
-    parts_.live->cancel(errand);
-    wait.times.done = errand->done;
-    if (wait.arrived != kNever && errand->compute) miners_[wait.node].update->values = std::move(errand->values);
-  }
-  AssignmentRecord record = parts_.faults.judge(wait);
-  record.shards = own.shards;
-  return {record, own.effort, parts_.faults.share_done(record, own.effort.compute_s)};
+  const bool is_owed = owed_.of(miner) != nullptr;
+  const UsualWork usual{.shards = is_owed ? ShardRange{.count = parts_.assigner.shards()[miner]} : own.shards,
+                        .round = miners_[miner].computed + (own.open.times.done == kNever ? 1 : 0),
+                        .share = parts_.population.work_share(miner),
+                        .from = own.sent};
+  EndedAssignment ended = own.open.judge(parts_.exchange, wait, usual);
+  ended.record.shards = own.shards;
+  return ended;
 }
 
 WorkOutcome InFlightWork::take(MinerIndex miner, VirtualTime now) {
@@ -142,8 +136,11 @@ void InFlightWork::complete_updates(const BlockRunner& runner) {
 
 std::string InFlightWork::time_out(MinerIndex miner, VirtualTime now) {
   constexpr std::uint8_t kMostCounted = 64;  // Even a nanosecond has then doubled beyond the longest limit.
-  pass_on(owed_.take_from(miner, of(miner).shards, of(miner).tag));
-  const VirtualTime sent = ended_.emplace_back(end_assignment({.node = miner, .ended = now})).record.sent;
+  const std::uint64_t tag = of(miner).tag;
+  const EndedAssignment ended = end_assignment({.node = miner, .ended = now});
+  pass_on(owed_.take_from(miner, of(miner).shards, tag));
+  const VirtualTime sent = ended_.emplace_back(ended).record.sent;
+  if (parts_.presence.given_up_at(miner, sent) <= now) return {};  // No time limit has passed.
   Miner& own = miners_[miner];
   const VirtualTime back = parts_.faults.blocked_until(miner, sent);
   const bool is_explained = back > sent && back != kNever;
@@ -170,8 +167,7 @@ void InFlightWork::make_idle(MinerIndex miner) {
 void InFlightWork::enter_ended(RoundState& round) {
   round.accepted_work.resize(parts_.population.size());
   for (const EndedAssignment& ended : ended_) {
-    parts_.book.count_effort(ended.record.miner, ended.effort, ended.share_done);
-    parts_.book.enter(round, ended.record);
+    ended.enter(parts_.book, round, {&ended.record.shards, 1});
     if (parts_.downtime) parts_.downtime->set_silent(ended.record.miner, ended.record.is_missed);
   }
   ended_.clear();

@@ -6,7 +6,6 @@
 #include "stakemine/protocol/protocol_config.hpp"
 #include "stakemine/protocol/round_state.hpp"
 
-#include "protocol/live/live_network.hpp"
 #include "protocol/owed_work.hpp"
 
 #include <cstdint>
@@ -31,12 +30,12 @@ class InFlightWork {
     ShardRange shards{};
     VirtualTime sent{}, due = kNever;
     Duration head_start{};  ///< after a grace, it counts as sent so much earlier than it was
-    WorkTimes times{};
-    Effort effort{};
+    VirtualTime reached = kNever;
+    OpenAssignment open{};
     bool is_turn = false;  ///< as in WorkTurns
 
     void serialize(Archive& archive) {
-      archive(tag, finished_rounds, shards, sent, due, head_start, times, effort, is_turn);
+      archive(tag, finished_rounds, shards, sent, due, head_start, reached, open, is_turn);
     }
   };
 
@@ -54,8 +53,18 @@ class InFlightWork {
   [[nodiscard]] bool can_afford(MinerIndex miner) const;
   /// Gives an idle miner shards that it must repeat for another one, if there are any. send() must follow.
   [[nodiscard]] std::optional<ShardRange> take_owed_work(MinerIndex miner);
-  /// Orders the update of an assignment that is being sent now. \param errand carries it on real threads; else null.
-  void send(MinerIndex miner, const Assignment& assignment, const LiveNetwork::Handle& errand);
+  /// Orders the update of an assignment that is being sent now.
+  void send(MinerIndex miner, const Assignment& assignment);
+
+  // These three serve a Post on real threads.
+  [[nodiscard]] Conversation::Computation let_miner_compute(MinerIndex miner) {
+    return miners_[miner].update ? pending_.hand_over_last() : nullptr;
+  }
+  void take_values(MinerIndex miner, std::vector<double> values) { miners_[miner].update->values = std::move(values); }
+  void note_end(MinerIndex miner, std::uint64_t tag, std::optional<VirtualTime> really_done) {
+    if (really_done && of(miner).tag == tag) miners_[miner].assignment.open.times.done = *really_done;
+  }
+
   /// The assignment has reached the miner, which works until it is done or the assignment is due.
   /// \return when the update departs; kNever if it does not.
   [[nodiscard]] VirtualTime work(MinerIndex miner, VirtualTime now);
@@ -133,7 +142,6 @@ class InFlightWork {
   OwedWork owed_;
   std::vector<Gathered> gathered_;            // empty without copies
   std::size_t weighed_ = 0;                   // so many of those that have arrived
-  std::vector<LiveNetwork::Handle> errands_;  // [miners] on real threads; else empty
   Round affordable_;                          // updates of each miner
 };
 

@@ -35,6 +35,7 @@ AssignmentRecord NodeFaults::judge_in_tree(Wait wait) const {
   const bool was_asked = passed_on <= passage.stopped;
   if (was_asked) {
     wait.sent = passed_on;
+    if (wait.alone && passage.stopped < wait.ended) wait.alone->from = passed_on;  // Its aggregator's wait has ended.
     wait.ended = std::min(wait.ended, passage.stopped);
   } else {
     wait.times = {};
@@ -53,6 +54,23 @@ AssignmentRecord NodeFaults::judge_in_tree(Wait wait) const {
     record.is_missed = true;
   }
   return record;
+}
+
+// Without simulated times, only the real computation can have made the node late.
+bool NodeFaults::excuses_lateness(const Wait& wait) const {
+  if (!wait.alone || !spends_time_)
+    return queue_ != nullptr && queue_->explains_lateness(wait.node, wait.tag, wait.sent, wait.times.done, wait.ended);
+  const TimesAlone& alone = *wait.alone;
+  const bool has_own_faults = !is_in_tree(wait.node);  // A tree has other draws for its hops.
+  const auto passes = [&](network::Direction direction, VirtualTime departure, Duration takes) {
+    if (departure >= wait.ended) return kNever;
+    return has_own_faults ? carry(wait.node, direction, wait.tag, departure, takes) : later(departure, takes);
+  };
+  const VirtualTime begins = passes(network::Direction::to_node, alone.from, alone.download);
+  if (begins >= wait.ended) return false;
+  const VirtualTime done =
+      nodes_ != nullptr ? nodes_->after_pauses(wait.node, begins, alone.computing) : later(begins, alone.computing);
+  return passes(network::Direction::to_hub, done, alone.upload) < wait.ended;
 }
 
 AssignmentRecord NodeFaults::judge_own_hop(const Wait& wait) const {
@@ -77,9 +95,7 @@ AssignmentRecord NodeFaults::judge_own_hop(const Wait& wait) const {
     record.is_missed = false;
     return record;
   }
-  if (!is_down && queue_ != nullptr &&
-      queue_->explains_lateness(wait.node, wait.tag, wait.sent, wait.times.done, wait.ended))
-    record.is_missed = false;
+  if (record.outcome == WorkOutcome::late && excuses_lateness(wait)) record.is_missed = false;
   if (is_down || messages_ == nullptr) return record;
 
   const bool is_request = record.began == kNever;  // the message that is missing, unless the node still computes

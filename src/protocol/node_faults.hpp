@@ -22,6 +22,12 @@ struct WorkTimes {
   VirtualTime done = kNever;   ///< kNever: it failed before it was done
 };
 
+/// How long a node would have needed for its usual work, alone on its link and without pauses.
+struct TimesAlone {
+  VirtualTime from{};  ///< when its time began
+  Duration download{}, computing{}, upload{};
+};
+
 /// A request to one node, at the end of the wait for it.
 struct Wait {
   std::uint32_t node = 0;
@@ -31,6 +37,7 @@ struct Wait {
   VirtualTime arrived = kNever, ended{};
   WorkOutcome otherwise = WorkOutcome::late;  ///< the outcome of a missing response, if nothing has failed
   engine::Travelling travelling = engine::Travelling::both;
+  std::optional<TimesAlone> alone{};  ///< decides whether lateness is the node's fault; absent: only a queue excuses it
 
   /// The part that all targets of a stage's request have in common.
   [[nodiscard]] static Wait of(const Request& request, VirtualTime sent_at, VirtualTime now) {
@@ -65,6 +72,8 @@ class NodeFaults {
     return nodes_ == nullptr ? kNever : nodes_->fails_at(node, from);
   }
 
+  [[nodiscard]] bool spends_time() const { return spends_time_; }
+
   // The coordinator's side:
   /// Decides the outcome. The record has no shards yet.
   [[nodiscard]] AssignmentRecord judge(const Wait& wait) const;
@@ -77,10 +86,12 @@ class NodeFaults {
   [[nodiscard]] VirtualTime blocked_until(std::uint32_t node, VirtualTime time) const;
   /// From this time on, a missing response is the fault of the round's leader.
   void let_leader_fail_at(VirtualTime time) { leader_fails_ = time; }
+  [[nodiscard]] VirtualTime leader_fails() const { return leader_fails_; }
   [[nodiscard]] bool leader_may_fail() const { return leader_fails_ != kNever; }
 
  private:
   [[nodiscard]] bool is_in_tree(std::uint32_t node) const;
+  [[nodiscard]] bool excuses_lateness(const Wait& wait) const;
   [[nodiscard]] AssignmentRecord judge_own_hop(const Wait& wait) const;
   [[nodiscard]] AssignmentRecord judge_in_tree(Wait wait) const;
   [[nodiscard]] WorkTimes work_with_outages(std::uint32_t node, VirtualTime sent, VirtualTime arrival,

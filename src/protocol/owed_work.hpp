@@ -4,6 +4,7 @@
 #pragma once
 
 #include "protocol/pending_updates.hpp"
+#include "protocol/work/open_assignment.hpp"
 
 #include <deque>
 #include <map>
@@ -11,15 +12,6 @@
 #include <vector>
 
 namespace stakemine::protocol {
-
-/// An assignment that has ended, and is not in the book yet.
-struct EndedAssignment {
-  AssignmentRecord record;
-  Effort effort;
-  double share_done = 0;
-
-  void serialize(Archive& archive) { archive(record, effort, share_done); }
-};
 
 /// Some shards on one model, with the updates that have arrived for them.
 struct WorkPiece {

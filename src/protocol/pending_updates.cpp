@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/pending_updates.hpp"
 
-#include "protocol/live/live_errand.hpp"
 
 #include <algorithm>
 
@@ -14,7 +13,7 @@ void UpdateHandle::serialize(Archive& archive) {
   if (archive.reads()) *this = {none.values.empty() ? nullptr : std::make_shared<OrderedUpdate>(std::move(none))};
 }
 
-UpdateHandle PendingUpdates::order(MinerIndex miner, ShardRange shards, LiveErrand* errand) {
+UpdateHandle PendingUpdates::order(MinerIndex miner, ShardRange shards) {
   const std::size_t size = parts_.workload.update_size();
   if (size == 0) return {};
   UpdateHandle update{std::make_shared<OrderedUpdate>()};
@@ -24,18 +23,22 @@ UpdateHandle PendingUpdates::order(MinerIndex miner, ShardRange shards, LiveErra
     compute(next);
     return update;
   }
-  if (auto* const model = errand != nullptr ? dynamic_cast<ModelWorkload*>(&parts_.workload) : nullptr) {
-    if (snapshot_ == nullptr) snapshot_ = model->snapshot();
-    next.is_with_miner = snapshot_ != nullptr;
-    if (next.is_with_miner)
-      errand->compute = [this, model, size, next, sent = snapshot_](std::vector<double>& values) {
-        values.resize(size);
-        make_release(next);
-        model->compute_on(sent.get(), next.miner, next.shards, values);
-      };
-  }
   orders_.push_back(next);
   return update;
+}
+
+Conversation::Computation PendingUpdates::hand_over_last() {
+  auto* const model = dynamic_cast<ModelWorkload*>(&parts_.workload);
+  if (model == nullptr || parts_.workload.computes_in_order()) return nullptr;
+  if (snapshot_ == nullptr) snapshot_ = model->snapshot();
+  if (snapshot_ == nullptr) return nullptr;
+  orders_.back().is_with_miner = true;
+  return [this, model, size = parts_.workload.update_size(), next = orders_.back(),
+          sent = snapshot_](std::vector<double>& values) {
+    values.resize(size);
+    make_release(next);
+    model->compute_on(sent.get(), next.miner, next.shards, values);
+  };
 }
 
 void PendingUpdates::make_release(const Order& order) const {

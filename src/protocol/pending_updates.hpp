@@ -6,14 +6,13 @@
 #include "stakemine/protocol/model_workload.hpp"
 
 #include "protocol/run_parts.hpp"
+#include "protocol/transport/post.hpp"
 
 #include <memory>
 #include <optional>
 #include <vector>
 
 namespace stakemine::protocol {
-
-struct LiveErrand;
 
 struct OrderedUpdate {
   std::vector<double> values;
@@ -31,8 +30,10 @@ class PendingUpdates {
   /// \param parts must outlive this.
   explicit PendingUpdates(RunParts& parts) : parts_(parts), own_(parts.workload.miners_of_ranks().own()) {}
 
-  /// \param errand null in virtual time. If it gets a computation, the values will be in the errand.
-  [[nodiscard]] UpdateHandle order(MinerIndex miner, ShardRange shards, LiveErrand* errand);
+  [[nodiscard]] UpdateHandle order(MinerIndex miner, ShardRange shards);
+  /// Leaves the last order to its miner's real thread. Null if the workload does not allow that.
+  [[nodiscard]] Conversation::Computation hand_over_last();
+
   /// Computes all that were ordered. The model may change afterwards.
   void compute_all(const BlockRunner& runner);
   void forget() { orders_.clear(); }

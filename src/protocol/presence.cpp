@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/presence.hpp"
 
+#include "core/tie_rank.hpp"
+
 #include <algorithm>
 
 namespace stakemine::protocol {
@@ -12,8 +14,55 @@ bool Presence::somebody_is_admitted() const {
 }
 
 void Presence::keep_working(std::vector<MinerIndex>& miners, VirtualTime now) const {
-  if (!aside_.empty()) std::erase_if(miners, [this](MinerIndex miner) { return aside_[miner] != 0; });
   if (miners_can_leave()) std::erase_if(miners, [&](MinerIndex miner) { return !may_work(miner, now); });
+}
+
+std::vector<MinerIndex> Presence::idle_miners(std::span<const MinerIndex> busy, VirtualTime now,
+                                              std::uint64_t tie_seed) const {
+  const std::span<const std::uint64_t> of_clients = setup_.assigner->weights_of_clients();
+  const std::span<const std::uint64_t> usual = of_clients.empty() ? setup_.assigner->weights() : of_clients;
+  std::vector<MinerIndex> idle;
+  for (MinerIndex miner = 0; miner < usual.size(); ++miner)
+    if (usual[miner] > 0 && !std::ranges::binary_search(busy, miner) && may_work(miner, now)) idle.push_back(miner);
+  const std::span<const std::uint64_t> stakes = setup_.assigner->stakes();
+  std::ranges::sort(idle, [&](MinerIndex a, MinerIndex b) {
+    return stakes[a] != stakes[b] ? stakes[a] > stakes[b] : tie_rank(tie_seed, a) < tie_rank(tie_seed, b);
+  });
+  return idle;
+}
+
+VirtualTime Presence::first_present(VirtualTime now) const {
+  VirtualTime first = miners_can_leave() ? kNever : now;
+  for (MinerIndex miner = 0; miner < setup_.population->size() && first > now; ++miner)
+    if (is_admitted(miner)) first = std::min(first, has_left(miner, now) ? next_return(miner, now) : now);
+  return first;
+}
+
+Duration Presence::latency(MinerIndex miner) const {
+  return std::max(Duration{1}, duration_from_seconds(setup_.population->latency_s[miner]));
+}
+
+// A miner that has crashed says nothing, but the coordinator learns of a leave in any case.
+VirtualTime Presence::leave_known_at(MinerIndex miner, VirtualTime from) const {
+  if (!miners_can_leave()) return kNever;
+  return later(setup_.availability->down_at(miner, network::WhenDown::leave, from), latency(miner));
+}
+
+Absence Presence::next_absence(MinerIndex miner, VirtualTime from) {
+  constexpr int kMostOutagesInARow = 10'000;  // A miner with more never comes back.
+  if (!outages_ || from == kNever) return {};
+  outages_->forget_before(miner, from);
+  Absence absence{.fails = outages_->fails_at(miner, from)};
+  VirtualTime time = absence.fails;
+  for (int outage = 0; outage < kMostOutagesInARow && time != kNever && absence.back == kNever; ++outage) {
+    outages_->forget_before(miner, time);
+    const VirtualTime until = outages_->down_until(miner, time);
+    if (until == std::exchange(time, until)) absence.back = until;
+  }
+  const bool may_be_cut = setup_.messages != nullptr && absence.back != kNever;
+  const VirtualTime announced = may_be_cut ? setup_.messages->cut_until(miner, absence.back) : absence.back;
+  absence.known = std::min(given_up_at(miner, from), later(announced, latency(miner)));
+  return absence;
 }
 
 Assigner::Standing Presence::standing() {
@@ -48,7 +97,6 @@ void Presence::take_attendance(VirtualTime now) {
 }
 
 void Presence::assign(const Occasion& occasion, WorkPlan& plan, Assignments& assignments) {
-  aside_.clear();
   Assigner& assigner = *setup_.assigner;
   take_attendance(occasion.now);
   assigner.leave_out(absent_);

@@ -19,7 +19,7 @@ const config::ObjectDescription& ReplicationConfig::description() {
                                      "next ones by stake.")
           .field(
               "copies", &ReplicationConfig::copies,
-              "Number of miners that work on each shard, limited to the number of participants. The first update "
+              "Number of miners that work on each shard, limited to the number of those that can work. The first update "
               "that arrives counts. For a majority of copies, see \"verification\".",
               {.range = config::between(1, 64),
                .relief = config::becomes("1", "replication", "Without copies, a slow or lost update is not replaced.")})
@@ -107,7 +107,7 @@ const config::ObjectDescription& ProtocolConfig::description() {
           .field(
               "quorum", &ProtocolConfig::quorum,
               "Number of updates that end a round: a share of the participants (at most 1), or a count of at least 2. "
-              "Default: all.",
+              "With \"dispatch\": a share of the shards. Default: all.",
               {.dimension = Dimension::share, .range = config::above(0)})
           .field("over_provisioning", &ProtocolConfig::over_provisioning,
                  "With the value x, a round ends when 1/(1 + x) of the updates have arrived (Bonawitz et al. 2019, "
@@ -131,7 +131,7 @@ const config::ObjectDescription& ProtocolConfig::description() {
           .field(
               "reassign", &ProtocolConfig::reassign,
               "Maximum number of times that a round reassigns shards that are missing at the deadline. They go to the "
-              "next miners by stake among those that have responded, with a new deadline each time.",
+              "next miners by stake among those that have responded, or to idle ones, with a new deadline each time.",
               {.range = config::between(0, 16)})
           .field("message_time", &ProtocolConfig::message_time_s,
                  "Time that the coordinator needs for each message that it sends or receives. It handles one at a "
@@ -141,6 +141,9 @@ const config::ObjectDescription& ProtocolConfig::description() {
                   .relief = config::falls("the coordinator's time per message")})
           .field("dispatch", &ProtocolConfig::dispatch,
                  "Hands out work in chunks, so that miners that are free get more. Default: all at once.")
+          .field("notice_leave", &ProtocolConfig::notice_leave,
+                 "Whether the assignments of a miner that leaves end one latency later, and not at their deadline. "
+                 "Default: only with \"dispatch\".")
           .check([](const ProtocolConfig& config, const ReportError& report_error) {
             if (config.asynchronous && config.asynchronous->longest_retry_s && !config.deadline_s)
               report_error("deadline", "is missing, so \"longest_retry\" has no effect; expected a duration");
@@ -149,7 +152,9 @@ const config::ObjectDescription& ProtocolConfig::description() {
               report_error("asynchronous", "has no effect in this mode; set \"mode\" to \"asynchronous\" or remove it");
             if (config.quorum && *config.quorum > 1 && *config.quorum != std::floor(*config.quorum))
               report_error("quorum", "is above 1 but not a whole number; expected a share in (0, 1] or a count");
-            if (config.reassign > 0 && !config.deadline_s)
+            if (config.quorum > 1 && config.dispatch)
+              report_error("quorum", "is a share of the shards with \"dispatch\"; expected a share in (0, 1]");
+            if (config.reassign > 0 && !config.deadline_s && !config.notices_leave())
               report_error("reassign", "has no effect without a deadline; set \"deadline\" or remove it");
             if (config.reputation && !config.verification)
               report_error("reputation", "needs outcomes of verification; set \"verification\" too");

@@ -9,6 +9,8 @@
 #include "protocol/build_pipeline.hpp"
 #include "protocol/live/live_run.hpp"
 #include "protocol/run_parts.hpp"
+#include "protocol/transport/engine_post.hpp"
+#include "protocol/transport/request_conversation.hpp"
 
 #include <optional>
 
@@ -34,12 +36,18 @@ struct ProtocolRun::State {
         coordinator(stages, round, setup.rounds),
         // Smallest number of miners worth another thread: 64 without training, because each has so little work then.
         miners(stages, round, workload.update_size() == 0 ? 64 : 1),
-        validators(stages, round, 1) {
-    if (setup.real_time == nullptr) round.carrier = setup.carrier;
+        validators(stages, round, 1),
+        single_messages(stages, round, workload) {
+    round.single_messages = &single_messages;
     if (setup.protocol.is_asynchronous()) asynchronous.emplace(parts, stages, round);
-    if (setup.real_time == nullptr) return;
-    live.emplace(parts, stages, round, asynchronous ? asynchronous->miners() : coordinator);
-    parts.live = &live->network();
+    if (setup.real_time != nullptr) {
+      parts.post = &live.emplace(parts, round, asynchronous ? asynchronous->miners() : coordinator).post();
+    } else if (asynchronous) {
+      parts.post = &engine_post.emplace(
+          *asynchronous, [this](std::uint64_t tag) -> Conversation& { return asynchronous->conversation_of(tag); });
+    } else {
+      round.carrier = setup.carrier;
+    }
   }
 
   RunParts parts;
@@ -47,7 +55,9 @@ struct ProtocolRun::State {
   RoundPipeline stages;
   Coordinator coordinator;
   Nodes miners, validators;
+  RequestConversation single_messages;
   std::optional<AsynchronousCoordinator> asynchronous;
+  std::optional<EnginePost> engine_post;
   std::optional<LiveRun> live;
 };
 
@@ -61,7 +71,8 @@ void ProtocolRun::add_actors(engine::Program& program) {
   const ProtocolSetup& setup = run.parts.setup;
   if (run.live) return run.live->add_actors(program);
   if (run.asynchronous) {
-    program.add(1 + setup.population->size(), *run.asynchronous, engine::Placement::coordinator_thread);
+    const std::uint32_t validators = setup.consensus != nullptr && setup.validators != nullptr ? setup.validators->size() : 0;
+    program.add(1 + setup.population->size() + validators, *run.engine_post, engine::Placement::coordinator_thread);
     return;
   }
   program.add(1, run.coordinator, engine::Placement::coordinator_thread);

@@ -32,7 +32,7 @@ void QueuedTransport::queue_request(std::span<engine::Message> messages) {
   queue_.send_all(due, {tag, tie_seed_}, departures_);
   for (std::size_t i = 0; i < messages.size(); ++i) {
     messages[i].time = departures_[i];
-    if (times_ != nullptr && messages[i].kind != kProbeKind)
+    if (times_ != nullptr && messages[i].kind != static_cast<std::uint32_t>(MessageKind::probe))
       times_->note_request(miner_of(messages[i].target), tag, departures_[i] - due);
   }
 }
@@ -101,6 +101,14 @@ bool QueuedTransport::carry_responses(const engine::Batch& batch, std::span<Virt
   }
   queue_.receive_all(arrivals, batch.runner);
   return true;
+}
+
+std::optional<VirtualTime> QueuedTransport::next_response_of(engine::ActorId node, VirtualTime now) const {
+  for (const engine::Message& message : queued_)
+    if (message.source == node) return message.time;
+  for (const engine::Message& message : reached_)
+    if (message.source == node && message.time <= now) return later(message.time, queue_.message_time());
+  return std::nullopt;
 }
 
 void QueuedTransport::begin_request(std::uint64_t tie_seed) {

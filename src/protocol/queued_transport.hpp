@@ -14,9 +14,6 @@
 
 namespace stakemine::protocol {
 
-/// The kind of a probe's message (conversation.hpp). Nobody is judged by it, so QueueTimes does not note it.
-inline constexpr std::uint32_t kProbeKind = 0;
-
 /// The coordinator's messages must be passed in the order of their times.
 class QueuedTransport final : public engine::Transport {
  public:
@@ -39,11 +36,8 @@ class QueuedTransport final : public engine::Transport {
   [[nodiscard]] bool couples_directions() const override { return inner_.couples_directions(); }
   engine::CutTransfers end_request(VirtualTime end) override;
 
-  /// The queue at the coordinator's present time, for messages that do not pass through this transport.
-  [[nodiscard]] network::MessageQueue& queue_at(VirtualTime now) {
-    queue_responses(now);
-    return queue_;
-  }
+  /// The earliest time at which a response of this node will have been handled, if one waits at `now`. O(queue).
+  [[nodiscard]] std::optional<VirtualTime> next_response_of(engine::ActorId node, VirtualTime now) const;
 
   void serialize(Archive& archive);
 

@@ -52,7 +52,8 @@ Reputations::Reputations(const ReputationConfig& config, const Population& popul
       floor_(config.floor),
       population_(population),
       records_(population.size()),
-      scores_(population.size(), rule_->score({})) {}
+      scores_(population.size(), rule_->score({})),
+      lost_scores_(population.size(), -1) {}
 
 bool Reputations::applies_to(AppliesTo what) const {
   return std::ranges::find(applies_to_, what) != applies_to_.end();
@@ -63,14 +64,22 @@ void Reputations::observe(std::span<const MinerIndex> passed, std::span<const Mi
     rule_->observe(records_[miner], outcome);
     scores_[miner] = rule_->score(records_[miner]);
   };
-  for (const MinerIndex miner : passed) take(miner, incentive::Outcome::valid);
-  for (const MinerIndex miner : failed) take(miner, incentive::Outcome::invalid);
+  constexpr double kNearly = 0.01;  // Some rules approach their highest score, and never reach it.
+  for (const MinerIndex miner : passed) {
+    take(miner, incentive::Outcome::valid);
+    if (scores_[miner] + kNearly >= lost_scores_[miner]) lost_scores_[miner] = -1;
+  }
+  for (const MinerIndex miner : failed) {
+    lost_scores_[miner] = std::max(lost_scores_[miner], scores_[miner]);
+    take(miner, incentive::Outcome::invalid);
+  }
   new_identities_.clear();
   MinerIndex last = population_.size();
   for (const MinerIndex miner : failed) {
     if (miner == std::exchange(last, miner) || !population_.groups[population_.group[miner]].whitewashes) continue;
     records_[miner] = {};
     scores_[miner] = rule_->score({});
+    lost_scores_[miner] = -1;
     ++newcomers_;
     new_identities_.push_back(miner);
   }

@@ -102,7 +102,9 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                 .observers = &setup.work_observers,
                 .tree = setup.tree,
                 .tcp = setup.tcp,
-                .is_live = setup.real_time != nullptr}),
+                .is_live = setup.real_time != nullptr,
+                .assigner = &assigner,
+                .presence = &presence}),
       aggregator({.seed = setup.seed,
                   .population = &population,
                   .rule = setup.aggregator,
@@ -119,6 +121,9 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                 .availability = setup.known_availability,
                 .own_data_count_by_stake = !workload.shards_of_miners().empty() &&
                                            setup.aggregation_weight_source == aggregation::WeightSource::stake,
+                .notices_leave = setup.protocol.notices_leave(),
+                .announced = setup.protocol.dispatch ? setup.availability : nullptr,
+                .messages = setup.messages,
                 .speeds = speeds ? &*speeds : nullptr}) {
   faults.follow(setup.tree);
   faults.allow_for(setup.queue_times);

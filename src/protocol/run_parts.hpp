@@ -21,7 +21,8 @@
 
 namespace stakemine::protocol {
 
-class LiveNetwork;
+class Dispatcher;
+class Post;
 
 struct RunParts {
   /// \param run_workload must outlive this.
@@ -30,7 +31,8 @@ struct RunParts {
   ProtocolSetup setup;
   const Population& population;
   Workload& workload;
-  LiveNetwork* live = nullptr;  ///< carries the messages if the setup has `real_time`
+  Post* post = nullptr;              ///< carries the messages of an asynchronous run
+  Dispatcher* dispatcher = nullptr;  ///< hands out the chunks of this round; null without `dispatch`
   Assigner assigner;
   NodeFaults faults;
   std::optional<Downtime> downtime;  ///< absent unless downtime costs stake or pay

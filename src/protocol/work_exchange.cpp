@@ -9,6 +9,7 @@
 
 #include "network/carried_bytes.hpp"
 #include "protocol/result_merger.hpp"
+#include "protocol/presence.hpp"
 #include "protocol/shard_lengths.hpp"
 #include "protocol/shared_metrics.hpp"
 
@@ -81,11 +82,31 @@ Request WorkExchange::request(RoundState& round, Reason reason, const Request& w
   request_.tag = next_tag();
   request_.travelling = setup_.travelling;
   request_.asks_for_updates = true;
+  note_leavers(assignments);
   if (setup_.is_live && !request_.may_end_early()) request_.required = assignments.size();
   if (setup_.tree != nullptr) begin_round_of_tree(assignments);
   work_.assign(request_.may_end_early() || holders_ || setup_.book->keeps_history() ? assignments.size() : 0, {});
   if (setup_.faults->leader_may_fail()) work_.resize(assignments.size());
   return request_;
+}
+
+void WorkExchange::note_leavers(const Assignments& assignments) {
+  given_up_.clear();
+  if (!setup_.presence->miners_can_leave() || !setup_.presence->notices_leave()) return;
+  for (const engine::ActorId actor : assignments.actor)
+    given_up_.push_back(setup_.presence->given_up_at(miner_of(actor), sent_at_));
+  request_.given_up = given_up_;
+}
+
+void WorkExchange::count_wait_for_leavers(const Assignments& assignments, const engine::Responses& responses,
+                                          VirtualTime now) {
+  if (!setup_.presence->miners_can_leave() || responses.count == assignments.size()) return;
+  VirtualTime last = sent_at_;
+  for (std::size_t i = 0; i < assignments.size() && last < now; ++i)
+    last = std::max(last, responses.arrivals[i] != kNever
+                              ? responses.arrivals[i]
+                              : setup_.presence->leave_known_at(miner_of(assignments.actor[i]), sent_at_));
+  if (last < now) shortfalls_.waited_for_leavers_s += seconds(now - last);
 }
 
 void WorkExchange::leave_out_model(RoundState& round) const {
@@ -157,20 +178,23 @@ AssignedWork WorkExchange::work_of(const RoundState& round, std::size_t assignme
   Assignments& assignments = round.assignments;
   const AssignedWork assigned = work_of(round, assignment);
   const MinerIndex miner = assigned.miner;
-  const Effort effort = effort_of(assigned, round.number);
-  const Duration takes = duration_from_seconds(effort.compute_s);
-  const WorkTimes times =
-      setup_.clocks != nullptr && !engine::requests_travel(setup_.travelling)
-          ? setup_.clocks->work({.miner = miner, .round = round.number, .count = assigned.steps, .takes = takes}, now)
-          : setup_.faults->work(miner, sent_at_, now, takes);
+  OpenAssignment open;
+  if (setup_.clocks != nullptr && !engine::requests_travel(setup_.travelling)) {
+    open.effort = effort_of(assigned, round.number);
+    const Duration takes = duration_from_seconds(open.effort.compute_s);
+    open.times = setup_.clocks->work({.miner = miner, .round = round.number, .count = assigned.steps, .takes = takes}, now);
+  } else {
+    open.serve(*this, assigned, round.number, {.sent = sent_at_, .begins = now});
+  }
+  const WorkTimes& times = open.times;
   if (setup_.clocks != nullptr && engine::requests_travel(setup_.travelling)) setup_.clocks->set(miner, times.done);
   if (!assignments.began.empty()) assignments.began[assignment] = now;
-  if (!work_.empty()) work_[assignment] = {times, effort};
+  if (!work_.empty()) work_[assignment] = open;
   if (times.done == kNever) return std::nullopt;
   const VirtualTime departure = setup_.clocks != nullptr ? early_departure(miner, times.done) : times.done;
   if (departure == kNever) return std::nullopt;
   if (!assignments.done.empty()) assignments.done[assignment] = departure;
-  if (work_.empty()) setup_.book->count_effort(miner, effort, 1);
+  if (work_.empty()) setup_.book->count_effort(miner, open.effort, 1);
   if (releases_ != nullptr && setup_.is_live) releases_->make_update(miner);
   if (!request_.may_end_early()) compute(round, assignment);
   return departure - now;
@@ -210,12 +234,25 @@ void WorkExchange::compute_finished(RoundState& round, engine::Context& context)
 void WorkExchange::enter_assignment(RoundState& round, std::size_t assignment, Wait wait,
                                     const engine::Responses& responses) {
   const Assignments& assignments = round.assignments;
-  Work& work = work_[assignment];
+  OpenAssignment& work = work_[assignment];
   wait.node = miner_of(assignments.actor[assignment]);
-  wait.times = work.times;
-  if (setup_.is_live) wait.times.done = assignments.really_done[assignment];
+  if (setup_.is_live) work.times.done = assignments.really_done[assignment];
   wait.arrived = responses.arrivals[assignment];
-  AssignmentRecord record = setup_.faults->judge(wait);
+  if (!given_up_.empty() && wait.arrived == kNever) wait.ended = std::min(wait.ended, given_up_[assignment]);
+  const std::size_t first = assignments.first_update_of(assignment);
+  const auto ranges = std::span{round.plan.shards}.subspan(first, assignments.end_of(assignment) - first);
+  UsualWork usual{.round = round.number, .from = wait.sent};
+  if (wait.arrived == kNever) {
+    const bool holds_data = !setup_.workload->shards_of_miners().empty();
+    usual.shards = holds_data ? ranges.front() : ShardRange{.count = setup_.assigner->shards()[wait.node]};
+    usual.share = round.is_paused_attacker(wait.node) ? 1 : setup_.population->work_share(wait.node);
+    if (holders_) usual.model_bytes = holders_->needed_bytes(wait.node);
+  }
+  EndedAssignment ended = work.judge(*this, wait, usual);
+  AssignmentRecord& record = ended.record;
+  if (reason_ == Reason::reassignment && record.outcome == WorkOutcome::late && ranges.front().count > 2 * usual.shards.count &&
+      usual.shards.count > 0)
+    ++shortfalls_.large_retries;
   double received_share = 0;  // of an assignment whose work has not begun
   if (holders_ && setup_.tree != nullptr) {
     received_share = setup_.tree->passage_of(wait.node).received_share;
@@ -223,13 +260,8 @@ void WorkExchange::enter_assignment(RoundState& round, std::size_t assignment, W
     received_share = network::carried_share(wait.sent, responses.cut.message_ends[assignment], wait.ended);
   }
   work.times.done = record.done;
-  setup_.book->count_effort(wait.node, work.effort, setup_.faults->share_done(record, work.effort.compute_s));
   if (record.arrived == kNever) record.ended = wait.ended;  // An aggregator may have stopped the miner earlier.
-  const std::size_t end = assignments.end_of(assignment);
-  for (std::size_t update = assignments.first_update_of(assignment); update < end; ++update) {
-    record.shards = round.plan.shards[update];
-    setup_.book->enter(round, record);
-  }
+  ended.enter(*setup_.book, round, ranges);
   if (!holders_ || record.outcome == WorkOutcome::down) return;
   if (record.began != kNever) {
     holders_->receive(wait.node, assignments.bytes[assignment]);
@@ -252,6 +284,7 @@ void WorkExchange::on_responses(RoundState& round, const engine::Responses& resp
   metrics.add(kLateMessages, responses.cancelled);
   if (responses.count > 0) record_last_response(round, responses);
   record_waiting_time(metrics, responses, now);
+  count_wait_for_leavers(round.assignments, responses, now);
   for (WorkObserver* observer : observers_)
     observer->request_ended({.round = round.number,
                              .is_repeated_work = reason_ != Reason::round,
@@ -295,6 +328,7 @@ void WorkExchange::record_waiting_time(MetricRow& metrics, const engine::Respons
 
 void WorkExchange::report(RunOutcome& outcome) const {
   outcome.shards = shards_assigned_;
+  outcome.shortfalls = shortfalls_;
   outcome.work_flops = tree_sum(work_flops_);
 }
 

@@ -15,6 +15,7 @@
 #include "protocol/model_holders.hpp"
 #include "protocol/node_faults.hpp"
 #include "protocol/releases.hpp"
+#include "protocol/work/open_assignment.hpp"
 #include "protocol/work_book.hpp"
 
 #include <cstddef>
@@ -28,6 +29,9 @@ class TreeNetwork;
 
 namespace stakemine::protocol {
 
+class Assigner;
+class Presence;
+
 class WorkExchange {
  public:
   struct Setup {
@@ -40,10 +44,15 @@ class WorkExchange {
     const WorkObservers* observers = nullptr;
     network::TreeNetwork* tree = nullptr;  ///< null: messages travel between the coordinator and each miner
     network::TcpConnections tcp{};
-    bool is_live = false;  ///< miners compute in errands of their own (live/live_request.hpp)
+    bool is_live = false;  ///< miners compute in errands of their own (live/live_post.hpp)
+    const Assigner* assigner = nullptr;
+    const Presence* presence = nullptr;
   };
   /// The setup's parts must outlive this.
   explicit WorkExchange(const Setup& setup);
+  [[nodiscard]] const Setup& setup() const { return setup_; }
+  [[nodiscard]] Shortfalls& shortfalls() { return shortfalls_; }
+
   /// From here on, each update is a release of a private run. \param releases must outlive this.
   void make_releases_in(Releases& releases) { releases_ = &releases; }
 
@@ -80,7 +89,7 @@ class WorkExchange {
   [[nodiscard]] const WorkObservers& observers() const { return observers_; }
 
   void serialize(Archive& archive) {
-    archive(tag_, shards_assigned_, work_flops_);
+    archive(tag_, shards_assigned_, work_flops_, shortfalls_);
     if (holders_) archive(*holders_);
   }
   void report(RunOutcome& outcome) const;
@@ -95,6 +104,8 @@ class WorkExchange {
   void compute(RoundState& round, std::size_t assignment) const;
   void compute_finished(RoundState& round, engine::Context& context) const;
   void enter_assignment(RoundState& round, std::size_t assignment, Wait wait, const engine::Responses& responses);
+  void note_leavers(const Assignments& assignments);
+  void count_wait_for_leavers(const Assignments& assignments, const engine::Responses& responses, VirtualTime now);
   void deliver_releases(const RoundState& round, const engine::Responses& responses);
   void record_last_response(RoundState& round, const engine::Responses& responses) const;
   void record_waiting_time(MetricRow& metrics, const engine::Responses& responses, VirtualTime now) const;
@@ -112,12 +123,10 @@ class WorkExchange {
   std::vector<std::uint64_t> shards_assigned_;   // [miners] over all rounds
   std::vector<double> work_flops_;               // [miners] accepted work
   Request request_;                              // the current one
-  struct Work {
-    WorkTimes times;
-    Effort effort;
-  };
-  std::vector<Work>
-      work_;  // [assignments] of the current request; empty if all will count and nobody wants their times
+  Shortfalls shortfalls_;
+  // [assignments] of the current request; empty if all will count and nobody wants their times
+  std::vector<OpenAssignment> work_;
+  std::vector<VirtualTime> given_up_;  // [assignments] as in Request
 };
 
 }  // namespace stakemine::protocol

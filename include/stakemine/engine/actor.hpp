@@ -73,6 +73,10 @@ class Context {
   /// transport must save its messages in transit. Only for actors on the coordinator's thread. There is no call if a
   /// scatter request is open then, or if the run has no Transport.
   virtual void after_window(const std::function<void(const RunState&)>& /*save*/) {}
+  /// Virtual runtime: leaves all further events to the next window, so that after_window() sees the state of this
+  /// moment. Only if the program has one logical process.
+  virtual void end_window() {}
+
   /// A BlockRunner. In virtual time it uses the run's threads if the caller is on the coordinator's thread and no other
   /// logical process is active; otherwise it uses the calling thread only.
   virtual void run_blocks(std::size_t count, const BlockWork& work) { stakemine::run_blocks({}, count, work); }

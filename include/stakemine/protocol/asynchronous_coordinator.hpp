@@ -17,13 +17,14 @@
 namespace stakemine::protocol {
 
 struct RunParts;
-struct LiveErrand;
+class AsynchronousStages;
+class Conversation;
 class InFlightWork;
 class IntermittentAttackers;
 class Reputations;
 class WorkTurns;
 
-/// The group has the coordinator and, after it, the miners. The miners only simulate the time of an update, which
+/// Its messages pass a Post (src/protocol/transport/post.hpp). The miners only simulate the time of an update, which
 /// src/protocol/pending_updates.hpp computes. While validators vote or the coordinator audits, its messages wait.
 class AsynchronousCoordinator final : public engine::ActorGroup {
  public:
@@ -37,7 +38,7 @@ class AsynchronousCoordinator final : public engine::ActorGroup {
   ~AsynchronousCoordinator() override;
 
   void start(engine::Context& context) override;
-  /// Handles an assignment or an update that arrives, the timeout of an assignment, or the return of a miner.
+  /// Handles an update that arrives, the timeout of an assignment, or a timer of the coordinator.
   void receive(const engine::Message& message, engine::Context& context) override;
 
   /// The actors of the miners.
@@ -47,6 +48,11 @@ class AsynchronousCoordinator final : public engine::ActorGroup {
   void serialize(Archive& archive);
 
  private:
+  friend class ProtocolRun;
+  class Messages;
+
+  /// The conversation to which the messages with this tag belong.
+  [[nodiscard]] Conversation& conversation_of(std::uint64_t tag);
   void match_speeds();
   void begin_round(VirtualTime now);
   /// Divides the work anew among the miners that may work now. O(n). \return false if that has ended the run.
@@ -65,19 +71,17 @@ class AsynchronousCoordinator final : public engine::ActorGroup {
   /// Sends the next assignment of a miner whose update has arrived, or lets it wait for others that arrive soon.
   void begin_again(MinerIndex miner, engine::Context& context);
   void end_grace(engine::Context& context);
-  void work(const engine::Message& message, engine::Context& context);
   void take_update(const engine::Message& message, engine::Context& context);
   void time_out(const engine::Message& timer, engine::Context& context);
   /// Finishes the rounds that are complete. Then `last_miner_` begins again.
   void finish_rounds(engine::Context& context);
-  /// \return when its stages end.
-  [[nodiscard]] VirtualTime finish_round(engine::Context& context);
+  /// Passes the buffer to the stages. \return whether they have ended at once.
+  [[nodiscard]] bool finish_round(engine::Context& context);
   void leave_round(engine::Context& context);
   void end_stages(engine::Context& context);
+  void go_on(engine::Context& context);
   void handle(const engine::Message& message, engine::Context& context);
   void handle_inbox(engine::Context& context);
-  /// Null in virtual time.
-  [[nodiscard]] std::shared_ptr<LiveErrand> make_errand(MinerIndex miner, std::uint64_t tag, engine::Context& context);
   void save_checkpoint(engine::Context& context);
   /// The reputations if they change the allocation, else null.
   [[nodiscard]] const Reputations* allocating_reputations() const;
@@ -86,8 +90,9 @@ class AsynchronousCoordinator final : public engine::ActorGroup {
   void show_work(MinerIndex miner, EndedWork ended);
 
   RunParts& parts_;
-  RoundPipeline& stages_;
   RoundState& round_;
+  std::unique_ptr<Messages> messages_;
+  std::unique_ptr<AsynchronousStages> stages_;
   std::unique_ptr<InFlightWork> work_;
   std::unique_ptr<IntermittentAttackers> intermittent_;
   std::unique_ptr<WorkTurns> turns_;

@@ -18,6 +18,7 @@ inline constexpr engine::ActorId kCoordinator = 0;
 }
 
 enum class MessageKind : std::uint32_t {
+  probe = 0,           ///< coordinator → miner: only asks whether it is there, so nobody is judged by it
   request = 1,         ///< coordinator → node: a request of the current stage
   response = 2,        ///< node → coordinator
   busy_time_over = 3,  ///< timer of the coordinator: its own work is done
@@ -25,6 +26,8 @@ enum class MessageKind : std::uint32_t {
   miner_returns = 5,   ///< timer of the coordinator, in asynchronous runs
   stages_over = 16,    ///< timer of the coordinator, in asynchronous runs: a round's votes and audits have ended
   ties_gathered = 17,  ///< timer of the coordinator, in asynchronous runs: all updates of one moment have arrived
+  reminder = 18,       ///< timer of the coordinator, in asynchronous runs: the time limit of a vote
+  round_left = 19,     ///< timer of the coordinator, in asynchronous runs: it goes on after a vote
 };
 
 /// The two highest bits of a request's tag tell its kind, and the others number the requests of that kind. Network

@@ -45,12 +45,22 @@ struct AsynchronousConfig {
   static const config::ObjectDescription& description();
 };
 
+/// Where the shards of a round wait for the miners.
+enum class QueueOrder {
+  by_stake,  ///< in a queue for each miner, as the allocation has divided them
+  shared,    ///< in one queue, in their order
+};
+[[nodiscard]] std::span<const std::pair<std::string_view, QueueOrder>> enum_names(QueueOrder);
+
 /// Hands out the shards of a synchronous round in chunks, to the miners that are free.
 struct DispatchConfig {
   std::uint64_t chunk = 1;    ///< shards for each core of the miner, ≥ 1
   bool steal = true;          ///< a miner whose queue is empty takes from the longest one
   std::uint32_t backups = 0;  ///< most further copies of a chunk, once no shard waits
   bool probe = false;         ///< an overdue miner works again once it has answered an empty message
+  bool per_core = false;      ///< each core fetches its own chunks
+  std::uint32_t prefetch = 0;  ///< further chunks that travel to a miner or core while it computes
+  QueueOrder queue = QueueOrder::by_stake;
 
   static const config::ObjectDescription& description();
 };
@@ -71,6 +81,7 @@ struct ProtocolConfig {
   std::uint32_t reassign = 0;                     ///< maximum number of times that a round reassigns lost shards
   std::optional<double> message_time_s{};         ///< of the coordinator and each aggregator, ≥ 0; absent: 0
   std::optional<DispatchConfig> dispatch{};       ///< absent: a miner gets all its shards at once
+  std::optional<bool> notice_leave{};             ///< absent: only under `dispatch`
   static const config::ObjectDescription& description();
 
   /// The number of responses that end a round with so many participants; ≥ 1. Exceeds `participants` if the quorum
@@ -82,8 +93,12 @@ struct ProtocolConfig {
   [[nodiscard]] std::optional<Duration> deadline() const;
   [[nodiscard]] Duration message_time() const { return duration_from_seconds(message_time_s.value_or(0)); }
   [[nodiscard]] bool is_asynchronous() const { return mode == Mode::asynchronous; }
+  /// Whether the assignments of a miner that leaves end one latency later.
+  [[nodiscard]] bool notices_leave() const { return notice_leave.value_or(dispatch.has_value()); }
   /// Whether a round may end before all updates have arrived.
-  [[nodiscard]] bool may_end_early() const { return deadline_s || quorum || over_provisioning > 0; }
+  [[nodiscard]] bool may_end_early() const {
+    return deadline_s || quorum || over_provisioning > 0 || notice_leave.value_or(false);
+  }
 };
 
 }  // namespace stakemine::protocol

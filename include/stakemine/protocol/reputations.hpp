@@ -46,6 +46,9 @@ class Reputations {
   /// [miners] current scores, in [0, 1].
   [[nodiscard]] std::span<const double> scores() const { return scores_; }
 
+  /// False from a failed check until a passed one brings the score back to nearly what it was before.
+  [[nodiscard]] bool is_trusted(MinerIndex miner) const { return lost_scores_[miner] < 0; }
+
   /// Updates the scores by the outcomes of a round's checks. A miner is listed once for each check that it passed or
   /// failed. If a miner that whitewashes has failed one, it takes a new identity, and its record starts again.
   void observe(std::span<const MinerIndex> passed, std::span<const MinerIndex> failed);
@@ -63,7 +66,7 @@ class Reputations {
   [[deprecated("use new_identities")]] const std::vector<MinerIndex>& came_back() const { return new_identities(); }
   /// How many new identities have been taken since the beginning of the run.
   [[nodiscard]] std::uint64_t newcomers() const { return newcomers_; }
-  void serialize(Archive& archive) { archive(records_, scores_, newcomers_); }
+  void serialize(Archive& archive) { archive(records_, scores_, newcomers_, lost_scores_); }
 
  private:
   std::unique_ptr<incentive::Reputation> rule_;
@@ -72,6 +75,7 @@ class Reputations {
   const Population& population_;
   std::vector<incentive::Record> records_;
   std::vector<double> scores_;
+  std::vector<double> lost_scores_;  // [miners] the score before its offences; negative while it is trusted
   std::uint64_t newcomers_ = 0;
   std::vector<MinerIndex> new_identities_;
 };

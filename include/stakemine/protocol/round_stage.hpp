@@ -43,10 +43,12 @@ struct Request {
   engine::WaitCondition* condition = nullptr;                ///< ends the request as soon as it is met; may be null
   std::uint64_t tie_seed = 0;                                ///< as in engine::ScatterRequest
   bool asks_for_updates = false;                             ///< the targets are those of the round's assignments
-  Conversation* conversation = nullptr;  ///< replaces all of the above (src/protocol/conversation.hpp); may be null
+  Conversation* conversation = nullptr;  ///< replaces all of the above (src/protocol/transport/post.hpp); may be null
+  /// [targets] when the coordinator learns that each will not respond, or kNever; empty if it learns that of none.
+  std::span<const VirtualTime> given_up{};
 
   /// Whether the coordinator may go on without all responses.
-  [[nodiscard]] bool may_end_early() const { return timeout || required > 0 || condition != nullptr; }
+  [[nodiscard]] bool may_end_early() const { return timeout || required > 0 || condition != nullptr || !given_up.empty(); }
 };
 
 /// Total size of the responses that arrived.

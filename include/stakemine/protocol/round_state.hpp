@@ -21,6 +21,7 @@
 
 namespace stakemine::protocol {
 
+class RequestConversation;
 class RequestGate;
 struct VirtualCarrier;
 
@@ -58,6 +59,7 @@ struct RoundState {
   std::shared_ptr<RequestGate> gate;  ///< lets nodes use this state only while their request is open
   std::function<void()> before_stage;  ///< on real threads, it reads the clock; else null
   const VirtualCarrier* carrier = nullptr;  ///< of conversations in virtual time
+  RequestConversation* single_messages = nullptr;  ///< for a request that the engine does not scatter
 
   // Written by assign_work. collect_updates and verify_updates append reassigned work and copies, and remove updates
   // that are missing or wrong.

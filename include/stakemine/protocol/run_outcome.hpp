@@ -76,6 +76,19 @@ struct DispatchTotals {
   std::uint64_t stolen_shards = 0, backup_shards = 0;
 };
 
+/// Totals over a run of what the rules for handing out work have cost.
+struct Shortfalls {
+  std::uint64_t stalled_shards = 0;  ///< lost because all miners that were left were overdue
+  std::uint64_t missing_copies = 0;  ///< that were wanted, and for which there was no further miner
+  std::uint64_t large_retries = 0;   ///< that were late, and had over twice their miner's own shards
+  std::uint64_t late_ratings = 0;    ///< asynchronous: that have counted, although shared links made them late
+  double waited_for_leavers_s = 0;   ///< after the coordinator could have known that they had left
+
+  void serialize(Archive& archive) {
+    archive(stalled_shards, missing_copies, large_retries, late_ratings, waited_for_leavers_s);
+  }
+};
+
 /// Real time that the coordinator spent in a stage.
 struct StageTime {
   std::string_view stage;
@@ -122,6 +135,7 @@ struct RunOutcome {
   std::uint64_t rounds_in_jail = 0;  ///< rounds without work, because all that could work were in jail
   std::optional<LeaderTotals> leaders{};  ///< absent with one trusted coordinator
   DispatchTotals dispatch{};
+  Shortfalls shortfalls{};
 };
 
 }  // namespace stakemine::protocol

@@ -151,6 +151,7 @@ void check_faults(const ExperimentConfig& config, std::uint64_t miners, config::
   check_ratings(config, reader);
   const auto section = reader.enter("protocol");
   const auto concerns_miners = [&](const auto& churn) {
+    if (churn.effect == network::WhenDown::leave && protocol.notices_leave()) return false;
     return churn.groups.empty() || names_one(churn, config.miners);
   };
   if (!protocol.deadline_s && can_lose_responses(config.faults, concerns_miners))

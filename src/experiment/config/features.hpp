@@ -64,6 +64,12 @@ constexpr Feature kOverProvisioning{"over_provisioning", "/protocol/over_provisi
 constexpr Feature kReassign{"reassign", "/protocol/reassign", [](Of f) { return f.config.protocol.reassign > 0; }};
 constexpr Feature kDispatch{"dispatch", "/protocol/dispatch",
                             [](Of f) { return f.config.protocol.dispatch.has_value(); }};
+constexpr Feature kPerCore{"per_core", "/protocol/dispatch/per_core",
+                           [](Of f) { return kDispatch.is_on(f) && f.config.protocol.dispatch->per_core; }};
+constexpr Feature kPrefetch{"prefetch", "/protocol/dispatch/prefetch",
+                            [](Of f) { return kDispatch.is_on(f) && f.config.protocol.dispatch->prefetch > 0; }};
+constexpr Feature kNoticeLeave{"notice_leave", "/protocol/notice_leave",
+                               [](Of f) { return f.config.protocol.notice_leave.value_or(false); }};
 constexpr Feature kReplication{"replication", "/protocol/replication",
                                [](Of f) { return f.config.protocol.replication.copies > 1; }};
 constexpr Feature kTakeMajority{"a majority of replicated copies", "/protocol/replication/take",

@@ -7,7 +7,7 @@
 
 #include "experiment/run/faulty_network.hpp"
 #include "protocol/queued_transport.hpp"
-#include "protocol/virtual_carrier.hpp"
+#include "protocol/transport/virtual_carrier.hpp"
 
 #include <optional>
 
@@ -36,6 +36,7 @@ class CoordinatorMachine {
 };
 
 /// \throws UserError if the chunks of a round need too much memory. Their number is known only with the data.
-void check_chunks(const ExperimentConfig& config, const protocol::Workload& workload);
+void check_chunks(const ExperimentConfig& config, const protocol::Population& population,
+                  const protocol::Workload& workload);
 
 }  // namespace stakemine::experiment

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/round_warnings.hpp"
 
+#include "experiment/run/wall_run.hpp"
+
 #include <algorithm>
 
 #include <fmt/core.h>
@@ -55,12 +57,56 @@ std::string rejected_without_retry(const protocol::ProtocolConfig& rules, const 
          "them too, set /protocol/verification/retries";
 }
 
-std::string miners_lost_with_messages(const protocol::ProtocolConfig& rules, const NetworkRun& run) {
-  if (!rules.dispatch || rules.dispatch->probe || rules.reassign == 0) return {};
+std::string all_miners_overdue(const protocol::ProtocolConfig& rules, const NetworkRun& run) {
+  if (!rules.dispatch || rules.dispatch->probe) return {};
   const auto rejected = run.outcomes[protocol::WorkOutcome::rejected];  // Probes would not save these shards.
-  if (run.totals["lost_shards"].count() <= rejected || run.totals["lost_messages"].count() == 0) return {};
-  return "a miner whose message is lost gets no more chunks in that round; to let it work again, set "
-         "/protocol/dispatch/probe to true";
+  if (rules.reassign > 0 && run.totals["lost_shards"].count() > rejected && run.totals["lost_messages"].count() > 0)
+    return "a miner whose message is lost gets no more chunks in that round; to let it work again, set "
+           "/protocol/dispatch/probe to true";
+  if (run.shortfalls.stalled_shards == 0) return {};
+  return fmt::format(
+      "{} shards were lost because all miners that were left had missed a deadline, and got no more chunks; with "
+      "/protocol/dispatch/probe set to true, a miner that is fast enough works again once it answers",
+      run.shortfalls.stalled_shards);
+}
+
+std::string waited_for_leavers(const ExperimentConfig& config, const NetworkRun& run) {
+  constexpr double kNotableShare = 0.1;
+  const double share = real_time_factor(config) * run.shortfalls.waited_for_leavers_s / run.totals["virtual_time_s"].last;
+  const bool could_notice = config.exchange.is_hub() && !config.exchange.has_own_clocks() &&
+                            !(config.privacy && config.privacy->secure_aggregation);
+  if (config.protocol.notices_leave() || !could_notice || !(share > kNotableShare)) return {};
+  return fmt::format(
+      "the coordinator spent {:.0f} % of the time waiting for miners that had left; to end that wait when they say "
+      "goodbye, set /protocol/notice_leave to true",
+      100 * std::min(1.0, share));
+}
+
+std::string missing_copies(const protocol::ProtocolConfig& rules, const NetworkRun& run) {
+  if (run.shortfalls.missing_copies == 0) return {};
+  if (rules.replication.copies > 1)
+    return fmt::format(
+        "{} of {} rounds made fewer copies than the {} of /protocol/replication/copies, because too few miners could "
+        "work",
+        run.shortfalls.missing_copies, run.totals.rounds(), rules.replication.copies);
+  return fmt::format("/protocol/verification made fewer copies than it wanted: for {} of them, no further miner could work",
+                     run.shortfalls.missing_copies);
+}
+
+std::string large_retries(const NetworkRun& run) {
+  if (run.shortfalls.large_retries == 0 || run.totals["lost_shards"].count() == 0) return {};
+  return fmt::format(
+      "{} retries were late after a miner had got over twice its own number of shards, which is not its fault; "
+      "/protocol/reassign moves whole ranges, and /protocol/dispatch would divide them",
+      run.shortfalls.large_retries);
+}
+
+std::string late_ratings(const NetworkRun& run) {
+  if (run.shortfalls.late_ratings == 0) return {};
+  return fmt::format(
+      "{} ratings counted although shared links made them miss /consensus/rating_deadline, because asynchronous rounds "
+      "do not wait for ratings; raise the deadline or /consensus/rounds_per_epoch, or give the links more bandwidth",
+      run.shortfalls.late_ratings);
 }
 
 }  // namespace
@@ -68,7 +114,11 @@ std::string miners_lost_with_messages(const protocol::ProtocolConfig& rules, con
 void add_round_warnings(const Network& network, const NetworkRun& run, std::vector<std::string>& warnings) {
   warnings.push_back(end_before_most_have_finished(network, run));
   warnings.push_back(buffers_of_few_miners(network.config, run));
-  warnings.push_back(miners_lost_with_messages(network.config.protocol, run));
+  warnings.push_back(all_miners_overdue(network.config.protocol, run));
+  warnings.push_back(waited_for_leavers(network.config, run));
+  warnings.push_back(missing_copies(network.config.protocol, run));
+  warnings.push_back(large_retries(run));
+  warnings.push_back(late_ratings(run));
   warnings.push_back(rejected_without_retry(network.config.protocol, run));
 }
 

@@ -43,7 +43,7 @@ std::optional<Request> LedStage::end_without_leader(std::optional<Request> reque
                                                     engine::Context& context) {
   bool has_skipped_timer = false;
   while (request) {
-    if (request->targets.empty() && std::exchange(has_skipped_timer, true)) break;
+    if (request->targets.empty() && request->conversation == nullptr && std::exchange(has_skipped_timer, true)) break;
     round.request = *request;
     round.request_sent = context.now();
     arrivals_.assign(request->targets.size(), kNever);

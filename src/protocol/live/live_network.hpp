@@ -25,13 +25,11 @@ class LiveNetwork {
   /// \param parts, \param agenda must outlive this. \param post puts a request into its node's mailbox.
   LiveNetwork(RunParts& parts, Agenda& agenda, std::function<void(LiveErrand&)> post);
 
-  void send(const Handle& errand) { send_all({&errand, 1}, {}); }
   /// Sends errands that are due together. \param order in which they leave, if the coordinator needs time for each.
   void send_all(std::span<const Handle> errands, const network::SendingOrder& order);
   /// The wait of a stage has ended, so the coordinator spends no more time on its messages.
   void empty_queue() { queue_.drop_after(agenda_.now()); }
-  /// Null if messages take no time.
-  [[nodiscard]] network::MessageQueue* message_queue() { return has_queue() ? &queue_ : nullptr; }
+
   /// Delivers the requests that take no time. Call it after each action.
   void deliver_at_once();
   /// A node has handled a copy of a request. \return false if there is no such errand.

@@ -4,6 +4,7 @@
 #include "stakemine/core/assert.hpp"
 
 #include "protocol/live/real_time.hpp"
+#include "protocol/transport/request_conversation.hpp"
 
 namespace stakemine::protocol {
 namespace {
@@ -18,8 +19,9 @@ VirtualTime recorded_time(std::uint64_t value) {
 
 }  // namespace
 
-LiveRun::LiveRun(RunParts& parts, RoundPipeline& stages, RoundState& round, engine::ActorGroup& coordinator)
+LiveRun::LiveRun(RunParts& parts, RoundState& round, engine::ActorGroup& coordinator)
     : parts_(parts),
+      round_(round),
       recording_(parts.setup.recording),
       coordinator_(coordinator),
       network_(parts, agenda_,
@@ -27,16 +29,7 @@ LiveRun::LiveRun(RunParts& parts, RoundPipeline& stages, RoundState& round, engi
                  engine_->send(actor_of(errand.node), static_cast<std::uint32_t>(MessageKind::request),
                                engine::Body::of(LiveNodes::Order{&errand}), errand.bytes);
                }),
-      around_{parts,
-              stages,
-              round,
-              agenda_,
-              network_,
-              [this](const engine::Responses& responses) {
-                network_.empty_queue();
-                coordinator_.on_gathered(responses, *this);
-              }},
-      request_(around_),
+      post_(*this, agenda_, network_, parts.workload),
       nodes_(parts.workload, recording_) {
   round.before_stage = [this] { before_stage(); };
 }
@@ -138,6 +131,20 @@ void LiveRun::before_stage() {
 engine::Sent LiveRun::send(engine::ActorId /*target*/, std::uint32_t /*kind*/, const engine::Body& /*body*/,
                            std::uint64_t /*bytes*/, Duration /*after*/) {
   STAKEMINE_ASSERT(false, "on real threads, a coordinator reaches the nodes by errands");
+}
+
+void LiveRun::scatter(const engine::ScatterRequest& /*request*/) {
+  Request& request = round_.request;
+  const RealTime& time = *parts_.setup.real_time;
+  if (request.timeout && (request.tag & kStageTag) == kRatingTag && !time.paces_rating_deadline)
+    request.timeout = duration_from_seconds(seconds(*request.timeout) / time.factor());
+  RequestConversation& messages = *round_.single_messages;
+  post_.begin(messages.of_request(), now(), [this, &messages] {
+    messages.take(post_.take_traffic());
+    network_.empty_queue();
+    coordinator_.on_gathered(messages.responses(), *this);
+  });
+  post_.check_soon();
 }
 
 engine::TimerId LiveRun::set_timer(Duration after, std::uint32_t kind, const engine::Body& body) {

@@ -5,21 +5,23 @@
 #pragma once
 
 #include "stakemine/engine/program.hpp"
+#include "stakemine/protocol/round_state.hpp"
 
-#include "protocol/live/live_conversation.hpp"
 #include "protocol/live/live_nodes.hpp"
+#include "protocol/live/live_post.hpp"
+#include "protocol/run_parts.hpp"
 
 namespace stakemine::protocol {
 
 class LiveRun final : private engine::ActorGroup, private engine::Context {
  public:
   /// All parameters must outlive this.
-  LiveRun(RunParts& parts, RoundPipeline& stages, RoundState& round, engine::ActorGroup& coordinator);
+  LiveRun(RunParts& parts, RoundState& round, engine::ActorGroup& coordinator);
 
   void add_actors(engine::Program& program);
   /// Replays the setup's recording on this thread. \return whether the coordinator has ended the run.
   [[nodiscard]] bool replay();
-  [[nodiscard]] LiveNetwork& network() { return network_; }
+  [[nodiscard]] Post& post() { return post_; }
 
  private:
   // Towards the engine:
@@ -36,9 +38,7 @@ class LiveRun final : private engine::ActorGroup, private engine::Context {
   [[nodiscard]] VirtualTime now() const override { return agenda_.now(); }
   engine::Sent send(engine::ActorId target, std::uint32_t kind, const engine::Body& body, std::uint64_t bytes,
                     Duration after) override;
-  void scatter(const engine::ScatterRequest& /*request*/) override {
-    around_.round.request.conversation != nullptr ? conversation_.open() : request_.open();
-  }
+  void scatter(const engine::ScatterRequest& request) override;
   engine::TimerId set_timer(Duration after, std::uint32_t kind, const engine::Body& body) override;
   bool cancel(engine::TimerId timer) override { return agenda_.cancel(timer); }
   void note(std::uint64_t value) override;
@@ -47,13 +47,12 @@ class LiveRun final : private engine::ActorGroup, private engine::Context {
   void run_blocks(std::size_t count, const BlockWork& work) override;
 
   RunParts& parts_;
+  RoundState& round_;
   Recording* recording_;
   engine::ActorGroup& coordinator_;
   Agenda agenda_;
   LiveNetwork network_;
-  LiveRequest::Surroundings around_;
-  LiveRequest request_;
-  LiveConversation conversation_{around_};
+  LivePost post_;
   LiveNodes nodes_;
   engine::Context* engine_ = nullptr;  // of the current event; null in a replay
   engine::TimerId alarm_;              // the engine's timer for the next action

@@ -26,11 +26,17 @@ std::optional<Request> AssignWork::begin(RoundState& round, engine::Context& con
     round.why_no_update = "all miners are in jail";
   } else if (const Attendance& attendance = parts_.presence.attendance(); attendance.all_have_left) {
     round.why_no_update = "no miner is present";
-    if (!parts_.setup.protocol.deadline_s) {  // The round waits for the first miner that joins.
-      if (attendance.first_return == kNever) throw RunError("no miner can work: all have left, and none comes back");
+    if (attendance.first_return != kNever && context.now() < parts_.faults.leader_fails())
       return Request{.timeout = attendance.first_return - context.now()};
+    round.plan.clear();
+    round.assignments.restart(0);
+    if (attendance.first_return == kNever && !parts_.setup.protocol.deadline_s) {  // No time would pass any more.
+      round.failure = "no miner can work: all have left, and none comes back";
+      if (round.finished == 0) throw RunError(round.failure);
+      round.ends_run = true;
     }
   }
+
   const auto shards = assigner.shards();
   round.record.metrics.set(kShards, std::reduce(shards.begin(), shards.end(), std::uint64_t{0}));
   round.record.metrics.set(kParticipants, round.plan.size());
@@ -39,11 +45,36 @@ std::optional<Request> AssignWork::begin(RoundState& round, engine::Context& con
     round.record.metrics.set(kMismatchS, unequal_work(parts_.workload) != nullptr
                                              ? mismatch_s_of_plan(parts_.population, parts_.workload, round.plan)
                                              : mismatch_s());
-  replicate(parts_.setup.protocol.replication.copies, parts_.population, parts_.workload, assigner, round.plan,
-            round.assignments, parts_.tie_seed(RunParts::Tie::stake, round.number));
+  if (parts_.setup.protocol.replication.copies > 1 && !parts_.setup.protocol.dispatch) add_copies(round, context.now());
   round.updates.resize(round.plan.size());
   parts_.workload.begin_round(round.number, round.plan);
   return std::nullopt;
+}
+
+// If there are fewer participants than copies, idle miners help, and each of all these computes every range.
+void AssignWork::add_copies(RoundState& round, VirtualTime now) {
+  const std::size_t copies = parts_.setup.protocol.replication.copies, participants = round.plan.size();
+  const std::uint64_t tie_seed = parts_.tie_seed(RunParts::Tie::stake, round.number);
+  std::vector<MinerIndex> miners;
+  if (participants > 0 && participants < copies) miners = parts_.presence.idle_miners(round.plan.miner, now, tie_seed);
+  if (participants > 0 && participants + miners.size() < copies) ++parts_.exchange.shortfalls().missing_copies;
+  if (miners.empty())
+    return replicate(copies, parts_.population, parts_.workload, parts_.assigner, round.plan, round.assignments, tie_seed);
+  const WorkPlan once = std::exchange(round.plan, {});
+  miners.resize(std::min(miners.size(), copies - participants));
+  miners.insert(miners.end(), once.miner.begin(), once.miner.end());
+  std::ranges::sort(miners);
+  round.assignments.restart(0);
+  for (const MinerIndex miner : miners) {
+    std::uint64_t bytes = 0;
+    for (const ShardRange shards : once.shards) {
+      round.plan.add(miner, shards, parts_.assigner.weight_of(miner, shards));
+      bytes += parts_.workload.assignment_bytes(shards);
+    }
+    round.assignments.add(miner, bytes);
+  }
+  round.assignments.updates_each = participants;
+  round.record.metrics.set(kParticipants, miners.size());
 }
 
 double AssignWork::mismatch_s() {

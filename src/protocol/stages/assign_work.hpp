@@ -34,6 +34,7 @@ class AssignWork final : public RoundStage {
   void report(const RoundState& round, RunOutcome& outcome) const override;
 
  private:
+  void add_copies(RoundState& round, VirtualTime now);
   /// The time that the round loses because its weights and the miners' nominal speeds differ.
   [[nodiscard]] double mismatch_s();
 

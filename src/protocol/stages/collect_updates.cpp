@@ -5,6 +5,8 @@
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>
+#include <set>
+#include <utility>
 
 namespace stakemine::protocol {
 
@@ -13,6 +15,7 @@ std::optional<Request> CollectUpdates::begin(RoundState& round, engine::Context&
   arrived_.clear();
   round.copy_arrivals.clear();
   reassignments_ = 0;
+  requests_.clear();
   responses_ = 0;
   const std::size_t participants = round.assignments.size();
   required_ = std::min<std::uint64_t>(participants, parts_.setup.protocol.required_responses(participants));
@@ -22,10 +25,12 @@ std::optional<Request> CollectUpdates::begin(RoundState& round, engine::Context&
 Request CollectUpdates::make_request(RoundState& round, VirtualTime now) {
   const ProtocolConfig& protocol = parts_.setup.protocol;
   const auto reason = reassignments_ == 0 ? WorkExchange::Reason::round : WorkExchange::Reason::reassignment;
+  requests_.push_back({round.assignments.first_update, now});
   Request wait{.timeout = protocol.deadline()};
   if (protocol.may_end_early())
     wait.required = std::min<std::uint64_t>(round.assignments.size(), required_ - responses_);
-  if (round.assignments.updates_each > 1 && protocol.replication.take == Take::first)
+  if (protocol.replication.copies > 1 && reassignments_ == 0 && round.assignments.size() > 1 &&
+      protocol.replication.take == Take::first)
     wait.condition = &every_range_.emplace(round.plan, round.assignments);
   if (wait.condition != nullptr || (wait.required > 0 && wait.required < round.assignments.size()))
     wait.tie_seed = parts_.tie_seed(RunParts::Tie::arrival, parts_.exchange.last_tag());
@@ -34,30 +39,60 @@ Request CollectUpdates::make_request(RoundState& round, VirtualTime now) {
 
 std::optional<Request> CollectUpdates::on_responses(RoundState& round, const engine::Responses& responses,
                                                     engine::Context& context) {
-  responses_ += responses.count;
-  record_arrivals(round, responses);
-  parts_.exchange.on_responses(round, responses, context);
-  if (has_arrival_lists_ && responses_ < required_ && reassignments_ < parts_.setup.protocol.reassign) {
-    const std::vector<LostWork> lost = lost_work(round.plan);
-    std::vector<MinerIndex> available = responsive_miners(round.plan);
-    parts_.presence.keep_working(available, context.now());
-    if (!lost.empty() && !available.empty()) {
-      ++reassignments_;
-      reassign(lost, available, parts_.population, parts_.workload, parts_.assigner, round.plan, round.assignments,
-               parts_.tie_seed(RunParts::Tie::stake, round.number));
-      for (std::size_t update = round.assignments.first_update; update < round.plan.size(); ++update)
-        round.record.metrics.add(kReassignedShards, round.plan.shards[update].count);
-      round.updates.resize(round.plan.size());
-      return make_request(round, context.now());
-    }
+  if (!std::exchange(awaits_miners_, false)) {
+    responses_ += responses.count;
+    record_arrivals(round, responses);
+    parts_.exchange.on_responses(round, responses, context);
   }
+  if (has_arrival_lists_ && responses_ < required_ && reassignments_ < parts_.setup.protocol.reassign)
+    if (const auto request = reassign_lost_work(round, context.now())) return request;
   finish(round);
   return std::nullopt;
 }
 
+std::optional<Request> CollectUpdates::reassign_lost_work(RoundState& round, VirtualTime now) {
+  const std::vector<LostWork> lost = lost_work(round.plan);
+  if (lost.empty() || now >= parts_.faults.leader_fails()) return std::nullopt;
+  const std::uint64_t tie_seed = parts_.tie_seed(RunParts::Tie::stake, round.number);
+  std::vector<MinerIndex> available = responsive_miners(round.plan);
+  parts_.presence.keep_working(available, now);
+  if (available.size() < lost.size()) {
+    std::vector<MinerIndex> idle = parts_.presence.idle_miners(asked_miners(round, available, now), now, tie_seed);
+    idle.resize(std::min(idle.size(), lost.size() - available.size()));
+    available.insert(available.end(), idle.begin(), idle.end());
+    std::ranges::sort(available);
+  }
+  if (available.empty()) {
+    const VirtualTime first = parts_.presence.first_present(now);
+    awaits_miners_ = first > now && first != kNever;
+    return awaits_miners_ ? std::optional{Request{.timeout = first - now}} : std::nullopt;
+  }
+  ++reassignments_;
+  reassign(lost, available, parts_.population, parts_.workload, parts_.assigner, round.plan, round.assignments, tie_seed);
+  for (std::size_t update = round.assignments.first_update; update < round.plan.size(); ++update)
+    round.record.metrics.add(kReassignedShards, round.plan.shards[update].count);
+  round.updates.resize(round.plan.size());
+  return make_request(round, now);
+}
+
+std::vector<MinerIndex> CollectUpdates::asked_miners(const RoundState& round, std::span<const MinerIndex> responsive,
+                                                     VirtualTime now) const {
+  std::vector<MinerIndex> asked(responsive.begin(), responsive.end());
+  std::size_t request = requests_.size() - 1;
+  std::set<MinerIndex> seen;
+  for (std::size_t update = round.plan.size(); update-- > 0;) {
+    while (update < requests_[request].first_update) --request;
+    const MinerIndex miner = round.plan.miner[update];
+    if (seen.insert(miner).second && !parts_.presence.has_returned(miner, {requests_[request].sent, now}))
+      asked.push_back(miner);
+  }
+  std::ranges::sort(asked);
+  return asked;
+}
+
 void CollectUpdates::record_arrivals(RoundState& round, const engine::Responses& responses) {
   // The lists are needed unless each planned update has arrived in a response of its own.
-  has_arrival_lists_ = responses.count != round.plan.size();
+  has_arrival_lists_ = responses.count != round.plan.size() || parts_.setup.protocol.replication.copies > 1;
   if (!has_arrival_lists_) return;
   for (std::size_t assignment = 0; assignment < responses.arrivals.size(); ++assignment) {
     if (responses.arrivals[assignment] == kNever) continue;

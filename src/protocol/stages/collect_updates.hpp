@@ -44,6 +44,11 @@ class CollectUpdates final : public RoundStage {
 
  private:
   [[nodiscard]] Request make_request(RoundState& round, VirtualTime now);
+  /// Returns the request for the retries, or the wait for a miner that can take them.
+  [[nodiscard]] std::optional<Request> reassign_lost_work(RoundState& round, VirtualTime now);
+  /// The miners that are not idle, ascending. One that has left and come back since its last assignment is idle.
+  [[nodiscard]] std::vector<MinerIndex> asked_miners(const RoundState& round, std::span<const MinerIndex> responsive,
+                                                     VirtualTime now) const;
   void record_arrivals(RoundState& round, const engine::Responses& responses);
   /// The shards for which no update has arrived.
   [[nodiscard]] std::vector<LostWork> lost_work(const WorkPlan& plan) const;
@@ -59,6 +64,12 @@ class CollectUpdates final : public RoundStage {
   bool has_arrival_lists_ = false;
   std::vector<std::size_t> arrived_;  // indices of the updates that have arrived, ascending
   std::optional<EveryRange> every_range_;
+  struct SentRequest {
+    std::size_t first_update = 0;
+    VirtualTime sent{};
+  };
+  std::vector<SentRequest> requests_;  // of this round
+  bool awaits_miners_ = false;         // all have left
 };
 
 }  // namespace stakemine::protocol

@@ -28,7 +28,7 @@ constexpr std::uint64_t kMinersNode = std::uint64_t{1} << 40, kRangeNode = std::
 }  // namespace
 
 VerifyUpdates::VerifyUpdates(RunParts& parts)
-    : parts_(parts), rule_(*parts.setup.verification), failed_checks_(parts.population.size()) {
+    : parts_(parts), rule_(*parts.setup.verification), failed_checks_(parts.population.size()), dispatched_(parts) {
   STAKEMINE_ASSERT(!rule_.recomputes() || parts.workload.can_recompute(),
                    "updates can only be verified if computing them again gives the same bits");
 }
@@ -39,6 +39,7 @@ std::optional<Request> VerifyUpdates::begin(RoundState& round, engine::Context& 
   audited_flops_ = 0;
   is_auditing_ = false;
   ranges_.clear();
+  caught_.clear();
   shards_to_verify_ = round.plan.shard_count();
   const std::size_t updates = round.plan.size();
   std::vector<double> draws;
@@ -121,8 +122,12 @@ std::optional<Request> VerifyUpdates::on_responses(RoundState& round, const engi
     return next_request(round, context);
   }
   if (std::exchange(is_auditing_, false)) return retry_or_finish(round, context.now());
-  parts_.exchange.on_responses(round, responses, context);
-  take_copies(round, responses);
+  if (parts_.dispatcher != nullptr) {
+    dispatched_.collect(round, ranges_, context);
+  } else {
+    parts_.exchange.on_responses(round, responses, context);
+    take_copies(round, responses);
+  }
   // Attackers must replace their updates in each batch at once, because the rule's next decisions depend on them.
   const auto merge = [this](WorkPlan& plan, UpdateStore& updates) { parts_.aggregator.merge_miners(plan, updates); };
   parts_.aggregator.apply_attacks(round, round.assignments.first_update, runner_of(context), merge);
@@ -130,11 +135,33 @@ std::optional<Request> VerifyUpdates::on_responses(RoundState& round, const engi
 }
 
 std::optional<Request> VerifyUpdates::next_request(RoundState& round, engine::Context& context) {
-  parts_.presence.keep_working(available_, context.now());
-  return assign_copies(round, undecided(round)) ? request_copies(round, context.now()) : conclude(round, context.now());
+  if (const auto request = request_copies(round, undecided(round), context.now())) return request;
+  return conclude(round, context.now());
 }
 
-Request VerifyUpdates::request_copies(RoundState& round, VirtualTime now) {
+void VerifyUpdates::add_idle_miners(const RoundState& round, std::span<const std::size_t> open_ranges,
+                                    VirtualTime now) {
+  const auto has_no_other_miner = [&](std::size_t index) {
+    return std::ranges::all_of(available_, [&](MinerIndex miner) {
+      return std::ranges::count(ranges_[index].updates, miner, [&](std::size_t one) { return round.plan.miner[one]; }) > 0;
+    });
+  };
+  if (std::ranges::none_of(open_ranges, has_no_other_miner)) return;
+  for (const MinerIndex miner : parts_.presence.idle_miners(available_, now, 0))
+    if (parts_.assigner.shards()[miner] == 0 && !std::ranges::binary_search(caught_, miner)) available_.push_back(miner);
+  std::ranges::sort(available_);
+}
+
+std::optional<Request> VerifyUpdates::request_copies(RoundState& round, std::span<const std::size_t> open_ranges,
+                                                     VirtualTime now) {
+  if (parts_.dispatcher != nullptr)
+    return dispatched_.request(round, ranges_, open_ranges, {.have_worked = available_, .caught = caught_}, now);
+  parts_.presence.keep_working(available_, now);
+  if (!parts_.setup.protocol.is_asynchronous()) add_idle_miners(round, open_ranges, now);
+  if (!assign_copies(round, open_ranges)) {
+    if (!parts_.setup.protocol.is_asynchronous()) parts_.exchange.shortfalls().missing_copies += open_ranges.size();
+    return std::nullopt;
+  }
   for (std::size_t update = round.assignments.first_update; update < round.plan.size(); ++update)
     parts_.exchange.count_assigned(round.plan.miner[update], round.plan.shards[update].count);
   return parts_.exchange.request(round, WorkExchange::Reason::verification,
@@ -311,20 +338,18 @@ std::optional<Request> VerifyUpdates::conclude(RoundState& round, VirtualTime no
 // Shards that have failed an audit go to miners that were not caught in this round.
 std::optional<Request> VerifyUpdates::retry_or_finish(RoundState& round, VirtualTime now) {
   std::vector<std::size_t> failed;
-  std::vector<MinerIndex> caught;
   for (std::size_t index = 0; index < ranges_.size(); ++index) {
     RangeToVerify& range = ranges_[index];
     if (!range.is_checked || range.accepted) continue;
-    caught.push_back(round.plan.miner[range.updates.back()]);
+    caught_.push_back(round.plan.miner[range.updates.back()]);
     if (range.miners_asked > rule_.retries()) continue;
     range.is_open = true;
     failed.push_back(index);
   }
   if (!failed.empty()) {
-    std::ranges::sort(caught);
-    std::erase_if(available_, [&](MinerIndex miner) { return std::ranges::binary_search(caught, miner); });
-    parts_.presence.keep_working(available_, now);
-    if (assign_copies(round, failed)) return request_copies(round, now);
+    std::ranges::sort(caught_);
+    std::erase_if(available_, [&](MinerIndex miner) { return std::ranges::binary_search(caught_, miner); });
+    if (const auto request = request_copies(round, failed, now)) return request;
   }
   finish(round);
   return std::nullopt;

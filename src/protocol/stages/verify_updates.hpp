@@ -10,6 +10,7 @@
 
 #include "protocol/residual_fetch.hpp"
 #include "protocol/run_parts.hpp"
+#include "protocol/work/dispatched_copies.hpp"
 
 #include <compare>
 #include <cstddef>
@@ -47,16 +48,6 @@ class VerifyUpdates final : public RoundStage {
   void report(const RoundState& round, RunOutcome& outcome) const override;
 
  private:
-  /// A range of shards, and all updates on it.
-  struct RangeToVerify {
-    std::vector<std::size_t> updates;     // copies that have arrived
-    std::uint32_t miners_asked = 1;       // number of miners that were asked to compute it
-    std::uint32_t copies_needed = 1;      // number of copies to request next, if it is open
-    double draw = 0;                      // random number in [0, 1) for the rule's decisions
-    bool is_open = true;                  // not yet decided
-    bool is_checked = false;              // decided by comparing copies, or by an audit
-    std::optional<std::size_t> accepted;  // the update that counts
-  };
   void take_gathered_copies(RoundState& round);
   /// Decides all ranges by a rule that computes nothing again.
   void compare_updates(const RoundState& round);
@@ -69,7 +60,11 @@ class VerifyUpdates final : public RoundStage {
   void recompute(RoundState& round, RangeToVerify& range);
   /// Assigns the next copies to miners that have responded in this round. Returns whether there are any.
   [[nodiscard]] bool assign_copies(RoundState& round, std::span<const std::size_t> open_ranges);
-  [[nodiscard]] Request request_copies(RoundState& round, VirtualTime now);
+  /// Returns the request for the next copies of these ranges; nothing if no miner can compute one.
+  [[nodiscard]] std::optional<Request> request_copies(RoundState& round, std::span<const std::size_t> open_ranges,
+                                                      VirtualTime now);
+  /// Makes idle miners available, if some range has no other miner left.
+  void add_idle_miners(const RoundState& round, std::span<const std::size_t> open_ranges, VirtualTime now);
   /// A copy to compute.
   struct Copy {
     MinerIndex miner = 0;
@@ -100,6 +95,8 @@ class VerifyUpdates final : public RoundStage {
   double audited_flops_ = 0;                  // work of the coordinator's audits in this round
   bool is_auditing_ = false;                  // the coordinator is busy with audits
   VerifiedWork verified_;
+  std::vector<MinerIndex> caught_;          // by an audit in this round, ascending
+  DispatchedCopies dispatched_;
   std::optional<ResidualFetch> residuals_;  // while its request is open
 };
 

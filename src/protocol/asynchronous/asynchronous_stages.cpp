@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/asynchronous/asynchronous_stages.hpp"
+
+#include "stakemine/core/assert.hpp"
+#include "stakemine/protocol/messages.hpp"
+
+#include "protocol/stage_driver.hpp"
+#include "protocol/transport/request_conversation.hpp"
+
+#include <algorithm>
+
+namespace stakemine::protocol {
+
+// Nothing can affect the coordinator's own work, so the stages do not wait for it: their time runs ahead of the
+// engine's. They act only through their requests.
+class AsynchronousStages::ContextAhead final : public engine::Context {
+ public:
+  explicit ContextAhead(engine::Context& proper) : proper_(proper) {}
+
+  void go_to(VirtualTime time) { time_ = time; }
+  [[nodiscard]] bool is_ahead() const { return time_ > proper_.now(); }
+
+  [[nodiscard]] VirtualTime now() const override { return std::max(time_, proper_.now()); }
+  [[nodiscard]] engine::ActorId self() const override { return proper_.self(); }
+  void note(std::uint64_t value) override { proper_.note(value); }
+  [[nodiscard]] engine::Totals totals() const override { return proper_.totals(); }
+  void run_blocks(std::size_t count, const BlockWork& work) override { proper_.run_blocks(count, work); }
+
+  engine::Sent send(engine::ActorId, std::uint32_t, const engine::Body&, std::uint64_t, Duration) override { refuse(); }
+  void scatter(const engine::ScatterRequest&) override { refuse(); }
+  engine::TimerId set_timer(Duration, std::uint32_t, const engine::Body&) override { refuse(); }
+  bool cancel(engine::TimerId) override { refuse(); }
+  void stop() override { refuse(); }
+
+ private:
+  [[noreturn]] static void refuse() { STAKEMINE_ASSERT(false, "a stage acts only through its requests"); }
+
+  engine::Context& proper_;
+  VirtualTime time_{};
+};
+
+Conversation& AsynchronousStages::conversation_of(std::uint64_t tag) {
+  if ((tag & kStageTag) == kRatingTag) return ratings_;
+  return *round_.single_messages;
+}
+
+bool AsynchronousStages::begin() {
+  ContextAhead ahead{parts_.post->context()};
+  has_voted_ = false;
+  advance(run_stages(stages_, round_, ahead), ahead);
+  if (ahead.is_ahead()) {
+    wake_at(ahead.now());
+  } else if (is_voting_) {
+    send_vote();
+  }
+  return !is_voting_ && !ahead.is_ahead();
+}
+
+bool AsynchronousStages::end_wait() {
+  if (is_voting_) send_vote();
+  return !is_voting_;
+}
+
+void AsynchronousStages::advance(bool has_request, ContextAhead& ahead) {
+  while (has_request) {
+    const Request& request = round_.request;
+    if ((request.tag & kStageTag) == kRatingTag) {
+      has_request = continue_stages(stages_, round_, ratings_.ask(*stages_[round_.stage]), ahead);
+    } else if (request.targets.empty()) {
+      ahead.go_to(later(round_.request_sent, request.timeout.value_or(Duration{0})));
+      has_request = continue_stages(stages_, round_, {}, ahead);
+    } else {
+      break;
+    }
+  }
+  is_voting_ = has_request;
+}
+
+void AsynchronousStages::send_vote() {
+  has_voted_ = true;
+  parts_.post->begin(*round_.single_messages, parts_.post->context().now(), [this] {
+    ContextAhead ahead{parts_.post->context()};
+    advance(continue_stages(stages_, round_, round_.single_messages->responses(), ahead), ahead);
+    is_voting_ && !ahead.is_ahead() ? send_vote() : wake_at(ahead.now());
+  });
+}
+
+void AsynchronousStages::wake_at(VirtualTime time) const {
+  engine::Context& context = parts_.post->context();
+  context.set_timer(time - context.now(), static_cast<std::uint32_t>(MessageKind::stages_over), {});
+}
+
+}  // namespace stakemine::protocol

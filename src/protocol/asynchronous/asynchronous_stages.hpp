@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Takes a round of an asynchronous run through its stages. Votes are messages like the miners', and share the links
+/// with them. Audits take the coordinator's own time. No round waits for ratings.
+#pragma once
+
+#include "stakemine/protocol/round_stage.hpp"
+#include "stakemine/protocol/round_state.hpp"
+
+#include "protocol/asynchronous/rating_traffic.hpp"
+#include "protocol/run_parts.hpp"
+
+#include <cstdint>
+
+namespace stakemine::protocol {
+
+/// While the stages take time, the coordinator handles no update. It gets the timer MessageKind::stages_over whenever
+/// it must call end_wait().
+class AsynchronousStages {
+ public:
+  /// All parameters must outlive this.
+  AsynchronousStages(RunParts& parts, RoundPipeline& stages, RoundState& round)
+      : parts_(parts), stages_(stages), round_(round), ratings_(parts, round) {}
+
+  /// Begins with the round's first stage. \return whether all have ended at once.
+  [[nodiscard]] bool begin();
+  /// \return whether the stages have ended.
+  [[nodiscard]] bool end_wait();
+
+  /// Whether the round's stages are halfway, so that their state cannot be saved.
+  [[nodiscard]] bool is_voting() const { return is_voting_; }
+  /// Whether the latest round had a vote.
+  [[nodiscard]] bool has_voted() const { return has_voted_; }
+
+  /// \param tag of a request to validators.
+  [[nodiscard]] Conversation& conversation_of(std::uint64_t tag);
+
+ private:
+  class ContextAhead;
+
+  /// Goes on until a stage needs the validators' responses, or until the round is complete.
+  void advance(bool has_request, ContextAhead& ahead);
+  void send_vote();
+  void wake_at(VirtualTime time) const;
+
+  RunParts& parts_;
+  RoundPipeline& stages_;
+  RoundState& round_;
+  RatingTraffic ratings_;
+  bool is_voting_ = false, has_voted_ = false;
+};
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/live/live_post.hpp"
+
+#include "stakemine/core/assert.hpp"
+
+#include <algorithm>
+#include <memory>
+
+namespace stakemine::protocol {
+
+LiveNetwork::Handle LivePost::open(Conversation& conversation, const Errand& errand) {
+  auto live = std::make_shared<LiveErrand>();
+  live->node = miner_of(errand.target);
+  live->tag = errand.tag;
+  live->bytes = errand.bytes;
+  live->response_bytes = conversation.response_bytes(errand);
+  live->travelling = errand.travelling;
+  live->is_served_by_node = errand.is_served_by_node;
+  live->serve = [&conversation, errand](VirtualTime arrival) { return conversation.serve(errand, arrival); };
+  live->compute = conversation.computation(errand);
+  live->on_response = [this, &conversation, errand](const LiveErrand& own, VirtualTime arrival) {
+    if (own.is_cancelled) return conversation.on_late_response(errand, *this, arrival);
+    ++traffic_.messages;
+    traffic_.bytes += static_cast<double>(own.response_bytes);
+    conversation.on_response(close(conversation, errand.slot), *this, arrival);
+    end_if_complete(arrival);
+  };
+  engine::TimerId deadline;
+  if (errand.timeout)
+    deadline =
+        agenda_.at(later(agenda_.now(), *errand.timeout), [this, &conversation, slot = errand.slot](VirtualTime due) {
+          conversation.on_overdue(close(conversation, slot), *this, due);
+          end_if_complete(due);
+        });
+  const bool is_new = open_.emplace(Key{&conversation, errand.slot}, Open{errand, live, deadline}).second;
+  STAKEMINE_ASSERT(is_new, "a slot has one errand at a time");
+  ++traffic_.messages;
+  traffic_.bytes += static_cast<double>(errand.bytes);
+  return live;
+}
+
+void LivePost::send(Conversation& conversation, std::span<const Errand> errands) {
+  std::vector<LiveNetwork::Handle> handles;
+  for (const Errand& errand : errands) handles.push_back(open(conversation, errand));
+  if (!errands.empty()) network_.send_all(handles, {errands.front().tag, conversation.tie_seed()});
+}
+
+Errand LivePost::close(Conversation& conversation, std::uint32_t slot) {
+  Open ended = std::move(open_.extract({&conversation, slot}).mapped());
+  LiveErrand& live = *ended.live;
+  agenda_.cancel(ended.deadline);
+  if (live.is_under_way) ++traffic_.late_messages;
+  network_.cancel(ended.live);
+  ended.errand.really_done = live.done;
+  if (!live.compute) return ended.errand;
+  if (live.done <= agenda_.now()) {
+    std::vector<double> values = std::exchange(live.values, {});
+    conversation.take_values(ended.errand, values);
+  } else if (live.is_collected && conversation.undoes_unfinished_work()) {
+    live.undo(workload_);  // The real computation may have been faster than the miner that it stands for.
+  }
+  return ended.errand;
+}
+
+std::optional<VirtualTime> LivePost::cancel(Conversation& conversation, std::uint32_t slot) {
+  return open_.contains({&conversation, slot}) ? close(conversation, slot).really_done : std::nullopt;
+}
+
+void LivePost::remind(const Reminder& reminder) {
+  reminders_.push_back(
+      agenda_.at(std::max(reminder.due, agenda_.reached()), [this, key = reminder.key](VirtualTime now) {
+        awaited()->on_reminder(key, *this, now);
+        end_if_complete(now);
+      }));
+}
+
+void LivePost::check_soon() {
+  if (awaited()->is_complete()) agenda_.at(agenda_.now(), [this](VirtualTime now) { end_if_complete(now); });
+}
+
+void LivePost::drop_reminders() {
+  for (const engine::TimerId reminder : std::exchange(reminders_, {})) agenda_.cancel(reminder);
+}
+
+}  // namespace stakemine::protocol

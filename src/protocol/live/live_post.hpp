@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Carries conversations on real threads. The nodes compute on the pool.
+#pragma once
+
+#include "stakemine/protocol/workload.hpp"
+
+#include "protocol/live/agenda.hpp"
+#include "protocol/live/live_network.hpp"
+#include "protocol/transport/post.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <utility>
+#include <vector>
+
+namespace stakemine::protocol {
+
+class LivePost final : public Post {
+ public:
+  /// All parameters must outlive this.
+  LivePost(engine::Context& context, Agenda& agenda, LiveNetwork& network, Workload& workload)
+      : context_(context), agenda_(agenda), network_(network), workload_(workload) {}
+
+  void send(Conversation& conversation, std::span<const Errand> errands) override;
+  std::optional<VirtualTime> cancel(Conversation& conversation, std::uint32_t slot) override;
+  void remind(const Reminder& reminder) override;
+  [[nodiscard]] engine::Context& context() override { return context_; }
+
+  /// Call it after begin(): a conversation that has sent nothing gets no other event.
+  void check_soon();
+  /// Returns the traffic since the last call.
+  [[nodiscard]] Traffic take_traffic() { return std::exchange(traffic_, {}); }
+
+ private:
+  struct Open {
+    Errand errand;
+    LiveNetwork::Handle live;
+    engine::TimerId deadline;
+  };
+  using Key = std::pair<const Conversation*, std::uint32_t>;  // only for finding an errand, so its order has no effect
+
+  void drop_reminders() override;
+  [[nodiscard]] LiveNetwork::Handle open(Conversation& conversation, const Errand& errand);
+  /// Ends the wait for an open errand, and returns it.
+  Errand close(Conversation& conversation, std::uint32_t slot);
+
+  engine::Context& context_;
+  Agenda& agenda_;
+  LiveNetwork& network_;
+  Workload& workload_;
+  std::map<Key, Open> open_;
+  std::vector<engine::TimerId> reminders_;
+  Traffic traffic_;
+};
+
+}  // namespace stakemine::protocol

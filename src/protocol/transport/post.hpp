@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The one way to send single messages. A Conversation decides what is sent, and a Post carries it:
+///
+///     an errand reaches its node:  busy = conversation.serve(errand, now); the response departs after `busy`
+///     its response arrives:        conversation.on_response(errand, post, now)
+///     its timeout passes first:    conversation.on_overdue(errand, post, now)
+///     a reminder is due:           conversation.on_reminder(key, post, now)
+///
+/// There are three posts: on idle links in virtual time (virtual_carrier.hpp), on the engine's transport beside other
+/// traffic (engine_post.hpp), and on real threads (live/live_post.hpp).
+#pragma once
+
+#include "stakemine/core/time.hpp"
+#include "stakemine/engine/actor.hpp"
+#include "stakemine/engine/scatter_gather.hpp"
+#include "stakemine/protocol/messages.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <span>
+#include <utility>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// One message to a node, and its response.
+struct Errand {
+  std::uint64_t id = 0;  ///< counts from 0 in each conversation
+  engine::ActorId target = 0;
+  std::uint32_t slot = 0;  ///< a small number that no other open errand of the conversation has
+  std::uint64_t tag = 0;   ///< with the target, it determines the faults of both messages
+  std::uint64_t bytes = 0;
+  std::optional<Duration> timeout{};  ///< from the call of Post::send()
+  std::uint64_t rank = 0;  ///< of responses that arrive at the same time, the one with the lowest rank comes first
+  MessageKind kind = MessageKind::request;
+  engine::Travelling travelling = engine::Travelling::both;
+  bool is_served_by_node = true;  ///< false: Conversation::serve() must run on the coordinator's thread
+  bool may_be_cancelled = false;  ///< while its node could still respond
+  engine::Body body{};            ///< begins with the tag; only the engine's post needs it
+  /// When the errand has ended on real threads: the time at which its node was really done, or kNever.
+  std::optional<VirtualTime> really_done{};
+};
+
+struct Reminder {
+  std::uint64_t key = 0;
+  VirtualTime due = kNever;  ///< not in the past; kNever does nothing
+  /// The node whose notice this stands for. Its earlier responses are handled first.
+  engine::ActorId sender = kCoordinator;
+};
+
+/// What a post has carried for a conversation.
+struct Traffic {
+  std::uint64_t messages = 0, late_messages = 0;
+  double bytes = 0;
+  engine::CutTransfers cut{};               ///< without `message_ends`
+  std::vector<VirtualTime> message_ends{};  ///< [errands] as in `cut`
+};
+
+class Post;
+
+/// All functions but serve() are called on the coordinator's thread, with times that do not decrease.
+class Conversation {
+ public:
+  virtual ~Conversation() = default;
+
+  virtual void begin(Post& /*post*/, VirtualTime /*now*/) {}
+  virtual void on_response(const Errand& errand, Post& post, VirtualTime now) = 0;
+  virtual void on_overdue(const Errand& /*errand*/, Post& /*post*/, VirtualTime /*now*/) {}
+  virtual void on_reminder(std::uint64_t /*key*/, Post& /*post*/, VirtualTime /*now*/) {}
+  /// A response has arrived after its errand had ended.
+  virtual void on_late_response(const Errand& /*errand*/, Post& /*post*/, VirtualTime /*now*/) {}
+  [[nodiscard]] virtual bool is_complete() const { return false; }
+  /// It is complete, and must cancel its open errands.
+  virtual void end(Post& /*post*/, VirtualTime /*now*/) {}
+
+  /// The node's side, at most once for each errand. Returns how long the node works before its response departs;
+  /// nothing: it does not respond. It touches only what belongs to its target, so it may run on any thread, beside the
+  /// functions above and beside the calls for other nodes.
+  [[nodiscard]] virtual std::optional<Duration> serve(const Errand& errand, VirtualTime arrival) = 0;
+  [[nodiscard]] virtual std::uint64_t response_bytes(const Errand& errand) const = 0;
+
+  /// Orders the messages that are sent together, as in engine::ScatterRequest.
+  [[nodiscard]] virtual std::uint64_t tie_seed() const { return 0; }
+  /// Only for speed: a call for this slot will follow soon.
+  virtual void prefetch(std::uint32_t /*slot*/) const {}
+
+  // On real threads, the nodes compute their updates themselves.
+
+  using Computation = std::function<void(std::vector<double>& values)>;
+  /// Called when the errand is sent. Null if its node has nothing to compute.
+  [[nodiscard]] virtual Computation computation(const Errand& /*errand*/) { return nullptr; }
+  /// The errand ends, and its node has finished that computation.
+  virtual void take_values(const Errand& /*errand*/, std::vector<double>& /*values*/) {}
+  /// Whether a miner forgets a computation that it has not finished in the config's time.
+  [[nodiscard]] virtual bool undoes_unfinished_work() const { return true; }
+};
+
+class Post {
+ public:
+  virtual ~Post() = default;
+
+  /// Sends errands that are due together. \param conversation must outlive them.
+  virtual void send(Conversation& conversation, std::span<const Errand> errands) = 0;
+  /// Ends the wait for an errand, unless it has ended. \return as Errand::really_done.
+  virtual std::optional<VirtualTime> cancel(Conversation& conversation, std::uint32_t slot) = 0;
+  /// Only for the conversation of the last begin().
+  virtual void remind(const Reminder& reminder) = 0;
+  /// The coordinator's context of the present event.
+  [[nodiscard]] virtual engine::Context& context() = 0;
+
+  /// Begins a conversation that will be complete at some time. The last such one must have ended. Others, which last
+  /// for the whole run, only call send().
+  void begin(Conversation& conversation, VirtualTime now, std::function<void()> on_end) {
+    awaited_ = &conversation;
+    on_end_ = std::move(on_end);
+    conversation.begin(*this, now);
+  }
+
+ protected:
+  /// Null between two such conversations.
+  [[nodiscard]] Conversation* awaited() const { return awaited_; }
+
+  /// Call it after each call of a conversation on the coordinator's side.
+  void end_if_complete(VirtualTime now) {
+    if (awaited_ == nullptr || !awaited_->is_complete()) return;
+    std::exchange(awaited_, nullptr)->end(*this, now);
+    drop_reminders();
+    std::exchange(on_end_, nullptr)();
+  }
+
+  /// If a post cannot do this, its conversations must recognise old reminders.
+  virtual void drop_reminders() {}
+
+ private:
+  Conversation* awaited_ = nullptr;
+  std::function<void()> on_end_;
+};
+
+}  // namespace stakemine::protocol

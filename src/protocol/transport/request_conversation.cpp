@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/transport/request_conversation.hpp"
+
+#include "core/tie_rank.hpp"
+#include "protocol/shared_metrics.hpp"
+#include "protocol/transport/planned_updates.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace stakemine::protocol {
+namespace {
+
+constexpr std::uint64_t kDeadlineKey = ~std::uint64_t{0};  // The other reminders have the index of a target.
+
+}  // namespace
+
+void RequestConversation::begin(Post& post, VirtualTime now) {
+  const Request& request = round_.request;
+  open_ = request.targets.size();
+  arrivals_.assign(open_, kNever);
+  is_open_.assign(open_, true);
+  responses_ = 0;
+  tag_ = request.tag;
+  due_ = request.timeout ? later(now, *request.timeout) : kNever;
+  is_complete_ = false;
+  post.remind({.key = kDeadlineKey, .due = due_});
+  std::vector<Errand> errands;
+  errands.reserve(open_);
+  for (std::uint32_t target = 0; target < open_; ++target)
+    errands.push_back({.id = target,
+                       .target = request.targets[target],
+                       .slot = target,
+                       .tag = tag_,
+                       .bytes = request.bytes[target],
+                       .rank = request.tie_seed != 0 ? tie_rank(request.tie_seed, target) : target,
+                       .travelling = request.travelling,
+                       .body = engine::Body::of(engine::ScatterItem{tag_, target})});
+  post.send(*this, errands);
+  for (std::size_t target = 0; target < request.given_up.size(); ++target)
+    if (request.given_up[target] < due_) post.remind({target, request.given_up[target], request.targets[target]});
+}
+
+std::optional<std::uint32_t> RequestConversation::target_of(const Errand& errand) const {
+  if (errand.tag != tag_) return std::nullopt;
+  const auto targets = round_.request.targets;
+  return static_cast<std::uint32_t>(std::ranges::lower_bound(targets, errand.target) - targets.begin());
+}
+
+void RequestConversation::close(std::uint32_t target, std::optional<VirtualTime> really_done) {
+  is_open_[target] = false;
+  if (--open_ == 0) is_complete_ = true;
+  if (really_done && round_.request.asks_for_updates) round_.assignments.really_done[target] = *really_done;
+}
+
+void RequestConversation::on_response(const Errand& errand, Post& /*post*/, VirtualTime now) {
+  const std::optional<std::uint32_t> target = target_of(errand);
+  if (!target || !is_open_[*target]) return;
+  const Request& request = round_.request;
+  arrivals_[*target] = now;
+  close(*target, errand.really_done);
+  const bool is_met = request.condition != nullptr && request.condition->is_met_by(*target);
+  if (++responses_ == request.required || is_met) is_complete_ = true;
+}
+
+void RequestConversation::on_reminder(std::uint64_t key, Post& post, VirtualTime now) {
+  if (key == kDeadlineKey) {
+    if (now == due_) is_complete_ = true;  // Otherwise it is the deadline of an earlier request.
+  } else if (const auto target = static_cast<std::uint32_t>(key); is_open_[target]) {
+    close(target, post.cancel(*this, target));
+  }
+}
+
+void RequestConversation::end(Post& post, VirtualTime /*now*/) {
+  for (std::uint32_t target = 0; target < is_open_.size(); ++target)
+    if (is_open_[target]) close(target, post.cancel(*this, target));
+  tag_ = 0;
+}
+
+std::optional<Duration> RequestConversation::serve(const Errand& errand, VirtualTime arrival) {
+  const std::optional<std::uint32_t> target = target_of(errand);
+  return target ? stages_[round_.stage]->respond(round_, *target, arrival) : std::nullopt;
+}
+
+std::uint64_t RequestConversation::response_bytes(const Errand& errand) const {
+  const auto sizes = round_.request.response_bytes;
+  return sizes[sizes.size() == 1 ? 0 : target_of(errand).value_or(0)];
+}
+
+IndexRange RequestConversation::updates_of(std::uint32_t target) const {
+  return {round_.assignments.first_update_of(target), round_.assignments.end_of(target)};
+}
+
+Conversation::Computation RequestConversation::computation(const Errand& errand) {
+  return round_.request.asks_for_updates ? compute_planned(workload_, round_.plan, updates_of(errand.slot)) : nullptr;
+}
+
+void RequestConversation::take_values(const Errand& errand, std::vector<double>& values) {
+  deliver_planned(round_.updates, updates_of(errand.slot), values);
+}
+
+void RequestConversation::take(Traffic traffic) {
+  traffic_ = std::move(traffic);
+  if (round_.request.conversation == nullptr) return;
+  round_.record.metrics.add(kMessages, traffic_.messages);
+  round_.record.metrics.add(kLateMessages, traffic_.late_messages);
+  round_.record.metrics.add(kBytes, traffic_.bytes);
+}
+
+engine::Responses RequestConversation::responses() const {
+  if (round_.request.targets.empty()) return {};
+  engine::Responses responses{.tag = round_.request.tag,
+                              .count = responses_,
+                              .arrivals = arrivals_,
+                              .cancelled = traffic_.late_messages,
+                              .cut = traffic_.cut};
+  responses.cut.message_ends = traffic_.message_ends;
+  return responses;
+}
+
+}  // namespace stakemine::protocol

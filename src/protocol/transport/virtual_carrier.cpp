@@ -1,0 +1,271 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/transport/virtual_carrier.hpp"
+
+#include "stakemine/core/assert.hpp"
+#include "stakemine/core/interruption.hpp"
+#include "stakemine/protocol/messages.hpp"
+#include "stakemine/protocol/network_transport.hpp"
+
+#include "core/tie_rank.hpp"
+#include "protocol/queued_transport.hpp"
+
+#include <algorithm>
+#include <queue>
+#include <utility>
+
+namespace stakemine::protocol {
+namespace {
+
+class VirtualPost final : public Post {
+ public:
+  /// \param queue a part of the transport; null if messages take no time.
+  VirtualPost(Conversation& conversation, engine::Transport& transport, const QueuedTransport* queue,
+              engine::Context& context)
+      : conversation_(conversation), transport_(transport), queue_(queue), context_(context), now_(context.now()) {}
+
+  void send(Conversation& /*conversation*/, std::span<const Errand> errands) override {
+    for (const Errand& errand : errands) send_one(errand);
+  }
+
+  std::optional<VirtualTime> cancel(Conversation& /*conversation*/, std::uint32_t slot) override {
+    slots_[slot].is_open = false;
+    return std::nullopt;
+  }
+
+  void remind(const Reminder& reminder) override {
+    if (reminder.due != kNever) timers_.push({reminder.due, kReminder, reminder.sender, reminder.key});
+  }
+
+  [[nodiscard]] engine::Context& context() override { return context_; }
+
+  // Returns when the conversation is complete; kNever if that is beyond the end of virtual time.
+  VirtualTime run() {
+    begin(conversation_, now_, [] {});
+    end_if_complete(now_);
+    while (awaited() != nullptr) {
+      interruption_point();
+      hand_over();
+      const VirtualTime next = std::min(transport_.next_event(), next_timeout());
+      if (next == kNever) return kNever;
+      const VirtualTime until = later(next, transport_.lookahead());
+      advance(until);
+      for (const engine::Message& message : arriving_) fetch(slot_of(message));
+      order_simultaneous_responses();
+      for (; delivered_ < arriving_.size(); ++delivered_) {
+        expire(arriving_[delivered_].time);
+        deliver(arriving_[delivered_]);
+      }
+      expire(until - Duration{1});
+    }
+    return now_;
+  }
+
+  // Lets the other transfers end, so that the transport can tell how far they had come.
+  Traffic finish() {
+    hand_over();
+    advance(kNever);
+    Traffic traffic{.messages = messages_,
+                    .late_messages = late_messages_ + arriving_.size(),
+                    .cut = transport_.end_request(now_)};
+    traffic.bytes = std::max(0.0, bytes_ - traffic.cut.unsent_bytes) + traffic.cut.received_bytes.value();
+    const auto ends = std::exchange(traffic.cut.message_ends, {});
+    traffic.message_ends.assign(ends.begin(), ends.end());
+    context_.note(hash_);
+    return traffic;
+  }
+
+ private:
+  struct Slot {
+    Errand errand{};  // the latest
+    VirtualTime due = kNever;
+    bool is_open = false;
+  };
+
+  struct Body {
+    engine::ScatterItem item;
+    std::uint32_t slot = 0;
+  };
+
+  // The `key` of an errand's timer is its slot. If it names a node, the node's response departs; else it is overdue.
+  struct Timer {
+    VirtualTime due;
+    std::uint64_t id = 0;
+    engine::ActorId node = kCoordinator;
+    std::uint64_t key = 0;
+
+    auto operator<=>(const Timer&) const = default;
+  };
+  static constexpr std::uint64_t kReminder = ~std::uint64_t{0};  // in the place of an id
+
+  [[nodiscard]] static std::uint32_t slot_of(const engine::Message& message) { return message.body.as<Body>().slot; }
+
+  [[nodiscard]] bool is_open(std::uint64_t slot, std::uint64_t id) const {
+    return slots_[slot].is_open && slots_[slot].errand.id == id;
+  }
+
+  void send_one(const Errand& errand) {
+    if (errand.slot >= slots_.size()) slots_.resize(errand.slot + std::size_t{1});
+    STAKEMINE_ASSERT(!slots_[errand.slot].is_open, "a slot has one errand at a time");
+    const VirtualTime due = errand.timeout ? later(now_, *errand.timeout) : kNever;
+    slots_[errand.slot] = {errand, due, true};
+    if (due != kNever) timers_.push({due, errand.id, kCoordinator, errand.slot});
+    departing_.push_back({.time = now_,
+                          .sequence = errand.id,
+                          .bytes = errand.bytes,
+                          .source = kCoordinator,
+                          .target = errand.target,
+                          .kind = static_cast<std::uint32_t>(errand.kind),
+                          .body = engine::Body::of(Body{{errand.tag, errand.id}, errand.slot})});
+    count(departing_.back());
+  }
+
+  void respond(const Errand& errand, VirtualTime departure) {
+    departing_.push_back({.time = departure,
+                          .sequence = errand.id,
+                          .bytes = conversation_.response_bytes(errand),
+                          .source = errand.target,
+                          .target = kCoordinator,
+                          .kind = static_cast<std::uint32_t>(MessageKind::response),
+                          .body = engine::Body::of(Body{{errand.tag, errand.id}, errand.slot})});
+  }
+
+  void count(const engine::Message& message) {
+    ++messages_;
+    if (message.source == kCoordinator) bytes_ += static_cast<double>(message.bytes);
+    const auto time_ns = static_cast<std::uint64_t>(message.time.time_since_epoch().count());
+    for (const std::uint64_t part : {time_ns, message.bytes, std::uint64_t{message.source} + message.target})
+      hash_ = tie_rank(hash_, part);
+  }
+
+  void hand_over() {
+    if (departing_.empty()) return;
+    std::sort(departing_.begin(), departing_.end(), engine::CommitOrder{});
+    transport_.send(departing_);
+    departing_.clear();
+  }
+
+  void advance(VirtualTime until) {
+    arriving_.clear();
+    delivered_ = 0;
+    transport_.advance(until, arriving_);
+  }
+
+  // With many nodes, these cache misses overlap.
+  [[gnu::always_inline]] void fetch(std::uint32_t slot) const {
+    __builtin_prefetch(&slots_[slot]);
+    __builtin_prefetch(&slots_[slot].is_open);
+    conversation_.prefetch(slot);
+  }
+
+  void order_simultaneous_responses() {
+    const auto order = [this](const engine::Message& message) {
+      return std::pair{message.source == kCoordinator ? 0 : slots_[slot_of(message)].errand.rank, message.sequence};
+    };
+    const auto is_first = [&](const engine::Message& a, const engine::Message& b) {
+      return a.time != b.time ? a.time < b.time : order(a) < order(b);
+    };
+    if (!std::is_sorted(arriving_.begin(), arriving_.end(), is_first))
+      std::sort(arriving_.begin(), arriving_.end(), is_first);
+  }
+
+  VirtualTime next_timeout() {
+    for (; !timers_.empty(); timers_.pop())
+      if (const Timer& timer = timers_.top(); timer.id == kReminder || is_open(timer.key, timer.id)) return timer.due;
+    return kNever;
+  }
+
+  Errand close(std::uint64_t slot, VirtualTime time) {
+    now_ = time;
+    slots_[slot].is_open = false;
+    return slots_[slot].errand;
+  }
+
+  // When the coordinator's queue will next hand over a response of this node; nothing if it has none.
+  [[nodiscard]] std::optional<VirtualTime> next_response_of(engine::ActorId node, VirtualTime now) const {
+    if (queue_ == nullptr || node == kCoordinator) return std::nullopt;
+    for (const engine::Message& message : std::span{arriving_}.subspan(delivered_))
+      if (message.source == node) return message.time;
+    return queue_->next_response_of(node, now);
+  }
+
+  void take_reminder(Timer timer) {
+    if (const std::optional<VirtualTime> response = next_response_of(timer.node, timer.due)) {
+      timer.due = later(std::max(*response, timer.due), Duration{1});
+      return timers_.push(timer);
+    }
+    now_ = timer.due;
+    conversation_.on_reminder(timer.key, *this, now_);
+  }
+
+  void expire(VirtualTime time) {
+    while (next_timeout() <= time && awaited() != nullptr) {
+      const Timer timer = timers_.top();
+      timers_.pop();
+      if (timer.id == kReminder) {
+        take_reminder(timer);
+      } else if (timer.node == kCoordinator) {
+        conversation_.on_overdue(close(timer.key, timer.due), *this, timer.due);
+      } else {
+        respond(slots_[timer.key].errand, timer.due);
+      }
+      end_if_complete(now_);
+    }
+  }
+
+  void deliver(const engine::Message& message) {
+    const bool is_response = message.target == kCoordinator;
+    const std::uint32_t slot = slot_of(message);
+    if (is_response && awaited() != nullptr) count(message);
+    if (awaited() == nullptr || !is_open(slot, message.sequence)) {
+      ++late_messages_;
+    } else if (is_response) {
+      conversation_.on_response(close(slot, message.time), *this, message.time);
+      end_if_complete(now_);
+    } else {
+      serve(slots_[slot], message.time);
+    }
+  }
+
+  void serve(const Slot& own, VirtualTime arrival) {
+    const std::optional<Duration> busy = conversation_.serve(own.errand, arrival);
+    if (!busy || later(arrival, *busy) >= own.due) return;
+    if (!own.errand.may_be_cancelled) return respond(own.errand, arrival + *busy);
+    timers_.push({arrival + *busy, own.errand.id, own.errand.target, own.errand.slot});
+  }
+
+  Conversation& conversation_;
+  engine::Transport& transport_;
+  const QueuedTransport* queue_;
+  engine::Context& context_;
+  VirtualTime now_;  // of the coordinator's latest event
+  std::vector<Slot> slots_;
+  std::priority_queue<Timer, std::vector<Timer>, std::greater<>> timers_;
+  std::vector<engine::Message> departing_, arriving_;
+  std::size_t delivered_ = 0;  // of those that arrive
+  std::uint64_t messages_ = 0, late_messages_ = 0, hash_ = 1;
+  double bytes_ = 0;
+};
+
+}  // namespace
+
+VirtualCarrier::Carried VirtualCarrier::carry(Conversation& conversation, engine::Context& context) const {
+  STAKEMINE_ASSERT(links->next_event() == kNever, "a conversation begins on idle links");
+  // The engine's transports must not count messages that the engine has not sent, so these are new ones.
+  NetworkTransport plain{*links};
+  std::optional<FaultyTransport> faulty;
+  std::optional<QueuedTransport> queued;
+  engine::Transport* transport = &plain;
+  if (messages != nullptr) transport = &faulty.emplace(*transport, *messages, *tallies);
+  if (nodes != nullptr) faulty->fail_with(*nodes);
+  if (message_time > Duration{0}) transport = &queued.emplace(*transport, message_time, queue_times);
+
+  links->rewind();
+  transport->begin_request(conversation.tie_seed());
+  VirtualPost post{conversation, *transport, queued ? &*queued : nullptr, context};
+  const VirtualTime end = post.run();
+  Carried carried{end - context.now(), post.finish()};
+  links->rewind();
+  return carried;
+}
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,277 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/work/chunk_book.hpp"
+
+#include "stakemine/core/assert.hpp"
+#include "stakemine/protocol/link_delay.hpp"
+#include "stakemine/protocol/messages.hpp"
+
+#include "protocol/result_merger.hpp"
+#include "protocol/shared_metrics.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <numeric>
+
+namespace stakemine::protocol {
+
+ChunkBook::ChunkBook(RunParts& parts, RoundState& round, const Shape& shape)
+    : parts_(parts),
+      round_(round),
+      deadline_(parts.setup.protocol.deadline()),
+      per_core_(parts.setup.protocol.dispatch->per_core),
+      reuses_places_(parts.setup.protocol.reassign > 0 || shape.depth > 1),
+      depth_(shape.depth),
+      slots_(std::size_t{shape.workers} * shape.depth),
+      miners_(parts.population.size()),
+      model_arrives_(has_one_slot_each() ? 0 : miners_.size()) {
+  parts.exchange.begin_round(round);
+}
+
+void ChunkBook::begin(std::uint64_t most_chunks, VirtualTime now) {
+  first_update_ = round_.plan.size();
+  end_of_updates_ = first_update_ + most_chunks;
+  round_.updates.resize(end_of_updates_);
+  round_.assignments.restart(first_update_);
+  counted_at_.assign(first_update_, kNever);
+  in_vain_.clear();
+  vacant_.clear();
+  errands_ = 0;
+  last_counted_ = now;
+}
+
+// The model travels with a miner's first chunk, and again if that was lost or the miner has failed.
+std::uint64_t ChunkBook::model_bytes(const Slot& chunk) const {
+  if (!chunk.carries_model()) return 0;
+  const ModelHolders* const holders = parts_.exchange.holders();
+  return holders != nullptr && chunk.found != Model::none ? holders->needed_bytes(chunk.miner)
+                                                          : parts_.workload.assignment_bytes({});
+}
+
+// The k-th messages of all miners share a tag, so that a miner's faults do not depend on the others.
+std::uint64_t ChunkBook::next_tag(Miner& own) {
+  if (own.errands == round_.record.requests) {
+    (void)parts_.exchange.next_tag();
+    ++round_.record.requests;
+  }
+  return round_.record.first_request + own.errands++;
+}
+
+std::size_t ChunkBook::add_to_plan(MinerIndex miner, ShardRange shards) {
+  WorkPlan& plan = round_.plan;
+  const double weight = parts_.assigner.weight_of(miner, shards);
+  if (vacant_.empty()) {
+    STAKEMINE_ASSERT(plan.size() < end_of_updates_, "the store has room for every chunk");
+    plan.add(miner, shards, weight);
+    counted_at_.push_back(kNever);
+    return plan.size() - 1;
+  }
+  const std::size_t update = vacant_.back();
+  vacant_.pop_back();
+  plan.miner[update] = miner;
+  plan.shards[update] = shards;
+  plan.weight[update] = weight;
+  return update;
+}
+
+Errand ChunkBook::open(std::uint32_t slot, MinerIndex miner, ShardRange shards, VirtualTime now) {
+  Miner& own = miners_[miner];
+  if (own.chunks++ > 0 && parts_.faults.fails_at(miner, own.last_sent) < now) own.model = Model::none;
+  own.last_sent = now;
+  Slot& chunk = slots_[slot];
+  chunk = {.shards = shards,
+           .tag = next_tag(own),
+           .sent = now,
+           .update = add_to_plan(miner, shards),
+           .miner = miner,
+           .found = own.model,
+           .is_open = true};
+  chunk.bytes = parts_.workload.assignment_bytes(shards) - parts_.workload.assignment_bytes({}) + model_bytes(chunk);
+  if (chunk.carries_model()) {
+    own.model = Model::under_way;
+    if (!model_arrives_.empty()) model_arrives_[miner] = kNever;
+  }
+  parts_.exchange.count_assigned(miner, shards.count);
+  return {.id = errands_++,
+          .target = actor_of(miner),
+          .slot = slot,
+          .tag = chunk.tag,
+          .bytes = chunk.bytes,
+          .kind = MessageKind::new_request,
+          .is_served_by_node = has_one_slot_each()};
+}
+
+Errand ChunkBook::probe(std::uint32_t slot, MinerIndex miner, Duration timeout, VirtualTime now) {
+  slots_[slot].sent = now;
+  return {.id = errands_++,
+          .target = actor_of(miner),
+          .slot = slot,
+          .tag = next_tag(miners_[miner]),
+          .timeout = timeout,
+          .kind = MessageKind::probe,
+          .is_served_by_node = has_one_slot_each()};
+}
+
+AssignedWork ChunkBook::work_of(const Slot& chunk) const {
+  const double share = round_.is_paused_attacker(chunk.miner) ? 1 : parts_.population.work_share(chunk.miner);
+  AssignedWork work = work_on(parts_.workload, chunk.miner, chunk.shards, share);
+  work.is_on_one_core = per_core_;
+  return work;
+}
+
+double ChunkBook::transfers_s(const Slot& chunk) const {
+  return 2 * parts_.population.latency_s[chunk.miner] +
+         own_link_s(parts_.population, parts_.setup.tcp, chunk.miner,
+                    {static_cast<double>(chunk.bytes), static_cast<double>(parts_.workload.update_message_bytes())});
+}
+
+bool ChunkBook::is_too_slow(std::uint32_t slot) const {
+  const Slot& chunk = slots_[slot];
+  return parts_.faults.spends_time() &&
+         parts_.exchange.effort_of(work_of(chunk), round_.number).compute_s + transfers_s(chunk) >= seconds(*deadline_);
+}
+
+void ChunkBook::prefetch(std::uint32_t slot) const {
+  __builtin_prefetch(&slots_[slot]);
+  __builtin_prefetch(&slots_[slot].is_open);
+}
+
+// A chunk waits for the worker's earlier ones, and for the model. If it has overtaken the model, that needs at most as
+// long again as it would alone on the miner's link.
+VirtualTime ChunkBook::can_begin(std::uint32_t slot, VirtualTime arrival) {
+  const Slot& chunk = slots_[slot];
+  VirtualTime& model = model_arrives_[chunk.miner];
+  if (chunk.carries_model()) model = arrival;
+  VirtualTime begins = std::max(arrival, model);
+  if (model == kNever) {
+    const auto bytes = static_cast<double>(parts_.workload.assignment_bytes({}));
+    const double takes_s = parts_.faults.spends_time() ? parts_.population.transmission_s(chunk.miner, {bytes}) : 0;
+    begins = later(arrival, duration_from_seconds(takes_s));
+  }
+  for (const Slot& other : std::span{slots_}.subspan(slot - slot % depth_, depth_))
+    if (other.is_open && other.work.times.began != kNever)
+      begins = std::max(begins, std::min(other.work.times.done, parts_.faults.fails_at(other.miner, other.sent)));
+  return begins;
+}
+
+std::optional<Duration> ChunkBook::serve(const Errand& errand, VirtualTime arrival) {
+  Slot& chunk = slots_[errand.slot];
+  if (errand.kind == MessageKind::probe)
+    return busy_time(parts_.faults.work(miner_of(errand.target), chunk.sent, arrival, {}), arrival);
+  const VirtualTime begins = has_one_slot_each() ? arrival : can_begin(errand.slot, arrival);
+  if (begins == kNever) return std::nullopt;
+  chunk.work.serve(parts_.exchange, work_of(chunk), round_.number, {.sent = chunk.sent, .begins = begins});
+  return busy_time(chunk.work.times, arrival);
+}
+
+// The books have the time of the whole machine, of which a core is a part.
+EndedAssignment ChunkBook::judge(Slot& chunk, Wait wait) const {
+  chunk.is_open = false;
+  wait.node = chunk.miner;
+  wait.tag = chunk.tag;
+  wait.sent = chunk.sent;
+  const double cores = parts_.population.groups[parts_.population.group[chunk.miner]].host.cores;
+  UsualWork usual{.round = round_.number, .is_on_one_core = per_core_};
+  if (wait.arrived == kNever) {
+    const std::uint64_t most = parts_.setup.protocol.dispatch->chunk * (per_core_ ? 1 : static_cast<std::uint64_t>(cores));
+    usual.shards = {chunk.shards.first, std::min(chunk.shards.count, most)};
+    usual.share = work_of(chunk).share;
+    usual.model_bytes = model_bytes(chunk);
+    usual.from = deadline_ ? std::max(chunk.sent, wait.ended - *deadline_) : chunk.sent;
+  }
+  EndedAssignment ended = chunk.work.judge(parts_.exchange, wait, usual);
+  if (per_core_) ended.effort.compute_s /= cores;
+  return ended;
+}
+
+void ChunkBook::arrive(std::uint32_t slot, WorkOutcome outcome, VirtualTime now) {
+  static const MetricId kComputingOfLast{"last_compute_s"}, kTransfersOfLast{"last_transfer_s"};
+  Slot& chunk = slots_[slot];
+  EndedAssignment ended = judge(chunk, {.arrived = now, .ended = now});
+  ended.record.outcome = outcome;
+  enter(chunk, ended);
+  show(chunk, {.began = ended.record.began, .done = ended.record.done, .arrived = now, .ended = now}, WorkOutcome::late);
+  Miner& own = miners_[chunk.miner];
+  own.compute_s += ended.effort.compute_s;
+  own.transfer_s = (has_one_slot_each() ? own.transfer_s : 0) + transfers_s(chunk);  // Otherwise, transfers overlap.
+  if (outcome != WorkOutcome::counted) return;
+  counted_at_[chunk.update] = last_counted_ = now;
+  round_.record.metrics.set(kComputingOfLast, own.compute_s);
+  round_.record.metrics.set(kTransfersOfLast, own.transfer_s);
+}
+
+void ChunkBook::stop_waiting(std::uint32_t slot, WorkOutcome otherwise, VirtualTime now) {
+  Slot& chunk = slots_[slot];
+  enter(chunk, judge(chunk, {.ended = now, .otherwise = otherwise}));
+  show(chunk, {.ended = now}, otherwise);
+  if (reuses_places_) vacant_.push_back(chunk.update);
+}
+
+void ChunkBook::enter(const Slot& chunk, const EndedAssignment& ended) {
+  const AssignmentRecord& record = ended.record;
+  if (Model& model = miners_[chunk.miner].model; chunk.carries_model() && model == Model::under_way)
+    model = record.began != kNever ? Model::present : chunk.found;
+  if (record.done != kNever && record.outcome != WorkOutcome::counted && !reuses_places_)
+    in_vain_.push_back(chunk.update);
+  ended.enter(parts_.book, round_, {&chunk.shards, 1});
+  ModelHolders* const holders = parts_.exchange.holders();
+  if (holders == nullptr) return;
+  if (record.outcome == WorkOutcome::down) {
+    holders->forget(record.miner);
+  } else if (record.began != kNever) {
+    holders->receive(record.miner, chunk.bytes);
+  }
+}
+
+void ChunkBook::show(const Slot& chunk, EndedWork work, WorkOutcome otherwise) const {
+  work.round = round_.number;
+  work.miner = chunk.miner;
+  work.shards = chunk.shards.count;
+  work.bytes = chunk.bytes;
+  work.sent = chunk.sent;
+  // The end of the round may cut a spare copy off at once. The chunk before it tells more about the miner's speed.
+  const bool is_cut_off = otherwise == WorkOutcome::not_needed && miners_[chunk.miner].chunks > 1;
+  const WorkObserver* const skipped = is_cut_off && parts_.speeds ? &*parts_.speeds : nullptr;
+  // A trace can become full in the middle of a round.
+  for (WorkObserver* observer : parts_.exchange.observers())
+    if (observer != skipped && observer->observes(round_.number)) observer->work_ended(work);
+}
+
+// One thread computes all chunks of a miner, in their order.
+void ChunkBook::compute(std::vector<std::size_t> updates, engine::Context& context) const {
+  constexpr std::size_t kMostBlocks = 256;
+  if (parts_.workload.compute_has_effects()) {  // A chunk that does not count has changed its miner's memory too.
+    std::ranges::copy(in_vain_, std::back_inserter(updates));
+    std::ranges::sort(updates);
+  }
+  if (auto* merger = parts_.workload.merger()) merger->compute_ahead(round_.plan, updates);
+  std::vector<std::vector<std::size_t>> blocks(kMostBlocks);
+  for (const std::size_t update : updates) blocks[round_.plan.miner[update] % kMostBlocks].push_back(update);
+  std::erase_if(blocks, [](const std::vector<std::size_t>& block) { return block.empty(); });
+  context.run_blocks(blocks.size(), [&](std::size_t block) {
+    for (const std::size_t update : blocks[block])
+      round_.updates.compute(update, round_.plan.miner[update], round_.plan.shards[update]);
+  });
+}
+
+void ChunkBook::collect(engine::Context& context) {
+  std::vector<std::size_t> kept(first_update_);
+  std::iota(kept.begin(), kept.end(), std::size_t{0});
+  kept.reserve(counted_at_.size());
+  round_.copy_arrivals.clear();
+  for (std::size_t update = first_update_; update < counted_at_.size(); ++update) {
+    if (counted_at_[update] == kNever) continue;
+    kept.push_back(update);
+    if (parts_.setup.protocol.replication.copies > 1) round_.copy_arrivals.push_back(counted_at_[update]);
+  }
+  MetricRow& metrics = round_.record.metrics;
+  metrics.set(kParticipants, std::ranges::count_if(miners_, [](const Miner& one) { return one.chunks > 0; }));
+  metrics.add(kResults, kept.size() - first_update_);
+  metrics.add(MetricId{"idle_wait_s"}, seconds(context.now() - last_counted_));
+  round_.updates.resize(round_.plan.size());
+  if (parts_.workload.update_size() > 0)
+    compute({kept.begin() + static_cast<std::ptrdiff_t>(first_update_), kept.end()}, context);
+  round_.updates.complete(round_.plan);
+  keep_updates(round_.plan, round_.updates, kept);
+}
+
+}  // namespace stakemine::protocol

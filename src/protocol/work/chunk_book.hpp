@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Follows each chunk of a round from its message to its entry in the WorkBook, and measures the round.
+#pragma once
+
+#include "stakemine/protocol/round_state.hpp"
+
+#include "protocol/run_parts.hpp"
+#include "protocol/transport/post.hpp"
+#include "protocol/work/open_assignment.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// Each worker has `depth` neighbouring slots, and a slot has one chunk at a time.
+/// For the coordinator's thread, except serve() if each miner has only one slot.
+class ChunkBook {
+ public:
+  struct Shape {
+    std::uint32_t workers = 0, depth = 1;
+  };
+
+  /// \param parts, round must outlive this.
+  ChunkBook(RunParts& parts, RoundState& round, const Shape& shape);
+
+  /// The next chunks follow the updates that the plan has now. \param most_chunks that the plan will keep.
+  void begin(std::uint64_t most_chunks, VirtualTime now);
+  /// Adds a chunk to the round's plan, and returns its message, which has no timeout yet.
+  [[nodiscard]] Errand open(std::uint32_t slot, MinerIndex miner, ShardRange shards, VirtualTime now);
+  /// Returns a message that asks whether the miner is there.
+  [[nodiscard]] Errand probe(std::uint32_t slot, MinerIndex miner, Duration timeout, VirtualTime now);
+
+  [[nodiscard]] bool is_open(std::uint32_t slot) const { return slots_[slot].is_open; }
+  [[nodiscard]] VirtualTime sent(std::uint32_t slot) const { return slots_[slot].sent; }
+  /// Grows with each chunk of a miner.
+  [[nodiscard]] std::uint64_t tag(std::uint32_t slot) const { return slots_[slot].tag; }
+  [[nodiscard]] IndexRange updates(std::uint32_t slot) const { return {slots_[slot].update, slots_[slot].update + 1}; }
+  /// Whether the miner's own machine and link need the whole deadline for the slot's latest chunk.
+  [[nodiscard]] bool is_too_slow(std::uint32_t slot) const;
+
+  void prefetch(std::uint32_t slot) const;
+  /// As Conversation::serve().
+  [[nodiscard]] std::optional<Duration> serve(const Errand& errand, VirtualTime arrival);
+  /// As Errand::really_done.
+  void note_end(std::uint32_t slot, std::optional<VirtualTime> really_done) {
+    if (really_done) slots_[slot].work.times.done = *really_done;
+  }
+
+  /// \param outcome `counted` or `not_needed`.
+  void arrive(std::uint32_t slot, WorkOutcome outcome, VirtualTime now);
+  /// Ends the wait for a chunk whose errand has ended. \param otherwise as in Wait.
+  void stop_waiting(std::uint32_t slot, WorkOutcome otherwise, VirtualTime now);
+
+  /// Computes the updates since begin(), and removes those that do not count from the round. No chunk may be open.
+  void collect(engine::Context& context);
+
+ private:
+  enum class Model : std::uint8_t { none, of_last_round, under_way, present };
+  struct Slot {
+    OpenAssignment work{};  // serve() writes this
+    ShardRange shards{};
+    std::uint64_t tag = 0, bytes = 0;
+    VirtualTime sent{};
+    std::size_t update = 0;
+    MinerIndex miner = 0;
+    Model found = Model::none;  // when it was sent
+    bool is_open = false;
+
+    [[nodiscard]] bool carries_model() const { return found == Model::none || found == Model::of_last_round; }
+  };
+  struct Miner {
+    VirtualTime last_sent{};
+    std::uint64_t chunks = 0, errands = 0;  // These and the next two are sums over the round.
+    double compute_s = 0, transfer_s = 0;
+    Model model = Model::of_last_round;
+  };
+
+  [[nodiscard]] bool has_one_slot_each() const { return !per_core_ && depth_ == 1; }
+  [[nodiscard]] std::uint64_t model_bytes(const Slot& chunk) const;
+  [[nodiscard]] AssignedWork work_of(const Slot& chunk) const;
+  [[nodiscard]] double transfers_s(const Slot& chunk) const;
+  [[nodiscard]] VirtualTime can_begin(std::uint32_t slot, VirtualTime arrival);
+  [[nodiscard]] std::uint64_t next_tag(Miner& own);
+  [[nodiscard]] std::size_t add_to_plan(MinerIndex miner, ShardRange shards);
+  [[nodiscard]] EndedAssignment judge(Slot& chunk, Wait wait) const;
+  void enter(const Slot& chunk, const EndedAssignment& ended);
+  void show(const Slot& chunk, EndedWork work, WorkOutcome otherwise) const;
+  void compute(std::vector<std::size_t> updates, engine::Context& context) const;
+
+  RunParts& parts_;
+  RoundState& round_;
+  std::optional<Duration> deadline_;
+  bool per_core_, reuses_places_;
+  std::uint32_t depth_;
+  std::vector<Slot> slots_;
+  std::vector<Miner> miners_;
+  std::vector<VirtualTime> model_arrives_;  // [miners] kNever: not known yet; empty with one slot each
+
+  // These members describe the chunks since begin().
+  std::size_t first_update_ = 0, end_of_updates_ = 0;
+  std::vector<VirtualTime> counted_at_;  // [updates]; kNever if it does not count
+  std::vector<std::size_t> in_vain_;     // updates that miners have finished, and that do not count
+  std::vector<std::size_t> vacant_;      // places in the plan
+  std::uint64_t errands_ = 0;
+  VirtualTime last_counted_{};
+};
+
+}  // namespace stakemine::protocol

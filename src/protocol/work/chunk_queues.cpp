@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/work/chunk_queues.hpp"
+
+#include "stakemine/core/assert.hpp"
+
+#include <algorithm>
+
+namespace stakemine::protocol {
+
+// Only the last chunk of a queue is short. Backups begin when the queues are empty, so if each miner has one open chunk
+// and none returns, there are few. A chunk that returns leaves its place in the plan to the next one.
+std::uint64_t most_chunks(const ProtocolConfig& protocol, std::uint64_t shards, std::uint64_t miners) {
+  const DispatchConfig& rules = *protocol.dispatch;
+  const std::uint64_t first = std::min(shards, shards / rules.chunk + miners);
+  const bool has_few_backups = protocol.reassign == 0 && !rules.per_core && rules.prefetch == 0;
+  return first * protocol.replication.copies + rules.backups * (has_few_backups ? std::min(first, miners) : first);
+}
+
+std::uint64_t workers_of(const DispatchConfig& rules, double cores, std::uint64_t shards) {
+  return rules.per_core ? std::clamp<std::uint64_t>(shards, 1, static_cast<std::uint64_t>(cores)) : 1;
+}
+
+ChunkQueues::ChunkQueues(const ProtocolConfig& protocol, std::span<const ShardRange> own)
+    : rules_(*protocol.dispatch),
+      most_returns_(protocol.reassign),
+      replicas_(static_cast<std::uint8_t>(std::clamp<std::size_t>(own.size(), 1, protocol.replication.copies) - 1)),
+      places_(own.size()) {
+  for (const ShardRange& shards : own) {
+    queues_.push_back({shards});
+    waiting_shards_ += shards.count;
+    if (rules_.steal) let_others_take(queues_.size() - 1);
+  }
+  if (is_shared()) queues_.push_back({{.first = 0, .count = waiting_shards_}});
+  first_returned_ = queues_.size();
+  const bool has_quorum = protocol.quorum || protocol.over_provisioning > 0;
+  needed_shards_ = has_quorum ? protocol.required_responses(waiting_shards_) : waiting_shards_;
+}
+
+void ChunkQueues::let_others_take(std::size_t queue) {
+  if (!is_shared() && queues_[queue].shards.count > 0) lengths_.push({queues_[queue].shards.count, queue});
+}
+
+std::optional<std::size_t> ChunkQueues::open_queue() {
+  if (is_shared()) {
+    if (waiting_shards_ == 0) return std::nullopt;
+    while (first_returned_ < queues_.size() && queues_[first_returned_].shards.count == 0) ++first_returned_;
+    return first_returned_ < queues_.size() ? first_returned_ : places_;
+  }
+  while (!lengths_.empty()) {
+    const Length longest = lengths_.top();
+    if (longest.shards == queues_[longest.queue].shards.count) return longest.queue;
+    lengths_.pop();
+    let_others_take(longest.queue);
+  }
+  return std::nullopt;
+}
+
+std::optional<std::size_t> ChunkQueues::chunk_to_replicate(std::optional<std::uint32_t> place) {
+  for (auto next = to_replicate_.begin(); next != to_replicate_.end();) {
+    if (chunks_[*next].replicas == 0) {
+      next = to_replicate_.erase(next);
+    } else if (place && holds(*place, *next)) {
+      ++next;
+    } else {
+      return *next;
+    }
+  }
+  return std::nullopt;
+}
+
+std::optional<std::size_t> ChunkQueues::chunk_to_back_up(std::optional<std::uint32_t> place) {
+  if (waiting_shards_ > 0 || rules_.backups == 0) return std::nullopt;
+  for (std::size_t chunk = oldest_; chunk < chunks_.size(); ++chunk) {
+    const bool is_wanted = chunks_[chunk].is_open() && chunks_[chunk].backups < rules_.backups;
+    if (is_wanted && !(place && holds(*place, chunk))) return chunk;
+    if (!is_wanted && chunk == oldest_) ++oldest_;
+  }
+  return std::nullopt;
+}
+
+bool ChunkQueues::has_work_for(const Taker& taker) {
+  if (has_own_work(taker.place)) return true;
+  if (taker.reach == Reach::own) return false;
+  return open_queue() || chunk_to_replicate(taker.place) ||
+         (taker.reach == Reach::everything && chunk_to_back_up(taker.place));
+}
+
+bool ChunkQueues::has_spare_work(Reach reach) {
+  return open_queue() || chunk_to_replicate({}) || (reach == Reach::everything && chunk_to_back_up({}));
+}
+
+// An owner takes from the beginning of its queue, and the others from the end.
+WorkQueue::Offer ChunkQueues::cut(std::size_t index, std::uint64_t most, Source source) {
+  Queue& queue = queues_[index];
+  ShardRange shards{queue.shards.first, std::min(most, queue.shards.count)};
+  queue.shards.count -= shards.count;
+  if (source == Source::own) {
+    queue.shards.first += shards.count;
+  } else {
+    shards.first += queue.shards.count;
+  }
+  waiting_shards_ -= shards.count;
+  ++open_chunks_;
+  if (replicas_ > 0) to_replicate_.push_back(chunks_.size());
+  chunks_.push_back({{shards, queue.returns}, 0, replicas_});
+  return {chunks_.size() - 1, shards, source};
+}
+
+// Replicas come first, so that all copies of a chunk are computed at about the same time.
+WorkQueue::Offer ChunkQueues::choose(const Taker& taker, std::uint64_t most) {
+  if (const auto chunk = taker.reach != Reach::own && replicas_ > 0 ? chunk_to_replicate(taker.place) : std::nullopt) {
+    --chunks_[*chunk].replicas;
+    ++chunks_[*chunk].awaited;
+    return {*chunk, chunks_[*chunk].shards, Source::replica};
+  }
+  if (!is_shared() && has_own_work(taker.place)) return cut(taker.place, most, Source::own);
+  if (const auto queue = open_queue()) {
+    if (!is_shared()) return cut(*queue, most, *queue < places_ ? Source::stolen : Source::returned);
+    std::uint64_t& allowed = queues_[taker.place].shards.count;
+    const Offer offer = cut(*queue, most, *queue == places_ ? Source::own : Source::returned);
+    allowed -= std::min(allowed, offer.shards.count);
+    return offer;
+  }
+  const auto chunk = chunk_to_back_up(taker.place);
+  STAKEMINE_ASSERT(chunk.has_value(), "there is work for the miner");
+  ++chunks_[*chunk].backups;
+  ++chunks_[*chunk].awaited;
+  return {*chunk, chunks_[*chunk].shards, Source::backup};
+}
+
+WorkQueue::Offer ChunkQueues::take(const Taker& taker, std::uint64_t most) {
+  const Offer offer = choose(taker, most);
+  if (replicas_ > 0 || (rules_.per_core && rules_.backups > 0)) holders_.emplace(offer.chunk, taker.place);
+  return offer;
+}
+
+// As without chunks, a replica that arrives before the round ends is paid.
+WorkOutcome ChunkQueues::deliver(const Offer& offer, std::uint32_t place) {
+  holders_.erase({offer.chunk, place});
+  Chunk& chunk = chunks_[offer.chunk];
+  if (!chunk.is_open())
+    return replicas_ > 0 && offer.source != Source::backup ? WorkOutcome::counted : WorkOutcome::not_needed;
+  chunk.awaited = chunk.replicas = 0;
+  --open_chunks_;
+  delivered_shards_ += chunk.shards.count;
+  return WorkOutcome::counted;
+}
+
+void ChunkQueues::give_up(const Offer& offer, std::uint32_t place, Retry retry) {
+  holders_.erase({offer.chunk, place});
+  Chunk& chunk = chunks_[offer.chunk];
+  if (!chunk.is_open()) return;
+  --chunk.awaited;
+  if (chunk.is_open()) return;
+  --open_chunks_;
+  const std::uint32_t returns = chunk.returns + (retry == Retry::used ? 1 : 0);
+  if (returns > most_returns_) return;
+  queues_.push_back({chunk.shards, returns});
+  waiting_shards_ += chunk.shards.count;
+  let_others_take(queues_.size() - 1);
+}
+
+void ChunkQueues::abandon(std::uint32_t place) {
+  if (!rules_.steal) let_others_take(place);
+}
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The first work of a round, with its replicas, backups and retries, by the rules of /protocol/dispatch.
+#pragma once
+
+#include "stakemine/protocol/protocol_config.hpp"
+
+#include "protocol/work/work_queue.hpp"
+
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <queue>
+#include <set>
+#include <span>
+#include <utility>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// An upper bound on the chunks and copies in a round's plan.
+[[nodiscard]] std::uint64_t most_chunks(const ProtocolConfig& protocol, std::uint64_t shards, std::uint64_t miners);
+
+/// How many workers fetch chunks for a miner with so many cores, in a round of so many shards.
+[[nodiscard]] std::uint64_t workers_of(const DispatchConfig& rules, double cores, std::uint64_t shards);
+
+/// The queues of one round. Each call takes O(log n), amortised.
+class ChunkQueues final : public WorkQueue {
+ public:
+  /// \param own [places] the shards of each miner. Of equally long queues, the first loses shards first.
+  ChunkQueues(const ProtocolConfig& protocol, std::span<const ShardRange> own);
+
+  [[nodiscard]] bool has_work_for(const Taker& taker) override;
+  [[nodiscard]] bool has_spare_work(Reach reach) override;
+  [[nodiscard]] Offer take(const Taker& taker, std::uint64_t most) override;
+  [[nodiscard]] WorkOutcome deliver(const Offer& offer, std::uint32_t place) override;
+  void give_up(const Offer& offer, std::uint32_t place, Retry retry) override;
+  [[nodiscard]] bool is_open(const Offer& offer) const override { return chunks_[offer.chunk].is_open(); }
+  void abandon(std::uint32_t place) override;
+  [[nodiscard]] bool is_settled() const override {
+    return (waiting_shards_ == 0 && open_chunks_ == 0) || delivered_shards_ >= needed_shards_;
+  }
+  [[nodiscard]] std::uint64_t waiting_shards() const override { return waiting_shards_; }
+
+ private:
+  struct Queue {
+    ShardRange shards{};
+    std::uint32_t returns = 0;  // how often these shards have used a retry
+  };
+  struct Chunk : Queue {
+    std::uint8_t backups = 0;   // that were sent
+    std::uint8_t replicas = 0;  // that wait to be sent
+    std::uint8_t awaited = 1;   // copies under way; this and `replicas` are 0 once one has arrived
+
+    [[nodiscard]] bool is_open() const { return awaited > 0 || replicas > 0; }
+  };
+  struct Length {
+    std::uint64_t shards = 0;  // The queue may have become shorter since.
+    std::size_t queue = 0;
+
+    bool operator<(const Length& other) const {
+      return shards != other.shards ? shards < other.shards : queue > other.queue;
+    }
+  };
+
+  [[nodiscard]] bool is_shared() const { return rules_.queue == QueueOrder::shared; }
+  [[nodiscard]] bool has_own_work(std::uint32_t place) const {
+    return queues_[place].shards.count > 0 && waiting_shards_ > 0;
+  }
+  [[nodiscard]] bool holds(std::uint32_t place, std::size_t chunk) const { return holders_.contains({chunk, place}); }
+  void let_others_take(std::size_t queue);
+  /// The queue from which a miner without work of its own takes.
+  [[nodiscard]] std::optional<std::size_t> open_queue();
+  /// \param place absent: for any miner.
+  [[nodiscard]] std::optional<std::size_t> chunk_to_replicate(std::optional<std::uint32_t> place);
+  [[nodiscard]] std::optional<std::size_t> chunk_to_back_up(std::optional<std::uint32_t> place);
+  [[nodiscard]] Offer cut(std::size_t index, std::uint64_t most, Source source);
+  [[nodiscard]] Offer choose(const Taker& taker, std::uint64_t most);
+
+  DispatchConfig rules_;
+  std::uint32_t most_returns_;
+  std::uint8_t replicas_;  // of each chunk, besides its first copy
+  std::size_t places_;
+  // Those of the miners, then the shared one if there is one, and then one for each chunk that has returned. With a
+  // shared queue, that of a miner only says how many shards it may take if it is not trusted.
+  std::vector<Queue> queues_;
+  std::priority_queue<Length> lengths_;  // of the queues that others may take from, unless there is a shared one
+  std::size_t first_returned_ = 0;       // With a shared queue, the returned ones before this are empty.
+  std::vector<Chunk> chunks_;            // the oldest first
+  std::size_t oldest_ = 0;               // No earlier chunk can get a backup.
+  std::deque<std::size_t> to_replicate_;
+  // The chunk and the place of each copy that is under way. Empty unless a miner could be offered a second one.
+  std::set<std::pair<std::size_t, std::uint32_t>> holders_;
+  std::uint64_t waiting_shards_ = 0, open_chunks_ = 0, delivered_shards_ = 0, needed_shards_ = 0;
+};
+
+}  // namespace stakemine::protocol

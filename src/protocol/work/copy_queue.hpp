@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The copies that verification wants under /protocol/dispatch.
+///
+/// A checker is always drawn, and is never the first miner that is free: a fast cheat would get the copies of its own
+/// accomplices. Slow checkers are replaced only when the free ones have half of the weight, and the replacement is drawn
+/// among at least these. So no miner's chance for a copy is more than twice that of a draw among all.
+#pragma once
+
+#include "stakemine/core/random.hpp"
+#include "stakemine/protocol/protocol_config.hpp"
+
+#include "protocol/work/work_queue.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <span>
+#include <vector>
+
+namespace stakemine::protocol {
+
+class CopyQueue final : public WorkQueue {
+ public:
+  /// Some shards that need further copies.
+  struct Wanted {
+    ShardRange shards{};
+    std::uint32_t copies = 1;
+    std::vector<std::uint32_t> holders{};  ///< the places that have had them; grows with each draw
+  };
+  struct Checker {
+    double weight = 0;  ///< 0: it checks nothing
+    bool is_available = false;
+    bool has_worked = false;  ///< the others are drawn only if these do not suffice
+  };
+
+  /// Draws the checkers. \param checkers [places]. \param how Checkers::stake draws each by the weights. Otherwise the
+  /// weights must be 0 or 1, and the copies are dealt evenly.
+  CopyQueue(const ProtocolConfig& protocol, std::vector<Wanted> wanted, std::span<const Checker> checkers, Checkers how,
+            const KeyedRandom& random);
+
+  /// An upper bound on the chunks that the Dispatcher keeps in the plan.
+  [[nodiscard]] std::uint64_t most_chunks() const { return copies_.size() * (1 + rules_.backups); }
+
+  [[nodiscard]] bool has_work_for(const Taker& taker) override;
+  [[nodiscard]] bool has_spare_work(Reach /*reach*/) override { return !undrawn_.empty(); }
+  [[nodiscard]] Offer take(const Taker& taker, std::uint64_t most) override;
+  [[nodiscard]] WorkOutcome deliver(const Offer& offer, std::uint32_t place) override;
+  void give_up(const Offer& offer, std::uint32_t place, Retry retry) override;
+  [[nodiscard]] bool is_open(const Offer& offer) const override { return !copies_[offer.chunk].is_settled; }
+  void abandon(std::uint32_t place) override;
+  void welcome(std::uint32_t place) override;
+  [[nodiscard]] std::optional<std::uint32_t> next_called() override;
+  [[nodiscard]] bool is_settled() const override { return unsettled_ == 0; }
+  [[nodiscard]] std::uint64_t waiting_shards() const override { return 0; }  // A missing copy loses no shard by itself.
+
+  [[nodiscard]] std::uint64_t sent_shards() const { return sent_shards_; }
+  /// The number of copies for which no checker was found.
+  [[nodiscard]] std::uint64_t without_checker() const { return undrawn_.size(); }
+
+ private:
+  struct Copy {
+    std::size_t wanted = 0;
+    std::uint32_t returns = 0, backups = 0;
+    std::uint32_t awaited = 0;  // chunks that are under way, or wait for their checker
+    bool is_settled = false;
+  };
+  struct Entry {
+    std::size_t copy = 0;
+    Source source = Source::own;
+  };
+  struct Place : Checker {
+    std::vector<Entry> queue{};  // the last one is next
+    std::uint32_t open = 0;
+    bool counts_as_free = false, counts_as_available = false;
+  };
+  using Pool = std::function<bool(const Place&)>;
+
+  [[nodiscard]] bool may_check(std::uint32_t place, const Entry& entry) const;
+  [[nodiscard]] std::optional<std::uint32_t> draw(const Entry& entry, const Pool& pool);
+  /// Gives each entry to a checker of the pool. \return those for which it has none.
+  [[nodiscard]] std::vector<Entry> deal(std::span<const Entry> entries, const Pool& pool);
+  void deal_to_any(std::span<const Entry> entries);
+  void give(std::uint32_t place, const Entry& entry);
+  /// Empties the miner's queue.
+  [[nodiscard]] std::vector<Entry> withdraw(std::uint32_t place);
+  void count_weight(Place& place);
+  void replace_slow_checkers();
+  void send_backups();
+  void settle(Copy& copy);
+
+  DispatchConfig rules_;
+  std::uint32_t most_returns_;
+  Checkers how_;
+  KeyedRandom random_;
+  std::vector<Wanted> wanted_;
+  std::vector<Copy> copies_;
+  std::vector<Place> places_;
+  std::vector<double> weight_ends_;  // [places] the sum of the weights up to and including each
+  std::vector<Entry> undrawn_;       // They wait for the first miner to come that may take them.
+  std::vector<std::uint32_t> called_;
+  std::size_t queued_ = 0, unsettled_ = 0;
+  std::uint64_t sent_shards_ = 0;
+  std::size_t stuck_ = 0;   // so many were still queued after the last replacement
+  std::size_t oldest_ = 0;  // No earlier copy can get a backup.
+  double free_weight_ = 0, available_weight_ = 0;
+};
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/work/dispatched_copies.hpp"
+
+#include "stakemine/protocol/round_state.hpp"
+
+#include "protocol/shared_metrics.hpp"
+#include "protocol/work/dispatcher.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace stakemine::protocol {
+
+std::vector<CopyQueue::Checker> DispatchedCopies::checkers(const Miners& miners, VirtualTime now) const {
+  const Dispatcher& dispatcher = *parts_.dispatcher;
+  const bool is_by_stake = parts_.setup.verification->checkers() == Checkers::stake;
+  std::vector<CopyQueue::Checker> all;
+  for (std::uint32_t place = 0; place < dispatcher.miners().size(); ++place) {
+    const MinerIndex miner = dispatcher.miners()[place];
+    const double weight = is_by_stake ? static_cast<double>(parts_.payroll.effective_stakes()[miner]) : 1;
+    all.push_back({.weight = std::ranges::binary_search(miners.caught, miner) ? 0 : weight,
+                   .is_available = dispatcher.is_available(place, now),
+                   .has_worked = std::ranges::binary_search(miners.have_worked, miner)});
+  }
+  return all;
+}
+
+std::optional<Request> DispatchedCopies::request(RoundState& round, std::span<RangeToVerify> ranges,
+                                                 std::span<const std::size_t> open, const Miners& miners,
+                                                 VirtualTime now) {
+  constexpr std::uint64_t kCopiesNode = std::uint64_t{1} << 37U;  // No miner's own draws use this key.
+  if (open.empty()) return std::nullopt;
+  if (std::exchange(round_, round.number) != round.number) requests_ = 0;
+  const Verification& rule = *parts_.setup.verification;
+  std::vector<std::uint32_t> place_of(parts_.population.size());
+  for (std::uint32_t place = 0; place < parts_.dispatcher->miners().size(); ++place)
+    place_of[parts_.dispatcher->miners()[place]] = place;
+
+  range_of_shard_.clear();
+  std::vector<CopyQueue::Wanted> wanted;
+  for (const std::size_t index : open) {
+    RangeToVerify& range = ranges[index];
+    CopyQueue::Wanted& next = wanted.emplace_back();
+    next.shards = round.plan.shards[range.updates.front()];
+    if (range.miners_asked < rule.maximum_copies())
+      next.copies = std::clamp(range.copies_needed, 1U, rule.maximum_copies() - range.miners_asked);
+    for (const std::size_t update : range.updates) next.holders.push_back(place_of[round.plan.miner[update]]);
+    range.miners_asked += next.copies;
+    range_of_shard_[next.shards.first] = index;
+  }
+  queue_.emplace(parts_.setup.protocol, std::move(wanted), checkers(miners, now), rule.checkers(),
+                 KeyedRandom{parts_.setup.seed, Purpose::allocation_order, kCopiesNode + requests_++, round.number});
+  sent_ = now;
+  return parts_.dispatcher->hand_out(*queue_, queue_->most_chunks(), now);
+}
+
+void DispatchedCopies::collect(RoundState& round, std::span<RangeToVerify> ranges, engine::Context& context) {
+  parts_.dispatcher->collect(context);
+  for (std::size_t update = round.assignments.first_update; update < round.plan.size(); ++update)
+    ranges[range_of_shard_.at(round.plan.shards[update].first)].updates.push_back(update);
+  round.record.metrics.add(MetricId{"checked_shards"}, queue_->sent_shards());
+  round.record.metrics.add(kCheckingS, seconds(context.now() - sent_));
+  parts_.exchange.shortfalls().missing_copies += queue_->without_checker();
+}
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Gets the copies that verification wants as chunks, through the round's Dispatcher.
+#pragma once
+
+#include "stakemine/protocol/round_stage.hpp"
+
+#include "protocol/run_parts.hpp"
+#include "protocol/work/copy_queue.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// A range of shards, and all updates on it.
+struct RangeToVerify {
+  std::vector<std::size_t> updates;     ///< copies that have arrived
+  std::uint32_t miners_asked = 1;       ///< number of miners that were asked to compute it
+  std::uint32_t copies_needed = 1;      ///< number of copies to request next, if it is open
+  double draw = 0;                      ///< random number in [0, 1) for the rule's decisions
+  bool is_open = true;                  ///< not yet decided
+  bool is_checked = false;              ///< decided by comparing copies, or by an audit
+  std::optional<std::size_t> accepted;  ///< the update that counts
+};
+
+class DispatchedCopies {
+ public:
+  /// \param parts must outlive this.
+  explicit DispatchedCopies(RunParts& parts) : parts_(parts) {}
+
+  /// Both are ascending.
+  struct Miners {
+    std::span<const MinerIndex> have_worked;  ///< the checkers are drawn among these, as long as they suffice
+    std::span<const MinerIndex> caught;       ///< they check nothing
+  };
+
+  /// Returns the request for the next copies of the open ranges; nothing if there are none.
+  [[nodiscard]] std::optional<Request> request(RoundState& round, std::span<RangeToVerify> ranges,
+                                               std::span<const std::size_t> open, const Miners& miners,
+                                               VirtualTime now);
+  /// Call it when that request has ended. Adds the copies that have arrived to their ranges.
+  void collect(RoundState& round, std::span<RangeToVerify> ranges, engine::Context& context);
+
+ private:
+  [[nodiscard]] std::vector<CopyQueue::Checker> checkers(const Miners& miners, VirtualTime now) const;
+
+  RunParts& parts_;
+  std::optional<CopyQueue> queue_;
+  std::map<std::uint64_t, std::size_t> range_of_shard_;  // by the first shard of each open range
+  VirtualTime sent_{};
+  Round round_ = 0;
+  std::uint64_t requests_ = 0;  // in that round
+};
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,263 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/work/dispatcher.hpp"
+
+#include "protocol/shared_metrics.hpp"
+#include "protocol/transport/planned_updates.hpp"
+#include "protocol/work/chunk_queues.hpp"
+
+#include <algorithm>
+#include <numeric>
+#include <utility>
+
+namespace stakemine::protocol {
+namespace {
+
+std::uint64_t workers_of_miner(const RunParts& parts, MinerIndex miner) {
+  const double cores = parts.population.groups[parts.population.group[miner]].host.cores;
+  return workers_of(*parts.setup.protocol.dispatch, cores, parts.workload.shards());
+}
+
+std::uint32_t count_workers(const RunParts& parts, std::span<const MinerIndex> miners) {
+  std::uint64_t workers = 0;
+  for (const MinerIndex miner : miners) workers += workers_of_miner(parts, miner);
+  return static_cast<std::uint32_t>(workers);
+}
+
+}  // namespace
+
+Dispatcher::Dispatcher(RunParts& parts, RoundState& round, DispatchTotals& totals, std::vector<MinerIndex> miners)
+    : parts_(parts),
+      round_(round),
+      totals_(totals),
+      rules_(*parts.setup.protocol.dispatch),
+      deadline_(parts.setup.protocol.deadline()),
+      depth_(1 + rules_.prefetch),
+      miners_(std::move(miners)),
+      book_(parts, round, {.workers = count_workers(parts, miners_), .depth = depth_}) {
+  const Reputations* const reputations = parts.reputations_for(AppliesTo::allocation);
+  std::vector<std::uint32_t> latest;  // the worker of each miner that gets a further one
+  for (std::uint32_t place = 0; place < miners_.size(); ++place) {
+    const MinerIndex miner = miners_[place];
+    workers_.push_back(
+        {.miner = miner, .place = place, .is_trusted = reputations == nullptr || reputations->is_trusted(miner)});
+    if (rules_.per_core) latest.push_back(place);
+  }
+  for (std::uint64_t core = 1; !latest.empty(); ++core) {
+    std::erase_if(latest, [&](std::uint32_t index) { return workers_of_miner(parts, workers_[index].miner) == core; });
+    for (std::uint32_t& index : latest) {
+      workers_.push_back(Worker{workers_[index]});
+      const auto added = static_cast<std::uint32_t>(workers_.size() - 1);
+      workers_[std::exchange(index, added)].next_of_miner = added;
+    }
+  }
+  trusted_ = static_cast<std::size_t>(std::ranges::count(workers_, true, &Worker::is_trusted));
+  if (depth_ > 1 || parts.presence.miners_can_fail()) timings_.resize(workers_.size());
+  offers_.resize(workers_.size() * depth_);
+}
+
+bool Dispatcher::is_available(std::uint32_t place, VirtualTime now) const {
+  for (std::uint32_t index = place; index != kNoWorker; index = workers_[index].next_of_miner)
+    if (!workers_[index].is_overdue) return !parts_.presence.has_left(miners_[place], now);
+  return false;
+}
+
+Request Dispatcher::hand_out(WorkQueue& queue, std::uint64_t most_chunks, VirtualTime now) {
+  queue_ = &queue;
+  book_.begin(most_chunks, now);
+  return {.conversation = this};
+}
+
+bool Dispatcher::enter(Post& post, VirtualTime now) {
+  post_ = &post;
+  now_ = now;
+  return now < parts_.faults.leader_fails();
+}
+
+// Everybody gets a first chunk before anybody a second, and nobody steals before the owners have been served.
+void Dispatcher::begin(Post& post, VirtualTime now) {
+  idle_.assign(depth_, {});
+  distrusted_.assign(depth_, {});
+  awaited_ = 0;
+  waited_for_leaver_ = {};
+  is_complete_ = !enter(post, now);
+  if (is_complete_) return;
+  if (parts_.leadership) remind(Event::leader_given_up, 0, parts_.leadership->given_up_at());
+  for (std::uint32_t index = 0; index < workers_.size(); ++index) {
+    change_state(workers_[index], [](Worker& worker) { worker.is_away = false; });
+    if (timings_.empty()) continue;
+    const VirtualTime fails = std::exchange(timings_[index], {}).absence.fails;
+    if (workers_[index].is_overdue) watch(index, fails);
+  }
+  for (std::uint32_t open = 0; open < depth_; ++open)
+    for (const bool steals : {false, true})
+      for (std::uint32_t index = 0; index < workers_.size(); ++index) {
+        const Worker& worker = workers_[index];
+        if (worker.open != open || !worker.is_usable()) continue;
+        if (steals || queue_->has_work_for({worker.place, WorkQueue::Reach::own})) offer_work(index);
+      }
+  for (std::uint32_t index = 0; index < workers_.size(); ++index) list(index);
+  employ_idle_workers();
+  check_end();
+}
+
+void Dispatcher::on_response(const Errand& errand, Post& post, VirtualTime now) {
+  const std::uint32_t index = errand.slot / depth_;
+  Worker& worker = workers_[index];
+  const bool is_probe = errand.kind == MessageKind::probe;
+  if (!is_probe) book_.note_end(errand.slot, errand.really_done);
+  if (!enter(post, now)) return;
+  if (is_probe) {
+    end_probe(worker);
+  } else {
+    --awaited_;
+    --worker.open;
+    worker.missed_chunks = 0;
+    book_.arrive(errand.slot, queue_->deliver(offers_[errand.slot], worker.place), now);
+    if (depth_ > 1) restart_deadline(index);
+  }
+  make_free(index);
+  check_end();
+}
+
+void Dispatcher::check_end() {
+  is_complete_ = queue_->is_settled() || (awaited_ == 0 && !expects_a_return());
+}
+
+void Dispatcher::end(Post& post, VirtualTime now) {
+  const bool has_leader = enter(post, now);
+  for (std::uint32_t slot = 0; slot < offers_.size(); ++slot) {
+    Worker& worker = workers_[slot / depth_];
+    if (!book_.is_open(slot) && !std::exchange(worker.is_probed, false)) continue;
+    const std::optional<VirtualTime> really_done = post.cancel(*this, slot);
+    if (!book_.is_open(slot)) continue;
+    book_.note_end(slot, really_done);
+    book_.stop_waiting(slot, WorkOutcome::not_needed, now);
+    worker.open = 0;
+  }
+  Shortfalls& shortfalls = parts_.exchange.shortfalls();
+  shortfalls.waited_for_leavers_s += seconds(waited_for_leaver_);
+  if (has_leader && !queue_->is_settled() && std::ranges::any_of(workers_, &Worker::is_overdue))
+    shortfalls.stalled_shards += queue_->waiting_shards();
+}
+
+// A miner that is not trusted gets only its own work, as long as anybody else is left.
+WorkQueue::Taker Dispatcher::taker(const Worker& worker) const {
+  using enum WorkQueue::Reach;
+  if (!worker.is_trusted && trusted_ > 0) return {worker.place, own};
+  return {worker.place, worker.open == 0 ? everything : waiting};
+}
+
+bool Dispatcher::offer_work(std::uint32_t index) {
+  const Worker& worker = workers_[index];
+  if (queue_->is_settled() || !queue_->has_work_for(taker(worker))) return false;
+  parts_.presence.has_left(worker.miner, now_) ? await_return(index) : send_chunk(index);
+  return true;
+}
+
+void Dispatcher::send_chunk(std::uint32_t index) {
+  using enum WorkQueue::Source;
+  Worker& worker = workers_[index];
+  const Population& population = parts_.population;
+  const double cores = rules_.per_core ? 1 : population.groups[population.group[worker.miner]].host.cores;
+  std::uint32_t slot = index * depth_;
+  while (book_.is_open(slot)) ++slot;
+  const WorkQueue::Offer& offer = offers_[slot] =
+      queue_->take(taker(worker), rules_.chunk * static_cast<std::uint64_t>(cores));
+  ++totals_.chunks;
+  if (offer.source == stolen) totals_.stolen_shards += offer.shards.count;
+  if (offer.source == backup) totals_.backup_shards += offer.shards.count;
+  if (offer.source == returned) round_.record.metrics.add(kReassignedShards, offer.shards.count);
+
+  Errand errand = book_.open(slot, worker.miner, offer.shards, now_);
+  // Stake is the first right to work: a miner takes its own shards before another one steals at the same moment.
+  errand.rank = worker.place + (queue_->has_work_for({worker.place, WorkQueue::Reach::own}) ? 0 : miners_.size());
+  errand.may_be_cancelled = depth_ > 1;
+  if (depth_ == 1) errand.timeout = deadline_;
+  ++awaited_;
+  worker.listed = 0;
+  if (++worker.open == 1 && depth_ > 1) restart_deadline(index);
+  post_->send(*this, {&errand, 1});
+  if (!timings_.empty() && timings_[index].absence.fails == kNever) watch(index, now_);
+}
+
+void Dispatcher::make_free(std::uint32_t index) {
+  Worker& worker = workers_[index];
+  change_state(worker, [](Worker& own) { own.is_overdue = own.is_away = false; });
+  worker.missed_probes = 0;
+  queue_->welcome(worker.place);
+  if (worker.open == 0 && !offer_work(index)) list(index);
+  employ_idle_workers();
+  if (depth_ == 1) return;
+  while (worker.open < depth_ && worker.is_usable() && offer_work(index)) continue;
+  list(index);
+  employ_idle_workers();
+}
+
+void Dispatcher::list(std::uint32_t index) {
+  Worker& worker = workers_[index];
+  if (!worker.is_usable() || worker.open == depth_ || worker.listed == worker.open + 1) return;
+  worker.listed = static_cast<std::uint8_t>(worker.open + 1);
+  (worker.is_trusted ? idle_ : distrusted_)[worker.open].push_back(index);
+}
+
+// A worker is passed over if its miner has the chunk of which a further copy is wanted.
+bool Dispatcher::employ_from(std::deque<std::uint32_t>& waiting, std::uint32_t open) {
+  bool has_changed = false;
+  for (auto next = waiting.begin(); next != waiting.end();) {
+    const std::uint32_t index = *next;
+    if (workers_[index].listed != open + 1 || workers_[index].open != open) {
+      next = waiting.erase(next);
+    } else if (offer_work(index)) {
+      has_changed = true;
+      next = waiting.erase(next);
+      list(index);
+    } else if (!queue_->is_settled() && queue_->has_spare_work(taker(workers_[index]).reach)) {
+      ++next;
+    } else {
+      break;
+    }
+  }
+  return has_changed;
+}
+
+void Dispatcher::call(std::uint32_t place) {
+  for (std::uint32_t open = 0; open < depth_; ++open)
+    for (std::uint32_t index = place; index != kNoWorker; index = workers_[index].next_of_miner)
+      if (workers_[index].open == open && workers_[index].is_usable() && offer_work(index)) list(index);
+}
+
+void Dispatcher::employ_idle_workers() {
+  for (bool has_changed = true; has_changed;) {
+    has_changed = false;
+    while (const std::optional<std::uint32_t> place = queue_->next_called()) call(*place);
+    for (std::uint32_t open = 0; open < depth_; ++open) {
+      has_changed |= employ_from(idle_[open], open);
+      if (trusted_ == 0) has_changed |= employ_from(distrusted_[open], open);
+    }
+  }
+}
+
+std::optional<Duration> Dispatcher::serve(const Errand& errand, VirtualTime arrival) {
+  return arrival < parts_.faults.leader_fails() ? book_.serve(errand, arrival) : std::nullopt;
+}
+
+std::uint64_t Dispatcher::response_bytes(const Errand& errand) const {
+  return errand.kind == MessageKind::probe ? 0 : parts_.workload.update_message_bytes();
+}
+
+void Dispatcher::prefetch(std::uint32_t slot) const {
+  __builtin_prefetch(&workers_[slot / depth_]);
+  __builtin_prefetch(&offers_[slot]);
+  book_.prefetch(slot);
+}
+
+Conversation::Computation Dispatcher::computation(const Errand& errand) {
+  if (errand.kind == MessageKind::probe) return nullptr;
+  return compute_planned(parts_.workload, round_.plan, book_.updates(errand.slot));
+}
+
+void Dispatcher::take_values(const Errand& errand, std::vector<double>& values) {
+  deliver_planned(round_.updates, book_.updates(errand.slot), values);
+}
+
+}  // namespace stakemine::protocol

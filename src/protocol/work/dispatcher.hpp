@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Hands out all chunks of a round (/protocol/dispatch): first work, retries, backups, replicas and the copies of
+/// verification. A WorkQueue says which chunk comes next. This class knows who is present, who is trusted, and whether
+/// the leader lives.
+///
+/// A *worker* fetches chunks. It is a miner, or with `per_core` one of its cores.
+#pragma once
+
+#include "stakemine/protocol/round_stage.hpp"
+#include "stakemine/protocol/run_outcome.hpp"
+
+#include "protocol/run_parts.hpp"
+#include "protocol/transport/post.hpp"
+#include "protocol/work/chunk_book.hpp"
+#include "protocol/work/work_queue.hpp"
+
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <span>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// It lasts for one round.
+class Dispatcher final : private Conversation {
+ public:
+  /// \param miners those that may get work, in a drawn order that decides all ties. The other parameters must outlive
+  /// this.
+  Dispatcher(RunParts& parts, RoundState& round, DispatchTotals& totals, std::vector<MinerIndex> miners);
+
+  /// [places]
+  [[nodiscard]] std::span<const MinerIndex> miners() const { return miners_; }
+  /// Whether the miner is present, and has a worker that is not overdue.
+  [[nodiscard]] bool is_available(std::uint32_t place, VirtualTime now) const;
+
+  /// Returns the request that hands out the queue's chunks. They are appended to the round's plan. \param queue must
+  /// live until collect(). \param most_chunks as in ChunkBook::begin().
+  [[nodiscard]] Request hand_out(WorkQueue& queue, std::uint64_t most_chunks, VirtualTime now);
+  /// Call it when that request has ended. Only the chunks that count stay in the plan.
+  void collect(engine::Context& context) { book_.collect(context); }
+
+ private:
+  static constexpr std::uint32_t kNoWorker = ~std::uint32_t{0};
+  struct Worker {
+    MinerIndex miner = 0;
+    std::uint32_t place = 0;
+    std::uint32_t next_of_miner = kNoWorker;
+    std::uint8_t open = 0;                              // chunks
+    std::uint8_t listed = 0;                            // 1 + its open chunks if it waits in a list; else 0
+    std::uint8_t missed_chunks = 0, missed_probes = 0;  // in a row
+    bool is_trusted = true;
+    bool is_overdue = false;  // and has not been heard of since
+    bool is_away = false;     // it has left, and a reminder of its return is set
+    bool is_probed = false;
+
+    [[nodiscard]] bool is_usable() const { return !is_overdue && !is_away; }
+  };
+  struct Timing {
+    Absence absence{};          // the next one; a reminder is set for its `known`
+    VirtualTime due = kNever;   // with prefetching: of its oldest chunk
+    VirtualTime back = kNever;  // while it is away
+  };
+  enum class Event : std::uint8_t { returns, absence_known, overdue, leader_given_up };
+
+  void begin(Post& post, VirtualTime now) override;
+  void on_response(const Errand& errand, Post& post, VirtualTime now) override;
+  void on_overdue(const Errand& errand, Post& post, VirtualTime now) override;
+  void on_reminder(std::uint64_t key, Post& post, VirtualTime now) override;
+  [[nodiscard]] bool is_complete() const override { return is_complete_; }
+  void end(Post& post, VirtualTime now) override;
+  [[nodiscard]] std::optional<Duration> serve(const Errand& errand, VirtualTime arrival) override;
+  [[nodiscard]] std::uint64_t response_bytes(const Errand& errand) const override;
+  void prefetch(std::uint32_t slot) const override;
+  [[nodiscard]] Computation computation(const Errand& errand) override;
+  void take_values(const Errand& errand, std::vector<double>& values) override;
+
+  // Who gets work (dispatcher.cpp):
+  [[nodiscard]] WorkQueue::Taker taker(const Worker& worker) const;
+  /// Returns false if there is no work for the worker yet.
+  bool offer_work(std::uint32_t index);
+  void send_chunk(std::uint32_t index);
+  void make_free(std::uint32_t index);
+  void list(std::uint32_t index);
+  void employ_idle_workers();
+  [[nodiscard]] bool employ_from(std::deque<std::uint32_t>& waiting, std::uint32_t open);
+  void call(std::uint32_t place);
+  template <class Change>
+  void change_state(Worker& worker, const Change& change) {
+    if (worker.is_trusted && worker.is_usable()) --trusted_;
+    change(worker);
+    if (worker.is_trusted && worker.is_usable()) ++trusted_;
+    worker.listed = 0;
+  }
+  /// Begins an event. Returns false if the leader has failed, and so does not notice it.
+  [[nodiscard]] bool enter(Post& post, VirtualTime now);
+  void check_end();
+
+  // What becomes of work that does not arrive (dispatcher_faults.cpp):
+  void remind(Event event, std::uint32_t index, VirtualTime due);
+  void restart_deadline(std::uint32_t index);
+  /// Ends the worker's chunks that were sent before this time. Only the oldest uses a retry.
+  void lose_chunks(std::uint32_t index, VirtualTime sent_before);
+  void miss_deadline(std::uint32_t index);
+  /// Sets a reminder for the time at which the coordinator will learn of the worker's next absence.
+  void watch(std::uint32_t index, VirtualTime from);
+  void learn_of_absence(std::uint32_t index);
+  void await_return(std::uint32_t index);
+  [[nodiscard]] bool expects_a_return() const;
+  /// Asks an overdue worker whether it is there.
+  void send_probe(std::uint32_t index);
+  void end_probe(Worker& worker);
+  /// Returns how many chunks or probes in a row a worker may miss.
+  [[nodiscard]] std::uint32_t patience() const { return parts_.setup.protocol.reassign + 2; }
+
+  RunParts& parts_;
+  RoundState& round_;
+  DispatchTotals& totals_;
+  DispatchConfig rules_;
+  std::optional<Duration> deadline_;
+  std::uint32_t depth_;  // slots of each worker
+  std::vector<MinerIndex> miners_;
+  std::vector<Worker> workers_;  // the first ones of all miners by their places, then the second ones, and so on
+  std::vector<Timing> timings_;  // [workers]; empty if no miner can fail and none prefetches
+  std::vector<WorkQueue::Offer> offers_;  // [slots]
+  ChunkBook book_;
+  std::size_t trusted_ = 0;  // workers that are usable
+
+  // These members describe the current request.
+  WorkQueue* queue_ = nullptr;
+  Post* post_ = nullptr;
+  VirtualTime now_{};
+  // [open chunks] the workers without work of their own, the one that has waited longest first.
+  std::vector<std::deque<std::uint32_t>> idle_, distrusted_;
+  std::uint64_t awaited_ = 0;  // errands for which the round waits
+  Duration waited_for_leaver_{};
+  bool is_complete_ = false;
+};
+
+}  // namespace stakemine::protocol
