@@ -7,6 +7,24 @@
 
 namespace stakemine::consensus {
 
+std::span<const std::pair<std::string_view, RatedWork>> enum_names(RatedWork) {
+  static constexpr std::pair<std::string_view, RatedWork> kNames[] = {{"latest", RatedWork::latest},
+                                                                      {"epoch", RatedWork::epoch}};
+  return kNames;
+}
+
+std::span<const std::pair<std::string_view, LeaderLink>> enum_names(LeaderLink) {
+  static constexpr std::pair<std::string_view, LeaderLink> kNames[] = {{"hub", LeaderLink::hub},
+                                                                       {"own", LeaderLink::own}};
+  return kNames;
+}
+
+std::span<const std::pair<std::string_view, VoteAfter>> enum_names(VoteAfter) {
+  static constexpr std::pair<std::string_view, VoteAfter> kNames[] = {{"all", VoteAfter::all},
+                                                                      {"quorum", VoteAfter::quorum}};
+  return kNames;
+}
+
 std::optional<RatingOptions> YumaRule::ratings() const {
   RatingOptions terms{.rounds_per_epoch = options_.rounds_per_epoch,
                       .reveal_epochs = options_.commit_reveal_epochs,
@@ -19,7 +37,8 @@ std::optional<RatingOptions> YumaRule::ratings() const {
                                .bonds_moving_average = options_.bonds_moving_average,
                                .liquid_alpha = options_.liquid_alpha,
                                .arithmetic = options_.arithmetic},
-                      .rating_epochs = options_.rating_epochs};
+                      .rating_epochs = options_.rating_epochs,
+                      .rated_work = options_.rated_work};
   if (options_.rating_deadline_s)
     terms.deadline = std::max(Duration{1}, duration_from_seconds(*options_.rating_deadline_s));
   return terms;
@@ -36,7 +55,13 @@ const config::ObjectDescription& LeaderOptions::description() {
                   .relief = config::shortens("time limits")})
           .field("check", &Self::check,
                  "Probability with which an honest validator downloads the updates and recomputes the aggregate.",
-                 {.dimension = config::Dimension::share, .range = config::between(0, 1)});
+                 {.dimension = config::Dimension::share, .range = config::between(0, 1)})
+          .field("link", &Self::link,
+                 "The bandwidth that a leader has for the coordinator's messages. hub: that of /network/hub. own: that "
+                 "of its own link.")
+          .field("vote_after", &Self::vote_after,
+                 "When the vote begins. all: when all validators that are up have the aggregate, and have made their "
+                 "checks. quorum: when over two thirds of the stake approve it.");
   return described;
 }
 
@@ -72,6 +97,9 @@ const config::ObjectDescription& YumaRule::Options::description() {
                  "In the last round of each epoch, validators rate each miner's latest update of the epoch, and the "
                  "emission is paid.",
                  {.range = config::between(1, 1e12)})
+          .field("rated_work", &Self::rated_work,
+                 "What the evaluation of a miner's latest update stands for. latest: that update alone. epoch: all of "
+                 "the miner's work in the epoch.")
           .field("kappa", &Self::kappa, "Share of the stake that must support a rating.",
                  {.range = config::between(0, 1)})
           .field("bonds_penalty", &Self::bonds_penalty, "How much of the ratings' cut applies to bonds.",

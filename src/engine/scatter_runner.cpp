@@ -208,10 +208,12 @@ void ScatterRunner::conclude(VirtualTime limit) {
   if (cancels_late(open)) cancel_late_responses(limit);
   // The last response in commit order: targets ascend, so the later index wins if times are equal.
   std::uint64_t arrived = 0;
+  double taken_bytes = 0;
   round_.last = 0;
   for (std::uint64_t index = 0; index < round_.arrivals.size(); ++index) {
     if (round_.arrivals[index] == kNever) continue;
     ++arrived;
+    taken_bytes += static_cast<double>(round_.bytes[index]);
     if (round_.arrivals[round_.last] == kNever || round_.arrivals[index] >= round_.arrivals[round_.last])
       round_.last = index;
   }
@@ -220,6 +222,8 @@ void ScatterRunner::conclude(VirtualTime limit) {
     lps_[run_.table->lp_of(open.requester)]->end_request_at(open, transport_->request_ends_at());
   if (cancels_late(open))
     open.cut = transport_->end_request(arrived == open.quorum() ? round_.arrivals[round_.last] : limit);
+  // A response may have passed the links and yet not count, for example if it ties with the last one of a quorum.
+  if (open.cut.received_bytes) open.cut.partial_bytes = std::max(0.0, *open.cut.received_bytes - taken_bytes);
   // If too few responses arrive, all of them are committed here, and the deadline ends the request.
   const std::uint64_t last = round_.last;
   if (arrived < open.quorum()) round_.last = open.request.targets.size();

@@ -42,6 +42,7 @@ stakemine_module(NAME experiment
     summary/profits.cpp
     summary/summary.cpp
     summary/validator_report.cpp
+    summary/validator_warnings.cpp
     summary/verification_report.cpp
     summary/warnings.cpp
     run/tcp_pauses.cpp

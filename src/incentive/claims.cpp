@@ -54,15 +54,27 @@ Claims::Claims(Evidence evidence, std::size_t holders, std::uint64_t window_shar
   if (evidence == Evidence::quality || evidence == Evidence::contribution) sums_.resize(holders);
 }
 
+// Recycled money is paid also in epochs without an emission, so their work keeps some worth.
+void Claims::expect_emission(std::uint64_t emission) {
+  if (evidence_ == Evidence::stake || evidence_ == Evidence::weight) return;
+  const double amount = std::max(1.0, static_cast<double>(emission));
+  if (epochs_ == 0) first_emission_ = amount;
+  worth_ = amount / first_emission_;
+  if (worth_ != 1 && weighted_work_.empty()) weighted_work_.assign(work_.begin(), work_.end());
+}
+
 void Claims::add(const PayrollRound& round, std::span<const std::uint64_t> stakes, std::uint64_t version) {
   for (std::size_t i = 0; i < work_.size(); ++i) work_[i] += round.work[i];
+  for (std::size_t i = 0; i < weighted_work_.size(); ++i)
+    weighted_work_[i] += worth_ * static_cast<double>(round.work[i]);
   if (window_shards_ > 0) epoch_shards_ += total_as_double(round.work);
   switch (evidence_) {
     case Evidence::quality:
-      for (std::size_t i = 0; i < sums_.size(); ++i) sums_[i] += static_cast<double>(round.work[i]) * round.quality[i];
+      for (std::size_t i = 0; i < sums_.size(); ++i)
+        sums_[i] += worth_ * static_cast<double>(round.work[i]) * round.quality[i];
       break;
     case Evidence::contribution:
-      for (std::size_t i = 0; i < sums_.size(); ++i) sums_[i] += round.contribution[i];
+      for (std::size_t i = 0; i < sums_.size(); ++i) sums_[i] += worth_ * round.contribution[i];
       break;
     case Evidence::stake:
       shares_.add(stakes);
@@ -108,24 +120,24 @@ void Claims::end_epoch(const PayrollRound& round) {
   sums_.resize(work_.size());
   const double total = total_as_double(round.consensus);
   for (std::size_t i = 0; total > 0 && i < sums_.size(); ++i)
-    sums_[i] += std::max(1.0, shards) * static_cast<double>(round.consensus[i]) / total;
+    sums_[i] += worth_ * std::max(1.0, shards) * static_cast<double>(round.consensus[i]) / total;
 }
 
 double Claims::of_round(const PayrollRound& round, std::span<const std::uint64_t> stakes, std::uint32_t holder) const {
   switch (evidence_) {
     case Evidence::work:
-      return static_cast<double>(round.work[holder]);
+      return worth_ * static_cast<double>(round.work[holder]);
     case Evidence::quality:
-      return static_cast<double>(round.work[holder]) * round.quality[holder];
+      return worth_ * static_cast<double>(round.work[holder]) * round.quality[holder];
     case Evidence::contribution:
-      return std::max(0.0, round.contribution[holder]);
+      return worth_ * std::max(0.0, round.contribution[holder]);
     case Evidence::stake:
     case Evidence::weight:
       return shares_.latest_share(holder);
     case Evidence::consensus:
       break;
   }
-  return static_cast<double>(stakes[holder]);
+  return worth_ * static_cast<double>(stakes[holder]);
 }
 
 std::uint64_t Claims::divide(const RewardRule& rule, std::uint64_t amount, Contributions columns,
@@ -133,14 +145,17 @@ std::uint64_t Claims::divide(const RewardRule& rule, std::uint64_t amount, Contr
   std::vector<std::uint64_t> weights = shares_.weights();
   std::vector<double> quality;
   std::vector<std::uint8_t> offended;
+  std::vector<std::uint64_t> weighted(weighted_work_.size());
+  if (!weighted.empty()) split(kMaxEmission, weighted_work_, weighted);
   columns.work = work_;
+  if (!weighted.empty()) columns.work = weighted;
   switch (evidence_) {
     case Evidence::work:
       break;
     case Evidence::quality:
       quality = sums_;
       for (std::size_t i = 0; i < quality.size(); ++i)
-        if (work_[i] > 0) quality[i] /= static_cast<double>(work_[i]);
+        if (work_[i] > 0) quality[i] /= weighted.empty() ? static_cast<double>(work_[i]) : weighted_work_[i];
       columns.quality = quality;
       break;
     case Evidence::contribution:

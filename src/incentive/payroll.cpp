@@ -171,6 +171,7 @@ void Payroll::begin_claims() {
 }
 
 void Payroll::add_claims(const PayrollRound& round, std::uint64_t version) {
+  if (setup_.window_shards > 0) claims_->expect_emission(setup_.emission(totals_.epochs + claims_->epochs() + 1));
   claims_->add(round, effective_stakes(), version);
   for (std::uint32_t pool = 0; pool < delegation_.pools().size(); ++pool)
     delegation_.add_claim(ledger_, pool, claims_->of_round(round, effective_stakes(), delegation_.holder_of(pool)));

@@ -2,6 +2,7 @@
 stakemine_module(NAME network
   SOURCES
     availability.cpp filling.cpp fluid_network.cpp fluid_simulation.cpp fluid_star.cpp fluid_system.cpp
+    changing_hub.cpp
     fluid_traffic.cpp gossip_groups.cpp gossip_rounds.cpp graph_routes.cpp kinetic_tree.cpp message_faults.cpp
     network.cpp node_shares.cpp region_hops.cpp ring.cpp single_batch.cpp slowdown.cpp slowdown/exponential.cpp
     slowdown/lognormal.cpp slowdown/share_of_rounds.cpp star_network.cpp tcp.cpp tcp_network.cpp tree_hops.cpp

@@ -166,6 +166,22 @@ VirtualTime Availability::after_pauses(std::uint32_t node, VirtualTime begins, D
   return later(begins, takes);
 }
 
+Outage Availability::first_pause(std::uint32_t node, VirtualTime from, Duration least) const {
+  Outage first;
+  for (const Part& part : parts_) {
+    if (part.effect != WhenDown::pause) continue;
+    Cursor cursor = part.find(node, from);
+    for (int seen = 0; seen < kOutagesAhead && cursor.outage.from < first.from; ++seen) {
+      if (const Outage rest = cursor.outage.rest_from(from); rest.lasts(least)) {
+        first = rest;
+        break;
+      }
+      part.step(node, cursor);
+    }
+  }
+  return first;
+}
+
 Duration Availability::time_down(std::uint32_t node, WhenDown effect, const Outage& period) const {
   Duration total{};
   walk(node, effect, period.from, [&](const Outage& outage) {

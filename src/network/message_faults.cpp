@@ -3,6 +3,7 @@
 
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"
+#include "stakemine/network/availability.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -152,7 +153,40 @@ VirtualTime MessageFaults::hub_fails_at(VirtualTime from) {
   return std::max(first, from);
 }
 
+bool MessageFaults::silences_leader(const Window& window) const {
+  return window.rate >= 1 && !window.is_for_all && window.groups[nodes_.group[*leader_]];
+}
+
+bool MessageFaults::is_cut_from_leader(VirtualTime time, MessageHop hop) {
+  hop.other = end_of(*leader_);
+  hop.other.is_hub = true;
+  return is_cut(time, hop) || std::ranges::any_of(loss_.windows, [&](const Window& window) {
+           return silences_leader(window) && window.open.from <= time && time < window.open.until;
+         });
+}
+
+Outage MessageFaults::leader_outage(VirtualTime from, Duration least) {
+  if (!leader_) return {};
+  Outage first = outages_ != nullptr ? outages_->first_pause(*leader_, from, least) : Outage{};
+  const auto include = [&](const Outage& outage) {
+    if (const Outage rest = outage.rest_from(from); rest.lasts(least) && rest.from < first.from) first = rest;
+  };
+  for (const Window& window : loss_.windows)
+    if (silences_leader(window)) include(window.open);
+  for (Cut& cut : std::span{cuts_}.subspan(hub_cuts_)) {
+    if (!concerns(cut, end_of(*leader_))) continue;
+    Outage next = cut.at(from);
+    for (int seen = 0; seen < kOutagesAhead && next.from < first.from; ++seen, next = cut.at(next.until)) include(next);
+  }
+  return first;
+}
+
+bool MessageFaults::leader_hinders(std::uint32_t node, const Outage& wait) {
+  return is_miner(node) && leader_outage(wait.from, {}).from < wait.until;
+}
+
 VirtualTime MessageFaults::arrival(MessageFate& fate, VirtualTime departure, Duration takes) {
+  departure = later(departure, fate.held);
   while (!fate.lost) {
     const VirtualTime sent = later(departure, fate.retransmission_delay), fails = hub_fails_at(sent);
     const VirtualTime arrives = later(later(sent, takes), fate.reordering_delay + fate.jitter);
@@ -180,18 +214,31 @@ std::vector<CutWindow> MessageFaults::cuts(VirtualTime begins, VirtualTime ends)
 }
 
 MessageFate MessageFaults::fate(std::uint32_t node, Direction direction, std::uint64_t message, VirtualTime departure) {
-  return fate_on({.one = end_of(node), .other = {.is_hub = true}, .key = node}, direction, message, departure);
+  return draw({.one = end_of(node), .other = {.is_hub = true}, .key = node},
+              leader_ && is_miner(node) ? Peer::leader : Peer::as_given, direction, message, departure);
 }
 
 MessageFate MessageFaults::fate_on(const MessageHop& hop, Direction direction, std::uint64_t message,
                                    VirtualTime departure) {
+  return draw(hop, leader_ && hop.other.is_hub ? Peer::leader : Peer::as_given, direction, message, departure);
+}
+
+MessageFate MessageFaults::draw(const MessageHop& hop, Peer peer, Direction direction, std::uint64_t message,
+                                VirtualTime departure) {
   const std::uint64_t stream = 2 * message + (direction == Direction::to_hub ? 1 : 0);
   KeyedRandom random{nodes_.seed, Purpose::message_fault, hop.key, stream};
   MessageFate fate;
+  if (peer == Peer::leader && direction == Direction::to_node && outages_ != nullptr) {
+    const VirtualTime resumes = outages_->after_pauses(*leader_, departure, {});
+    if (resumes == kNever) return {.lost = true};
+    fate.held = resumes - departure;
+    departure = resumes;
+  }
   double timeout_s = retransmit_ ? retransmit_->timeout_s : 0;
   for (std::uint32_t sent = 1;; ++sent) {
     const VirtualTime at = later(departure, fate.retransmission_delay);
-    if (!is_cut(at, hop) && !(loss_.ever() && hits(loss_.at(at, hop), random))) break;
+    const bool has_way = !(peer == Peer::leader ? is_cut_from_leader(at, hop) : is_cut(at, hop));
+    if (has_way && !(loss_.ever() && hits(loss_.at(at, hop), random))) break;
     fate.lost = !retransmit_ || sent == retransmit_->attempts;
     if (fate.lost) return fate;
     const Duration timeout = duration_from_seconds(timeout_s);

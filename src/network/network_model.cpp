@@ -107,7 +107,7 @@ std::unique_ptr<Network> NetworkModel::build(const LinkColumns& links) const {
   if (connected.tcp.config == nullptr) connected.tcp.config = tcp();
   TcpConfig of_all_servers;
   if (connected.tcp.config != nullptr) {
-    of_all_servers = side_by_side(*connected.tcp.config, servers());
+    of_all_servers = side_by_side(*connected.tcp.config, links.hub != nullptr ? 1 : servers());
     connected.tcp.config = &of_all_servers;
   }
   return do_build(connected);

@@ -19,7 +19,8 @@ double equal_part(std::size_t nodes) {
 
 HubConfig usable_hub(const HubConfig& hub, const LinkColumns& links) {
   const double share = share_of_common_links(links);
-  return {.upload_bps = share * hub.from_hub_bps(), .download_bps = share * hub.to_hub_bps()};
+  const HubConfig& link = links.hub != nullptr ? *links.hub : hub;
+  return {.upload_bps = share * link.from_hub_bps(), .download_bps = share * link.to_hub_bps()};
 }
 
 TcpNetwork::TcpNetwork(std::unique_ptr<Network> fluid, TcpRoutes routes, const TcpConnections& connections)

@@ -5,6 +5,7 @@
 #include "stakemine/network/star.hpp"
 
 #include "core/tie_rank.hpp"
+#include "network/carried_bytes.hpp"
 #include "network/fluid_units.hpp"
 #include "network/message_queue.hpp"
 #include "network/tcp_network.hpp"
@@ -75,6 +76,12 @@ void run_border_flows(std::span<const double> capacities, std::span<BorderFlow> 
 
 }  // namespace
 
+void HopTransfers::break_off(std::size_t index, VirtualTime time) {
+  const double share = carried_share(starts[index], arrivals[index], time);
+  if (share > 0) broken.push_back({starts[index], time, byte_count(share * static_cast<double>(bytes[index]))});
+  starts[index] = arrivals[index] = kNever;
+}
+
 VirtualTime keep_first_arrivals(std::span<VirtualTime> arrivals, std::size_t wanted, VirtualTime limit,
                                 std::uint64_t tie_seed) {
   std::size_t in_time = 0;
@@ -123,6 +130,12 @@ TreeHops::TreeHops(const TreeSetup& setup, const TreeShape& shape, std::span<con
   regions_ = setup.regions->regions;
   pairs_.emplace(*setup.regions);
   for (const RegionConfig& region : regions_) has_borders_ = has_borders_ || region.uplink_bps || region.downlink_bps;
+}
+
+HubConfig TreeHops::replace_hub(const HubConfig& hub) {
+  hub_ = hub;
+  stars_.back().reset();
+  return usable_hub(hub, miners_);
 }
 
 Duration TreeHops::shortest_latency() const {

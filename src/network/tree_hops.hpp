@@ -22,6 +22,15 @@ struct HopTransfers {
   std::vector<std::uint64_t> bytes;
   VirtualTime cancelled = kNever;     ///< from this time on, they use no links
   std::vector<VirtualTime> arrivals;  ///< the result; `cancelled` or later if a transfer does not end before
+
+  /// What a transfer had carried when its sender failed.
+  struct Broken {
+    VirtualTime start{}, end{};
+    std::uint64_t bytes = 0;
+  };
+  std::vector<Broken> broken{};
+  /// Moves a transfer to `broken`: it has no start and no arrival afterwards.
+  void break_off(std::size_t index, VirtualTime time);
 };
 
 /// Keeps the first `wanted` arrivals before `limit`, and sets the others to kNever. The seed orders simultaneous
@@ -36,6 +45,8 @@ class TreeHops {
   /// \param shape must outlive this. \param parent_of_miner [miners] while no aggregator has left.
   TreeHops(const TreeSetup& setup, const TreeShape& shape, std::span<const std::uint32_t> parent_of_miner);
 
+  /// Gives the coordinator another link. Returns the part of it that transfers can use.
+  HubConfig replace_hub(const HubConfig& hub);
   /// The smallest latency between a miner and an aggregator.
   [[nodiscard]] Duration shortest_latency() const;
   /// Whether any region has an uplink or a downlink.

@@ -182,8 +182,21 @@ TreeLateness TreeNetwork::lateness() const {
 
 HubTraffic TreeNetwork::traffic() const {
   const HubTraffic direct = attached() != nullptr ? attached()->traffic() : HubTraffic{};
-  return hub_traffic(state_->bytes_to_children.back() + direct.sent_bytes,
-                     state_->bytes_from_children.back() + direct.received_bytes, state_->hub);
+  HubTraffic all = hub_traffic(state_->bytes_to_children.back() + direct.sent_bytes,
+                               state_->bytes_from_children.back() + direct.received_bytes, state_->hub);
+  all.busy_to_nodes_s += state_->earlier_hubs.busy_to_nodes_s;
+  all.busy_to_hub_s += state_->earlier_hubs.busy_to_hub_s;
+  return all;
+}
+
+void TreeNetwork::replace_hub(const HubConfig& hub) {
+  const HubTraffic before = traffic();
+  state_->hub = state_->hops.replace_hub(hub);
+  state_->replaced_hub = hub;
+  const HubTraffic after = traffic();
+  state_->earlier_hubs.busy_to_nodes_s += before.busy_to_nodes_s - after.busy_to_nodes_s;
+  state_->earlier_hubs.busy_to_hub_s += before.busy_to_hub_s - after.busy_to_hub_s;
+  if (attached() != nullptr) attached()->replace_hub(hub);
 }
 
 std::uint64_t TreeNetwork::dropped() const {
@@ -198,7 +211,10 @@ void TreeNetwork::serialize(Archive& archive) {
   archive(state_->bytes_to_children, state_->bytes_from_children, state_->dropped);
   archive(state_->lateness.after_wait, state_->lateness.held, state_->lateness.on_the_way);
   if (messages_of_aggregators()) archive(state_->messages_of_aggregators);
-  if (attached() != nullptr) attached()->serialize(archive);
+  if (attached() == nullptr) return;
+  attached()->serialize(archive);
+  archive(state_->replaced_hub, state_->earlier_hubs);
+  if (archive.reads() && state_->replaced_hub) state_->hub = state_->hops.replace_hub(*state_->replaced_hub);
 }
 
 }  // namespace stakemine::network

@@ -94,7 +94,7 @@ void TreeNetwork::State::Relay::receive(std::uint32_t parent) {
 
     Drop drop;
     if (fails < std::min(arrival, own.gives_up)) {
-      transfers.starts[i] = arrival = kNever;
+      transfers.break_off(i, fails);
       drop = {.time = fails, .has_failed = true};
     } else if (arrival >= own.gives_up) {
       drop = {.time = own.gives_up, .has_failed = own.fails <= own.gives_up};

@@ -229,6 +229,7 @@ void TreeNetwork::State::describe(const Pass& pass, std::uint32_t parent, HopTra
   const std::span<const std::uint32_t> own = children_of(parent);
   const bool is_downward = pass.batch.direction == Direction::to_node;
   transfers.parent = parent;
+  transfers.broken.clear();
   transfers.cancelled = parents[parent].gives_up;
   transfers.children.resize(own.size());
   transfers.bytes.resize(own.size());
@@ -313,8 +314,7 @@ void TreeNetwork::State::break_uploads(const Pass& pass, HopTransfers& transfers
     if (transfers.starts[i] == kNever) continue;
     const VirtualTime fails = pass.level == 1 ? miner_fails_at(transfers.children[i], pass.batch.starts[own[i]])
                                               : parents[own[i]].falls_silent;
-    if (fails < std::min(transfers.arrivals[i], transfers.cancelled))
-      transfers.starts[i] = transfers.arrivals[i] = kNever;
+    if (fails < std::min(transfers.arrivals[i], transfers.cancelled)) transfers.break_off(i, fails);
   }
 }
 
@@ -327,6 +327,7 @@ void TreeNetwork::State::count_bytes(const HopTransfers& transfers, std::span<co
     down.add(parent.received, download.ends, download.bytes);
   }
   for (std::size_t i = 0; i < ends.size(); ++i) up.add(transfers.starts[i], ends[i], transfers.bytes[i]);
+  for (const HopTransfers::Broken& part : transfers.broken) up.add(part.start, part.end, part.bytes);
   const bool is_hub = transfers.parent == shape.coordinator();
   const double sent = down.finished() + down.partial(is_hub ? hub.from_hub_bps() : usable_bps);
   const double received = up.finished() + up.partial(is_hub ? hub.to_hub_bps() : usable_bps);

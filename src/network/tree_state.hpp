@@ -90,6 +90,8 @@ class TreeNetwork::State {
   std::uint64_t dropped = 0;
   std::uint64_t messages_of_aggregators = 0;
   TreeLateness lateness;
+  std::optional<HubConfig> replaced_hub;  ///< the coordinator's link, if it is no longer that of the setup
+  HubTraffic earlier_hubs;                ///< how much longer earlier links were busy than this one would have been
 
  private:
   /// A batch on its way through one level.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/epoch_updates.hpp"
 
+#include "stakemine/core/running_sum.hpp"
 #include "stakemine/incentive/gradient_similarity.hpp"
 
 #include <algorithm>
@@ -18,7 +19,20 @@ bool somebody_evaluates_by(const ValidatorPopulation& validators, EvaluationMeth
   });
 }
 
+bool leaves_out_earlier_work(const ProtocolSetup& setup) {
+  const consensus::RatingOptions options = *setup.consensus->ratings();
+  return options.rounds_per_epoch > 1 && options.rated_work == consensus::RatedWork::latest &&
+         std::ranges::any_of(setup.validators->groups, [](const ValidatorGroup& group) {
+           return group.count > 0 && group.rater->evaluates() && !group.rater->keeps_skills();
+         });
+}
+
 }  // namespace
+
+double EpochUpdate::epoch_factor(EvaluationMethod method) const {
+  if (method != EvaluationMethod::recomputation) return 1 + static_cast<double>(earlier_updates);
+  return samples > 0 ? 1 + earlier_samples / samples : 1;
+}
 
 UpdateEvaluator::UpdateEvaluator(const RunParts& parts, std::uint32_t validator, Round round)
     : method_(parts.setup.validators->group_of(validator).evaluation) {
@@ -53,7 +67,8 @@ EpochUpdates::EpochUpdates(const RunParts& parts)
     : parts_(parts),
       needs_samples_(somebody_evaluates_by(*parts.setup.validators, EvaluationMethod::recomputation)),
       needs_similarity_(somebody_evaluates_by(*parts.setup.validators, EvaluationMethod::similarity)),
-      needs_values_(somebody_evaluates_by(*parts.setup.validators, EvaluationMethod::loss_improvement)) {}
+      needs_values_(somebody_evaluates_by(*parts.setup.validators, EvaluationMethod::loss_improvement)),
+      gains_(leaves_out_earlier_work(parts.setup) ? parts.population.size() : 0) {}
 
 // An asynchronous round merges the updates of a fast miner. Only the number of their shards is then known.
 double EpochUpdates::samples_of(ShardRange shards) const {
@@ -68,7 +83,8 @@ EpochUpdate EpochUpdates::describe(const RoundState& round, std::size_t update) 
   described.miner = round.rated_plan().miner[update];
   const bool is_correct =
       parts_.population.behavior(described.miner).is_honest() || round.is_paused_attacker(described.miner);
-  if (needs_samples_ && is_correct) described.correct_samples = samples_of(round.rated_plan().shards[update]);
+  if (needs_samples_) described.samples = samples_of(round.rated_plan().shards[update]);
+  if (is_correct) described.correct_samples = described.samples;
   if (!needs_similarity_ && !needs_values_) return described;
   const std::span<const double> row = round.rated_updates().row(update);
   if (!std::ranges::all_of(row, [](double number) { return std::isfinite(number); })) return described;
@@ -81,14 +97,44 @@ EpochUpdate EpochUpdates::describe(const RoundState& round, std::size_t update) 
 void EpochUpdates::add(const RoundState& round) {
   std::vector<EpochUpdate> earlier = std::exchange(latest_, {});
   std::erase_if(earlier, [&](const EpochUpdate& update) {
-    return std::ranges::binary_search(round.rated_plan().miner, update.miner) ||
-           std::ranges::binary_search(round.new_identities, update.miner);
+    return std::ranges::binary_search(round.new_identities, update.miner);
   });
   latest_.reserve(round.rated_plan().size() + earlier.size());
-  for (std::size_t update = 0; update < round.rated_plan().size(); ++update) latest_.push_back(describe(round, update));
+  for (std::size_t update = 0; update < round.rated_plan().size(); ++update) {
+    EpochUpdate& added = latest_.emplace_back(describe(round, update));
+    const auto before = std::ranges::lower_bound(earlier, added.miner, {}, &EpochUpdate::miner);
+    if (before == earlier.end() || before->miner != added.miner) continue;
+    added.earlier_samples = before->earlier_samples + before->samples;
+    added.earlier_updates = before->earlier_updates + 1;
+  }
+  std::erase_if(earlier, [&](const EpochUpdate& update) {
+    return std::ranges::binary_search(round.rated_plan().miner, update.miner);
+  });
   std::ranges::move(earlier, std::back_inserter(latest_));
   std::ranges::inplace_merge(latest_, latest_.begin() + static_cast<std::ptrdiff_t>(round.rated_plan().size()), {},
                              &EpochUpdate::miner);
+}
+
+// Without recomputation, all updates count as equally good here.
+void EpochUpdates::end_epoch() {
+  const std::vector<EpochUpdate> updates = std::exchange(latest_, {});
+  if (gains_.empty()) return;
+  const auto method = needs_samples_ ? EvaluationMethod::recomputation : EvaluationMethod::similarity;
+  const auto rating = [this](const EpochUpdate& update) { return needs_samples_ ? update.correct_samples : 1.0; };
+  RunningSum of_latest, of_epoch;
+  for (const EpochUpdate& update : updates) {
+    of_latest.add(rating(update));
+    of_epoch.add(rating(update) * update.epoch_factor(method));
+  }
+  if (of_latest.value() == 0) return;
+  for (const EpochUpdate& update : updates)
+    gains_[update.miner] += rating(update) * (1 / of_latest.value() - update.epoch_factor(method) / of_epoch.value());
+}
+
+double EpochUpdates::moved_ratings() const {
+  RunningSum moved;
+  for (const double gain : gains_) moved.add(std::max(0.0, gain));
+  return moved.value();
 }
 
 }  // namespace stakemine::protocol

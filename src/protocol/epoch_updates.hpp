@@ -18,7 +18,15 @@ struct EpochUpdate {
   double correct_samples = 0;  ///< the number of its samples if it was computed correctly, else 0
   double similarity = 0;       ///< its cosine with the aggregate of its own round
   std::vector<double> values;  ///< empty unless a validator tries it on the model
-  void serialize(Archive& archive) { archive(miner, correct_samples, similarity, values); }
+  /// Of this update, and of the miner's earlier ones in the epoch; 0 unless a validator recomputes updates.
+  double samples = 0, earlier_samples = 0;
+  std::uint64_t earlier_updates = 0;
+
+  /// How many updates like this one the miner's work in the epoch is worth. Only recomputation measures their sizes.
+  [[nodiscard]] double epoch_factor(EvaluationMethod method) const;
+  void serialize(Archive& archive) {
+    archive(miner, correct_samples, similarity, values, samples, earlier_samples, earlier_updates);
+  }
 };
 
 /// Evaluates updates for one validator in one epoch. Not thread-safe.
@@ -49,8 +57,11 @@ class EpochUpdates {
   void add(const RoundState& round);
   /// One for each miner that has delivered an update in this epoch, in the order of the miners.
   [[nodiscard]] std::span<const EpochUpdate> latest() const { return latest_; }
-  void end_epoch() { latest_.clear(); }
-  void serialize(Archive& archive) { archive(latest_); }
+  void end_epoch();
+  /// The share of an epoch's ratings that other miners would have got with RatedWork::epoch, summed over the epochs. A
+  /// miner's gains and losses offset each other.
+  [[nodiscard]] double moved_ratings() const;
+  void serialize(Archive& archive) { archive(latest_, gains_); }
 
  private:
   [[nodiscard]] EpochUpdate describe(const RoundState& round, std::size_t update) const;
@@ -59,6 +70,7 @@ class EpochUpdates {
   const RunParts& parts_;
   bool needs_samples_, needs_similarity_, needs_values_;
   std::vector<EpochUpdate> latest_;
+  std::vector<double> gains_;  // [miners] in shares of an epoch's ratings; empty if no earlier work is left out
 };
 
 }  // namespace stakemine::protocol

@@ -5,7 +5,10 @@
 #include "stakemine/engine/scatter_gather.hpp"
 #include "stakemine/protocol/messages.hpp"
 
+#include "network/carried_bytes.hpp"
+
 #include <algorithm>
+#include <cmath>
 
 namespace stakemine::protocol {
 namespace {
@@ -74,9 +77,60 @@ VirtualTime FaultyTransport::arrive(Way way, const Changed& sent, std::uint64_t 
         .retransmissions = fate.retransmissions - sent.fate.retransmissions,
         .retransmission_delay = fate.retransmission_delay - sent.fate.retransmission_delay},
        tag);
-  if (fate.lost || arrival <= sent.sender_fails) return arrival;
+  const bool sender_has_failed = !fate.lost && arrival > sent.sender_fails;
+  if (way == Way::to_hub && (fate.lost || sender_has_failed || fate.duplicated)) {
+    Upload upload{.start = on_links,
+                  .end = carried,
+                  .bytes = static_cast<double>(sent.bytes),
+                  .copies = static_cast<double>(fate.copies())};
+    if (sender_has_failed) upload.breaks = sent.sender_fails;
+    if (fate.lost) upload.breaks = std::min(sent.sender_fails, faults_.hub_fails_at(on_links));
+    note_upload(upload);
+  }
+  if (!sender_has_failed) return arrival;
   ++broken_;
   return kNever;
+}
+
+double FaultyTransport::Upload::bytes_at(VirtualTime time) const {
+  return std::round(bytes * network::carried_share(start, end, time));
+}
+
+void FaultyTransport::note_upload(const Upload& upload) {
+  if (!is_in_request_ && upload.breaks == kNever) return;
+  irregular_.push_back(upload);
+  if (is_in_request_) return;
+  inner_.cancel_late(Way::to_hub, kNever, byte_count(upload.copies * (upload.bytes - upload.bytes_at(upload.breaks))));
+}
+
+double FaultyTransport::take_broken_bytes(VirtualTime now) {
+  double bytes = 0;
+  for (const Upload& upload : irregular_)
+    if (upload.end < now) bytes += upload.bytes_at(upload.breaks);
+  std::erase_if(irregular_, [now](const Upload& upload) { return upload.end < now; });
+  return bytes;
+}
+
+void FaultyTransport::begin_request(std::uint64_t tie_seed) {
+  is_in_request_ = true;
+  inner_.begin_request(tie_seed);
+}
+
+// The hub's link counts both copies of a duplicate, and the request only one.
+engine::CutTransfers FaultyTransport::end_request(VirtualTime end) {
+  is_in_request_ = false;
+  engine::CutTransfers cut = inner_.end_request(end);
+  double unsent = 0, repeated = 0;
+  for (const Upload& upload : std::exchange(irregular_, {})) {
+    const double carried = upload.bytes_at(std::min(end, upload.breaks));
+    unsent += upload.copies * (upload.bytes_at(end) - carried);
+    repeated += (upload.copies - 1) * carried;
+  }
+  if (!cut.received_bytes) return cut;
+  unsent = std::min(unsent, *cut.received_bytes);
+  if (unsent > 0) inner_.cancel_late(Way::to_hub, kNever, byte_count(unsent));
+  cut.received_bytes = std::max(0.0, *cut.received_bytes - unsent - repeated);
+  return cut;
 }
 
 void FaultyTransport::note(const network::MessageFate& fate, std::uint64_t tag) {
@@ -136,17 +190,17 @@ void FaultyTransport::advance(VirtualTime until, std::vector<engine::Message>& a
 bool FaultyTransport::carry(const engine::Batch& batch, VirtualTime before, std::span<VirtualTime> arrivals) {
   // Faults may delay a message beyond `before`. Batches with such a limit therefore go through send() and advance().
   if (batch.hub != kCoordinator || before != kNever || !held_.empty() || !changed_.empty()) return false;
-  const bool outward = batch.way == Way::to_nodes;
   const std::size_t count = batch.nodes.size();
   departures_.assign(batch.departures.begin(), batch.departures.end());
   bytes_.assign(batch.bytes.begin(), batch.bytes.end());
   sent_.resize(count);
   for (std::size_t i = 0; i < count; ++i) {
-    const VirtualTime departure = departures_[departures_.size() == 1 ? 0 : i];
+    const VirtualTime departure = batch.departures[departures_.size() == 1 ? 0 : i];
     sent_[i] = departure == kNever ? Changed{} : depart(batch.way, batch.nodes[i], batch.tag, departure);
     const network::MessageFate& fate = sent_[i].fate;
+    sent_[i].bytes = bytes_[i];
     bytes_[i] *= fate.copies();
-    if (!outward) departures_[i] = fate.start_on_links(network::Direction::to_hub, departure);
+    if (i < departures_.size()) departures_[i] = fate.start_on_links(direction_of(batch.way), departure);
   }
   engine::Batch sent = batch;
   sent.departures = departures_;

@@ -6,6 +6,7 @@
 #include "stakemine/stake/weighting.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 namespace stakemine::protocol {
@@ -24,12 +25,18 @@ double median_of_measured(std::vector<double> speeds) {
 
 }  // namespace
 
-MinerSpeeds::MinerSpeeds(const Population& population, stake::SpeedSource source,
+MinerSpeeds::MinerSpeeds(const Population& population, const Workload& workload, stake::SpeedSource source,
                          const stake::Apportionment& apportionment, const network::TreeNetwork* tree)
     : population_(population),
+      workload_(workload),
       tree_(tree),
       measured_(source == stake::SpeedSource::measured ? population.size() : 0),
-      skipped_(apportionment.is_random() ? 0 : measured_.size()) {}
+      skipped_(apportionment.is_random() ? 0 : measured_.size()) {
+  constexpr double kBitsPerByte = 8;
+  if (measured_.empty() || !workload.shards_of_miners().empty()) return;
+  const std::uint64_t bytes = workload.assignment_bytes({0, workload.shards()}) - workload.assignment_bytes({});
+  shard_bits_ = kBitsPerByte * static_cast<double>(bytes) / static_cast<double>(workload.shards());
+}
 
 void MinerSpeeds::serialize(Archive& archive) {
   archive(measured_);
@@ -81,15 +88,30 @@ void MinerSpeeds::request_ended(const EndedRequest& request) {
     work_ended({.miner = request.plan.miner[first],
                 .shards = shards,
                 .sent = request.sent,
+                .began = assignments.began[index],
+                .done = (assignments.really_done.empty() ? assignments.done : assignments.really_done)[index],
                 .arrived = arrival,
                 .ended = request.ended});
   }
 }
 
+double MinerSpeeds::seconds_per_shard(const EndedWork& work) const {
+  constexpr double kShortestS = 1e-9;
+  const auto shards = static_cast<double>(work.shards);
+  const double cores = population_.groups[population_.group[work.miner]].host.cores;
+  double compute_s = seconds(work.done - work.began) / (cores * std::ceil(shards / cores));
+  // A training with a fixed number of steps does not take longer on more shards.
+  if (!workload_.parameters().empty())
+    if (const double flops = workload_.flops(work.miner, {0, std::min(work.shards, workload_.shards())}); flops > 0)
+      compute_s *= shards * workload_.flops(work.miner, {0, 1}) / flops;
+  return std::max(kShortestS, compute_s + shard_bits_ / population_.bandwidth_bps[work.miner]);
+}
+
 void MinerSpeeds::work_ended(const EndedWork& work) {
   const auto since_sent_s = [&](VirtualTime time) { return seconds(std::max(Duration{1}, time - work.sent)); };
   const double time_s = work.arrived == kNever ? 2 * since_sent_s(work.ended) : since_sent_s(work.arrived);
-  measured_[work.miner] = static_cast<double>(work.shards) / time_s;
+  const bool has_report = work.arrived != kNever && work.shards > 0 && workload_.shards_of_miners().empty();
+  measured_[work.miner] = has_report ? 1 / seconds_per_shard(work) : static_cast<double>(work.shards) / time_s;
   if (!skipped_.empty()) skipped_[work.miner] = 0;
 }
 

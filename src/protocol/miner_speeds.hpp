@@ -5,6 +5,7 @@
 
 #include "stakemine/protocol/population.hpp"
 #include "stakemine/protocol/round_record.hpp"
+#include "stakemine/protocol/workload.hpp"
 #include "stakemine/stake/allocation_config.hpp"
 #include "stakemine/stake/apportionment.hpp"
 
@@ -18,19 +19,24 @@ class TreeNetwork;
 
 namespace stakemine::protocol {
 
-/// A measured speed is the number of shards of a miner's latest assignment, divided by the time from sending it until
-/// its update arrived. If the update is missing, twice the time waited counts. A miner that has not been measured has
-/// the median of the others, or 1. For the coordinator's thread.
+/// A measured speed is in shards per second, and comes from a miner's latest assignment. It must not depend on the size
+/// of that assignment, or small ones would shrink further. So it counts only the time that each further shard costs:
+/// its part of the computing that the miner reports, with all cores in use, and its way over the miner's link.
+///
+/// If miners hold the data, their assignments have fixed sizes, and all the time until the update arrived counts. If
+/// the update is missing, twice the time waited counts. A miner that has not been measured has the median of the
+/// others, or
+/// 1. For the coordinator's thread.
 ///
 /// A miner that gets no shards is not measured again. A random apportionment gives it some sooner or later. With any
 /// other, its speed counts k + 1 times after k such rounds, up to the median of the miners that have worked. It is then
 /// tried about as often as by chance.
 class MinerSpeeds final : public WorkObserver {
  public:
-  /// \param population must outlive this. \param source is not `none`. \param tree if there is one, each miner's
-  /// aggregator measures the time until its update arrives.
-  MinerSpeeds(const Population& population, stake::SpeedSource source, const stake::Apportionment& apportionment,
-              const network::TreeNetwork* tree = nullptr);
+  /// \param population, workload must outlive this. \param source is not `none`. \param tree if there is one, each
+  /// miner's aggregator measures the time until its update arrives.
+  MinerSpeeds(const Population& population, const Workload& workload, stake::SpeedSource source,
+              const stake::Apportionment& apportionment, const network::TreeNetwork* tree = nullptr);
 
   /// Multiplies each of the weights [miners] by the miner's speed. Positive weights stay positive. O(n).
   void weigh(std::span<std::uint64_t> weights) const;
@@ -46,8 +52,11 @@ class MinerSpeeds final : public WorkObserver {
  private:
   [[nodiscard]] std::vector<double> speeds() const;
   void raise_skipped(std::span<double> speeds) const;
+  [[nodiscard]] double seconds_per_shard(const EndedWork& work) const;
 
   const Population& population_;
+  const Workload& workload_;
+  double shard_bits_ = 0;  // the mean size of a shard on the wire
   const network::TreeNetwork* tree_;
   std::vector<double> measured_;        // [miners] shards/s, 0 if not measured yet; empty if speeds are nominal
   std::vector<std::uint32_t> skipped_;  // [miners] offers since the latest shards; empty if not needed

@@ -91,19 +91,20 @@ void NetworkTransport::remember(const engine::Message& message, VirtualTime end)
 engine::CutTransfers NetworkTransport::end_request(VirtualTime end) {
   is_in_request_ = false;
   if (couples_directions()) network_.rewind();
-  const network::HubTraffic hub = network_.traffic();
   engine::CutTransfers cut{.message_ends = to_nodes_.ends};
   for (const bool outward : {true, false}) {
     const RequestTransfers& transfers = outward ? to_nodes_ : to_hub_;
     network::CarriedBytes carried{end};
     for (std::size_t i = 0; i < transfers.ends.size(); ++i)
       carried.add(transfers.starts[transfers.starts.size() == 1 ? 0 : i], transfers.ends[i], transfers.bytes[i]);
+    if (!outward) cut.received_bytes = carried.finished();
     if (carried.unfinished() == 0) continue;
-    const double hub_Bps = outward ? hub.sent_bytes / hub.busy_to_nodes_s : hub.received_bytes / hub.busy_to_hub_s;
-    const double partial = carried.partial(network::kBitsPerByte * hub_Bps), unsent = carried.unfinished() - partial;
-    network_.cancel_late(outward ? network::Direction::to_node : network::Direction::to_hub, end, byte_count(unsent));
+    const network::Direction direction = outward ? network::Direction::to_node : network::Direction::to_hub;
+    const double partial = carried.partial(network_.hub_bps(direction)), unsent = carried.unfinished() - partial;
+    network_.cancel_late(direction, end, byte_count(unsent));
     (outward ? cut.unsent_bytes : cut.partial_bytes) = outward ? unsent : partial;
   }
+  *cut.received_bytes += cut.partial_bytes;
   return cut;
 }
 

@@ -95,6 +95,7 @@ AssignmentRecord NodeFaults::judge_own_hop(const Wait& wait) const {
     }
   }
   if (messages_->hub_fails_at(wait.sent) < wait.ended) record.is_missed = false;
+  if (messages_->leader_hinders(wait.node, {wait.sent, wait.ended})) record.is_missed = false;
   return record;
 }
 

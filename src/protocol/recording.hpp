@@ -9,6 +9,7 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -37,6 +38,7 @@ struct DeliveredMessage {
   VirtualTime ready{};  ///< when the coordinator asked, or when the node's simulated work ended
   VirtualTime departure{}, arrival{};
   unsigned copies = 0;
+  std::optional<std::uint32_t> leader{};  ///< as in LiveErrand
 };
 
 /// For the coordinator's thread, except for `between_steps`, `is_waiting` and `events`.

@@ -52,9 +52,9 @@ std::optional<MinerClocks> make_clocks(const ProtocolSetup& setup, const NodeFau
   return MinerClocks{setup.population->size(), {.overlap_steps = overlap.steps, .backward = overlap.backward}, faults};
 }
 
-std::optional<MinerSpeeds> make_speeds(const ProtocolSetup& setup) {
+std::optional<MinerSpeeds> make_speeds(const ProtocolSetup& setup, const Workload& workload) {
   if (setup.allocation_speed == stake::SpeedSource::none) return std::nullopt;
-  return MinerSpeeds{*setup.population, setup.allocation_speed, *setup.apportionment, setup.tree};
+  return MinerSpeeds{*setup.population, workload, setup.allocation_speed, *setup.apportionment, setup.tree};
 }
 
 std::optional<Downtime> make_downtime(const ProtocolSetup& setup) {
@@ -110,7 +110,7 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                   .workload = &run_workload,
                   .gossip = gossip_models_of(run_workload)}),
       payroll(with_pay_window(setup, workload), own_stakes(population), stake_unit(population.stake)),
-      speeds(make_speeds(setup)),
+      speeds(make_speeds(setup, workload)),
       presence({.population = &population,
                 .assigner = &assigner,
                 .payroll = &payroll,
@@ -148,6 +148,11 @@ void RunParts::accept(const WorkPlan& plan) {
   } else {
     workload.accept(plan);
   }
+}
+
+Duration RunParts::coordinator_time(VirtualTime now, Duration takes) const {
+  if (!leadership || !leadership->round.leader || setup.availability == nullptr) return takes;
+  return setup.availability->after_pauses(population.size() + *leadership->round.leader, now, takes) - now;
 }
 
 std::uint64_t RunParts::tie_seed(Tie tie, std::uint64_t number) const {

@@ -49,6 +49,8 @@ struct RunParts {
   [[nodiscard]] std::uint64_t lost_shards(const WorkPlan& plan) const;
   /// Tells the workload which updates count. With leaders, that waits for the commit.
   void accept(const WorkPlan& plan);
+  /// How long the coordinator needs from `now` on for computing that takes so long. A leader's pauses interrupt it.
+  [[nodiscard]] Duration coordinator_time(VirtualTime now, Duration takes) const;
   /// What a tie is about.
   enum class Tie : std::uint8_t { stake, arrival, copy, turn };
   /// The seed that orders equal miners (core/tie_rank.hpp); never 0. \param number of the round, request or draw.

@@ -70,7 +70,7 @@ class VirtualPost final : public Post {
     const engine::CutTransfers cut = transport_.end_request(now_);
     metrics.add(kMessages, messages_);
     metrics.add(kLateMessages, late_messages_ + arriving_.size());
-    metrics.add(kBytes, std::max(0.0, bytes_ - cut.unsent_bytes) + cut.partial_bytes);
+    metrics.add(kBytes, std::max(0.0, bytes_ - cut.unsent_bytes) + cut.received_bytes.value());
     context.note(hash_);
   }
 
@@ -89,7 +89,7 @@ class VirtualPost final : public Post {
 
   void count(const engine::Message& message) {
     ++messages_;
-    bytes_ += static_cast<double>(message.bytes);
+    if (message.source == kCoordinator) bytes_ += static_cast<double>(message.bytes);
     const auto time_ns = static_cast<std::uint64_t>(message.time.time_since_epoch().count());
     for (const std::uint64_t part : {time_ns, message.bytes, std::uint64_t{message.source} + message.target})
       hash_ = tie_rank(hash_, part);

@@ -31,6 +31,7 @@ std::string_view DeliveryCheck::fault_of(const protocol::DeliveredMessage& messa
   VirtualTime due = later(message.departure, message.link_time);
   if (network::MessageFaults* const faults = faulty_.of_messages()) {
     const auto direction = message.is_request ? network::Direction::to_node : network::Direction::to_hub;
+    faults->follow_leader(message.leader, faulty_.of_miners());
     fate = faults->fate(message.node, direction, message.tag, message.departure);
     if (!has_jitter_) fate.jitter = {};
     due = faults->arrival(fate, message.departure, message.link_time);

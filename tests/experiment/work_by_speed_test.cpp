@@ -10,7 +10,6 @@ namespace stakemine::experiment::small_network::work_by_speed_test {
 namespace {
 
 using testing::ElementsAre;
-using testing::HasSubstr;
 
 // The miners with most stake are the slowest. Messages take 0.04 s of each round.
 constexpr const char* kSpeeds = R"({"seed": 1, "rounds": 3,
@@ -44,9 +43,8 @@ TEST(WorkBySpeed, ByStakeLosesTheTimeOfTheMismatch) {
 TEST(WorkBySpeed, MeasuredSpeedsCountFromTheSecondRound) {
   const RunResult result = run({"/allocation/speed=measured"});
   EXPECT_THAT(column(result, "duration_s"), near({8.04, 4.04, 4.04}));
-  const double rich = 8 / 8.04, fast = 8 / (8 / 3.0 + 0.04), quota = 16 * rich / (rich + fast);
-  EXPECT_THAT(column(result, "mismatch_s"), near({4, quota - 4, 0}));
-  EXPECT_NEAR(result.miners.quota.at(0), 8 + quota + 4, 1e-4);
+  EXPECT_THAT(column(result, "mismatch_s"), near({4, 0, 0}));
+  EXPECT_NEAR(result.miners.quota.at(0), 8 + 4 + 4, 1e-4);
 }
 
 TEST(WorkBySpeed, NominalSpeedsMultiplyTheWeights) {

@@ -10,6 +10,41 @@ DEAD = {"churn": [{"type": "window", "groups": ["dead"]}]}
 YUMA = {"consensus": "yuma", "validators": [group("v", 3)], "incentives": {"reward": "consensus"}}
 
 
+class RatedWork(unittest.TestCase):
+    def run_with(self, rounds_per_epoch: int, rated_work: str, **more: object) -> Run:
+        """Twenty small miners have a tenth of the stake, and each gets a shard in one round of ten."""
+        config = {
+            "rounds": 100,
+            "task": {"type": "synthetic", "shards": 20},
+            "miners": [group("big", 2, 45), group("small", 20, 0.5)],
+            "consensus": {"type": "yuma", "rounds_per_epoch": rounds_per_epoch, "rated_work": rated_work},
+        }
+        return Run(**YUMA | config | more)
+
+    def test_the_length_of_an_epoch_moves_no_pay_if_all_work_is_rated(self) -> None:
+        for rounds_per_epoch, rated_work in ((1, "latest"), (1, "epoch"), (20, "epoch")):
+            run = self.run_with(rounds_per_epoch, rated_work)
+            self.assertAlmostEqual(sum(run.shares[2:]), 0.1, places=5)
+            self.assertNotIn("rated_work", run.answer)
+
+    def test_a_run_says_how_much_pay_the_latest_updates_move(self) -> None:
+        run = self.run_with(20, "latest")
+        work = [shards / 2000 for shards in run.column("shards")]
+        moved = sum(max(0, pay - done) for pay, done in zip(run.shares, work, strict=True))
+        self.assertGreater(moved, 0.3)
+        self.assertRegex(run.answer, f'moves {100 * moved:.0f} % .* /consensus/rated_work to "epoch"')
+
+    def test_asynchronous_miners_are_paid_for_all_their_updates(self) -> None:
+        miners = [group("fast", speed=5e9), group("slow", 4)]
+        run = self.run_with(20, "epoch", miners=miners, protocol=ASYNCHRONOUS)
+        self.assertAlmostEqual(run.shares[0], run.column("shards")[0] / sum(run.column("shards")), places=5)
+
+    def test_rounds_without_stake_count_once(self) -> None:
+        incentives = {"reward": "consensus", "withdrawals": [{"group": "b", "round": 2}]}
+        run = self.run_with(10, "epoch", rounds=10, miners=[group("a"), group("b")], incentives=incentives)
+        self.assertAlmostEqual(run.shares[1], 0.1, places=5)
+
+
 class Claims(unittest.TestCase):
     def test_delegators_earn_until_they_leave(self) -> None:
         for compound in (False, True):
@@ -42,6 +77,21 @@ class Claims(unittest.TestCase):
             self.assertEqual(run.ledger["paid"], 300 * TOKEN)
             for share, own in zip(run.shares, shards, strict=True):
                 self.assertAlmostEqual(share, own / sum(shards), delta=0.005)
+
+    def test_late_joiners_do_not_share_earlier_emissions(self) -> None:
+        churn = [{"until": 210, "groups": ["late"]}, {"from": 210, "groups": ["early"]}]
+        config = {
+            "rounds": 20,
+            "task": {"type": "synthetic", "shards": 100, "shard_work": "1 Gflop"},
+            "miners": [group("early", 5), group("late", 5)],
+            "protocol": ASYNCHRONOUS | {"deadline": 100, "asynchronous": {"buffer": 5}},
+            "faults": {"churn": [{"effect": "leave", **one} for one in churn]},
+        }
+        schedule = {"emission_schedule": {"type": "step", "every": 10, "decay": 0.1}}
+        for more, miners_share in (({"incentives": {}}, 1), (YUMA, 0.5)):
+            run = Run(**config | more | {"incentives": more["incentives"] | schedule})
+            self.assertAlmostEqual(sum(run.pay[:5]) / TOKEN, 10 * miners_share, places=3)
+            self.assertAlmostEqual(sum(run.pay[5:]) / TOKEN, 1 * miners_share, places=3)
 
     def test_a_window_keeps_vesting_and_is_paid_after_an_early_end(self) -> None:
         incentives = {"vesting_epochs": 4}

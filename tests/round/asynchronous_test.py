@@ -32,6 +32,7 @@ class Asynchronous(unittest.TestCase):
         late = summary["outcomes"]["late"]
         self.assertGreater(late, 50)
         self.assertAlmostEqual(summary["lost_share"], late / (late + 100))
+        self.assertEqual(summary["faults"]["lost_shards"], late)
         self.assertEqual(summary["useful_shards"], 100)
 
     def test_rejected_work_is_not_useful(self):

@@ -30,8 +30,13 @@ def run(leader: dict[str, Any] | None, **changes: object) -> WholeRun:
     return WholeRun(PROGRAM, {**config, **changes})
 
 
-def outage(start_s: float, end_s: float = 1e6) -> dict[str, Any]:
-    return {"churn": [{"groups": ["x"], "from": start_s, "until": end_s, "effect": "crash"}]}
+def outage(start_s: float, end_s: float = 1e6, effect: str = "crash") -> dict[str, Any]:
+    period = {"groups": ["x"], "from": start_s, "until": end_s}
+    return {"partitions": [period]} if effect == "partition" else {"churn": [{**period, "effect": effect}]}
+
+
+def updates_of(size: float) -> dict[str, Any]:
+    return {"type": "synthetic", "shards": 5, "shard_work": "1 Gflop", "shard_size": 0, "result_size": size}
 
 
 class Turns(unittest.TestCase):
@@ -108,6 +113,13 @@ class VoidRounds(unittest.TestCase):
             self.assertEqual(led.summary["reputation"]["newcomers"], 8 if whitewash else 0)
             self.assertEqual(led.column("miners", "reputation"), plain.column("miners", "reputation"))
 
+    def test_adaptive_verification_forgets_their_checks(self) -> None:
+        same = {"protocol": {"verification": {"type": "adaptive", "needed": 2}}, "rounds": 2}
+        # Each miner passes two checks in a round. If the void one counted, some would be trusted in the next.
+        led = run({}, validators=[FORGER, {"count": 3}], **same)
+        self.assertEqual(led.column("rounds", "checked_shards"), [5, 5])
+        self.assertLess(run({}, **same).column("rounds", "checked_shards")[1], 5)
+
     def test_a_failed_leader_audits_nobody(self) -> None:
         result = run(
             {},
@@ -153,6 +165,114 @@ class VoidRounds(unittest.TestCase):
     def test_failed_votes_come_first_with_their_cause(self) -> None:
         result = run(None, consensus={"type": "quorum", "timeout": "20 ms"})
         self.assertRegex(result.findings, "(?s)Validators commit 0 of 8.*before the timeout.*A round takes")
+
+
+class Pauses(unittest.TestCase):
+    def test_a_long_one_acts_like_a_crash(self) -> None:
+        same = {"rounds": 1, "miners": [{"count": 5, "speed": 1e7}], "protocol": {"deadline": 200}}
+        for effect in ("pause", "partition"):
+            result = run({}, faults=outage(0.5, 0.5 + TIMEOUT_S, effect), **same)
+            self.assertEqual(result.column("rounds", "duration_s"), [0.5 + TIMEOUT_S])
+            self.assertEqual(result.summary["outcomes"]["lost"], 5)
+
+    def test_a_short_one_holds_back_further_work(self) -> None:
+        task = {**updates_of(0), "shards": 10}
+        copies = {"verification": {"type": "majority", "copies": 2}}
+        for changes in (
+            {"task": task, "protocol": {"dispatch": {}}},
+            {"protocol": copies},
+            {"protocol": copies, "exchange": {"type": "tree", "aggregators": 1, "latency": 0}},
+        ):
+            with self.subTest(changes):
+                plain, paused = (
+                    run({"check": 0}, rounds=1, faults=faults, **changes) for faults in ({}, outage(0.5, 4, "pause"))
+                )
+                # The first updates arrive after about 1.04 s.
+                delay_s = paused.summary["virtual_time_s"] - plain.summary["virtual_time_s"]
+                self.assertAlmostEqual(delay_s, 4 - 1.04, delta=0.01)
+                self.assertEqual(paused.summary["lost_share"], 0)
+
+    def test_a_short_one_interrupts_an_audit(self) -> None:
+        protocol = {"verification": {"type": "audit", "probability": 1}, "coordinator_speed": 1e9}
+        plain, paused = (run({}, rounds=1, protocol=protocol, faults=faults) for faults in ({}, outage(2, 5, "pause")))
+        self.assertAlmostEqual(paused.summary["virtual_time_s"] - plain.summary["virtual_time_s"], 3)
+
+    def test_a_short_partition_loses_updates_and_blames_no_miner(self) -> None:
+        rules = {"protocol": {"deadline": 3}, "incentives": {"slashing": {"downtime": 0.5}}}
+        result = run({}, rounds=1, faults=outage(0.5, 2, "partition"), **rules).summary
+        self.assertEqual((result["outcomes"]["lost"], result["ledger"]["slashed"]), (5, 0))
+
+
+class OwnLinks(unittest.TestCase):
+    def test_a_leader_is_a_hub_with_its_bandwidth(self) -> None:
+        def busy_s(result: WholeRun) -> float:
+            return result.summary["hub"]["utilisation_to_hub"] * result.summary["virtual_time_s"]
+
+        links_bps = (1e6, 2e6, 2e6, 4e6)
+        borders = {"type": "regions", "regions": [{"name": "all", "share": 1, "uplink": 1e9}]}
+        for network, changes in (
+            ({}, {}),
+            ({"tcp": {}}, {}),
+            (borders, {}),
+            ({"type": "graph", "nodes": [{"name": "all"}]}, {}),
+            ({}, {"protocol": {"dispatch": {}}}),
+            ({}, {"exchange": {"type": "tree", "aggregators": 2}}),
+        ):
+            same = {"rounds": 4, "task": updates_of(1e6), "validators": [{"bandwidth": bps} for bps in links_bps]}
+            same |= changes
+            with self.subTest(network=network, changes=changes):
+                own = run({"check": 0, "link": "own"}, network=network, **same)
+                fixed = {bps: {**network, "hub": {"bandwidth": bps}} for bps in links_bps}
+                hubs = {bps: run({"check": 0}, network=one, **same) for bps, one in fixed.items()}
+                for turn, bps in enumerate(links_bps):
+                    times_s = (one.column("rounds", "duration_s")[turn] for one in (own, hubs[bps]))
+                    self.assertAlmostEqual(*times_s, 5)
+                self.assertAlmostEqual(busy_s(own), sum(busy_s(hubs[bps]) for bps in links_bps) / 4, delta=0.01)
+
+    def test_a_run_names_the_link_that_decides_its_time(self) -> None:
+        same = {"task": updates_of(1e7), "miners": [{"count": 5, "bandwidth": 1e9}]}
+        self.assertIn("/consensus/leader/link", run({"check": 0}, **same).findings)
+        self.assertNotIn("/consensus/leader/link", run({"check": 0}).findings)
+        own = run({"check": 0, "link": "own"}, network={"hub": {"bandwidth": 1e9}}, **same)
+        self.assertRegex(own.findings, "(?s)the cost of leaders leaves out.*/network/hub has no effect")
+
+
+class EarlyVotes(unittest.TestCase):
+    def test_a_slow_minority_delays_nothing(self) -> None:
+        validators = [{"count": 3}, {"bandwidth": 1e5}]
+        for check in (0, 1):
+            early = run({"check": check, "vote_after": "quorum"}, rounds=3, validators=validators, task=updates_of(1e6))
+            # The aggregate and the five updates of a check take 0.08 s each, and the votes 0.12 s.
+            expected_s = 0.02 + (1 + 5 * check) * 0.08 + 0.12
+            for latency_s in early.column("rounds", "commit_latency_s"):
+                self.assertAlmostEqual(latency_s, expected_s, delta=0.001)
+            self.assertNotIn("would leave behind", early.findings)
+
+    def test_a_slow_validator_fetches_the_state_before_it_leads(self) -> None:
+        validators = [{"count": 3}, {"bandwidth": 8e5}]
+        early = run({"check": 0, "vote_after": "quorum"}, rounds=4, validators=validators, task=updates_of(1e6))
+        third_s, fourth_s = early.column("rounds", "duration_s")[2:]
+        self.assertAlmostEqual(fourth_s - third_s, 10.02, delta=0.05)
+
+    def test_an_unfinished_check_leaves_the_aggregate(self) -> None:
+        validators = [{"count": 3}, {"evaluation_time": 100}]
+        early = run({"vote_after": "quorum"}, rounds=3, validators=validators).summary["quorum"]["leaders"]
+        self.assertEqual((early["checks"], early["extra_bytes"]), (3 * 2, 3 * 3 * 6000))
+
+    def test_a_silent_validator_makes_no_quorum(self) -> None:
+        validators = [{"count": 2}, {"behavior": "silent"}, {"bandwidth": 1e5}]
+        early = run({"vote_after": "quorum"}, rounds=2, validators=validators)
+        self.assertEqual(early.summary["quorum"]["committed"], 2)
+
+    def test_the_same_forgeries_pass(self) -> None:
+        validators = [{**FORGER, "count": 4}, {"count": 3}, {"count": 2, "bandwidth": 1e6}]
+        late, early = (
+            run({"check": 0.5, "vote_after": after}, rounds=45, validators=validators) for after in ("all", "quorum")
+        )
+        self.assertEqual(early.column("rounds", "lost_shards"), late.column("rounds", "lost_shards"))
+        for figure in ("forgeries_committed", "forgeries_rejected"):
+            self.assertEqual(early.summary["quorum"][figure], late.summary["quorum"][figure])
+            self.assertGreater(early.summary["quorum"][figure], 0)
 
 
 class Transfers(unittest.TestCase):

@@ -10,8 +10,24 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
+#include <string_view>
+#include <utility>
 
 namespace stakemine::consensus {
+
+/// What a validator's evaluation of a miner's latest update stands for: that update alone, or all of the miner's
+/// accepted work in the epoch.
+enum class RatedWork { latest, epoch };
+[[nodiscard]] std::span<const std::pair<std::string_view, RatedWork>> enum_names(RatedWork);
+
+/// The link that a leader has for the coordinator's messages: that of the network's hub, or its own.
+enum class LeaderLink { hub, own };
+[[nodiscard]] std::span<const std::pair<std::string_view, LeaderLink>> enum_names(LeaderLink);
+
+/// Whose transfers and checks a vote waits for: those of all validators that are up, or those of a quorum.
+enum class VoteAfter { all, quorum };
+[[nodiscard]] std::span<const std::pair<std::string_view, VoteAfter>> enum_names(VoteAfter);
 
 /// How ratings are collected and turned into rewards.
 struct RatingOptions {
@@ -25,6 +41,7 @@ struct RatingOptions {
   YumaOptions yuma;
   /// Number of epochs in which a rating counts unless the validator rates the miner again; nullopt: no limit.
   std::optional<std::uint64_t> rating_epochs = std::nullopt;
+  RatedWork rated_work = RatedWork::latest;
 };
 
 /// How validators take turns as the coordinator.
@@ -32,6 +49,8 @@ struct LeaderOptions {
   std::uint64_t term = 1;  ///< ≥ 1; number of rounds in a turn
   double timeout_s = 5;    ///< > 0; after this time without a sign of the leader, the others give it up
   double check = 1;        ///< in [0, 1]; probability with which an honest validator recomputes an aggregate
+  LeaderLink link = LeaderLink::hub;
+  VoteAfter vote_after = VoteAfter::all;
   static const config::ObjectDescription& description();
 };
 
@@ -86,6 +105,7 @@ class YumaRule final : public ConsensusRule {
     std::optional<double> rating_deadline_s;
     std::optional<QuorumOptions> quorum;
     std::optional<std::uint64_t> rating_epochs = std::nullopt;  ///< ≥ 1
+    RatedWork rated_work = RatedWork::latest;
     static const config::ObjectDescription& description();
   };
   explicit YumaRule(const Options& options) : options_(options) {}

@@ -82,9 +82,11 @@ struct ScatterRequest {
 /// How far the transfers of a request had come when its end cancelled them.
 struct CutTransfers {
   double unsent_bytes = 0;   ///< of the messages to the targets
-  double partial_bytes = 0;  ///< of responses that were still on their way
+  double partial_bytes = 0;  ///< of responses that the request has not taken
   /// [targets] when each message passed the links, or would have; empty if the transport does not tell.
   std::span<const VirtualTime> message_ends{};
+  /// What the links have carried of all responses, taken or not; absent if the transport does not tell.
+  std::optional<double> received_bytes{};
 };
 
 /// The outcome of a scatter request.

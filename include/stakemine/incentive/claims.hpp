@@ -43,6 +43,8 @@ class Claims {
   /// \param window_shards as in PayrollSetup.
   Claims(Evidence evidence, std::size_t holders, std::uint64_t window_shards);
 
+  /// Tells the emission of the epoch whose rounds follow. The work of a window counts in proportion to it.
+  void expect_emission(std::uint64_t emission);
   /// Adds a round. \param stakes [holders] that count in it. \param version changes whenever the round's weights do.
   void add(const PayrollRound& round, std::span<const std::uint64_t> stakes, std::uint64_t version);
   /// Ends an epoch with the round that was added last.
@@ -61,6 +63,7 @@ class Claims {
 
   void serialize(Archive& archive) {
     archive(epochs_, shards_, epoch_shards_, work_, sums_, shares_, version_, conduct_);
+    archive(first_emission_, worth_, weighted_work_);
   }
 
  private:
@@ -82,7 +85,9 @@ class Claims {
   std::vector<double> sums_;  // of work × quality, of contributions, or of an epoch's work × its consensus
   AccruedShares shares_;      // of stakes or weights
   std::uint64_t version_ = 0;
-  std::vector<Conduct> conduct_;  // [miners] only if the rule reads weights
+  std::vector<Conduct> conduct_;           // [miners] only if the rule reads weights
+  double first_emission_ = 1, worth_ = 1;  // `worth_` is the current epoch's emission, divided by the first one's
+  std::vector<double> weighted_work_;      // sums of worth × work; empty while all epochs have had the same emission
 };
 
 }  // namespace stakemine::incentive

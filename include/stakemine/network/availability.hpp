@@ -42,6 +42,8 @@ class Availability {
   [[nodiscard]] VirtualTime down_at(std::uint32_t node, WhenDown effect, VirtualTime from) const;
   /// When a task ends that only pauses interrupt; kNever if a pause never ends.
   [[nodiscard]] VirtualTime after_pauses(std::uint32_t node, VirtualTime begins, Duration takes) const;
+  /// The first pause that lasts at least so long from `from` on. Of each churn entry, it looks at kOutagesAhead pauses.
+  [[nodiscard]] Outage first_pause(std::uint32_t node, VirtualTime from, Duration least) const;
   /// How long the node is down with this effect within a period.
   [[nodiscard]] Duration time_down(std::uint32_t node, WhenDown effect, const Outage& period) const;
   /// The latest end of the outages that contain `time`, or `time` if there is none.

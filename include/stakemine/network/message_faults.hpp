@@ -14,6 +14,11 @@
 
 namespace stakemine::network {
 
+class Availability;
+
+/// A process may never have a long outage, so a search for one ends after so many.
+inline constexpr int kOutagesAhead = 1000;
+
 /// The nodes that faults refer to. Must outlive the objects that use it.
 struct FaultyNodes {
   std::uint64_t seed = 0;
@@ -42,24 +47,25 @@ struct MessageFate {
   Duration retransmission_delay{};  ///< time from the departure until the last attempt is sent
   Duration reordering_delay{};      ///< extra delay that lets later messages overtake this one
   Duration jitter{};                ///< random extra latency, as for every message
+  Duration held{};                  ///< time until the leader's pause ends; the other delays follow it
 
   void serialize(Archive& archive) {
-    archive(lost, duplicated, retransmissions, retransmission_delay, reordering_delay, jitter);
+    archive(lost, duplicated, retransmissions, retransmission_delay, reordering_delay, jitter, held);
   }
   [[nodiscard]] bool plain() const {
     return !lost && !duplicated && retransmission_delay.count() == 0 && reordering_delay.count() == 0 &&
-           jitter.count() == 0;
+           jitter.count() == 0 && held.count() == 0;
   }
 
   [[nodiscard]] std::uint64_t copies() const { return duplicated ? 2 : 1; }
   /// When the message begins to use the links; kNever if it does not. One to a node uses them once, even if it is lost.
   /// One to the hub uses them only for the attempt that arrives.
   [[nodiscard]] VirtualTime start_on_links(Direction direction, VirtualTime departure) const {
-    if (direction == Direction::to_node) return departure;
+    if (direction == Direction::to_node) return later(departure, held);
     return lost ? kNever : later(departure, retransmission_delay);
   }
   /// What the faults add to the time on the links.
-  [[nodiscard]] Duration delay() const { return retransmission_delay + reordering_delay + jitter; }
+  [[nodiscard]] Duration delay() const { return held + retransmission_delay + reordering_delay + jitter; }
 };
 
 /// The sender or the receiver of a message. Aggregators and the hub are in no group, and the hub is in no place.
@@ -106,6 +112,19 @@ class MessageFaults {
   /// Partitions and hub outages that overlap [begins, ends), for charts; ordered within each process.
   [[nodiscard]] std::vector<CutWindow> cuts(VirtualTime begins, VirtualTime ends);
 
+  /// From now on, this node is the hub for miners and aggregators. Their messages are lost while it is cut off from
+  /// them, and what it sends during a pause leaves when the pause ends.
+  /// \param outages may be null, and must outlive this.
+  void follow_leader(std::optional<std::uint32_t> node, const Availability* outages) {
+    leader_ = node;
+    outages_ = outages;
+  }
+  [[nodiscard]] std::optional<std::uint32_t> leader() const { return leader_; }
+  /// The first period from `from` on in which the leader pauses or is cut off, and that lasts at least so long.
+  [[nodiscard]] Outage leader_outage(VirtualTime from, Duration least);
+  /// Whether the node is a miner, and the leader pauses or is cut off at some time of this wait for it.
+  [[nodiscard]] bool leader_hinders(std::uint32_t node, const Outage& wait);
+
  private:
   struct Window {
     Outage open;
@@ -135,6 +154,15 @@ class MessageFaults {
   [[nodiscard]] static Rate rate_of(double usual, const std::vector<FaultWindow>& windows, const FaultyNodes& nodes);
   [[nodiscard]] static bool concerns(const Cut& cut, const MessageEnd& end);
   [[nodiscard]] bool is_cut(VirtualTime time, const MessageHop& hop);
+  [[nodiscard]] bool is_miner(std::uint32_t node) const { return node < nodes_.group.size() - nodes_.validators; }
+  /// Whether the window loses all messages of the leader's group, and not those of all groups.
+  [[nodiscard]] bool silences_leader(const Window& window) const;
+  /// is_cut(), if the leader is the hop's other end.
+  [[nodiscard]] bool is_cut_from_leader(VirtualTime time, MessageHop hop);
+  /// Who stands at the hop's other end.
+  enum class Peer : std::uint8_t { as_given, leader };
+  [[nodiscard]] MessageFate draw(const MessageHop& hop, Peer peer, Direction direction, std::uint64_t message,
+                                 VirtualTime departure);
 
   FaultyNodes nodes_;
   Rate loss_, duplicates_, reordering_;
@@ -143,6 +171,8 @@ class MessageFaults {
   std::shared_ptr<const config::Distribution> jitter_s_;
   std::vector<Cut> cuts_;
   std::size_t hub_cuts_ = 0;  // so many of the first cuts are outages of the hub
+  std::optional<std::uint32_t> leader_;
+  const Availability* outages_ = nullptr;
 };
 
 }  // namespace stakemine::network

@@ -16,6 +16,8 @@
 
 namespace stakemine::network {
 
+struct HubConfig;
+
 enum class Direction : std::uint8_t { to_node, to_hub };
 
 /// One transfer. Transfers at equal times are ordered by (source, sequence), which is unique, so results do not depend
@@ -55,6 +57,10 @@ struct HubTraffic {
   double busy_to_nodes_s = 0,
          busy_to_hub_s = 0;  ///< time at full bandwidth; divided by the elapsed time, this is the utilisation
   double sent_bytes = 0, received_bytes = 0;  ///< the same as the first two, which stop at 2^63
+
+  void serialize(Archive& archive) {
+    archive(bytes_to_nodes, bytes_to_hub, busy_to_nodes_s, busy_to_hub_s, sent_bytes, received_bytes);
+  }
 };
 
 /// The state of a network during a run. One thread at a time. Results are a function of the transfers alone and do not
@@ -97,6 +103,11 @@ class Network {
   /// When the hub learns this from messages that contain no transfer of the batch; kNever if it does not.
   [[nodiscard]] virtual VirtualTime request_ends_at() const { return kNever; }
   [[nodiscard]] virtual HubTraffic traffic() const = 0;
+  /// The usable bandwidth that the hub's link has now. Valid once it has carried bytes in this direction.
+  [[nodiscard]] virtual double hub_bps(Direction direction) const;
+  /// Gives the hub another link, while nothing is in transit. Among the networks of this module, only a tree and a
+  /// ChangingHub support it.
+  virtual void replace_hub(const HubConfig& hub);
   /// The bytes of traffic() for each node; empty if the model does not count them.
   [[nodiscard]] virtual std::span<const std::uint64_t> bytes_of_nodes(Direction) const { return {}; }
   /// Saves or restores everything that influences later results, including traffic(), so that another instance can

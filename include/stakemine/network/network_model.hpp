@@ -27,6 +27,7 @@ struct HubConfig {
   /// The capacities of all servers together.
   [[nodiscard]] double from_hub_bps() const { return upload_bps.value_or(bandwidth_bps) * servers.value_or(1); }
   [[nodiscard]] double to_hub_bps() const { return download_bps.value_or(bandwidth_bps) * servers.value_or(1); }
+  void serialize(Archive& archive) { archive(bandwidth_bps, upload_bps, download_bps, servers); }
 };
 
 /// The link of every node: fixed values, or distributions over the nodes.
@@ -52,6 +53,7 @@ struct LinkColumns {
   double sample_share = 1;                 ///< in (0, 1]: the sample gets this share of every link that nodes share
   /// The names of the places that a table gives to the nodes. The config places those with an empty name, or none.
   std::span<const std::string> listed_place{};
+  const HubConfig* hub = nullptr;  ///< replaces the model's own hub link; may be null
 
   [[nodiscard]] std::span<const double> from_nodes_bps() const {
     return upload_bps.empty() ? bandwidth_bps : upload_bps;

@@ -20,6 +20,10 @@ struct Outage {
   VirtualTime from = kNever, until = kNever;
 
   [[nodiscard]] bool operator==(const Outage&) const = default;
+  /// The part from this time on; it may be empty.
+  [[nodiscard]] Outage rest_from(VirtualTime time) const { return {from < time ? time : from, until}; }
+  /// Whether it is not empty, and at least so long.
+  [[nodiscard]] bool lasts(Duration least) const { return from < until && until >= later(from, least); }
 };
 
 /// Identifies a process: `stream` distinguishes the processes of a config, `node` the nodes that they affect.

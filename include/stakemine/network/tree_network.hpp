@@ -160,6 +160,8 @@ class TreeNetwork final : public Network {
   [[nodiscard]] std::optional<std::uint64_t> messages_of_aggregators() const;
   [[nodiscard]] TreeLateness lateness() const;
   [[nodiscard]] HubTraffic traffic() const override;
+  /// The attached links must support it too.
+  void replace_hub(const HubConfig& hub) override;
   [[nodiscard]] std::uint64_t dropped() const override;
   [[nodiscard]] Duration lookahead() const override;
   [[nodiscard]] VirtualTime next_event() const override { return kNever; }

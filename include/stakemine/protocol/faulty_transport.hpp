@@ -39,7 +39,7 @@ void note(const RequestFaults& tallies, RoundRecord& round);
 /// (engine::ScatterItem). A message to the hub that is lost does not use the hub's link, and neither do lost attempts
 /// of a message that is sent again. A message to a miner uses the hub's link once, lost or not; retransmissions only
 /// delay it. A duplicated message uses the links twice, but its receiver sees it once. A transfer that fails with
-/// one of its ends keeps its share of the links.
+/// one of its ends keeps its share of the links, but the bytes of an upload count only until then.
 class FaultyTransport final : public engine::Transport {
  public:
   /// \param inner, \param faults, \param by_tag must outlive this. \param by_tag receives the counts of each request.
@@ -58,12 +58,14 @@ class FaultyTransport final : public engine::Transport {
   void cancel_late(engine::Batch::Way way, VirtualTime at, std::uint64_t bytes) override {
     inner_.cancel_late(way, at, bytes);
   }
-  void begin_request(std::uint64_t tie_seed) override { inner_.begin_request(tie_seed); }
+  void begin_request(std::uint64_t tie_seed) override;
   [[nodiscard]] bool couples_directions() const override { return inner_.couples_directions(); }
-  engine::CutTransfers end_request(VirtualTime end) override { return inner_.end_request(end); }
+  engine::CutTransfers end_request(VirtualTime end) override;
+  /// The bytes of broken uploads outside such requests, that would have arrived before `now`. Each is returned once.
+  [[nodiscard]] double take_broken_bytes(VirtualTime now);
 
   /// Saves or restores the state.
-  void serialize(Archive& archive) { archive(total_, by_tag_, broken_, changed_, held_); }
+  void serialize(Archive& archive) { archive(total_, by_tag_, broken_, changed_, held_, irregular_); }
 
   [[nodiscard]] const MessageTally& total() const { return total_; }
 
@@ -77,6 +79,17 @@ class FaultyTransport final : public engine::Transport {
     void serialize(Archive& archive) { archive(bytes, fate, departure, sender_fails); }
   };
 
+  /// An upload that breaks or is duplicated. The inner transport counts all its copies as if they had gone on.
+  struct Upload {
+    VirtualTime start{}, end{}, breaks = kNever;
+    double bytes = 0, copies = 1;
+
+    /// What one copy would have carried at this time, if it had not broken.
+    [[nodiscard]] double bytes_at(VirtualTime time) const;
+    void serialize(Archive& archive) { archive(start, end, breaks, bytes, copies); }
+  };
+
+  void note_upload(const Upload& upload);
   [[nodiscard]] Changed depart(engine::Batch::Way way, engine::ActorId node, std::uint64_t tag, VirtualTime departure);
   /// When a message arrives that the inner transport has delivered at `carried`; kNever if it does not.
   [[nodiscard]] VirtualTime arrive(engine::Batch::Way way, const Changed& sent, std::uint64_t tag, VirtualTime carried);
@@ -94,6 +107,8 @@ class FaultyTransport final : public engine::Transport {
   std::vector<VirtualTime> departures_;  // [batch], like the next two
   std::vector<std::uint64_t> bytes_;
   std::vector<Changed> sent_;
+  bool is_in_request_ = false;     // between begin_request() and end_request()
+  std::vector<Upload> irregular_;  // whose bytes have not been counted yet
 };
 
 }  // namespace stakemine::protocol

@@ -25,6 +25,7 @@
 #include "stakemine/stake/weighting.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -32,6 +33,7 @@
 #include <vector>
 
 namespace stakemine::network {
+struct HubConfig;
 class RegionHops;
 class TreeNetwork;
 }  // namespace stakemine::network
@@ -88,6 +90,9 @@ struct ProtocolSetup {
   network::MessageFaults* messages =
       nullptr;                         ///< those of the transport, to tell why a response is missing; may be null
   HistoryObserver* history = nullptr;  ///< may be null
+  /// Network::replace_hub(), for leaders that use their own links; may be null.
+  std::function<void(const network::HubConfig&)> replace_hub{};
+  std::function<double(VirtualTime)> take_broken_bytes{};  ///< that of FaultyTransport; may be null
   /// Under the wall clock, for runs in which time decides something; else null. The library sets this and the next.
   const RealTime* real_time = nullptr;
   Recording* recording = nullptr;  ///< of a stress test; may be null

@@ -15,6 +15,11 @@ namespace stakemine::experiment {
   return votes ? votes->leader : std::nullopt;
 }
 
+[[nodiscard]] inline bool leaders_use_own_links(const ExperimentConfig& config) {
+  const auto options = leader_options(config);
+  return options && options->link == consensus::LeaderLink::own;
+}
+
 /// Reports settings that need leaders, and censored groups that do not exist.
 void check_leaders(const ExperimentConfig& config, config::Reader& reader);
 

@@ -48,7 +48,10 @@ engine::Transport& FaultyNetwork::around(engine::Transport& proper) {
 engine::Transport& FaultyNetwork::within(network::TreeNetwork& tree, engine::Transport& proper, const Wrapper& queued) {
   if (miners_)
     tree.fail_with_miners([this](std::uint32_t miner, VirtualTime from) { return miners_->fails_at(miner, from); });
-  has_faulty_hops_ = faults_.concern_messages() || jitter_s_ != nullptr;
+  const bool leader_may_pause = nodes_.validators > 0 && std::ranges::any_of(faults_.churn, [](const auto& churn) {
+                                  return churn.effect == network::WhenDown::pause && !churn.groups.empty();
+                                });
+  has_faulty_hops_ = faults_.concern_messages() || jitter_s_ != nullptr || leader_may_pause;
   if (has_faulty_hops_) add_faults_to_hops(tree);
   if (tree.attached() == nullptr) return proper;
   return tree_transport_.emplace(proper, tree.miners(), queued(around(to_validators_.emplace(*tree.attached()))));

@@ -44,6 +44,11 @@ class FaultyNetwork {
   /// The sum of the times for which miners had left, up to `end`.
   [[nodiscard]] double absent_s(VirtualTime end) const;
 
+  /// As in FaultyTransport.
+  [[nodiscard]] double take_broken_bytes(VirtualTime now) {
+    return transport_ ? transport_->take_broken_bytes(now) : 0;
+  }
+
   /// Saves or restores the state between rounds. Call after around().
   void serialize(Archive& archive) {
     if (transport_) transport_->serialize(archive);

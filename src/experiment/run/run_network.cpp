@@ -12,6 +12,7 @@
 
 #include "experiment/config/check_workload.hpp"
 #include "experiment/config/conflicts.hpp"
+#include "experiment/config/leaders.hpp"
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/run/carried_privacy.hpp"
 #include "experiment/run/common_grid.hpp"
@@ -28,6 +29,7 @@
 #include "experiment/run/tree_run.hpp"
 #include "experiment/run/wall_run.hpp"
 #include "experiment/summary/places.hpp"
+#include "network/changing_hub.hpp"
 
 #include <algorithm>
 
@@ -75,19 +77,28 @@ void check_deadlines(const ExperimentConfig& config, const consensus::ConsensusR
                    votes->leader->timeout_s, links);
 }
 
-std::unique_ptr<network::Network> build_links(const Network& network, const network::TcpConnections& tcp) {
+std::unique_ptr<network::Network> build_links_with(const network::HubConfig* hub, const Network& network,
+                                                   const network::TcpConnections& tcp) {
   const protocol::Population& population = network.population;
   network::LinkColumns links{.latency_s = population.latency_s,
                              .bandwidth_bps = population.bandwidth_bps,
                              .upload_bps = population.upload_bps,
                              .seed = network.config.seed,
-                             .tcp = tcp};
+                             .tcp = tcp,
+                             .hub = hub};
   if (network.model->places().empty()) return network.model->build(links);
   const NodeColumns nodes{population};
   links.group = nodes.group;
   links.groups = nodes.names;
   links.listed_place = nodes.places;
   return network.model->build(links);
+}
+
+std::unique_ptr<network::Network> build_links(const Network& network, const network::TcpConnections& tcp) {
+  if (!leaders_use_own_links(network.config)) return build_links_with(nullptr, network, tcp);
+  return std::make_unique<network::ChangingHub>(
+      static_cast<std::uint32_t>(network.population.latency_s.size()),
+      [&network, tcp](const network::HubConfig* hub) { return build_links_with(hub, network, tcp); });
 }
 
 std::optional<network::RegionHops> region_hops_of(const Network& network) {
@@ -298,6 +309,10 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   setup.ring_faults = &faulty.faults_by_request();
   setup.messages = faulty.of_messages();
   setup.history = options.history;
+  setup.take_broken_bytes = [&faulty](VirtualTime now) { return faulty.take_broken_bytes(now); };
+  std::shared_ptr<network::Network> links;  // The wall clock has none.
+  if (config.runtime.clock == Clock::simulated)
+    setup.replace_hub = [&links](const network::HubConfig& hub) { links->replace_hub(hub); };
   auto real_time = real_time_of(config, options, faulty.faults_by_request(), stop.token());
   setup.real_time = real_time ? &*real_time : nullptr;
   setup.recording = options.recording;
@@ -318,7 +333,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   } else {
     engine::Program program;
     protocol.add_actors(program);
-    const auto links = links_of(network, parts);
+    links = links_of(network, parts);
     protocol::NetworkTransport transport{*links};
     check_deadlines(config, parts.consensus.get(), *links);
     const auto queued = [&](engine::Transport& inner) -> engine::Transport& { return machine.connect(*links, inner); };
@@ -337,6 +352,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
     if (run.report.interrupted() && fault_of_work(*parts.workload).empty()) keeper.restore_latest(run.report);
     run.hub = links->traffic();
     keep_bytes_of_nodes(*links, run);
+    links.reset();  // The summary needs the memory.
   }
   const Interruptible to_the_end{nullptr};
   compare_ranks(*options.ranks, run.report);

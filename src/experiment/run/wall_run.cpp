@@ -5,6 +5,7 @@
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/network/star.hpp"
 
+#include "experiment/config/leaders.hpp"
 #include "protocol/recording.hpp"
 
 #include <algorithm>
@@ -72,12 +73,15 @@ std::optional<std::string> missing_hub_link(const ExperimentConfig& config, cons
   constexpr double kNotableShare = 0.1;
   const auto* const star = config.network.options_as<network::Star::Options>();
   if (config.runtime.clock != Clock::wall || config.runtime.delay_scale == 0 || star == nullptr) return std::nullopt;
-  const double hub_bps = std::min(star->hub.from_hub_bps(), star->hub.to_hub_bps());
+  const bool is_own = leaders_use_own_links(config);
+  const double hub_bps = is_own ? std::ranges::min(std::span{population.bandwidth_bps}.subspan(population.size()))
+                                : std::min(star->hub.from_hub_bps(), star->hub.to_hub_bps());
   const double busy_s = real_time_factor(config) * 8 * run.totals["bytes"].sum.value() / hub_bps;
   if (tree_sum(population.bandwidth_bps) <= hub_bps || busy_s <= kNotableShare * run.totals["virtual_time_s"].last)
     return std::nullopt;
-  return "the wall clock leaves out the hub's link (/network/hub), which would slow this network down; use the virtual "
-         "clock to see its effect";
+  return fmt::format(
+      "the wall clock leaves out {}, which would slow this network down; use the virtual clock to see its effect",
+      is_own ? "the leader's own link" : "the hub's link (/network/hub)");
 }
 
 std::string explain_standstill(const engine::RunReport& report, Clock clock) {

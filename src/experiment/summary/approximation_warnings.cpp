@@ -5,6 +5,7 @@
 #include "stakemine/protocol/model_workload.hpp"
 
 #include "experiment/summary/round_warnings.hpp"
+#include "experiment/summary/validator_warnings.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -106,27 +107,6 @@ std::string last_round_without_scores(const NetworkRun& run, const protocol::Wor
          "resume it, or look for earlier scores in rounds.csv";
 }
 
-// Real validators vote as soon as they are ready, so a slow minority delays nothing.
-std::string wait_for_slow_validators(const Network& network, const NetworkRun& run) {
-  constexpr double kNotableShare = 0.1, kMuchSlower = 4;
-  if (!run.leaders || run.leaders->extra_bytes == 0) return {};
-  const std::vector<std::uint64_t>& stakes = network.population.validators.stake_units;
-  const auto links_bps = std::span{network.population.bandwidth_bps}.last(stakes.size());
-  const double slowest_bps = std::ranges::min(links_bps);
-  double slow = 0, all = 0;
-  for (std::size_t validator = 0; validator < stakes.size(); ++validator) {
-    all += static_cast<double>(stakes[validator]);
-    if (links_bps[validator] < kMuchSlower * slowest_bps) slow += static_cast<double>(stakes[validator]);
-  }
-  const double bits_of_one = 8 * run.leaders->extra_bytes / static_cast<double>(stakes.size());
-  const double waited_s = std::min(run.leaders->extra_s, bits_of_one / slowest_bps);
-  if (3 * slow >= all || waited_s < kNotableShare * run.totals["virtual_time_s"].last) return {};
-  return fmt::format(
-      "votes wait here for the slow links of validators with {:.3g} % of the stake, which a real quorum would leave "
-      "behind; as leaders, they have the link of /network/hub",
-      100 * slow / all);
-}
-
 }  // namespace
 
 void add_approximation_warnings(const Network& network, const NetworkRun& run, const protocol::Workload& workload,
@@ -134,7 +114,7 @@ void add_approximation_warnings(const Network& network, const NetworkRun& run, c
   warnings.push_back(quorum_rounded_in_tree(network.config, run));
   warnings.push_back(nothing_trimmed(network, run, workload));
   warnings.push_back(free_retransmissions(network.config, run));
-  warnings.push_back(wait_for_slow_validators(network, run));
+  add_validator_warnings(network, run, warnings);
   warnings.push_back(tie_at_last_permit(network));
   warnings.push_back(last_round_without_scores(run, workload));
   add_round_warnings(network, run, warnings);

@@ -198,7 +198,8 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   summary.clock = config.runtime.clock == Clock::wall ? "wall" : "virtual";
   summary.threads = run.report.threads;
   summary.miners = network.population.size();
-  if (config.faults.any() || config.protocol.may_end_early() || config.exchange.may_end_early())
+  const bool bounds_staleness = config.protocol.asynchronous && config.protocol.asynchronous->max_staleness;
+  if (config.faults.any() || config.protocol.may_end_early() || config.exchange.may_end_early() || bounds_staleness)
     summary.faults = fault_report(run);
   summary.lost_messages = run.messages.lost + (run.hub ? 0 : run.report.dropped);
   summary.messages = run.totals["messages"].count();

@@ -19,12 +19,12 @@
 
 namespace stakemine::protocol {
 
-/// What a validator knows of the round's aggregate.
-enum class Opinion : std::uint8_t { none, approves, objects };
+/// What a validator knows of the round's aggregate. It is `undecided` if the vote has begun during its check.
+enum class Opinion : std::uint8_t { none, approves, objects, undecided };
 
 struct LedRound {
   std::optional<std::uint32_t> leader{};  ///< absent if none was found
-  VirtualTime fails = kNever;             ///< when the leader fails; this may be after the round
+  VirtualTime fails = kNever;             ///< when it crashes, leaves or begins a long pause; may be after the round
   VirtualTime proposed{};                 ///< when it began to send the aggregate
   std::vector<Opinion> opinions{};        ///< [validators]; empty if there is no proposal
   std::vector<double> last_aggregate{};   ///< of the round before, if the leader forges
@@ -47,6 +47,7 @@ struct CommittedState {
   std::optional<Downtime> downtime;
   std::vector<double> accepted_flops;
   std::string reputations;  ///< the bytes of an archive
+  std::vector<std::uint64_t> checks_passed;
 };
 
 struct Leadership {

@@ -3,17 +3,20 @@
 
 #include "stakemine/protocol/messages.hpp"
 
+#include "network/carried_bytes.hpp"
+
 #include <algorithm>
 #include <utility>
 
 namespace stakemine::protocol {
 
-Request ValidatorTransfer::begin(std::vector<Delivery> deliveries, VirtualTime now) {
+Request ValidatorTransfer::begin(std::vector<Delivery> deliveries, VirtualTime now, IsEnough is_enough) {
   static constexpr std::uint64_t kNoResponse[] = {0};
   constexpr std::uint64_t kTransferTag =
       kVoteTag | (kVoteTag >> 1);  // Votes keep the faults that they have without leaders.
   const std::uint64_t tag = kTransferTag | ++leadership_.transfers;
   deliveries_ = std::move(deliveries);
+  is_enough_ = std::move(is_enough);
   sent_ = now;
   targets_.clear();
   bytes_.clear();
@@ -23,6 +26,7 @@ Request ValidatorTransfer::begin(std::vector<Delivery> deliveries, VirtualTime n
     targets_.push_back(actor_of(node));
     bytes_.push_back(delivery.bytes);
     delivery.is_done = false;
+    delivery.carried_bytes = 0;
     delivery.is_lost =
         parts_.faults.carry(node, network::Direction::to_node, tag, now, {}) > later(now, leadership_.timeout);
     delivery.is_down = parts_.faults.fails_at(node, now) <= now;
@@ -35,6 +39,11 @@ Request ValidatorTransfer::begin(std::vector<Delivery> deliveries, VirtualTime n
           .tag = tag,
           .travelling = engine::Travelling::requests,
           .condition = this};
+}
+
+bool ValidatorTransfer::is_met_by(std::uint64_t index) {
+  const Delivery& delivery = deliveries_[index];
+  return (delivery.is_awaited() && --awaited_ == 0) || (delivery.is_done && is_enough_ && is_enough_(delivery));
 }
 
 std::optional<Duration> ValidatorTransfer::time_limit() const {
@@ -59,11 +68,15 @@ Duration ValidatorTransfer::respond(std::size_t target, VirtualTime now) {
   return delivery.is_done ? times.done - now : Duration{0};
 }
 
-std::span<const ValidatorTransfer::Delivery> ValidatorTransfer::end(const engine::Responses& responses) {
+std::span<const ValidatorTransfer::Delivery> ValidatorTransfer::end(const engine::Responses& responses,
+                                                                    VirtualTime now) {
   double sent_bytes = -responses.cut.unsent_bytes;
   for (std::size_t target = 0; target < deliveries_.size(); ++target) {
     Delivery& delivery = deliveries_[target];
     const bool has_arrived = responses.arrivals[target] != kNever;
+    if (!has_arrived && delivery.is_awaited() && target < responses.cut.message_ends.size())
+      delivery.carried_bytes =
+          network::carried_share(sent_, responses.cut.message_ends[target], now) * static_cast<double>(delivery.bytes);
     delivery.is_lost = !has_arrived && !delivery.is_down;
     if (!has_arrived) delivery.is_done = false;
     sent_bytes += static_cast<double>(delivery.bytes);

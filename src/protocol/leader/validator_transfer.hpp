@@ -6,6 +6,7 @@
 #include "protocol/run_parts.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <vector>
@@ -17,11 +18,14 @@ class ValidatorTransfer final : private engine::WaitCondition {
   struct Delivery {
     std::uint32_t validator = 0;
     std::uint64_t bytes = 0;
-    Duration work{};            ///< after the message has arrived
-    bool brings_state = false;  ///< `bytes` include state_bytes()
-    bool is_down = false;       ///< the validator had crashed or left when the message was sent
+    Duration work{};                ///< after the message has arrived
+    bool brings_state = false;      ///< `bytes` include state_bytes()
+    std::uint64_t check_bytes = 0;  ///< the last of `bytes`: the updates of a check
+    bool is_check = false;
+    bool is_down = false;  ///< the validator had crashed or left when the message was sent
     bool is_lost = false;
-    bool is_done = false;  ///< valid after end()
+    bool is_done = false;      ///< valid after end(), like the next one
+    double carried_bytes = 0;  ///< of a message that the end of the wait has cut off
 
     [[nodiscard]] bool is_awaited() const { return !is_down && !is_lost; }
   };
@@ -29,10 +33,13 @@ class ValidatorTransfer final : private engine::WaitCondition {
   /// \param parts must outlive this.
   explicit ValidatorTransfer(RunParts& parts) : parts_(parts), leadership_(parts.leadership.value()) {}
 
+  /// Is asked about each delivery that is done, in the order of time. If it returns true, the others are cancelled.
+  using IsEnough = std::function<bool(const Delivery&)>;
+
   /// \param deliveries at least one, ascending by validator.
-  [[nodiscard]] Request begin(std::vector<Delivery> deliveries, VirtualTime now);
+  [[nodiscard]] Request begin(std::vector<Delivery> deliveries, VirtualTime now, IsEnough is_enough = {});
   [[nodiscard]] Duration respond(std::size_t target, VirtualTime now);
-  [[nodiscard]] std::span<const Delivery> end(const engine::Responses& responses);
+  [[nodiscard]] std::span<const Delivery> end(const engine::Responses& responses, VirtualTime now);
 
   /// Whether the validator is neither down nor cut off.
   [[nodiscard]] bool is_up(std::uint32_t validator, VirtualTime now) const;
@@ -40,9 +47,7 @@ class ValidatorTransfer final : private engine::WaitCondition {
   [[nodiscard]] std::uint64_t state_bytes() const;
 
  private:
-  [[nodiscard]] bool is_met_by(std::uint64_t index) override {
-    return deliveries_[index].is_awaited() && --awaited_ == 0;
-  }
+  [[nodiscard]] bool is_met_by(std::uint64_t index) override;
   [[nodiscard]] std::optional<Duration> time_limit() const;
 
   RunParts& parts_;
@@ -51,6 +56,7 @@ class ValidatorTransfer final : private engine::WaitCondition {
   std::vector<engine::ActorId> targets_;
   std::vector<std::uint64_t> bytes_;
   std::size_t awaited_ = 0;
+  IsEnough is_enough_;
   VirtualTime sent_{};
 };
 

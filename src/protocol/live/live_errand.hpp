@@ -29,6 +29,7 @@ struct LiveErrand {
 
   // Written by the coordinator:
   std::uint64_t id = 0;
+  std::optional<std::uint32_t> leader;  ///< the node that has sent it, if the network has leaders and faults
   VirtualTime sent{}, departed{}, began{};
   VirtualTime done = kNever;             ///< when the work ended; kNever if the wait ended before that was known
   std::uint8_t copies = 0, replies = 0;  ///< of the request: those in the node's mailbox so far, and those handled

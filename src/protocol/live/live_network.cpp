@@ -50,6 +50,7 @@ void LiveNetwork::depart(const Handle& errand, VirtualTime departure) {
   errand->id = ++errands_;
   errand->sent = agenda_.now();
   errand->departed = departure;
+  if (parts_.setup.messages != nullptr) errand->leader = parts_.setup.messages->leader();
   if (QueueTimes* const times = parts_.setup.real_time->queue_times; times != nullptr && has_queue())
     times->note_request(errand->node, errand->tag, departure - errand->sent);
   const Passage passage = carry(*errand, network::Direction::to_node, departure);
@@ -140,7 +141,8 @@ void LiveNetwork::show_delivery(const LiveErrand& errand, network::Direction dir
                            .ready = is_request ? errand.sent : later(errand.began, *errand.busy),
                            .departure = is_request ? errand.departed : errand.done,
                            .arrival = arrival,
-                           .copies = is_request ? errand.replies : errand.responses});
+                           .copies = is_request ? errand.replies : errand.responses,
+                           .leader = errand.leader});
 }
 
 bool LiveNetwork::decide(Recording::Kind kind, const LiveErrand& errand, bool value) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/stages/elect_leader.hpp"
 
+#include "stakemine/network/network_model.hpp"
+
 #include "protocol/live/real_time.hpp"
 #include "protocol/stake_lottery.hpp"
 
@@ -22,7 +24,8 @@ std::optional<Request> ElectLeader::begin(RoundState& round, engine::Context& co
   leadership_.committed = {.rule_memory = parts_.aggregator.memory(),
                            .downtime = parts_.downtime,
                            .accepted_flops = parts_.exchange.accepted_flops(),
-                           .reputations = std::move(reputations).bytes()};
+                           .reputations = std::move(reputations).bytes(),
+                           .checks_passed = round.checks_passed};
   parts_.faults.let_leader_fail_at(kNever);
   stakes_ = scale_to_62_bits(parts_.payroll.effective_stakes().subspan(parts_.population.size()));
   if (std::ranges::max(stakes_) == 0) {
@@ -53,7 +56,7 @@ std::optional<Request> ElectLeader::try_candidate(RoundState& round, VirtualTime
 std::optional<Request> ElectLeader::on_responses(RoundState& round, const engine::Responses& responses,
                                                  engine::Context& context) {
   if (!round.request.targets.empty()) {
-    const ValidatorTransfer::Delivery state = transfer_.end(responses).front();
+    const ValidatorTransfer::Delivery state = transfer_.end(responses, context.now()).front();
     if (state.is_done) {
       leadership_.is_behind[candidate_] = 0;
       return try_candidate(round, context.now());
@@ -73,11 +76,27 @@ void ElectLeader::take_office(RoundState& round, VirtualTime now) {
   static const MetricId kLeaderColumn{"leader"};
   LedRound& led = leadership_.round;
   led.leader = candidate_;
-  led.fails = parts_.faults.fails_at(parts_.population.size() + candidate_, now);
+  const std::uint32_t node = parts_.population.size() + candidate_;
+  led.fails = parts_.faults.fails_at(node, now);
+  if (network::MessageFaults* const messages = parts_.setup.messages) {
+    messages->follow_leader(node, parts_.setup.availability);
+    // Nobody can tell a long pause or partition from a crash.
+    led.fails = std::min(led.fails, messages->leader_outage(now, leadership_.timeout).from);
+  }
+  if (leadership_.options.link == consensus::LeaderLink::own) use_own_link(node);
   led.extra = now - round.began;
   if (parts_.setup.validators->group_of(candidate_).as_leader) led.last_aggregate = round.aggregate.result;
   parts_.faults.let_leader_fail_at(led.fails);
   round.record.metrics.set(kLeaderColumn, candidate_);
+}
+
+void ElectLeader::use_own_link(std::uint32_t node) const {
+  if (!parts_.setup.replace_hub) return;
+  const Population& links = parts_.population;
+  network::HubConfig hub;
+  hub.bandwidth_bps = links.bandwidth_bps[node];
+  if (!links.upload_bps.empty()) hub.upload_bps = links.upload_bps[node];
+  parts_.setup.replace_hub(hub);
 }
 
 // The leader's stages are left out, so the later ones must not find the work of the round before.

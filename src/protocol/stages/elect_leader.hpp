@@ -31,6 +31,7 @@ class ElectLeader final : public RoundStage {
  private:
   std::optional<Request> try_candidate(RoundState& round, VirtualTime now);
   void take_office(RoundState& round, VirtualTime now);
+  void use_own_link(std::uint32_t node) const;
   void leave_without_work(RoundState& round) const;
 
   RunParts& parts_;

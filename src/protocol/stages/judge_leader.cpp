@@ -52,6 +52,9 @@ void JudgeLeader::undo_leaders_work(RoundState& round) {
   parts_.aggregator.restore(committed.rule_memory);
   parts_.downtime = committed.downtime;
   parts_.exchange.accepted_flops() = committed.accepted_flops;
+  round.checks_passed = committed.checks_passed;
+  if (!round.checks_passed.empty())
+    for (const MinerIndex miner : round.new_identities) round.checks_passed[miner] = 0;
   if (parts_.reputations) {
     Archive saved{std::string_view{committed.reputations}};
     saved(*parts_.reputations);

@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The leader sends the aggregate, true or forged, to all other validators. Those that check it then download the
 /// updates and recompute it. The result is an opinion of each validator, by which it votes in commit_aggregate.
+///
+/// With VoteAfter::quorum, each validator gets the aggregate and the updates in one message, so that none waits for
+/// another. The transfers end as soon as a quorum approves.
 #pragma once
+
+#include "stakemine/consensus/quorum.hpp"
 
 #include "protocol/leader/validator_transfer.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -29,13 +35,22 @@ class ProposeAggregate final : public RoundStage {
 
  private:
   enum class Step { aggregate, checks };
+  using Delivery = ValidatorTransfer::Delivery;
 
   [[nodiscard]] bool forge(RoundState& round) const;
   [[nodiscard]] bool is_honest(std::uint32_t validator) const;
   /// Whether over two thirds of the stake has another opinion than this one.
   [[nodiscard]] bool has_quorum_without(Opinion opinion) const;
+  [[nodiscard]] bool votes_early() const { return leadership_.options.vote_after == consensus::VoteAfter::quorum; }
+  /// Adds the updates and their evaluation if the validator checks this round's aggregate.
+  void draw_check(const RoundState& round, Delivery& delivery) const;
   void draw_checks(const RoundState& round);
-  void receive(const RoundState& round, std::uint32_t validator);
+  [[nodiscard]] bool has_state(const Delivery& delivery) const;
+  [[nodiscard]] Opinion opinion_after(const RoundState& round, const Delivery& delivery) const;
+  void receive(const RoundState& round, const Delivery& delivery);
+  /// Counts an approval for the early vote. \return whether a quorum approves.
+  bool count_approval(std::uint32_t validator);
+  std::optional<Request> send(const RoundState& round, VirtualTime now);
   std::optional<Request> next_request(const RoundState& round, VirtualTime now);
 
   RunParts& parts_;
@@ -45,7 +60,8 @@ class ProposeAggregate final : public RoundStage {
   ValidatorTransfer transfer_;
   // These members describe the current round.
   Step step_ = Step::aggregate;
-  std::vector<ValidatorTransfer::Delivery> unsent_;
+  std::vector<Delivery> unsent_;
+  std::optional<consensus::QuorumTally> approvals_;  // absent unless the vote begins early
   std::vector<std::uint64_t> stakes_;
   std::uint64_t attempts_ = 0;
 };

@@ -176,11 +176,19 @@ void RateMiners::rate(const RoundState& round, std::uint32_t validator) {
                     random, task.ratings);
 }
 
+bool RateMiners::rates_whole_epoch(std::uint32_t validator) const {
+  const consensus::Rater& rater = *validators_.group_of(validator).rater;
+  return options_.rated_work == consensus::RatedWork::epoch && rater.evaluates() && !rater.keeps_skills();
+}
+
 std::vector<double> RateMiners::evaluate(const RoundState& round, std::uint32_t validator) const {
   UpdateEvaluator evaluator{parts_, validator, round.number};
   std::vector<double> quality;
-  for (const std::uint32_t index : tasks_[validator].sample)
-    quality.push_back(evaluator.quality(epoch_.latest()[index]));
+  const EvaluationMethod method = validators_.group_of(validator).evaluation;
+  for (const std::uint32_t index : tasks_[validator].sample) {
+    const EpochUpdate& update = epoch_.latest()[index];
+    quality.push_back(evaluator.quality(update) * (rates_whole_epoch(validator) ? update.epoch_factor(method) : 1));
+  }
   normalise(quality);
   return quality;
 }
@@ -294,12 +302,14 @@ void RateMiners::compute_consensus_rewards(RoundState& round, VirtualTime now) {
   std::vector<std::uint64_t> row_begin{0};
   std::vector<std::uint32_t> column;
   std::vector<double> weight;
-  for (const Ratings& row : ratings_) {
+  for (std::uint32_t validator = 0; validator < ratings_.size(); ++validator) {
+    const Ratings& row = ratings_[validator];
+    const bool counts_work = rates_whole_epoch(validator);  // Rounds without admission have no work anyway.
     for (std::size_t i = 0; i < row.miners.size(); ++i) {
       // The old ratings of a late validator do not pay miners that have since left or lost their admission.
       if (has_update_[row.miners[i]] == 0 && !parts_.presence.may_work(row.miners[i], now)) continue;
       column.push_back(row.miners[i]);
-      weight.push_back(row.weights[i] * admitted_share(row.miners[i]));
+      weight.push_back(row.weights[i] * (counts_work ? 1 : admitted_share(row.miners[i])));
     }
     row_begin.push_back(column.size());
   }
@@ -346,6 +356,7 @@ void RateMiners::serialize(Archive& archive) {
 
 void RateMiners::report(const RoundState&, RunOutcome& outcome) const {
   outcome.validator_totals = totals_;
+  outcome.validator_totals.moved_ratings = epoch_.moved_ratings();
 }
 
 }  // namespace stakemine::protocol

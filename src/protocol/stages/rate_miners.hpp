@@ -73,6 +73,8 @@ class RateMiners final : public RoundStage {
   [[nodiscard]] std::vector<std::uint32_t> rated_miners(std::uint32_t validator) const;
   [[nodiscard]] Division validators_of_ranks() const;
   void rate(const RoundState& round, std::uint32_t validator);
+  /// Whether the validator's ratings grow with the work that a miner has done in the epoch.
+  [[nodiscard]] bool rates_whole_epoch(std::uint32_t validator) const;
   [[nodiscard]] std::vector<double> evaluate(const RoundState& round, std::uint32_t validator) const;
   void store_ratings(const RoundState& round, const engine::Responses& responses);
   /// Adds the validator's earlier ratings of this epoch's miners to its new ones, and remembers these.

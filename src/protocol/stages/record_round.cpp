@@ -8,6 +8,7 @@
 
 #include "protocol/live/real_time.hpp"
 #include "protocol/recording.hpp"
+#include "protocol/shared_metrics.hpp"
 
 namespace stakemine::protocol {
 namespace {
@@ -39,6 +40,7 @@ void RecordRound::complete_metrics(const ProtocolSetup& setup, RoundState& round
   const double factor = setup.real_time != nullptr ? setup.real_time->factor() : 1;
   record.metrics.set(kVirtualTime, factor * seconds(now));
   record.metrics.set(kDuration, factor * seconds(now - round.began));
+  if (setup.take_broken_bytes) record.metrics.add(kBytes, setup.take_broken_bytes(now));
   // In asynchronous runs, messages of this round's requests may still have faults later. run_network() adds them.
   if (setup.message_faults != nullptr) note(*setup.message_faults, record);
 }

@@ -305,7 +305,7 @@ std::optional<Request> VerifyUpdates::conclude(RoundState& round, VirtualTime no
   const Duration busy = duration_from_seconds(std::exchange(audited_flops_, 0) / *speed_flops);
   round.record.metrics.add(kCheckingS, seconds(busy));
   is_auditing_ = true;
-  return Request{.timeout = busy};
+  return Request{.timeout = parts_.coordinator_time(now, busy)};
 }
 
 // Shards that have failed an audit go to miners that were not caught in this round.
