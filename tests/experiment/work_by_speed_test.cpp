@@ -10,7 +10,6 @@ namespace stakemine::experiment::small_network::work_by_speed_test {
 namespace {
 
 using testing::ElementsAre;
-using testing::HasSubstr;
 
 // The miners with most stake are the slowest. Messages take 0.04 s of each round.
 constexpr const char* kSpeeds = R"({"seed": 1, "rounds": 3,

@@ -205,13 +205,16 @@ class Pauses(unittest.TestCase):
 
 class OwnLinks(unittest.TestCase):
     def test_a_leader_is_a_hub_with_its_bandwidth(self) -> None:
+        def busy_s(result: WholeRun) -> float:
+            return result.summary["hub"]["utilisation_to_hub"] * result.summary["virtual_time_s"]
+
         links_bps = (1e6, 2e6, 2e6, 4e6)
         borders = {"type": "regions", "regions": [{"name": "all", "share": 1, "uplink": 1e9}]}
         for network, changes in (
             ({}, {}),
             ({"tcp": {}}, {}),
             (borders, {}),
-            ({"type": "graph"}, {}),
+            ({"type": "graph", "nodes": [{"name": "all"}]}, {}),
             ({}, {"protocol": {"dispatch": {}}}),
             ({}, {"exchange": {"type": "tree", "aggregators": 2}}),
         ):
@@ -219,14 +222,12 @@ class OwnLinks(unittest.TestCase):
             same |= changes
             with self.subTest(network=network, changes=changes):
                 own = run({"check": 0, "link": "own"}, network=network, **same)
-                hubs = {bps: run({"check": 0}, network={**network, "hub": {"bandwidth": bps}}, **same) for bps in {*links_bps}}
+                fixed = {bps: {**network, "hub": {"bandwidth": bps}} for bps in links_bps}
+                hubs = {bps: run({"check": 0}, network=one, **same) for bps, one in fixed.items()}
                 for turn, bps in enumerate(links_bps):
                     times_s = (one.column("rounds", "duration_s")[turn] for one in (own, hubs[bps]))
                     self.assertAlmostEqual(*times_s, 5)
-                use = own.summary["hub"]
-                busy_s = sum(8 * use["bytes_to_hub"] / 4 / bps for bps in links_bps)
-                self.assertAlmostEqual(use["utilisation_to_hub"] * own.summary["virtual_time_s"], busy_s, delta=0.01)
-                self.assertAlmostEqual(use["bytes_to_hub"], hubs[1e6].summary["hub"]["bytes_to_hub"], delta=2000)
+                self.assertAlmostEqual(busy_s(own), sum(busy_s(hubs[bps]) for bps in links_bps) / 4, delta=0.01)
 
     def test_a_run_names_the_link_that_decides_its_time(self) -> None:
         same = {"task": updates_of(1e7), "miners": [{"count": 5, "bandwidth": 1e9}]}

@@ -47,7 +47,7 @@ class Uploads(unittest.TestCase):
 
     def test_a_crash_ends_one_in_a_tree(self):
         tree = {"type": "tree", "aggregators": 1, "wait": 3, "latency": 0}
-        audits = {"verification": {"type": "audit", "probability": 0}}
+        audits = {"verification": {"type": "audit", "probability": 1}}
         for protocol, to_hub in (({}, 1), (audits, 3)):
             summary = run({"deadline": 9, **protocol}, faults=CRASH, exchange=tree)
             self.assertAlmostEqual(summary["bytes"], (3.25 + to_hub) * MB, delta=10)
