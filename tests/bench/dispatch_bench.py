@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Measures `dispatch` beside SimGrid, its growth, and the cost of `message_time`, as CPU time of whole processes."""
+"""Measures `dispatch` beside SimGrid, its growth, `message_time` and unequal shards, as CPU time of processes."""
 
 import argparse
 import json
@@ -74,6 +74,21 @@ def growth(options: argparse.Namespace) -> None:
     print(f"{count} miners: {small_s:.3f} s; ten times as many: {large_s:.3f} s, {large_s / small_s:.1f} times")
 
 
+def unequal_shards(options: argparse.Namespace) -> None:
+    def config(count: int, cores: int) -> dict:
+        work = {"type": "lognormal", "median": "2 Gflop", "sigma": 1}
+        task = {"type": "synthetic", "shards": 1000 * count, "shard_work": work}
+        return {"seed": 1, "rounds": 1, "task": task, "miners": [{"count": count, "cores": cores}]}
+
+    count = options.miners or 1000
+    for cores in (1, 8):
+        small_s, large_s = in_turns(options, config(count, cores), config(10 * count, cores))
+        print(
+            f"{1000 * count} unequal shards on {count} miners with {cores} cores, without dispatch: {small_s:.3f} s; "
+            f"ten times as many of both: {large_s:.3f} s, {large_s / small_s:.1f} times"
+        )
+
+
 def message_time(options: argparse.Namespace) -> None:
     config = json.loads((Path(__file__).resolve().parents[2] / "configs/star-scaling.json").read_text())
     config["miners"][0]["count"] = options.miners or 10**6
@@ -84,7 +99,7 @@ def message_time(options: argparse.Namespace) -> None:
 
 
 if __name__ == "__main__":
-    measures = {"simgrid": beside_simgrid, "growth": growth, "message_time": message_time}
+    measures = {"simgrid": beside_simgrid, "growth": growth, "message_time": message_time, "lengths": unequal_shards}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program")
     parser.add_argument("measure", choices=measures)

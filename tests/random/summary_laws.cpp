@@ -66,12 +66,19 @@ void check_numbers(const Json& summary, const std::filesystem::path& run, std::v
       }
 }
 
+// The summary of a synthetic task with equal shards ends like ", 250 Mflop each".
+double most_flop_of_a_shard(const Json& summary) {
+  if (summary.contains("lengths")) return summary.at("lengths").at("longest_flop").get<double>();
+  const auto task = summary.at("task").get<std::string>();
+  const std::size_t begin = task.rfind(", ") + 2;
+  return config::parse_quantity(task.substr(begin, task.rfind(" each") - begin), config::Dimension::work).value_or(0);
+}
+
 // Only a synthetic task states the work of a shard.
 void check_speed_up(const Json& summary, const Json& network, Numbers& miners, std::vector<std::string>& broken) {
   const Json& task = network.at("task");
   if (!summary.contains("speed_up") || task.at("type") != "synthetic") return;
-  const double shard_flop =
-      config::parse_quantity(task.at("shard_work").get<std::string>(), config::Dimension::work).value_or(0);
+  const double shard_flop = most_flop_of_a_shard(summary);
   // An asynchronous run may lose the same shards many times.
   const bool is_asynchronous = network.at("protocol").at("mode") == "asynchronous";
   const double lost = is_asynchronous ? 0 : summary.value("/faults/lost_shards"_json_pointer, 0.0);

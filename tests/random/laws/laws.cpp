@@ -220,8 +220,9 @@ void slow_down(Json& section, double factor) {
   for (const auto& [name, value] : section.items()) {
     const bool is_time = name == "latency" || name == "jitter";
     const bool is_rate = name == "speed" || name == "bandwidth" || name == "upload" || name == "download";
+    if (name == "step_time" || name == "shard_time") continue;
     if (value.is_string()) {
-      if (name != "step_time") value = slowed(value.get<std::string>(), factor).value_or(value.get<std::string>());
+      value = slowed(value.get<std::string>(), factor).value_or(value.get<std::string>());
     } else if ((is_time || is_rate) && value.contains("type")) {
       scale_distribution(value, is_time ? factor : 1 / factor);
     } else if (value.is_structured()) {
@@ -230,8 +231,8 @@ void slow_down(Json& section, double factor) {
   }
 }
 
-// Exceptions: times in files, and the timeout of TCP, are not changed. A "step_time" is an amount of work, which
-// slower miners stretch. Measured speeds come from whole nanoseconds, whose rounding can decide a tie.
+// Exceptions: times in files, and the timeout of TCP, are not changed. A "step_time" or "shard_time" is an amount of
+// work, which slower miners stretch. Measured speeds come from whole nanoseconds, whose rounding can decide a tie.
 void slower_world_takes_longer(const LawCase& law_case) {
   constexpr double kFactor = 4;
   Json config = law_case.base.resolved;

@@ -1,0 +1,38 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Predicts stages of real Spark jobs from the times of their tasks, with nothing fitted (docs/validation.md).
+
+The file is a JSON list. Each stage has "cores" (of each executor), "task_s" (in the order of the tasks) and
+"measured_s" (from the first launch to the last finish). The script prints a Markdown table.
+"""
+
+import argparse
+import json
+import statistics
+from pathlib import Path
+
+from recorded_job import equalised, simulated_s
+
+LATENCY_S = 0.002
+TOLERANCE = 0.1
+
+
+def print_row(label: str, errors: list[float]) -> None:
+    sizes = [abs(error) for error in errors]
+    within = sum(size <= TOLERANCE for size in sizes)
+    print(
+        f"| {label} | {within} of {len(sizes)} | {100 * statistics.median(sizes):.1f} % | "
+        f"{100 * max(errors, key=abs):+.0f} % |"
+    )
+
+
+if __name__ == "__main__":
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("program")
+    parser.add_argument("stages", type=Path)
+    options = parser.parse_args()
+    stages = json.loads(options.stages.read_text())
+    print("| each task takes | within 10 % | median error | largest error |")
+    print("| --- | ---: | ---: | ---: |")
+    for name, lengths in (("its recorded time", list), ("the mean time", equalised)):
+        times_s = [simulated_s(options.program, lengths(one["task_s"]), one["cores"], LATENCY_S) for one in stages]
+        print_row(name, [time_s / one["measured_s"] - 1 for time_s, one in zip(times_s, stages, strict=True)])
