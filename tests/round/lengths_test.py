@@ -226,8 +226,9 @@ class Answers(unittest.TestCase):
     def test_a_shard_beyond_the_deadline_is_named(self):
         for protocol in ({}, {"dispatch": {}, "reassign": 1}):
             said = Command("run", job(1, 1, 30, 1), protocol=protocol | {"deadline": 10}).said
-            self.assertIn("No miner can finish shard 2 within the deadline of 10 s: it takes the fastest at", said)
-            self.assertIn("at least 30 s; raise /protocol/deadline", said)
+            self.assertIn("No miner can finish shard 2 within the deadline of 10 s: the fastest needs 30 s or", said)
+        said = Command("run", job(20, 1, 30, 1), protocol={"deadline": 10}).said
+        self.assertIn("needs 30 s or more, and 1 other shard is too long as well; raise /protocol/deadline", said)
 
     def test_a_shard_that_a_fast_miner_could_finish_is_not_named(self):
         ended = Command("run", job(1, 1, 30, 1), miners=[{"speed": 4e9}, {}], protocol={"deadline": 10})
@@ -242,7 +243,9 @@ class Answers(unittest.TestCase):
     def test_scale_names_the_size_at_which_a_long_shard_limits(self):
         task = job(10, *[1] * 30)
         limit = "One long shard limits this job: it alone takes 10 s. From 4 nodes on, more nodes gain nothing."
-        self.assertIn(limit, self.scale(task, "1,2,3,4,8,64"))
+        said = self.scale(task, "1,2,3,4,8,64")
+        self.assertIn(limit, said)
+        self.assertNotRegex(said, "No single limit|limit of this network is unknown")
         self.assertNotIn("long shard", self.scale(task, "1,2"))
 
     def test_scale_bounds_the_gain_of_sizes_that_it_has_not_tried(self):

@@ -46,6 +46,7 @@ def run_job(client: distributed.Client, name: str, task_s: list[float]) -> list[
 
 
 def run_all_sizes(task_s: list[float], saturation: float) -> dict[int, list[Task]]:
+    os.environ["DASK_LOGGING__DISTRIBUTED"] = "critical"  # for the workers
     dask.config.set(
         {
             "distributed.scheduler.worker-saturation": saturation,

@@ -77,11 +77,11 @@ std::string shard_beyond_deadline(const Network& network, const NetworkRun& run,
   }
   if (too_long == 0) return {};
   const std::string others =
-      too_long == 1 ? "" : fmt::format(" and {} other shard{}", too_long - 1, too_long == 2 ? "" : "s");
+      fmt::format(", and {} other {} too long as well", too_long - 1, too_long == 2 ? "shard is" : "shards are");
   return fmt::format(
-      "no miner can finish shard {}{} within the deadline of {:.4g} s: it takes the fastest at least {:.4g} s; raise "
+      "no miner can finish shard {} within the deadline of {:.6g} s: the fastest needs {:.6g} s or more{}; raise "
       "/protocol/deadline, or split the long shards",
-      longest, others, *deadline_s, longest_s);
+      longest, *deadline_s, longest_s, too_long > 1 ? others : "");
 }
 
 }  // namespace stakemine::experiment

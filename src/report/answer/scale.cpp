@@ -123,6 +123,7 @@ Answer name_bottleneck(const ScaleReport& report, const SizeLimits& size) {
 }
 
 Answer without_bottleneck(const ScaleReport& report, const SizeLimits& size) {
+  if (!limit_by_long_shard(report).empty()) return {};  // That finding names the limit.
   const double round_s = largest(report, ScaleMeasure::round_time_s);
   const double computing = round_s > 0 ? std::min(1.0, largest(report, ScaleMeasure::compute_s) / round_s) : 0;
   if (!size.only_faster_miners_help)
