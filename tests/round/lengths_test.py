@@ -13,7 +13,7 @@ from pathlib import Path
 
 from stored_run import read_table, run_tables
 
-PROGRAM = sys.argv.pop(1)
+PROGRAM = str(Path(sys.argv.pop(1)).absolute())
 BASE = {"seed": 1, "rounds": 1, "network": {"link": {"latency": 0}}, "miners": [{"count": 2}]}
 NO_SIZES = {"type": "synthetic", "shard_size": 0, "result_size": 0}
 LOGNORMAL = {"type": "lognormal", "median": 2, "sigma": 1}
@@ -234,6 +234,17 @@ class Answers(unittest.TestCase):
         ended = Command("run", job(1, 1, 30, 1), miners=[{"speed": 4e9}, {}], protocol={"deadline": 10})
         self.assertEqual(ended.summary["faults"]["lost_shards"], 2)
         self.assertNotIn("No miner can finish", ended.said)
+
+    def test_a_sweep_does_not_advise_to_choose_an_easier_job(self):
+        task = NO_SIZES | {"shards": 20, "shard_work": LOGNORMAL | {"median": 1e9}}
+        axis = {"pointer": "/task/shard_work/sigma", "values": [0, 2]}
+        sweep = {"base": "network.json", "axes": [axis], "repetitions": 20, "metrics": ["round_s"]}
+        with tempfile.TemporaryDirectory() as scratch:
+            Path(scratch, "network.json").write_text(json.dumps(BASE | {"task": task}))
+            Path(scratch, "sweep.json").write_text(json.dumps(sweep))
+            said = subprocess.run([PROGRAM, "sweep", "sweep.json"], cwd=scratch, capture_output=True, check=True).stdout
+        self.assertIn(b"sigma 2", said)
+        self.assertNotIn(b"Choose", said)
 
     def scale(self, task: dict, nodes: str) -> str:
         ended = Command("scale", task, "--nodes", nodes, "--repetitions", "1", protocol=SHARED)

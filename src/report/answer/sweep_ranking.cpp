@@ -163,6 +163,8 @@ bool is_circumstance(const std::vector<std::string>& path) {
                                                     "task/step_time", "privacy/budget", "privacy/noise_multiplier",
                                                     "privacy/delta"};
   if (std::ranges::count(kSections, path.front()) > 0) return true;
+  const bool is_of_shards = path.size() > 1 && path[0] == "task" && path[1].starts_with("shard_");
+  if (is_of_shards && (path[1] == "shard_time" || path.size() > 2)) return true;  // Nobody chooses a distribution.
   return path.size() > 1 && path.back() != "shards" && std::ranges::count(kFields, path[0] + "/" + path[1]) > 0;
 }
 
