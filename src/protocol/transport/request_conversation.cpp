@@ -53,14 +53,18 @@ void RequestConversation::close(std::uint32_t target, std::optional<VirtualTime>
   if (really_done && round_.request.asks_for_updates) round_.assignments.really_done[target] = *really_done;
 }
 
-void RequestConversation::on_response(const Errand& errand, Post& /*post*/, VirtualTime now) {
+void RequestConversation::on_response(const Errand& errand, Post& post, VirtualTime now) {
   const std::optional<std::uint32_t> target = target_of(errand);
   if (!target || !is_open_[*target]) return;
   const Request& request = round_.request;
   arrivals_[*target] = now;
   close(*target, errand.really_done);
   const bool is_met = request.condition != nullptr && request.condition->is_met_by(*target);
-  if (++responses_ == request.required || is_met) is_complete_ = true;
+  if (++responses_ != request.required && !is_met) return;
+  if (request.tie_seed != 0) is_complete_ = true;
+  // Without a drawn order, all responses of this moment count, as they do for the engine's scatter.
+  if (const VirtualTime next = later(now, Duration{1}); !is_complete_ && next < due_)
+    post.remind({.key = kDeadlineKey, .due = due_ = next});
 }
 
 void RequestConversation::on_reminder(std::uint64_t key, Post& post, VirtualTime now) {
