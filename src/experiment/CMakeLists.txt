@@ -37,11 +37,13 @@ stakemine_module(NAME experiment
     summary/cost.cpp
     summary/delegation_report.cpp
     summary/judgement.cpp
+    summary/long_shards.cpp
     summary/lost_work.cpp
     summary/money.cpp
     summary/profits.cpp
     summary/summary.cpp
     summary/validator_report.cpp
+    summary/validator_warnings.cpp
     summary/verification_report.cpp
     summary/warnings.cpp
     run/tcp_pauses.cpp

@@ -6,6 +6,7 @@
 #include "stakemine/stake/weighting.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 namespace stakemine::protocol {
@@ -22,14 +23,25 @@ double median_of_measured(std::vector<double> speeds) {
   return speeds.size() % 2 == 1 ? *upper : (*std::max_element(speeds.begin(), upper) + *upper) / 2;
 }
 
+double excess_time(double as_divided, double by_speed) {
+  constexpr double kRounding = 1e-12;
+  return as_divided > by_speed * (1 + kRounding) ? as_divided - by_speed : 0;
+}
+
 }  // namespace
 
-MinerSpeeds::MinerSpeeds(const Population& population, stake::SpeedSource source,
+MinerSpeeds::MinerSpeeds(const Population& population, const Workload& workload, stake::SpeedSource source,
                          const stake::Apportionment& apportionment, const network::TreeNetwork* tree)
     : population_(population),
+      workload_(workload),
       tree_(tree),
       measured_(source == stake::SpeedSource::measured ? population.size() : 0),
-      skipped_(apportionment.is_random() ? 0 : measured_.size()) {}
+      skipped_(apportionment.is_random() ? 0 : measured_.size()) {
+  constexpr double kBitsPerByte = 8;
+  if (measured_.empty() || !workload.shards_of_miners().empty()) return;
+  const std::uint64_t bytes = workload.assignment_bytes({0, workload.shards()}) - workload.assignment_bytes({});
+  shard_bits_ = kBitsPerByte * static_cast<double>(bytes) / static_cast<double>(workload.shards());
+}
 
 void MinerSpeeds::serialize(Archive& archive) {
   archive(measured_);
@@ -81,20 +93,47 @@ void MinerSpeeds::request_ended(const EndedRequest& request) {
     work_ended({.miner = request.plan.miner[first],
                 .shards = shards,
                 .sent = request.sent,
+                .began = assignments.began[index],
+                .done = (assignments.really_done.empty() ? assignments.done : assignments.really_done)[index],
                 .arrived = arrival,
                 .ended = request.ended});
   }
 }
 
+double MinerSpeeds::seconds_per_shard(const EndedWork& work) const {
+  constexpr double kShortestS = 1e-9;
+  const auto shards = static_cast<double>(work.shards);
+  const double cores = population_.groups[population_.group[work.miner]].host.cores;
+  double compute_s = seconds(work.done - work.began) / (cores * std::ceil(shards / cores));
+  // A training with a fixed number of steps does not take longer on more shards.
+  if (!workload_.parameters().empty())
+    if (const double flops = workload_.flops(work.miner, {0, std::min(work.shards, workload_.shards())}); flops > 0)
+      compute_s *= shards * workload_.flops(work.miner, {0, 1}) / flops;
+  return std::max(kShortestS, compute_s + shard_bits_ / population_.bandwidth_bps[work.miner]);
+}
+
 void MinerSpeeds::work_ended(const EndedWork& work) {
   const auto since_sent_s = [&](VirtualTime time) { return seconds(std::max(Duration{1}, time - work.sent)); };
   const double time_s = work.arrived == kNever ? 2 * since_sent_s(work.ended) : since_sent_s(work.arrived);
-  measured_[work.miner] = static_cast<double>(work.shards) / time_s;
+  const bool has_report = work.arrived != kNever && work.shards > 0 && workload_.shards_of_miners().empty();
+  measured_[work.miner] = has_report ? 1 / seconds_per_shard(work) : static_cast<double>(work.shards) / time_s;
   if (!skipped_.empty()) skipped_[work.miner] = 0;
 }
 
+double mismatch_s_of_plan(const Population& population, const Workload& workload, const WorkPlan& plan) {
+  RunningSum total_flop, total_speed;
+  double slowest_s = 0;
+  for (std::size_t update = 0; update < plan.size(); ++update) {
+    const MinerIndex miner = plan.miner[update];
+    const double flop = workload.flops(miner, plan.shards[update]), speed = population.nominal_speed_flops(miner);
+    total_flop.add(flop);
+    total_speed.add(speed);
+    slowest_s = std::max(slowest_s, flop / speed);
+  }
+  return excess_time(slowest_s, total_flop.value() / total_speed.value());
+}
+
 double mismatch_s_per_flop(const Population& population, std::span<const std::uint64_t> weights) {
-  constexpr double kRounding = 1e-12;
   RunningSum total_weight, total_speed;
   double slowest = 0;  // the largest weight per speed
   for (MinerIndex miner = 0; miner < weights.size(); ++miner) {
@@ -105,8 +144,7 @@ double mismatch_s_per_flop(const Population& population, std::span<const std::ui
     slowest = std::max(slowest, weight / speed);
   }
   if (slowest == 0) return 0;
-  const double by_weight_s = slowest / total_weight.value(), by_speed_s = 1 / total_speed.value();
-  return by_weight_s > by_speed_s * (1 + kRounding) ? by_weight_s - by_speed_s : 0;
+  return excess_time(slowest / total_weight.value(), 1 / total_speed.value());
 }
 
 }  // namespace stakemine::protocol

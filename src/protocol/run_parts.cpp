@@ -41,8 +41,10 @@ bool pays_for_quality(const ProtocolSetup& setup) {
 incentive::PayrollSetup with_pay_window(const ProtocolSetup& setup, const Workload& workload) {
   constexpr std::uint64_t kPasses = 20;
   incentive::PayrollSetup payroll = setup.payroll;
+  const std::uint64_t pass =
+      unequal_work(workload) != nullptr ? PaidLengths::units_of_round(payroll.rounds_per_epoch) : workload.shards();
   if (setup.protocol.is_asynchronous() && payroll.rule->reads() != incentive::Evidence::stake)
-    payroll.window_shards = kPasses * std::min(workload.shards(), UINT64_MAX / kPasses);
+    payroll.window_shards = kPasses * std::min(pass, UINT64_MAX / kPasses);
   return payroll;
 }
 
@@ -52,9 +54,9 @@ std::optional<MinerClocks> make_clocks(const ProtocolSetup& setup, const NodeFau
   return MinerClocks{setup.population->size(), {.overlap_steps = overlap.steps, .backward = overlap.backward}, faults};
 }
 
-std::optional<MinerSpeeds> make_speeds(const ProtocolSetup& setup) {
+std::optional<MinerSpeeds> make_speeds(const ProtocolSetup& setup, const Workload& workload) {
   if (setup.allocation_speed == stake::SpeedSource::none) return std::nullopt;
-  return MinerSpeeds{*setup.population, setup.allocation_speed, *setup.apportionment, setup.tree};
+  return MinerSpeeds{*setup.population, workload, setup.allocation_speed, *setup.apportionment, setup.tree};
 }
 
 std::optional<Downtime> make_downtime(const ProtocolSetup& setup) {
@@ -100,7 +102,9 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                 .observers = &setup.work_observers,
                 .tree = setup.tree,
                 .tcp = setup.tcp,
-                .is_live = setup.real_time != nullptr}),
+                .is_live = setup.real_time != nullptr,
+                .assigner = &assigner,
+                .presence = &presence}),
       aggregator({.seed = setup.seed,
                   .population = &population,
                   .rule = setup.aggregator,
@@ -110,16 +114,21 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                   .workload = &run_workload,
                   .gossip = gossip_models_of(run_workload)}),
       payroll(with_pay_window(setup, workload), own_stakes(population), stake_unit(population.stake)),
-      speeds(make_speeds(setup)),
+      speeds(make_speeds(setup, workload)),
       presence({.population = &population,
                 .assigner = &assigner,
                 .payroll = &payroll,
                 .availability = setup.known_availability,
                 .own_data_count_by_stake = !workload.shards_of_miners().empty() &&
                                            setup.aggregation_weight_source == aggregation::WeightSource::stake,
+                .notices_leave = setup.protocol.notices_leave(),
+                .announced = setup.protocol.dispatch ? setup.availability : nullptr,
+                .messages = setup.messages,
                 .speeds = speeds ? &*speeds : nullptr}) {
   faults.follow(setup.tree);
   faults.allow_for(setup.queue_times);
+  if (const ShardAmounts* const work = unequal_work(workload))
+    book.pay_by({*work, population.size(), setup.payroll.rounds_per_epoch});
   if (speeds) setup.work_observers.push_back(&*speeds);
   if (setup.protocol.reputation) reputations.emplace(*setup.protocol.reputation, population);
   if (const auto votes = setup.consensus != nullptr ? setup.consensus->vote_options() : std::nullopt;
@@ -148,6 +157,11 @@ void RunParts::accept(const WorkPlan& plan) {
   } else {
     workload.accept(plan);
   }
+}
+
+Duration RunParts::coordinator_time(VirtualTime now, Duration takes) const {
+  if (!leadership || !leadership->round.leader || setup.availability == nullptr) return takes;
+  return setup.availability->after_pauses(population.size() + *leadership->round.leader, now, takes) - now;
 }
 
 std::uint64_t RunParts::tie_seed(Tie tie, std::uint64_t number) const {

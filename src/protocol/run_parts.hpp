@@ -21,7 +21,8 @@
 
 namespace stakemine::protocol {
 
-class LiveNetwork;
+class Dispatcher;
+class Post;
 
 struct RunParts {
   /// \param run_workload must outlive this.
@@ -30,7 +31,8 @@ struct RunParts {
   ProtocolSetup setup;
   const Population& population;
   Workload& workload;
-  LiveNetwork* live = nullptr;  ///< carries the messages if the setup has `real_time`
+  Post* post = nullptr;              ///< carries the messages of an asynchronous run
+  Dispatcher* dispatcher = nullptr;  ///< hands out the chunks of this round; null without `dispatch`
   Assigner assigner;
   NodeFaults faults;
   std::optional<Downtime> downtime;  ///< absent unless downtime costs stake or pay
@@ -49,6 +51,8 @@ struct RunParts {
   [[nodiscard]] std::uint64_t lost_shards(const WorkPlan& plan) const;
   /// Tells the workload which updates count. With leaders, that waits for the commit.
   void accept(const WorkPlan& plan);
+  /// How long the coordinator needs from `now` on for computing that takes so long. A leader's pauses interrupt it.
+  [[nodiscard]] Duration coordinator_time(VirtualTime now, Duration takes) const;
   /// What a tie is about.
   enum class Tie : std::uint8_t { stake, arrival, copy, turn };
   /// The seed that orders equal miners (core/tie_rank.hpp); never 0. \param number of the round, request or draw.

@@ -44,6 +44,9 @@ set_tests_properties(Round.RandomConfigsObeyTheLaws Round.ComparedRunsObeyTheLaw
 add_test(NAME Round.AsynchronousRunsReportLosses COMMAND ${round_python}/asynchronous_test.py $<TARGET_FILE:stakemine>)
 add_test(NAME Round.ChecksAndVotesAreFair COMMAND ${round_python}/checks_and_votes_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.AsynchronousRunsReportLosses Round.ChecksAndVotesAreFair PROPERTIES LABELS random TIMEOUT 600)
+add_test(NAME Round.BytesAreWhatWasCarried COMMAND ${round_python}/traffic_test.py $<TARGET_FILE:stakemine>)
+add_test(NAME Round.MeasuredSpeedsAreFair COMMAND ${round_python}/measured_speed_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.BytesAreWhatWasCarried Round.MeasuredSpeedsAreFair PROPERTIES LABELS random TIMEOUT 600)
 add_test(NAME Round.ExchangesHaveTheKnownAnswers COMMAND ${round_python}/exchanges_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.ExchangesHaveTheKnownAnswers PROPERTIES LABELS random TIMEOUT 1800)
 add_test(NAME Round.LeadersFollowTheFormulas COMMAND ${round_python}/leaders_test.py $<TARGET_FILE:stakemine>)
@@ -52,6 +55,9 @@ set_tests_properties(Round.LeadersFollowTheFormulas Round.ProtectedPairsRun PROP
 
 add_test(NAME Round.CoordinatorHasTheKnownAnswers COMMAND ${round_python}/coordinator_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.CoordinatorHasTheKnownAnswers PROPERTIES LABELS random TIMEOUT 1800)
+
+add_test(NAME Round.ShardsKeepTheirLengths COMMAND ${round_python}/lengths_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.ShardsKeepTheirLengths PROPERTIES LABELS random TIMEOUT 600)
 
 add_test(NAME Round.RunsOnRealThreads COMMAND ${round_python}/threads_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.RunsOnRealThreads PROPERTIES LABELS random TIMEOUT 600)

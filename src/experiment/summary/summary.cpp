@@ -198,7 +198,8 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   summary.clock = config.runtime.clock == Clock::wall ? "wall" : "virtual";
   summary.threads = run.report.threads;
   summary.miners = network.population.size();
-  if (config.faults.any() || config.protocol.may_end_early() || config.exchange.may_end_early())
+  const bool bounds_staleness = config.protocol.asynchronous && config.protocol.asynchronous->max_staleness;
+  if (config.faults.any() || config.protocol.may_end_early() || config.exchange.may_end_early() || bounds_staleness)
     summary.faults = fault_report(run);
   summary.lost_messages = run.messages.lost + (run.hub ? 0 : run.report.dropped);
   summary.messages = run.totals["messages"].count();
@@ -231,6 +232,7 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
                          .huge_to_nodes = if_huge(run.hub->sent_bytes),
                          .huge_to_hub = if_huge(run.hub->received_bytes)};
   summary.tree = run.tree;
+  summary.lengths = run.lengths;
   report_coordinator(config, run, result);
   summary.last_refusal = run.last_refusal;
   if (!run.late_in_tree.empty())
