@@ -113,7 +113,9 @@ void Dispatcher::on_response(const Errand& errand, Post& post, VirtualTime now) 
     --worker.open;
     worker.missed_chunks = 0;
     book_.arrive(errand.slot, queue_->deliver(offers_[errand.slot], worker.place), now);
-    if (depth_ > 1) restart_deadline(index);
+    // A small chunk may overtake one that was sent with it, but later ones must not keep a lost one open.
+    if (depth_ > 1 && (worker.open == 0 || book_.sent(errand.slot) <= book_.sent(oldest_slot(index))))
+      restart_deadline(index);
   }
   make_free(index);
   check_end();
@@ -197,21 +199,22 @@ void Dispatcher::list(std::uint32_t index) {
   Worker& worker = workers_[index];
   if (!worker.is_usable() || worker.open == depth_ || worker.listed == worker.open + 1) return;
   worker.listed = static_cast<std::uint8_t>(worker.open + 1);
-  (worker.is_trusted ? idle_ : distrusted_)[worker.open].push_back(index);
+  (worker.is_trusted ? idle_ : distrusted_)[worker.open].push_back({index, ++worker.listings});
 }
 
 // A worker is passed over if its miner has the chunk of which a further copy is wanted.
-bool Dispatcher::employ_from(std::deque<std::uint32_t>& waiting, std::uint32_t open) {
+bool Dispatcher::employ_from(std::deque<Listing>& waiting, std::uint32_t open) {
   bool has_changed = false;
   for (auto next = waiting.begin(); next != waiting.end();) {
-    const std::uint32_t index = *next;
-    if (workers_[index].listed != open + 1 || workers_[index].open != open) {
+    const std::uint32_t index = next->worker;
+    const Worker& worker = workers_[index];
+    if (next->number != worker.listings || worker.listed != open + 1 || worker.open != open) {
       next = waiting.erase(next);
     } else if (offer_work(index)) {
       has_changed = true;
       next = waiting.erase(next);
       list(index);
-    } else if (!queue_->is_settled() && queue_->has_spare_work(taker(workers_[index]).reach)) {
+    } else if (!queue_->is_settled() && queue_->has_spare_work(taker(worker).reach)) {
       ++next;
     } else {
       break;

@@ -46,6 +46,7 @@ class Dispatcher final : private Conversation {
     MinerIndex miner = 0;
     std::uint32_t place = 0;
     std::uint32_t next_of_miner = kNoWorker;
+    std::uint32_t listings = 0;                         // Only its latest entry in a list is valid.
     std::uint8_t open = 0;                              // chunks
     std::uint8_t listed = 0;                            // 1 + its open chunks if it waits in a list; else 0
     std::uint8_t missed_chunks = 0, missed_probes = 0;  // in a row
@@ -60,6 +61,9 @@ class Dispatcher final : private Conversation {
     Absence absence{};          // the next one; a reminder is set for its `known`
     VirtualTime due = kNever;   // with prefetching: of its oldest chunk
     VirtualTime back = kNever;  // while it is away
+  };
+  struct Listing {
+    std::uint32_t worker = 0, number = 0;
   };
   enum class Event : std::uint8_t { returns, absence_known, overdue, leader_given_up };
 
@@ -83,7 +87,7 @@ class Dispatcher final : private Conversation {
   void make_free(std::uint32_t index);
   void list(std::uint32_t index);
   void employ_idle_workers();
-  [[nodiscard]] bool employ_from(std::deque<std::uint32_t>& waiting, std::uint32_t open);
+  [[nodiscard]] bool employ_from(std::deque<Listing>& waiting, std::uint32_t open);
   void call(std::uint32_t place);
   template <class Change>
   void change_state(Worker& worker, const Change& change) {
@@ -98,6 +102,8 @@ class Dispatcher final : private Conversation {
 
   // What becomes of work that does not arrive (dispatcher_faults.cpp):
   void remind(Event event, std::uint32_t index, VirtualTime due);
+  /// The slot of its oldest open chunk; its first slot if none is open.
+  [[nodiscard]] std::uint32_t oldest_slot(std::uint32_t index) const;
   void restart_deadline(std::uint32_t index);
   /// Ends the worker's chunks that were sent before this time. Only the oldest uses a retry.
   void lose_chunks(std::uint32_t index, VirtualTime sent_before);
@@ -131,7 +137,7 @@ class Dispatcher final : private Conversation {
   Post* post_ = nullptr;
   VirtualTime now_{};
   // [open chunks] the workers without work of their own, the one that has waited longest first.
-  std::vector<std::deque<std::uint32_t>> idle_, distrusted_;
+  std::vector<std::deque<Listing>> idle_, distrusted_;
   std::uint64_t awaited_ = 0;  // errands for which the round waits
   Duration waited_for_leaver_{};
   bool is_complete_ = false;

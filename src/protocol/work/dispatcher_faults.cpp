@@ -53,6 +53,13 @@ void Dispatcher::on_overdue(const Errand& errand, Post& post, VirtualTime now) {
   if (has_leader) check_end();
 }
 
+std::uint32_t Dispatcher::oldest_slot(std::uint32_t index) const {
+  std::uint32_t oldest = index * depth_;
+  for (std::uint32_t slot = oldest; slot < (index + 1) * depth_; ++slot)
+    if (book_.is_open(slot) && (!book_.is_open(oldest) || book_.tag(slot) < book_.tag(oldest))) oldest = slot;
+  return oldest;
+}
+
 void Dispatcher::restart_deadline(std::uint32_t index) {
   if (!deadline_) return;
   timings_[index].due = workers_[index].open > 0 ? later(now_, *deadline_) : kNever;
@@ -78,10 +85,7 @@ void Dispatcher::lose_chunks(std::uint32_t index, VirtualTime sent_before) {
 
 void Dispatcher::miss_deadline(std::uint32_t index) {
   Worker& worker = workers_[index];
-  const std::uint32_t first_slot = index * depth_;
-  std::uint32_t oldest = first_slot;
-  for (std::uint32_t slot = first_slot; slot < first_slot + depth_; ++slot)
-    if (book_.is_open(slot) && (!book_.is_open(oldest) || book_.tag(slot) < book_.tag(oldest))) oldest = slot;
+  const std::uint32_t oldest = oldest_slot(index);
   if (const VirtualTime known = parts_.presence.leave_known_at(worker.miner, book_.sent(oldest)); known < now_)
     waited_for_leaver_ = std::max(waited_for_leaver_, now_ - known);
   change_state(worker, [](Worker& own) { own.is_overdue = true; });
