@@ -87,7 +87,10 @@ void CopyQueue::deal_to_any(std::span<const Entry> entries) {
 
 void CopyQueue::give(std::uint32_t place, const Entry& entry) {
   wanted_[copies_[entry.copy].wanted].holders.push_back(place);
-  if (places_[place].queue.empty()) called_.push_back(place);
+  if (places_[place].queue.empty()) {
+    called_.push_back(place);
+    with_queue_.push_back(place);
+  }
   places_[place].queue.push_back(entry);
   ++queued_;
   count_weight(places_[place]);
@@ -143,6 +146,7 @@ void CopyQueue::settle(Copy& copy) {
 
 WorkOutcome CopyQueue::deliver(const Offer& offer, std::uint32_t place) {
   --places_[place].open;
+  has_news_ = true;
   count_weight(places_[place]);
   if (!is_open(offer)) return WorkOutcome::not_needed;
   settle(copies_[offer.chunk]);
@@ -151,6 +155,7 @@ WorkOutcome CopyQueue::deliver(const Offer& offer, std::uint32_t place) {
 
 void CopyQueue::give_up(const Offer& offer, std::uint32_t place, Retry retry) {
   --places_[place].open;
+  has_news_ = true;
   count_weight(places_[place]);
   Copy& copy = copies_[offer.chunk];
   if (copy.is_settled || --copy.awaited > 0) return;
@@ -171,17 +176,17 @@ void CopyQueue::welcome(std::uint32_t place) {
 }
 
 void CopyQueue::replace_slow_checkers() {
-  std::vector<bool> is_behind(places_.size());
-  for (std::uint32_t place = 0; place < places_.size(); ++place) is_behind[place] = !places_[place].queue.empty();
-  const Pool others = [&](const Place& place) { return !is_behind[static_cast<std::size_t>(&place - places_.data())]; };
+  const std::vector<std::uint32_t> candidates = std::exchange(with_queue_, {});
   std::vector<Entry> entries;
-  for (std::uint32_t place = 0; place < places_.size(); ++place)
-    if (is_behind[place]) std::ranges::copy(withdraw(place), std::back_inserter(entries));
+  for (const std::uint32_t place : candidates) {
+    if (places_[place].queue.empty()) continue;
+    places_[place].is_behind = true;
+    std::ranges::copy(withdraw(place), std::back_inserter(entries));
+  }
   for (Entry& entry : entries)
     if (entry.source == Source::own) entry.source = Source::stolen;
-  const std::vector<Entry> left = deal(entries, others);
-  stuck_ = left.size();
-  deal_to_any(left);
+  deal_to_any(deal(entries, [](const Place& place) { return !place.is_behind; }));
+  for (const std::uint32_t place : candidates) places_[place].is_behind = false;
 }
 
 void CopyQueue::send_backups() {
@@ -202,8 +207,7 @@ void CopyQueue::send_backups() {
 
 std::optional<std::uint32_t> CopyQueue::next_called() {
   if (called_.empty() && unsettled_ > 0 && free_weight_ > 0 && 2 * free_weight_ >= available_weight_) {
-    stuck_ = std::min(stuck_, queued_);
-    if (rules_.steal && queued_ > stuck_) replace_slow_checkers();
+    if (rules_.steal && queued_ > 0 && std::exchange(has_news_, false)) replace_slow_checkers();
     if (called_.empty() && queued_ == 0 && rules_.backups > 0) send_backups();
   }
   if (called_.empty()) return std::nullopt;

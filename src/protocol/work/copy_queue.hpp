@@ -71,7 +71,7 @@ class CopyQueue final : public WorkQueue {
   struct Place : Checker {
     std::vector<Entry> queue{};  // the last one is next
     std::uint32_t open = 0;
-    bool counts_as_free = false, counts_as_available = false;
+    bool counts_as_free = false, counts_as_available = false, is_behind = false;
   };
   using Pool = std::function<bool(const Place&)>;
 
@@ -98,9 +98,10 @@ class CopyQueue final : public WorkQueue {
   std::vector<double> weight_ends_;  // [places] the sum of the weights up to and including each
   std::vector<Entry> undrawn_;       // They wait for the first miner to come that may take them.
   std::vector<std::uint32_t> called_;
+  std::vector<std::uint32_t> with_queue_;  // all places whose queue is not empty, and perhaps others
+  bool has_news_ = true;                   // a chunk has ended since the last replacement
   std::size_t queued_ = 0, unsettled_ = 0;
   std::uint64_t sent_shards_ = 0;
-  std::size_t stuck_ = 0;   // so many were still queued after the last replacement
   std::size_t oldest_ = 0;  // No earlier copy can get a backup.
   double free_weight_ = 0, available_weight_ = 0;
 };
