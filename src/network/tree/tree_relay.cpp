@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "network/tree_relay.hpp"
+#include "network/tree/tree_relay.hpp"
 
 #include "stakemine/core/interruption.hpp"
 

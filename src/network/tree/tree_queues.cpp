@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The time that the parents of a tree need for the messages of their children.
-#include "network/tree_relay.hpp"
+#include "network/tree/tree_relay.hpp"
 
 #include <deque>
 

@@ -4,7 +4,7 @@
 #include "stakemine/core/assert.hpp"
 
 #include "network/carried_bytes.hpp"
-#include "network/tree_relay.hpp"
+#include "network/tree/tree_relay.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "network/tree_hops.hpp"
+#include "network/tree/tree_hops.hpp"
 
 #include "stakemine/core/interruption.hpp"
 #include "stakemine/network/star.hpp"

@@ -6,7 +6,7 @@
 #include "stakemine/network/tree_network.hpp"
 
 #include "network/message_queue.hpp"
-#include "network/tree_hops.hpp"
+#include "network/tree/tree_hops.hpp"
 
 namespace stakemine::network {
 

@@ -2,7 +2,7 @@
 /// Carries the responses of one request up a tree without combining them.
 #pragma once
 
-#include "network/tree_state.hpp"
+#include "network/tree/tree_state.hpp"
 
 #include <limits>
 #include <vector>

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "network/tree_state.hpp"
+#include "network/tree/tree_state.hpp"
 
 #include "stakemine/core/interruption.hpp"
 
 #include "network/carried_bytes.hpp"
 #include "network/tcp_network.hpp"
-#include "network/tree_relay.hpp"
+#include "network/tree/tree_relay.hpp"
 
 #include <algorithm>
 #include <numeric>
