@@ -9,6 +9,7 @@
 #include "stakemine/network/tree.hpp"
 
 #include "network/describe_ring.hpp"
+#include "network/ring_paths.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -155,6 +156,11 @@ std::vector<double> ring_times(std::span<const double> piece_s, std::span<const 
     for (std::size_t step = 1; step < 2 * (count - 1); ++step) last_s += piece_s.front();
     next.assign(count, last_s);
     return next;
+  }
+  if (count >= kLeastNodesOfClosedForm) {
+    std::vector<double> departs_s(count);
+    std::rotate_copy(ready_s.begin(), ready_s.end() - 1, ready_s.end(), departs_s.begin());
+    return longest_ring_paths(piece_s, departs_s, 2 * (count - 1));
   }
   for (std::size_t step = 1; step < 2 * (count - 1); ++step) {
     interruption_point();

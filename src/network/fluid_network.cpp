@@ -2,10 +2,12 @@
 #include "network/fluid_network.hpp"
 
 #include "stakemine/core/assert.hpp"
+#include "stakemine/core/interruption.hpp"
 
 #include "network/carried_bytes.hpp"
 #include "network/fluid_units.hpp"
-#include "network/link_tree.hpp"
+#include "network/sharing/flow_batch.hpp"
+#include "network/sharing/lane_traffic.hpp"
 #include "network/tcp_network.hpp"
 
 #include <algorithm>
@@ -75,8 +77,7 @@ FluidNetwork::FluidNetwork(const Platform& platform, const FluidEnds& ends)
       down_(routes_of(platform, ends, Direction::to_node)),
       up_(routes_of(platform, ends, Direction::to_hub)),
       directions_independent_(!share_resources(down_.uses, up_.uses, capacities_.size())),
-      lookahead_(Duration::max()),
-      singles_(capacities_) {
+      lookahead_(Duration::max()) {
   Penalties penalties;
   for (const DirectionState* each : {&down_, &up_})
     for (const Route& route : each->routes) {
@@ -93,6 +94,7 @@ FluidNetwork::DirectionState FluidNetwork::routes_of(const Platform& platform, c
   state.routes.reserve(ends.nodes.size());
   state.of_nodes = NodeBytes{ends.nodes.size()};
   for (const Platform::Host node : ends.nodes) {
+    interruption_point();
     const bool to_node = direction == Direction::to_node;
     const Platform::Transfer transfer = platform.transfer(to_node ? ends.hub : node, to_node ? node : ends.hub,
                                                           std::numeric_limits<double>::infinity());
@@ -115,6 +117,16 @@ Flow FluidNetwork::flow(const DirectionState& state, std::uint32_t node, Virtual
                        .uses = std::span{state.uses}.subspan(route.first_use, route.uses)}};
 }
 
+// Lane 2 i leads to node i, and the next one back.
+Traffic& FluidNetwork::singles() {
+  if (singles_ == nullptr)
+    singles_ = make_lane_traffic(capacities_, 2 * down_.routes.size(), [this](std::size_t lane) {
+      const Direction direction = lane % 2 == 0 ? Direction::to_node : Direction::to_hub;
+      return StreamPath{flow(state_of(direction), static_cast<std::uint32_t>(lane / 2), {}, 0).activity, direction};
+    });
+  return *singles_;
+}
+
 void FluidNetwork::do_submit(std::span<const Transfer> transfers) {
   for (const Transfer& transfer : transfers) {
     DirectionState& state = state_of(transfer.direction);
@@ -130,14 +142,15 @@ void FluidNetwork::do_submit(std::span<const Transfer> transfers) {
     in_transit_[made.handle] = {transfer.id, transfer.bytes, transfer.direction, transfer.node};
     made.source = transfer.source;
     made.sequence = transfer.sequence;
-    singles_.add(made);
+    made.lane = 2 * transfer.node + (transfer.direction == Direction::to_node ? 0 : 1);
+    singles().add(made);
   }
   note_next();
 }
 
 void FluidNetwork::do_advance(VirtualTime until, std::vector<Arrival>& arrivals) {
   until_ = until;
-  singles_.run_until(until, ended_);
+  if (singles_ != nullptr) singles_->run_until(until, ended_);
   std::ranges::sort(ended_, arrives_sooner);
   const auto held = std::ranges::lower_bound(ended_, until, {}, &FlowEnd::time);
   for (auto arrived = ended_.begin(); arrived != held; ++arrived) {
@@ -154,7 +167,7 @@ void FluidNetwork::do_advance(VirtualTime until, std::vector<Arrival>& arrivals)
 }
 
 void FluidNetwork::note_next() {
-  next_ = singles_.next();
+  next_ = singles_ != nullptr ? singles_->next() : kNever;
   for (const FlowEnd& end : ended_) next_ = std::min(next_, end.time);
   next_ = std::max(next_, until_);
 }
@@ -178,7 +191,7 @@ bool FluidNetwork::carry(const TransferBatch& batch, VirtualTime before, std::sp
     flows.push_back(made);
   }
   batch_ended_.clear();
-  finish_flows(capacities_, flows, batch.direction, batch_ended_);
+  finish_flows({capacities_, flows, batch.direction}, batch_ended_);
   for (const FlowEnd& end : batch_ended_) arrivals[end.handle] = end.time;
   const bool in_time = batch_ended_.size() == departed &&
                        std::ranges::all_of(batch_ended_, [&](const FlowEnd& end) { return end.time < before; });
@@ -192,7 +205,7 @@ HubTraffic FluidNetwork::traffic() const {
 }
 
 void FluidNetwork::do_rewind() {
-  singles_ = FluidTraffic{capacities_};
+  if (singles_ != nullptr) singles_->rewind();
   until_ = VirtualTime::min();
   note_next();
 }
@@ -201,7 +214,7 @@ void FluidNetwork::serialize(Archive& archive) {
   archive(down_.bytes, up_.bytes, down_.in_transit, up_.in_transit, in_transit_, free_, ended_, until_, next_);
   archive(down_.of_nodes, up_.of_nodes);
   if (in_transit_.empty()) return;  // There have been only batches.
-  singles_.serialize(archive, [&](std::uint32_t handle) {
+  singles().serialize(archive, [&](std::uint32_t handle) {
     const InTransit& transfer = in_transit_.at(handle);
     return flow(state_of(transfer.direction), transfer.node, {}, transfer.bytes).activity;
   });

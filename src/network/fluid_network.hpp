@@ -9,6 +9,7 @@
 #include "network/fluid_traffic.hpp"
 #include "network/node_bytes.hpp"
 
+#include <memory>
 #include <vector>
 
 namespace stakemine::network {
@@ -23,8 +24,7 @@ struct FluidEnds {
 /// A message of B bytes that starts at t flows over the links of its route from t + L on (Platform::transfer). Its
 /// arrival is rounded to the nanosecond. A latency below 1 ns counts as 1 ns. Batches are supported if the two
 /// directions have no resource in common; otherwise they affect each other, and carry() returns false. Cost: that of
-/// FluidSystem, so O(n) per event if all transfers share one bottleneck. Memory: about 200 B per node and per use of a
-/// link.
+/// SharedLinks. Memory: about 200 B per node and per use of a link.
 class FluidNetwork final : public Network {
  public:
   FluidNetwork(const Platform& platform, const FluidEnds& ends);
@@ -75,13 +75,14 @@ class FluidNetwork final : public Network {
   void do_advance(VirtualTime until, std::vector<Arrival>& arrivals) override;
   void do_rewind() override;
   void note_next();
+  [[nodiscard]] Traffic& singles();
 
   std::vector<double> capacities_;
   HubConfig hub_link_;
   DirectionState down_, up_;
   bool directions_independent_;
   Duration lookahead_;
-  FluidTraffic singles_;
+  std::unique_ptr<Traffic> singles_;  ///< null until it is needed
   std::vector<InTransit> in_transit_;
   std::vector<std::uint32_t> free_;
   std::vector<FlowEnd> ended_;  ///< single transfers whose rounded end is not before the last `until`; unordered

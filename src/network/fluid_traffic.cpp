@@ -10,14 +10,8 @@
 namespace stakemine::network {
 namespace {
 
-constexpr double kEndOfTime_s = 9.2e9;  // end of virtual time
-
 bool begins_later(const Flow& a, const Flow& b) {
   return std::tie(a.begins, a.source, a.sequence) > std::tie(b.begins, b.source, b.sequence);
-}
-
-VirtualTime rounded(double time_s) {
-  return time_s < kEndOfTime_s ? VirtualTime{duration_from_seconds(time_s)} : kNever;
 }
 
 }  // namespace
@@ -34,18 +28,18 @@ double FluidTraffic::next_s() {
 }
 
 VirtualTime FluidTraffic::next() {
-  return rounded(next_s());
+  return rounded_flow_time(next_s());
 }
 
 void FluidTraffic::run_until(VirtualTime until, std::vector<FlowEnd>& ended) {
-  const double until_s = std::min(kEndOfTime_s, seconds(until));
+  const double until_s = std::min(kLastFlowTime_s, seconds(until));
   for (double event_s = next_s(); event_s < until_s; event_s = next_s()) {
     interruption_point();
     finished_.clear();
     system_.advance(event_s, finished_);
     for (const FluidSystem::Id id : finished_) {
       const Running& flow = running_[id];
-      ended.push_back({rounded(event_s), flow.source, flow.sequence, flow.handle});
+      ended.push_back({rounded_flow_time(event_s), flow.source, flow.sequence, flow.handle});
     }
     begin_due();
   }

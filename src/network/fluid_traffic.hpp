@@ -12,12 +12,20 @@
 
 namespace stakemine::network {
 
+inline constexpr double kLastFlowTime_s = 9.2e9;  ///< the end of virtual time
+
+/// Rounds to the nanosecond; kNever from the end of virtual time on.
+[[nodiscard]] inline VirtualTime rounded_flow_time(double time_s) {
+  return time_s < kLastFlowTime_s ? VirtualTime{duration_from_seconds(time_s)} : kNever;
+}
+
 /// One transfer. Flows at equal times are ordered by (source, sequence), which is unique.
 struct Flow {
   VirtualTime begins{};  ///< arrival at the links; not kNever
   std::uint32_t source = 0;
   std::uint64_t sequence = 0;
   std::uint32_t handle = 0;  ///< chosen by the caller
+  std::uint32_t lane = 0;    ///< only for sharing/lane_traffic.hpp
   Activity activity;         ///< its uses must not change or move until it has ended
 
   void serialize(Archive& archive) { archive(begins, source, sequence, handle); }
@@ -34,19 +42,32 @@ struct FlowEnd {
 
 /// The results are a function of the flows alone. They do not depend on the order of add() or on the steps of
 /// run_until().
-class FluidTraffic {
+class Traffic {
  public:
-  explicit FluidTraffic(std::span<const double> capacities) : system_(capacities) {}
+  virtual ~Traffic() = default;
 
   /// Adds a flow that begins at or after the time of the last run_until().
-  void add(const Flow& flow);
+  virtual void add(const Flow& flow) = 0;
   /// Processes all events before `until`, and appends the flows that end. Their rounded end may equal `until`.
-  void run_until(VirtualTime until, std::vector<FlowEnd>& ended);
+  virtual void run_until(VirtualTime until, std::vector<FlowEnd>& ended) = 0;
   /// Lower bound on the next end; kNever if no flow ends before the end of virtual time.
-  [[nodiscard]] VirtualTime next();
-  [[nodiscard]] std::size_t in_transit() const { return waiting_.size() + system_.running(); }
+  [[nodiscard]] virtual VirtualTime next() = 0;
+  /// Forgets all flows, and sets the time to 0.
+  virtual void rewind() = 0;
   /// Saves or restores all flows. \param activity_of returns the activity of the flow with a handle.
-  void serialize(Archive& archive, const std::function<Activity(std::uint32_t)>& activity_of) {
+  virtual void serialize(Archive& archive, const std::function<Activity(std::uint32_t)>& activity_of) = 0;
+};
+
+class FluidTraffic final : public Traffic {
+ public:
+  /// \param capacities must outlive this.
+  explicit FluidTraffic(std::span<const double> capacities) : capacities_(capacities), system_(capacities) {}
+
+  void add(const Flow& flow) override;
+  void run_until(VirtualTime until, std::vector<FlowEnd>& ended) override;
+  [[nodiscard]] VirtualTime next() override;
+  void rewind() override { *this = FluidTraffic{capacities_}; }
+  void serialize(Archive& archive, const std::function<Activity(std::uint32_t)>& activity_of) override {
     archive(system_, waiting_, running_);
     for (Flow& flow : waiting_) flow.activity = activity_of(flow.handle);
   }
@@ -59,6 +80,7 @@ class FluidTraffic {
   [[nodiscard]] double next_s();
   void begin_due();
 
+  std::span<const double> capacities_;
   FluidSystem system_;
   std::vector<Flow> waiting_;     ///< a heap
   std::vector<Running> running_;  ///< by FluidSystem::Id

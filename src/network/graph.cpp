@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/network/graph.hpp"
 
+#include "stakemine/core/interruption.hpp"
 #include "stakemine/core/nearest_name.hpp"
 #include "stakemine/network/describe_place.hpp"
 
@@ -184,6 +185,7 @@ std::unique_ptr<Network> Graph::do_build(const LinkColumns& links) const {
   const Platform::Duplex hub = duplex(hub_link.from_hub_bps(), hub_link.to_hub_bps(), 0);
   FluidEnds ends{.hub = platform.add_host(1, 1), .nodes = {}, .hub_link = hub_link};
   for (std::size_t node = 0; node < place.size(); ++node) {
+    interruption_point();
     std::vector<Platform::Link> route{hub.up};
     for (const GraphStep& step : *graph.routes[place[node]])
       route.push_back(step.forward ? sides[step.link].up : sides[step.link].down);

@@ -49,7 +49,7 @@ class MonotoneQueue {
   template <class EntryOf>
   void push_all(std::size_t count, EntryOf entry_of) {
     size_ += count;
-    if (count < kDigits) {
+    if (count < kDigits || (buckets_.empty() && size_ <= kMostBelowLimit)) {
       for (std::size_t i = 0; i < count; ++i) put(entry_of(i));
       return;
     }
@@ -148,13 +148,13 @@ class MonotoneQueue {
   }
 
   void put(Entry entry) {
+    if (buckets_.empty()) limit_ = std::max(limit_, kKey(entry));  // For few entries, buckets cost more than they save.
     if (entry.key <= limit_) {
       below_limit_.push_back(entry);
       std::push_heap(below_limit_.begin(), below_limit_.end(), std::greater<>{});
       if (below_limit_.size() > kMostBelowLimit && 2 * below_limit_.size() > heap_size()) redistribute();
       return;
     }
-    if (buckets_.empty()) buckets_.resize(kBytes * kDigits);
     const std::size_t bucket = bucket_of(entry.key);
     buckets_[bucket].push_back(entry);
     occupied_[bucket / 64] |= std::uint64_t{1} << (bucket % 64);

@@ -2,6 +2,7 @@
 #include "stakemine/network/regions.hpp"
 
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/interruption.hpp"
 #include "stakemine/network/describe_place.hpp"
 
 #include "network/describe_hub.hpp"
@@ -192,6 +193,7 @@ std::unique_ptr<Network> Regions::do_build(const LinkColumns& links) const {
     if (down[to]) route.push_back(*down[to]);
   };
   for (std::size_t node = 0; node < nodes; ++node) {
+    interruption_point();
     const std::size_t region = region_of[node];
     ends.nodes.push_back(platform.add_host(1, 1));
     route = {out};

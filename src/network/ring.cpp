@@ -5,6 +5,7 @@
 #include "stakemine/network/tcp.hpp"
 
 #include "network/piece_hop.hpp"
+#include "network/ring_paths.hpp"
 
 #include <algorithm>
 #include <numeric>
@@ -15,6 +16,7 @@ std::vector<PieceHop> piece_hops(const Exchange& exchange, std::span<const std::
                                  RingRules rules, std::size_t distance) {
   constexpr double kWithAcknowledgements = 1.05;
   std::vector<PieceHop> hops;
+  hops.reserve(members.size());
   for (std::size_t i = 0; i < members.size(); ++i) {
     const std::uint32_t from = members[(i + members.size() - distance) % members.size()], to = members[i];
     const PeerLink &sender = exchange.links[from], &receiver = exchange.links[to];
@@ -47,9 +49,21 @@ std::vector<double> reduce_times(std::span<const PieceHop> hops) {
   return ring_times(piece_s, departs_s);
 }
 
+std::vector<double> gather_times_of_one_size(std::span<const PieceHop> hops) {
+  std::vector<double> piece_s, departs_s;
+  for (const PieceHop& hop : hops) {
+    piece_s.push_back(hop.step_s(hop.piece_bytes));
+    departs_s.push_back(hop.departs_s);
+  }
+  return longest_ring_paths(piece_s, departs_s, hops.size() - 1);
+}
+
 // This is the recurrence of ring_times(), but each update keeps its size on its way around the ring.
 std::vector<double> gather_times(std::span<const PieceHop> hops) {
   const std::size_t count = hops.size();
+  const auto has_first_size = [&](const PieceHop& hop) { return hop.piece_bytes == hops.front().piece_bytes; };
+  if (count >= kLeastNodesOfClosedForm && std::ranges::all_of(hops, has_first_size))
+    return gather_times_of_one_size(hops);
   std::vector<double> arrived_s(count), bytes(2 * count);  // The sizes are there twice, so that no index wraps.
   for (std::size_t i = 0; i < count; ++i) {
     bytes[i] = bytes[count + i] = hops[i].piece_bytes;

@@ -33,7 +33,7 @@ struct RingAttempt {
   std::vector<std::pair<VirtualTime, network::MessageFate>> faults;
 };
 
-/// O(members²). With faults of messages or with slices, each piece is followed by itself, which is much slower.
+/// O(n log n) for n members. With faults of messages or with slices, each of the 2 n² pieces is followed by itself.
 [[nodiscard]] RingAttempt attempt_ring(const RunParts& parts, const RingPattern& pattern, const RingStart& start);
 
 }  // namespace stakemine::protocol

@@ -144,7 +144,7 @@ class Gossip final : public ExchangePattern {
 /// the link to node i, the pieces of step t arrive at A_t(i) = max(A_{t−1}(i − 1), A_{t−1}(i)) + d(i). In the first
 /// step they arrive at ready(i − 1) + d(i) (Patarasuk and Yuan 2009, doi:10.1016/j.jpdc.2008.09.002). \param piece_s
 /// [nodes] time of a piece from the node before. \param ready_s [nodes]. \return [nodes] when each has its last piece.
-/// Cost: O(n²); 10,000 nodes take about 0.1 s.
+/// Cost: O(n log n).
 [[nodiscard]] std::vector<double> ring_times(std::span<const double> piece_s, std::span<const double> ready_s);
 
 }  // namespace stakemine::network

@@ -13,7 +13,8 @@
 
 namespace stakemine::network {
 
-/// The cost of rings of these groups of the exchange's miners. O(n²) for a ring of n.
+/// The cost of rings of these groups of the exchange's miners. O(n log n) for a ring of n; O(n²) if it gathers
+/// updates of different sizes.
 [[nodiscard]] ExchangeCost cost_of_rings(const Exchange& exchange, const GossipGroups& groups, RingRules rules);
 /// The cost of one ring of all miners, in their order.
 [[nodiscard]] ExchangeCost cost_of_ring(const Exchange& exchange, RingRules rules);

@@ -7,6 +7,8 @@
 #include "core/tie_rank.hpp"
 #include "network/fluid_units.hpp"
 #include "network/message_queue.hpp"
+#include "network/sharing/flow_batch.hpp"
+#include "network/sharing/shared_routes.hpp"
 #include "network/tcp_network.hpp"
 
 #include <algorithm>
@@ -19,7 +21,7 @@ namespace stakemine::network {
 struct BorderFlow {
   VirtualTime begins{}, cancelled{};
   Activity activity;
-  std::vector<ResourceUse> uses;
+  std::vector<ResourceUse> uses;   ///< from the parent to the child
   VirtualTime* arrival = nullptr;  ///< kNever until the flow ends
 };
 
@@ -41,9 +43,27 @@ bool repeats_children(const HopTransfers& transfers) {
   return std::ranges::adjacent_find(transfers.children) != transfers.children.end();
 }
 
+// Does the work of run_border_flows() for many flows. Returns false if a number is extreme.
+bool share_borders(std::span<const double> capacities, std::span<BorderFlow> flows) {
+  const VirtualTime origin = std::ranges::min_element(flows, {}, &BorderFlow::begins)->begins;
+  std::vector<Flow> from_origin;
+  std::vector<VirtualTime> cancelled;
+  for (BorderFlow& flow : flows) {
+    flow.activity.uses = flow.uses;
+    from_origin.push_back({.begins = VirtualTime{flow.begins - origin},
+                           .handle = static_cast<std::uint32_t>(from_origin.size()),
+                           .activity = flow.activity});
+    cancelled.push_back(flow.cancelled == kNever ? kNever : VirtualTime{flow.cancelled - origin});
+  }
+  std::vector<FlowEnd> ended;
+  if (!finish_on_shared_links({capacities, from_origin}, cancelled, ended)) return false;
+  for (const FlowEnd& end : ended) *flows[end.handle].arrival = later(origin, end.time.time_since_epoch());
+  return true;
+}
+
 // Sets the arrivals of the flows that end before they are cancelled.
 void run_border_flows(std::span<const double> capacities, std::span<BorderFlow> flows) {
-  if (flows.empty()) return;
+  if (flows.empty() || (flows.size() >= kLeastSharedStreams && share_borders(capacities, flows))) return;
   // The beginning and the cancellation of each flow, in the order of time.
   std::vector<std::pair<VirtualTime, std::size_t>> events;
   for (std::size_t flow = 0; flow < flows.size(); ++flow) {
@@ -290,6 +310,7 @@ void TreeHops::add_flows(Direction direction, HopTransfers& transfers, BorderTra
                     .uses = {own_link},
                     .arrival = &transfers.arrivals[i]};
     for (const ResourceUse& border : borders_of(way)) flow.uses.push_back(border);
+    if (!is_downward) std::reverse(flow.uses.begin() + 1, flow.uses.end());
     if (shares_links_of_children) {
       if (i == 0 || transfers.children[i] != transfers.children[i - 1])
         traffic.capacities_Bps.push_back(payload_share(miners_) * way.bandwidth_bps / kBitsPerByte);

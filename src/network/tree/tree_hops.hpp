@@ -46,7 +46,7 @@ class TreeHops {
   /// Sets the arrivals of transfers that cross no border, as a star. May run in parallel for different parents.
   /// \return false if a transfer would end after the end of virtual time.
   [[nodiscard]] bool carry(Direction direction, HopTransfers& transfers, const BlockRunner& runner);
-  /// Sets the arrivals of the transfers of several parents, which share the borders. Cost: that of FluidSystem.
+  /// Sets the arrivals of the transfers of several parents, which share the borders. Cost: that of SharedLinks.
   void carry_together(Direction direction, std::span<HopTransfers> parents) const;
 
  private:

@@ -2,6 +2,8 @@
 /// A heap from which any entry can be removed.
 #pragma once
 
+#include "stakemine/core/archive.hpp"
+
 #include <algorithm>
 #include <cstdint>
 #include <vector>
@@ -15,6 +17,7 @@ class IndexedHeap {
   struct Entry {
     double key = 0;
     std::uint32_t item = 0, slot = 0;
+    void serialize(Archive& archive) { archive(key, item, slot); }
   };
   using Positions = std::vector<std::uint32_t>;
 
@@ -31,6 +34,11 @@ class IndexedHeap {
     entries_.pop_back();
     if (last.slot != slot) settle(last, positions[slot], positions);
   }
+
+  /// Replaces the entry that has the same slot.
+  void replace(const Entry& entry, Positions& positions) { settle(entry, positions[entry.slot], positions); }
+
+  void serialize(Archive& archive) { archive(entries_); }
 
  private:
   static constexpr std::size_t kChildren = 4;

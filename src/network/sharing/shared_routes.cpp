@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "network/sharing/shared_routes.hpp"
+
+#include "stakemine/core/interruption.hpp"
+
+#include "network/sharing/link_tree.hpp"
+#include "network/sharing/route_filling.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <map>
+#include <tuple>
+
+namespace stakemine::network {
+namespace {
+
+bool is_moderate(double value) {
+  return value >= 1e-3 && value <= 1e18;
+}
+
+// Gives each different route a number.
+class RouteNumbers {
+ public:
+  RouteNumbers(std::span<const double> capacities, SharedRoutes& found)
+      : capacities_(capacities), found_(found), latest_(capacities.size()) {}
+
+  std::uint32_t extend(std::uint32_t shorter, const ResourceUse& use) {
+    std::uint32_t& latest = latest_[use.resource];
+    const SharedRoutes::Route before = found_.routes[latest];
+    if (latest != 0 && before.shorter == shorter && before.load == use.load) return latest;
+    const std::uint32_t link = latest != 0 ? before.link : static_cast<std::uint32_t>(found_.capacities.size());
+    if (latest == 0) found_.capacities.push_back(capacities_[use.resource]);
+    const auto [entry, is_new] =
+        numbers_.try_emplace({shorter, link, use.load}, static_cast<std::uint32_t>(found_.routes.size()));
+    if (is_new) found_.routes.push_back({shorter, link, use.load});
+    return latest = entry->second;
+  }
+
+ private:
+  std::span<const double> capacities_;
+  SharedRoutes& found_;
+  std::vector<std::uint32_t> latest_;  // [resources] the route that has last ended with each
+  std::map<std::tuple<std::uint32_t, std::uint32_t, double>, std::uint32_t> numbers_;
+};
+
+}  // namespace
+
+bool SharedRoutes::form_tree() const {
+  return routes.size() == capacities.size() + 1 &&
+         std::ranges::all_of(routes, [](const Route& route) { return route.load == 1; });
+}
+
+std::optional<SharedRoutes> find_shared_routes(std::span<const double> capacities, std::size_t streams,
+                                               const std::function<StreamPath(std::size_t)>& path_of) {
+  std::vector<std::uint32_t> users(capacities.size());
+  std::size_t all_uses = 0;
+  for (std::size_t stream = 0; stream < streams; ++stream) {
+    const std::span<const ResourceUse> uses = path_of(stream).activity.uses;
+    for (const ResourceUse& use : uses) ++users[use.resource];
+    all_uses += uses.size() + 1;
+  }
+  // The solvers number the places of a stream in their heaps with 32 bits.
+  if (all_uses > std::numeric_limits<std::uint32_t>::max() / 2) return std::nullopt;
+  SharedRoutes found;
+  found.route_of_stream.reserve(streams);
+  found.narrowest.reserve(streams);
+  RouteNumbers numbers{capacities, found};
+  for (std::size_t stream = 0; stream < streams; ++stream) {
+    interruption_point();
+    const auto [activity, direction] = path_of(stream);
+    const std::size_t count = activity.uses.size();
+    double narrowest = std::numeric_limits<double>::infinity();
+    std::uint32_t route = 0;
+    for (std::size_t step = 0; step < count; ++step) {
+      const ResourceUse& use = activity.uses[direction == Direction::to_node ? step : count - 1 - step];
+      if (!is_moderate(capacities[use.resource])) return std::nullopt;
+      narrowest = std::min(narrowest, capacities[use.resource] / use.load);
+      if (users[use.resource] > 1) route = numbers.extend(route, use);
+    }
+    if (!is_moderate(std::min(activity.bound, narrowest)) || !is_moderate(1 / activity.penalty)) return std::nullopt;
+    found.route_of_stream.push_back(route);
+    found.narrowest.push_back(narrowest);
+  }
+  return found;
+}
+
+std::unique_ptr<SharedLinks> make_shared_links(const SharedRoutes& routes) {
+  return routes.form_tree() ? make_link_tree(routes) : make_route_filling(routes);
+}
+
+}  // namespace stakemine::network
