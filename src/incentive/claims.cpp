@@ -15,6 +15,16 @@ double total_as_double(std::span<const std::uint64_t> amounts) {
   return static_cast<double>(std::accumulate(amounts.begin(), amounts.end(), Money{0}));
 }
 
+// Calls visit(holder) for all that may have work.
+template <class Visit>
+void for_each_worker(const PayrollRound& round, std::size_t holders, const Visit& visit) {
+  if (round.workers) {
+    for (const std::uint32_t holder : *round.workers) visit(holder);
+  } else {
+    for (std::size_t holder = 0; holder < holders; ++holder) visit(holder);
+  }
+}
+
 }  // namespace
 
 void AccruedShares::add(std::span<const std::uint64_t> weights) {
@@ -55,11 +65,16 @@ Claims::Claims(Evidence evidence, std::size_t holders, std::uint64_t window_shar
 }
 
 void Claims::add(const PayrollRound& round, std::span<const std::uint64_t> stakes, std::uint64_t version) {
-  for (std::size_t i = 0; i < work_.size(); ++i) work_[i] += round.work[i];
-  if (window_shards_ > 0) epoch_shards_ += total_as_double(round.work);
+  Money shards = 0;
+  for_each_worker(round, work_.size(), [&](std::size_t i) {
+    work_[i] += round.work[i];
+    shards += round.work[i];
+  });
+  if (window_shards_ > 0) epoch_shards_ += static_cast<double>(shards);
   switch (evidence_) {
     case Evidence::quality:
-      for (std::size_t i = 0; i < sums_.size(); ++i) sums_[i] += static_cast<double>(round.work[i]) * round.quality[i];
+      for_each_worker(round, sums_.size(),
+                      [&](std::size_t i) { sums_[i] += static_cast<double>(round.work[i]) * round.quality[i]; });
       break;
     case Evidence::contribution:
       for (std::size_t i = 0; i < sums_.size(); ++i) sums_[i] += round.contribution[i];

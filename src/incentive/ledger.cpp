@@ -51,22 +51,34 @@ void Ledger::sink_money(Money amount, Sink sink) {
   }
 }
 
-void Ledger::pay(std::span<const std::uint64_t> amounts, const Undistributed& undistributed, std::uint64_t recycled) {
-  STAKEMINE_ASSERT(amounts.size() == balances_.size(), "expected one amount per account");
+template <class HolderOf>
+void Ledger::pay_each(const HolderOf& holder_of, std::span<const std::uint64_t> amounts,
+                      const Undistributed& undistributed, std::uint64_t recycled) {
   const Money sum = sum_of(amounts) + undistributed.amount;
   STAKEMINE_ASSERT(recycled <= recycled_ && recycled <= sum,
                    "cannot pay out more recycled money than exists or is paid");
   bool fits = sum - recycled <= UINT64_MAX - emitted_;
-  for (std::size_t i = 0; fits && i < amounts.size(); ++i) fits = !overflows(balances_[i], amounts[i]);
+  for (std::size_t i = 0; fits && i < amounts.size(); ++i) fits = !overflows(balances_[holder_of(i)], amounts[i]);
   if (!fits) {
     throw RunError(
         "ledger: a balance or the sum of all emissions exceeds 2^64 - 1 units; lower /incentives/emission_per_epoch, "
         "or run fewer rounds");
   }
-  for (std::size_t i = 0; i < amounts.size(); ++i) balances_[i] += amounts[i];
+  for (std::size_t i = 0; i < amounts.size(); ++i) balances_[holder_of(i)] += amounts[i];
   emitted_ += static_cast<std::uint64_t>(sum - recycled);
   recycled_ -= recycled;
   sink_money(undistributed.amount, undistributed.sink);
+}
+
+void Ledger::pay(std::span<const std::uint64_t> amounts, const Undistributed& undistributed, std::uint64_t recycled) {
+  STAKEMINE_ASSERT(amounts.size() == balances_.size(), "expected one amount per account");
+  pay_each([](std::size_t i) { return i; }, amounts, undistributed, recycled);
+}
+
+void Ledger::pay_some(std::span<const std::uint32_t> holders, std::span<const std::uint64_t> amounts,
+                      const Undistributed& undistributed, std::uint64_t recycled) {
+  STAKEMINE_ASSERT(amounts.size() == holders.size(), "expected one amount per holder");
+  pay_each([&](std::size_t i) { return holders[i]; }, amounts, undistributed, recycled);
 }
 
 std::uint64_t Ledger::recycled() const {

@@ -95,7 +95,7 @@ void Payroll::serialize(Archive& archive) {
 
 void Payroll::settle(const PayrollRound& round) {
   const std::uint64_t version = stake_version_;
-  if (slashing_) slash(round);
+  if (slashing_ && !round.offences.empty()) slash(round);
   if (setup_.registration_cost > 0 && !round.newcomers.empty()) charge_registration(round);
   if (setup_.has_withdrawals())
     ledger_.release(round.round, [this](std::uint32_t account, std::uint64_t stake) {
@@ -104,8 +104,9 @@ void Payroll::settle(const PayrollRound& round) {
   if (claims_) add_claims(round, version);
   if (ends_epoch(round.round)) end_epoch(round);
   withdraw(round.round);
-  update_effective_stakes(round.round);
-  ledger_.check_conserved();
+  const bool may_release = !jailed_until_.empty() && !excluded_.empty();
+  if (stake_version_ != version || may_release || !delegation_.empty()) update_effective_stakes(round.round);
+  if (!round.workers) ledger_.check_conserved();
   delegation_.check_accounts(ledger_);
 }
 
@@ -177,6 +178,9 @@ void Payroll::add_claims(const PayrollRound& round, std::uint64_t version) {
 }
 
 void Payroll::end_epoch(const PayrollRound& round) {
+  if (!claims_ && round.workers && setup_.rule->pays_only_workers() && delegation_.empty() && !setup_.compound &&
+      setup_.vesting_epochs == 0 && round.void_rounds == 0)
+    return pay_workers(round, setup_.emission(++totals_.epochs));
   if (!claims_) return pay_epochs(round, 1);
   claims_->end_epoch(round);
   if (claims_->are_due()) pay_epochs(round, claims_->epochs());
@@ -243,11 +247,7 @@ void Payroll::pay(const PayrollRound& round, std::uint64_t emitted) {
   totals_.paid += emitted + recycled - unpaid;
   ledger_.pay(by_account, {unpaid, setup_.unpaid}, recycled);
   const DecimalShare fee_share{setup_.fee ? setup_.fee->share : 0};
-  for (std::uint32_t i = 0; setup_.fee && i < holders_; ++i) {
-    const std::uint64_t fee = ledger_.charge(i, fee_share.of(pay[i]), setup_.fee->to);
-    totals_.fees += fee;
-    pay[i] -= fee;
-  }
+  for (std::uint32_t i = 0; setup_.fee && i < holders_; ++i) pay[i] -= take_fee(i, fee_share.of(pay[i]));
   for (std::size_t i = 0; i < earned_.size(); ++i) earned_[i] += pay[i];
   ledger_.vest(by_account);
   totals_.compounded += static_cast<Money>(delegation_.share(ledger_, pay)) * ledger_.stake_unit();
@@ -256,6 +256,34 @@ void Payroll::pay(const PayrollRound& round, std::uint64_t emitted) {
     if (pay[i] > 0 || setup_.vesting_epochs > 0)
       totals_.compounded += static_cast<Money>(ledger_.bond(i)) * ledger_.stake_unit();
   ++stake_version_;
+}
+
+// Does what pay() does if only the accounts of the workers change.
+void Payroll::pay_workers(const PayrollRound& round, std::uint64_t emitted) {
+  const std::span<const std::uint32_t> workers = *round.workers;
+  std::vector<std::uint64_t> work, stake, pay(workers.size());
+  std::vector<double> quality;
+  for (const std::uint32_t holder : workers) {
+    work.push_back(round.work[holder]);
+    stake.push_back(effective_stakes()[holder]);
+    if (!round.quality.empty()) quality.push_back(round.quality[holder]);
+  }
+  const std::uint64_t recycled = std::min(ledger_.recycled(), kMaxEmission - emitted);
+  const Contributions columns{.work = work, .stake = stake, .quality = quality, .round = round.round};
+  const std::uint64_t unpaid = setup_.rule->reward(emitted + recycled, columns, pay);
+  totals_.paid += emitted + recycled - unpaid;
+  ledger_.pay_some(workers, pay, {unpaid, setup_.unpaid}, recycled);
+  const DecimalShare fee_share{setup_.fee ? setup_.fee->share : 0};
+  for (std::size_t i = 0; i < workers.size(); ++i) {
+    if (setup_.fee) pay[i] -= take_fee(workers[i], fee_share.of(pay[i]));
+    if (!earned_.empty()) earned_[workers[i]] += pay[i];
+  }
+}
+
+std::uint64_t Payroll::take_fee(std::uint32_t holder, std::uint64_t fee) {
+  const std::uint64_t taken = ledger_.charge(holder, fee, setup_.fee->to);
+  totals_.fees += taken;
+  return taken;
 }
 
 void Payroll::withdraw(std::uint64_t round) {

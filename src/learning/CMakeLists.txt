@@ -34,6 +34,7 @@ stakemine_module(NAME learning
     training/local_descent.cpp
     training/local_optimizer.cpp
     training/scaffold.cpp
+    training/sparse_draws.cpp
     model/panel_product.cpp
     data/far_numbers.cpp
   SETUP_SOURCES

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/protocol/apply_attacks.hpp"
 
+#include "stakemine/core/interruption.hpp"
+
 #include <algorithm>
+#include <map>
 
 namespace stakemine::protocol {
 namespace {
@@ -96,12 +99,12 @@ class Attack {
   // If the behaviour sends the same update from every miner and has sent one in an earlier batch, copies that one.
   bool repeats_earlier(std::size_t update) {
     if (first_update_ == 0 || !behavior(update).all_send_the_same()) return false;
-    for (std::size_t sent = 0; sent < first_update_; ++sent) {
-      if (&behavior(sent) != &behavior(update) || round_.is_paused_attacker(round_.plan.miner[sent])) continue;
-      copy_update(sent, update);
-      return true;
-    }
-    return false;
+    for (; searched_ < first_update_ && !first_sent_.contains(&behavior(update)); ++searched_)
+      if (!is_honest(searched_)) first_sent_.try_emplace(&behavior(searched_), searched_);
+    const auto sent = first_sent_.find(&behavior(update));
+    if (sent == first_sent_.end()) return false;
+    copy_update(sent->second, update);
+    return true;
   }
 
   void attack_by(std::span<const std::size_t> group, const adversary::HonestView& view) {
@@ -112,6 +115,7 @@ class Attack {
         copy_update(group.front(), update);
         continue;
       }
+      interruption_point();
       const MinerIndex miner = round_.plan.miner[update];
       adversary::Sender sender{miner, round_.number, {seed_, Purpose::behavior, miner, round_.number}};
       shared_behavior.forge(view, sender, round_.updates.row(update));
@@ -124,6 +128,8 @@ class Attack {
   const TryRule& try_rule_;
   RoundState& round_;
   std::size_t first_update_;
+  std::map<const adversary::Behavior*, std::size_t> first_sent_;  // among the first `searched_` updates
+  std::size_t searched_ = 0;
 };
 
 }  // namespace

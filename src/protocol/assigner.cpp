@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 #include <utility>
 
 namespace stakemine::protocol {
@@ -31,6 +32,7 @@ Assigner::Assigner(const AssignerSetup& setup, const Workload& workload)
 
 void Assigner::use_standing(const Standing& standing) {
   current_ = {standing.stakes, {standing.excluded.begin(), standing.excluded.end()}};
+  pool_ = {};
   const auto wanted = workload_.clients();
   if (!wanted) return;
   const std::span<const ShardRange> owned = workload_.shards_of_miners();
@@ -42,6 +44,7 @@ void Assigner::use_standing(const Standing& standing) {
 
 void Assigner::use_weights(std::span<const std::uint64_t> weights) {
   setup_.allocation_weights = weights;
+  if (workload_.shards_of_miners().empty()) pool_ = {};
   total_weight_ = 0;
   for (const std::uint64_t weight : weights) total_weight_ += static_cast<double>(weight);
 }
@@ -110,6 +113,13 @@ double Assigner::quota(MinerIndex miner) const {
   if (const auto owned = workload_.shards_of_miners(); !owned.empty())
     return is_excluded(miner) ? 0 : participation_ * static_cast<double>(owned[miner].count);
   return static_cast<double>(workload_.shards()) * weight_share(miner);
+}
+
+std::uint64_t Assigner::assigned_shards() const {
+  if (workload_.shards_of_miners().empty()) return std::reduce(shards_.begin(), shards_.end(), std::uint64_t{0});
+  std::uint64_t sum = 0;
+  for (const MinerIndex miner : last_clients_) sum += shards_[miner];
+  return sum;
 }
 
 double Assigner::weight_share(MinerIndex miner) const {
@@ -217,12 +227,15 @@ learning::ClientDraw Assigner::draw_among(std::span<const MinerIndex> able, Roun
           .count = workload_.clients()->among(keeps_rates ? first_able_.size() : able.size())};
 }
 
-std::vector<MinerIndex> Assigner::clients(Round round) const {
-  std::vector<MinerIndex> able = able_miners();
+std::vector<MinerIndex> Assigner::clients(Round round) {
+  std::vector<MinerIndex>& able = pool_.able;
+  if (able.empty()) able = able_miners();
   if (able.empty()) throw RunError(kNobodyCanWork);
   const auto wanted = workload_.clients();
   if (!wanted) return able;
-  std::vector<MinerIndex> drawn = wanted->by->draw(draw_among(able, round));
+  const learning::ClientDraw from = draw_among(able, round);
+  if (wanted->method == learning::DrawMethod::sparse && !pool_.draws) pool_.draws = wanted->by->prepare(from);
+  std::vector<MinerIndex> drawn = pool_.draws ? pool_.draws->draw(round) : wanted->by->draw(from);
   if (!first_able_.empty())
     std::erase_if(drawn, [&](MinerIndex miner) { return !std::ranges::binary_search(able, miner); });
   return drawn;
@@ -263,8 +276,9 @@ void Assigner::assign(Round round, WorkPlan& plan, Assignments& assignments, con
   if (workload_.shards_of_miners().empty())
     return workload_.clients() ? assign_to_clients(round, plan, assignments, runner)
                                : assign_by_weight(round, plan, assignments, runner);
-  std::ranges::fill(shards_, 0);
-  for (const MinerIndex miner : clients(round)) {
+  for (const MinerIndex miner : last_clients_) shards_[miner] = 0;
+  last_clients_ = clients(round);
+  for (const MinerIndex miner : last_clients_) {
     const ShardRange own = workload_.shards_of_miners()[miner];
     shards_[miner] = own.count;
     add(miner, own, plan, assignments);

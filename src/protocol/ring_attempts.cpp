@@ -120,6 +120,7 @@ class RingWalk {
 }  // namespace
 
 RingAttempt attempt_ring(const RunParts& parts, const RingPattern& pattern, const RingStart& start) {
+  interruption_point();
   return RingWalk{parts, pattern, start}.run();
 }
 

@@ -21,7 +21,12 @@ void RoundState::begin_next(VirtualTime now) {
   began = now;
   stage = 0;
   one_update_per_miner = true;
-  accepted_work = std::vector<std::uint64_t>();  // frees its memory while the network needs most
+  if (few_have_worked()) {
+    for (const MinerIndex miner : workers) accepted_work[miner] = 0;
+  } else {
+    accepted_work = std::vector<std::uint64_t>();  // frees its memory while the network needs most
+  }
+  workers.clear();
   offences.clear();
   missed_votes.clear();
   copies.reset();

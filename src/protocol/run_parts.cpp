@@ -138,8 +138,7 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
 std::uint64_t RunParts::lost_shards(const WorkPlan& plan) const {
   if (plan.size() == 0 && !presence.somebody_is_admitted()) return 0;  // None was assigned.
   if (workload.shards_of_miners().empty()) return workload.shards() - plan.shard_count();
-  const auto assigned = assigner.shards();
-  return std::reduce(assigned.begin(), assigned.end(), std::uint64_t{0}) - plan.shard_count();
+  return assigner.assigned_shards() - plan.shard_count();
 }
 
 void RunParts::accept(const WorkPlan& plan) {

@@ -9,7 +9,7 @@ namespace stakemine::protocol {
 
 void WorkBook::excuse(MinerIndex miner) {
   excused_.resize(results_.size());
-  excused_[miner] = 1;
+  if (std::exchange(excused_[miner], 1) == 0) excused_miners_.push_back(miner);
 }
 
 void WorkBook::enter(RoundState& round, const AssignmentRecord& record) {
@@ -17,7 +17,7 @@ void WorkBook::enter(RoundState& round, const AssignmentRecord& record) {
   round.accepted_work.resize(results_.size());
   of_round_[record.outcome] += shards;
   if (record.outcome == WorkOutcome::counted) {
-    round.accepted_work[record.miner] += shards;
+    round.accept_work(record.miner, shards);
   } else if (!record.is_missed) {
     excuse(record.miner);
   }
@@ -81,7 +81,8 @@ void WorkBook::lose_round(RoundState& round) {
 void WorkBook::close(Round round) {
   for (std::size_t i = 0; i < of_run_.shards.size(); ++i) of_run_.shards[i] += std::exchange(of_round_.shards[i], 0U);
   if (history_ != nullptr) history_->assignments_ended(round, records_);
-  excused_.clear();
+  for (const MinerIndex miner : excused_miners_) excused_[miner] = 0;
+  excused_miners_.clear();
   records_.clear();
   by_range_.clear();
   indexed_ = 0;

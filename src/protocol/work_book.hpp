@@ -71,7 +71,8 @@ class WorkBook {
 
   // These members describe the current round.
   OutcomeShards of_round_;
-  std::vector<std::uint8_t> excused_;  // [miners], or empty if none is
+  std::vector<std::uint8_t> excused_;  // [miners], or empty if none ever was
+  std::vector<MinerIndex> excused_miners_;
   std::vector<AssignmentRecord> records_;
   std::multimap<std::pair<MinerIndex, std::uint64_t>, std::size_t> by_range_;  // records by miner and first shard
   std::size_t indexed_ = 0;                                                    // `by_range_` covers so many records

@@ -31,7 +31,8 @@ void WorkTurns::begin(WorkPlan plan, Round draw) {
   const auto changed = parts_.presence.changed_weights();
   const auto weights = changed.empty() ? parts_.assigner.weights() : changed;
   double weight_of_shard = 0;
-  for (const std::uint64_t weight : weights) weight_of_shard += static_cast<double>(weight);
+  if (!draws_clients_)
+    for (const std::uint64_t weight : weights) weight_of_shard += static_cast<double>(weight);
   weight_of_shard /= static_cast<double>(parts_.workload.shards());
   for (std::size_t index = 0; index < plan_.size(); ++index) {
     const MinerIndex miner = plan_.miner[index];

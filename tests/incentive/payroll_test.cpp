@@ -3,6 +3,9 @@
 
 #include "incentive/money_testing.hpp"
 
+#include <algorithm>
+#include <vector>
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -110,6 +113,29 @@ TEST(Payroll, ReleasesWithdrawnStakeAfterTheDelay) {
   payroll.settle({.round = 3, .work = Numbers{0, 0}});
   EXPECT_EQ(payroll.ledger().balances()[0], 20U);
   EXPECT_THAT(payroll.earned(), ElementsAre(0, 0)) << "released stake is not a payment";
+}
+
+TEST(Payroll, AListOfWorkersChangesNoAccount) {
+  const WorkTimesQualityReward rule;
+  const std::vector<double> quality{0.5, 1, 0.25, 1, 0.75};
+  const std::vector<std::vector<std::uint32_t>> workers{{0, 3}, {}, {1, 2, 4}, {4}};
+  for (const std::uint64_t rounds_per_epoch : {1U, 2U}) {
+    const PayrollSetup setup{.rule = &rule,
+                             .emission_per_epoch = 1001,
+                             .rounds_per_epoch = rounds_per_epoch,
+                             .unpaid = Sink::recycle,
+                             .fee = FeeConfig{.share = 0.1, .to = Sink::burn}};
+    Payroll plain(setup, Numbers(5, 1), 1), listed(setup, Numbers(5, 1), 1);
+    for (std::uint64_t round = 1; round <= workers.size(); ++round) {
+      Numbers work(5);
+      for (const std::uint32_t holder : workers[round - 1]) work[holder] = round + holder;
+      plain.settle({.round = round, .work = work, .quality = quality});
+      listed.settle({.round = round, .work = work, .quality = quality, .workers = workers[round - 1]});
+    }
+    EXPECT_TRUE(std::ranges::equal(listed.earned(), plain.earned()));
+    EXPECT_TRUE(listed.totals().fees == plain.totals().fees && listed.totals().paid == 4004 / rounds_per_epoch);
+    EXPECT_TRUE(listed.ledger().totals().conserved());
+  }
 }
 
 TEST(Payroll, PaysOutRecycledEmissions) {

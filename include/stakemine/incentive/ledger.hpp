@@ -56,6 +56,9 @@ class Ledger {
     Sink sink = Sink::recycle;
   };
   void pay(std::span<const std::uint64_t> amounts, const Undistributed& undistributed, std::uint64_t recycled = 0);
+  /// The same for some holders, each at most once; the others get nothing. O(holders).
+  void pay_some(std::span<const std::uint32_t> holders, std::span<const std::uint64_t> amounts,
+                const Undistributed& undistributed, std::uint64_t recycled = 0);
   /// Recycled money that can be paid out again, at most 2^63 − 1.
   [[nodiscard]] std::uint64_t recycled() const;
 
@@ -124,6 +127,10 @@ class Ledger {
     void serialize(Archive& archive) { archive(due, holder, stake); }
   };
   void sink_money(Money amount, Sink sink);
+  /// Adds amounts[i] to the balance of holder_of(i).
+  template <class HolderOf>
+  void pay_each(const HolderOf& holder_of, std::span<const std::uint64_t> amounts, const Undistributed& undistributed,
+                std::uint64_t recycled);
   /// Makes the withdrawal at this place of the queue the latest one of its holder.
   void link_withdrawal(std::size_t place);
   void link_withdrawals();

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Settles the payments of a round in this order: slashing, registration fees, withdrawals that are due; at the end of
 /// an epoch the emission (the rule's payments minus the fee, of which delegators get their part, vesting, and
-/// compounding); then new withdrawals. After every round the ledger's totals must match exactly.
+/// compounding); then new withdrawals. The ledger's totals must match exactly; every round without a list of workers
+/// checks this.
 #pragma once
 
 #include "stakemine/incentive/claims.hpp"
@@ -72,6 +73,8 @@ struct PayrollRound {
   std::span<const std::uint32_t> offenders = {};  ///< holders with an offence, whether or not it is slashed
   std::size_t validators = 0;                     ///< so many holders at the end are no miners
   std::uint64_t void_rounds = 0;  ///< of this epoch; their share of its emission stays unpaid
+  /// If present, only these holders can have work; strictly ascending. It changes no result, but saves time.
+  std::optional<std::span<const std::uint32_t>> workers{};
 };
 
 /// Sums over all rounds so far, in units of money.
@@ -97,7 +100,8 @@ class Payroll {
   [[nodiscard]] bool ends_epoch(std::uint64_t round) const { return round % setup_.rounds_per_epoch == 0; }
   /// Saves or restores the state between two rounds.
   void serialize(Archive& archive);
-  /// Settles a round. O(n). \throws RunError if a sum exceeds the range of its integer.
+  /// Settles a round. O(n); O(workers) if it lists them, and no other account can change.
+  /// \throws RunError if a sum exceeds the range of its integer.
   void settle(const PayrollRound& round);
   /// Pays the epochs of an incomplete window when the run has ended. \param last needs only its number, capacities and
   /// validators.
@@ -138,6 +142,8 @@ class Payroll {
   void add_claims(const PayrollRound& round, std::uint64_t version);
   void end_epoch(const PayrollRound& round);
   void pay_epochs(const PayrollRound& round, std::uint64_t epochs);
+  void pay_workers(const PayrollRound& round, std::uint64_t emitted);
+  std::uint64_t take_fee(std::uint32_t holder, std::uint64_t fee);  // returns what it could take
   std::uint64_t divide(const PayrollRound& round, std::uint64_t amount, std::span<std::uint64_t> parts) const;
   void pay(const PayrollRound& round, std::uint64_t emitted);
   void withdraw(std::uint64_t round);

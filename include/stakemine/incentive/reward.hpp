@@ -58,6 +58,8 @@ class RewardRule {
   [[nodiscard]] virtual Evidence reads() const = 0;
   /// How to measure the column `contribution`; null if the rule does not read it.
   [[nodiscard]] virtual const ContributionOptions* measure() const { return nullptr; }
+  /// Whether it gives the same pay if the holders without work are left out of all columns, and nothing to these.
+  [[nodiscard]] virtual bool pays_only_workers() const { return false; }
   /// Whether it needs the quality or the contribution of each update.
   [[nodiscard]] bool needs_single_updates() const { return reads() == Evidence::quality || measure() != nullptr; }
 
@@ -74,6 +76,7 @@ class RewardRule {
 class WorkReward final : public RewardRule {
  public:
   [[nodiscard]] Evidence reads() const override { return Evidence::work; }
+  [[nodiscard]] bool pays_only_workers() const override { return true; }
 
  private:
   std::uint64_t do_reward(std::uint64_t emission, const Contributions& contributions,
@@ -106,6 +109,7 @@ class WeightReward final : public RewardRule {
 class WorkTimesQualityReward final : public RewardRule {
  public:
   [[nodiscard]] Evidence reads() const override { return Evidence::quality; }
+  [[nodiscard]] bool pays_only_workers() const override { return true; }
 
  private:
   std::uint64_t do_reward(std::uint64_t emission, const Contributions& contributions,

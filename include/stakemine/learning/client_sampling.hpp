@@ -23,6 +23,21 @@ struct ClientDraw {
   std::uint64_t count = 1;                ///< how many are wanted
 };
 
+/// Draws among the same miners in many rounds. Not thread-safe.
+class SparseDraws {
+ public:
+  virtual ~SparseDraws() = default;
+  /// The participants; ascending. The result does not depend on earlier calls. O(k log n) for k of n miners.
+  [[nodiscard]] virtual std::vector<MinerIndex> draw(Round round) = 0;
+};
+
+/// Both methods give the same probabilities, but use different random numbers.
+enum class DrawMethod {
+  dense,   ///< ClientSampling::draw()
+  sparse,  ///< ClientSampling::prepare()
+};
+[[nodiscard]] std::span<const std::pair<std::string_view, DrawMethod>> enum_names(DrawMethod);
+
 /// Immutable, thread-safe.
 class ClientSampling {
  public:
@@ -31,6 +46,8 @@ class ClientSampling {
 
   /// Draws the participants; ascending. The result depends on the arguments alone.
   [[nodiscard]] virtual std::vector<MinerIndex> draw(const ClientDraw& from) const = 0;
+  /// Prepares draws that take no random number for each miner. It copies what it needs. Null if it cannot.
+  [[nodiscard]] virtual std::unique_ptr<SparseDraws> prepare(const ClientDraw&) const { return nullptr; }
   /// [able] The probability with which each miner takes part, if each is drawn independently of the others; nothing
   /// otherwise. If the miners cannot reach the wanted number, each has the highest rate. \throws UserError that names
   /// the option if this is so before the run, in round 0.
@@ -43,6 +60,7 @@ class ClientSampling {
 class UniformSampling final : public ClientSampling {
  public:
   [[nodiscard]] std::vector<MinerIndex> draw(const ClientDraw& from) const override;
+  [[nodiscard]] std::unique_ptr<SparseDraws> prepare(const ClientDraw& from) const override;
 };
 
 /// Draws one miner after another without replacement, with probability proportional to stake (Efraimidis and Spirakis
@@ -50,6 +68,7 @@ class UniformSampling final : public ClientSampling {
 class StakeSampling final : public ClientSampling {
  public:
   [[nodiscard]] std::vector<MinerIndex> draw(const ClientDraw& from) const override;
+  [[nodiscard]] std::unique_ptr<SparseDraws> prepare(const ClientDraw& from) const override;
 };
 
 enum class RateBy { stake, equal };
@@ -66,6 +85,7 @@ class PoissonSampling final : public ClientSampling {
   };
   explicit PoissonSampling(const Options& options) : options_(options) {}
   [[nodiscard]] std::vector<MinerIndex> draw(const ClientDraw& from) const override;
+  [[nodiscard]] std::unique_ptr<SparseDraws> prepare(const ClientDraw& from) const override;
   [[nodiscard]] std::optional<std::vector<double>> independent_rates(const ClientDraw& from) const override;
 
  private:
@@ -77,6 +97,7 @@ struct ClientsPerRound {
   std::uint64_t count = 0;
   std::shared_ptr<const ClientSampling> by;
   std::optional<double> percent{};  ///< in (0, 100], of the miners that are present; replaces `count`
+  DrawMethod method = DrawMethod::dense;
 
   /// The number that is wanted if so many miners are present. A share is rounded up.
   [[nodiscard]] std::uint64_t among(std::uint64_t present) const;

@@ -13,6 +13,7 @@
 #include "stakemine/stake/weighting.hpp"
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <vector>
@@ -40,8 +41,8 @@ class Assigner {
 
   /// Fills the plan and the assignments of a round. If miners hold the data, those that hold shards take part, and
   /// attackers whose behaviour needs no data. If the task draws clients, only those get work. Excluded miners get none.
-  /// O(n), plus the cost of the apportionment. The plan is empty if reweigh() has excluded all that could work.
-  /// \throws RunError if no miner can get work for another reason.
+  /// O(n), plus the cost of the apportionment; O(k log n) for a sparse draw of k miners that hold data. The plan is
+  /// empty if reweigh() has excluded all that could work. \throws RunError if no miner can get work for another reason.
   void assign(Round round, WorkPlan& plan, Assignments& assignments, const BlockRunner& runner = {});
 
   /// Aggregation weight of `range` when `miner` computes it.
@@ -58,7 +59,10 @@ class Assigner {
   /// \param round the last one that was assigned; 0 before the run.
   [[nodiscard]] std::vector<double> independent_rates(Round round = 0) const;
   /// From now on, miners that are drawn independently keep the probabilities of the first round, or have none.
-  void keep_first_rates() { first_able_ = able_miners(); }
+  void keep_first_rates() {
+    first_able_ = able_miners();
+    pool_ = {};
+  }
   /// Whether no stake has changed and no miner is left out.
   [[nodiscard]] bool is_as_at_first() const { return weights_.empty() && absent_.empty(); }
 
@@ -68,7 +72,10 @@ class Assigner {
   [[nodiscard]] std::span<const std::uint64_t> stakes() const { return current_.stakes; }
   /// If miners hold the data: from now on, those with 1 do not take part. \param absent [n] or empty; must stay valid
   /// until the next call.
-  void leave_out(std::span<const std::uint8_t> absent) { absent_ = absent; }
+  void leave_out(std::span<const std::uint8_t> absent) {
+    if (!absent.empty() || !absent_.empty()) pool_ = {};
+    absent_ = absent;
+  }
 
   /// From now on, apportions shards by these weights [n], which must outlive their use.
   void use_weights(std::span<const std::uint64_t> weights);
@@ -88,6 +95,8 @@ class Assigner {
 
   /// [n] the number of shards of each miner in the last round that was assigned.
   [[nodiscard]] std::span<const std::uint64_t> shards() const { return shards_; }
+  /// Their sum.
+  [[nodiscard]] std::uint64_t assigned_shards() const;
   /// The exact (fractional) number of shards that a miner's weight entitles it to in a round. If miners hold the data:
   /// the shards that it holds, times the share of these miners that work in a round.
   [[nodiscard]] double quota(MinerIndex miner) const;
@@ -128,7 +137,7 @@ class Assigner {
   /// Returns the inputs of a draw among these miners.
   [[nodiscard]] learning::ClientDraw draw_among(std::span<const MinerIndex> able, Round round) const;
   /// Those that take part in the round.
-  [[nodiscard]] std::vector<MinerIndex> clients(Round round) const;
+  [[nodiscard]] std::vector<MinerIndex> clients(Round round);
   void add(MinerIndex miner, ShardRange range, WorkPlan& plan, Assignments& assignments) const;
   void use_standing(const Standing& standing);
   [[nodiscard]] bool is_excluded(MinerIndex miner) const {
@@ -139,6 +148,12 @@ class Assigner {
   struct EarlierQuota {
     std::vector<double> sum;  ///< [miners] sum over these rounds; empty if the weights never changed
     Round until = 0;          ///< the last of these rounds
+  };
+
+  /// The miners among which clients are drawn.
+  struct ClientPool {
+    std::vector<MinerIndex> able{};
+    std::shared_ptr<learning::SparseDraws> draws{};  ///< null for the dense method
   };
 
   struct RoundDraw {
@@ -165,6 +180,8 @@ class Assigner {
   std::span<const std::uint8_t> absent_;
   std::vector<MinerIndex> first_able_;  // empty unless rates are kept
   std::vector<std::uint64_t> weights_of_clients_;
+  ClientPool pool_;                       // is emptied whenever the able miners or their stakes may change
+  std::vector<MinerIndex> last_clients_;  // if miners hold the data
 };
 
 }  // namespace stakemine::protocol

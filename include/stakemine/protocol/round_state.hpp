@@ -75,6 +75,8 @@ struct RoundState {
   // Written by collect_updates or secure_aggregation, and again by verify_updates:
   bool one_update_per_miner = true;          ///< if false, aggregate_updates first merges the updates of each miner
   std::vector<std::uint64_t> accepted_work;  ///< [miners] number of shards for which each is paid
+  /// The miners whose work has counted at some point of the round, in any order. It is complete if few_have_worked().
+  std::vector<MinerIndex> workers;
 
   // Written by assign_work and verify_updates:
   std::string_view why_no_update;  ///< the cause, if the plan is empty in the end; empty: updates were lost or late
@@ -123,6 +125,15 @@ struct RoundState {
 
   /// Starts the next round.
   void begin_next(VirtualTime now);
+  /// Adds to a miner's accepted work, which must have its size.
+  void accept_work(MinerIndex miner, std::uint64_t shards) {
+    if (accepted_work[miner] == 0 && few_have_worked()) workers.push_back(miner);
+    accepted_work[miner] += shards;
+  }
+  /// Whether at most a sixteenth of more than 1,000 miners have worked. The books then visit only these.
+  [[nodiscard]] bool few_have_worked() const {
+    return accepted_work.size() > 1000 && 16 * workers.size() <= accepted_work.size();
+  }
   /// Saves or restores the state between rounds.
   void serialize(Archive& archive) {
     archive(finished, stage_s, aggregate.result, last_refusal, checks_passed, ends_run, failure);

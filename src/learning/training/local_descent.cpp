@@ -124,8 +124,10 @@ void make_step(const LocalTask& task, const LabelledRows& batch, double divisor,
 
 std::optional<ClientsPerRound> LocalDescent::clients() const {
   if (!clients_per_round.is_given()) return std::nullopt;
-  if (clients_per_round.has_value()) return ClientsPerRound{*clients_per_round, client_sampling.make()};
-  return ClientsPerRound{.by = client_sampling.make(), .percent = clients_per_round.percent};
+  return ClientsPerRound{.count = clients_per_round.value_or(0),
+                         .by = client_sampling.make(),
+                         .percent = clients_per_round.has_value() ? std::nullopt : clients_per_round.percent,
+                         .method = client_draw.value_or(DrawMethod::dense)};
 }
 
 std::uint64_t LocalDescent::batch_of(std::uint64_t rows) const {

@@ -8,7 +8,6 @@
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>
-#include <numeric>
 
 namespace stakemine::protocol {
 
@@ -31,8 +30,7 @@ std::optional<Request> AssignWork::begin(RoundState& round, engine::Context& con
       return Request{.timeout = attendance.first_return - context.now()};
     }
   }
-  const auto shards = assigner.shards();
-  round.record.metrics.set(kShards, std::reduce(shards.begin(), shards.end(), std::uint64_t{0}));
+  round.record.metrics.set(kShards, assigner.assigned_shards());
   round.record.metrics.set(kParticipants, round.plan.size());
   static const MetricId kMismatchS{"mismatch_s"};
   if (!parts_.workload.matches_speeds() && parts_.workload.shards_of_miners().empty() && round.plan.size() > 0)

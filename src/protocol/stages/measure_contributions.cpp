@@ -31,6 +31,20 @@ Matrix rows_of(const UpdateStore& updates, std::span<const std::uint32_t> chosen
   return rows;
 }
 
+// \param players the members are different numbers below it.
+std::vector<std::uint32_t> in_ascending_order(std::span<const std::uint32_t> members, std::size_t players) {
+  std::vector<std::uint8_t> is_member(players);
+  for (const std::uint32_t member : members) is_member[member] = 1;
+  std::vector<std::uint32_t> sorted(members.size() + 1);
+  std::size_t count = 0;
+  for (std::uint32_t player = 0; player < players; ++player) {
+    sorted[count] = player;
+    count += is_member[player];
+  }
+  sorted.pop_back();
+  return sorted;
+}
+
 }  // namespace
 
 MeasureContributions::MeasureContributions(RunParts& parts) : parts_(parts) {
@@ -69,8 +83,7 @@ void MeasureContributions::measure_contribution(RoundState& round) {
   // two.
   const incentive::CoalitionValue worth = [&](std::span<const std::uint32_t> coalition) {
     if (coalition.empty()) return -held_out->loss_after({});
-    std::vector<std::uint32_t> members(coalition.begin(), coalition.end());
-    std::ranges::sort(members);
+    const std::vector<std::uint32_t> members = in_ascending_order(coalition, accepted.size());
     std::vector<double> mean(rows.columns);
     double total = 0;
     for (const std::uint32_t member : members) {

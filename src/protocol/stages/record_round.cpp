@@ -14,8 +14,20 @@ namespace {
 
 const MetricId kVirtualTime{"virtual_time_s"}, kDuration{"duration_s"};
 
+// Hash of the workers' accounts, and of the sums of all payments and penalties.
+std::uint64_t workers_hash(const incentive::Payroll& payroll, std::span<const MinerIndex> workers) {
+  const incentive::PayrollTotals& totals = payroll.totals();
+  std::vector<std::uint64_t> numbers;
+  for (const incentive::Money sum : {totals.paid, totals.fees, totals.slashed, totals.compounded})
+    numbers.push_back(static_cast<std::uint64_t>(sum));
+  for (const MinerIndex miner : workers)
+    numbers.insert(numbers.end(), {miner, payroll.ledger().balances()[miner], payroll.ledger().stakes()[miner]});
+  return hash_bytes(std::as_bytes(std::span{numbers}));
+}
+
 // Hash of all balances and, if stakes can change, of all stakes.
-std::uint64_t money_hash(const incentive::Payroll& payroll) {
+std::uint64_t money_hash(const incentive::Payroll& payroll, const RoundState& round) {
+  if (round.few_have_worked()) return workers_hash(payroll, round.workers);
   const std::uint64_t balances = hash_bytes(std::as_bytes(payroll.ledger().balances()));
   return payroll.stake_version() == 0 ? balances : hash_bytes(std::as_bytes(payroll.ledger().stakes()), balances);
 }
@@ -53,7 +65,7 @@ std::optional<Request> RecordRound::begin(RoundState& round, engine::Context& co
   // engine has begun a new window, which must make no difference.
   if (context.now() != round.began) events_ = context.totals().digest;
   EventDigest digest = events_;
-  const std::uint64_t model = hash_numbers(parts_.workload.parameters()), money = money_hash(parts_.payroll);
+  const std::uint64_t model = hash_numbers(parts_.workload.parameters()), money = money_hash(parts_.payroll, round);
   if (Recording* const recording = parts_.setup.recording) {
     recording->witness({Recording::Kind::model, round.number, model});
     recording->witness({Recording::Kind::money, round.number, money});

@@ -40,13 +40,13 @@ std::optional<Request> SettlePayments::begin(RoundState& round, engine::Context&
   incentive::Payroll& payroll = parts_.payroll;
   const std::uint64_t version = payroll.stake_version();
   incentive::PayrollRound settled = payroll_round(round.number);
-  settled.work = round.accepted_work;
-  if (!round.aggregate.rejected.empty() || payroll.holders() > miners_) {
-    work_.assign(payroll.holders(), 0);
-    std::ranges::copy(round.accepted_work, work_.begin());
-    for (const std::size_t update : round.aggregate.rejected) work_[round.plan.miner[update]] = 0;
-    settled.work = work_;
+  if (round.few_have_worked()) {
+    std::sort(round.workers.begin(), round.workers.end());
+    round.workers.erase(std::unique(round.workers.begin(), round.workers.end()), round.workers.end());
+    settled.workers = round.workers;
   }
+  const bool changes_work = !round.aggregate.rejected.empty() || payroll.holders() > miners_;
+  settled.work = changes_work ? paid_work(round) : round.accepted_work;
   if (payroll.setup().rule->reads() == incentive::Evidence::quality) {
     settled.quality = round.contributions;
   } else {
@@ -62,6 +62,7 @@ std::optional<Request> SettlePayments::begin(RoundState& round, engine::Context&
   parts_.presence.count_quotas(round.number);
   if (!parts_.presence.somebody_is_admitted()) ++rounds_in_jail_;
   payroll.settle(settled);
+  if (changes_work) clear_paid_work(round);
   if (payroll.stake_version() != version) parts_.assigner.reweigh(parts_.presence.standing(), round.number);
   if (!parts_.presence.somebody_is_admitted() && !some_miner_is_jailed(round.number + 1)) {
     round.ends_run = true;
@@ -69,6 +70,22 @@ std::optional<Request> SettlePayments::begin(RoundState& round, engine::Context&
   }
   record_fairness(round.record);
   return std::nullopt;
+}
+
+const std::vector<std::uint64_t>& SettlePayments::paid_work(const RoundState& round) {
+  work_.resize(parts_.payroll.holders());
+  if (round.few_have_worked()) {
+    for (const MinerIndex miner : round.workers) work_[miner] = round.accepted_work[miner];
+  } else {
+    std::ranges::copy(round.accepted_work, work_.begin());
+  }
+  for (const std::size_t update : round.aggregate.rejected) work_[round.plan.miner[update]] = 0;
+  return work_;
+}
+
+void SettlePayments::clear_paid_work(const RoundState& round) {
+  if (!round.few_have_worked()) return work_.clear();
+  for (const MinerIndex miner : round.workers) work_[miner] = 0;
 }
 
 incentive::PayrollRound SettlePayments::payroll_round(Round round) const {

@@ -44,6 +44,9 @@ class SettlePayments final : public RoundStage {
  private:
   /// The input of the payroll, with the columns that are the same in all rounds.
   [[nodiscard]] incentive::PayrollRound payroll_round(Round round) const;
+  /// [holders] the accepted work without the updates that the aggregation has rejected. Clear it after its use.
+  [[nodiscard]] const std::vector<std::uint64_t>& paid_work(const RoundState& round);
+  void clear_paid_work(const RoundState& round);
   [[nodiscard]] bool some_miner_is_jailed(Round round) const;
   /// Records how equally rewards and stakes are distributed among the miners. Not in every round, if there are many.
   void record_fairness(RoundRecord& record) const;
