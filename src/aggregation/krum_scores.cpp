@@ -3,10 +3,12 @@
 
 #include "stakemine/core/interruption.hpp"
 
+#include "aggregation/nearest_first.hpp"
 #include "aggregation/row_kernels.hpp"
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <numeric>
 
 namespace stakemine::aggregation {
@@ -65,7 +67,7 @@ double KrumScores::approximate_score(std::size_t place, Neighbours& scratch) con
     const auto last = scratch.begin() + static_cast<std::ptrdiff_t>(count) - 1;
     std::ranges::nth_element(scratch, last);
   } else {
-    std::ranges::sort(scratch);
+    put_nearest_first(scratch, wanted, std::identity{}, [](const auto& item) { return item.second; });
   }
   return sum_nearest(scratch, wanted, kNegligible * updates_.total_weight);
 }

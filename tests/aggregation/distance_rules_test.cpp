@@ -65,6 +65,23 @@ TEST_P(AgainstTheReference, Bulyan) {
 
 INSTANTIATE_TEST_SUITE_P(Keys, AgainstTheReference, testing::Range<std::uint64_t>(0, 60));
 
+// The far rows leave rounding errors in Bulyan's running sums, and there are too many rows for Krum to sort.
+TEST(ManyRows, GiveTheResultsOfThePlainRules) {
+  for (const double far : {3.0, 1e9, 1e100}) {
+    KeyedRandom random(1, Purpose::test);
+    Weighted input;
+    for (std::size_t i = 0; i < 140; ++i)
+      input.add({i % 10 == 0 ? far : random.normal(), i % 20 == 0 ? far : random.normal()}, i % 7 == 0 ? 2 : 1);
+    const reference::Rows replicas =
+        reference::replicated(input.rows, std::vector<unsigned>(input.weights.begin(), input.weights.end()));
+    EXPECT_THAT(combine(Bulyan{}, input, {.amount = 20}).result,
+                Pointwise(DoubleNear(1e-12), reference::bulyan(replicas, 20)));
+    for (const std::size_t hostile : {20U, 75U})
+      EXPECT_THAT(combine(MultiKrum({}), input, {.amount = static_cast<double>(hostile)}).result,
+                  Pointwise(DoubleNear(1e-12), reference::multi_krum(replicas, hostile, 160 - hostile, false)));
+  }
+}
+
 Weighted points(std::vector<double> values) {
   Weighted made;
   for (const double value : values) made.add({value}, 1);

@@ -82,8 +82,8 @@ class MinimumDiameter final : public Aggregator {
 
 /// First selects weight W − 2F, one unit (or the rest of a row) at a time: always the best by `krum` of form
 /// `blanchard` among the weight not yet selected. Then takes, per coordinate, the mean of the weight W − 4F nearest to
-/// the median of the selected rows. Weight 1 is one row; if that would take more than 10^10 steps, the mean weight is.
-/// Refuses W < 4⌊F⌋ + 3, and inputs that still take so long. El Mhamdi, Guerraoui and Rouault 2018.
+/// the median of the selected rows. Weight 1 is one row; if (W − 2F) n² exceeds 10^10, the mean weight is.
+/// Refuses W < 4⌊F⌋ + 3. O(n) for each selected row, after O(n² (d + log n)). El Mhamdi, Guerraoui and Rouault 2018.
 class Bulyan final : public Aggregator {
  public:
   [[nodiscard]] double hostile_limit() const override { return 0.25; }

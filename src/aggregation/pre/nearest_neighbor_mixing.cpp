@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/aggregation/pre_aggregators.hpp"
+#include "stakemine/core/interruption.hpp"
 
+#include "aggregation/nearest_first.hpp"
 #include "aggregation/pair_distances.hpp"
 #include "aggregation/row_kernels.hpp"
 
@@ -31,8 +33,11 @@ std::string NearestNeighborMixing::do_apply(PreparedRows& rows) const {
   Matrix mixed(count, rows.rows.columns);
   std::vector<double> taken(count);
   for (std::size_t row = 0; row < count; ++row) {
+    interruption_point();
     const auto from = distances.from(row);
-    std::ranges::sort(order, {}, [&](std::size_t other) { return std::pair{from[other], other}; });
+    put_nearest_first(
+        order, total - hostile, [&](std::size_t other) { return std::pair{from[other], other}; },
+        [&](std::size_t other) { return rows.weights[other]; });
     std::ranges::fill(taken, 0.0);
     double left = total - hostile;
     for (const std::size_t other : order) {
