@@ -21,6 +21,7 @@ stakemine_module(NAME experiment
     run/checkpoints.cpp
     run/divide_rows.cpp
     run/faulty_network.cpp
+    run/feature_memory.cpp
     run/first_event.cpp
     run/memory.cpp
     run/population.cpp
@@ -31,6 +32,7 @@ stakemine_module(NAME experiment
     run/run_keeper.cpp
     run/run_network.cpp
     run/simulate.cpp
+    run/slow_parts.cpp
     run/splitting.cpp
     run/streaming.cpp
     run/variants.cpp run/wall_run.cpp

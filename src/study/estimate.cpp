@@ -3,6 +3,8 @@
 
 #include "stakemine/experiment/memory.hpp"
 
+#include "experiment/run/slow_parts.hpp"
+
 namespace stakemine::study {
 namespace {
 
@@ -21,6 +23,7 @@ CellEstimate estimate(const experiment::ExperimentConfig& config) {
   const auto rounds = static_cast<double>(config.rounds);
   cell.seconds =
       kRunS + miners * kDrawS + data_bytes * kDataByteS + rounds * (2 * miners * kMessageS + data_bytes * kDataByteS);
+  if (const auto slow = experiment::slow_parts(config, task); !slow.empty()) cell.slow_part = slow.front();
   return cell;
 }
 

@@ -112,7 +112,7 @@ TEST_F(SweepPage, EstimatesTheRunsOfTheGrid) {
   const study::Sweep grid =
       sweep(R"([{"name": "x", "pointer": "/miners/0/count", "values": [1, 2, 3]}])", R"(, "repetitions": 4)");
   EXPECT_THAT(describe_plan(grid, study::check_cells(grid)),
-              HasSubstr("3 cells (3 values of x) × 4 seeds = 12 runs; about "));
+              HasSubstr("3 cells (3 values of x) × 4 seeds = 12 runs; at most "));
 }
 
 }  // namespace

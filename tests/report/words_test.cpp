@@ -275,6 +275,17 @@ TEST_F(ProgressTest, DrawsTheBarAtMostTenTimesPerSecond) {
   EXPECT_EQ(shown(), "\r\x1b[K");
 }
 
+TEST_F(ProgressTest, ShowsADroppedStepAfterASecondOfSilence) {
+  Progress progress = make({.form = ProgressStyle::Form::bar, .width = 80}, 0);
+  progress.step(0.1, "small");
+  progress.step(0.2, "large");
+  progress.tick();
+  EXPECT_EQ(shown().find("large"), std::string::npos);
+  pass(std::chrono::milliseconds{2500});
+  progress.tick();
+  EXPECT_NE(shown().find("] 2 s so far, large\x1b[K"), std::string::npos);
+}
+
 TEST_F(ProgressTest, FitsTheBarIntoTheTerminal) {
   for (const std::uint32_t width : {1U, 5U, 20U, 40U, 60U, 80U, 300U}) {
     Progress progress = make({.form = ProgressStyle::Form::bar, .width = width}, 1000);

@@ -51,6 +51,9 @@ set_tests_properties(Round.LeadersFollowTheFormulas Round.ProtectedPairsRun PROP
 add_test(NAME Round.CoordinatorHasTheKnownAnswers COMMAND ${round_python}/coordinator_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.CoordinatorHasTheKnownAnswers PROPERTIES LABELS random TIMEOUT 1800)
 
+add_test(NAME Round.LargeNetworksKeepTheirLimits COMMAND ${round_python}/growth_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.LargeNetworksKeepTheirLimits PROPERTIES LABELS random TIMEOUT 600)
+
 add_test(NAME Round.RunsOnRealThreads COMMAND ${round_python}/threads_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.RunsOnRealThreads PROPERTIES LABELS random TIMEOUT 600)
 add_test(NAME Round.ScaffoldReachesTheOptimum COMMAND ${round_python}/scaffold_test.py $<TARGET_FILE:stakemine>)

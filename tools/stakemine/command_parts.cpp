@@ -103,7 +103,9 @@ double parse_seconds(const std::string& text, std::string_view option, double le
 }
 
 StudyTerminal::StudyTerminal(const StudyArguments& arguments, std::FILE* results)
-    : style_(report::ProgressStyle::detect(STDERR_FILENO)), progress_(STDERR_FILENO, style_, 0) {
+    : style_(arguments.quiet ? report::ProgressStyle{.form = report::ProgressStyle::Form::silent}
+                             : report::ProgressStyle::detect(STDERR_FILENO)),
+      status_(style_, 0) {
   if (arguments.resume && arguments.force) throw UserError("--resume and --force: expected one of the two");
   options_.out = arguments.out;
   options_.start = arguments.resume  ? report::StudyStart::resume
@@ -114,20 +116,24 @@ StudyTerminal::StudyTerminal(const StudyArguments& arguments, std::FILE* results
   if (arguments.quiet) return;
   options_.progress = [this](const report::StudyProgress& progress) { show(progress); };
   options_.found = [this, results](const std::string& text) {
-    progress_.finish();
-    std::fputs(text.c_str(), results);
-    std::fflush(results);
+    status_.update([&](report::Progress& line) {
+      line.finish();
+      std::fputs(text.c_str(), results);
+      std::fflush(results);
+    });
   };
 }
 
 void StudyTerminal::show(const report::StudyProgress& progress) {
-  if (progress.begins_part) {
-    progress_.finish();
-    progress_ = report::Progress{STDERR_FILENO, style_, 0};
-    progress_.begin_at(progress.share.value_or(0));
-  }
-  if (progress.what.empty()) return;
-  progress.share ? progress_.step(*progress.share, progress.what) : progress_.note(progress.what);
+  status_.update([&](report::Progress& line) {
+    if (progress.begins_part) {
+      line.finish();
+      line = report::Progress{STDERR_FILENO, style_, 0};
+      line.begin_at(progress.share.value_or(0));
+    }
+    if (progress.what.empty()) return;
+    progress.share ? line.step(*progress.share, progress.what) : line.note(progress.what);
+  });
 }
 
 int end_study(const report::StudyJobResult& result) {

@@ -7,8 +7,8 @@
 #include "stakemine/config/input_files.hpp"
 #include "stakemine/engine/signals.hpp"
 #include "stakemine/experiment/config.hpp"
-#include "stakemine/report/progress.hpp"
 #include "stakemine/report/study_job.hpp"
+#include "stakemine/status_line.hpp"
 
 #include <cstdint>
 #include <cstdio>
@@ -62,16 +62,15 @@ class StudyTerminal {
   template <class Job>
   [[nodiscard]] auto run(Job& job) {
     if (!handler_) handler_.emplace(interrupt_);
-    auto result = job.run(interrupt_.get_token());
-    progress_.finish();
-    return result;
+    const StatusLine::Timer timer{status_};
+    return job.run(interrupt_.get_token());
   }
 
  private:
   void show(const report::StudyProgress& progress);
 
   report::ProgressStyle style_;
-  report::Progress progress_;
+  StatusLine status_;
   report::StudyJobOptions options_;
   std::stop_source interrupt_;
   std::optional<engine::InterruptHandler> handler_;

@@ -27,14 +27,16 @@ namespace {
 
 class ShowProgress final : public experiment::ProgressObserver {
  public:
-  explicit ShowProgress(report::Progress& progress) : progress_(progress) {}
-  void round_finished(const protocol::RoundRecord& record) override { progress_.round(record); }
+  explicit ShowProgress(StatusLine& status) : status_(status) {}
+  void round_finished(const protocol::RoundRecord& record) override {
+    status_.update([&](report::Progress& progress) { progress.round(record); });
+  }
   void comparison_begins(const std::string& what, std::uint64_t number, std::uint64_t total) override {
-    progress_.begin_comparison(what, number, total);
+    status_.update([&](report::Progress& progress) { progress.begin_comparison(what, number, total); });
   }
 
  private:
-  report::Progress& progress_;
+  StatusLine& status_;
 };
 
 std::vector<config::Override> overrides_of(const RunArguments& arguments) {
@@ -88,8 +90,9 @@ int run_and_print(const RunArguments& arguments, const experiment::ExperimentCon
                   const std::stop_source& interrupt, Ranks& ranks, CostEstimate* cost) {
   report::ProgressStyle style = report::ProgressStyle::detect(STDERR_FILENO);
   if (arguments.quiet) style.form = report::ProgressStyle::Form::silent;
-  report::Progress progress{STDERR_FILENO, style, config.rounds};
-  ShowProgress observer{progress};
+  StatusLine status{style, config.rounds};
+  ShowProgress observer{status};
+  std::optional<StatusLine::Timer> timer{std::in_place, status};
   report::RunJob job{config,
                      {.out = std::filesystem::path{arguments.out},
                       .start = start_of(arguments),
@@ -99,17 +102,13 @@ int run_and_print(const RunArguments& arguments, const experiment::ExperimentCon
                       .target_accuracy = arguments.target,
                       .command_line = arguments.command_line,
                       .progress = &observer,
-                      .notify =
-                          [&](const std::string& line) {
-                            progress.finish();
-                            print_note(line);
-                          },
+                      .notify = print_note,
                       .observers = std::vector<protocol::RoundObserver*>(cost != nullptr ? 1 : 0, cost),
                       .ranks = &ranks,
                       .writes_history = arguments.history}};
   const engine::InterruptHandler handler{interrupt};
   const report::RunJobResult done = job.run(interrupt.get_token());
-  progress.finish();
+  timer.reset();
   if (done.was_complete) {
     print_note(done.directory.string() + ": the run is already complete; nothing to resume");
     return kDone;

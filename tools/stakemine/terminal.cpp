@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/terminal.hpp"
 
+#include "stakemine/report/progress.hpp"
+
 #include "core/printable.hpp"
 
 #include <array>
@@ -106,6 +108,9 @@ void filter_standard_streams() {
 }
 
 void print_note(std::string_view line) {
+  const bool may_have_status_line =
+      report::ProgressStyle::detect(STDERR_FILENO).form == report::ProgressStyle::Form::bar;
+  if (may_have_status_line) clear_terminal_line();
   (void)std::fputs((printable(line) + '\n').c_str(), stderr);
 }
 

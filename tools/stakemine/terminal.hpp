@@ -12,7 +12,7 @@ namespace stakemine::tools {
 /// (core/printable.hpp). Call it once, before anything is printed and before any thread starts.
 void filter_standard_streams();
 
-/// Prints one line to standard error. A line break within it becomes `?`.
+/// Prints one line to standard error, in place of a status line. A line break within it becomes `?`.
 void print_note(std::string_view line);
 
 /// Prints the JSON text that `write` makes to standard output. Its strings keep their values, because the control

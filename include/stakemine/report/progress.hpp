@@ -8,6 +8,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -43,6 +44,9 @@ class Progress {
   void step(double share, std::string_view what);
   /// Shows work whose amount is not known: one line that changes on a terminal, elsewhere a line every five seconds.
   void note(std::string_view what);
+  /// Call it several times a second. If a terminal has shown nothing new for a second, this says what is going on, and
+  /// for how long the work has lasted.
+  void tick();
   /// Sets the share that was finished before this process began, if it resumes earlier work.
   void begin_at(double share);
 
@@ -70,6 +74,12 @@ class Progress {
   std::uint64_t next_tenth_ = 1;
   double begin_share_ = 0;
   bool bar_shown_ = false;
+  /// The last report of the work, even if it was dropped.
+  struct Latest {
+    std::optional<double> share{};
+    std::uint64_t round = 0;
+    std::string what{};
+  } latest_;
 };
 
 }  // namespace stakemine::report

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Estimates time and memory of a run before it begins.
+/// Estimates the size of a run before it begins.
 #pragma once
 
 #include "stakemine/experiment/config.hpp"
+
+#include <string>
 
 namespace stakemine::study {
 
 struct CellEstimate {
   double memory_bytes = 0;  ///< upper estimate (memory.hpp)
-  double seconds = 0;       ///< on one thread of an average machine; may be wrong by a factor of a few
+  double seconds = 0;       ///< as if it were a plain star; it only orders runs, and is never shown
+  std::string slow_part{};  ///< says why the run will be slow; empty if nothing is known
 };
 
 /// Determines the size of the data without loading it. \throws UserError if that is impossible.

@@ -93,6 +93,9 @@ class PrivacyCheck {
 }  // namespace
 
 void check_delta(const ExperimentConfig& config, std::uint64_t units, std::string_view name, config::Reader& reader) {
+  // Without noise, the run promises no epsilon, so the default of delta means nothing.
+  const bool has_noise = config.privacy->budget || config.privacy->noise_multiplier.value_or(0) > 0;
+  if (!has_noise && config.privacy->delta == privacy::PrivacyConfig{}.delta) return;
   if (config.privacy->delta * static_cast<double>(units) < 1) return;
   const auto section = reader.enter("privacy");
   reader.error_at("delta", config::Value{},

@@ -10,6 +10,7 @@
 #include "stakemine/protocol/round_history.hpp"
 
 #include "experiment/config/check_tree.hpp"
+#include "experiment/run/feature_memory.hpp"
 #include "experiment/run/joining_run.hpp"
 #include "experiment/run/streaming.hpp"
 
@@ -23,7 +24,7 @@ namespace {
 // Columns of the population, the coordinator and the result, and buffers for messages.
 constexpr double kBytesPerMiner = 700;
 constexpr double kBytesPerComparedMiner = 1200;
-constexpr double kBytesPerRound = 600;
+constexpr double kBytesPerRound = 2000;
 constexpr double kBytesPerDelegator = 160;
 constexpr double kBytesPerRegion = 1000;
 constexpr double kRegionMatrixCopies = 4;  // The config, the model, the links and a tree or ring each have one.
@@ -105,8 +106,7 @@ std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, cons
   if (const auto* const regions = config.network.options_as<network::Regions::Options>())
     needs.push_back({"/network/regions", kBytesPerRegion * static_cast<double>(regions->regions.size()) +
                                              kRegionMatrixCopies * network::RegionPairs::memory_bytes(*regions)});
-  constexpr double kBytesPerRoute = 1000;  // in both directions, over a few links
-  if (config.network.name() == "graph") needs.push_back({"/network", kBytesPerRoute * miners});
+  add_needs_of_features(config, needs);
   const double workers = std::min(
       {miners, task.clients.value_or(task.drawn_share * miners), task.most_updates > 0 ? task.most_updates : miners});
   if (copies > 1) needs.push_back({"/protocol", (copies - 1) * workers * kBytesPerCopy});

@@ -16,6 +16,7 @@
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/trace.hpp"
 
+#include "experiment/run/slow_parts.hpp"
 #include "experiment/run/wall_run.hpp"
 #include "report/job/failed_write.hpp"
 #include "report/store/history_file.hpp"
@@ -131,6 +132,9 @@ RunJobResult RunJob::run(std::stop_token stop) try {
     job.directory = job.target;
     return job;
   }
+  if (state.options.notify)
+    for (const std::string& line : experiment::slow_parts_of_run(state.config, *state.options.ranks))
+      state.notify("note: " + line);
   const StopOrTimeout interruption{std::move(stop), state.options.time_limit_s};
   std::optional<TraceFile> trace;
   if (state.options.writes_trace) trace.emplace(state.place->directory->partial() / "trace.json");

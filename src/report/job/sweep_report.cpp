@@ -81,19 +81,21 @@ SweepReport make_sweep_report(const Sweep& sweep, std::vector<std::string> metri
 }
 
 std::string describe_plan(const Sweep& sweep, const std::vector<study::CellEstimate>& estimates) {
-  double seconds = 0, most_memory = 0;
+  double most_memory = 0;
+  const study::CellEstimate* slow = nullptr;
   for (const study::CellEstimate& cell : estimates) {
-    seconds += cell.seconds * static_cast<double>(sweep.sweep_config().repetitions);
+    if (!cell.slow_part.empty() && (slow == nullptr || cell.seconds > slow->seconds)) slow = &cell;
     most_memory = std::max(most_memory, cell.memory_bytes);
   }
   std::string grid;
   for (const config::Axis& axis : sweep.axes())
     grid += fmt::format("{}{} of {}", grid.empty() ? "" : " × ", plural(axis.points.size(), "value"), axis.name);
-  return wrapped_text(
-      fmt::format("{} ({}) × {} = {}; about {} of computing time on one core in total, at most {} of memory per run",
+  const std::string plan = wrapped_text(
+      fmt::format("{} ({}) × {} = {}; at most {} of memory per run",
                   plural(sweep.cell_count(), "cell"), grid.empty() ? "no axis" : grid,
                   plural(sweep.sweep_config().repetitions, "seed"), plural(sweep.trial_count(), "run"),
-                  format_duration(seconds), format_bytes(static_cast<std::uint64_t>(most_memory))));
+                  format_bytes(static_cast<std::uint64_t>(most_memory))));
+  return slow == nullptr ? plan : plan + wrapped_text("note: " + slow->slow_part);
 }
 
 std::string trial_command(const Sweep& sweep, std::uint64_t cell, std::uint64_t seed) {

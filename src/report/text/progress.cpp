@@ -19,6 +19,7 @@ namespace stakemine::report {
 namespace {
 
 constexpr std::chrono::milliseconds kBetweenUpdates{100}, kBetweenLines{1000}, kBetweenNotes{5000};
+constexpr std::chrono::milliseconds kLongestSilence{1000};
 constexpr std::uint32_t kNarrowestBar = 8, kWidestBar = 40;
 constexpr std::string_view kToLineStart = "\r", kClearToEnd = "\x1b[K", kGreen = "\x1b[32m", kPlain = "\x1b[0m";
 
@@ -60,6 +61,7 @@ Progress::Progress(int file_descriptor, ProgressStyle style, std::uint64_t round
 
 void Progress::round(const experiment::RoundRecord& record) {
   if (rounds_ == 0) return;
+  latest_.round = record.round;
   update(static_cast<double>(part_.rounds_before + record.round) / static_cast<double>(part_.rounds),
          [&](double elapsed_s) { return status(record, elapsed_s); });
 }
@@ -68,6 +70,7 @@ void Progress::begin_comparison(const std::string& what, std::uint64_t number, s
   part_ = {.name = fmt::format("comparison {} of {} ({})", number, total, what),
            .rounds_before = (number - 1) * rounds_,
            .rounds = total * rounds_};
+  latest_.round = 0;
   if (number == 1) {
     begin_ = clock_();
     begin_at(0);
@@ -78,6 +81,7 @@ void Progress::begin_comparison(const std::string& what, std::uint64_t number, s
 }
 
 void Progress::step(double share, std::string_view what) {
+  latest_.what = what;
   update(share, [&](double elapsed_s) {
     std::string text = fmt::format("{}, {}", format_percent(share), what);
     if (share > begin_share_ && share < 1) text += time_left(elapsed_s * (1 - share) / (share - begin_share_));
@@ -87,6 +91,8 @@ void Progress::step(double share, std::string_view what) {
 
 void Progress::note(std::string_view what) {
   if (style_.form == ProgressStyle::Form::silent) return;
+  latest_.share.reset();
+  latest_.what = what;
   const auto now = clock_();
   if (now < next_) return;
   const std::string text = fmt::format("{}, {} so far", printable(what),
@@ -100,6 +106,24 @@ void Progress::note(std::string_view what) {
   if (offer(one_line(text, style_.width))) bar_shown_ = true;
 }
 
+// It gives no time that is left, because the work has measured nothing new.
+void Progress::tick() {
+  const auto now = clock_();
+  if (style_.form != ProgressStyle::Form::bar || now < next_ + kLongestSilence) return;
+  std::string what = latest_.what;
+  if (what.empty() && rounds_ == 0) {
+    what = "working on the first run";
+  } else if (what.empty()) {
+    const std::string round = latest_.round == 0        ? "starting, and running the first round"
+                              : latest_.round < rounds_ ? fmt::format("running round {}/{}", latest_.round + 1, rounds_)
+                                                        : "finishing";
+    what = part_.name.empty() ? round : part_.name + ", " + round;
+  }
+  const std::string text =
+      fmt::format("{} s so far, {}", std::chrono::floor<std::chrono::seconds>(now - begin_).count(), printable(what));
+  if (offer(latest_.share ? bar(*latest_.share, text) : one_line(text, style_.width))) bar_shown_ = true;
+}
+
 void Progress::begin_at(double share) {
   begin_share_ = share;
   next_tenth_ = static_cast<std::uint64_t>(share * 10) + 1;
@@ -107,6 +131,7 @@ void Progress::begin_at(double share) {
 
 void Progress::update(double share, const std::function<std::string(double)>& text_of) {
   if (style_.form == ProgressStyle::Form::silent) return;
+  latest_.share = share;
   const auto tenth = static_cast<std::uint64_t>(share * 10);
   if (style_.form == ProgressStyle::Form::lines && tenth < next_tenth_) return;
   const auto now = clock_();

@@ -1,0 +1,184 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Designs of any size, as changes of three bases. Each miner has the same work at all sizes."""
+
+from collections.abc import Callable
+from typing import Any
+
+Config = dict[str, Any]
+Change = Config | Callable[[int], Config]  # a function gets the number of miners
+
+
+def merged(base: Config, change: Config) -> Config:
+    """Objects are merged, and all other values are replaced."""
+    both = {key for key, value in change.items() if isinstance(value, dict) and isinstance(base.get(key), dict)}
+    return base | change | {key: merged(base[key], change[key]) for key in both}
+
+
+def group(name: str, count: int, **more: Any) -> Config:
+    stake = {"type": "lognormal", "median": 100, "sigma": 0.3}
+    speed = {"type": "lognormal", "median": "1 Gflop/s", "sigma": 0.5}
+    return {"name": name, "count": count, "stake": stake, "speed": speed, **more}
+
+
+def base(miners: int, task: Config) -> Config:
+    link = {"bandwidth": {"type": "uniform", "minimum": "20 Mbit/s", "maximum": "200 Mbit/s"}, "latency": "20 ms"}
+    return {
+        "seed": 1,
+        "rounds": 5,
+        "task": task,
+        "miners": [group("miners", miners)],
+        "network": {"type": "star", "link": link},
+        "report": {"attack_baselines": False, "privacy_costs": False},
+    }
+
+
+def shards(miners: int) -> Config:
+    return base(miners, {"type": "synthetic", "shards_per_miner": 4, "shard_size": "25 kB", "result_size": "10 kB"})
+
+
+def timing(miners: int) -> Config:
+    return base(miners, {"type": "timing", "parameters": 1_000_000, "step_time": "1 s"})
+
+
+def learning(miners: int) -> Config:
+    data = {"type": "make_classification", "n_samples": 5 * miners, "n_features": 8, "n_informative": 5}
+    return base(miners, {"type": "learning", "data": data | {"test_share": 0.2}, "placement": "iid"})
+
+
+def protocol(**fields: Any) -> Config:
+    return {"protocol": fields}
+
+
+def regions(count: int, **border: str) -> Config:
+    places = [{"name": f"r{index}", "share": 1 / count, **border} for index in range(count)]
+    return {"network": {"type": "regions", "latency": "40 ms", "regions": places}}
+
+
+def graph(sharing: str) -> Config:
+    nodes = [{"name": "core"}, *({"name": name, "share": 0.25} for name in "abcd")]
+    pairs = [("core", "a"), ("core", "b"), ("a", "c"), ("b", "d")]
+    links = [{"name": a + b, "from": a, "to": b, "latency": "5 ms", "sharing": sharing} for a, b in pairs]
+    return {"network": {"type": "graph", "nodes": nodes, "links": links}}
+
+
+def churn(effect: str) -> Config:
+    outages = {"type": "exponential", "up": "30 min", "down": "1 min", "effect": effect}
+    return {"faults": {"churn": [outages]}} | protocol(deadline="60 s")
+
+
+def asynchronous(buffer: Callable[[int], int]) -> Change:
+    """Each miner sends five updates on average."""
+    return lambda miners: {"rounds": 5 * miners // buffer(miners)} | protocol(
+        mode="asynchronous", asynchronous={"buffer": buffer(miners)}
+    )
+
+
+def attackers(behavior: str) -> Change:
+    return lambda miners: {
+        "miners": [group("miners", miners - miners // 10), group("attackers", miners // 10, behavior=behavior)]
+    }
+
+
+def clients(**fields: str) -> Change:
+    """Each miner is drawn once on average."""
+    training = {"type": "federated_averaging", "clients_per_round": 100, **fields}
+    return lambda miners: {"rounds": miners // 100, "task": {"training": training} | RARE_SCORES}
+
+
+def validators(consensus: str | Config) -> Config:
+    return {"validators": [{"name": "validators", "count": 16}], "consensus": consensus}
+
+
+RARE_SCORES = {"evaluation": {"every": 10**9}}
+UPLINKS = regions(4, uplink="1 Gbit/s", downlink="1 Gbit/s")
+LOSS = {"faults": {"loss": {"rate": 0.001, "retransmit": {}}}} | protocol(deadline="60 s")
+DISPATCH = protocol(dispatch={})
+RING = {"exchange": "all_reduce"}
+GOSSIP = {"exchange": {"type": "gossip", "size": 8}}
+CENTRAL_DATA = {"task": {"placement": "coordinator"}}
+YUMA = validators("yuma") | {"incentives": {"reward": "consensus"}}
+EACH_UPDATE = asynchronous(lambda _: 1)
+BUFFER_100 = asynchronous(lambda _: 100)
+BUFFER_TENTH = asynchronous(lambda miners: miners // 10)
+DELEGATORS = [{"to": "miners", "commission": 0.1, "delegators": [{"count": 3, "stake": 10}]}]
+
+LINEAR: dict[str, list[Change]] = {
+    "star": [shards],
+    "tcp": [shards, {"network": {"tcp": {}}}],
+    "regions": [shards, regions(4)],
+    "uplinks": [shards, UPLINKS],
+    "uplinks-loss": [shards, UPLINKS, LOSS],
+    "graph": [shards, graph("split_duplex")],
+    "graph-shared": [shards, graph("shared")],
+    "full-mesh": [shards, {"network": {"type": "full_mesh"}}],
+    "tree": [timing, {"exchange": {"type": "tree", "fan_in": 32}}],
+    "tree-regions": [
+        timing,
+        lambda miners: regions(miners // 100, uplink="1 Gbit/s", downlink="1 Gbit/s"),
+        {"exchange": {"type": "tree", "aggregators": 1}},
+    ],
+    "all-gather": [timing, {"exchange": "all_gather"}],
+    "ring": [timing, RING],
+    "ring-regions": [timing, RING, UPLINKS],
+    "ring-gather": [timing, {"exchange": {"type": "all_gather", "ring": True}}],
+    "gossip": [timing, GOSSIP],
+    "async": [shards, EACH_UPDATE],
+    "async-buffer-100": [shards, BUFFER_100],
+    "async-buffer-tenth": [shards, BUFFER_TENTH],
+    "async-churn": [shards, BUFFER_100, churn("crash")],
+    "async-uplinks": [shards, BUFFER_TENTH, UPLINKS],
+    "async-learn": [learning, BUFFER_100, CENTRAL_DATA, {"task": RARE_SCORES}],
+    "dispatch": [shards, DISPATCH],
+    "dispatch-backups": [shards, protocol(dispatch={"backups": 1})],
+    "dispatch-churn": [shards, DISPATCH, churn("crash")],
+    "dispatch-uplinks": [shards, DISPATCH, UPLINKS],
+    "message-time": [shards, protocol(message_time="0.1 ms")],
+    "loss": [shards, LOSS],
+    "churn": [shards, churn("crash")],
+    "reassign": [shards, churn("crash"), protocol(reassign=2)],
+    "reassign-uplinks": [shards, churn("crash"), protocol(reassign=2), UPLINKS],
+    "over-provisioning": [shards, protocol(over_provisioning=0.1)],
+    "replication": [shards, protocol(replication={"copies": 3})],
+    "audit": [shards, attackers("free_rider"), protocol(verification="audit")],
+    "majority": [shards, attackers("free_rider"), protocol(verification="majority")],
+    "reputation": [shards, attackers("free_rider"), protocol(verification="adaptive", reputation={})],
+    "votes": [shards, validators("quorum")],
+    "leaders": [shards, validators({"type": "quorum", "timeout": "10 h", "leader": {}})],
+    "yuma": [shards, YUMA],
+    "compound": [shards, {"incentives": {"reward": "stake", "compound": True, "vesting_epochs": 3, "fee": {}}}],
+    "delegation": [shards, {"incentives": {"delegation": DELEGATORS}}],
+    "measured-speed": [shards, {"allocation": {"type": "webster", "speed": "measured"}}],
+    "learn": [learning],
+    "learn-100-clients": [learning, clients(client_draw="sparse")],
+    "learn-100-by-stake": [learning, clients(client_draw="sparse", client_sampling="stake")],
+    "learn-100-poisson": [learning, clients(client_draw="sparse", client_sampling="poisson")],
+    "learn-top-k": [learning, {"exchange": {"compression": [{"type": "top_k", "share": 0.25}], "error_feedback": 1}}],
+    "learn-gossip": [learning, {"task": {"training": {"type": "federated_averaging"}}}, GOSSIP],
+    "learn-quality-pay": [learning, {"incentives": {"reward": "work_times_quality"}}],
+    "learn-shapley": [learning, {"incentives": {"reward": "contribution"}}],
+    "learn-private": [learning, {"privacy": {"unit": "record", "clip": 1, "budget": 3, "delta": 1e-8}}],
+    "learn-secure": [learning, {"privacy": {"unit": "miner", "clip": 1, "secure_aggregation": {}}}],
+    "learn-trimmed-mean": [learning, attackers("sign_flip"), {"aggregation": "trimmed_mean"}],
+    "learn-geometric-median": [learning, attackers("sign_flip"), {"aggregation": "geometric_median"}],
+    "learn-verified": [learning, attackers("sign_flip"), CENTRAL_DATA, protocol(verification="adaptive")],
+}
+
+# docs/limits.md says why these grow faster.
+QUADRATIC: dict[str, list[Change]] = {
+    "ring-churn": [timing, RING, churn("leave")],
+    "ring-loss": [timing, RING, LOSS],
+    "learn-krum": [learning, attackers("sign_flip"), {"aggregation": "krum"}],
+    "learn-bulyan": [learning, attackers("sign_flip"), {"aggregation": "bulyan"}],
+    "learn-dense-clients": [learning, clients()],
+    "async-scores": [learning, EACH_UPDATE],
+    "async-leave": [shards, BUFFER_100, churn("leave")],
+    "async-reputation": [shards, BUFFER_100, attackers("free_rider"), protocol(verification="audit", reputation={})],
+    "async-yuma": [shards, BUFFER_100, YUMA],
+}
+
+
+def design(name: str, miners: int) -> Config:
+    config: Config = {}
+    for change in (LINEAR | QUADRATIC)[name]:
+        config = merged(config, change(miners) if callable(change) else change)
+    return config

@@ -1,0 +1,177 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Large networks: sparse draws and books, the bound on memory, and what a slow run says."""
+
+import json
+import os
+import pty
+import signal
+import subprocess
+import sys
+import tempfile
+import unittest
+from collections import Counter
+from pathlib import Path
+
+from stored_run import run_tables
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "bench"))
+from growth_bench import measure, memory_bound
+from growth_designs import design, merged
+
+PROGRAM = sys.argv.pop(1)
+
+
+def with_clients(miners: list, rounds: int, **training) -> dict:
+    count = sum(group.get("count", 1) for group in miners)
+    task = {"training": {"client_draw": "sparse", **training}, "data": {"n_samples": 5 * count}}
+    return merged(design("learn-100-clients", count), {"miners": miners, "rounds": rounds, "task": task})
+
+
+def drawn_by_round(config: dict) -> list[tuple[int, ...]]:
+    rounds = [[] for _ in range(config["rounds"])]
+    for row in run_tables(PROGRAM, config)["history"]:
+        rounds[int(row["round"]) - 1].append(int(row["miner"]))
+    return [tuple(sorted(miners)) for miners in rounds]
+
+
+class SparseDraws(unittest.TestCase):
+    ROUNDS = 2000
+    STAKES = (1, 2, 3, 10)
+
+    def expect_shares(self, expected: dict, **training) -> None:
+        miners = [{"stake": stake} for stake in self.STAKES]
+        drawn = Counter(drawn_by_round(with_clients(miners, self.ROUNDS, clients_per_round=2, **training)))
+        self.assertLessEqual(set(drawn), set(expected))
+        for clients, share in expected.items():
+            deviation = (self.ROUNDS * share * (1 - share)) ** 0.5
+            self.assertAlmostEqual(drawn[clients], self.ROUNDS * share, delta=4 * deviation + 1, msg=clients)
+
+    def test_all_pairs_are_equally_likely(self):
+        self.expect_shares({(a, b): 1 / 6 for b in range(4) for a in range(b)})
+
+    def test_clients_are_drawn_one_after_another_by_stake(self):
+        def in_order(a, b):
+            return self.STAKES[a] / 16 * self.STAKES[b] / (16 - self.STAKES[a])
+
+        pairs = {(a, b): in_order(a, b) + in_order(b, a) for b in range(4) for a in range(b)}
+        self.expect_shares(pairs, client_sampling="stake")
+
+    def test_poisson_draws_each_miner_independently(self):
+        shares = {(): 1.0}
+        for miner, rate in enumerate((1 / 6, 2 / 6, 3 / 6, 1)):  # The largest stake cannot have a rate above 1.
+            shares = {
+                clients + taken: share * (rate if taken else 1 - rate)
+                for clients, share in shares.items()
+                for taken in ((), (miner,))
+            }
+        self.expect_shares({key: share for key, share in shares.items() if share > 0}, client_sampling="poisson")
+
+    def test_a_miner_that_has_left_is_not_drawn_until_it_is_back(self):
+        miners = [{"name": "away", "count": 3}, {"name": "here", "count": 3}]
+        config = with_clients(miners, 60, clients_per_round=2)
+        absence = {"type": "window", "from": "0.5 s", "until": "1.5 s", "effect": "leave", "groups": ["away"]}
+        config |= {"faults": {"churn": [absence]}, "protocol": {"deadline": 0.1}}
+        history = run_tables(PROGRAM, config)["history"]
+        sent = [float(row["sent_s"]) for row in history if int(row["miner"]) < 3]
+        self.assertEqual({(time_s > 0.5) + (time_s >= 1.5) for time_s in sent}, {0, 2})
+
+    def test_it_needs_clients(self):
+        config = with_clients([{"count": 10}], 1)
+        del config["task"]["training"]["clients_per_round"]
+        self.assertIn("/task/training/client_draw: has no effect", measure(PROGRAM, config).text)
+
+
+class FewWorkers(unittest.TestCase):
+    def test_each_round_divides_its_emission_among_its_clients(self):
+        for validators in ({}, {"validators": [{"count": 2}], "consensus": "quorum"}):
+            config = with_clients([{"count": 1100}], 40, clients_per_round=50) | validators
+            tables = run_tables(PROGRAM, config)
+            shards, pay = Counter(), Counter()
+            for row in tables["history"]:
+                shards[row["round"]] += int(row["shards"])
+            for row in tables["history"]:
+                pay[int(row["miner"])] += 1e9 * int(row["shards"]) / shards[row["round"]]
+            for miner, row in enumerate(tables["miners"]):
+                self.assertAlmostEqual(float(row["reward"]), pay[miner], delta=40)
+
+
+class Memory(unittest.TestCase):
+    def test_the_bound_grows_at_least_as_fast_as_the_peak(self):
+        names = "uplinks graph-shared ring-regions async-churn async-uplinks dispatch-uplinks reassign-uplinks"
+        for name in names.split():
+            with self.subTest(name):
+                small, large = design(name, 1000), design(name, 20_000)
+                costs = [measure(PROGRAM, config | {"rounds": config["rounds"] * 2 // 5}) for config in (small, large)]
+                self.assertEqual([cost.status for cost in costs], [0, 0])
+                allowed = memory_bound(PROGRAM, large) - memory_bound(PROGRAM, small)
+                self.assertLessEqual(costs[1].peak_bytes - costs[0].peak_bytes, allowed)
+
+
+def on_terminal(command: str, config: dict, until: str) -> str:
+    """Returns what the program has shown up to these words, and presses Ctrl-C."""
+    with tempfile.TemporaryDirectory() as scratch:
+        Path(scratch, "network.json").write_text(json.dumps(config))
+        sweep = {"base": "network.json", "axes": [{"pointer": "/rounds", "values": [2, 3]}], "metrics": ["round_s"]}
+        Path(scratch, "sweep.json").write_text(json.dumps(sweep))
+        file = Path(scratch, "sweep.json" if command == "sweep" else "network.json")
+        ours, theirs = pty.openpty()
+        words = [PROGRAM, command, file, "--out", Path(scratch, "out"), "--threads", "1"]
+        with subprocess.Popen(words, stdout=theirs, stderr=theirs, env=os.environ | {"TERM": "xterm"}) as child:
+            os.close(theirs)
+            shown = ""
+            try:
+                while until not in shown:
+                    shown += os.read(ours, 4096).decode(errors="replace")
+            except OSError as error:
+                raise AssertionError(shown) from error
+            finally:
+                child.send_signal(signal.SIGINT)
+                child.wait()
+                os.close(ours)
+    return " ".join(shown.split())
+
+
+class SlowRuns(unittest.TestCase):
+    ENDLESS_ROUND = design("ring-loss", 100_000)
+
+    def test_the_status_line_moves_within_a_round(self):
+        shown = on_terminal("run", self.ENDLESS_ROUND, "2 s so far")
+        self.assertIn("note: /faults: each piece of the ring is followed by itself", shown)
+        self.assertIn("s so far, starting, and running the first round", shown)
+
+    def test_a_sweep_promises_no_time_before_it_has_measured_one(self):
+        shown = on_terminal("sweep", self.ENDLESS_ROUND, "s so far")
+        self.assertIn("note: /faults: each piece of the ring is followed by itself", shown)
+        self.assertNotRegex(shown, r"about [\d.]+ m?s|left")
+
+    def test_a_slow_part_is_named_with_its_remedy(self):
+        for name, miners, words in (
+            ("learn-dense-clients", 100_000, 'add "client_draw": "sparse"'),
+            ("ring-churn", 10_000, "/faults/churn: the ring starts again"),
+            ("learn-krum", 7000, "/aggregation: it compares all pairs"),
+            ("async-scores", 10_000, "/task/evaluation/every: few miners work"),
+            ("async-reputation", 100_000, "/protocol/reputation: it changes the allocation"),
+            ("async-yuma", 100_000, "/consensus: each validator"),
+        ):
+            with self.subTest(name):
+                self.assertIn(words, on_terminal("run", design(name, miners), words))
+
+    def test_a_large_run_without_a_slow_part_has_no_note(self):
+        config = design("learn-100-clients", 2000) | {"rounds": 10**6, "stop_when": "participants > 0"}
+        self.assertEqual(measure(PROGRAM, config)[2:], (0, ""))
+
+
+class Privacy(unittest.TestCase):
+    def test_the_default_of_delta_is_refused_only_with_noise(self):
+        config = design("learn-secure", 100_000)
+        with tempfile.TemporaryDirectory() as scratch:
+            Path(scratch, "network.json").write_text(json.dumps(config))
+            for noise, is_refused in (("null", False), ("1", True)):
+                words = [PROGRAM, "run", Path(scratch, "network.json"), "--out", Path(scratch, "out")]
+                words += ["--set", f"/privacy/noise_multiplier={noise}", "--set", "/runtime/memory_limit=1 kB"]
+                said = subprocess.run(words, capture_output=True, text=True, check=False).stderr
+                self.assertIn("/privacy/delta" if is_refused else "would need about", said)
+
+
+if __name__ == "__main__":
+    unittest.main()
