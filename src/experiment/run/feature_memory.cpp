@@ -7,9 +7,6 @@
 #include "network/whole_graph.hpp"
 
 #include <algorithm>
-#include <string>
-#include <string_view>
-#include <utility>
 
 namespace stakemine::experiment {
 namespace {
@@ -49,24 +46,28 @@ double timers_per_miner(const ExperimentConfig& config) {
 
 }  // namespace
 
-void add_needs_of_features(const ExperimentConfig& config, std::vector<tasks::MemoryNeed>& needs) {
-  const auto add = [&](bool applies, std::string_view pointer, double bytes_per_miner) {
-    if (applies) needs.push_back({std::string{pointer}, bytes_per_miner * static_cast<double>(config.miner_count())});
-  };
+double feature_bytes_per_miner(const ExperimentConfig& config) {
   const protocol::ProtocolConfig& protocol = config.protocol;
-  const RouteShape routes = route_shape(config);
-  const bool has_single_transfers = protocol.is_asynchronous() || protocol.dispatch || routes.couples_directions;
-  add(routes.links > 0, "/network", 700 + 100 * routes.links + (has_single_transfers ? 800 : 0));
-  add(protocol.is_asynchronous(), "/protocol/mode", 1200);
-  add(timers_per_miner(config) > 0, "/protocol/deadline", 250 * timers_per_miner(config));
-  add(protocol.dispatch.has_value(), "/protocol/dispatch", 2600);  // with a few chunks; check_chunks() counts more
-  add(config.faults.any(), "/faults", 400);
-  add(config.exchange.is_direct(), "/exchange", 400);
-  add(config.runtime.clock == Clock::wall, "/runtime/clock", 500);
-  add(!config.incentives.delegation.empty(), "/incentives/delegation", 700);
-  add(!config.validators.empty(), "/validators", 500);
+  double bytes = 250 * timers_per_miner(config);
+  if (const RouteShape routes = route_shape(config); routes.links > 0) {
+    bytes += 700 + 100 * routes.links;
+    const bool has_single_transfers = protocol.is_asynchronous() || protocol.dispatch || routes.couples_directions;
+    if (has_single_transfers) bytes += 1000;
+  }
+  if (protocol.is_asynchronous()) bytes += 1200;
+  if (protocol.dispatch) bytes += 2600;  // with a few chunks; check_chunks() counts more
+  if (config.faults.any()) bytes += 400;
+  if (config.exchange.is_direct()) bytes += 400;
+  if (config.privacy || config.exchange.compressor().has_residual()) bytes += 300;
+  if (config.runtime.clock == Clock::wall) bytes += 500;
+  if (!config.incentives.delegation.empty()) bytes += 700;
   // Rules, attacks and verification have lists and copies of the round's updates.
-  add(update_storage(config) == protocol::UpdateStorage::stored, "/miners", 500);
+  if (update_storage(config) == protocol::UpdateStorage::stored) bytes += 500;
+  if (!config.consensus || !config.consensus.make()->ratings()) return bytes;
+  // A validator without a sample has further lists of all miners.
+  for (const ValidatorGroupConfig& group : config.validators)
+    if (!group.sample) bytes += 32 * static_cast<double>(config.members_of(group.name));
+  return bytes + 500;
 }
 
 }  // namespace stakemine::experiment

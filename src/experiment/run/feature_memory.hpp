@@ -4,11 +4,9 @@
 
 #include "stakemine/experiment/config.hpp"
 
-#include <vector>
-
 namespace stakemine::experiment {
 
-/// Appends a need for each feature of the config that keeps something for every miner.
-void add_needs_of_features(const ExperimentConfig& config, std::vector<tasks::MemoryNeed>& needs);
+/// The sum over the features of the config that keep something for every miner.
+[[nodiscard]] double feature_bytes_per_miner(const ExperimentConfig& config);
 
 }  // namespace stakemine::experiment

@@ -85,8 +85,8 @@ std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, cons
                              (config.exchange.compressor().has_residual() ? task.update_bytes : 0.0) +
                              (has_own_models ? task.update_bytes : 0.0);
   const double bytes_per_worker = state_bytes + (keeps ? copies * kUpdateCopies * task.update_bytes : 0.0);
-  const double bytes_per_miner =
-      kBytesPerMiner + bytes_per_worker * std::min(miners, task.most_updates) / std::max(1.0, miners);
+  const double bytes_per_miner = kBytesPerMiner + feature_bytes_per_miner(config) +
+                                 bytes_per_worker * std::min(miners, task.most_updates) / std::max(1.0, miners);
   // The sum over updates uses one vector per branch, whether or not updates are stored.
   const double branches = std::min<double>(kMostBranches, 1 + miners / kTreeLeaf);
   needs.push_back({"/task", (kModelVectors + branches) * task.update_bytes});
@@ -106,7 +106,6 @@ std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, cons
   if (const auto* const regions = config.network.options_as<network::Regions::Options>())
     needs.push_back({"/network/regions", kBytesPerRegion * static_cast<double>(regions->regions.size()) +
                                              kRegionMatrixCopies * network::RegionPairs::memory_bytes(*regions)});
-  add_needs_of_features(config, needs);
   const double workers = std::min(
       {miners, task.clients.value_or(task.drawn_share * miners), task.most_updates > 0 ? task.most_updates : miners});
   if (copies > 1) needs.push_back({"/protocol", (copies - 1) * workers * kBytesPerCopy});
