@@ -47,7 +47,9 @@ class UpperEnvelope {
 std::vector<double> longest_ring_paths(std::span<const double> piece_s, std::span<const double> departs_s,
                                        std::uint64_t steps) {
   const std::size_t count = piece_s.size();
-  STAKEMINE_ASSERT(count >= 2 && departs_s.size() == count && steps + 1 >= count);
+  STAKEMINE_ASSERT(departs_s.size() == count, "expected one departure for each node");
+  STAKEMINE_ASSERT(count >= 2, "a ring has at least two nodes");
+  STAKEMINE_ASSERT(steps + 1 >= count, "the pieces go around the whole ring");
   const auto origin = static_cast<std::size_t>(std::ranges::max_element(piece_s) - piece_s.begin());
   const auto node_at = [&](std::size_t i) { return origin + i < count ? origin + i : origin + i - count; };
   const double slowest_s = piece_s[origin];

@@ -66,7 +66,7 @@ double feature_bytes_per_miner(const ExperimentConfig& config) {
   if (!config.consensus || !config.consensus.make()->ratings()) return bytes;
   // A validator without a sample has further lists of all miners.
   for (const ValidatorGroupConfig& group : config.validators)
-    if (!group.sample) bytes += 32 * static_cast<double>(config.members_of(group.name));
+    if (!group.sample) bytes += 32 * static_cast<double>(group.count);
   return bytes + 500;
 }
 
