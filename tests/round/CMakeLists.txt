@@ -62,6 +62,9 @@ set_tests_properties(Round.ShardsKeepTheirLengths PROPERTIES LABELS random TIMEO
 add_test(NAME Round.PostsAgree COMMAND ${round_python}/posts_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.PostsAgree PROPERTIES LABELS random TIMEOUT 600)
 
+add_test(NAME Round.LargeNetworksKeepTheirLimits COMMAND ${round_python}/growth_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.LargeNetworksKeepTheirLimits PROPERTIES LABELS random TIMEOUT 600)
+
 add_test(NAME Round.RunsOnRealThreads COMMAND ${round_python}/threads_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.RunsOnRealThreads PROPERTIES LABELS random TIMEOUT 600)
 add_test(NAME Round.ScaffoldReachesTheOptimum COMMAND ${round_python}/scaffold_test.py $<TARGET_FILE:stakemine>)

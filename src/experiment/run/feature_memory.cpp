@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/run/feature_memory.hpp"
+
+#include "stakemine/network/regions.hpp"
+
+#include "experiment/run/streaming.hpp"
+#include "network/whole_graph.hpp"
+
+#include <algorithm>
+
+namespace stakemine::experiment {
+namespace {
+
+struct RouteShape {
+  double links = 0;  // that the longest route shares; 0 in a star
+  bool couples_directions = false;
+};
+
+RouteShape route_shape(const ExperimentConfig& config) {
+  if (const auto* const typed = config.network.options_as<network::Graph::Options>()) {
+    const network::WholeGraph graph{*typed};
+    std::size_t longest = 0;
+    for (const auto& route : graph.routes) longest = std::max(longest, route ? route->size() : 0);
+    return {1 + static_cast<double>(longest), std::ranges::count(graph.options.links, network::GraphSharing::shared,
+                                                                 &network::GraphLinkConfig::sharing) > 0};
+  }
+  const auto* const options = config.network.options_as<network::Regions::Options>();
+  if (options == nullptr) return {};
+  const network::RegionPairs pairs{*options};
+  const std::size_t home = pairs.hub_region();
+  for (std::size_t region = 0; region < options->regions.size(); ++region)
+    if (options->regions[region].uplink_bps || options->regions[region].downlink_bps ||
+        pairs.latency_s(home, region) != pairs.latency_s(region, home))
+      return {.links = 3};
+  return {};
+}
+
+// An asynchronous assignment keeps its timer until the deadline, even if it has ended long before.
+double timers_per_miner(const ExperimentConfig& config) {
+  constexpr double kUpdatesWithinDeadline = 20;
+  if (!config.protocol.is_asynchronous() || !config.protocol.deadline_s) return 0;
+  const auto buffer = static_cast<double>(config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{}).buffer);
+  const double updates = buffer * static_cast<double>(config.rounds) / static_cast<double>(config.miner_count());
+  return 1 + std::min(updates, kUpdatesWithinDeadline);
+}
+
+}  // namespace
+
+double feature_bytes_per_miner(const ExperimentConfig& config) {
+  const protocol::ProtocolConfig& protocol = config.protocol;
+  double bytes = 250 * timers_per_miner(config);
+  if (const RouteShape routes = route_shape(config); routes.links > 0) {
+    bytes += 700 + 100 * routes.links;
+    const bool has_single_transfers = protocol.is_asynchronous() || protocol.dispatch || routes.couples_directions;
+    if (has_single_transfers) bytes += 1000;
+  }
+  if (protocol.is_asynchronous()) bytes += 1200;
+  if (protocol.dispatch) bytes += 2600;  // with a few chunks; check_chunks() counts more
+  if (config.faults.any()) bytes += 400;
+  if (config.exchange.is_direct()) bytes += 400;
+  if (config.privacy || config.exchange.compressor().has_residual()) bytes += 300;
+  if (config.runtime.clock == Clock::wall) bytes += 500;
+  if (!config.incentives.delegation.empty()) bytes += 700;
+  // Rules, attacks and verification have lists and copies of the round's updates.
+  if (update_storage(config) == protocol::UpdateStorage::stored) bytes += 500;
+  if (!config.consensus || !config.consensus.make()->ratings()) return bytes;
+  // A validator without a sample has further lists of all miners.
+  for (const ValidatorGroupConfig& group : config.validators)
+    if (!group.sample) bytes += 32 * static_cast<double>(group.count);
+  return bytes + 500;
+}
+
+}  // namespace stakemine::experiment
