@@ -52,7 +52,7 @@ engine::Responses RatingTraffic::ask(RoundStage& stage) {
       }
     }
     errands.push_back({.target = request.targets[target],
-                       .slot = slots_++,
+                       .slot = static_cast<std::uint32_t>(round_.number * arrivals_.size() + target),
                        .tag = request.tag,
                        .bytes = request.bytes[target],
                        .timeout = request.timeout,

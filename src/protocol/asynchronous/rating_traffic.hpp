@@ -32,7 +32,6 @@ class RatingTraffic final : public Conversation {
   RunParts& parts_;
   RoundState& round_;
   std::vector<VirtualTime> arrivals_;  // [validators]
-  std::uint32_t slots_ = 0;
 };
 
 }  // namespace stakemine::protocol
