@@ -243,7 +243,7 @@ class Answers(unittest.TestCase):
             Path(scratch, "network.json").write_text(json.dumps(BASE | {"task": task}))
             Path(scratch, "sweep.json").write_text(json.dumps(sweep))
             said = subprocess.run([PROGRAM, "sweep", "sweep.json"], cwd=scratch, capture_output=True, check=True).stdout
-        self.assertIn(b"sigma 2", said)
+        self.assertIn(b"rises from 10 s with `sigma = 0`", said)
         self.assertNotIn(b"Choose", said)
 
     def scale(self, task: dict, nodes: str) -> str:
