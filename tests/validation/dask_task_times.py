@@ -108,12 +108,14 @@ if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program")
     options = parser.parse_args()
+    load = os.getloadavg()[0]
     draw = random.Random(1)
     job_s = [MEDIAN_S * draw.lognormvariate(0, SIGMA) for _ in range(TASKS)]
     print("| `prefetch` | workers | Dask | stakemine | error | with equal shards |")
     print("| ---: | ---: | ---: | ---: | ---: | ---: |")
     sizes_of_errors = [abs(error) for held in (0, 1) for error in compare(options.program, job_s, held)]
     print(
-        f"\nWith Dask {distributed.__version__} on {len(os.sched_getaffinity(0))} cores, the median error is "
-        f"{statistics.median(sizes_of_errors):.1f} %, and the largest is {max(sizes_of_errors):.1f} %."
+        f"\nWith Dask {distributed.__version__} on {len(os.sched_getaffinity(0))} cores and a load of {load:.1f} from other "
+        f"programs,\nthe median error is {statistics.median(sizes_of_errors):.1f} %, "
+        f"and the largest is {max(sizes_of_errors):.1f} %."
     )
