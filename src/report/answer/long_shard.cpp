@@ -50,7 +50,8 @@ Clause limit_by_long_shard(const ScaleReport& report) {
   const std::size_t last = sizes.cells.size() - 1, first = first_size_without_gain(sizes);
   const double shard_s = *report.longest_shard_s, round_s = mean_round_s(sizes, last);
   // A round that is shorter than the shard has not waited for it.
-  if (!(shard_s <= kNoGainOfNodes * round_s && shard_s >= experiment::kLimitingShardShare * round_s)) return {};
+  const bool limits = shard_s <= kNoGainOfNodes * round_s && shard_s >= experiment::kLimitingShardShare * round_s;
+  if (!limits) return {};
   const std::string nodes = plural(std::stoull(sizes.cells[first][0]), "node");
   const Clause limit = say("One long shard limits this job: it alone takes {}.", format_duration(shard_s));
   if (first == last && round_s > kNoGainOfNodes * shard_s)
