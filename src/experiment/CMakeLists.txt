@@ -36,6 +36,7 @@ stakemine_module(NAME experiment
     run/variants.cpp run/wall_run.cpp
     summary/cost.cpp
     summary/delegation_report.cpp
+    summary/equal_miners.cpp
     summary/judgement.cpp
     summary/lost_work.cpp
     summary/money.cpp

@@ -118,6 +118,8 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                 .own_data_count_by_stake = !workload.shards_of_miners().empty() &&
                                            setup.aggregation_weight_source == aggregation::WeightSource::stake,
                 .speeds = speeds ? &*speeds : nullptr}) {
+  if (std::ranges::any_of(population.groups, [](const PopulationGroup& group) { return group.host.cores > 1; }))
+    book.count_idle_cores();
   faults.follow(setup.tree);
   faults.allow_for(setup.queue_times);
   if (speeds) setup.work_observers.push_back(&*speeds);

@@ -8,6 +8,7 @@ namespace stakemine::protocol {
 
 inline const MetricId kBytes{"bytes"};
 inline const MetricId kCheckingS{"checking_s"};
+inline const MetricId kCommitLatencyS{"commit_latency_s"};
 inline const MetricId kLateMessages{"late_messages"};
 inline const MetricId kLostShards{"lost_shards"};
 inline const MetricId kMessages{"messages"};

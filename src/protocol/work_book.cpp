@@ -65,6 +65,7 @@ void WorkBook::screen(const RoundState& round) {
     of_round_[WorkOutcome::rejected] += round.accepted_work[miner];
   }
   std::sort(refused.begin(), refused.end());
+  useful_.reject(refused);
   for (AssignmentRecord& record : records_)
     if (record.outcome == WorkOutcome::counted && std::ranges::binary_search(refused, record.miner))
       record.outcome = WorkOutcome::rejected;
@@ -72,6 +73,7 @@ void WorkBook::screen(const RoundState& round) {
 
 void WorkBook::lose_round(RoundState& round) {
   screen(round);
+  useful_.discard_round();
   of_round_[WorkOutcome::lost] += std::exchange(of_round_[WorkOutcome::counted], 0U);
   std::ranges::fill(round.accepted_work, 0U);
   for (AssignmentRecord& record : records_)
@@ -80,6 +82,7 @@ void WorkBook::lose_round(RoundState& round) {
 
 void WorkBook::close(Round round) {
   for (std::size_t i = 0; i < of_run_.shards.size(); ++i) of_run_.shards[i] += std::exchange(of_round_.shards[i], 0U);
+  useful_.close_round();
   if (history_ != nullptr) history_->assignments_ended(round, records_);
   excused_.clear();
   records_.clear();
@@ -91,7 +94,10 @@ void WorkBook::report(RunOutcome& outcome) const {
   outcome.results = results_;
   outcome.compute_s = compute_s_;
   outcome.shards_done = shards_done_;
+  outcome.idle_cores_s = idle_cores_s_;
   outcome.outcomes = of_run_;
+  outcome.useful_shards = useful_.total().shards;
+  outcome.useful_flop = useful_.total().flop;
 }
 
 }  // namespace stakemine::protocol

@@ -7,6 +7,7 @@
 #include "stakemine/protocol/run_outcome.hpp"
 
 #include "protocol/downtime.hpp"
+#include "protocol/useful_tally.hpp"
 
 #include <map>
 #include <utility>
@@ -17,9 +18,10 @@ namespace stakemine::protocol {
 /// The computing that an assignment asks of its miner.
 struct Effort {
   double compute_s = 0;
-  double shards = 0;  ///< that it really works on
+  double shards = 0;      ///< that it really works on
+  double idle_cores = 0;  ///< the share of the miner's cores that have no shard, on average over `compute_s`
 
-  void serialize(Archive& archive) { archive(compute_s, shards); }
+  void serialize(Archive& archive) { archive(compute_s, shards, idle_cores); }
 };
 
 /// For the coordinator's thread, unless stated otherwise.
@@ -33,8 +35,12 @@ class WorkBook {
   void count_effort(MinerIndex miner, const Effort& effort, double share_done) {
     compute_s_[miner] += share_done * effort.compute_s;
     shards_done_[miner] += share_done * effort.shards;
+    if (!idle_cores_s_.empty()) idle_cores_s_[miner] += share_done * effort.compute_s * effort.idle_cores;
     if (share_done == 1) ++results_[miner];
   }
+  /// Call it before the first round if miners have several cores.
+  void count_idle_cores() { idle_cores_s_.resize(results_.size()); }
+  [[nodiscard]] UsefulTally& useful() { return useful_; }
   /// Enters an assignment that has ended.
   void enter(RoundState& round, const AssignmentRecord& record);
   [[nodiscard]] bool keeps_history() const { return history_ != nullptr; }
@@ -57,7 +63,7 @@ class WorkBook {
   /// Makes the entries final.
   void close(Round round);
 
-  void serialize(Archive& archive) { archive(results_, compute_s_, shards_done_, of_run_); }
+  void serialize(Archive& archive) { archive(results_, compute_s_, shards_done_, idle_cores_s_, of_run_, useful_); }
   void report(RunOutcome& outcome) const;
 
  private:
@@ -67,7 +73,9 @@ class WorkBook {
   HistoryObserver* history_;
   std::vector<std::uint64_t> results_;           // [miners] assignments that each has computed to their end
   std::vector<double> compute_s_, shards_done_;  // [miners]
+  std::vector<double> idle_cores_s_;             // as in RunOutcome
   OutcomeShards of_run_;
+  UsefulTally useful_;
 
   // These members describe the current round.
   OutcomeShards of_round_;

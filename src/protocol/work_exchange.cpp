@@ -40,6 +40,11 @@ std::uint64_t copies_in(const Assignments& assignments, const engine::Responses&
   return copies;
 }
 
+double idle_share_of_cores(const Population& population, const Computing& work) {
+  if (population.groups[population.group[work.miner]].host.cores == 1 || work.flops <= 0) return 0;
+  return std::max(0.0, 1 - work.flops / population.nominal_speed_flops(work.miner) / population.usual_compute_s(work));
+}
+
 }  // namespace
 
 WorkExchange::WorkExchange(const Setup& setup)
@@ -112,14 +117,17 @@ void WorkExchange::begin_round_of_tree(const Assignments& assignments) {
 }
 
 Effort WorkExchange::effort_of(const AssignedWork& work, Round round) const {
-  return {.compute_s = setup_.population->compute_s(
-              {.miner = work.miner, .round = round, .flops = work.share * work.flops, .shards = work.shards}),
-          .shards = work.share * static_cast<double>(work.shards)};
+  const Population& population = *setup_.population;
+  const Computing computing{.miner = work.miner, .round = round, .flops = work.share * work.flops, .shards = work.shards};
+  return {.compute_s = population.compute_s(computing),
+          .shards = work.share * static_cast<double>(work.shards),
+          .idle_cores = population.has_plain_hosts ? 0 : idle_share_of_cores(population, computing)};
 }
 
 void WorkExchange::count_accepted(const RoundState& round) {
   if (std::exchange(counted_round_, round.number) == round.number) return;
   const Population& population = *setup_.population;
+  const bool has_numbers = setup_.workload->update_size() > 0;
   const auto is_invalid = [&](std::size_t update, MinerIndex miner) {
     return round.updates.is_stored() && !population.behavior(miner).is_honest() &&
            !std::ranges::all_of(round.updates.row(update), [](double number) { return std::isfinite(number); });
@@ -128,7 +136,12 @@ void WorkExchange::count_accepted(const RoundState& round) {
     const MinerIndex miner = round.plan.miner[update];
     if (is_invalid(update, miner)) continue;
     const double share = round.is_paused_attacker(miner) ? 1 : population.work_share(miner);
-    work_flops_[miner] += share * setup_.workload->flops(miner, round.plan.shards[update]);
+    const UsefulTally::Work done{share * static_cast<double>(round.plan.shards[update].count),
+                                 share * setup_.workload->flops(miner, round.plan.shards[update])};
+    work_flops_[miner] += done.flop;
+    // A miner that only saves work sends what it has computed. All other dishonest miners forge their updates.
+    if (share == 1 && !population.behavior(miner).is_honest() && !round.is_paused_attacker(miner)) continue;
+    has_numbers ? setup_.book->useful().add_unless_rejected(miner, done) : setup_.book->useful().add(done);
   }
 }
 

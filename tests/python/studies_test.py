@@ -202,7 +202,7 @@ class Sweeps(InFolder):
         self.assert_nothing_written()
         self.assertEqual(sweep.runs["seed"].tolist(), [1, 2, 10, 11])
         summary = sm.run(NETWORK, seed=11, rounds=2).summary
-        left_out = ("seed", "rounds", "wall_time_s", "useful_shards", "useful_rate")
+        left_out = ("seed", "rounds", "wall_time_s", *(key for key in summary if key.startswith("useful_")))
         numbers = {key: value for key, value in summary.items() if type(value) in (int, float) and key not in left_out}
         expected = {"seed_axis": 10, "rounds": 2, "repetition": 1, "seed": 11, "digest": summary["digest"], **numbers}
         self.assertEqual(list(sweep.runs.iloc[-1].items()), list(expected.items()))

@@ -58,7 +58,7 @@ TEST_F(LongRun, KeepsAllRoundsOnDiskAndFewInMemory) {
   EXPECT_EQ(run_program({"diff", (folder_ / "one").string(), (folder_ / "two").string()}).status, 0);
 
   const std::string page = read_file(folder_ / "one" / "report.html");
-  EXPECT_THAT(page, HasSubstr("Curves and medians over rounds use 2,501 evenly spaced rounds"));
+  EXPECT_THAT(page, HasSubstr("Curves show 2,501 evenly spaced rounds"));
   ASSERT_EQ(run_program({"report", (folder_ / "one").string()}).status, 0);
   const auto rounds_on = [](const std::string& text) {
     const std::size_t begin = text.find("\"rounds\":{\"total\"");

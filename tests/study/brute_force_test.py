@@ -70,6 +70,7 @@ class BruteForce(StudyCase):
         rows = self.rows("run/rounds.csv")
         committed = [row for row in rows if not row.get("commit_attempts") or row.get("commit_latency_s")]
         work = sum(int(row["shards"]) - int(row.get("lost_shards") or 0) for row in committed)
+        work = round(work * (1 - value.get("verification", {}).get("error_rate", 0)))  # Fakes that passed are no work.
         self.assertEqual(value["useful_shards"], work)
         for key in figure.split("/"):
             value = value[key]

@@ -391,9 +391,9 @@ struct Summary {
   std::optional<FaultReport> faults;  ///< if the config has faults, or if a round may end early
   /// If the run has a target: when the test accuracy reached it, and the bytes sent until then. nullopt within: never.
   std::optional<std::optional<double>> time_to_target_s, bytes_to_target;
-  std::optional<double> compute_utilisation;  ///< share of the virtual time in which miners computed; their mean
-  /// Useful work per simulated second divided by that of one miner of median speed. A shard counts once, if it was
-  /// computed and accepted. Absent if the task has no work, and with the wall clock.
+  std::optional<double> compute_utilisation;  ///< share of the virtual time in which cores computed; mean of miners
+  /// Useful work per simulated second divided by that of the median miner with its cores. A shard counts once, if it
+  /// was computed and accepted. Absent if the task has no work, and with the wall clock.
   std::optional<double> speed_up;
   std::optional<double> train_loss;
   std::optional<double> test_accuracy, test_rmse;
@@ -439,10 +439,11 @@ struct Summary {
   std::optional<double> huge_bytes{};                 ///< `bytes`, if it exceeds 2^63
   std::optional<GraphReport> graph{};                 ///< with the network "graph" and the virtual clock
   std::optional<tasks::OwnWorkReport> own_work{};     ///< with the task "own"
-  /// The accepted shards of the rounds that changed the model and were committed. Absent before 0.6.0.
+  /// The shards that were really computed, and reached the model unforged. Absent before 0.6.0.
   std::optional<double> useful_shards{};
   std::optional<CoordinatorReport> coordinator{};  ///< with /protocol/message_time, or if that is missing and matters
   std::optional<DispatchReport> dispatch{};        ///< with /protocol/dispatch
+  std::optional<double> useful_flop{};             ///< the work in `useful_shards`; absent before 0.7.0
 };
 
 /// The simulator's real time in one phase of the run.

@@ -114,6 +114,10 @@ struct RunOutcome {
   std::optional<double> stop_value{};  ///< of the column that met ProtocolSetup::stop_when; absent if it was never met
   std::vector<std::uint64_t> vesting{};  ///< [miners] the part of `rewards` that is locked; empty without vesting
   OutcomeShards outcomes{};
+  double useful_shards = 0, useful_flop = 0;  ///< that were really computed, and reached the model unforged
+  /// [miners] the part of `compute_s` that falls to cores without a shard; empty if every miner has one core
+  std::vector<double> idle_cores_s{};
+  std::optional<double> median_commit_latency_s{};  ///< of all rounds, within 0.1 %; absent without a commit
   double idle_retry_s = 0;  ///< asynchronous: the longest time from the end of an outage to the retry after it
   VerifiedWork verified{};
   std::uint64_t rounds_in_jail = 0;  ///< rounds without work, because all that could work were in jail

@@ -419,6 +419,7 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
   io("not_modelled", summary.not_modelled);
   io("longest_round_s", summary.longest_round_s);
   io("useful_shards", summary.useful_shards);
+  io("useful_flop", summary.useful_flop);
 }
 
 template <class Io>

@@ -4,6 +4,7 @@
 #include "stakemine/aggregation/rules.hpp"
 #include "stakemine/protocol/model_workload.hpp"
 
+#include "experiment/summary/equal_miners.hpp"
 #include "experiment/summary/round_warnings.hpp"
 
 #include <algorithm>
@@ -106,6 +107,17 @@ std::string last_round_without_scores(const NetworkRun& run, const protocol::Wor
          "resume it, or look for earlier scores in rounds.csv";
 }
 
+std::string unseen_infinities(const Network& network, const NetworkRun& run, const protocol::Workload& workload) {
+  const auto sends_infinities = [](const protocol::PopulationGroup& group) {
+    return group.count > 0 && group.behavior_name == "infinite";
+  };
+  if (workload.update_size() > 0 || run.outcomes[protocol::WorkOutcome::rejected] > 0 ||
+      std::ranges::none_of(network.population.groups, sends_infinities))
+    return {};
+  return R"(the updates of this task have no numbers, so those of "infinite" miners pass and are paid, although a )"
+         R"(real coordinator would reject them; use the task "learning", or /protocol/verification)";
+}
+
 // Real validators vote as soon as they are ready, so a slow minority delays nothing.
 std::string wait_for_slow_validators(const Network& network, const NetworkRun& run) {
   constexpr double kNotableShare = 0.1, kMuchSlower = 4;
@@ -137,6 +149,8 @@ void add_approximation_warnings(const Network& network, const NetworkRun& run, c
   warnings.push_back(wait_for_slow_validators(network, run));
   warnings.push_back(tie_at_last_permit(network));
   warnings.push_back(last_round_without_scores(run, workload));
+  warnings.push_back(unseen_infinities(network, run, workload));
+  warnings.push_back(miners_in_step(network, run, workload));
   add_round_warnings(network, run, warnings);
 }
 

@@ -8,7 +8,6 @@
 #include "config/upper_limit.hpp"
 
 #include <algorithm>
-#include <cmath>
 
 namespace stakemine::experiment {
 namespace {
@@ -46,19 +45,6 @@ double ended_shards(const Summary& summary) {
 double lost_share(const Summary& summary) {
   const double lost = lost_shards_of(summary);
   return lost > 0 ? std::min(1.0, lost / std::max(1.0, ended_shards(summary))) : 0;
-}
-
-double useful_shards(const Summary& summary, std::span<const RoundRecord> rounds) {
-  static const protocol::MetricId kAssigned{"shards"}, kLost{"lost_shards"}, kChanged{"updated"};
-  static const protocol::MetricId kVotes{"commit_attempts"}, kCommit{"commit_latency_s"};
-  double accepted = 0, wasted = 0;
-  for (const RoundRecord& round : rounds) {
-    const protocol::MetricRow& row = round.metrics;
-    const double shards = std::max(0.0, row[kAssigned].value_or(0) - row[kLost].value_or(0));
-    accepted += shards;
-    if ((row[kVotes] && !row[kCommit]) || (summary.rounds_without_update > 0 && row[kChanged] != 1.0)) wasted += shards;
-  }
-  return std::round(ended_shards(summary) * (1 - lost_share(summary)) * (wasted > 0 ? 1 - wasted / accepted : 1));
 }
 
 Loss judge_loss(double share, std::span<const config::Condition> conditions) {

@@ -11,7 +11,4 @@ namespace stakemine::experiment {
 /// The shards of all assignments that have ended, with or without an accepted update.
 [[nodiscard]] double ended_shards(const Summary& summary);
 
-/// Summary::useful_shards. \param rounds if a long run has kept only some, these stand for all.
-[[nodiscard]] double useful_shards(const Summary& summary, std::span<const RoundRecord> rounds);
-
 }  // namespace stakemine::experiment

@@ -12,10 +12,11 @@
 #include "experiment/summary/approximation_warnings.hpp"
 #include "experiment/summary/coordinator_load.hpp"
 #include "experiment/summary/cost.hpp"
-#include "experiment/summary/lost_work.hpp"
+#include "experiment/summary/median_miner.hpp"
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <functional>
 #include <numeric>
 
@@ -92,7 +93,7 @@ void report_distributions(const Network& network, const NetworkRun& run, RunResu
       [&] { summary.work_share = concentration(run.shards); },
       [&] {
         if (run.hub && summary.virtual_time_s > 0 && run.has_work)
-          summary.speed_up = run.work_flops / summary.virtual_time_s / statistics::median(result.miners.speed_flops);
+          summary.speed_up = run.work_flops / summary.virtual_time_s / median_miner_flops(network.config, result.miners);
       },
   };
   const unsigned threads = network.population.size() < kManyMiners ? 1 : engine::worker_count(run.report.threads);
@@ -220,6 +221,7 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   if (run.hub && summary.virtual_time_s > 0) {
     // An interrupted run without checkpoints has also counted the computing of its unfinished round.
     std::vector<double> busy_s = result.miners.compute_s;
+    for (std::size_t miner = 0; miner < run.idle_cores_s.size(); ++miner) busy_s[miner] -= run.idle_cores_s[miner];
     for (double& time_s : busy_s) time_s = std::min(time_s, summary.virtual_time_s);
     summary.compute_utilisation = tree_sum(busy_s) / (static_cast<double>(summary.miners) * summary.virtual_time_s);
   }
@@ -267,7 +269,8 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   summary.consensus = report_consensus(network, run);
   summary.quorum = report_quorum(network, run);
   summary.verification = report_verification(config, run);
-  summary.useful_shards = useful_shards(summary, run.rounds);
+  summary.useful_shards = std::round(run.useful_shards);
+  summary.useful_flop = run.useful_flop;
   summary.reputation = report_reputation(network, run);
   summary.privacy = report_privacy(network, run);
 }

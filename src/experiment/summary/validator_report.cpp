@@ -141,7 +141,9 @@ std::optional<QuorumReport> report_quorum(const Network& network, const NetworkR
   report.latency_mean_s = run.totals["commit_latency_s"].mean();
   if (!report.latency_mean_s) return report;
   report.latency_largest_s = run.totals["commit_latency_s"].maximum;
-  if (!latencies.empty()) report.latency_median_s = statistics::median(std::move(latencies));
+  // The kept rounds give the exact median only if they are all.
+  report.latency_median_s =
+      run.rounds.size() < run.totals.rounds() ? run.median_commit_latency_s : statistics::median(latencies);
   return report;
 }
 

@@ -16,7 +16,7 @@
 namespace stakemine::protocol {
 namespace {
 
-const MetricId kCommitAttempts{"commit_attempts"}, kCommitLatencyS{"commit_latency_s"};
+const MetricId kCommitAttempts{"commit_attempts"};
 
 // Splits the faithful validators into two halves of about equal stake, which is best for equivocators. From the largest
 // stake to the smallest, each validator joins the half with less stake.
@@ -251,7 +251,9 @@ void CommitAggregate::finish(RoundState& round) {
   for (const std::uint32_t validator : round_vote_.equivocators)
     round.offences.push_back(
         {.kind = RoundOffence::Kind::equivocation, .holder = parts_.population.size() + validator});
-  if (round_vote_.committed == round_vote_.digest || round.aggregate.result.empty()) return;
+  if (round_vote_.committed == round_vote_.digest) return;
+  parts_.book.useful().discard_round();
+  if (round.aggregate.result.empty()) return;
   round.aggregate.result.clear();
   metrics.set(kUpdated, 0);
   round.last_refusal = "the validators did not commit the aggregate";

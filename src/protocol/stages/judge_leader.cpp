@@ -13,6 +13,7 @@ std::optional<Request> JudgeLeader::begin(RoundState& round, engine::Context& co
   if (parts_.payroll.ends_epoch(round.number - 1)) leadership_.void_in_epoch = 0;
   if (led.is_committed) {
     parts_.workload.accept(led.accepted);
+    if (led.is_forged) parts_.book.useful().discard_round();
     count_commit();
     return std::nullopt;
   }

@@ -8,6 +8,7 @@
 
 #include "protocol/live/real_time.hpp"
 #include "protocol/recording.hpp"
+#include "protocol/shared_metrics.hpp"
 
 namespace stakemine::protocol {
 namespace {
@@ -64,7 +65,9 @@ std::optional<Request> RecordRound::begin(RoundState& round, engine::Context& co
   }
   record.digest = digest.text();
   parts_.book.screen(round);
+  if (!parts_.workload.parameters().empty() && record.metrics[kUpdated] != 1.0) parts_.book.useful().discard_round();
   parts_.book.close(round.number);
+  if (const std::optional<double> latency_s = record.metrics[kCommitLatencyS]) commit_latencies_s_.add(*latency_s);
   round.finished = round.number;
   history_.add(record);
   if (!parts_.setup.observers.empty()) fill_old_members(record);
@@ -75,6 +78,7 @@ std::optional<Request> RecordRound::begin(RoundState& round, engine::Context& co
 void RecordRound::report(const RoundState&, RunOutcome& outcome) const {
   outcome.rounds = history_.kept();
   outcome.totals = history_.totals();
+  outcome.median_commit_latency_s = commit_latencies_s_.median();
 }
 
 }  // namespace stakemine::protocol

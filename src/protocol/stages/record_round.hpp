@@ -6,6 +6,7 @@
 #include "stakemine/protocol/round_stage.hpp"
 
 #include "protocol/run_parts.hpp"
+#include "protocol/running_median.hpp"
 
 namespace stakemine::protocol {
 
@@ -16,7 +17,7 @@ class RecordRound final : public RoundStage {
 
   [[nodiscard]] std::string_view name() const override { return "record_round"; }
   std::optional<Request> begin(RoundState& round, engine::Context& context) override;
-  void serialize(Archive& archive) override { archive(history_, events_); }
+  void serialize(Archive& archive) override { archive(history_, events_, commit_latencies_s_); }
   void report(const RoundState& round, RunOutcome& outcome) const override;
   /// Sets the metrics that no stage measures: the times, and the faults of messages.
   static void complete_metrics(const ProtocolSetup& setup, RoundState& round, VirtualTime now);
@@ -25,6 +26,7 @@ class RecordRound final : public RoundStage {
   RunParts& parts_;
   RoundHistory history_;
   EventDigest events_;  // as in the digest of the last round
+  RunningMedian commit_latencies_s_;
 };
 
 }  // namespace stakemine::protocol

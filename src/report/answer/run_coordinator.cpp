@@ -8,6 +8,11 @@ namespace {
 Clause price_of_dispatch(const JudgedRun& run, const experiment::DispatchReport& dispatch) {
   if (!dispatch.work_moved) return {};
   if (dispatch.work_moved == 0 && dispatch.pay_moved == 0) return "Work and pay are in proportion to stake.";
+  // Too few shards for the miners, or another weighting, can move much more work than stealing does.
+  const double stolen = static_cast<double>(dispatch.stolen_shards) / static_cast<double>(run.summary.work_total);
+  if (2 * stolen < *dispatch.work_moved)
+    return say("The division of the shards, more than `dispatch`, gives {} of the work to other miners than by stake.",
+               run.at("dispatch/work_moved"));
   return say("With `dispatch`, {} of the work {} to other miners than by stake.", run.at("dispatch/work_moved"),
              dispatch.pay_moved ? say("and {} of the pay go", run.at("dispatch/pay_moved")) : "goes");
 }

@@ -127,7 +127,7 @@ void find_basis(const JudgedRun& run, Findings& findings) {
                  "No miner cheats in this run; `stakemine incentives` finds out whether that would pay.");
   if (summary.rounds_kept)
     findings.add("basis", story,
-                 say("Curves and medians over rounds use {} evenly spaced rounds. Sums use all rounds, which are in "
+                 say("Curves show {} evenly spaced rounds. Sums and medians use all rounds, which are in "
                      "rounds.csv.",
                      run.at("rounds_kept")));
   findings.add("not modelled", detail, join_clauses({summary.not_modelled.begin(), summary.not_modelled.end()}, "; "));

@@ -14,9 +14,11 @@ void judgement_members_of(Io& summary, const experiment::Summary& run) {
   const experiment::Judgement judgement = experiment::judge(run);
   summary("round_s", experiment::round_s(run));
   summary("lost_share", experiment::lost_share(run));
-  summary("useful_rate", run.useful_shards && run.virtual_time_s > 0
-                             ? std::optional{*run.useful_shards / run.virtual_time_s}
-                             : std::nullopt);
+  const auto rate_of = [&](const std::optional<double>& work) {
+    return work && run.virtual_time_s > 0 ? std::optional{*work / run.virtual_time_s} : std::nullopt;
+  };
+  summary("useful_rate", rate_of(run.useful_shards));
+  summary("useful_flop_rate", rate_of(run.useful_flop));
   summary.group("judgement", [&](Io& io) {
     io("outcome", std::string{name_of(judgement.outcome)});
     io.unless_empty("cause", judgement.cause);

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Exactly equal miners that work at their own pace stay in step: all of them download, and then all compute while the
+/// link is idle. Real miners drift apart, and use a shared link better.
+#pragma once
+
+#include "stakemine/config/document.hpp"
+
+#include <string>
+#include <vector>
+
+namespace stakemine::protocol {
+class Workload;
+}  // namespace stakemine::protocol
+
+namespace stakemine::experiment {
+
+struct ExperimentConfig;
+struct Network;
+struct NetworkRun;
+struct Summary;
+
+/// Whether miners work at their own pace, and those of each group have one speed that never varies.
+[[nodiscard]] bool may_stay_in_step(const ExperimentConfig& config);
+/// Whether the miners of this run may have waited for each other on a link.
+[[nodiscard]] bool shares_a_link(const Summary& summary);
+/// The changes that give the speed of every miner 5 % of noise.
+[[nodiscard]] std::vector<config::Override> speed_noise(const ExperimentConfig& config);
+
+/// An answer that this noise moves by more than this share gets a warning.
+inline constexpr double kToleratedNoiseEffect = 0.1;
+inline constexpr const char* kEqualMinersInStep = "Exactly equal miners stay in step, which real ones do not.";
+inline constexpr const char* kHowToAddNoise =
+    R"(To model that, give the miners `"slowdown": {"type": "lognormal", "sigma": 0.05}`.)";
+
+/// A warning if the hub's link is full and idle in turns because the miners stay in step; else empty.
+[[nodiscard]] std::string miners_in_step(const Network& network, const NetworkRun& run,
+                                         const protocol::Workload& workload);
+
+}  // namespace stakemine::experiment

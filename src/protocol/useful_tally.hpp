@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Counts the work that was really computed, and reached the model unforged.
+#pragma once
+
+#include "stakemine/core/archive.hpp"
+#include "stakemine/core/ids.hpp"
+
+#include <algorithm>
+#include <span>
+#include <vector>
+
+namespace stakemine::protocol {
+
+class UsefulTally {
+ public:
+  struct Work {
+    double shards = 0, flop = 0;
+
+    void add(const Work& more) {
+      shards += more.shards;
+      flop += more.flop;
+    }
+    void serialize(Archive& archive) { archive(shards, flop); }
+  };
+
+  /// Adds an update that no rule of aggregation will examine.
+  void add(const Work& work) { of_round_.add(work); }
+  /// Adds an update that counts unless reject() names its miner.
+  void add_unless_rejected(MinerIndex miner, const Work& work) { examined_.push_back({miner, work}); }
+  /// \param miners ascending.
+  void reject(std::span<const MinerIndex> miners) {
+    std::erase_if(examined_, [&](const Update& update) { return std::ranges::binary_search(miners, update.miner); });
+  }
+  /// Nothing of the current round reaches the model.
+  void discard_round() {
+    of_round_ = {};
+    examined_.clear();
+  }
+  void close_round() {
+    for (const Update& update : examined_) of_round_.add(update.work);
+    of_run_.add(of_round_);
+    discard_round();
+  }
+
+  /// The sum over the closed rounds.
+  [[nodiscard]] const Work& total() const { return of_run_; }
+  void serialize(Archive& archive) { archive(of_run_); }
+
+ private:
+  struct Update {
+    MinerIndex miner;
+    Work work;
+  };
+
+  Work of_run_, of_round_;
+  std::vector<Update> examined_;  // of the current round
+};
+
+}  // namespace stakemine::protocol
