@@ -131,11 +131,15 @@ py::dict sweep_axes(const py::dict& given, const py::dict& sweep, const py::obje
 }
 
 py::dict scale_network(const py::dict& given, const py::object& request, const std::vector<std::uint64_t>& nodes,
-                       const std::vector<std::uint32_t>& threads, std::optional<std::uint64_t> repetitions) {
+                       const std::vector<std::uint32_t>& threads, std::optional<std::uint64_t> repetitions,
+                       std::optional<double> target, bool advice) {
   StudyCall call{given};
-  return call.run([&] {
-    return report::ScaleJob{call.config_of(request), {nodes, threads, repetitions}, call.options()}.run(call.stop());
-  });
+  const study::ScaleOptions options{.nodes = nodes,
+                                    .threads = threads,
+                                    .repetitions = repetitions,
+                                    .target_accuracy = target,
+                                    .seeks_advice = advice};
+  return call.run([&] { return report::ScaleJob{call.config_of(request), options, call.options()}.run(call.stop()); });
 }
 
 // \param request_of returns the Request with a value of the field, which it gets as JSON; None without Python objects.

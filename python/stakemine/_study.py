@@ -137,6 +137,8 @@ def scale(
     resume: bool = False,
     progress: bool | None = None,
     workers: int | Executor | None = None,
+    target: float | None = None,
+    advice: bool = True,
 ) -> Scale:
     """Runs a network with different numbers of miners, and finds what limits it at each size.
 
@@ -144,6 +146,9 @@ def scale(
     threads      the numbers of threads with which each size is simulated; default: the config's
     repetitions  number of seeds for each size; default: 5, and fewer for large networks
     workers      as for `run`, but only for your own work
+    target       a test accuracy; sizes and advice are ranked by the time until it is reached
+    advice       False makes only the curve
+    resume       also adds `nodes` to those of the stored study
 
     The other arguments are those of `run`. Ctrl-C raises Interrupted, whose `result` has the completed runs.
     """
@@ -151,11 +156,12 @@ def scale(
     sizes = [whole_number("nodes", count) for count in _as_list(nodes)]
     counts = [] if threads is None else [thread_count(count) for count in _as_list(threads)]
     seeds = None if repetitions is None else whole_number("repetitions", repetitions)
+    accuracy = None if target is None else real_number("target", target)
     with _shard_work.session(workers) as session:
         session.add(request.functions)
         return run_job(
             Scale,
-            lambda given: _core.scale(given, request, sizes, counts, seeds),
+            lambda given: _core.scale(given, request, sizes, counts, seeds, accuracy, bool(advice)),
             objects=request.objects,
             out=out,
             force=force,

@@ -33,16 +33,19 @@ stakemine_module(NAME report
     answer/run_time.cpp
     answer/run_work.cpp
     answer/scale.cpp
+    answer/scale_curve.cpp
     answer/stress.cpp
     answer/sweep.cpp
     answer/sweep_caveats.cpp
     answer/sweep_figures.cpp
     answer/sweep_ranking.cpp
+    answer/sweep_sizes.cpp
     job/incentives_report.cpp
     job/run_files.cpp
     job/run_job.cpp
     job/run_place.cpp
     job/scale_advice.cpp
+    job/scale_extension.cpp
     job/scale_report.cpp
     job/stress_report.cpp
     job/sweep_advice.cpp
@@ -55,6 +58,7 @@ stakemine_module(NAME report
     page_data/page_data.cpp
     page_data/page_json.cpp
     page_data/page_parts.cpp
+    page_data/scale_comparison.cpp
     page_data/scale_page.cpp
     page_data/shares.cpp
     page_data/stored_stress.cpp
@@ -96,6 +100,7 @@ stakemine_module(NAME report
     text/limit_words.cpp
     text/privacy_words.cpp
     text/progress.cpp
+    text/scale_terminal.cpp
     text/scale_words.cpp
     text/sweep_table.cpp
     text/wording.cpp

@@ -7,6 +7,9 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
+#include <utility>
+#include <vector>
 
 namespace stakemine::study {
 
@@ -15,6 +18,14 @@ class ChangeJudge {
   /// \param base the unchanged network under the first seed. \param seeds number of seeds for factors and time limits.
   ChangeJudge(Probes& probes, std::uint64_t nodes, const Probe& base, std::uint64_t seeds)
       : probes_(probes), nodes_(nodes), seeds_(seeds), base_(base) {}
+
+  /// A judge that simulates only the first few rounds under the first seed, and does not look at what is learned. It
+  /// leaves factors and time limits to this judge, which must outlive it. Absent if whole runs are cheap, or if the
+  /// first rounds are unlike the others.
+  [[nodiscard]] std::optional<ChangeJudge> screening(const experiment::ExperimentConfig& config);
+  [[nodiscard]] bool screens() const { return whole_ != nullptr; }
+  /// Simulates these changes together, under the first seed. It only saves time: gain() alone gives the same.
+  void prepare(std::span<const Candidates> changes);
 
   /// Whether the unchanged network does no useful work. Gains then only compare changes with each other.
   [[nodiscard]] bool is_stalled() const { return base_.work <= 0; }
@@ -41,8 +52,12 @@ class ChangeJudge {
   [[nodiscard]] Remedy remedy(const Candidates& change, const Candidates& complete);
 
  private:
-  [[nodiscard]] std::optional<SpeedFactor> mean_factor(const Candidates& change, std::uint64_t first,
-                                                       std::uint64_t last);
+  using Pairs = std::vector<std::pair<Probe, Probe>>;  ///< without and with a change, for each seed
+
+  /// Leaves out the seeds under which a run has no result.
+  [[nodiscard]] Pairs pairs(const Candidates& change, std::uint64_t first, std::uint64_t last);
+  [[nodiscard]] Pairs pairs_of_factor(const Candidates& change);
+  [[nodiscard]] ProbeRequest request(const Candidates& change, std::uint64_t seed) const;
   [[nodiscard]] std::optional<Probe> run(const Candidates& change, std::uint64_t seed);
   [[nodiscard]] bool loses_nothing(const Candidate& time_limit, std::uint64_t seed);
   [[nodiscard]] std::optional<Candidate> ending_the_loss(Candidate time_limit);
@@ -51,6 +66,8 @@ class ChangeJudge {
   Probes& probes_;
   std::uint64_t nodes_, seeds_;
   Probe base_;
+  ChangeJudge* whole_ = nullptr;  ///< null unless this one screens
+  std::uint64_t rounds_ = 0;      ///< if it screens
 };
 
 }  // namespace stakemine::study

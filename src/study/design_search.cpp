@@ -58,8 +58,9 @@ class DesignSearch {
   }
 
   // Chunks do the job of several other changes. They are not combined with those, so that both ways are advised.
-  void try_chunks(std::vector<Change>& found) {
-    for (const auto& [variants, relieves] : dispatch_designs(config_, joined_changes(reliefs_.limits()), judge_)) {
+  void try_chunks(double most_chunks, std::vector<Change>& found) {
+    for (const auto& [variants, relieves] :
+         dispatch_designs(config_, joined_changes(reliefs_.limits()), judge_, most_chunks)) {
       const DesignOption option{.variants = variants};
       if (const Candidates* const chosen = judge_.gain(relieves) >= kLeastGain ? choose(option, {}, 1) : nullptr)
         found.push_back({relieves, *chosen, judge_.gain(*chosen), AdviceKind::design, relieves.front().limit()});
@@ -192,6 +193,10 @@ class DesignSearch {
     if (option.sample)
       if (const double sampled = gain_with(option.variants[*option.sample]); sampled > 0 && sampled < kLeastGain * gain)
         return nullptr;
+    std::vector<Candidates> legal;
+    for (const Candidates& variant : option.variants)
+      if (Candidates both = with_addition(change, variant); is_legal(both)) legal.push_back(std::move(both));
+    judge_.prepare(legal);
     std::vector<double> gains;
     for (const Candidates& variant : option.variants) gains.push_back(gain_with(variant));
     const double wanted = std::max(kLeastGain * gain, part_of_gain(std::ranges::max(gains), kKeptByMilder));
@@ -258,10 +263,10 @@ Candidate balanced(Candidate number, std::uint64_t nodes, int twelfths) {
 }
 
 std::vector<Change> search_designs(const experiment::ExperimentConfig& config, ChangeJudge& judge,
-                                   ReliefSearch& reliefs) {
+                                   ReliefSearch& reliefs, double most_chunks) {
   DesignSearch search{config, judge, reliefs};
   std::vector<Change> found = search.run();
-  search.try_chunks(found);
+  search.try_chunks(most_chunks, found);
   return found;
 }
 

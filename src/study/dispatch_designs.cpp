@@ -18,11 +18,19 @@ Candidates dispatch_setting(const char* key, double number) {
 }
 
 // On shared links other than the hub's, the cost of simulating a message grows with the number of miners.
-double affordable_chunks(const experiment::ExperimentConfig& config) {
-  constexpr double kInAStar = 5e6, kOnSharedLinks = 1e8;
+double affordable_chunks(const experiment::ExperimentConfig& config, double most_of_run) {
+  constexpr double kMostOfRound = 2e5, kOnSharedLinks = 1e8;
   const bool is_star = config.network.make()->places().empty();
-  return (is_star ? kInAStar : kOnSharedLinks / static_cast<double>(config.miner_count())) /
-         static_cast<double>(config.rounds);
+  const double of_run =
+      is_star ? most_of_run : std::min(most_of_run, kOnSharedLinks / static_cast<double>(config.miner_count()));
+  return std::min(kMostOfRound, of_run / static_cast<double>(config.rounds));
+}
+
+// Without probes, a miner that has missed a deadline gets no more chunks in that round.
+DispatchDesign probing() {
+  static const config::FieldOptions kProbe{.relief = config::becomes("true", "the loss of every overdue miner")};
+  const Candidates change{Candidate{.path = {"protocol", "dispatch", "probe"}, .field = &kProbe}};
+  return {.variants = {change}, .relieves = change};
 }
 
 // The size of a chunk at which the mean miner gets at least so many, if there are enough shards.
@@ -45,11 +53,12 @@ Candidates strongest_of(std::initializer_list<std::string_view> limits, const Ca
 }
 
 std::vector<DispatchDesign> dispatch_designs(const experiment::ExperimentConfig& config, const Candidates& reliefs,
-                                             ChangeJudge& judge) {
+                                             ChangeJudge& judge, double most_chunks) {
   const std::optional<protocol::DispatchConfig>& rules = config.protocol.dispatch;
   const double shards = judge.base().shards, present = rules ? static_cast<double>(rules->chunk) : shards;
-  if (judge.is_stalled() || config.task.make()->miners_hold_data()) return {};
   std::vector<DispatchDesign> designs;
+  if (rules && !rules->probe && judge.base().lost_share > 0) designs.push_back(probing());
+  if (judge.is_stalled() || config.task.make()->miners_hold_data()) return designs;
   const auto add = [&](const char* key, std::vector<double> numbers, const Candidates& relieves) {
     numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
     if (numbers.empty() || relieves.empty()) return;
@@ -62,7 +71,7 @@ std::vector<DispatchDesign> dispatch_designs(const experiment::ExperimentConfig&
   std::vector<double> smaller, larger;
   for (const double turns : {4, 16})
     if (const double chunk = chunk_for_turns(config, shards, turns);
-        chunk < present && shards / chunk <= affordable_chunks(config))
+        chunk < present && shards / chunk <= affordable_chunks(config, most_chunks))
       smaller.push_back(chunk);
   add("chunk", smaller, imbalance);
   if (!rules) return designs;

@@ -18,9 +18,10 @@ struct DispatchDesign {
 };
 
 /// Without `dispatch` in the config: using it, unless that takes too long to simulate. With it: other sizes of chunks,
-/// stealing and backups. \param reliefs the candidates of all limits.
+/// stealing, backups and probes. \param reliefs the candidates of all limits. \param most_chunks of a whole run.
 [[nodiscard]] std::vector<DispatchDesign> dispatch_designs(const experiment::ExperimentConfig& config,
-                                                           const Candidates& reliefs, ChangeJudge& judge);
+                                                           const Candidates& reliefs, ChangeJudge& judge,
+                                                           double most_chunks);
 
 /// The candidates of the limit whose end gains most; empty if the network has none of them.
 [[nodiscard]] Candidates strongest_of(std::initializer_list<std::string_view> limits, const Candidates& reliefs,

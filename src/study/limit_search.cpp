@@ -4,6 +4,7 @@
 #include "stakemine/study/journal.hpp"
 #include "stakemine/study/limits.hpp"
 
+#include "experiment/summary/equal_miners.hpp"
 #include "study/design_search.hpp"
 #include "study/graph_candidates.hpp"
 #include "study/levelling.hpp"
@@ -14,14 +15,18 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <functional>
 #include <limits>
 #include <set>
+#include <utility>
 
 namespace stakemine::study {
 namespace {
 
 constexpr double kLargestPurchase = 10;  // times today's value
+// A run with `dispatch` may have so many chunks at the main size, and at each other one.
+constexpr double kChunksOfMainSize = 5e6, kChunksOfOtherSizes = 2e5;
 
 // Whether a change asks for all fields of an earlier one, and gains little more.
 bool adds_nothing_to(const Change& change, const Change& earlier) {
@@ -44,40 +49,64 @@ void name_links(const Change& change, const experiment::ExperimentConfig& config
     limits = {limits[0] + " or " + limits[1]};
 }
 
+// If few updates arrive, many changes have a large gain. So a gain counts as clear only if the changed network also
+// turns nearly `most_useful` of its shards into useful work.
+bool gains_clearly(ChangeJudge& judge, const Change& change, double most_useful) {
+  return (judge.is_stalled() || change.gain >= kClearGain) &&
+         shortfall_of(judge.useful_share(change.moderate), most_useful) <= kToleratedShortfall;
+}
+
+bool holds_beyond_first_seed(ChangeJudge& judge, const Change& change) {
+  return judge.holds_under_all_seeds(change.moderate) && judge.gains_surely(change.moderate);
+}
+
+void rank_advice(ChangeJudge& judge, std::vector<Change>& advice) {
+  std::ranges::stable_sort(
+      advice, [](const Change& a, const Change& b) { return a.kind != b.kind ? a.kind < b.kind : a.gain > b.gain; });
+  double most = 0;
+  for (const Change& change : advice) most = std::max(most, judge.useful_share(change.moderate));
+  auto first = std::ranges::find_if(advice, [&](const Change& change) { return gains_clearly(judge, change, most); });
+  if (first == advice.end() && !judge.is_stalled())
+    first = std::ranges::find_if(advice, [](const Change& change) { return change.gain >= kClearGain; });
+  if (first == advice.end()) first = std::ranges::max_element(advice, {}, &Change::gain);
+  if (first != advice.end()) std::rotate(advice.begin(), first, first + 1);
+}
+
+enum class SizeRole : std::uint8_t {
+  largest,  // it gets all advice, and the gains of whole limits
+  main,     // it gets all advice, since no larger size reaches the target
+  other,    // it gets only its first advice
+};
+
 // The search for one size of the network.
 class SizeSearch {
  public:
   SizeSearch(const experiment::ExperimentConfig& config, ChangeJudge& judge)
       : config_(config), judge_(judge), reliefs_(config, judge, kLargestPurchase) {}
 
-  // A smaller size gets only its first advice, so it needs no later kind once an earlier one gains clearly.
-  void run(bool is_largest, SizeLimits& found) {
-    if (is_largest) found.gains = reliefs_.measure_limits();
+  // Returns the advice, the first one first. Another size needs no later kind once an earlier one gains clearly.
+  std::vector<Change> run(SizeRole role, SizeLimits& found) {
+    const bool is_main = role != SizeRole::other;
+    if (role == SizeRole::largest) found.gains = reliefs_.measure_limits();
+    if (is_main) judge_.prepare(reliefs_.limits());
     advise_level();
-    if (is_largest || !has_clear_gain()) advise(search_designs(config_, judge_, reliefs_));
-    if (is_largest || !has_clear_gain()) {
-      reliefs_.search(is_largest);
+    if (is_main || !has_clear_gain())
+      advise(search_designs(config_, judge_, reliefs_, is_main ? kChunksOfMainSize : kChunksOfOtherSizes));
+    if (is_main || !has_clear_gain()) {
+      reliefs_.search(is_main);
       advise(reliefs_.changes());
     }
-    if (!has_clear_gain()) {
-      const bool has_other_advice = !advice_.empty();
-      advise_faster_miners();
-      found.only_faster_miners_help = !has_other_advice && !advice_.empty();
-    }
-    rank();
-    if (!is_largest && !advice_.empty()) advice_.resize(1);
-    for (const Change& change : advice_) found.remedies.push_back(remedy_of(change));
+    const bool has_other_advice = !advice_.empty();
+    if (!has_clear_gain()) advise_faster_miners();
+    found.only_faster_miners_help = !has_other_advice && !advice_.empty();
+    rank_advice(judge_, advice_);
+    if (!is_main && !advice_.empty()) advice_.resize(1);
+    return std::move(advice_);
   }
 
  private:
-  // If few updates arrive, many changes have a large gain. So a gain counts as clear only if the changed network also
-  // turns nearly `most_useful` of its shards into useful work.
-  [[nodiscard]] bool gains_clearly(const Change& change, double most_useful) {
-    return (judge_.is_stalled() || change.gain >= kClearGain) &&
-           shortfall_of(judge_.useful_share(change.moderate), most_useful) <= kToleratedShortfall;
-  }
   [[nodiscard]] bool has_clear_gain() {
-    return std::ranges::any_of(advice_, [&](const Change& change) { return gains_clearly(change, 1); });
+    return std::ranges::any_of(advice_, [&](const Change& change) { return gains_clearly(judge_, change, 1); });
   }
 
   // Halving can leave a field without an effect, and moderate values can take the effect of another away.
@@ -111,8 +140,7 @@ class SizeSearch {
       drop_idle_fields(change);
       const auto is_repeated = [&](const Change& earlier) { return adds_nothing_to(change, earlier); };
       if (change.gain >= kLeastGain && std::ranges::count(advice_, change.kind, &Change::kind) < kMostOfAKind &&
-          std::ranges::none_of(advice_, is_repeated) && judge_.holds_under_all_seeds(change.moderate) &&
-          judge_.gains_surely(change.moderate))
+          std::ranges::none_of(advice_, is_repeated) && (judge_.screens() || holds_beyond_first_seed(judge_, change)))
         advice_.push_back(std::move(change));
     }
   }
@@ -137,39 +165,71 @@ class SizeSearch {
     advise({std::move(change)});
   }
 
-  void rank() {
-    std::ranges::stable_sort(
-        advice_, [](const Change& a, const Change& b) { return a.kind != b.kind ? a.kind < b.kind : a.gain > b.gain; });
-    double most = 0;
-    for (const Change& change : advice_) most = std::max(most, judge_.useful_share(change.moderate));
-    auto first = std::ranges::find_if(advice_, [&](const Change& change) { return gains_clearly(change, most); });
-    if (first == advice_.end() && !judge_.is_stalled())
-      first = std::ranges::find_if(advice_, [](const Change& change) { return change.gain >= kClearGain; });
-    if (first == advice_.end()) first = std::ranges::max_element(advice_, {}, &Change::gain);
-    if (first != advice_.end()) std::rotate(advice_.begin(), first, first + 1);
-  }
-
-  [[nodiscard]] Remedy remedy_of(const Change& change) {
-    Remedy remedy = judge_.remedy(change.moderate, change.complete);
-    remedy.kind = change.kind;
-    if (!change.limit.empty()) remedy.limits = {std::string{change.limit}};
-    name_links(change, config_, remedy.limits);
-    // A change of the design may also save time that belongs to other limits.
-    if (remedy.time_share && change.kind == AdviceKind::design && !change.limit.empty())
-      remedy.time_share = judge_.saved_share(change.complete, change.complete);
-    return remedy;
-  }
-
   const experiment::ExperimentConfig& config_;
   ChangeJudge& judge_;
   ReliefSearch reliefs_;
   std::vector<Change> advice_;
 };
 
+// Measures the best few of the screened changes in whole runs. Absent if the first one does not keep its promise.
+std::optional<std::vector<Change>> confirmed_advice(ChangeJudge& judge, std::vector<Change> screened) {
+  constexpr std::size_t kMostConfirmed = 3;
+  constexpr double kKeptOfPromise = 0.8;
+  if (screened.size() > kMostConfirmed) {
+    // The largest gain may be of a later kind, and is always worth knowing.
+    const auto largest = std::ranges::max_element(screened, {}, &Change::gain);
+    if (const auto last = screened.begin() + kMostConfirmed - 1; largest > last) std::iter_swap(last, largest);
+    screened.resize(kMostConfirmed);
+  }
+  std::vector<Candidates> changes;
+  for (const Change& change : screened) changes.push_back(change.moderate);
+  judge.prepare(changes);
+  std::vector<Change> advice;
+  for (Change& change : screened) {
+    const double promised = std::exchange(change.gain, judge.gain(change.moderate));
+    const bool holds = change.gain >= kLeastGain && holds_beyond_first_seed(judge, change);
+    if (advice.empty() && (!holds || change.gain < kKeptOfPromise * promised)) return std::nullopt;
+    if (holds) advice.push_back(std::move(change));
+  }
+  rank_advice(judge, advice);
+  return advice;
+}
+
+Remedy remedy_of(const experiment::ExperimentConfig& config, ChangeJudge& judge, const Change& change) {
+  Remedy remedy = judge.remedy(change.moderate, change.complete);
+  remedy.kind = change.kind;
+  if (!change.limit.empty()) remedy.limits = {std::string{change.limit}};
+  name_links(change, config, remedy.limits);
+  // A change of the design may also save time that belongs to other limits.
+  if (remedy.time_share && change.kind == AdviceKind::design && !change.limit.empty())
+    remedy.time_share = judge.saved_share(change.complete, change.complete);
+  return remedy;
+}
+
+void search_size(const ScaleStudy& study, Probes& probes, SizeRole role, SizeLimits& found) {
+  const std::optional<Probe> base = probes.run({.nodes = found.nodes});
+  if (!base) return;
+  const experiment::ExperimentConfig config = base_of_size(study, found.nodes);
+  ChangeJudge judge{probes, found.nodes, *base, role == SizeRole::other ? 1 : study.repetitions(found.nodes)};
+  std::optional<std::vector<Change>> advice;
+  if (std::optional<ChangeJudge> quick = judge.screening(config))
+    advice = confirmed_advice(judge, SizeSearch{config, *quick}.run(role, found));
+  if (!advice) advice = SizeSearch{config, judge}.run(role, found);
+  for (const Change& change : *advice) found.remedies.push_back(remedy_of(config, judge, change));
+
+  if (!base->shares_a_link || !base->round_s || !experiment::may_stay_in_step(config)) return;
+  const std::optional<Probe> noisy = probes.run({found.nodes, 0, experiment::speed_noise(config)});
+  if (noisy && noisy->round_s && std::abs(*noisy->round_s / *base->round_s - 1) > experiment::kToleratedNoiseEffect)
+    found.round_s_with_noise = BeforeAndAfter{*base->round_s, *noisy->round_s};
+}
+
 void measure_advice(const std::vector<config::Override>& set, std::uint64_t seeds, Probes& probes, SizeLimits& size) {
+  std::vector<ProbeRequest> batch;
+  for (std::uint64_t seed = 0; seed < seeds; ++seed) batch.push_back({size.nodes, seed, set});
+  probes.prepare(batch);
   double time_s = 0, work = 0;
-  for (std::uint64_t seed = 0; seed < seeds; ++seed) {
-    const std::optional<Probe> probe = probes.run(size.nodes, seed, set);
+  for (const ProbeRequest& request : batch) {
+    const std::optional<Probe> probe = probes.run(request);
     if (!probe || !probe->round_s) return;
     time_s += *probe->round_s;
     work += *probe->round_s * probe->speed_up.value_or(0);
@@ -181,26 +241,29 @@ void measure_advice(const std::vector<config::Override>& set, std::uint64_t seed
 LimitSearch search_all_sizes(const ScaleStudy& study, std::span<const TrialRecord> records,
                              const Probes::Simulator* simulator) {
   Probes probes{study, records, simulator};
+  const bool has_target = target_of(study).has_value();
   LimitSearch search;
+  std::optional<std::size_t> main_size;
   for (auto nodes = study.sizes().rbegin(); nodes != study.sizes().rend(); ++nodes) {
     const bool is_largest = search.sizes.empty();
     const std::uint64_t missing_before = probes.missing();
     SizeLimits& found = search.sizes.emplace_back();
     found.nodes = *nodes;
-    const std::optional<Probe> base = probes.run(*nodes, 0, {});
+    const std::optional<Probe> base = probes.of_curve(*nodes);
     found.is_complete = probes.missing() == missing_before;
     if (!base) continue;
     found.outcome = base->outcome;
     found.lost_share = base->lost_share;
     found.is_decided_by_start = base->is_decided_by_start;
     found.has_untimed_messages = base->has_untimed_messages;
-    // No change of the timing mends a training that diverges.
-    if (base->outcome == experiment::Outcome::diverged) continue;
-    const experiment::ExperimentConfig config = base_of_size(study, *nodes);
-    ChangeJudge judge{probes, *nodes, *base, is_largest ? study.repetitions(*nodes) : 1};
-    SizeSearch{config, judge}.run(is_largest, found);
-    if (const std::vector<Remedy>& advised = search.sizes.front().remedies; !advised.empty())
-      measure_advice(advised.front().set, study.repetitions(*nodes), probes, found);
+    // No change of the timing mends a training that diverges, or that misses its target although its updates arrive.
+    const bool misses_target = has_target && !base->time_to_target_s && base->work > 0;
+    if (!study.options().seeks_advice || base->outcome == experiment::Outcome::diverged || misses_target) continue;
+    const bool is_main = is_largest || (has_target && !main_size);
+    if (is_main) main_size = search.sizes.size() - 1;
+    search_size(study, probes, is_largest ? SizeRole::largest : is_main ? SizeRole::main : SizeRole::other, found);
+    if (main_size && !search.sizes[*main_size].remedies.empty())
+      measure_advice(search.sizes[*main_size].remedies.front().set, study.repetitions(*nodes), probes, found);
     found.is_complete = probes.missing() == missing_before;
   }
   return search;

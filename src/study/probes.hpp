@@ -30,15 +30,30 @@ struct Probe {
   double shards = 0;                  ///< of a round
   std::optional<double> pay_moved{};  ///< as in experiment::DispatchReport
   bool has_untimed_messages = false;
+  std::optional<double> rounds{}, useful_shards{}, useful_flop{};  ///< of the whole run
+  std::optional<double> time_to_target_s{}, rounds_to_target{};    ///< absent unless it has reached a target
+  std::optional<double> target_figure{};                           ///< the last value of the target's column
+  bool shares_a_link = false;                                      ///< as experiment::shares_a_link()
 };
 
+/// The quality of the model by whose time the study ranks, as a condition on a column of rounds.csv.
+[[nodiscard]] std::optional<config::Condition> target_of(const ScaleStudy& study);
+
 /// The values that a trial stores for the search, behind those of ScaleMeasure.
-void append_probe_values(const experiment::RunResult& result, const ScaleOptions& options,
+void append_probe_values(const experiment::RunResult& result, const ScaleStudy& study,
                          std::vector<std::optional<double>>& values);
 /// Whether a record has them.
 [[nodiscard]] bool has_probe_values(const TrialRecord& record);
+/// Absent if it has none, or has failed.
+[[nodiscard]] std::optional<Probe> probe_of(const TrialRecord& record);
 /// Probe::work of a record; absent if it has no such values.
 [[nodiscard]] std::optional<double> useful_work_of_round(const TrialRecord& record);
+
+/// The network of one size under one seed, with changes.
+struct ProbeRequest {
+  std::uint64_t nodes = 0, repetition = 0;
+  std::vector<config::Override> set{};
+};
 
 class Probes {
  public:
@@ -50,19 +65,22 @@ class Probes {
   /// \param simulator null: only the records are used.
   Probes(const ScaleStudy& study, std::span<const TrialRecord> records, const Simulator* simulator);
 
-  /// The network of this size with the changes. Absent if that config is not legal, or its run fails or is missing.
-  [[nodiscard]] std::optional<Probe> run(std::uint64_t nodes, std::uint64_t repetition,
-                                         const std::vector<config::Override>& set);
+  /// Simulates those of these independent runs that are not known yet. All runs of the search take place here.
+  void prepare(std::span<const ProbeRequest> batch);
+  /// Absent if the config is not legal, or its run fails or is missing.
+  [[nodiscard]] std::optional<Probe> run(const ProbeRequest& request);
+  /// The study's own trial of this size, under the first seed. Absent if it has failed or is missing.
+  [[nodiscard]] std::optional<Probe> of_curve(std::uint64_t nodes);
   /// Number of calls whose run was neither recorded nor simulated.
   [[nodiscard]] std::uint64_t missing() const { return missing_; }
 
  private:
-  void simulate(std::uint64_t number, std::uint64_t nodes, std::uint64_t repetition,
-                const std::vector<config::Override>& set);
+  void store(TrialRecord record, std::uint64_t nodes);
 
   const ScaleStudy& study_;
   const Simulator* simulator_;
   std::map<std::uint64_t, std::optional<Probe>> known_;  ///< by the number of the trial
+  std::map<std::uint64_t, std::optional<Probe>> curve_;  ///< by size
   std::uint64_t missing_ = 0;
   double simulated_nodes_ = 0;
 };

@@ -118,6 +118,7 @@ Change ReliefSearch::best_part(const Candidates& change, int depth) {
 void ReliefSearch::relieve_single_limits(double least_share) {
   constexpr std::size_t kMostLimits = 3;
   std::vector<Change> tried;
+  judge_.prepare(limits_);
   for (const Candidates& limit : limits_) tried.push_back(best_part(limit, 2));
   std::ranges::stable_sort(tried, std::greater<>{}, &Change::gain);
   if (!tried.empty()) best_gain_ = tried.front().gain;

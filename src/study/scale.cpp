@@ -12,6 +12,7 @@
 #include "experiment/config/identity_text.hpp"
 #include "experiment/config/node_table.hpp"
 #include "experiment/run/listed_nodes.hpp"
+#include "experiment/summary/median_miner.hpp"
 #include "study/candidates.hpp"
 #include "study/probes.hpp"
 
@@ -138,7 +139,8 @@ ScaleStudy::ScaleStudy(experiment::ExperimentConfig config, ScaleOptions options
       throw UserError(fmt::format("{}: the study has more than {} runs; expected fewer sizes or repetitions",
                                   base_.file, kMostTrials));
   }
-  if (base_.runtime.clock == experiment::Clock::simulated) limits_ = limits_of(this->config(grid_cells() - 1));
+  if (options_.seeks_advice && base_.runtime.clock == experiment::Clock::simulated)
+    limits_ = limits_of(this->config(grid_cells() - 1));
   for (std::uint64_t cell = 0; cell < cell_count(); ++cell) {
     (void)this->config(cell);
     for (std::uint64_t k = 0; k < repetitions(this->cell(cell).nodes); ++k)
@@ -163,6 +165,7 @@ std::vector<NamedHash> ScaleStudy::identity() const {
   for (const std::uint32_t threads : options_.threads) grid += fmt::format(" {}", threads);
   for (const std::string_view name : scale_measure_names()) grid += fmt::format(" {}", name);
   for (const Limit limit : limits_) grid += fmt::format("|without {}", name_of(limit));
+  if (options_.target_accuracy) grid += fmt::format("|target {}", *options_.target_accuracy);
   const auto hash = [](std::string_view text) { return fmt::format("{:016x}", hash_text(text)); };
   return {{"nodes, threads and repetitions", hash(grid)}, {"config", hash(experiment::identity_text(base_))}};
 }
@@ -176,7 +179,7 @@ experiment::ExperimentConfig ScaleStudy::config(std::uint64_t cell) const {
   return sized;
 }
 
-std::vector<std::optional<double>> ScaleStudy::measure(const Trial&, const experiment::ExperimentConfig&,
+std::vector<std::optional<double>> ScaleStudy::measure(const Trial&, const experiment::ExperimentConfig& config,
                                                        const experiment::RunResult& result) const {
   const experiment::Summary& summary = result.summary;
   const auto rounds = static_cast<double>(summary.rounds);
@@ -202,13 +205,13 @@ std::vector<std::optional<double>> ScaleStudy::measure(const Trial&, const exper
   if (summary.speed_up) {
     const double speed_up = *summary.speed_up;
     set(ScaleMeasure::speed_up, speed_up);
-    set(ScaleMeasure::work_flop, speed_up * round_time_s * statistics::median(result.miners.speed_flops));
+    set(ScaleMeasure::work_flop, speed_up * round_time_s * experiment::median_miner_flops(config, result.miners));
     set(ScaleMeasure::efficiency, speed_up / static_cast<double>(summary.miners));
     const double busier =
         summary.hub ? std::max(summary.hub->utilisation_to_nodes, summary.hub->utilisation_to_hub) : 0;
     if (busier > 0) set(ScaleMeasure::hub_limit_speed_up, speed_up / busier);
   }
-  append_probe_values(result, options_, values);
+  append_probe_values(result, *this, values);
   return values;
 }
 

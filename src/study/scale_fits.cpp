@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/study/scale.hpp"
 
+#include "study/probes.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <set>
+#include <utility>
 
 namespace stakemine::study {
 namespace {
@@ -29,10 +33,26 @@ ScalingKind kind_of(std::span<const statistics::ScalingPoint> work) {
   return std::abs(growth) < kAlike ? ScalingKind::strong : ScalingKind::mixed;
 }
 
+// Work that is lost belongs to the job too.
+double assigned_flop(const TrialRecord& record) {
+  const std::optional<Probe> run = probe_of(record);
+  if (run && run->useful_shards > 0.0 && run->useful_flop) return run->shards * *run->useful_flop / *run->useful_shards;
+  return value_of(record, ScaleMeasure::work_flop).value_or(0);
+}
+
+// Seeds that give the same result are one observation, and must not narrow the intervals.
+std::vector<statistics::ScalingPoint> distinct_observations(const std::vector<statistics::ScalingPoint>& points) {
+  std::set<std::pair<double, double>> seen;
+  std::vector<statistics::ScalingPoint> distinct;
+  for (const statistics::ScalingPoint& point : points)
+    if (point.value > 0 && seen.emplace(point.nodes, point.value).second) distinct.push_back(point);
+  return distinct;
+}
+
 }  // namespace
 
 ScaleFits fit_scale(const ScaleStudy& study, std::span<const TrialRecord> records) {
-  std::vector<statistics::ScalingPoint> speed_ups, work;
+  std::vector<statistics::ScalingPoint> speed_ups, flop, shards;
   std::vector<std::map<double, std::vector<double>>> times(study.threads().size());  // [threads] real times by size
   const auto largest = static_cast<double>(study.sizes().back());
   for (const TrialRecord& record : records) {
@@ -42,12 +62,13 @@ ScaleFits fit_scale(const ScaleStudy& study, std::span<const TrialRecord> record
     if (nodes >= kLeastNodes && nodes * kCostSpan >= largest && record.cost.wall_s > 0)
       times[cell % times.size()][nodes].push_back(record.cost.wall_s);
     if (!first_of_threads(study, record)) continue;
-    if (const auto speed_up = value_of(record, ScaleMeasure::speed_up); speed_up && *speed_up > 0)
-      speed_ups.push_back({nodes, *speed_up});
-    if (const auto flop = value_of(record, ScaleMeasure::work_flop); flop && *flop > 0) work.push_back({nodes, *flop});
+    speed_ups.push_back({nodes, value_of(record, ScaleMeasure::speed_up).value_or(0)});
+    flop.push_back({nodes, assigned_flop(record)});
+    shards.push_back({nodes, value_of(record, ScaleMeasure::shards).value_or(0)});
   }
+  for (auto* const points : {&speed_ups, &flop, &shards}) *points = distinct_observations(*points);
   ScaleFits fits;
-  fits.kind = kind_of(work);
+  fits.kind = kind_of(flop.empty() ? shards : flop);
   fits.universal = statistics::fit_universal_scalability(speed_ups);
   fits.amdahl = statistics::fit_amdahl(speed_ups);
   for (const auto& by_size : times) {

@@ -6,6 +6,7 @@
 #include "stakemine/study/sweep.hpp"
 
 #include "experiment/run/listed_nodes.hpp"
+#include "study/useful_work.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -97,6 +98,7 @@ void Sweep::add_goal_metrics() {
     }
   }
   if (may_have_tree) add("tree/aggregators");
+  if (const std::string_view flop = objective_in_flop(config_.most.value_or(""), axes_); !flop.empty()) add(flop);
 }
 
 }  // namespace stakemine::study

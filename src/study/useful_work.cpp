@@ -9,15 +9,22 @@
 
 #include <algorithm>
 #include <cmath>
+#include <limits>
 
 namespace stakemine::study {
 namespace {
 
-// The values of the regions come first. Then come the other five of RunWork, the number of the first, and this mark.
-constexpr double kWorkMark = -0x1.776f726bp+40;
-constexpr std::size_t kValuesOfWork = 7;
+// The values of the regions come first. Then come the useful flop and their rate, the other five of RunWork, the number
+// of the first, and a mark. The journals of 0.6.0 have another mark, and no flop.
+constexpr double kWorkMark = -0x1.776f726cp+40, kMarkWithoutFlop = -0x1.776f726bp+40;
+constexpr std::size_t kValuesOfWork = 7, kValuesOfFlop = 2;
 // One value holds the sum of these flags.
-constexpr double kStartFlag = 1, kUntimedFlag = 2;
+constexpr double kStartFlag = 1, kUntimedFlag = 2, kForgedFlag = 4;
+
+bool has_work_flag(std::span<const std::optional<double>> values, double flag) {
+  return values_before_work(values) < values.size() &&
+         std::fmod(values.last(kValuesOfWork)[4].value_or(0), 2 * flag) >= flag;
+}
 
 std::string region_of_figure(const std::string& path) {
   return path.starts_with("regions/") ? path.substr(0, path.rfind('/')) : "";
@@ -51,6 +58,13 @@ WorkMeasure::Basis basis_of_figure(const std::string& path) {
   return is_of_round ? round : run;
 }
 
+// A shorter `step_time` describes a faster machine, and no smaller job.
+bool may_change_work_of_shard(const std::vector<std::string>& path) {
+  if (path.empty() || path[0] != "task") return false;
+  return path.size() == 1 || path[1] == "local_steps" || path[1] == "training" ||
+         (path[1].starts_with("shard_") && path[1] != "shard_size");
+}
+
 }  // namespace
 
 bool is_decided_by_start(const experiment::RunResult& result) {
@@ -70,10 +84,25 @@ bool is_decided_by_start(const experiment::RunResult& result) {
 
 RunWork work_of(const experiment::Summary& summary) {
   const double assigned = experiment::ended_shards(summary), lost = experiment::lost_share(summary);
-  return {.useful = summary.useful_shards.value_or(assigned * (1 - lost)),
-          .assigned = assigned,
-          .rounds = static_cast<double>(summary.rounds),
-          .lost_share = lost};
+  return {
+      .useful = summary.useful_shards.value_or(assigned * (1 - lost)),
+      .assigned = assigned,
+      .rounds = static_cast<double>(summary.rounds),
+      .lost_share = lost,
+      .useful_flop = summary.useful_flop.value_or(0),
+      .useful_flop_rate = summary.virtual_time_s > 0 ? summary.useful_flop.value_or(0) / summary.virtual_time_s : 0};
+}
+
+// Shards of random lengths differ a little from run to run.
+bool have_different_shards(std::span<const RunWork> runs) {
+  constexpr double kAlike = 1.05;
+  double least = std::numeric_limits<double>::infinity(), most = 0;
+  for (const RunWork& run : runs) {
+    if (run.useful_flop <= 0 || run.useful <= 0) continue;
+    least = std::min(least, run.flop_per_shard());
+    most = std::max(most, run.flop_per_shard());
+  }
+  return most > kAlike * least;
 }
 
 void append_work(const experiment::RunResult& result, std::span<const std::string> figures,
@@ -82,15 +111,19 @@ void append_work(const experiment::RunResult& result, std::span<const std::strin
   const std::size_t regional = summary.regions.empty() ? 0 : figures.size();
   for (const std::string& path : figures.first(regional)) values.push_back(lost_in_region_of(path, summary));
   const RunWork work = work_of(summary);
+  values.insert(values.end(), {work.useful_flop, work.useful_flop_rate});
   values.insert(values.end(), {work.useful, work.assigned, work.rounds, work.lost_share,
                                (is_decided_by_start(result) ? kStartFlag : 0) +
-                                   (experiment::has_untimed_messages(summary) ? kUntimedFlag : 0),
+                                   (experiment::has_untimed_messages(summary) ? kUntimedFlag : 0) +
+                                   (summary.quorum && summary.quorum->forgeries_committed > 0 ? kForgedFlag : 0),
                                static_cast<double>(regional), kWorkMark});
 }
 
 std::size_t values_before_work(std::span<const std::optional<double>> values) {
-  if (values.size() < kValuesOfWork || values.back() != kWorkMark) return values.size();
-  const std::size_t end = values.size() - kValuesOfWork;
+  if (values.empty() || (values.back() != kWorkMark && values.back() != kMarkWithoutFlop)) return values.size();
+  const std::size_t own = kValuesOfWork + (values.back() == kWorkMark ? kValuesOfFlop : 0);
+  if (values.size() < own) return values.size();
+  const std::size_t end = values.size() - own;
   const double regional = values[values.size() - 2].value_or(-1);
   return regional >= 0 && regional <= static_cast<double>(end) ? end - static_cast<std::size_t>(regional)
                                                                : values.size();
@@ -99,13 +132,17 @@ std::size_t values_before_work(std::span<const std::optional<double>> values) {
 std::optional<RunWork> work_in(std::span<const std::optional<double>> values) {
   const auto all = values.subspan(values_before_work(values));
   if (all.empty()) return std::nullopt;
-  const auto own = all.last(kValuesOfWork), regional = all.first(all.size() - kValuesOfWork);
+  const std::size_t of_flop = all.back() == kWorkMark ? kValuesOfFlop : 0;
+  const auto own = all.last(kValuesOfWork), regional = all.first(all.size() - kValuesOfWork - of_flop);
+  const auto flop = all.subspan(regional.size(), of_flop);
   return RunWork{.useful = own[0].value_or(0),
                  .assigned = own[1].value_or(0),
                  .rounds = own[2].value_or(0),
                  .lost_share = own[3].value_or(0),
-                 .is_decided_by_start = own[4] == kStartFlag || own[4] == kStartFlag + kUntimedFlag,
-                 .lost_in_region = {regional.begin(), regional.end()}};
+                 .is_decided_by_start = has_work_flag(values, kStartFlag),
+                 .lost_in_region = {regional.begin(), regional.end()},
+                 .useful_flop = flop.empty() ? 0 : flop[0].value_or(0),
+                 .useful_flop_rate = flop.empty() ? 0 : flop[1].value_or(0)};
 }
 
 bool has_decisive_start(std::span<const std::optional<double>> values) {
@@ -113,14 +150,20 @@ bool has_decisive_start(std::span<const std::optional<double>> values) {
 }
 
 bool has_untimed_messages(std::span<const std::optional<double>> values) {
-  return work_in(values) && values.last(kValuesOfWork)[4] >= kUntimedFlag;
+  return has_work_flag(values, kUntimedFlag);
+}
+
+bool has_forged_rounds(std::span<const std::optional<double>> values) {
+  return has_work_flag(values, kForgedFlag);
 }
 
 double WorkMeasure::of(const RunWork& work) const {
   if (basis == Basis::region)
     return figure < work.lost_in_region.size() ? 1 - work.lost_in_region[figure].value_or(0) : 1;
   const double done = work.useful + (allows_loss ? work.lost_share * work.assigned : 0);
-  return basis == Basis::run ? done : done / std::max(1.0, basis == Basis::round ? work.rounds : work.assigned);
+  if (basis == Basis::assigned) return done / std::max(1.0, work.assigned);
+  const double of_run = in_flop && work.flop_per_shard() > 0 ? done * work.flop_per_shard() : done;
+  return basis == Basis::run ? of_run : of_run / std::max(1.0, work.rounds);
 }
 
 ProblemSize problem_size_of(std::span<const config::Axis> axes) {
@@ -132,15 +175,26 @@ ProblemSize problem_size_of(std::span<const config::Axis> axes) {
 }
 
 ProblemSize problem_size_of(std::span<const std::vector<std::string>> paths) {
+  const ProblemSize fixed =
+      std::ranges::any_of(paths, may_change_work_of_shard) ? ProblemSize::other_shards : ProblemSize::fixed;
   bool varies = false;
   for (const std::vector<std::string>& path : paths) {
     if (path.empty()) continue;
     // The mode decides how much a round assigns, so shares would hide the difference.
-    if (path.size() > 1 && path[0] == "protocol" && path[1] == "mode") return ProblemSize::fixed;
+    if (path.size() > 1 && path[0] == "protocol" && path[1] == "mode") return fixed;
     varies = varies || (path[0] == "miners" && (path.size() < 3 || path[2] == "count" || path[2] == "identities")) ||
              (path[0] == "task" && (path.size() == 1 || path[1] == "placement" || path[1].starts_with("shards")));
   }
-  return varies ? ProblemSize::varies : ProblemSize::fixed;
+  return varies ? ProblemSize::varies : fixed;
+}
+
+std::string_view objective_in_flop(std::string_view objective, std::span<const config::Axis> axes) {
+  if (objective.starts_with('/')) objective.remove_prefix(1);
+  if (objective != "useful_rate" && objective != "useful_shards") return {};
+  for (const config::Axis& axis : axes)
+    for (const config::Override& change : axis.points.front().changes)
+      if (may_change_work_of_shard(change.path)) return objective == "useful_rate" ? "useful_flop_rate" : "useful_flop";
+  return {};
 }
 
 std::vector<WorkMeasure> implied_measures(std::span<const JudgedFigure> figures, ProblemSize size) {
@@ -157,7 +211,8 @@ std::vector<WorkMeasure> implied_measures(std::span<const JudgedFigure> figures,
   if (basis == run && has("stop_when/reached")) return {};  // The figure is then that of reaching a target.
   if (basis == run && has("rounds")) basis = round;
   if (size == ProblemSize::varies || has("speed_up")) basis = assigned;
-  std::vector<WorkMeasure> measures{{.basis = basis, .allows_loss = limits("lost_share")}};
+  std::vector<WorkMeasure> measures{
+      {.basis = basis, .allows_loss = limits("lost_share"), .in_flop = size == ProblemSize::other_shards}};
   for (const JudgedFigure& one : figures) {
     const std::string name = region_of_figure(one.path);
     if (!name.empty() && gains(one) && !limits(name + "/lost_share") &&

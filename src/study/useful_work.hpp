@@ -7,6 +7,7 @@
 
 #include <optional>
 #include <span>
+#include <string_view>
 #include <vector>
 
 namespace stakemine::study {
@@ -20,7 +21,14 @@ struct RunWork {
   bool is_decided_by_start = false;
   /// [figures] or empty: the lost share of the region that each figure is about.
   std::vector<std::optional<double>> lost_in_region{};
+  double useful_flop = 0, useful_flop_rate = 0;  ///< 0 before 0.7.0
+
+  /// 0 if no useful shard took any work.
+  [[nodiscard]] double flop_per_shard() const { return useful > 0 ? useful_flop / useful : 0; }
 };
+
+/// Whether numbers of shards cannot be compared between these runs, because a shard is more work in some of them.
+[[nodiscard]] bool have_different_shards(std::span<const RunWork> runs);
 
 /// Whether more rounds would change the time of a round: the first one sends much more and takes longer than any other,
 /// or an asynchronous run ends before each miner has had two turns.
@@ -40,6 +48,8 @@ void append_work(const experiment::RunResult& result, std::span<const std::strin
 [[nodiscard]] bool has_decisive_start(std::span<const std::optional<double>> values);
 /// As experiment::has_untimed_messages().
 [[nodiscard]] bool has_untimed_messages(std::span<const std::optional<double>> values);
+/// Whether the validators have committed the aggregate of a leader that forged it.
+[[nodiscard]] bool has_forged_rounds(std::span<const std::optional<double>> values);
 
 /// One way in which the work of designs is compared.
 struct WorkMeasure {
@@ -48,6 +58,7 @@ struct WorkMeasure {
   bool allows_loss = false;  ///< a condition of the user limits lost shards, so they count as done
   std::size_t figure = 0;    ///< for a region: the place of a figure about it
   std::string region{};      ///< such as "regions/asia"
+  bool in_flop = false;      ///< for a run or round whose shards take any work; else it counts shards
 
   [[nodiscard]] double of(const RunWork& work) const;
 };
@@ -59,11 +70,19 @@ struct JudgedFigure {
   bool has_upper_limit = false;
 };
 
-enum class ProblemSize : std::uint8_t { fixed, varies };
+enum class ProblemSize : std::uint8_t {
+  fixed,
+  varies,
+  other_shards,  ///< their number stays, but a shard may be more work
+};
 /// The size varies with the number of miners or shards. Work is then compared as a share of what was assigned.
 [[nodiscard]] ProblemSize problem_size_of(std::span<const config::Axis> axes);
 /// The same for configs that differ in the fields with these paths.
 [[nodiscard]] ProblemSize problem_size_of(std::span<const std::vector<std::string>> paths);
+
+/// The figure in flop that stands for an objective which counts useful shards, if an axis may change the work of a
+/// shard. Otherwise it is empty. A search must know that before its first run.
+[[nodiscard]] std::string_view objective_in_flop(std::string_view objective, std::span<const config::Axis> axes);
 
 /// The comparisons that these figures imply; none if one of them tells the quality of the result.
 /// \param figures the objective first.

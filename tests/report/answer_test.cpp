@@ -235,13 +235,14 @@ ScaleReport scale_report(const std::string& miners) {
 // One miner receives and computes all ten shards in 10.248 s. With one shard each, a round takes 1.068 s.
 TEST(ScaleAnswer, NamesTheBottleneckAndWhatItsRemovalBrings) {
   EXPECT_EQ(answer_of(scale_report(R"([{"count": 9, "stake": 1}, {"count": 1, "stake": 1e6}])")).text,
-            "Unequal stake holds this network back. With `/allocation/weighting=equal`, 10 nodes "
-            "are 9.6 times as fast. Without a change, a round of 10 nodes takes 10.2 s.");
+            "A round of 10 nodes takes 10.2 s. Unequal stake holds this network back. With "
+            "`/allocation/weighting=equal`, 10 nodes are 9.6 times as fast.");
 }
 
 TEST(ScaleAnswer, NamesNoneIfThereIsNone) {
   EXPECT_THAT(answer_of(scale_report(R"([{"count": 10, "speed": "100 Mflop/s"}])")).text,
-              StartsWith("No single limit holds this network back: with 10 nodes, computing takes 99 % of each round"));
+              StartsWith("A round of 10 nodes takes 10.1 s. No single limit holds this network back: with 10 nodes, "
+                         "computing takes 99 % of each round"));
 }
 
 // A sweep over rules and hub bandwidths; `accuracy` gives the metric of (rule, hub, repetition).

@@ -238,18 +238,18 @@ class Studies(unittest.TestCase):
     def test_scale_finds_the_fastest_size_and_advises_a_tree(self) -> None:
         fields = {"miners": [{}], "task": TASK | {"shards": 1000, "shard_work": 1e7}}
         text = said("scale", "--nodes", "25,100,500", "--repetitions", "1", protocol={"message_time": 0.001}, **fields)
-        for words in ("coordinator's time per message holds", "/exchange/type=tree", "fastest size tried is 100 nodes"):
+        for words in ("coordinator's time per message holds", "/exchange/type=tree", "100 nodes are fastest"):
             self.assertIn(words, text)
 
     def test_scale_advises_larger_chunks(self) -> None:
         fields = {"miners": [{}], "task": TASK | {"shards": 640}, "protocol": STEALING | {"message_time": 1}}
         text = said("scale", "--nodes", "10", "--repetitions", "1", **fields)
-        self.assertIn("time per message holds this network back. With `/protocol/dispatch/chunk=", text)
+        self.assertRegex(text, r"time per message holds this network back.[^-]*--set /protocol/dispatch/chunk=")
 
     def test_scale_advises_stealing_with_its_price(self) -> None:
         miners = [{"slowdown": {"type": "share_of_rounds", "share": 0.2, "factor": 5}}]
         text = said("scale", "--nodes", "20", "--repetitions", "1", miners=miners, task=TASK | {"shards": 400})
-        self.assertIn("With `/protocol/dispatch/chunk=", text)
+        self.assertRegex(text, "holds? this network back.[^-]*--set /protocol/dispatch/chunk=")
         self.assertRegex(text, r"Then [1-9]\d? % of the pay goes to other miners than by stake; now it is 0 %")
 
     def test_an_identity_brings_a_place_in_the_queue(self) -> None:

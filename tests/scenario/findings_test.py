@@ -217,7 +217,7 @@ class Losses(Commands):
 
     def test_scale_begins_with_its_answer_and_shows_the_loss(self):
         self.command("scale", HOMES | {"protocol": {"quorum": 0.8}}, "--nodes", "10,20", "--repetitions", "1")
-        self.assertRegex(self.answer, r"a round of 20 nodes takes .* \(20.0 % of the shards lost\)")
+        self.assertRegex(self.answer, r"^Efficiency .* with 20 nodes \(20.0 % of the shards lost\)")
 
     def test_whatif_and_comparisons_do_not_praise_a_run_that_loses(self):
         self.program(

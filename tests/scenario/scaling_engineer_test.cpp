@@ -28,6 +28,7 @@ class ScalingEngineer : public testing::Test {
   std::string scale(const std::string& name) {
     std::vector<std::string> arguments{"scale",         config_, "--nodes", "10,1000",
                                        "--repetitions", "1",     "--out",   (folder_ / name).string()};
+    arguments.emplace_back("--verbose");
     for (const std::string& change : changes_) arguments.insert(arguments.end(), {"--set", change});
     const Outcome outcome = run_program(arguments);
     EXPECT_EQ(outcome.status, 0) << outcome.err;
@@ -52,12 +53,12 @@ class ScalingEngineer : public testing::Test {
 };
 
 TEST_F(ScalingEngineer, RemovesOneBottleneckAfterTheOtherAndGetsWhatWasPromised) {
-  EXPECT_THAT(scale("first"), AllOf(StartsWith("Unequal stake holds this network back"),
+  EXPECT_THAT(scale("first"), AllOf(StartsWith("Efficiency falls"), HasSubstr("Unequal stake holds this network back"),
                                     HasSubstr("--set /allocation/weighting=equal")));
   changes_.emplace_back("/allocation/weighting=equal");
-  EXPECT_THAT(scale("equal"), StartsWith("The coordinator's link holds this network back"));
+  EXPECT_THAT(scale("equal"), HasSubstr("The coordinator's link holds this network back"));
   changes_.emplace_back("/network/hub/bandwidth=1 Tbit/s");
-  EXPECT_THAT(scale("wide"), StartsWith("No single limit holds this network back"));
+  EXPECT_THAT(scale("wide"), HasSubstr("No single limit holds this network back"));
 
   EXPECT_NEAR(round_time_s("first") / round_time_s("equal"), number("first/limits.csv", "unequal stake"), 1e-6);
   // A link of 1 Tbit/s is nearly as good as the unlimited one of the promise.

@@ -113,7 +113,7 @@ class Figures(Case):
         self.assertAlmostEqual(run["lost_share"], lost / (lost + arrived))
         self.assertAlmostEqual(run["lost_share"], 1 - 0.6**2, delta=0.05)  # Both messages must arrive.
         text = self.call("scale", "lossy.json", "--nodes", "20", "--repetitions", "1", "--out", "scale")
-        self.assertRegex(text, r"With `/faults/loss/rate=0`, 20 nodes are [\d.]+ times as fast")
+        self.assertRegex(text, r"With 20 nodes:\s+[\d.]+ times as fast\s+--set /faults/loss/rate=0")
 
 
 class Goal(Case):
@@ -355,7 +355,8 @@ class Scale(Case):
         network = {"type": "star", "hub": {"bandwidth": "100 Gbit/s"}, "link": {"bandwidth": "1 Gbit/s"}}
         base = {"seed": 1, "rounds": 3, "task": task, "miners": [{"count": 40}], "network": network}
         self.write("scale.json", base | keys)
-        text = self.call("scale", "scale.json", "--nodes", "40", "--repetitions", "1", "--out", "scale", "--force")
+        words = ("--nodes", "40", "--repetitions", "1", "--verbose", "--out", "scale", "--force")
+        text = self.call("scale", "scale.json", *words)
         return text.replace("`", ""), self.read("scale/advice.json")[0]
 
     def test_a_deadline_that_most_updates_miss_narrowly_is_made_longer(self):
@@ -372,7 +373,7 @@ class Scale(Case):
         miners = [{"count": 30}, {"count": 10, "speed": "1 kflop/s"}]
         text, advice = self.scale(miners=miners, protocol={"quorum": 0.5})
         self.assertGreater(advice["lost_share"], 0.1)
-        self.assertRegex(text, r"Without a change, [^(]*\(50.0 % of the shards lost.*as fast \(50.0 % of the shards")
+        self.assertRegex(text, r"^A round of [^(]*\(50.0 % of the shards lost.*as fast .*With 50.0 % of the shards")
 
     def test_the_nodes_links_get_no_blame_for_the_border_of_a_region(self):
         regions = [{"name": "a", "count": 20}, {"name": "b", "count": 20, "uplink": "10 Mbit/s"}]

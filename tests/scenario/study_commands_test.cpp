@@ -70,7 +70,7 @@ class Scale : public testing::Test {
 };
 
 TEST_F(Scale, WritesTablesAndPage) {
-  const Outcome outcome = scale("s", {"--nodes", "10,100,1e3,30", "--threads", "1,2", "--rounds", "3"});
+  const Outcome outcome = scale("s", {"--nodes", "10,100,1e3,30", "--threads", "1,2", "--rounds", "3", "--verbose"});
   ASSERT_EQ(outcome.status, 0) << outcome.err;
   EXPECT_THAT(
       names_in(folder_ / "s"),

@@ -239,7 +239,7 @@ class Scale(Case):
 
     def test_a_short_asynchronous_run_is_named(self):
         text = self.on_network("scale", {"protocol": {"mode": "asynchronous"}}, "--nodes", "20", "--repetitions", "1")
-        self.assertRegex(text, "^[^.]*the start of the run")
+        self.assertRegex(text, r"^A round of 20 nodes takes [\d.]+ m?s\. [^.]*the start of the run")
 
     def test_votes_that_commit_nothing_get_a_longer_timeout(self):
         self.on_network("scale", VOTES, "--nodes", "20", "--repetitions", "1")

@@ -105,7 +105,7 @@ class Topologies(InFolder):
         nodes = [{"name": "a"}, {"name": "b"}, {"name": "c", "share": 1}]
         for network in ({"topology": {"path": "net"}}, {"links": links(*rows)}):
             Path("c.json").write_text(json.dumps(graph(40, nodes=nodes, **network)))
-            said = self.command("scale", "c.json", "--nodes=40", "--repetitions=1").stdout
+            said = self.command("scale", "c.json", "--nodes=40", "--repetitions=1", "--verbose").stdout
             self.assertIn(" 10.30 times as fast without the graph's links", said)
             self.assertIn("No clear gain: latency, the coordinator's link and the nodes' links.", said)
         self.assertIn('the link "cable"', said)

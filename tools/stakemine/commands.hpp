@@ -38,6 +38,8 @@ struct ScaleArguments {
   std::string nodes, threads;  ///< comma-separated
   std::vector<std::string> sets;
   std::optional<std::uint64_t> seed, rounds, repetitions;
+  std::optional<double> target;
+  bool no_advice = false, verbose = false;
   StudyArguments study;
 };
 int scale_command(const ScaleArguments& arguments);

@@ -120,6 +120,9 @@ void add_scale(CLI::App& app, ScaleArguments& arguments) {
   const auto set_clock = [&arguments](const std::string& name) { arguments.sets.push_back("/runtime/clock=" + name); };
   scale.add_option_function<std::string>("--clock", set_clock, "virtual, or wall to measure rounds on real threads")
       ->type_name("virtual|wall");
+  add_target(scale, arguments.target, "Rank the sizes by the time until the test accuracy reaches this value");
+  scale.add_flag("--no-advice", arguments.no_advice, "Make only the curve, and try no changes of the config");
+  scale.add_flag("--verbose", arguments.verbose, "Also print all changes and limits, and the cost of simulating");
   add_study(scale, arguments.study, "<config>-scale");
 }
 
@@ -299,9 +302,9 @@ void add_predict(CLI::App& app, PredictArguments& arguments) {
 
 void add_report(CLI::App& app, ReportArguments& report) {
   CLI::App* report_app =
-      app.add_subcommand("report", "Create the page of a run or study again, or compare several runs on one page.");
+      app.add_subcommand("report", "Create the page of a run or study again, or compare several runs or scaling studies.");
   report_app->add_option("directories", report.directories, "Folders with results")->required()->type_name("DIR...");
-  report_app->add_option("--out", report.out, "File for the comparison of several runs (default: comparison.html)")
+  report_app->add_option("--out", report.out, "File for a comparison (default: comparison.html)")
       ->type_name("FILE");
   report_app->add_option("--figures", report.figures, "Folder for all charts and tables as files (needs Chromium)")
       ->type_name("DIR");

@@ -19,6 +19,8 @@ struct PlanReport {
   config::Condition condition;  ///< its figure is a path in summary.json
   study::PlanResult result;
   std::string currency{};  ///< of the network's prices
+  /// The result with 5 % of noise in the speeds of exactly equal miners, if its answer differs by over a tenth.
+  std::optional<study::PlanResult> with_noise{};
 };
 
 /// Reads a condition on a number of summary.json, such as "virtual_time_s <= 20 s". \param place names the text in

@@ -24,8 +24,9 @@ class ScaleJob {
   /// option or a size of the network is not legal, or needs too much memory.
   ScaleJob(const experiment::ExperimentConfig& config, study::ScaleOptions scale, StudyJobOptions options);
 
-  /// Runs all sizes and searches their limits. StudyJobOptions::found receives a table, line by line. If `stop` is
-  /// requested, the finished runs are kept. \throws UserError if the folder cannot be used, RunError if the disk fails.
+  /// Runs all sizes and searches their limits. StudyJobOptions::found receives the curve as soon as it is known,
+  /// and then the advice. StudyStart::resume adds the sizes to those of the folder. If `stop` is requested, the
+  /// finished runs are kept. \throws UserError if the folder cannot be used, RunError if the disk fails.
   [[nodiscard]] ScaleJobResult run(std::stop_token stop = {});
 
  private:

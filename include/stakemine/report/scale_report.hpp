@@ -33,6 +33,11 @@ struct ScaleReport {
   bool is_in_real_time = false;  ///< the runs had the wall clock
   /// Under the wall clock: `network` for each number of threads. Otherwise they are all equal, and this is empty.
   std::vector<StudyResult> network_by_threads{};
+  /// The quality by whose time the sizes are ranked, as a condition on a column of rounds.csv.
+  std::optional<config::Condition> target{};
+  /// The measure of `network` that tells what is learned, such as "test_accuracy"; empty if the task has no model.
+  std::string quality{};
+  bool seeks_advice = true;
 };
 
 [[nodiscard]] ScaleReport make_scale_report(const study::ScaleStudy& study, std::vector<study::TrialRecord> records);
@@ -51,7 +56,7 @@ void write_limits_csv(std::ostream& out, const ScaleReport& report);
 /// times_fits.csv: how the real time of a simulation grows with the nodes, one row per number of threads.
 void write_cost_fits_csv(std::ostream& out, const ScaleReport& report);
 
-/// The head of the table for the terminal, and the line for a finished cell of `simulator`.
+/// The head of the table with the cost of simulating, and the line for a finished cell of `simulator`.
 [[nodiscard]] std::string scale_table_head();
 [[nodiscard]] std::string scale_table_line(const ScaleReport& report, std::uint64_t cell);
 /// For the terminal: the advice for each size, and what the largest network gains without each limit.
@@ -59,7 +64,7 @@ void write_cost_fits_csv(std::ostream& out, const ScaleReport& report);
 /// How the work and the real time grow with the nodes, one sentence each. The first is about the work.
 [[nodiscard]] std::vector<std::string> describe(const ScaleReport& report);
 
-/// scale.json: numbers of nodes and threads, and repetitions. Together with the config they define the study.
+/// scale.json: the options of the study. Together with the config they define the study.
 void write_scale_options(std::ostream& out, const study::ScaleStudy& study);
 [[nodiscard]] study::ScaleOptions read_scale_options(const std::filesystem::path& file);
 

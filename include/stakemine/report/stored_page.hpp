@@ -11,7 +11,8 @@
 namespace stakemine::report {
 
 struct StoredPageOptions {
-  /// One folder of any kind, whose report.html is written again, or the folders of several runs, which are compared.
+  /// One folder of any kind, whose report.html is written again, or the folders of several runs or of several scaling
+  /// studies, which are compared.
   std::vector<std::string> folders;
   std::string out{};                        ///< the file of a comparison; empty: comparison.html
   std::vector<std::string> command_line{};  ///< shown on a comparison

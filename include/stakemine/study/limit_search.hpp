@@ -9,6 +9,9 @@
 ///    finds the few fields that bring 90 % of the gain. These change by at most a factor of ten.
 /// 4. If nothing doubles the speed, the miners get faster computers.
 ///
+/// If runs are long, these steps use only their first few rounds, and the best changes are confirmed in whole runs.
+/// With a target, a change gains by the time to reach it, and only the sizes that reach it are searched.
+///
 /// A change counts only if its run did not fail, and did nine tenths of the useful work. After a change of the design,
 /// a model must also learn as well as before. Every run goes into the study's journal, so the search can be resumed,
 /// and repeated from there.
@@ -68,6 +71,8 @@ struct Remedy {
   std::optional<AdviceKind> kind{};
   std::optional<BeforeAndAfter> round_s{};
   std::optional<BeforeAndAfter> cost{};  ///< of the whole run; only with prices
+  /// The same two as geometric means over the seeds of `factor`; absent without a factor.
+  std::optional<BeforeAndAfter> mean_round_s{}, mean_cost{};
 };
 
 /// The gain of a network if all fields of one limit are relieved.
@@ -83,7 +88,8 @@ struct SizeLimits {
   bool is_complete = false;                    ///< whether no run of the search is missing
   std::vector<LimitGain> gains;                ///< only of the largest size: the limits beyond those of limits.hpp
   /// The first is the best one of the first kind that doubles the speed; if none does, it has the largest gain. The
-  /// others follow by kind, and then by gain. Only the largest size has these others.
+  /// others follow by kind, and then by gain. Only the largest size has these others; with a target, the
+  /// largest that reaches it.
   std::vector<Remedy> remedies;
   bool only_faster_miners_help = false;
   double lost_share = 0;             ///< of the unchanged network, under the first seed
@@ -91,6 +97,8 @@ struct SizeLimits {
   /// The means of this size with the first remedy of the largest size; absent if a run of it fails.
   std::optional<double> advised_round_s{}, advised_speed_up{};
   bool has_untimed_messages = false;  ///< the coordinator has very many, and the config gives them no time
+  /// A round without and with 5 % of noise in the speeds, if exactly equal miners change it by over a tenth.
+  std::optional<BeforeAndAfter> round_s_with_noise{};
 };
 
 struct LimitSearch {
@@ -100,11 +108,12 @@ struct LimitSearch {
   [[nodiscard]] double lost_share_with(std::uint64_t nodes) const;
 };
 
-/// Is called before each run of the search. \param share an estimate of the finished part, in [0, 1).
+/// Is called after each run of the search. \param share an estimate of the finished part, in [0, 1).
 using SearchObserver = std::function<void(double share, std::uint64_t nodes)>;
 
 /// Simulates what the search needs and the journal lacks, and appends the records. Call it after run_study(), with the
-/// same options. If these ask for a stop, the result is incomplete.
+/// same options. Independent runs go together, unless these ask for one at a time. After a stop, the result is
+/// incomplete.
 LimitSearch search_limits(const ScaleStudy& study, Journal& journal, const StudyOptions& options,
                           const SearchObserver& observer = {});
 /// The result of the search as far as the records tell it. Simulates nothing.
@@ -117,7 +126,7 @@ LimitSearch search_limits(const ScaleStudy& study, Journal& journal, const Study
   return trial >> 62 == 1;
 }
 
-/// The config to which the remedies of a size apply.
+/// The config to which the remedies of a size apply. It stops at the study's target.
 [[nodiscard]] experiment::ExperimentConfig base_of_size(const ScaleStudy& study, std::uint64_t nodes);
 
 }  // namespace stakemine::study

@@ -25,6 +25,10 @@ struct ScaleOptions {
   std::optional<std::uint64_t> repetitions;
   /// Returns what a run costs, which the advice then shows. Null, or absent for a run: it shows no cost.
   std::function<std::optional<double>(const experiment::Summary&)> cost{};
+  /// A test accuracy. Sizes and advice are ranked by the time to reach it. Absent: a `stop_when` on the quality of the
+  /// model is the target, if the config has one.
+  std::optional<double> target_accuracy{};
+  bool seeks_advice = true;  ///< false: the study has only its grid
 };
 
 /// Changes the counts of all groups proportionally to a total of `nodes`, rounded by largest remainder (Hamilton).
@@ -35,7 +39,7 @@ void rescale(experiment::ExperimentConfig& config, std::uint64_t nodes);
 enum class ScaleMeasure : std::size_t {
   round_time_s,  ///< mean over the rounds
   work_flop,     ///< per round
-  speed_up,      ///< work per second divided by that of one miner of median speed; absent if there is no work
+  speed_up,      ///< work per second divided by that of the median miner with its cores; absent without work
   efficiency,    ///< speed-up per miner
   shards,        ///< per round
   participants,  ///< miners with work, mean over the rounds
@@ -102,7 +106,7 @@ struct Gain {
 /// The gains that the records support, the largest first.
 [[nodiscard]] std::vector<Gain> gains_without_limits(const ScaleStudy& study, std::span<const TrialRecord> records);
 
-/// Describes how the measured work of a round grows with the number of nodes.
+/// Describes how the assigned work of a round grows with the number of nodes.
 enum class ScalingKind {
   weak,    ///< proportionally (Gustafson 1988)
   strong,  ///< not at all (Amdahl 1967)

@@ -123,16 +123,20 @@ std::string unequal_rounds(const StoredRun& fast, const StoredRun& slow) {
 // The work per second compares a run that was set aside with the best of the others.
 std::string missing_work_words(const std::vector<StoredRun>& runs, std::size_t own,
                                const std::vector<std::string>& names) {
+  std::vector<study::RunWork> done;
+  for (const StoredRun& run : runs) done.push_back(study::work_of(run.result.summary));
+  const bool in_flop = study::have_different_shards(done);
+  const char* const figure = in_flop ? "useful_flop_rate" : "useful_rate";
   std::vector<double> rates;
-  for (const StoredRun& run : runs) {
-    const experiment::Summary& summary = run.result.summary;
-    rates.push_back(summary.virtual_time_s > 0 ? study::work_of(summary).useful / summary.virtual_time_s : 0);
+  for (std::size_t run = 0; run < runs.size(); ++run) {
+    const double time_s = runs[run].result.summary.virtual_time_s;
+    rates.push_back(time_s > 0 ? (in_flop ? done[run].useful_flop : done[run].useful) / time_s : 0);
   }
   const double rate = std::exchange(rates[own], 0);
   if (rate == 0) return "no useful work";
   const auto best = static_cast<std::size_t>(std::ranges::max_element(rates) - rates.begin());
-  return fmt::format("over a tenth less useful work. Its `useful_rate` is {}, and that of `{}` is {}",
-                     format_result("useful_rate", rate), names[best], format_result("useful_rate", rates[best]));
+  return fmt::format("over a tenth less useful work. Its `{}` is {}, and that of `{}` is {}", figure,
+                     format_result(figure, rate), names[best], format_result(figure, rates[best]));
 }
 
 // Simulated times are exact, so any difference that is worth mentioning counts.
@@ -191,9 +195,15 @@ std::vector<bool> runs_with_less_work(const std::vector<StoredRun>& runs) {
     return run.result.summary.stop_when && run.result.summary.stop_when->reached;
   };
   if (std::ranges::all_of(runs, reaches_stop)) figures.push_back({"stop_when/reached"});
+  const bool all_have_flop =
+      std::ranges::all_of(runs, [](const StoredRun& run) { return run.result.summary.useful_flop.has_value(); });
   std::vector<bool> does_less(runs.size());
   for (const study::WorkMeasure& measure : study::implied_measures(figures, study::problem_size_of(paths))) {
-    const auto work = [&](const StoredRun& run) { return measure.of(study::work_of(run.result.summary)); };
+    const auto work = [&](const StoredRun& run) {
+      study::RunWork done = study::work_of(run.result.summary);
+      if (!all_have_flop) done.useful_flop = 0;
+      return measure.of(done);
+    };
     double most = 0;
     for (const StoredRun& run : runs)
       if (experiment::judge(run.result.summary).is_usable()) most = std::max(most, work(run));

@@ -135,6 +135,8 @@ class DesignFindings {
       findings_.add(
           "outcome", FindingRank::warning,
           say("But a run of it {}; add a condition on the model.", outcome_words(experiment::Outcome::not_learned)));
+    if (std::ranges::any_of(chosen.runs, study::has_forged_rounds, &study::DesignRun::values))
+      findings_.add("forgery", FindingRank::warning, "But it commits forged rounds.");
     find_early_end();
     find_start();
     find_check(criteria);
@@ -280,6 +282,9 @@ class DesignFindings {
     const auto has_no_result = [&](const study::Design& one) {
       return !one.runs.empty() && !study::criteria_of(*goal_, one);
     };
+    if (!study::objective_in_flop(study_->sweep->sweep_config().most.value_or(""), study_->sweep->axes()).empty())
+      basis("measure", say("The shards of these designs may hold different work, so they are compared by `{}`.",
+                           goal_->objective.path));
     for (const study::Requirement& one : goal_->requirements) {
       if (!one.is_implied || !study_->chosen) continue;
       if (!one.work) {

@@ -4,13 +4,15 @@
 #include "stakemine/report/wording.hpp"
 
 #include "config/value_like.hpp"
-#include "experiment/summary/coordinator_load.hpp"
-#include "report/answer/choice.hpp"
+#include "experiment/summary/equal_miners.hpp"
 #include "report/answer/findings_of.hpp"
+#include "report/answer/scale_advice.hpp"
+#include "report/answer/scale_curve.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/limit_words.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include <fmt/core.h>
 
@@ -18,16 +20,12 @@ namespace stakemine::report {
 namespace {
 
 using study::Remedy;
-using study::ScaleMeasure;
 using study::SizeLimits;
 
-// Mean of a measure in the largest network.
-double largest(const ScaleReport& report, ScaleMeasure measure) {
-  return report.network.summary(report.network.cells.size() - 1, static_cast<std::size_t>(measure)).mean;
-}
-
-std::string nodes_text(const ScaleReport& report) {
-  return plural(std::stoull(report.network.cells.back()[0]), "node");
+ScaleSize size_with(const ScaleReport& report, std::uint64_t nodes) {
+  const auto& cells = report.network.cells;
+  const auto found = std::ranges::find(cells, std::vector{std::to_string(nodes)});
+  return {report.network, static_cast<std::size_t>(found - cells.begin())};
 }
 
 // "Latency holds this network back", "Faults hold this network back"
@@ -49,14 +47,6 @@ std::string change_text(const Remedy& remedy) {
                      remedy.set.size() > 1 ? " and " + plural(remedy.set.size() - 1, "other field") : "");
 }
 
-// Describes the judgement of the unchanged network if it has failed.
-std::string failure_sentence(const SizeLimits& size) {
-  using experiment::Outcome;
-  const Outcome outcome = size.outcome.value_or(Outcome::cut_short);
-  if (outcome == Outcome::learned || outcome == Outcome::completed) return "";
-  return fmt::format("With {}, the run {}.", plural(size.nodes, "node"), outcome_words(outcome));
-}
-
 std::string effect_sentence(const Remedy& remedy, std::uint64_t nodes) {
   if (!remedy.factor)
     return fmt::format("With {}, {} is {}{}.", change_text(remedy),
@@ -74,24 +64,25 @@ std::string without_purchase_sentence(const SizeLimits& size) {
   return "A change of the design helps too. " + effect_sentence(*design, size.nodes);
 }
 
-// Ends with a space, unless it is empty.
+// A study of an earlier release has these figures only for the first seed.
 std::string round_and_cost_sentence(const Remedy& remedy, const std::string& currency) {
-  if (!remedy.round_s) return "";
+  const auto& round_s = remedy.mean_round_s ? remedy.mean_round_s : remedy.round_s;
+  const auto& costs = remedy.mean_round_s ? remedy.mean_cost : remedy.cost;
+  if (!round_s) return "";
   const auto text = [&](double total) { return with_currency(cost_figure(total), "cost/total", currency); };
   const std::string cost =
-      remedy.cost ? fmt::format(", and the run costs {} instead of {}", text(remedy.cost->after), text(remedy.cost->before))
-                  : "";
-  const bool is_longer = remedy.factor && remedy.round_s->after > remedy.round_s->before;
-  return fmt::format("Under the first seed, a round then takes {} instead of {}{}. {}",
-                     format_duration(remedy.round_s->after), format_duration(remedy.round_s->before), cost,
-                     is_longer ? "The longer round does more accepted work. " : "");
+      costs ? fmt::format(", and the run costs {} instead of {}", text(costs->after), text(costs->before)) : "";
+  const bool is_longer = remedy.factor && round_s->after > round_s->before;
+  return fmt::format("A round then takes {} instead of {}{}.{}", format_duration(round_s->after),
+                     format_duration(round_s->before), cost,
+                     is_longer ? " The longer round does more accepted work." : "");
 }
 
 std::string seeds_sentence(const Remedy& remedy) {
   if (!remedy.factor || !remedy.factor->interval) return "This compares two simulations with one seed.";
   const std::string low = factor_text(remedy.factor->interval->low), high = factor_text(remedy.factor->interval->high);
   if (low == high) return "The factor is the same under every seed.";
-  return fmt::format("The factor is from seeds that the search did not use; its 95 % interval is {} to {}.", low, high);
+  return fmt::format("These figures are from seeds that the search did not use; the factor's 95 % interval is {} to {}.", low, high);
 }
 
 // "With 10 to 1,000 nodes, the limit is unequal stake." for each range of sizes with another limit than the largest.
@@ -113,109 +104,116 @@ std::vector<std::string> smaller_sizes_sentences(const std::vector<SizeLimits>& 
   return sentences;
 }
 
-Answer name_bottleneck(const ScaleReport& report, const SizeLimits& size) {
-  const Remedy& best = size.remedies.front();
-  return {
-      fmt::format("{}. {}", holds_back(best.limits), effect_sentence(best, size.nodes)),
-      fmt::format("{}{}{}{} After the change, run scale again: another limit may take its place.",
-                  round_and_cost_sentence(best, report.currency), best.caution, best.caution.empty() ? "" : " ", seeds_sentence(best))};
+std::string limit_sentence(const ScaleReport& report, const RankedRemedy& first) {
+  if (first.remedy->limits != std::vector<std::string>{"computing"} ||
+      !std::ranges::find(report.search.sizes, first.nodes, &SizeLimits::nodes)->only_faster_miners_help)
+    return holds_back(first.remedy->limits) + ".";
+  const ScaleSize size = size_with(report, first.nodes);
+  const double round_s = size.mean("round_time_s").value_or(0);
+  const double computing = round_s > 0 ? std::min(1.0, size.mean("compute_s").value_or(0) / round_s) : 0;
+  return fmt::format("No single limit holds this network back: with {}, computing takes {:.0f} % of each round's time.",
+                     plural(first.nodes, "node"), 100 * computing);
 }
 
-Answer without_bottleneck(const ScaleReport& report, const SizeLimits& size) {
-  const double round_s = largest(report, ScaleMeasure::round_time_s);
-  const double computing = round_s > 0 ? std::min(1.0, largest(report, ScaleMeasure::compute_s) / round_s) : 0;
-  if (!size.only_faster_miners_help)
-    return {fmt::format("No change that was simulated makes {} {:.0f} % faster without losing work. The limit of this "
-                        "network is unknown.",
-                        plural(size.nodes, "node"), 100 * (study::kLeastGain - 1)),
-            ""};
-  const Remedy& faster = size.remedies.front();
-  return {fmt::format("No single limit holds this network back: with {}, computing takes {:.0f} % of each round's "
-                      "time. Only faster miners help.",
-                      plural(size.nodes, "node"), 100 * computing),
-          fmt::format("{} {}{}", effect_sentence(faster, size.nodes), round_and_cost_sentence(faster, report.currency),
-                      seeds_sentence(faster))};
-}
-
-Answer of_largest_size(const ScaleReport& report, const SizeLimits& size) {
+std::string why_no_advice(const SizeLimits& size) {
   using experiment::Outcome;
-  if (!size.remedies.empty() && !size.only_faster_miners_help) return name_bottleneck(report, size);
-  if (!size.is_complete) return {"The search for the limit was interrupted, so the bottleneck is unknown.", ""};
   const Outcome outcome = size.outcome.value_or(Outcome::cut_short);
-  if (size.remedies.empty() && outcome != Outcome::completed && outcome != Outcome::learned &&
-      outcome != Outcome::not_learned)
-    return {"There is no advice for a network that fails.", "`stakemine run` at this size says why it fails."};
-  return without_bottleneck(report, size);
+  if (outcome != Outcome::completed && outcome != Outcome::learned && outcome != Outcome::not_learned)
+    return "There is no advice for a network that fails; `stakemine run` at that size says why.";
+  return fmt::format(
+      "No change that was simulated makes {} {:.0f} % faster without losing work. The limit of this network is unknown.",
+      plural(size.nodes, "node"), 100 * (study::kLeastGain - 1));
 }
 
-// A study without a search knows only the gains of removing whole limits.
-Answer without_search(const ScaleReport& report) {
-  if (report.is_in_real_time)
-    return {"These are real times of this machine.", "To find the network's limit, run scale with the virtual clock."};
-  const std::string basis = "The release that stored this study simulated no advice. Run scale again to get one.";
+// A study of an early release knows only the gains of removing whole limits.
+std::string without_search(const ScaleReport& report) {
   if (report.gains.empty() || report.gains.front().factor < study::kLeastGain)
-    return {"The bottleneck of this network is unknown.", basis};
+    return "The bottleneck of this network is unknown.";
   const study::Gain& best = report.gains.front();
-  return {
-      fmt::format("{}. Without this limit, {} would be {} times as fast.",
-                  holds_back({std::string{study::name_of(best.limit)}}), nodes_text(report), factor_text(best.factor)),
-      basis};
+  return fmt::format("{}. Without this limit, {} would be {} times as fast.",
+                     holds_back({std::string{study::name_of(best.limit)}}),
+                     plural(std::stoull(report.network.cells.back()[0]), "node"), factor_text(best.factor));
 }
 
-const study::MeasureSummary& round_at(const StudyResult& sizes, std::size_t size) {
-  return sizes.summary(size, static_cast<std::size_t>(ScaleMeasure::round_time_s));
+void rank_by_target(const ScaleReport& report, const ScaleSize& best, ScaleAdvice& advice) {
+  for (const SizeLimits& searched : report.search.sizes) {
+    const ScaleSize size = size_with(report, searched.nodes);
+    for (const Remedy& remedy : searched.remedies) {
+      if (!remedy.factor || !size.always_reaches_target()) continue;
+      const double time_s = size.mean("time_to_target_s").value_or(0) / remedy.factor->value;
+      if (time_s < best.mean("time_to_target_s")) advice.changes.push_back({searched.nodes, &remedy, time_s});
+    }
+  }
+  std::ranges::stable_sort(advice.changes, {}, [](const RankedRemedy& one) { return one.time_to_target_s.value_or(0); });
+  const auto has_more_nodes = [&](const RankedRemedy& one) { return one.nodes > best.nodes(); };
+  if (report.search.sizes.front().nodes > best.nodes() && std::ranges::none_of(advice.changes, has_more_nodes)) {
+    advice.missed = fmt::format("No change that was tried lets more nodes reach {} sooner.", target_words(report));
+  } else if (advice.changes.empty()) {
+    advice.missed = fmt::format("No change that was tried reaches {} sooner.", target_words(report));
+  }
 }
 
-Clause shown_round(const StudyResult& sizes, std::size_t size) {
-  const config::Value rows = config::Value::make_object({{"nodes", sizes.cells[size][0]}});
-  const double round_s = round_at(sizes, size).mean;
-  return figure_in_table("scale.csv", "round_time_s", rows, round_s, format_duration(round_s));
-}
-
-Clause round_of_largest(const ScaleReport& report) {
-  return say("Without a change, a round of {} takes {}{}.", nodes_text(report),
-             shown_round(report.network, report.network.cells.size() - 1),
-             loss_beside(report.search.lost_share_with(std::stoull(report.network.cells.back()[0]))));
-}
-
-Clause fastest_size(const StudyResult& sizes) {
-  const std::size_t last = sizes.cells.size() - 1;
-  std::size_t best = last;
-  for (std::size_t size = 0; size < last; ++size)
-    if (round_at(sizes, size).count > 0 && round_at(sizes, size).mean < round_at(sizes, best).mean) best = size;
-  if (best == last) return {};
-  return say("The fastest size tried is {}, with {}.", plural(std::stoull(sizes.cells[best][0]), "node"),
-             shown_round(sizes, best));
+// Names the size that the noise changes most.
+std::string noise_sentences(const std::vector<SizeLimits>& sizes) {
+  const auto effect = [](const SizeLimits& size) {
+    return size.round_s_with_noise ? std::abs(std::log(size.round_s_with_noise->after / size.round_s_with_noise->before)) : 0;
+  };
+  const SizeLimits& size = *std::ranges::max_element(sizes, {}, effect);
+  if (!size.round_s_with_noise) return "";
+  return fmt::format("{} With 5 % of noise in their speed, a round of {} takes {} instead of {}. {}",
+                     experiment::kEqualMinersInStep, plural(size.nodes, "node"),
+                     format_duration(size.round_s_with_noise->after), format_duration(size.round_s_with_noise->before),
+                     experiment::kHowToAddNoise);
 }
 
 }  // namespace
 
+ScaleAdvice advice_of(const ScaleReport& report) {
+  ScaleAdvice advice;
+  const std::vector<SizeLimits>& sizes = report.search.sizes;
+  if (!report.seeks_advice || report.is_in_real_time) return advice;
+  if (sizes.empty()) {
+    advice.limit = without_search(report);
+    return advice;
+  }
+  advice.noise = noise_sentences(sizes);
+  if (const std::optional<ScaleSize> best = soonest_size(report)) {
+    rank_by_target(report, *best, advice);
+  } else {
+    for (const Remedy& remedy : sizes.front().remedies) advice.changes.push_back({sizes.front().nodes, &remedy});
+  }
+  if (!advice.changes.empty()) {
+    advice.limit = limit_sentence(report, advice.changes.front());
+  } else if (!report.search.is_complete()) {
+    advice.limit = "The search for the limit was interrupted, so the bottleneck is unknown.";
+  } else if (!report.target) {
+    advice.limit = why_no_advice(sizes.front());
+  }
+  if (!report.search.is_complete()) advice.missed.clear();
+  return advice;
+}
+
 Findings findings_of(const ScaleReport& report) {
   using enum FindingRank;
-  Findings findings;
-  if (round_at(report.network, report.network.cells.size() - 1).count == 0) {
-    findings.add("outcome", answer, "The largest network was not simulated, so its bottleneck is unknown.");
-    return findings;
-  }
+  Findings findings = curve_findings(report);
+  const ScaleAdvice advice = advice_of(report);
   const std::vector<SizeLimits>& sizes = report.search.sizes;
-  if (!sizes.empty()) findings.add("outcome", answer, failure_sentence(sizes.front()));
-  if (!sizes.empty() && sizes.front().is_decided_by_start)
-    findings.add("start", warning, "This answer describes only the start of the run; set more `/rounds`.");
-  const Answer limit = sizes.empty() ? without_search(report) : of_largest_size(report, sizes.front());
-  findings.add("limit", answer, limit.text);
-  if (report.outgrows_trace)
-    findings.add("trace", warning, "But added miners never fail unless the trace of outages lists them.");
-  findings.add("time", answer, round_of_largest(report));
-  if (report.fits.kind == study::ScalingKind::strong &&
-      std::ranges::count(report.gains, study::Limit::messages, &study::Gain::limit) > 0)
-    findings.add("sizes", answer, fastest_size(report.network));
-  if (std::ranges::any_of(sizes, &SizeLimits::has_untimed_messages))
-    findings.add("coordinator", warning, experiment::kUntimedMessages);
-  findings.add("limit", basis, limit.basis);
-  if (sizes.empty()) return findings;
-  findings.add("design", basis, without_purchase_sentence(sizes.front()));
-  if (!sizes.front().is_complete && !sizes.front().remedies.empty())
+  findings.add("noise", warning, advice.noise);
+  const RankedRemedy first = advice.changes.empty() ? RankedRemedy{} : advice.changes.front();
+  findings.add("limit", answer,
+               first.remedy == nullptr ? advice.limit : advice.limit + " " + effect_sentence(*first.remedy, first.nodes));
+  findings.add("sizes", answer, advice.missed);
+  if (sizes.empty() && report.seeks_advice && !report.is_in_real_time)
+    findings.add("limit", basis, "The release that stored this study simulated no advice. Run scale again to get one.");
+  if (first.remedy == nullptr) return findings;
+  findings.add("limit", basis,
+               join_clauses({round_and_cost_sentence(*first.remedy, report.currency), first.remedy->caution,
+                             seeds_sentence(*first.remedy)},
+                            " "));
+  if (!report.search.is_complete())
     findings.add("outcome", basis, "The search was interrupted, so there may be a better change.");
+  if (report.target) return findings;
+  findings.add("design", basis, without_purchase_sentence(sizes.front()));
   for (std::string& sentence : smaller_sizes_sentences(sizes)) findings.add("sizes", basis, std::move(sentence));
   return findings;
 }

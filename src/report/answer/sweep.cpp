@@ -8,6 +8,7 @@
 #include "report/answer/findings_of.hpp"
 #include "report/answer/sweep_caveats.hpp"
 #include "report/answer/sweep_figures.hpp"
+#include "report/answer/sweep_sizes.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
@@ -111,13 +112,23 @@ class SweepFindings {
   void find_choice(const AxisRanking& ranking) {
     const Candidate& chosen = ranking.chosen();
     seeds_ = chosen.means.size();
+    // A mean over sizes with different best choices fits none of them.
+    if (Clause by_size = choice_by_size(report_, judged_, ranking); !by_size.empty()) {
+      answer("choice", std::move(by_size));
+      find_failed_options(ranking);
+      findings_.add("check", FindingRank::basis, kOwnSeeds);
+      return;
+    }
     has_tie_ = std::ranges::count(ranking.ranked, false, &Candidate::is_clearly_worse) > 1;
     find_recommendation(ranking);
     find_failed_options(ranking);
     const auto values_of = [&](std::uint64_t row) { return std::span{report_.result.records[row].values}; };
-    if ((judged_.gains_from_loss() || judged_.figure().path == "useful_rate") &&
+    if ((judged_.gains_from_loss() || judged_.figure().path == "useful_rate" ||
+         judged_.figure().path == "useful_flop_rate") &&
         std::ranges::all_of(chosen.rows, study::has_decisive_start, values_of))
       findings_.add("start", FindingRank::warning, kStartWarning);
+    if (std::ranges::any_of(chosen.rows, study::has_forged_rounds, values_of))
+      findings_.add("forgery", FindingRank::warning, say("But `{}` commits forged rounds.", chosen.name));
     answer("price", price_sentence(report_, judged_, ranking));
     answer("exception", exception_sentence(report_, judged_, ranking));
     if (chosen.rows.size() < chosen.failures.runs && chosen.failures.failed > 0 && !ranking.skips_failed_cells)

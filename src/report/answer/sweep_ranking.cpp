@@ -214,12 +214,34 @@ JudgedSweep::JudgedSweep(const SweepReport& report)
     if (value && std::isfinite(*value) && is_meaningful) trial.value = value;
     trial.is_failed |= trial.has_record && (!is_usable_outcome(trial.judgement.outcome) || (needs_target_ && !value));
   }
+  if (figure_.path == "useful_rate" || figure_.path == "useful_shards") compare_flop(report);
   std::vector<study::JudgedFigure> figures{{figure_.path}};
   if (stop < metrics.size()) figures.push_back({"stop_when/reached", stop});
   std::vector<config::Axis> choices;
   for (const std::size_t axis : choice_axes(*sweep_)) choices.push_back(sweep_->axes()[axis]);
   const study::ProblemSize size = choices.empty() ? study::ProblemSize::varies : study::problem_size_of(choices);
   for (const study::WorkMeasure& measure : study::implied_measures(figures, size)) compare_work(report, measure);
+}
+
+void JudgedSweep::compare_flop(const SweepReport& report) {
+  std::vector<study::RunWork> runs, cells(sweep_->cell_count());
+  for (const study::TrialRecord& record : report.result.records) {
+    const study::RunWork& work = runs.emplace_back(study::work_in(record.values).value_or(study::RunWork{}));
+    cells[record.trial / repetitions()].useful += work.useful;
+    cells[record.trial / repetitions()].useful_flop += work.useful_flop;
+  }
+  // The flop of a step follow from its `step_time`, although a faster machine does the same work.
+  const auto is_step_time = [](const config::Axis& axis) {
+    return std::ranges::any_of(axis.points.front().changes,
+                               [](const config::Override& one) { return one.path.back() == "step_time"; });
+  };
+  if (!study::have_different_shards(cells) || std::ranges::any_of(sweep_->axes(), is_step_time)) return;
+  const bool is_rate = figure_.path == "useful_rate";
+  figure_ = figure_of(is_rate ? "useful_flop_rate" : "useful_flop");
+  replacement_ =
+      fmt::format("The shards of these designs hold different work, so they are compared by `{}`.", figure_.path);
+  for (Trial& trial : trials_)
+    if (trial.value) trial.value = is_rate ? runs[trial.row].useful_flop_rate : runs[trial.row].useful_flop;
 }
 
 // Compares each cell with those under the same circumstances; without choices, with all.

@@ -38,7 +38,8 @@ class JudgedSweep {
   explicit JudgedSweep(const SweepReport& report);
 
   [[nodiscard]] const study::Sweep& sweep() const { return *sweep_; }
-  /// That of the first metric. If a constant answer does well by that, it is the measure that fits the task.
+  /// That of the first metric. If a constant answer does well by that, it is the measure that fits the task. If
+  /// it counts shards that hold different work, it is the same in flop.
   [[nodiscard]] const ResultFigure& figure() const { return figure_; }
   /// Says why the figure is not the first metric, as a sentence; empty if it is.
   [[nodiscard]] const std::string& replacement() const { return replacement_; }
@@ -52,6 +53,7 @@ class JudgedSweep {
   }
 
  private:
+  void compare_flop(const SweepReport& report);
   void compare_work(const SweepReport& report, const study::WorkMeasure& measure);
 
   const study::Sweep* sweep_;

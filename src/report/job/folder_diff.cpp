@@ -10,6 +10,7 @@
 #include "stakemine/report/study_directory.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/page_data/scale_comparison.hpp"
 #include "report/store/replacing.hpp"
 
 #include <algorithm>
@@ -71,6 +72,7 @@ class DifferenceSearch {
     for (const char* name : {"sweep.json", "scale.json", "plan.json", "config.json"})
       if (has(left, name) && has(right, name))
         compare_configs(config::parse_json_file(left / name), config::parse_json_file(right / name));
+    if (holds_scaling_study(left) && holds_scaling_study(right)) write_columns("curve", curve_differences(left, right));
     for (const char* name : {"sweep.csv", "scale.csv", "plan.csv", "summary.csv", "fits.csv", "deviations.csv",
                              "coalitions.csv", "repairs.csv"})
       if (has(left, name) || has(right, name)) compare_tables(name);

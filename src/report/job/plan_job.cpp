@@ -6,17 +6,21 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/experiment/simulate.hpp"
 #include "stakemine/report/run_directory.hpp"
 #include "stakemine/report/run_job.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "config/value_like.hpp"
 #include "experiment/config/identity_text.hpp"
+#include "experiment/summary/equal_miners.hpp"
 #include "report/answer/goal.hpp"
 #include "report/job/study_session.hpp"
 #include "report/store/library_command.hpp"
+#include "study/candidates.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include <fmt/core.h>
@@ -110,6 +114,27 @@ class PlanProgress final : public study::TrialObserver {
   const StudyJobOptions* options_;
   std::uint64_t runs_ = 0;
 };
+
+// Repeats the search with noise, if the answer has miners that may stay in step on a shared link.
+std::optional<study::PlanResult> other_answer_with_noise(const PlanReport& report, study::PlanSubject subject,
+                                                         const study::StudyOptions& trials) {
+  const std::optional<study::PlanAttempt>& answer = report.result.meets;
+  if (!answer) return std::nullopt;
+  const experiment::ExperimentConfig exact = subject.config(answer->value);
+  if (!experiment::may_stay_in_step(exact) ||
+      !experiment::shares_a_link(experiment::simulate(exact, {.stop = trials.stop}).summary))
+    return std::nullopt;
+  subject.config = [without_noise = subject.config](const config::Value& value) {
+    const experiment::ExperimentConfig config = without_noise(value);
+    return study::with_overrides(config, experiment::speed_noise(config));
+  };
+  study::Journal journal = study::Journal::in_memory();
+  study::PlanResult noisy = study::run_plan(report.plan, report.condition, subject, journal, trials);
+  const bool stays = noisy.meets && std::abs(noisy.meets->number - answer->number) <=
+                                        experiment::kToleratedNoiseEffect * std::abs(answer->number);
+  if (stays || noisy.outcome == study::PlanOutcome::unfinished) return std::nullopt;
+  return noisy;
+}
 
 }  // namespace
 
@@ -233,7 +258,10 @@ PlanJobResult PlanJob::run(const std::stop_token& stop) try {
   trials.observer = &progress;
   trials.inputs = &inputs_;
   report.result = study::run_plan(plan, report.condition, subject(), session.journal(), trials);
-  result.is_complete = report.result.outcome != study::PlanOutcome::unfinished;
+  if (report.result.outcome != study::PlanOutcome::unfinished) {
+    report.with_noise = other_answer_with_noise(report, subject(), trials);
+    result.is_complete = !experiment::may_stay_in_step(first) || !stop.stop_requested();
+  }
   if (const std::filesystem::path& folder = session.directory().path(); result.is_complete && options_.out)
     result.is_complete =
         keep_run(folder / "meets", report.result.meets, stop) && keep_run(folder / "fails", report.result.fails, stop);

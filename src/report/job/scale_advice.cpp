@@ -7,6 +7,7 @@
 
 #include "report/answer/finding.hpp"
 #include "report/text/limit_words.hpp"
+#include "study/probes.hpp"
 
 #include <algorithm>
 
@@ -93,6 +94,11 @@ std::vector<NamedHash> write_scale_advice(const StudyDirectory& directory, const
       out << experiment::resolved_text(study::base_of_size(study, size.nodes));
     }));
   }
+  // With a target, all sizes compete for the same time.
+  if (study::target_of(study))
+    std::ranges::stable_sort(advice, {}, [](const Advice& one) {
+      return std::pair{one.metric != "virtual_time_s", one.after};
+    });
   files.push_back(directory.write(kAdviceName, [&](std::ostream& out) { write_advice_json(out, advice); }));
   return files;
 }

@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/scale_job.hpp"
 
+#include "stakemine/config/python_name.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/ids.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/job/scale_extension.hpp"
 #include "report/job/study_session.hpp"
 #include "report/store/summary_pointer.hpp"
+#include "report/text/scale_terminal.hpp"
+#include "tasks/own/own_work_task.hpp"
 
 #include <algorithm>
 #include <filesystem>
 #include <optional>
-#include <set>
 #include <utility>
 
 #include <fmt/core.h>
@@ -33,7 +36,21 @@ std::vector<Count> distinct_counts(const std::vector<Count>& counts, std::string
   return distinct;
 }
 
-study::ScaleOptions checked_options(study::ScaleOptions scale, const experiment::ExperimentConfig& config) {
+std::string name_of_scale_folder(const experiment::ExperimentConfig& config) {
+  return std::filesystem::path{config.file}.stem().string() + "-scale";
+}
+
+void check_target(double accuracy, const experiment::ExperimentConfig& config) {
+  if (!(accuracy >= 0 && accuracy <= 1))
+    throw UserError(fmt::format("--target: {} is not legal; expected a test accuracy from 0 to 1", accuracy));
+  if (config.task.name() != "learning")
+    throw UserError(fmt::format(R"(--target: the task "{}" has no test accuracy; expected the task "learning")",
+                                config.task.name()));
+}
+
+study::ScaleOptions checked_options(study::ScaleOptions scale, const experiment::ExperimentConfig& config,
+                                    const StudyJobOptions& job) {
+  if (scale.target_accuracy) check_target(*scale.target_accuracy, config);
   if (scale.repetitions == std::uint64_t{0}) throw UserError("--repetitions: 0 is not legal; expected at least 1");
   scale.nodes = distinct_counts(scale.nodes, "nodes", 1, kMaximumMiners);
   scale.threads = scale.threads.empty() ? std::vector{config.runtime.threads}
@@ -42,97 +59,135 @@ study::ScaleOptions checked_options(study::ScaleOptions scale, const experiment:
     scale.cost = [](const experiment::Summary& summary) {
       return find_number(summary_document(summary), "cost/total").value;
     };
-  return scale;
+  if (!job.out || job.start != StudyStart::resume) return scale;
+  return with_stored_sizes(
+      std::move(scale), config,
+      job.out->empty() ? numbered_directory("runs", name_of_scale_folder(config), job.start) : *job.out);
 }
 
-// Passes on the line of a cell when its last trial is finished.
-class ScaleTable final : public study::TrialObserver {
+// The trials of the grid, which come first in a scaling study.
+class CurveTrials final : public study::Study {
  public:
-  ScaleTable(const study::ScaleStudy& study, const StudyJobOptions& options, std::vector<study::TrialRecord> finished)
-      : study_(&study), options_(&options), records_(std::move(finished)) {
-    std::erase_if(records_, [](const study::TrialRecord& record) { return study::is_search_trial(record.trial); });
-    if (options.found) options.found(scale_table_head());
-    pass_on_finished_cells();
+  explicit CurveTrials(const study::ScaleStudy& study) : study_(&study) {}
+
+  [[nodiscard]] std::uint64_t cell_count() const override { return study_->cell_count(); }
+  [[nodiscard]] std::uint64_t trial_count() const override { return study_->grid_trials(); }
+  [[nodiscard]] study::Trial trial(std::uint64_t index) const override { return study_->trial(index); }
+  [[nodiscard]] experiment::ExperimentConfig config(std::uint64_t cell) const override { return study_->config(cell); }
+  [[nodiscard]] std::vector<std::optional<double>> measure(const study::Trial& trial,
+                                                           const experiment::ExperimentConfig& config,
+                                                           const experiment::RunResult& result) const override {
+    return study_->measure(trial, config, result);
+  }
+
+ private:
+  const study::ScaleStudy* study_;
+};
+
+// Names the trial of the curve that is running.
+class CurveProgress final : public study::TrialObserver {
+ public:
+  CurveProgress(const study::ScaleStudy& study, const StudyJobOptions& options, const study::Journal& journal)
+      : study_(&study), options_(&options), has_ended_(journal.finished(study.grid_trials())) {
     show_progress(options, {.what = next_trial(), .share = 0, .begins_part = true});
   }
 
   void trial_finished(const study::TrialRecord& record, double share) override {
-    // A trial that had failed has a record already.
-    std::erase_if(records_, [&](const study::TrialRecord& known) { return known.trial == record.trial; });
-    records_.insert(std::ranges::upper_bound(records_, record.trial, {}, &study::TrialRecord::trial), record);
-    pass_on_finished_cells();
+    has_ended_[record.trial] = true;
     show_progress(*options_, {.what = next_trial(), .share = share});
   }
 
  private:
-  void pass_on_finished_cells() {
-    if (!options_->found) return;
-    std::vector<std::uint64_t> left(study_->cell_count());
-    for (std::uint64_t index = 0; index < study_->trial_count(); ++index) ++left[study_->trial(index).cell];
-    for (const study::TrialRecord& record : records_) --left[study_->trial(record.trial).cell];
-    std::optional<ScaleReport> report;
-    for (std::uint64_t cell = 0; cell < study_->grid_cells(); ++cell) {
-      if (left[cell] > 0 || !passed_on_.insert(cell).second) continue;
-      if (!report) report = make_scale_report(*study_, records_);
-      options_->found(scale_table_line(*report, cell));
-    }
-  }
-
-  // Describes the first trial without a record.
   [[nodiscard]] std::string next_trial() const {
-    std::uint64_t next = 0;
-    while (next < records_.size() && records_[next].trial == next) ++next;
-    if (next == study_->trial_count()) return "the search for limits follows";
+    const auto next =
+        static_cast<std::uint64_t>(std::find(has_ended_.begin(), has_ended_.end(), false) - has_ended_.begin());
+    if (next == has_ended_.size()) return "the curve is complete";
     const study::Trial trial = study_->trial(next);
-    const study::ScaleStudy::Cell cell = study_->cell(trial.cell);
-    return fmt::format("now {}{}, seed {} of {}", plural(cell.nodes, "node"),
-                       cell.without ? fmt::format(" without {}", study::name_of(*cell.without)) : "",
-                       trial.repetition + 1, study_->repetitions(cell.nodes));
+    const std::uint64_t nodes = study_->cell(trial.cell).nodes;
+    return fmt::format("now {}, seed {} of {}", plural(nodes, "node"), trial.repetition + 1,
+                       study_->repetitions(nodes));
   }
 
   const study::ScaleStudy* study_;
   const StudyJobOptions* options_;
-  std::vector<study::TrialRecord> records_;
-  std::set<std::uint64_t> passed_on_;
+  std::vector<bool> has_ended_;  // [trials of the grid]
 };
+
+// The number of runs is not known in advance, so no time is promised.
+class AdviceProgress final : public study::TrialObserver {
+ public:
+  explicit AdviceProgress(const StudyJobOptions& options) : options_(&options) {
+    show_progress(options, {.what = "", .share = 0, .begins_part = true});
+    show();
+  }
+  void trial_finished(const study::TrialRecord& /*record*/, double /*share*/) override { count_run(); }
+  void count_run() {
+    ++runs_;
+    show();
+  }
+
+ private:
+  void show() const {
+    show_progress(*options_, {.what = fmt::format("searching for advice, run {} (--no-advice omits this)", runs_ + 1),
+                              .share = {}});
+  }
+
+  const StudyJobOptions* options_;
+  std::uint64_t runs_ = 0;
+};
+
+// These runs are not timed, so several can go at once. A user's functions may share a state, which forbids that.
+void seek_advice(const study::ScaleStudy& study, const std::vector<study::CellEstimate>& estimates,
+                 study::Journal& journal, study::StudyOptions trials, const StudyJobOptions& options) {
+  const bool has_users_code = tasks::runs_users_code(study.base().task) ||
+                              experiment::resolved_text(study.base()).find(config::kPythonMark) != std::string::npos;
+  if (!has_users_code) trials.order = study::StudyOptions::Order::concurrent;
+  trials.threads = study.threads().back();
+  trials.memory_limit_bytes = study.base().runtime.memory_limit_bytes;
+  AdviceProgress progress{options};
+  trials.observer = &progress;
+  if (study::run_study(study, estimates, journal, trials))
+    study::search_limits(study, journal, trials,
+                         [&](double /*share*/, std::uint64_t /*nodes*/) { progress.count_run(); });
+}
 
 }  // namespace
 
 ScaleJob::ScaleJob(const experiment::ExperimentConfig& config, study::ScaleOptions scale, StudyJobOptions options)
     : options_(std::move(options)),
-      study_(config, checked_options(std::move(scale), config)),
+      study_(config, checked_options(std::move(scale), config, options_)),
       inputs_(config.files),
       estimates_(study::check_cells(study_)) {}
 
 ScaleJobResult ScaleJob::run(std::stop_token stop) try {
   const experiment::ExperimentConfig& config = study_.base();
-  StudySession session{options_,
-                       {FolderKind::scale, std::filesystem::path{config.file}.stem().string() + "-scale", config.files},
-                       study_.identity(),
-                       inputs_};
+  const auto extend = [this](const StudyDirectory& directory, const std::vector<NamedHash>& identity) {
+    if (options_.out && options_.start == StudyStart::resume) extend_stored_study(directory, study_, identity);
+  };
+  StudySession session{
+      options_, {FolderKind::scale, name_of_scale_folder(config), config.files, extend}, study_.identity(), inputs_};
   session.check_journal(study_);
   session.manifest().seed = config.seed;
   const std::string resolved = experiment::resolved_text(config);
   begin_scale_files(session.directory(), study_, resolved, session.manifest());
 
-  ScaleTable table{study_, options_, session.journal().records()};
+  CurveProgress progress{study_, options_, session.journal()};
   study::StudyOptions trials;
   trials.order = study::StudyOptions::Order::one_at_a_time;
   trials.stop = std::move(stop);
-  trials.observer = &table;
+  trials.observer = &progress;
   trials.inputs = &inputs_;
-  if (study::run_study(study_, estimates_, session.journal(), trials)) {
-    show_progress(options_, {.what = "", .share = 0, .begins_part = true});
-    std::uint64_t runs = 0;
-    study::search_limits(study_, session.journal(), trials, [&](double share, std::uint64_t nodes) {
-      show_progress(options_, {.what = fmt::format("searching the limit of {}, run {}", plural(nodes, "node"), ++runs),
-                               .share = share});
-    });
+  const bool has_curve = study::run_study(CurveTrials{study_}, estimates_, session.journal(), trials);
+  ScaleJobResult result;
+  result.report = make_scale_report(study_, session.journal().records());
+  if (options_.found) options_.found(curve_text(result.report));
+  if (has_curve && result.report.seeks_advice && !result.report.is_in_real_time) {
+    seek_advice(study_, estimates_, session.journal(), trials, options_);
+    result.report = make_scale_report(study_, session.journal().records());
+    if (options_.found) options_.found(advice_text(result.report));
   }
   session.end_work();
 
-  ScaleJobResult result;
-  result.report = make_scale_report(study_, session.journal().records());
   write_scale_files(session.directory(), study_, result.report, resolved, session.manifest());
   session.hand_over(result);
   result.is_complete = result.report.is_complete;

@@ -10,6 +10,7 @@
 
 #include "report/answer/findings_of.hpp"
 #include "report/job/conclusions.hpp"
+#include "study/probes.hpp"
 #include "tasks/own/own_work_task.hpp"
 
 #include <algorithm>
@@ -40,9 +41,10 @@ std::optional<double> measure_of(const TrialRecord& record, study::ScaleMeasure 
   return place < record.values.size() ? record.values[place] : std::nullopt;
 }
 
-std::vector<std::optional<double>> costs_of(const TrialRecord& record, double nodes, double rounds) {
+std::vector<std::optional<double>> costs_of(const TrialRecord& record, double nodes, double configured_rounds) {
   std::vector<std::optional<double>> costs(kCosts);
   if (!record.failure.empty()) return costs;
+  const double rounds = study::probe_of(record).value_or(study::Probe{}).rounds.value_or(configured_rounds);
   const double wall_s = record.cost.wall_s;
   costs[kWall] = wall_s;
   costs[kCpu] = record.cost.cpu_s;
@@ -94,6 +96,41 @@ void average_speed_ups_by_time(StudyResult& result, std::span<const std::uint64_
   }
 }
 
+// The columns that tell what is learned: the measure that fits the task, and then that of the target if it is another.
+std::vector<std::string> quality_columns(const ScaleStudy& study, const std::vector<TrialRecord>& records) {
+  std::vector<std::string> columns;
+  for (const TrialRecord& record : records)
+    if (const auto run = study::probe_of(record); run && run->measure != experiment::Measure::time && columns.empty())
+      columns.emplace_back(experiment::column_of(run->measure));
+  if (const auto target = study::target_of(study); target && std::ranges::count(columns, target->figure) == 0)
+    columns.push_back(target->figure);
+  return columns;
+}
+
+// Replaces the values that a trial keeps for the search by the columns behind those of ScaleMeasure.
+void add_figures_of_whole_runs(const ScaleStudy& study, StudyResult& result) {
+  const std::vector<std::string> qualities = quality_columns(study, result.records);
+  const std::string of_target = study::target_of(study).value_or(config::Condition{}).figure;
+  std::vector<std::string>& names = result.measures;
+  names.insert(names.end(), {"rounds", "virtual_time_s", "time_to_target_s"});
+  names.insert(names.end(), qualities.begin(), qualities.end());
+  names.insert(names.end(), {"rounds_to_target", "lost_share", "useful_shards", "useful_flop"});
+  for (TrialRecord& record : result.records) {
+    const std::optional<study::Probe> run = study::probe_of(record);
+    std::vector<std::optional<double>>& values = record.values;
+    values.resize(study::kScaleMeasures);
+    if (run) {
+      values.insert(values.end(), {run->rounds, run->time_s, run->time_to_target_s});
+      for (const std::string& column : qualities) {
+        const bool is_judged = column == experiment::column_of(run->measure);
+        values.push_back(is_judged ? run->quality : column == of_target ? run->target_figure : std::nullopt);
+      }
+      values.insert(values.end(), {run->rounds_to_target, run->lost_share, run->useful_shards, run->useful_flop});
+    }
+    values.resize(names.size());
+  }
+}
+
 // Uses only the trials with the number of threads at this place of the list, renumbered.
 StudyResult network_result(const ScaleStudy& study, const std::vector<TrialRecord>& records, std::size_t place) {
   StudyResult result;
@@ -115,6 +152,7 @@ StudyResult network_result(const ScaleStudy& study, const std::vector<TrialRecor
     result.records.push_back(record);
     result.records.back().trial = found->second;
   }
+  add_figures_of_whole_runs(study, result);
   result.summaries = study::summarise_cells(result.trials, result.records, result.cells.size(), result.measures.size(),
                                             std::nullopt, study.base().seed);
   average_speed_ups_by_time(result, study.sizes(), study.base().seed);
@@ -203,6 +241,8 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   report.title = study.base().description_text;
   report.rounds = study.base().rounds;
   report.seed = study.base().seed;
+  report.target = study::target_of(study);
+  report.seeks_advice = study.options().seeks_advice;
   report.fits = study::fit_scale(study, records);
   report.search = study::found_limits(study, records);
   const bool is_only_grid = study::is_finished_grid(study, records);
@@ -228,6 +268,8 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   if (tasks::runs_users_code(study.base().task))
     report.cause_of_divergence = "most likely a data race in your code; the command `stress` looks for it";
   report.network = network_result(study, records, 0);
+  if (const std::vector<std::string> columns = quality_columns(study, records); !columns.empty())
+    report.quality = report.target ? report.target->figure : columns.front();
   for (std::size_t place = 0; report.is_in_real_time && place < study.threads().size(); ++place)
     report.network_by_threads.push_back(network_result(study, records, place));
   report.simulator = simulator_result(study, std::move(records));
@@ -283,6 +325,8 @@ struct StoredOptions {
   std::vector<std::uint64_t> nodes;
   std::vector<std::uint32_t> threads;
   std::optional<std::uint64_t> repetitions;
+  std::optional<double> target;
+  std::optional<bool> advice;
 
   static const config::ObjectDescription& description() {
     static const auto described =
@@ -293,6 +337,9 @@ struct StoredOptions {
                    {.range = config::between(0, kMostThreads), .required = true})
             .field("repetitions", &StoredOptions::repetitions, "Number of seeds for each number of nodes.",
                    {.range = config::at_least(1)})
+            .field("target", &StoredOptions::target, "The test accuracy by whose time the sizes are ranked.",
+                   {.range = config::between(0, 1)})
+            .field("advice", &StoredOptions::advice, "Whether the study searches for advice. Default: true.")
             .check([](const StoredOptions& options, const config::ReportError& report_error) {
               if (!are_distinct(options.nodes)) report_error("nodes", "expected at least one, each once");
               if (!are_distinct(options.threads)) report_error("threads", "expected at least one, each once");
@@ -306,7 +353,9 @@ struct StoredOptions {
 void write_scale_options(std::ostream& out, const ScaleStudy& study) {
   StoredOptions stored{{study.sizes().begin(), study.sizes().end()},
                        {study.threads().begin(), study.threads().end()},
-                       study.options().repetitions};
+                       study.options().repetitions,
+ study.options().target_accuracy,
+ study.options().seeks_advice ? std::nullopt : std::optional{false}};
   config::JsonTextWriter json{out, config::Layout::indented};
   StoredOptions::description().write(&stored, json);
   out << '\n';
@@ -317,7 +366,11 @@ study::ScaleOptions read_scale_options(const std::filesystem::path& file) {
   config::Reader reader{file.string(), file.parent_path()};
   config::read_document_file(file, {}, StoredOptions::description(), &stored, reader);
   reader.throw_if_errors();
-  return {std::move(stored.nodes), std::move(stored.threads), stored.repetitions};
+  return {.nodes = std::move(stored.nodes),
+          .threads = std::move(stored.threads),
+          .repetitions = stored.repetitions,
+          .target_accuracy = stored.target,
+          .seeks_advice = stored.advice.value_or(true)};
 }
 
 void begin_scale_files(const StudyDirectory& directory, const ScaleStudy& study, std::string_view resolved_config,

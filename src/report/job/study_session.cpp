@@ -33,9 +33,11 @@ StudyDirectory checked_study_folder(const StudyJobOptions& options, const StudyP
   return directory;
 }
 
-std::vector<NamedHash> with_inputs(std::vector<NamedHash> identity, const config::InputFiles& inputs) {
+study::Journal open_journal(StudyDirectory& directory, const StudyPlace& place, std::vector<NamedHash> identity,
+                            const config::InputFiles& inputs) {
   for (NamedHash& file : inputs.hashes()) identity.push_back(std::move(file));
-  return identity;
+  if (place.prepare) place.prepare(directory, identity);
+  return directory.open(std::move(identity));
 }
 
 }  // namespace
@@ -45,7 +47,7 @@ StudySession::StudySession(const StudyJobOptions& options, const StudyPlace& pla
     : options_(&options),
       manifest_(begin_manifest(options.command_line)),
       directory_(checked_study_folder(options, place)),
-      journal_(directory_.open(with_inputs(std::move(identity), inputs))) {
+      journal_(open_journal(directory_, place, std::move(identity), inputs)) {
   manifest_.python_code = options.python_code;
   manifest_.inputs = inputs.hashes();
   if (options.notify && !directory_.set_aside().empty()) options.notify(directory_.set_aside());

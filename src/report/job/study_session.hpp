@@ -11,6 +11,7 @@
 #include "report/store/replacing.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,6 +23,8 @@ struct StudyPlace {
   FolderKind kind;
   std::string name;                      ///< of a new folder below `runs`, without its number
   std::vector<config::NamedFile> files;  ///< what its configs name; StudyStart::replace must not remove them
+  /// May change the locked folder before its journal is opened. It gets the hashes of the study and its inputs.
+  std::function<void(const StudyDirectory&, const std::vector<NamedHash>& identity)> prepare{};
 };
 
 class StudySession {

@@ -25,6 +25,8 @@ struct RunPair {
 std::optional<RunPair> pair_of(const JudgedSweep& judged, std::uint64_t from, std::uint64_t to,
                                std::uint64_t repetition) {
   const JudgedSweep::Trial &worse = judged.trial(from, repetition), &better = judged.trial(to, repetition);
+  if (judged.figure().path.starts_with("useful_flop") && worse.value && better.value && !better.is_failed)
+    return RunPair{from, to, repetition, judged.figure().path, *worse.value, *better.value};
   const study::MetricConfig& metric = judged.sweep().sweep_config().metrics.front();
   const bool in_summary =
       !figure_path_of(metric).starts_with("rounds.csv/") && !judged.needs_target() && judged.replacement().empty();

@@ -3,8 +3,6 @@
 'use strict';
 
 const {nodes, network, simulator, fits, gains, advice} = data;
-const nodeCount = (n) => `${count(n)} ${n === 1 ? 'node' : 'nodes'}`;
-const axisCount = (n) => n >= 1e6 ? `${significant(n / 1e6)}M` : n >= 1e3 ? `${significant(n / 1e3)}k` : significant(n);
 const ofNetwork = (measure) => nodes.map((x, i) => ({x, y: finite(network[measure].mean[i]), low: finite(network[measure].low[i]), high: finite(network[measure].high[i])}));
 const withLosses = (measure) => ofNetwork(measure).map((point, i) => ({...point, loss: data.losses[i]}));
 const known = (points) => points.filter((p) => p.y !== null);
@@ -41,9 +39,7 @@ function addCards() {
   if (round) addCard('Time of a round', duration(round.y), withLoss(`with ${nodeCount(round.x)}`, round.loss));
   addCard('Number of nodes', `${axisCount(nodes[0])} – ${axisCount(largest)}`, `${plural(nodes.length, 'network size')}, ${plural(data.rounds, 'round')} each`);
   const best = speedUps.reduce((a, b) => (a && a.y >= b.y ? a : b), null);
-  if (best) addCard('Largest speed-up', significant(best.y), `with ${nodeCount(best.x)}, compared with one miner of median speed`);
-  if (fits.universal && fits.universal.peak_nodes)
-    addCard('Best number of nodes', axisCount(Math.round(fits.universal.peak_nodes.value)), `with more nodes the speed-up falls; with its 95 % interval: ${interval(fits.universal.peak_nodes, (x) => count(Math.round(x)))}`);
+  if (best) addCard('Largest speed-up', significant(best.y), `with ${nodeCount(best.x)}, compared with the median miner`);
   const cost = simulator[0].measures.ns_a_miner_and_round.mean[last];
   if (finite(cost) !== null) addCard('Cost of the simulation', duration(cost * 1e-9), `of real time per miner and round, with ${nodeCount(largest)}`);
 }
@@ -60,7 +56,8 @@ function changeCell(change) {
 // The simulated changes for each size, and what the largest network would gain without each of its limits.
 function addLimits() {
   if (!gains.length && !advice.length) return;
-  addPart('limits', 'What limits the speed', 'Each row compares simulations that differ only in one change. Round and cost are those of the first seed. advice.json has the configs to repeat them.');
+  addPart('limits', 'What limits the speed', 'Each row compares simulations that differ only in one change. advice.json has the configs to repeat them.');
+  addAdvisedCharts('limits-charts');
   const figures = [['Round', 'round'], ['Cost of the run', 'cost'], ['Kind', 'kind']]
       .filter(([, key]) => advice.some((row) => row[key])).map(([head, key]) => ({head, cell: (row) => row[key]}));
   if (advice.length) byId('limits-tables').append(table({caption: 'The limit at each size', rows: advice, columns: [{head: 'Nodes', cell: (row) => count(row.nodes)},
@@ -71,35 +68,51 @@ function addLimits() {
   const most = Math.max(...gains.map(({factor}) => factor.value));
   const text = ({value, low, high}) => `${significant(value)}${significant(low) !== significant(high) ? ` [${significant(low)}, ${significant(high)}]` : ''}`;
   // A bar shows the gain beyond a factor of 1, and only one that matters.
-  byId('limits-tables').append(table({caption: `${nodeCount(largest)} with one limit removed completely`, rows: gains, columns: [{head: 'Without', cell: (row) => row.without},
+  byId('limits-tables').append(table({caption: `Speed without each limit: ${nodeCount(largest)}`, rows: gains, columns: [{head: 'Without', cell: (row) => row.without},
     {head: 'Times as fast', cell: ({factor, is_idle: isIdle}) => isIdle ? 'no clear gain' : factor.value < 1.1 ? text(factor) : bar(text(factor), (factor.value - 1) / (most - 1), 'run')},
     {head: 'Change', cell: (row) => (row.change && !row.is_idle ? changeCell(row.change) : '')}]}));
 }
 
-// The curve of the network with the first advice, as a list that is empty if there is none.
-function advisedCurves(key) {
-  const points = (data.advised ?? []).filter((size) => size[key] > 0).map((size) => ({x: size.nodes, y: size[key]}));
-  return points.length ? [{name: 'with the advice', colour: 'good', dash: 'solid', symbol: 'rect', points}] : [];
+// The curve of the network beside that with the first advice. The other charts leave the advice out.
+function addAdvisedCharts(id) {
+  for (const [title, measure, key] of [['Speed-up with the advice', 'speed_up', 'speed_up'], ['Duration of a round with the advice', 'round_time_s', 'round_s']]) {
+    const advised = (data.advised ?? []).filter((size) => size[key] > 0).map((size) => ({x: size.nodes, y: size[key]}));
+    if (!advised.length) continue;
+    addNodeChart(id, {title, measure, gist: 'Each size with the first change of the table below.', series: [
+      {name: 'unchanged', colour: 'run', points: withLosses(measure)}, {name: 'with the advice', colour: 'good', symbol: 'rect', points: advised}]});
+  }
+}
+
+// The mean of only those runs that reach the target would be too short.
+const reachesTarget = (i) => network.time_to_target_s.count[i] > 0 && network.time_to_target_s.count[i] === network.round_time_s.count[i];
+
+function addLearning(id) {
+  const addMeasure = (title, measure, gist, shown) => {
+    if (known(shown).length) addNodeChart(id, {title, measure, gist, series: [{name: 'simulated', colour: 'run', points: shown}]});
+  };
+  if (data.target) {
+    addMeasure('Time to the target', 'time_to_target_s', `Until ${data.target.replaceAll('`', '')}. A size has no point unless it gets there under every seed.`,
+        ofNetwork('time_to_target_s').map((point, i) => (reachesTarget(i) ? point : {x: point.x, y: null})));
+  }
+  if (data.quality) addMeasure(capitalised(data.quality_label), data.quality, 'At the end of a run.', ofNetwork(data.quality));
 }
 
 function addNetwork() {
   const id = addPart('network', 'The simulated network', data.kind_text + (data.is_in_real_time && simulator.length > 1 ? ` Threads of these runs: ${simulator[0].threads}.` : ''));
   showBelowAnswer(byId('network'));
+  addLearning(id);
   if (speedUps.length) {
-    const series = [{name: 'simulated', colour: 'run', dash: 'solid', points: speedUps}, ...advisedCurves('speed_up'), ...lawCurves()];
+    const series = [{name: 'simulated', colour: 'run', dash: 'solid', points: speedUps}, ...lawCurves()];
     const limit = known(ofNetwork('hub_limit_speed_up')).filter(({y}) => y > 0).map(({x, y}) => ({x, y}));
     if (limit.length > 1) series.push({name: 'limit set by the coordinator’s link', colour: 'fifth', dash: 'long', symbol: 'none', points: limit});
     series.push({name: 'linear', colour: 'soft', dash: 'mixed', symbol: 'none', points: grid().map((x) => ({x, y: x}))});
     const ends = [speedUps[0], speedUps[speedUps.length - 1]];
-    addChart(id, {title: 'Speed-up', key: lineKeys(series), gist: `Work per second, divided by that of one miner of median speed: ${significant(ends[0].y)} with ${nodeCount(ends[0].x)}, ` +
-        `${significant(ends[1].y)} with ${nodeCount(ends[1].x)}. The bars are 95 % intervals over the seeds (Student’s t).`,
-      option: (colours) => pointsOption(colours, {series, xName: 'nodes', logX: true, logY: true, writeX: axisCount, writeY: (y) => significant(y), xTitle: (x) => nodeCount(Math.round(x))})});
+    addNodeChart(id, {title: 'Speed-up', measure: 'speed_up', series, gist: `Work per second, divided by that of the median miner: ${significant(ends[0].y)} with ${nodeCount(ends[0].x)}, ` +
+        `${significant(ends[1].y)} with ${nodeCount(ends[1].x)}. The bars are 95 % intervals over the seeds (Student’s t).`});
   }
   const times = known(withLosses('round_time_s'));
-  const durations = [{name: 'duration', colour: 'run', points: withLosses('round_time_s')}, ...advisedCurves('round_s')];
-  addChart(id, {title: 'Duration of a round', key: lineKeys(durations), gist: `${withLoss(duration(times[0].y), times[0].loss)} with ${nodeCount(times[0].x)}, ${withLoss(duration(times.at(-1).y), times.at(-1).loss)} with ${nodeCount(times.at(-1).x)}, in ${data.is_in_real_time ? 'real' : 'simulated'} time.${lossNote(times)}`,
-    option: (colours) => pointsOption(colours, {series: durations, xName: 'nodes', logX: true, logY: true,
-      writeX: axisCount, writeY: duration, xTitle: (x) => nodeCount(x)})});
+  addNodeChart(id, {title: 'Duration of a round', measure: 'round_time_s', series: [{name: 'duration', colour: 'run', points: withLosses('round_time_s')}],
+    gist: `${withLoss(duration(times[0].y), times[0].loss)} with ${nodeCount(times[0].x)}, ${withLoss(duration(times.at(-1).y), times.at(-1).loss)} with ${nodeCount(times.at(-1).x)}, in ${data.is_in_real_time ? 'real' : 'simulated'} time.${lossNote(times)}`});
   if (data.is_in_real_time) return;  // Only virtual time tells the parts of a round apart.
   const causes = addPart('causes', 'Where the time goes');
   addParts(causes);
@@ -128,8 +141,12 @@ function addHub(id) {
 
 // The page compares mean times, since a mean of ratios would turn noise into a speed-up.
 function compareThreads() {
-  for (const {measures} of simulator)
-    measures.thread_speed_up = {mean: nodes.map((_, i) => onFewestThreads.measures.wall_s.mean[i] / measures.wall_s.mean[i] || null), low: [], high: []};
+  const fewest = onFewestThreads.measures.wall_s;
+  for (const {measures} of simulator) {
+    const ratios = (above, below) => nodes.map((_, i) => (measures.wall_s[below][i] > 0 && fewest[above][i] / measures.wall_s[below][i]) || null);
+    const isBase = measures.wall_s === fewest;
+    measures.thread_speed_up = {mean: ratios('mean', 'mean'), low: isBase ? [] : ratios('low', 'high'), high: isBase ? [] : ratios('high', 'low')};
+  }
 }
 
 function addSimulator() {
@@ -148,7 +165,7 @@ function addSimulator() {
     addChart(id, {title, gist, key: lineKeys(drawn), option: (colours) => pointsOption(colours, {series: drawn, xName: 'nodes', logX: true, logY, writeX: axisCount, writeY: write, xTitle: (x) => nodeCount(x)})});
   };
   const last = (measure) => simulator[0].measures[measure].mean[nodes.length - 1];
-  if (onFewestThreads) add('Speed-up by threads', 'thread_speed_up', (x) => significant(x), 'The mean real time on the fewest threads, divided by that on each number of threads. times.csv has thread_speed_up for each run.', false);
+  if (onFewestThreads) add('Speed-up by threads', 'thread_speed_up', (x) => significant(x), 'The mean real time on the fewest threads, divided by that on each number of threads. If a bar includes 1, there is no clear difference. times.csv has thread_speed_up for each run.', false);
   add('Real time of a run', 'wall_s', duration, `${duration(last('wall_s'))} with ${nodeCount(largest)} and ${plural(data.rounds, 'round')}.`);
   add('Real time per miner and round', 'ns_a_miner_and_round', duration, `${duration(last('ns_a_miner_and_round') * 1e-9)} with ${nodeCount(largest)}.`);
   add('Messages per second', 'messages_a_second', (x) => withPrefix(x, '/s'), `${withPrefix(last('messages_a_second'), '/s')} with ${nodeCount(largest)}.`);
@@ -163,23 +180,27 @@ function addTables() {
   details.append(sortableTable({caption: 'The simulated network (means from summary.csv; every run is in scale.csv)', rows: nodes.map((_, i) => i), columns: [
     {head: 'Nodes', number: true, cell: (i) => count(nodes[i]), by: (i) => nodes[i]}, {head: 'Seeds', number: true, wide: true, cell: (i) => count(network.round_time_s.count[i]), by: (i) => network.round_time_s.count[i]},
     column('Duration of a round', 'round_time_s', duration, false), column('Speed-up', 'speed_up', (x) => significant(x), false), column('Efficiency', 'efficiency', finePercent),
+    ...(data.target ? [{...column('Time to the target', 'time_to_target_s', duration, false), cell: (i) => (reachesTarget(i) ? duration(at('time_to_target_s', i)) : 'not always reached')}] : []),
+    ...(data.quality ? [column(capitalised(data.quality_label), data.quality, writerOfMeasure(data.quality), false)] : []),
     column('Messages', 'messages', (x) => count(Math.round(x))), column('Bytes', 'bytes', (x) => bytes(Math.round(x))), column('Participants', 'participants', (x) => count(Math.round(x))),
     column('Computing', 'compute_s', duration), column('Miner’s link', 'transfer_s', duration), column('The rest', 'hub_s', duration)]}));
   const rows = simulator.flatMap((run) => nodes.map((_, i) => ({run, i})));
   const cost = (head, measure, write, wide = true) => ({head, number: true, wide, by: ({run, i}) => finite(run.measures[measure].mean[i]),
     cell: ({run, i}) => finite(run.measures[measure].mean[i]) === null ? '–' : write(run.measures[measure].mean[i])});
+  const realTime = ({run: {measures: {wall_s: {mean, low, high}}}, i}) => (finite(mean[i]) === null ? '–' :
+    finite(low[i]) === null ? duration(mean[i]) : interval({value: mean[i], low: low[i], high: high[i]}, duration));
   details.append(sortableTable({caption: 'The simulator (means from times_summary.csv; every run is in times.csv)', rows, columns: [
     {head: 'Nodes', number: true, cell: ({i}) => count(nodes[i]), by: ({i}) => nodes[i]}, {head: 'Threads', number: true, cell: ({run}) => run.threads, by: ({run}) => run.threads},
-    cost('Real time', 'wall_s', duration, false), ...(onFewestThreads ? [cost('Speed-up by threads', 'thread_speed_up', (x) => significant(x))] : []),
+    {...cost('Real time, with its 95 % interval', 'wall_s', duration, false), cell: realTime}, ...(onFewestThreads ? [cost('Speed-up by threads', 'thread_speed_up', (x) => significant(x))] : []),
     cost('CPU time', 'cpu_s', duration), cost('Memory', 'peak_memory_bytes', (x) => bytes(Math.round(x))),
     cost('Messages per second', 'messages_a_second', (x) => withPrefix(x, '/s')), cost('Per miner and round', 'ns_a_miner_and_round', (x) => duration(x * 1e-9), false)]}));
   const laws = [];
   const law = (name, fitted, parameters) => {
     for (const [key, word, write] of parameters) if (fitted && fitted[key]) laws.push({name, parameter: word, text: interval(fitted[key], write)});
   };
-  const plain = (x) => significant(x), whole = (x) => count(Math.round(x));
+  const plain = (x) => significant(x);
   law('Universal scalability law', fits.universal,
-      [['per_node', 'speed-up of a single node, γ', plain], ['contention', 'contention, σ', plain], ['coherency', 'coherency, κ', plain], ['peak_nodes', 'best number of nodes', whole]]);
+      [['per_node', 'speed-up of a single node, γ', plain], ['contention', 'contention, σ', plain], ['coherency', 'coherency, κ', plain]]);
   law('Amdahl’s law', fits.amdahl, [['per_node', 'speed-up of a single node, γ', plain], ['serial_share', 'serial share', plain]]);
   for (const growth of fits.growth) law(`Growth of real time, ${growth.threads === 'all' ? 'all cores' : plural(Number(growth.threads), 'thread')}`, growth.law, [['exponent', 'exponent of the number of nodes', plain]]);
   if (laws.length) details.append(table({caption: 'Fitted laws, with 95 % intervals (fits.csv, times_fits.csv)', rows: laws, columns: [

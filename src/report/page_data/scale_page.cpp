@@ -9,6 +9,7 @@
 
 #include "core/text_stream.hpp"
 #include "report/answer/findings_of.hpp"
+#include "report/answer/scale_curve.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/text/judgement_words.hpp"
@@ -127,7 +128,7 @@ void write_limits(JsonTextWriter& json, const ScaleReport& report) {
   json.end_array();
   json.key("advice");
   json.begin_array();
-  for (const AdviceRow& row : advice_rows(report.search)) {
+  for (const AdviceRow& row : advice_rows(report)) {
     json.begin_object();
     members.count("nodes", row.nodes);
     members.text("factor", row.factor);
@@ -177,9 +178,14 @@ void render_scale_page(std::ostream& out, const ScaleReport& report, std::string
   members.count("seed", report.seed);
   write_sentences(json, report);
   std::vector<std::string> losses;
-  for (const auto& cell : report.network.cells)
-    losses.push_back(loss_words(report.search.lost_share_with(std::stoull(cell[0]))));
+  for (std::size_t size = 0; size < report.network.cells.size(); ++size)
+    losses.push_back(loss_words(ScaleSize{report.network, size}.mean("lost_share").value_or(0)));
   members.texts("losses", losses);
+  if (report.target) members.text("target", target_words(report));
+  if (!report.quality.empty()) {
+    members.text("quality", report.quality);
+    members.text("quality_label", quality_label(report));
+  }
   json.key("nodes");
   json.begin_array();
   for (const auto& cell : report.network.cells) json.unsigned_integer(std::stoull(cell[0]));

@@ -6,6 +6,7 @@
 #include "core/printable.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/run_topics.hpp"
+#include "report/text/labelled_lines.hpp"
 
 #include <algorithm>
 #include <array>
@@ -60,11 +61,16 @@ std::size_t first_break(std::string_view text) {
 // text.
 class Lines {
  public:
+  explicit Lines(std::size_t width = kLineWidth + 3) : width_(width) {}
+
   void add(std::string_view label, const std::string& words) {
     text_ += fmt::format("  {:<{}}", label, kLabelWidth);
     add_wrapped(words, kLabelWidth + 2);
   }
-  void paragraph(const std::string& words) { add_wrapped(words, 0); }
+  void paragraph(const std::string& words, std::size_t indent = 0) {
+    text_.append(indent, ' ');
+    add_wrapped(words, indent);
+  }
   void title(std::string_view text) {
     text_ += printable(text);
     text_ += '\n';
@@ -80,7 +86,7 @@ class Lines {
     while (!text.empty()) {
       const std::size_t end = first_break(text);
       const std::string_view word = text.substr(0, end);
-      if (column > indent && column + word.size() > kLineWidth + 2) {
+      if (column > indent && column + word.size() >= width_) {
         text_ += '\n';
         text_.append(indent, ' ');
         column = indent;
@@ -95,6 +101,7 @@ class Lines {
     text_ += '\n';
   }
 
+  std::size_t width_;  // a line has at most so many bytes
   std::string text_;
 };
 
@@ -119,6 +126,12 @@ std::string terminal_text(const Answer& answer) {
 std::string wrapped_text(const std::string& text) {
   Lines lines;
   lines.paragraph(text);
+  return lines.take();
+}
+
+std::string narrow_lines(const std::string& text, std::size_t indent) {
+  Lines lines{kLineWidth};
+  if (!text.empty()) lines.paragraph(text, indent);
   return lines.take();
 }
 

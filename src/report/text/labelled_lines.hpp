@@ -11,5 +11,7 @@ namespace stakemine::report {
 [[nodiscard]] std::string labelled_lines(std::string_view label, const std::string& text);
 /// Returns the text in such lines, without a label and with this many spaces before each.
 [[nodiscard]] std::string indented_lines(std::size_t indent, const std::string& text);
+/// The same in lines of at most 100 characters, with the spaces. An empty text has no line.
+[[nodiscard]] std::string narrow_lines(const std::string& text, std::size_t indent = 0);
 
 }  // namespace stakemine::report

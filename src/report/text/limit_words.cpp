@@ -63,15 +63,17 @@ std::string factor_text(double factor) {
   return factor < 0.995 ? format_significant(factor) : fmt::format("{:.{}f}", factor, factor < 9.95 ? 1 : 0);
 }
 
-std::vector<AdviceRow> advice_rows(const study::LimitSearch& search) {
+std::vector<AdviceRow> advice_rows(const ScaleReport& report) {
   std::vector<AdviceRow> rows;
-  for (const study::SizeLimits& size : search.sizes) {
+  if (!report.seeks_advice) return rows;
+  for (const study::SizeLimits& size : report.search.sizes) {
     if (size.remedies.empty()) rows.push_back({size.nodes, "–", size.is_complete ? "none found" : "unknown", ""});
     for (const study::Remedy& remedy : size.remedies)
       rows.push_back({size.nodes, remedy.factor ? factor_text(remedy.factor->value) : "–",
                       listed_words(remedy.limits) + loss_beside(remedy.lost_share), printed_change(remedy),
                       remedy.kind ? std::string{study::name_of(*remedy.kind)} : "",
-                      before_and_after(remedy.round_s, format_duration), before_and_after(remedy.cost, cost_figure)});
+                      before_and_after(remedy.mean_round_s ? remedy.mean_round_s : remedy.round_s, format_duration),
+                      before_and_after(remedy.mean_round_s ? remedy.mean_cost : remedy.cost, cost_figure)});
   }
   return rows;
 }
@@ -98,7 +100,7 @@ std::string limit_change(const study::LimitGain& gain) {
 
 std::string limits_table(const ScaleReport& report) {
   constexpr std::size_t kLongestLine = 120;
-  std::vector<AdviceRow> rows = advice_rows(report.search);
+  std::vector<AdviceRow> rows = advice_rows(report);
   rows.insert(rows.begin(), AdviceRow{0, "times as fast", "limit", "simulated change", "kind", "round", "cost"});
   const std::vector<std::string> middle = middle_columns(rows);
   std::string text;
@@ -112,15 +114,15 @@ std::string limits_table(const ScaleReport& report) {
     text += '\n';
     if (!fits) text += change_below_row(row.change);
   }
-  if (rows.size() > 1 && report.network.trials.size() > report.network.cells.size())
-    text += "Round and cost are those of the first seed. Where there are further seeds, the factor is from these.\n";
   if (report.limits.empty()) return text;
   text += fmt::format("\nWith {} and one limit removed completely:\n",
                       plural(std::stoull(report.network.cells.back()[0]), "node"));
   std::vector<std::string> idle;
   for (const study::LimitGain& gain : report.limits) {
     if (!is_clear_gain(gain.factor)) {
-      idle.push_back(gain.limit);
+      // Work that follows the speeds can gain although equal speeds do not.
+      const auto is_advised = [&](const AdviceRow& row) { return row.limit == gain.limit; };
+      if (std::ranges::none_of(rows, is_advised)) idle.push_back(gain.limit);
       continue;
     }
     text += fmt::format("{:>10.2f} times as fast without {}\n", gain.factor.value, limit_name(gain));

@@ -10,6 +10,8 @@
 
 namespace stakemine::report {
 
+struct ScaleReport;
+
 /// "11", "3.2", "1,200"
 [[nodiscard]] std::string factor_text(double factor);
 
@@ -23,7 +25,7 @@ struct AdviceRow {
   std::string kind{}, round{}, cost{};  ///< such as "design", "41 s to 2.5 s", "12 to 3.1"; empty if unknown
 };
 /// A row for each remedy, and one for each size without a remedy; the largest size first.
-[[nodiscard]] std::vector<AdviceRow> advice_rows(const study::LimitSearch& search);
+[[nodiscard]] std::vector<AdviceRow> advice_rows(const ScaleReport& report);
 
 /// Whether the factor is worth showing, and its interval is above 1.
 [[nodiscard]] bool is_clear_gain(const study::SpeedFactor& factor);

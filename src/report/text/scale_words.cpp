@@ -2,7 +2,9 @@
 #include "stakemine/report/scale_report.hpp"
 #include "stakemine/report/wording.hpp"
 
-#include "report/text/judgement_words.hpp"
+#include "report/answer/choice.hpp"
+#include "report/answer/scale_curve.hpp"
+#include "report/text/scale_terminal.hpp"
 
 #include <cmath>
 
@@ -43,10 +45,6 @@ std::string as_bytes(double value) {
 std::string as_figure(double value) {
   return value >= 999.5 ? as_count(value) : format_significant(value);
 }
-std::string as_share(double value) {
-  if (value > 0 && value < 1e-5) return "<0.001 %";
-  return as_figure(100 * value) + " %";
-}
 std::string as_rate(double value) {
   return value >= 1e6 ? fmt::format("{:.3g} M/s", value / 1e6) : fmt::format("{:.3g} k/s", value / 1e3);
 }
@@ -60,20 +58,13 @@ std::string with_interval(const Estimate& estimate, std::string (*write)(double)
   return fmt::format("{} [{}, {}]", write(estimate.value), end(estimate.interval.low), end(estimate.interval.high));
 }
 
-constexpr const char* kLine = "{:>10} {:>7} {:>11} {:>9} {:>8} {:>8} {:>10} {:>9} {:>10} {:>10} {:>9} {:>8}\n";
+constexpr const char* kLine = "{:>10} {:>7} {:>11} {:>9} {:>8} {:>8} {:>10} {:>9} {:>18} {:>10} {:>9} {:>8}\n";
 
 std::string describe_growth(const std::string& threads, const statistics::Fitted<statistics::PowerLaw>& fit) {
   const std::string subject = fmt::format("The real time of a simulation on {}",
                                           threads == "all" ? "all cores" : plural(std::stoull(threads), "thread"));
   return fmt::format("{} grows with the number of nodes to the power of {}; relative error {}.", subject,
-                     with_interval(fit.law->exponent, format_significant), as_share(fit.law->relative_error));
-}
-
-bool has_work_at_two_sizes(const ScaleReport& report) {
-  int sizes = 0;
-  for (std::uint64_t size = 0; size < report.network.cells.size(); ++size)
-    if (report.network.summary(size, static_cast<std::size_t>(ScaleMeasure::work_flop)).mean > 0) ++sizes;
-  return sizes >= 2;
+                     with_interval(fit.law->exponent, format_significant), efficiency_text(fit.law->relative_error));
 }
 
 }  // namespace
@@ -90,15 +81,14 @@ std::string scale_table_line(const ScaleReport& report, std::uint64_t cell) {
   auto hub = network(ScaleMeasure::hub_utilisation_to_nodes);
   if (const auto back = network(ScaleMeasure::hub_utilisation_to_hub); hub && back) hub = std::max(*hub, *back);
   const auto& names = report.simulator.cells[cell];
-  const std::string loss = loss_words(report.search.lost_share_with(std::stoull(names[0])));
+  const MeasureSummary& wall_s = report.simulator.summary(cell, 0);
   return fmt::format(fmt::runtime(kLine), as_count(std::stod(names[0])), names[1],
                      words(network(ScaleMeasure::round_time_s), format_duration),
                      words(network(ScaleMeasure::speed_up), as_figure),
-                     words(network(ScaleMeasure::efficiency), as_share), words(hub, as_share),
+                     words(network(ScaleMeasure::efficiency), efficiency_text), words(hub, efficiency_text),
                      words(network(ScaleMeasure::messages), as_count), words(network(ScaleMeasure::bytes), as_bytes),
-                     words(cost_mean(report, cell, 0), format_duration), words(cost_mean(report, cell, 3), as_rate),
-                     words(cost_mean(report, cell, 4), as_nanoseconds), words(cost_mean(report, cell, 2), as_bytes)) +
-         (loss.empty() ? "" : fmt::format("{:19}with {}\n", "", loss));
+                     wall_s.count > 0 ? format_result("round_s", wall_s.mean, margin_of(wall_s.mean, wall_s.student)) : "–", words(cost_mean(report, cell, 3), as_rate),
+                     words(cost_mean(report, cell, 4), as_nanoseconds), words(cost_mean(report, cell, 2), as_bytes));
 }
 
 std::vector<std::string> describe(const ScaleReport& report) {
@@ -111,27 +101,16 @@ std::vector<std::string> describe(const ScaleReport& report) {
       sentences.emplace_back("Strong scaling: the work of a round is the same at every size.");
       break;
     case ScalingKind::mixed:
-      sentences.emplace_back(!has_work_at_two_sizes(report)
-                                 ? "To tell how the work of a round grows, two sizes with accepted work are needed."
-                                 : "The work of a round grows with the nodes, but not in proportion. This is neither "
+      sentences.emplace_back(report.network.cells.size() < 2
+                                 ? "To tell how the work of a round grows, two sizes are needed."
+                                 : "The work of a round changes with the nodes, but not in proportion. This is neither "
                                    "weak nor strong scaling.");
       break;
   }
   for (std::size_t i = 0; i < report.fits.cost_growth.size(); ++i)
     if (report.fits.cost_growth[i].law)
       sentences.push_back(describe_growth(report.simulator.cells[i][1], report.fits.cost_growth[i]));
-  const std::uint64_t cells = report.simulator.cells.size(), threads = cells / report.network.cells.size();
-  // The mean times are compared, since a mean of ratios would turn noise into a speed-up.
-  std::optional<double> fewest_s;
-  for (std::uint64_t cell = cells - threads; cell < cells; ++cell)
-    if (cost_mean(report, cell, report.simulator.measures.size() - 1) == 1.0) fewest_s = cost_mean(report, cell, 0);
-  for (std::uint64_t cell = cells - threads; cell < cells && fewest_s; ++cell) {
-    const auto own_s = cost_mean(report, cell, 0);
-    if (own_s.value_or(0) == 0 || own_s == fewest_s) continue;
-    sentences.push_back(fmt::format("On {} threads, the largest network runs {} times as fast in real time as on the "
-                                    "fewest (thread_speed_up in times.csv).",
-                                    report.simulator.cells[cell][1], as_figure(*fewest_s / *own_s)));
-  }
+  for (std::string& sentence : thread_sentences(report)) sentences.push_back(std::move(sentence));
   return sentences;
 }
 

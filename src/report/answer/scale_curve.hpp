@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+/// What a scaling study says about its sizes as they are. The advice follows it, in scale.cpp.
+#pragma once
+
+#include "stakemine/report/scale_report.hpp"
+
+#include "report/answer/finding.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace stakemine::report {
+
+/// One size of a study, with its figures under their names in scale.csv.
+class ScaleSize {
+ public:
+  /// \param sizes must outlive this.
+  ScaleSize(const StudyResult& sizes, std::size_t index) : sizes_(&sizes), index_(index) {}
+
+  [[nodiscard]] std::uint64_t nodes() const { return std::stoull(sizes_->cells[index_][0]); }
+  /// It has no values if the study lacks the measure.
+  [[nodiscard]] study::MeasureSummary summary(std::string_view measure) const;
+  /// Absent if no run has the figure.
+  [[nodiscard]] std::optional<double> mean(std::string_view measure) const;
+  /// Whether its mean is larger than the other's: by over 1 %, and either in all runs or with 95 % confidence.
+  [[nodiscard]] bool has_clearly_more(std::string_view measure, const ScaleSize& other) const;
+  /// The number of its runs with a result.
+  [[nodiscard]] std::uint64_t runs() const { return summary("round_time_s").count; }
+  [[nodiscard]] bool always_reaches_target() const { return runs() > 0 && summary("time_to_target_s").count == runs(); }
+
+ private:
+  const StudyResult* sizes_;
+  std::size_t index_;
+};
+
+/// The size whose mean time to the target is shortest. Absent if none reaches it under every seed.
+[[nodiscard]] std::optional<ScaleSize> soonest_size(const ScaleReport& report);
+
+/// "93 %", or a condition in backticks. Requires a target.
+[[nodiscard]] std::string target_words(const ScaleReport& report);
+/// The name of ScaleReport::quality in a sentence, such as "accuracy".
+[[nodiscard]] std::string quality_label(const ScaleReport& report);
+/// A value of it.
+[[nodiscard]] std::string quality_text(const ScaleReport& report, double value);
+/// "12.5 %", also for a share that is tiny or above 1.
+[[nodiscard]] std::string efficiency_text(double share);
+/// The mean of a time. A real time has its spread.
+[[nodiscard]] std::string mean_time_text(const ScaleReport& report, const study::MeasureSummary& time_s);
+
+/// It needs only the trials of the grid.
+[[nodiscard]] Findings curve_findings(const ScaleReport& report);
+
+}  // namespace stakemine::report

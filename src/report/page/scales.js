@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+// Fills the page that compares several scaling studies.
+'use strict';
+
+const shownCharts = data.charts.filter(({series}) => series.some(({points: curve}) => curve.some(({y}) => y > 0)));
+
+function addTableOfChart(details, {measure, label, series}) {
+  const sizes = [...new Set(series.flatMap((one) => one.points.map(({x}) => x)))].sort((a, b) => a - b);
+  const cellOf = (one) => (size) => {
+    const point = one.points.find(({x}) => x === size);
+    return point ? writerOfMeasure(measure)(point.y) : '–';
+  };
+  details.append(table({caption: capitalised(label), rows: sizes, columns: [
+    {head: 'Nodes', number: true, cell: count},
+    ...series.map((one) => ({head: one.name, number: true, cell: cellOf(one)}))]}));
+}
+
+fillHead({title: '', kicker: ['node-count scaling', `${count(data.charts[0].series.length)} studies`], story: []});
+const curves = addPart('curves', 'The simulated networks', 'The bars are 95 % intervals over the seeds (Student’s t).');
+const tablesOfCharts = addDetails('All results');
+for (const chart of shownCharts) {
+  const styleOf = (i) => ({colour: kStyles[i % kStyles.length][0], dash: kStyles[i % kStyles.length][1]});
+  const series = chart.series.map((one, i) => ({...one, ...styleOf(i)})).filter((one) => one.points.length);
+  const gist = 'Means from the summary.csv of each study.';
+  addNodeChart(curves, {title: capitalised(chart.label), gist, measure: chart.measure, series});
+  addTableOfChart(tablesOfCharts, chart);
+}
+fillOrigin();
+keepDrawn();

@@ -1,0 +1,283 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`scale` answers with its curve, and studies count only the work that was done."""
+
+import re
+import subprocess
+import unittest
+
+from study_case import PROGRAM, StudyCase
+
+# With n nodes, a round takes 2 n ms for messages or 10 / n s for computing.
+BUSY = {
+    "seed": 1,
+    "rounds": 1,
+    "task": {"type": "synthetic", "shards": 1000, "shard_work": "10 Mflop", "shard_size": 0, "result_size": 0},
+    "miners": [{"count": 10}],
+    "network": {"link": {"latency": "1 ms"}},
+    "protocol": {"message_time": "1 ms"},
+}
+BLOBS = {"type": "make_blobs", "n_samples": 400, "n_features": 8, "centers": 4, "cluster_std": 3, "standardize": True}
+LEARNING = {
+    "seed": 1,
+    "rounds": 12,
+    "task": {
+        "type": "learning",
+        "data": BLOBS,
+        "placement": "iid",
+        "model": "multilayer_perceptron",
+        "training": {"type": "federated_averaging", "batch_size": 4, "learning_rate": 0.01},
+    },
+    "miners": [{"count": 2, "speed": "1 Mflop/s"}],
+}
+# A shard takes 1 s on the hub's link and 20 s to compute, so 21 miners can fill the link.
+IN_STEP = {
+    "seed": 1,
+    "rounds": 1,
+    "task": {"type": "synthetic", "shards": 840, "shard_work": "20 Gflop", "shard_size": "125 MB", "result_size": 0},
+    "miners": [{"count": 21}],
+    "network": {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"latency": "1 ms", "bandwidth": "1 Gbit/s"}},
+    "protocol": {"dispatch": {}},
+}
+NOISE = '/miners/0/slowdown={"type": "lognormal", "sigma": 0.05}'
+JOB = {"seed": 1, "rounds": 10, "task": {"type": "synthetic", "shards": 100, "shard_work": "1 Gflop"}}
+
+
+class Case(StudyCase):
+    def scale(self, network, nodes, *words, out="out", status=0):
+        self.write("network.json", network)
+        seeds = () if "--repetitions" in words else ("--repetitions", "1")
+        return self.call("scale", "network.json", "--nodes", nodes, *seeds, *words, "--out", out, status=status)
+
+    def plain(self, network, *words):
+        self.write("plain.json", network)
+        self.call("run", "plain.json", *words, "--out", "run", "--force")
+        return self.read("run/summary.json")
+
+    def sweep(self, network, axes, **keys):
+        self.write("network.json", network)
+        self.write("sweep.json", {"base": "network.json", "axes": axes, "repetitions": 2} | keys)
+        return self.call("sweep", "sweep.json", "--out", "out", "--force")
+
+    def journal(self):
+        return self.text("out/trials.journal").splitlines()[1:]
+
+
+class Curve(Case):
+    def test_a_fixed_job_names_its_fastest_size(self):
+        text = self.scale(BUSY, "10,100,1000", "--no-advice")
+        self.assertRegex(text, "^100 nodes are fastest: a round takes 203 ms. More nodes are slower: with 1,000, a ")
+        self.assertEqual(len(self.journal()), 3)
+        self.assertEqual(self.read("out/advice.json"), [])
+
+    def test_sizes_within_one_percent_tie(self):
+        self.assertRegex(self.scale(JOB | {"miners": [{}]}, "10,100,200", "--no-advice"), "^100 and 200 nodes .* tie")
+
+    def test_a_size_that_loses_the_job_is_not_the_fastest(self):
+        # The single miner is of the first group. Half of ten miners miss the quorum.
+        network = JOB | {"miners": [{"count": 6}, {"count": 5, "speed": 1}], "protocol": {"quorum": 0.5}}
+        self.assertRegex(self.scale(network, "1,10", "--no-advice"), "^1 node is fastest.*useful work is missing")
+        self.assertIn("Strong scaling", self.text("out/report.html"))
+
+    def test_growing_work_tells_how_efficiency_falls(self):
+        task = {"type": "synthetic", "shards_per_miner": 1, "shard_work": "1 Gflop", "shard_size": 0, "result_size": 0}
+        text = self.scale(BUSY | {"task": task}, "1,1000", "--no-advice")
+        self.assertRegex(text, r"^Efficiency falls from 99.6 % with 1 node to (49.\d|50) % with 1,000 nodes")
+
+    def test_cores_count(self):
+        network = BUSY | {"miners": [{"count": 2, "cores": 32}], "protocol": {}}
+        task = BUSY["task"] | {"shard_work": "10 Gflop"}
+        self.scale(network | {"task": task | {"shards": 64}}, "2", "--no-advice")
+        self.assertAlmostEqual(float(self.rows("out/scale.csv")[0]["efficiency"]), 1, 3)
+        for protocol in ({}, {"dispatch": {}}):
+            summary = self.plain(network | {"task": task | {"shards": 16}, "protocol": protocol})
+            self.assertAlmostEqual(summary["compute_utilisation"], 16 / 64, 3)
+
+    def test_the_answer_fits_a_terminal(self):
+        words = [PROGRAM, "scale", "star-scaling", "--nodes", "4,8,16,64", "--rounds", "2", "--repetitions", "2"]
+        done = subprocess.run(words, cwd=self.folder, capture_output=True, text=True, check=True)
+        lines = done.stdout.splitlines()
+        self.assertLessEqual(len(lines), 22)
+        self.assertLessEqual(max(map(len, lines)), 100)
+        self.assertEqual(done.stdout.count("times as fast  --set"), 3)
+
+    def test_real_times_have_their_spread(self):
+        network = BUSY | {"protocol": {}}
+        text = self.scale(network, "2,4", "--clock", "wall", "--threads", "1,2")
+        self.assertRegex(text, "^2 and 4 nodes are fastest and tie.*single runs show no spread")
+        text = self.scale(network, "4", "--threads", "1,2", "--repetitions", "3", "--no-advice", "--force")
+        self.assertRegex(text, r"takes [^,]*( ± | to )[^,]* on 1 thread, and [^:]*( ± | to )")
+
+    def test_equal_seeds_do_not_narrow_a_fit(self):
+        fits = []
+        for seeds in ("1", "4"):
+            self.scale(BUSY, "10,20,50,100,200", "--no-advice", "--repetitions", seeds, "--force")
+            fits.append(self.text("out/fits.csv"))
+        self.assertEqual(*fits)
+
+
+class Learning(Case):
+    def test_the_quality_stands_beside_the_shortest_round(self):
+        text = self.scale(LEARNING, "2,50", "--no-advice")
+        self.assertRegex(text, "^50 nodes have the shortest round.*do not learn alike.*efficiency accuracy")
+        self.assertEqual(float(self.rows("out/scale.csv")[0]["test_accuracy"]), self.plain(LEARNING)["test_accuracy"])
+
+    def test_a_target_ranks_the_sizes(self):
+        text = self.scale(LEARNING, "2,50", "--target", "0.9")
+        self.assertRegex(text, r"^2 nodes reach 90 % soonest, in .* 50 nodes do not reach it in 12 rounds.*reached \(")
+        self.assertIn("No change that was tried lets more nodes reach 90 % sooner.", text)
+        few, many = self.rows("out/scale.csv")
+        summary = self.plain(LEARNING, "--target", "0.9")
+        self.assertEqual((float(few["time_to_target_s"]), many["time_to_target_s"]), (summary["time_to_target_s"], ""))
+        advice = self.read("out/advice.json")[0]
+        sets = [word for pointer, value in advice["set"].items() for word in ("--set", f"{pointer}={value}")]
+        after = self.plain(self.read(f"out/{advice['base']}"), *sets)
+        self.assertEqual((advice["before"], advice["after"]), (summary["time_to_target_s"], after[advice["metric"]]))
+
+    def test_stop_when_is_a_target_only_for_a_quality(self):
+        network = LEARNING | {"stop_when": "test_accuracy >= 0.9"}
+        self.assertRegex(self.scale(network, "2,50", "--no-advice"), "^2 nodes reach 90 % soonest")
+        rounds = self.plain(network)["rounds"]
+        self.assertEqual(float(self.rows("out/scale.csv")[0]["rounds"]), rounds)
+        rate, wall = self.rows("out/times_summary.csv")[3], self.rows("out/times.csv")[0]
+        self.assertAlmostEqual(float(rate["mean"]) * float(wall["wall_s"]), 4 * rounds)
+        self.assertNotIn("reach", self.scale(network | {"stop_when": "round >= 2"}, "2,50", "--no-advice", "--force"))
+
+    def test_a_target_needs_an_accuracy(self):
+        self.assertIn("has no test accuracy", self.scale(BUSY, "2", "--target", "0.9", status=2))
+        self.assertIn("from 0 to 1", self.scale(LEARNING, "2", "--target", "90", status=2))
+
+
+class Advice(Case):
+    def test_long_runs_are_screened_and_the_advice_replays(self):
+        network = JOB | {"rounds": 1000, "miners": [{"count": 99}, {"stake": 1000}]}
+        self.scale(network, "100")
+        # The first value of a run that has a result is its round, and the sixteenth its whole time.
+        runs = [line.split()[6:] for line in self.journal() if line.split()[1] != "-"]
+        short = sum(float(values[15]) < 500 * float(values[0]) for values in runs)
+        self.assertGreater(short, len(runs) / 2)
+        advice = self.read("out/advice.json")[0]
+        sets = [word for pointer, value in advice["set"].items() for word in ("--set", f"{pointer}={value}")]
+        self.assertEqual(advice["after"], self.plain(network, *sets)["virtual_time_s"])
+        self.assertGreater(advice["times_as_fast"], 50)
+
+    def test_the_figures_of_a_row_have_the_factor_as_their_quotient(self):
+        miners = [{"count": 20, "stake": {"type": "pareto", "minimum": 1, "alpha": 1}}]
+        self.scale(JOB | {"rounds": 1, "miners": miners}, "20", "--repetitions", "3")
+        row = self.page_data("out")["advice"][0]
+        before, after = map(float, re.fullmatch(r"([\d.]+) s to ([\d.]+) s", row["round"]).groups())
+        self.assertAlmostEqual(before / after, float(row["factor"]), delta=0.1)
+
+    def test_miners_that_return_get_probes(self):
+        protocol = {"dispatch": {"probe": False}, "reassign": 16, "deadline": "1.5 s"}
+        task = JOB["task"] | {"shards": 400}
+        network = JOB | {"rounds": 1, "task": task, "miners": [{}], "protocol": protocol}
+        self.scale(network | {"faults": {"loss": {"rate": 0.05}}}, "10")
+        self.assertIn({"/protocol/dispatch/probe": True}, [one["set"] for one in self.read("out/advice.json")])
+
+
+class EqualMiners(Case):
+    def test_a_run_warns_of_a_hub_that_is_full_and_idle_in_turns(self):
+        self.assertIn("stay in step", " ".join(self.plain(IN_STEP)["warnings"]))
+        for change in (NOISE, "/protocol/dispatch=null", "/network/hub/bandwidth=100 Gbit/s"):
+            self.assertNotIn("stay in step", " ".join(self.plain(IN_STEP, "--set", change).get("warnings", [])))
+
+    def test_studies_try_their_answer_with_noise(self):
+        self.assertIn("With 5 % of noise in their speed, a round of 21 nodes takes", self.scale(IN_STEP, "21"))
+        self.assertNotIn("noise", self.scale(IN_STEP, "21", "--set", NOISE, "--force"))
+        plan = ("plan", "network.json", "--least", "/miners/0/count=1,200", "--require", "round_s <= 20 min")
+        noisy = re.search(r"is (\d+)\.", self.call(*plan, "--seeds", "1", "--set", NOISE))[1]
+        self.assertIn(f"With 5 % of noise in their speed, the answer is {noisy}.", self.call(*plan, "--seeds", "1"))
+
+
+class Folders(Case):
+    def test_resume_computes_only_further_sizes(self):
+        self.scale(BUSY, "10,100", "--no-advice")
+        before = {line.split()[2] for line in self.journal()}  # the real times of the runs
+        self.scale(BUSY, "5,50", "--resume")
+        self.assertLess(before, {line.split()[2] for line in self.journal()})
+        self.scale(BUSY, "5,10,50,100", out="whole")
+        self.assertEqual(self.call("diff", "out", "whole"), "equal")
+        self.assertEqual(self.text("out/advice.json"), self.text("whole/advice.json"))
+        self.assertIn("another study", self.scale(BUSY | {"rounds": 2}, "7", "--resume", status=2))
+
+    def test_studies_stand_side_by_side(self):
+        self.scale(BUSY, "10,100,200", "--no-advice", out="busy")
+        self.scale(BUSY | {"protocol": {}}, "10,100", "--no-advice", out="idle")
+        (self.folder / "both").mkdir()
+        self.call("report", "busy", "idle", "--out", "both/report.html")
+        data = self.page_data("both")
+        self.assertEqual(data["answer"], "With 100 nodes, the efficiency is 49.3 % in `busy` and 98 % in `idle`.")
+        rounds = next(chart for chart in data["charts"] if chart["measure"] == "round_time_s")
+        self.assertEqual([[point["x"] for point in one["points"]] for one in rounds["series"]], [[10, 100, 200], [10, 100]])
+        self.assertIn("round_time_s 100 nodes 203 ms 102 ms -49.8 %", self.call("diff", "busy", "idle", status=1))
+        self.plain(BUSY)
+        self.assertIn("run: has no finished scaling study", self.call("report", "busy", "run", status=2))
+
+
+class Sweeps(Case):
+    def test_the_size_at_which_the_best_choice_changes_is_named(self):
+        axes = [
+            {"name": "nodes", "pointer": "/miners/0/count", "values": [5, 20, 200, 500]},
+            {"name": "exchange", "pointer": "/exchange", "labels": ["hub", "tree"]},
+        ]
+        axes[1]["values"] = ["hub", {"type": "tree", "aggregators": 5, "latency": "50 ms"}]
+        text = self.sweep(BUSY, axes, metrics=["round_s"])
+        self.assertRegex(text, "^The best choice depends on `nodes`: `hub` up to 20 and `tree` from 200 on.")
+
+    def test_shards_of_different_work_are_compared_in_flop(self):
+        timing = {"type": "timing", "parameters": 100_000_000, "step_time": 1}
+        network = {"seed": 1, "rounds": 2, "task": timing, "miners": [{"count": 8}]}
+        axes = [{"pointer": "/task/local_steps", "values": [1, 100]}]
+        for keys in ({"metrics": ["useful_rate"]}, {"most": "useful_rate"}):
+            self.assertRegex(self.sweep(network, axes, **keys), "^Choose `local_steps (= )?100`.*by `useful_flop_rate`")
+            advice = self.read("out/advice.json")[0]
+            self.assertEqual(advice["after"], self.plain(network, "--set", "/task/local_steps=100")[advice["metric"]])
+        self.assertRegex(self.sweep(network, axes, metrics=["round_s"]), "`local_steps 1` did 99.0 % less useful work")
+
+
+class UsefulWork(Case):
+    def useful(self, network):
+        summary = self.plain(network)
+        self.assertEqual(summary["useful_flop_rate"], summary["useful_flop"] / summary["virtual_time_s"])
+        return summary["useful_shards"], summary["useful_flop"]
+
+    def test_fakes_and_forgeries_are_no_work(self):
+        for behavior, shards in (("free_rider", 900), ("sign_flip", 900), ({"type": "lazy", "share": 0.5}, 950)):
+            network = JOB | {"miners": [{"count": 9}, {"behavior": behavior}]}
+            self.assertEqual(self.useful(network), (shards, shards * 1e9), behavior)
+
+    def test_a_forged_round_is_no_work(self):
+        validators = [{"count": 7}, {"count": 3, "as_leader": {"forges": "sign_flip"}}]
+        consensus = {"type": "quorum", "leader": {"check": 0}}
+        network = JOB | {"miners": [{"count": 10}], "validators": validators, "consensus": consensus}
+        self.assertEqual(self.useful(network), (700, 700e9))
+        axes = [{"pointer": "/consensus/leader/check", "values": [0, 1]}]
+        self.assertIn("But `check 0` commits forged rounds.", self.sweep(network, axes, metrics=["useful_rate"]))
+
+    def test_infinities_without_numbers_get_a_warning(self):
+        warnings = self.plain(JOB | {"miners": [{"count": 3}, {"behavior": "infinite"}]})["warnings"]
+        self.assertIn('those of "infinite" miners pass and are paid', " ".join(warnings))
+
+    def test_dispatch_gets_no_blame_for_rounding(self):
+        network = JOB | {"rounds": 1, "task": JOB["task"] | {"shards": 16}, "miners": [{"count": 64}]}
+        self.plain(network | {"protocol": {"dispatch": {}}})
+        self.assertIn("The division of the shards, more than `dispatch`, gives 75", self.text("run/findings.json"))
+
+    def test_rejected_updates_are_no_work(self):
+        for mode in ("synchronous", "asynchronous"):
+            miners = [{"count": 3}, {"behavior": "infinite"}]
+            summary = self.plain(LEARNING | {"miners": miners, "protocol": {"mode": mode}})
+            self.assertGreater(summary["outcomes"]["rejected"], 0)
+            self.assertEqual(summary["useful_shards"], summary["outcomes"]["counted"], mode)
+
+    def test_a_long_run_counts_every_round(self):
+        network = {"seed": 1, "rounds": 4400, "task": JOB["task"] | {"shards": 1}, "miners": [{}]}
+        silent = {"validators": [{"behavior": "silent"}, {"count": 3}], "consensus": {"type": "quorum", "attempts": 1}}
+        self.assertEqual(self.useful(network | silent), (3300, 3300e9))
+        late = {"validators": [{"behavior": {"type": "late", "delay": 0.8}}, {"count": 3}], "consensus": "quorum"}
+        medians = [self.plain(network | late | {"rounds": n})["quorum"]["latency_median_s"] for n in (400, 4400)]
+        self.assertAlmostEqual(*medians)
+
+
+if __name__ == "__main__":
+    unittest.main()
