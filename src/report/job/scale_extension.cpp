@@ -2,15 +2,16 @@
 #include "report/job/scale_extension.hpp"
 
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/file_descriptor.hpp"
 #include "stakemine/core/versions.hpp"
 #include "stakemine/report/scale_report.hpp"
 #include "stakemine/study/journal.hpp"
 
+#include "report/store/stored_summary.hpp"
+
 #include <algorithm>
-#include <cstdio>
 #include <map>
 #include <optional>
+#include <ostream>
 #include <span>
 #include <tuple>
 #include <utility>
@@ -86,13 +87,15 @@ void extend_stored_study(const StudyDirectory& directory, const study::ScaleStud
     return;
   std::ranges::replace(head, stored->study.identity().front(), identity.front());
 
-  const std::filesystem::path file = directory.path() / kJournalName, partial = file.string() + ".partial-0";
-  directory.remove(partial.filename());
-  study::Journal journal = study::Journal::begin(partial, join_hashes(head));
+  // If the process is killed, the next one removes a file of this name.
+  const std::filesystem::path partial = std::string{kJournalName} + ".partial-0";
+  directory.remove(partial);
+  study::Journal journal = study::Journal::begin(directory.path() / partial, join_hashes(head));
   append_renumbered(*stored, study, journal);
   directory.remove("manifest.json");  // It describes a finished study, and is written again at once.
-  if (std::rename(partial.c_str(), file.c_str()) != 0) throw_errno("name", file);
+  directory.write(kJournalName, [&](std::ostream& out) { out << text_of(directory.path() / partial); });
   directory.write("scale.json", [&](std::ostream& out) { write_scale_options(out, study); });
+  directory.remove(partial);
 }
 
 }  // namespace stakemine::report
