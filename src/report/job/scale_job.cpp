@@ -13,6 +13,7 @@
 #include "tasks/own/own_work_task.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <filesystem>
 #include <optional>
 #include <utility>
@@ -41,7 +42,7 @@ std::string name_of_scale_folder(const experiment::ExperimentConfig& config) {
 }
 
 void check_target(double accuracy, const experiment::ExperimentConfig& config) {
-  if (!(accuracy >= 0 && accuracy <= 1))
+  if (std::isnan(accuracy) || accuracy < 0 || accuracy > 1)
     throw UserError(fmt::format("--target: {} is not legal; expected a test accuracy from 0 to 1", accuracy));
   if (config.task.name() != "learning")
     throw UserError(fmt::format(R"(--target: the task "{}" has no test accuracy; expected the task "learning")",

@@ -20,6 +20,7 @@
 #include <array>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 
 #include <fmt/core.h>
@@ -82,14 +83,13 @@ std::string mean_on_curve(const CurveFigure& figure, const StoredCurve& curve, s
 // The studies may have different jobs, so it ranks none of them.
 Answer answer_of_curves(std::vector<StoredCurves>& studies, const std::vector<std::string>& names) {
   for (const CurveFigure& figure : {kCurveFigures[2], kCurveFigures[3]}) {
-    const StoredCurve& first = studies.front()[figure.measure];
-    for (auto size = first.rbegin(); size != first.rend(); ++size) {
+    for (const auto& size : std::ranges::reverse_view{studies.front()[figure.measure]}) {
       std::vector<std::string> values;
-      for (std::size_t i = 0; i < studies.size() && studies[i][figure.measure].contains(size->first); ++i)
+      for (std::size_t i = 0; i < studies.size() && studies[i][figure.measure].contains(size.first); ++i)
         values.push_back(
-            fmt::format("{} in `{}`", mean_on_curve(figure, studies[i][figure.measure], size->first), names[i]));
+            fmt::format("{} in `{}`", mean_on_curve(figure, studies[i][figure.measure], size.first), names[i]));
       if (values.size() == studies.size())
-        return {fmt::format("With {}, the {} is {}.", plural(size->first, "node"), figure.label, listed_words(values)),
+        return {fmt::format("With {}, the {} is {}.", plural(size.first, "node"), figure.label, listed_words(values)),
                 "This is the largest size that all studies have."};
     }
   }

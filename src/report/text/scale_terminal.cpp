@@ -134,7 +134,7 @@ std::string lines_of_change(const std::string& factor, const study::Remedy& reme
 
 std::string factor_of_change(const RankedRemedy& one) {
   if (!one.remedy->factor) return "does useful work";
-  const std::string factor = factor_text(one.remedy->factor->value) + " times as fast";
+  std::string factor = factor_text(one.remedy->factor->value) + " times as fast";
   if (!one.time_to_target_s) return factor;
   return fmt::format("{} in {}, {}", plural(one.nodes, "node"), format_duration(*one.time_to_target_s), factor);
 }
