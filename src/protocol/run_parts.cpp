@@ -125,6 +125,8 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                 .announced = setup.protocol.dispatch ? setup.availability : nullptr,
                 .messages = setup.messages,
                 .speeds = speeds ? &*speeds : nullptr}) {
+  if (std::ranges::any_of(population.groups, [](const PopulationGroup& group) { return group.host.cores > 1; }))
+    book.count_idle_cores();
   faults.follow(setup.tree);
   faults.allow_for(setup.queue_times);
   if (const ShardAmounts* const work = unequal_work(workload))

@@ -35,6 +35,11 @@ struct ScaleReport {
   std::vector<StudyResult> network_by_threads{};
   /// If the shards differ in work: the time of the longest on the fastest core of the largest network, mean over seeds.
   std::optional<double> longest_shard_s{};
+  /// The quality by whose time the sizes are ranked, as a condition on a column of rounds.csv.
+  std::optional<config::Condition> target{};
+  /// The measure of `network` that tells what is learned, such as "test_accuracy"; empty if the task has no model.
+  std::string quality{};
+  bool seeks_advice = true;
 };
 
 [[nodiscard]] ScaleReport make_scale_report(const study::ScaleStudy& study, std::vector<study::TrialRecord> records);
@@ -53,7 +58,7 @@ void write_limits_csv(std::ostream& out, const ScaleReport& report);
 /// times_fits.csv: how the real time of a simulation grows with the nodes, one row per number of threads.
 void write_cost_fits_csv(std::ostream& out, const ScaleReport& report);
 
-/// The head of the table for the terminal, and the line for a finished cell of `simulator`.
+/// The head of the table with the cost of simulating, and the line for a finished cell of `simulator`.
 [[nodiscard]] std::string scale_table_head();
 [[nodiscard]] std::string scale_table_line(const ScaleReport& report, std::uint64_t cell);
 /// For the terminal: the advice for each size, and what the largest network gains without each limit.
@@ -61,7 +66,7 @@ void write_cost_fits_csv(std::ostream& out, const ScaleReport& report);
 /// How the work and the real time grow with the nodes, one sentence each. The first is about the work.
 [[nodiscard]] std::vector<std::string> describe(const ScaleReport& report);
 
-/// scale.json: numbers of nodes and threads, and repetitions. Together with the config they define the study.
+/// scale.json: the options of the study. Together with the config they define the study.
 void write_scale_options(std::ostream& out, const study::ScaleStudy& study);
 [[nodiscard]] study::ScaleOptions read_scale_options(const std::filesystem::path& file);
 

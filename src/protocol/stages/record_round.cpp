@@ -78,7 +78,9 @@ std::optional<Request> RecordRound::begin(RoundState& round, engine::Context& co
   }
   record.digest = digest.text();
   parts_.book.screen(round);
+  if (!parts_.workload.parameters().empty() && record.metrics[kUpdated] != 1.0) parts_.book.useful().discard_round();
   parts_.book.close(round.number);
+  if (const std::optional<double> latency_s = record.metrics[kCommitLatencyS]) commit_latencies_s_.add(*latency_s);
   round.finished = round.number;
   history_.add(record);
   if (!parts_.setup.observers.empty()) fill_old_members(record);
@@ -89,6 +91,7 @@ std::optional<Request> RecordRound::begin(RoundState& round, engine::Context& co
 void RecordRound::report(const RoundState&, RunOutcome& outcome) const {
   outcome.rounds = history_.kept();
   outcome.totals = history_.totals();
+  outcome.median_commit_latency_s = commit_latencies_s_.median();
 }
 
 }  // namespace stakemine::protocol
