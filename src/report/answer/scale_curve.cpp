@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "report/answer/long_shard.hpp"
 #include "report/answer/scale_curve.hpp"
 
 #include "stakemine/report/wording.hpp"
 
 #include "experiment/summary/coordinator_load.hpp"
 #include "report/answer/choice.hpp"
+#include "report/answer/long_shard.hpp"
 #include "report/answer/sweep_ranking.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/limit_words.hpp"
