@@ -2,8 +2,10 @@
 #include "config/table/quantity_column.hpp"
 
 #include "stakemine/config/table_reader.hpp"
-#include "stakemine/config/table_units.hpp"
 #include "stakemine/core/input_notes.hpp"
+
+#include "config/table/quantity_cells.hpp"
+#include "config/table/task_times.hpp"
 
 #include <algorithm>
 #include <array>
@@ -28,23 +30,22 @@ constexpr std::array kPlausibleValues{
 
 class QuantityReader {
  public:
-  QuantityReader(const CsvColumn::Options& options, const FieldOptions& cell, std::string_view field)
+  QuantityReader(TableReader& table, std::size_t column, const CsvColumn::Options& options, const FieldOptions& cell,
+                 std::string_view field)
       : options_(options),
         cell_(cell),
         field_(field),
-        table_(options.path.path,
-               {.text = {.format = options.format.value_or(TableFormat{}), .column = options.column}}),
-        column_(table_.column_index(options.column)),
-        name_(shown_text(table_.header()[column_])),
-        unit_(options.unit ? *options.unit : unit_in_name(table_.header()[column_], cell.dimension)) {
-    if (options.unit) check_unit(table_.path(), unit_, cell.dimension);
-  }
+        table_(table),
+        column_(column),
+        name_(shown_text(table.header()[column])),
+        cells_(table, column, cell.dimension, options.unit) {}
 
-  std::vector<double> read() {
+  std::vector<double> read(const std::function<bool()>& is_left_out) {
     check_round_trip();
-    for (RowFilter rows{table_, options_.where}; rows.next();) read_row();
+    for (RowFilter rows{table_, options_.where}; rows.next();)
+      if (!is_left_out()) read_row();
     check_last_row();
-    if (has_bare_numbers_ && !options_.unit) check_unit_of_bare_numbers();
+    if (lacks_unit_) check_unit_of_bare_numbers();
     return std::move(values_);
   }
 
@@ -79,19 +80,10 @@ class QuantityReader {
     if (values_.size() == 1) has_names_ = !last_name_.empty();
   }
 
-  std::optional<double> value_in_base_unit() {
-    const std::optional<NumberWithUnit> cell = table_.number_with_unit(column_);
-    if (!cell) return std::nullopt;
-    if (!cell->unit.empty())
-      return cell_.dimension == Dimension::none ? table_.number(column_)
-                                                : in_base_unit(cell->number, cell->unit, cell_.dimension);
-    has_bare_numbers_ = true;
-    return unit_.empty() ? cell->number : in_base_unit(cell->number, unit_, cell_.dimension);
-  }
-
   double value() {
     constexpr double kStakeLimit = 0x1p62;
-    const double value = value_in_base_unit().value_or(std::nan("")) / options_.divide_by.value_or(1);
+    const double value = cells_.value().value_or(std::nan("")) / options_.divide_by.value_or(1);
+    lacks_unit_ = lacks_unit_ || cells_.lacks_unit();
     if (!std::isfinite(value) || !cell_.range.contains(value))
       throw table_.error(column_, fmt::format(R"("{}" is not legal; expected {} {})", shown_text(table_.text(column_)),
                                               quantity_hint(cell_.dimension), cell_.range.text(cell_.dimension)));
@@ -130,12 +122,8 @@ class QuantityReader {
   }
 
   void check_unit_of_bare_numbers() const {
-    if (!unit_.empty() && in_base_unit(1, unit_, cell_.dimension) != 1.0)
-      return note_input(table_.path(),
-                        fmt::format(R"(column "{}": its numbers are read in {}, as its name says; "unit" sets another)",
-                                    name_, unit_));
     const auto* const plausible = std::ranges::find(kPlausibleValues, field_, &PlausibleValues::field);
-    if (!unit_.empty() || plausible == kPlausibleValues.end() || values_.empty()) return;
+    if (plausible == kPlausibleValues.end() || values_.empty()) return;
     std::vector<double> sorted = values_;
     const auto middle = sorted.begin() + static_cast<std::ptrdiff_t>(sorted.size() / 2);
     std::ranges::nth_element(sorted, middle);
@@ -150,26 +138,32 @@ class QuantityReader {
   const CsvColumn::Options& options_;
   const FieldOptions& cell_;
   std::string_view field_;
-  TableReader table_;
+  TableReader& table_;
   std::size_t column_;
-  std::string name_, unit_;  // unit_: of cells that have none
+  std::string name_;
+  QuantityCells cells_;
   std::vector<double> values_;
   std::string last_name_;  // the first text before the last value
   // Lines of the last value, of that value if its row is named like a total, and of an empty line after it; or 0.
   std::uint64_t last_line_ = 0, total_line_ = 0, empty_line_ = 0;
-  bool has_bare_numbers_ = false, has_names_ = false;
+  bool lacks_unit_ = false, has_names_ = false;
 };
 
 }  // namespace
 
-bool is_name_of_round_trip(std::string_view name) {
-  const auto says_so = [](const std::string& word) { return name_key(word) == "rtt" || name_key(word) == "ping"; };
-  return std::ranges::any_of(words_of_name(name), says_so) || name_key(name).find("roundtrip") != std::string::npos;
+std::vector<double> read_quantity_rows(TableReader& table, std::size_t column, const CsvColumn::Options& options,
+                                       const FieldOptions& cell, std::string_view field,
+                                       const std::function<bool()>& is_left_out) {
+  return QuantityReader{table, column, options, cell, field}.read(is_left_out);
 }
 
 std::shared_ptr<const std::vector<double>> read_quantity_column(const CsvColumn::Options& options,
                                                                 const FieldOptions& cell, std::string_view field) {
-  return std::make_shared<const std::vector<double>>(QuantityReader{options, cell, field}.read());
+  if (field == "shard_time") return std::make_shared<const std::vector<double>>(read_task_times(options));
+  TableReader table{options.path.path,
+                    {.text = {.format = options.format.value_or(TableFormat{}), .column = options.column}}};
+  return std::make_shared<const std::vector<double>>(
+      read_quantity_rows(table, table.column_index(options.column), options, cell, field, [] { return false; }));
 }
 
 }  // namespace stakemine::config

@@ -5,8 +5,11 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/distributions.hpp"
 
+#include "config/table/column_roles.hpp"
 #include "config/table/row_filter.hpp"
 
+#include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -17,14 +20,16 @@
 namespace stakemine::config {
 
 /// Returns the values in base units. A last row that holds their total is left out. \param field the key of the config
-/// that gets the values, such as "latency"; it tells which values are plausible. \throws UserError `file:line: …` for
-/// the first cell that is not legal according to `cell`.
+/// that gets the values, such as "latency"; it tells which values are plausible, and "shard_time" is read by
+/// read_task_times(). \throws UserError `file:line: …` for the first cell that is not legal according to `cell`.
 [[nodiscard]] std::shared_ptr<const std::vector<double>> read_quantity_column(const CsvColumn::Options& options,
                                                                               const FieldOptions& cell,
                                                                               std::string_view field);
 
-/// Whether a name such as "rtt_ms" or "ping" speaks of times there and back.
-[[nodiscard]] bool is_name_of_round_trip(std::string_view name);
+/// The same for the rest of an open table. \param is_left_out is asked once about each row that "where" takes.
+[[nodiscard]] std::vector<double> read_quantity_rows(TableReader& table, std::size_t column,
+                                                     const CsvColumn::Options& options, const FieldOptions& cell,
+                                                     std::string_view field, const std::function<bool()>& is_left_out);
 
 /// Describes the fields of CsvColumn::Options as T's own.
 template <class T>

@@ -57,11 +57,17 @@ std::string config_unit(std::string_view unit, Dimension dimension) {
 
 // In "rtt_min", "latency_us_east" and "ping_30_days", the words for times mean something else.
 bool may_be_unit_of_time(std::string_view name, const std::vector<std::string>& words, std::size_t place) {
-  if (name.find("(" + words[place] + ")") != std::string_view::npos) return true;
+  for (const std::string& enclosed : {"(" + words[place] + ")", "[" + words[place] + "]"})
+    if (name.find(enclosed) != std::string_view::npos) return true;
   const std::string key = spelling_key(words[place]);
   const bool is_last = place + 1 == words.size();
   if (key == "s" || key == "us") return is_last;
   if (in_base_unit(1, key, Dimension::duration).value_or(0) <= 1) return true;
+  // In "time_h" and "duration_min", they do not.
+  const std::string before = name_key(name.substr(0, name.rfind(words[place])));
+  for (const std::string_view time : {"t", "time", "timestamp", "eventtime", "tasktime", "duration", "runtime",
+                                      "walltime", "elapsed", "elapsedtime", "downfrom", "upat"})
+    if (is_last && before == time) return true;
   const bool follows_number = place > 0 && words[place - 1].find_first_not_of("0123456789") == std::string::npos;
   return is_last && key.ends_with('s') && !follows_number;
 }

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Finds out from their names what the columns of lists of nodes, links, pings, traces and tasks mean. The attributes
+/// in graph files count as columns. The order of the columns never decides.
+#pragma once
+
+#include "stakemine/config/units.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace stakemine::config {
+
+enum class ColumnRole : std::uint8_t {
+  // Of nodes:
+  name,
+  staker,  ///< a name beside which a plain amount is a stake
+  amount,
+  stake,
+  speed,
+  bandwidth,
+  upload,
+  download,
+  place,
+  // Of nodes and links:
+  latency,
+  // Of links:
+  link_bandwidth,
+  length,
+  // Of traces:
+  miner,
+  event_time,
+  event,
+  down_from,
+  up_at,
+  // Of tasks:
+  task_time,
+  task_state,
+  // Of rows to learn from:
+  label,
+};
+
+struct ColumnMatch {
+  std::size_t column = 0;
+  /// The name is a usual one, perhaps with a unit or a word such as "mean". Otherwise, only a part of it fits.
+  bool is_usual = false;
+};
+
+/// The columns that may have the role, the most likely one first.
+[[nodiscard]] std::vector<ColumnMatch> columns_for(std::span<const std::string> names, ColumnRole role);
+/// The first of these.
+[[nodiscard]] std::optional<std::size_t> column_for(std::span<const std::string> names, ColumnRole role);
+/// The first of these, if its name is a usual one.
+[[nodiscard]] std::optional<std::size_t> usual_column_for(std::span<const std::string> names, ColumnRole role);
+
+/// Dimension::none for texts, stakes and lengths.
+[[nodiscard]] Dimension dimension_of(ColumnRole role);
+
+struct EndColumns {
+  std::size_t from = 0, to = 0;
+};
+
+/// The two ends of links or of measurements, such as "from" and "to", or "sending_region" and "receiving_region".
+[[nodiscard]] std::optional<EndColumns> end_columns(std::span<const std::string> names);
+
+/// Whether a name such as "rtt_ms" or "ping" speaks of times there and back.
+[[nodiscard]] bool is_name_of_round_trip(std::string_view name);
+
+}  // namespace stakemine::config

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "config/table/quantity_cells.hpp"
+
+#include "stakemine/config/table_units.hpp"
+#include "stakemine/core/input_notes.hpp"
+
+#include "config/table/written_number.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <utility>
+
+#include <fmt/core.h>
+
+namespace stakemine::config {
+namespace {
+
+// Takes digits, perhaps with a fraction.
+std::optional<double> take_plain_number(std::string_view& text) {
+  if (text.empty() || text.front() < '0' || text.front() > '9') return std::nullopt;
+  double number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, std::chars_format::fixed);
+  text.remove_prefix(static_cast<std::size_t>(end - text.data()));
+  return error == std::errc{} ? std::optional{number} : std::nullopt;
+}
+
+// "3:04:05", or two such numbers, the last of which counts in `short_unit_s`.
+std::optional<double> seconds_of_clock(std::string_view text, double short_unit_s) {
+  double total = 0;
+  for (int part = 0; part < 3; ++part) {
+    const std::optional<double> number = take_plain_number(text);
+    if (!number || (part > 0 && *number >= 60)) return std::nullopt;
+    total = 60 * total + *number;
+    if (text.empty() && part > 0) return part == 1 ? total * short_unit_s : total;
+    if (!text.starts_with(':') || *number != std::floor(*number)) return std::nullopt;
+    text.remove_prefix(1);
+  }
+  return std::nullopt;
+}
+
+// A sum of numbers with units, which may end with a clock's time. Slurm writes days as "2-".
+std::optional<double> seconds_of_parts(std::string_view text, double short_unit_s) {
+  double total = 0;
+  while (!text.empty()) {
+    const std::string_view rest = text;
+    const std::optional<double> number = take_plain_number(text);
+    if (!number) return std::nullopt;
+    if (text.starts_with(':')) {
+      const std::optional<double> clock = seconds_of_clock(rest, total > 0 ? 60 : short_unit_s);
+      return clock ? std::optional{total + *clock} : std::nullopt;
+    }
+    const std::size_t end = std::min(text.find_first_of("0123456789"), text.size());
+    std::string_view unit = trimmed(text.substr(0, end));
+    text.remove_prefix(end);
+    if (unit.ends_with(',')) unit.remove_suffix(1);
+    if (unit == "m") unit = "min";
+    if (unit == "-" && text.find(':') <= 2) unit = "d";
+    const std::optional<double> part = in_base_unit(*number, unit, Dimension::duration);
+    if (!part) return std::nullopt;
+    total += *part;
+  }
+  return total;
+}
+
+// Beside "time_max", "time_min" is no number of minutes.
+std::string unit_of_column(const TableReader& table, std::size_t column, Dimension dimension) {
+  const std::string& name = table.header()[column];
+  const std::string key = name_key(name);
+  const auto is_maximum = [&](const std::string& other) {
+    return name_key(other) == key.substr(0, key.size() - 3) + "max";
+  };
+  return key.ends_with("min") && std::ranges::any_of(table.header(), is_maximum) ? "" : unit_in_name(name, dimension);
+}
+
+}  // namespace
+
+bool is_gap(std::string_view text) {
+  return text.empty() || is_usual_missing_text(text);
+}
+
+void LineList::add(std::uint64_t line) {
+  constexpr std::size_t kShownLines = 5;
+  if (size_++ < kShownLines) first_.push_back(line);
+}
+
+std::string LineList::text() const {
+  std::string text = size_ == 1 ? "line " : "lines ";
+  for (std::size_t i = 0; i < first_.size(); ++i) {
+    if (i > 0) text += i + 1 == size_ ? " and " : ", ";
+    text += std::to_string(first_[i]);
+  }
+  return size_ > first_.size() ? fmt::format("{} and {} more", text, size_ - first_.size()) : text;
+}
+
+QuantityCells::QuantityCells(const TableReader& table, std::size_t column, Dimension dimension,
+                             const std::optional<std::string>& unit)
+    : table_(table),
+      column_(column),
+      dimension_(dimension),
+      unit_(unit ? *unit : unit_of_column(table, column, dimension)),
+      must_tell_unit_(!unit && !unit_.empty() && in_base_unit(1, unit_, dimension) != 1.0) {
+  if (!unit_.empty()) check_unit(table.path(), unit_, dimension);
+}
+
+std::optional<double> QuantityCells::in_base(const NumberWithUnit& number) const {
+  const std::string& unit = number.unit.empty() ? unit_ : number.unit;
+  return unit.empty() ? number.number : in_base_unit(number.number, unit, dimension_);
+}
+
+std::optional<double> QuantityCells::duration_in(std::string_view text) const {
+  if (dimension_ != Dimension::duration || text.empty()) return std::nullopt;
+  return seconds_of_parts(text, in_base_unit(1, unit_, dimension_) == 3600.0 ? 60 : 1);
+}
+
+std::optional<double> QuantityCells::value() {
+  const std::optional<NumberWithUnit> cell = table_.number_with_unit(column_);
+  is_bare_ = cell && cell->unit.empty();
+  if (cell && !is_bare_ && dimension_ == Dimension::none) return table_.number(column_);
+  if (is_bare_ && std::exchange(must_tell_unit_, false))
+    note_input(table_.path(),
+               fmt::format(R"(column "{}": its numbers are read in {}, as its name says; "unit" sets another)",
+                           shown_text(table_.header()[column_]), unit_));
+  if (const std::optional<double> number = cell ? in_base(*cell) : std::nullopt) return number;
+  const std::string_view text = table_.text(column_);
+  const std::optional<double> seconds = duration_in(text);
+  if (seconds && unit_.empty() && std::ranges::count(text, ':') == 1 &&
+      text.find_first_of("-. ") == std::string::npos && !std::exchange(has_told_clock_, true))
+    warn_of_input(table_.path(), fmt::format(R"(column "{}": times such as {} are read as minutes and seconds; for )"
+                                             R"(hours and minutes, set "unit": "h")",
+                                             shown_text(table_.header()[column_]), shown_text(text)));
+  return seconds;
+}
+
+std::vector<double> QuantityCells::sample() const {
+  std::vector<double> values;
+  std::size_t filled = 0;
+  for (const std::vector<std::string>& row : table_.sample()) {
+    const std::string& text = row[column_];
+    if (config::is_gap(text)) continue;
+    ++filled;
+    const WrittenNumber written = read_written_number(text);
+    std::optional<double> number = table_.parse(column_, text);
+    if (!number && dimension_ != Dimension::none) number = written.with_point ? written.with_point : written.with_comma;
+    if (number && dimension_ != Dimension::none) number = in_base({*number, written.unit});
+    if (!number) number = duration_in(text);
+    if (number) values.push_back(*number);
+  }
+  if (2 * values.size() <= filled) values.clear();
+  return values;
+}
+
+bool QuantityCells::sample_lacks_unit() const {
+  return unit_.empty() && std::ranges::any_of(table_.sample(), [&](const std::vector<std::string>& row) {
+           const WrittenNumber written = read_written_number(row[column_]);
+           return written.exists() && written.unit.empty();
+         });
+}
+
+}  // namespace stakemine::config

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Reads the cells of one column as quantities: with their units, and with their gaps.
+#pragma once
+
+#include "stakemine/config/table_reader.hpp"
+#include "stakemine/config/units.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace stakemine::config {
+
+/// Whether a cell is empty, or has a text such as "NA".
+[[nodiscard]] bool is_gap(std::string_view text);
+
+/// Some lines of a table, for a message.
+class LineList {
+ public:
+  void add(std::uint64_t line);
+  [[nodiscard]] std::uint64_t size() const { return size_; }
+  /// "line 4", "lines 4 and 9", "lines 4, 9, 12 and 20 more".
+  [[nodiscard]] std::string text() const;
+
+ private:
+  std::vector<std::uint64_t> first_;
+  std::uint64_t size_ = 0;
+};
+
+/// A cell's own unit comes first, then the given one, then that in the column's name, and last the base unit. Durations
+/// may also be written as "2-03:04:05", "04:05", "2 days, 3:04:05" and "1h 2m 3s".
+class QuantityCells {
+ public:
+  /// \param table must outlive this. \param unit if it is empty, the column's name has no effect either.
+  /// \throws UserError if it is not one of this dimension.
+  QuantityCells(const TableReader& table, std::size_t column, Dimension dimension,
+                const std::optional<std::string>& unit = {});
+
+  [[nodiscard]] std::size_t column() const { return column_; }
+  /// The unit of bare numbers; empty if nothing states one.
+  [[nodiscard]] const std::string& unit() const { return unit_; }
+
+  [[nodiscard]] bool is_gap() const { return config::is_gap(table_.text(column_)); }
+  /// The cell of the current row in the base unit; nothing if it is no such quantity.
+  [[nodiscard]] std::optional<double> value();
+  /// Whether the last value was a number for which nothing states a unit.
+  [[nodiscard]] bool lacks_unit() const { return is_bare_ && unit_.empty(); }
+
+  /// The quantities in the table's first rows. Empty unless they are most of the cells that are no gaps.
+  [[nodiscard]] std::vector<double> sample() const;
+  /// Whether nothing states the unit of some of these.
+  [[nodiscard]] bool sample_lacks_unit() const;
+
+ private:
+  [[nodiscard]] std::optional<double> in_base(const NumberWithUnit& number) const;
+  [[nodiscard]] std::optional<double> duration_in(std::string_view text) const;
+
+  const TableReader& table_;
+  std::size_t column_;
+  Dimension dimension_;
+  std::string unit_;
+  bool is_bare_ = false, must_tell_unit_ = false, has_told_clock_ = false;
+};
+
+}  // namespace stakemine::config
