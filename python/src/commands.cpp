@@ -38,16 +38,19 @@ report::ConfigInput input_of(const py::object& request) {
   return input;
 }
 
-py::dict inspect_tables(const Texts& files, const std::string& label, const std::string& miners, const Texts& format) {
+py::dict inspect_tables(const Texts& files, const std::string& label, const std::string& miners, const Texts& format,
+                        const std::string& kind) {
   const report::InspectOptions options{.file = files.at(0),
                                        .label = label,
                                        .miners = miners,
                                        .format = config::parse_table_format(format),
-                                       .more_files = {files.begin() + 1, files.end()}};
+                                       .more_files = {files.begin() + 1, files.end()},
+                                       .kind = report::parse_file_kind(kind)};
   LibraryCall call;
   report::Inspection inspection;
   call.run([&] { inspection = report::inspect(options); });
-  return call.with_notes(py::dict("config"_a = inspection.config, "description"_a = inspection.description,
+  return call.with_notes(py::dict("config"_a = inspection.config,
+                                  "description"_a = inspection.guess + inspection.description,
                                   "doubts"_a = inspection.proposal.doubts));
 }
 

@@ -7,6 +7,8 @@
 #include "stakemine/config/schema.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
+#include "config/unit_hints.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <filesystem>
@@ -104,6 +106,7 @@ void read_number(double& out, const Value& value, const FieldOptions& options, R
     reader.error(value, fmt::format("{} is too close to 0 to compute with; expected at least 1e-307", shown(value)));
     return;
   }
+  if (value.is_number()) doubt_bare_number(value, resolved.dimension, reader);
   out = *number;
 }
 

@@ -6,6 +6,7 @@
 
 #include "config/old_names.hpp"
 #include "config/required_text.hpp"
+#include "config/unit_hints.hpp"
 
 #include <algorithm>
 
@@ -39,12 +40,28 @@ std::string places_of_key(const ObjectDescription& section, const std::string& p
 }
 
 void refuse_key(const Entry& entry, Reader& reader, const std::vector<std::string_view>& legal,
-                const ObjectDescription* section = nullptr) {
+                const ObjectDescription* section = nullptr, const MemberInfo* member = nullptr) {
   constexpr std::size_t kMostSuggestions = 50;  // finding them takes long, and the reader shows no more errors
   if (reader.error_count() >= kMostSuggestions) return reader.error(entry.value, "unknown key");
-  const auto near = nearest_name(entry.key, legal);
-  std::string meant = section != nullptr ? places_of_key(*section, reader.pointer(), entry.key) : "";
-  if (near) meant = fmt::format("\"{}\"{}{}", *near, meant.empty() ? "" : ", or ", meant);
+  const auto meaning_of = [&](std::string_view key) {
+    const auto near = nearest_name(key, legal);
+    const std::string places = section != nullptr ? places_of_key(*section, reader.pointer(), key) : "";
+    return near ? fmt::format("\"{}\"{}{}", *near, places.empty() ? "" : ", or ", places) : places;
+  };
+  std::string meant;
+  for (const KeyWithUnit& split : units_in_key(entry.key)) {
+    const Field* field = nullptr;
+    if (const auto near = nearest_name(split.key, legal); near && section != nullptr) {
+      field = section->find(*near);
+      if (field == nullptr && member != nullptr) field = member->options->find(*near);
+    }
+    if (field != nullptr && reader.resolve(field->options()).dimension != split.dimension) continue;
+    meant = meaning_of(split.key);
+    if (meant.empty()) continue;
+    meant += value_with_unit(entry.value, split);
+    break;
+  }
+  if (meant.empty()) meant = meaning_of(entry.key);
   reader.error_at(entry.key, entry.value,
                   !meant.empty() ? fmt::format("unknown key; did you mean {}?", meant)
                        : fmt::format("unknown key; legal here: {}", quoted_list(legal)));
@@ -155,7 +172,7 @@ void ObjectDescription::refuse_unknown(const Value& value, Reader& reader, const
   for (const Entry& entry : value.object())
     if (!is_listed(entry.key, legal) && !is_old_key(*this, entry.key) &&
         (member == nullptr || !is_old_key(*member->options, entry.key)))
-      refuse_key(entry, reader, legal, this);
+      refuse_key(entry, reader, legal, this, member);
 }
 
 void ObjectDescription::refuse_unknown(const Value& value, Reader& reader, const std::vector<std::string_view>& legal) {

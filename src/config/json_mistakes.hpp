@@ -21,6 +21,11 @@ namespace stakemine::config {
       return R"(curly quotes, as a word processor writes them; replace them by straight quotes (") in a text editor)";
   if (has(message, "unexpected '}'; expected string literal") || has(message, "unexpected ']'; expected '[', '{'"))
     return "nothing follows the last comma before this bracket; remove that comma";
+  // A parser that has read a whole value expects a bracket only if it finds no comma.
+  if (message.ends_with("; expected '}'") || message.ends_with("; expected ']'"))
+    for (const std::string_view value : {" literal;", "unexpected '{'", "unexpected '['"})
+      if (has(message, value) && has(message, "unexpected"))
+        return "a comma is missing before this key or value; add it";
   if (token.empty() && has(message, "unexpected end of input"))
     return "it is empty; if a command was to write it, see the error of that command";
   if (has(message, "ill-formed UTF-8")) return "a text that is not UTF-8; save the file with the encoding UTF-8";

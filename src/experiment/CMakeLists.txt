@@ -34,6 +34,7 @@ stakemine_module(NAME experiment
     run/splitting.cpp
     run/streaming.cpp
     run/variants.cpp run/wall_run.cpp
+    summary/assumed_values.cpp
     summary/cost.cpp
     summary/delegation_report.cpp
     summary/judgement.cpp

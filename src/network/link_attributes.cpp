@@ -6,13 +6,14 @@
 #include "stakemine/core/input_notes.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
-#include "config/table/quantity_column.hpp"
+#include "config/table/quantity_cells.hpp"
 
 #include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <limits>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -40,18 +41,22 @@ std::string unit_of_attribute(std::string_view name, config::Dimension dimension
 
 std::optional<double> attribute_number(std::string_view text) {
   double number = 0;
+  if (text.starts_with('+')) text.remove_prefix(1);
   return config::parse_number(text, number) && std::isfinite(number) ? std::optional{number} : std::nullopt;
 }
 
 LinkAttributes::LinkAttributes(const config::GraphFile& file, const TopologyConfig& options) : file_(file) {
+  std::set<std::string_view> names;
   for (const config::GraphItem& link : file.links)
-    for (const auto& attribute : link.attributes) names_.insert(attribute.first);
-  find_name(bandwidth_, options.bandwidth_key, {"linkspeedraw", "bandwidth", "capacity", "bw", "speed"});
-  find_name(length_, options.length_key, {"dist", "distance", "length"});
-  names_.erase(bandwidth_.name);
-  names_.erase(length_.name);
-  find_name(latency_, options.latency_key, {"latency", "delay", "rtt", "ping", "ms", "column3"});
-  names_.erase(latency_.name);
+    for (const auto& attribute : link.attributes) names.insert(attribute.first);
+  names_.assign(names.begin(), names.end());
+  find_name(bandwidth_, options.bandwidth_key, config::ColumnRole::link_bandwidth);
+  find_name(length_, options.length_key, config::ColumnRole::length);
+  std::erase(names_, bandwidth_.name);
+  std::erase(names_, length_.name);
+  find_name(latency_, options.latency_key, config::ColumnRole::latency);
+  if (latency_.name.empty() && std::ranges::count(names_, "column_3") > 0) latency_.name = "column_3";
+  std::erase(names_, latency_.name);
   find_unit(bandwidth_, options.bandwidth_unit, "bit/s");
   find_unit(latency_, options.latency_unit, "ms");
   find_unit(length_, options.length_unit, "km");
@@ -60,55 +65,76 @@ LinkAttributes::LinkAttributes(const config::GraphFile& file, const TopologyConf
     remarks_.push_back(
         fmt::format(R"("{}" is halved, unless "round_trip" is false)", config::shown_text(latency_.name)));
   for (const std::string_view name : {"packet_loss", "loss", "jitter", "weight", "column_4"})
-    if (names_.contains(name)) remarks_.push_back(fmt::format(R"("{}" is not used)", name));
-  if (!latency_.name.empty()) return;
-  for (const std::string_view name : names_)
-    if (const std::string key = config::name_key(name);
-        key.find("delay") != std::string::npos || key.find("latency") != std::string::npos)
-      remarks_.push_back(fmt::format(R"("{}" is not used, unless "latency_key" names it)", config::shown_text(name)));
+    if (std::ranges::count(names_, name) > 0) remarks_.push_back(fmt::format(R"("{}" is not used)", name));
+  if (latency_.name.empty()) remark_on_unused(latency_, config::ColumnRole::latency);
+  if (bandwidth_.name.empty()) remark_on_unused(bandwidth_, config::ColumnRole::link_bandwidth);
 }
 
+void LinkAttributes::remark_on_unused(const Attribute& attribute, config::ColumnRole role) {
+  for (const config::ColumnMatch& match : config::columns_for(names_, role))
+    if (config::name_key(names_[match.column]) != "linkspeed")
+      remarks_.push_back(fmt::format(R"("{}" is not used, unless "{}_key" names it)",
+                                     config::shown_text(names_[match.column]), attribute.quantity));
+}
+
+// A name that fits only in part needs a unit.
 void LinkAttributes::find_name(Attribute& attribute, const std::optional<std::string>& given,
-                               std::initializer_list<std::string_view> usual) const {
-  const std::string given_key = config::name_key(given.value_or(""));
-  for (const std::string_view wanted : given ? std::vector<std::string_view>{given_key} : std::vector(usual))
-    for (const std::string_view name : names_) {
-      const std::string key = config::name_key(name);
-      if (key != wanted && (given || !key.starts_with(wanted) || unit_of_attribute(name, attribute.dimension).empty()))
-        continue;
-      attribute.name = name;
-      return;
-    }
-  if (given)
-    file_.refuse(1, fmt::format(R"(no link has "{}"; set "{}_key" to one of {})", config::shown_text(*given),
-                                attribute.quantity, quoted_list(std::vector(names_.begin(), names_.end()))));
+                               config::ColumnRole role) const {
+  if (given) {
+    const auto found = std::ranges::find(names_, config::name_key(*given), config::name_key);
+    if (found == names_.end())
+      file_.refuse(
+          1, fmt::format(R"(no link has "{}"; set "{}_key" to one of {})", config::shown_text(*given),
+                         attribute.quantity, quoted_list(std::vector<std::string_view>(names_.begin(), names_.end()))));
+    attribute.name = *found;
+    return;
+  }
+  for (const config::ColumnMatch& match : config::columns_for(names_, role)) {
+    if (!match.is_usual && unit_of_attribute(names_[match.column], attribute.dimension).empty()) continue;
+    attribute.name = names_[match.column];
+    return;
+  }
 }
 
 void LinkAttributes::find_unit(Attribute& attribute, const std::optional<std::string>& given, std::string_view usual) {
-  constexpr double kLeastLikely_bps = 1e5;
+  constexpr double kLeastLikely_bps = 1e5, kLeastPossible_bps = 9600;
   if (given && !link_value_in_unit(1, *given, attribute.dimension))
     throw UserError(fmt::format(R"("{}_unit" is "{}"; expected a unit such as "{}")", attribute.quantity,
                                 config::shown_text(*given), usual));
   attribute.unit = given.value_or(unit_of_attribute(attribute.name, attribute.dimension));
   if (!attribute.unit.empty() || attribute.name.empty()) return;
   attribute.unit = usual;
-  double largest = 0;
+  const std::string key = config::name_key(attribute.name);
+  for (const std::string& name : names_)
+    if (const std::string other = config::name_key(name); other == key + "unit" || other == key + "units")
+      attribute.name_of_unit = name;
+  std::vector<double> bare;
   for (const config::GraphItem& link : file_.links)
-    largest = std::max(largest, attribute_number(link.text(attribute.name)).value_or(0));
-  if (largest == 0 || config::name_key(attribute.name) == "linkspeedraw") return;
+    if (const auto number = attribute_number(link.text(attribute.name));
+        number > 0.0 && own_unit(link, attribute).empty())
+      bare.push_back(*number);
+  if (bare.empty() || key == "linkspeedraw") return;
   const std::string remark = fmt::format(R"("{0}" is read as a {1} in {2}, unless "{1}_unit" says otherwise)",
                                          config::shown_text(attribute.name), attribute.quantity, usual);
-  if (attribute.dimension == config::Dimension::bandwidth && largest <= kLeastLikely_bps)
-    return warn_of_input(file_.path, fmt::format("{}; the widest link then has only {} bit/s", remark, largest));
+  const auto [least, largest] = std::ranges::minmax(bare);
+  if (attribute.dimension == config::Dimension::bandwidth &&
+      (largest <= kLeastLikely_bps || least < kLeastPossible_bps))
+    return warn_of_input(file_.path, fmt::format("{}; the narrowest link then has only {} bit/s", remark, least));
   remarks_.push_back(remark);
 }
 
+std::string_view LinkAttributes::own_unit(const config::GraphItem& link, const Attribute& attribute) {
+  return attribute.name_of_unit.empty() ? "" : link.text(attribute.name_of_unit);
+}
+
 std::optional<double> LinkAttributes::read(const config::GraphItem& link, const Attribute& attribute) const {
-  const std::string_view text = attribute.name.empty() ? "" : link.text(attribute.name);
-  if (text.empty() || config::is_usual_missing_text(text)) return std::nullopt;
+  std::string_view text = attribute.name.empty() ? "" : link.text(attribute.name);
+  if (config::is_gap(text)) return std::nullopt;
+  if (text.starts_with('+')) text.remove_prefix(1);
   double number = -1;
   const char* const end = std::from_chars(text.data(), text.data() + text.size(), number).ptr;
-  const std::string_view unit = config::trimmed({end, text.data() + text.size()});
+  std::string_view unit = config::trimmed({end, text.data() + text.size()});
+  if (unit.empty()) unit = own_unit(link, attribute);
   const double value =
       link_value_in_unit(number, unit.empty() ? attribute.unit : unit, attribute.dimension).value_or(-1);
   const bool may_be_zero = attribute.dimension != config::Dimension::bandwidth;

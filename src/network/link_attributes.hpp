@@ -6,9 +6,9 @@
 #include "stakemine/network/topology_config.hpp"
 
 #include "config/graph/graph_file.hpp"
+#include "config/table/column_roles.hpp"
 
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,14 +35,16 @@ class LinkAttributes {
     std::string_view quantity;                              ///< such as "latency"
     config::Dimension dimension = config::Dimension::none;  ///< none: a length
     std::string name{}, unit{};                             ///< an empty name: no link has it
+    std::string name_of_unit{};                             ///< an attribute such as "bandwidthUnits"; empty: none
   };
-  void find_name(Attribute& attribute, const std::optional<std::string>& given,
-                 std::initializer_list<std::string_view> usual) const;
+  void find_name(Attribute& attribute, const std::optional<std::string>& given, config::ColumnRole role) const;
+  void remark_on_unused(const Attribute& attribute, config::ColumnRole role);
+  [[nodiscard]] static std::string_view own_unit(const config::GraphItem& link, const Attribute& attribute);
   void find_unit(Attribute& attribute, const std::optional<std::string>& given, std::string_view usual);
   [[nodiscard]] std::optional<double> read(const config::GraphItem& link, const Attribute& attribute) const;
 
   const config::GraphFile& file_;
-  std::set<std::string_view> names_;
+  std::vector<std::string> names_;  // of the attributes that have no meaning yet
   Attribute bandwidth_{"bandwidth", config::Dimension::bandwidth}, latency_{"latency", config::Dimension::duration},
       length_{"length"};
   bool is_round_trip_ = false;

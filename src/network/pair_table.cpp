@@ -7,9 +7,12 @@
 #include "stakemine/core/input_notes.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
+#include "config/known_units.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <set>
 
 #include <fmt/core.h>
 
@@ -35,6 +38,15 @@ std::size_t column_of_sources(const config::TableReader& table) {
   return first + 1;
 }
 
+// The names of a matrix's columns are regions, and state no unit.
+std::vector<config::QuantityCells> cells_from(const config::TableReader& table, std::size_t first,
+                                              config::Dimension dimension, const std::string& unit) {
+  std::vector<config::QuantityCells> cells;
+  for (std::size_t column = first; column < table.header().size(); ++column)
+    cells.emplace_back(table, column, dimension, unit);
+  return cells;
+}
+
 }  // namespace
 
 bool is_matrix_without_names(const config::TableReader& table) {
@@ -45,13 +57,14 @@ bool is_matrix_without_names(const config::TableReader& table) {
 }
 
 PairTable::PairTable(const MatrixFile& file, const config::FieldOptions& values)
-    : path_(file.path.path), values_(values), is_round_trip_(file.round_trip) {
+    : path_(file.path.path), values_(values), is_round_trip_(file.round_trip), fills_gaps_(file.missing.has_value()) {
+  if (file.missing) stand_in_ = config::stand_in_of(*file.missing, values_);
   if (file.unit) config::check_unit(path_, *file.unit, values_.dimension);
   config::TableReader table{path_,
                             {.text = {.format = file.format.value_or(config::TableFormat{}),
                                       .column = file.columns ? file.columns->back() : std::string{}}}};
   if (file.columns) {
-    read_pairs(table, *file.columns, file.unit.value_or(""));
+    read_pairs(table, *file.columns, file.unit);
   } else if (is_matrix_without_names(table)) {
     read_numbered_matrix(table, file.unit.value_or(""));
   } else {
@@ -67,10 +80,10 @@ void PairTable::read_matrix(config::TableReader& table, const std::string& unit)
   std::vector<Name> destinations;
   for (const std::string& name : std::span{table.header()}.subspan(sources + 1))
     destinations.push_back(add_name(name, &NameUse::is_destination));
+  std::vector<config::QuantityCells> cells = cells_from(table, sources + 1, values_.dimension, unit);
   while (table.next()) {
     const Name source = add_name(table.text(sources), &NameUse::is_source);
-    for (std::size_t i = 0; i < destinations.size(); ++i)
-      add_cell(table, sources + 1 + i, {source, destinations[i]}, unit);
+    for (std::size_t i = 0; i < destinations.size(); ++i) add_cell(table, cells[i], {source, destinations[i]});
   }
 }
 
@@ -78,10 +91,11 @@ void PairTable::read_numbered_matrix(config::TableReader& table, const std::stri
   std::vector<Name> destinations;
   for (std::size_t i = 0; i < table.header().size(); ++i)
     destinations.push_back(add_name(std::to_string(i), &NameUse::is_destination));
+  std::vector<config::QuantityCells> cells = cells_from(table, 0, values_.dimension, unit);
   std::size_t rows = 0;
   for (; table.next(); ++rows) {
     const Name source = add_name(std::to_string(rows), &NameUse::is_source);
-    for (std::size_t i = 0; i < destinations.size(); ++i) add_cell(table, i, {source, destinations[i]}, unit);
+    for (std::size_t i = 0; i < destinations.size(); ++i) add_cell(table, cells[i], {source, destinations[i]});
   }
   if (rows != destinations.size())
     throw UserError(fmt::format(R"({}: has {} rows and {} columns without names; expected as many rows as columns, or )"
@@ -90,19 +104,21 @@ void PairTable::read_numbered_matrix(config::TableReader& table, const std::stri
   note_input(path_, fmt::format(R"(the matrix has no names, so its regions are called "0" to "{}")", rows - 1));
 }
 
-void PairTable::read_pairs(config::TableReader& table, std::span<const std::string> columns, std::string unit) {
+void PairTable::read_pairs(config::TableReader& table, std::span<const std::string> columns,
+                           const std::optional<std::string>& unit) {
   const std::size_t from = table.column_index(columns[0]), to = table.column_index(columns[1]);
   const std::size_t column = table.column_index(columns[2]);
-  if (unit.empty()) {
-    unit = config::unit_in_name(table.header()[column], values_.dimension);
-    if (!unit.empty())
-      note_input(path_, fmt::format(R"(column "{}": its numbers are read in {}, as its name says; "unit" sets another)",
-                                    config::shown_text(table.header()[column]), unit));
+  config::QuantityCells cells{table, column, values_.dimension, unit};
+  config::LineList gaps;
+  while (table.next()) {
+    const Ends ends{add_name(table.text(from), &NameUse::is_source),
+                    add_name(table.text(to), &NameUse::is_destination)};
+    if (!add_cell(table, cells, ends) && ends.first != ends.second) gaps.add(table.line());
   }
-  while (table.next())
-    add_cell(table, column,
-             {add_name(table.text(from), &NameUse::is_source), add_name(table.text(to), &NameUse::is_destination)},
-             unit);
+  if (gaps.size() > 0)
+    note_input(path_, fmt::format(R"(column "{}" has no value in {}; other rows of the same pair stand in, or else )"
+                                  R"("missing" does)",
+                                  config::shown_text(table.header()[column]), gaps.text()));
 }
 
 PairTable::Name PairTable::add_name(std::string_view text, bool NameUse::*role) {
@@ -115,22 +131,24 @@ PairTable::Name PairTable::add_name(std::string_view text, bool NameUse::*role) 
   return known->second.name;
 }
 
-void PairTable::add_cell(const config::TableReader& table, std::size_t column, Ends ends, const std::string& unit) {
+bool PairTable::add_cell(const config::TableReader& table, config::QuantityCells& cells, Ends ends) {
   constexpr std::size_t kMostErrors = 10'000;
+  const std::size_t column = cells.column();
   const std::string_view text = table.text(column);
-  if (text.empty() || config::is_usual_missing_text(text)) return;
+  if (config::is_gap(text)) return false;
+  if (fills_gaps_ && cells.is_missing(values_.range)) {
+    has_failures_ = true;
+    return false;
+  }
   if (entries_.size() == kMostValues)
     throw table.error(column,
                       fmt::format("more than {} values, the limit; keep the regions that you need", kMostValues));
-  const std::optional<config::NumberWithUnit> cell = table.number_with_unit(column);
-  const bool is_zero = cell && cell->number == 0, lacks_unit = cell && !is_zero && cell->unit.empty() && unit.empty();
-  double number = is_zero ? 0 : std::numeric_limits<double>::quiet_NaN();
-  if (cell && !is_zero && !lacks_unit)
-    number =
-        config::in_base_unit(cell->number, cell->unit.empty() ? unit : cell->unit, values_.dimension).value_or(number);
+  const std::optional<double> cell = cells.value();
+  const bool is_zero = cell == 0.0, lacks_unit = !is_zero && cells.lacks_unit();
+  const double number = cell && !lacks_unit ? *cell : std::numeric_limits<double>::quiet_NaN();
   const bool is_legal = std::isfinite(number) && values_.range.contains(number);
   entries_.push_back({ends, is_legal || is_zero ? number : std::numeric_limits<double>::quiet_NaN()});
-  if (is_legal || errors_.size() == kMostErrors) return;
+  if (is_legal || errors_.size() == kMostErrors) return true;
   const bool is_time = values_.dimension == config::Dimension::duration;
   const std::string remedy =
       lacks_unit ? fmt::format(R"(has no unit; add one beside "path", such as "unit": "{}")", is_time ? "ms" : "Mbit/s")
@@ -138,6 +156,7 @@ void PairTable::add_cell(const config::TableReader& table, std::size_t column, E
                                values_.range.text(values_.dimension));
   errors_.emplace(ends,
                   table.error(column, fmt::format(R"("{}" {})", config::shown_text(text), remedy)).lines().front());
+  return true;
 }
 
 std::vector<PairTable::Region> PairTable::find_regions(std::span<const std::string> regions) const {
@@ -246,21 +265,35 @@ RegionMatrix::Rows PairTable::rows_for(std::span<const std::string> regions, dou
   const std::vector<Region> all = find_regions(regions);
   RegionMatrix::Rows rows;
   bool has_told_zero = false;
+  const double stand_in = fills_gaps_ && !stand_in_ ? median() : stand_in_.value_or(0);
+  std::size_t gaps = 0;
+  std::string first_gap, advice;
   for (const Region& from : all) {
     std::vector<double>& row = rows.emplace_back();
     for (const Region& to : all) {
       const std::optional<double> found = value(from, to);
-      if (!found && &from != &to)
-        throw UserError(fmt::format(R"({}: has no value between "{}" and "{}", in either direction; {})", path_,
-                                    config::shown_text(from.text), config::shown_text(to.text),
-                                    advice_for_gap(from, to)));
+      if (!found && &from < &to) {
+        const bool is_unknown = from.names.empty() || to.names.empty();
+        if (gaps++ == 0 || is_unknown)
+          first_gap = fmt::format(R"(has no value between "{}" and "{}", in either direction)",
+                                  config::shown_text(from.text), config::shown_text(to.text));
+        if (is_unknown) throw UserError(fmt::format("{}: {}; {}", path_, first_gap, advice_for_gap(from, to)));
+        if (gaps == 1) advice = advice_for_gap(from, to);
+      }
       if (found == 0.0 && !std::exchange(has_told_zero, true))
         warn_of_input(path_, fmt::format(R"(the only latency between "{}" and "{}" is 0, and is used; if such zeros )"
                                          "stand for pairs that were not measured, replace them by estimates",
                                          config::shown_text(from.text), config::shown_text(to.text)));
-      row.push_back(found.value_or(neutral));
+      row.push_back(found.value_or(&from == &to ? neutral : stand_in));
     }
   }
+  if (gaps == 0) return rows;
+  if (gaps > 1) first_gap += fmt::format(", and none for {} other {}", gaps - 1, gaps == 2 ? "pair" : "pairs");
+  if (!fills_gaps_ || !values_.range.contains(stand_in))
+    throw UserError(fmt::format(R"({}: {}; {}, or set "missing" to a value or to "median")", path_, first_gap, advice));
+  warn_of_input(path_,
+                fmt::format(R"({}; {}{} stands in, as "missing" says)", first_gap, stand_in_ ? "" : "the median of ",
+                            config::format_rounded_quantity(stand_in, values_.dimension)));
   return rows;
 }
 
@@ -277,10 +310,51 @@ double PairTable::median() const {
     }
     if (ends.first != ends.second && count > 0) means.push_back(sum / count);
   }
-  if (means.empty()) return 0;
-  const auto middle = means.begin() + static_cast<std::ptrdiff_t>(means.size() / 2);
-  std::ranges::nth_element(means, middle);
-  return *middle / (is_round_trip_ ? 2 : 1);
+  return config::median_of(std::move(means)) / (is_round_trip_ ? 2 : 1);
+}
+
+std::vector<std::string> PairTable::region_names() const {
+  std::vector<const NameUses::value_type*> ordered(names_.size());
+  for (const NameUses::value_type& entry : names_) ordered[entry.second.name] = &entry;
+  std::set<std::string> spellings{""}, keys;
+  std::vector<std::string> regions;
+  for (const auto* const entry : ordered) {
+    const bool has_new_key = keys.insert(config::name_key(entry->first)).second;
+    if (spellings.insert(config::spelling_key(entry->first)).second && (has_new_key || entry->second.is_destination))
+      regions.push_back(entry->first);
+  }
+  return regions;
+}
+
+std::string PairTable::best_measured_name() const {
+  std::vector<Ends> pairs;
+  for (const Entry& entry : entries_)
+    if (const auto [a, b] = entry.ends; a != b) pairs.emplace_back(std::min(a, b), std::max(a, b));
+  if (pairs.empty()) return {};
+  std::ranges::sort(pairs);
+  pairs.erase(std::unique(pairs.begin(), pairs.end()), pairs.end());
+  std::vector<std::size_t> partners(names_.size());
+  for (const auto& [a, b] : pairs) {
+    ++partners[a];
+    ++partners[b];
+  }
+  const auto best = static_cast<Name>(std::ranges::max_element(partners) - partners.begin());
+  return std::ranges::find(names_, best, [](const NameUses::value_type& entry) { return entry.second.name; })->first;
+}
+
+std::vector<bool> PairTable::partners_of(std::span<const std::string> regions, std::size_t one) const {
+  const std::vector<Region> all = find_regions(regions);
+  std::vector<bool> partners;
+  for (const Region& other : all) partners.push_back(value(all[one], other).has_value());
+  return partners;
+}
+
+bool PairTable::needs_stand_in(std::span<const std::string> regions) const {
+  const std::vector<Region> all = find_regions(regions);
+  for (std::size_t from = 0; from < all.size() && !has_failures_; ++from)
+    for (std::size_t to = 0; to < from; ++to)
+      if (!value(all[from], all[to])) return true;
+  return has_failures_;
 }
 
 }  // namespace stakemine::network

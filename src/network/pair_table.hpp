@@ -4,6 +4,8 @@
 
 #include "stakemine/network/region_matrix.hpp"
 
+#include "config/table/quantity_cells.hpp"
+
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -14,10 +16,6 @@
 #include <string_view>
 #include <utility>
 #include <vector>
-
-namespace stakemine::config {
-class TableReader;
-}  // namespace stakemine::config
 
 namespace stakemine::network {
 
@@ -37,6 +35,15 @@ class PairTable {
   /// As RegionMatrix::rows_for().
   [[nodiscard]] RegionMatrix::Rows rows_for(std::span<const std::string> regions, double neutral) const;
   [[nodiscard]] double median() const;
+
+  /// The regions that the table names, each in its first spelling, in the order of the file.
+  [[nodiscard]] std::vector<std::string> region_names() const;
+  /// The first name that has values with the most others; empty if no pair has a value.
+  [[nodiscard]] std::string best_measured_name() const;
+  /// [regions] whether there is a value between it and `regions[one]`.
+  [[nodiscard]] std::vector<bool> partners_of(std::span<const std::string> regions, std::size_t one) const;
+  /// Whether these regions can be used only with MatrixFile::missing.
+  [[nodiscard]] bool needs_stand_in(std::span<const std::string> regions) const;
 
  private:
   using Name = std::uint32_t;
@@ -63,11 +70,12 @@ class PairTable {
 
   void read_matrix(config::TableReader& table, const std::string& unit);
   void read_numbered_matrix(config::TableReader& table, const std::string& unit);
-  void read_pairs(config::TableReader& table, std::span<const std::string> columns, std::string unit);
+  void read_pairs(config::TableReader& table, std::span<const std::string> columns,
+                  const std::optional<std::string>& unit);
   /// \param role is set for the name.
   [[nodiscard]] Name add_name(std::string_view text, bool NameUse::*role);
-  /// \param unit of a number that has none; may be empty.
-  void add_cell(const config::TableReader& table, std::size_t column, Ends ends, const std::string& unit);
+  /// \return false for a gap.
+  bool add_cell(const config::TableReader& table, config::QuantityCells& cells, Ends ends);
   [[nodiscard]] std::vector<Region> find_regions(std::span<const std::string> regions) const;
   /// \param alike the names that differ from the region's only in case, accents, spaces and punctuation.
   void add_other_spellings(std::span<const NameUses::value_type* const> alike, Region& region) const;
@@ -80,6 +88,9 @@ class PairTable {
   std::string path_;
   config::FieldOptions values_;
   bool is_round_trip_;
+  bool fills_gaps_;
+  bool has_failures_ = false;       // cells that are gaps only with MatrixFile::missing
+  std::optional<double> stand_in_;  // absent: the median
   NameUses names_;
   std::deque<Entry> entries_;           // sorted by their ends, and then in the order of the file
   std::map<Ends, std::string> errors_;  // about the first illegal value of the first pairs that have one

@@ -4,6 +4,7 @@
 #include "stakemine/config/cell_text.hpp"
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
 #include <algorithm>
@@ -150,8 +151,21 @@ std::vector<std::uint32_t> place_nodes(std::span<const PlaceConfig> places, cons
     if (place[node] == kNowhere) ++left;
   }
   if (left == 0) return place;
-  check_room(places, list, left);
-  PlaceAssigner assigner{places};
+  std::vector<PlaceConfig> open(places.begin(), places.end());
+  if (open.size() > 1 && std::ranges::none_of(open, [](const PlaceConfig& one) { return one.count || one.share; })) {
+    const auto first = static_cast<std::size_t>(std::ranges::find(place, kNowhere) - place.begin());
+    const std::string group = nodes.group.empty() ? "" : config::shown_text(nodes.groups[nodes.group[first]]);
+    if (nodes.listed_place.empty())
+      throw UserError(fmt::format(R"({} has no room for {} nodes{}; give places a "count" or a "share", or list the )"
+                                  R"(group in the "groups" of one)",
+                                  list, left, group.empty() ? "" : fmt::format(R"(, first of the group "{}")", group)));
+    note_input("/network/" + list, fmt::format(R"(nodes without a place, first of the group "{}", are spread evenly; )"
+                                               R"("count", "share" or "groups" of a place says otherwise)",
+                                               group));
+    for (PlaceConfig& one : open) one.share = 1 / static_cast<double>(open.size());
+  }
+  check_room(open, list, left);
+  PlaceAssigner assigner{open};
   for (std::uint32_t& place_of_node : place)
     if (place_of_node == kNowhere) place_of_node = assigner.next();
   return place;

@@ -5,6 +5,7 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "config/table/quantity_cells.hpp"
 #include "network/pair_table.hpp"
 
 #include <cmath>
@@ -27,6 +28,7 @@ const config::ObjectDescription& MatrixFile::description() {
                  "Repeated pairs are averaged.")
           .field("round_trip", &MatrixFile::round_trip,
                  "Whether the latencies are round-trip times. Both directions then get half the mean of the pair.")
+          .field("missing", &MatrixFile::missing, config::kMissingText)
           .field("format", &MatrixFile::format, "How the table is written. Default: as the file shows.")
           .check([](const MatrixFile& file, const config::ReportError& report_error) {
             if (file.columns && file.columns->size() != 3)

@@ -4,6 +4,8 @@
 #include "stakemine/config/cell_text.hpp"
 #include "stakemine/core/input_notes.hpp"
 
+#include "config/table/column_roles.hpp"
+#include "config/table/quantity_cells.hpp"
 #include "network/link_attributes.hpp"
 
 #include <algorithm>
@@ -39,16 +41,13 @@ std::string_view first_text_of(const config::GraphItem& item, std::initializer_l
   return {};
 }
 
-// Gives a repeated name the end " (2)", " (3)" and so on.
-class UniqueNames {
- public:
-  std::string operator()(std::string name) {
-    for (std::size_t uses = ++uses_[name]; uses > 1; uses = ++uses_[name]) name += fmt::format(" ({})", uses);
-    return name;
-  }
+// A link with the values that the file gives it.
+struct ListedLink {
+  std::uint64_t line = 0;
+  std::string name;
+  std::optional<double> bandwidth_bps, latency_s, latency_of_length_s;
 
- private:
-  std::map<std::string, std::size_t> uses_;
+  [[nodiscard]] std::optional<double> latency() const { return latency_s ? latency_s : latency_of_length_s; }
 };
 
 class TopologyBuilder {
@@ -63,11 +62,8 @@ class TopologyBuilder {
     add_nodes();
     for (const config::GraphItem& link : file_.links) add_link(link);
     warn_of_repeated_measurements();
-    UniqueNames unique;
-    for (auto& [ends, link] : links_) {
-      link.name = unique(link.name);
-      made_.links.push_back(std::move(link));
-    }
+    complete_links();
+    find_bandwidth_of_hosts();
     add_remarks();
     return std::move(made_);
   }
@@ -89,20 +85,14 @@ class TopologyBuilder {
   }
 
   void add_nodes() {
-    constexpr std::size_t kLongestName = 256;
-    const auto label_of = [](const config::GraphItem& item) { return first_text_of(item, {"label", "name", "id"}); };
-    std::map<std::string_view, std::size_t> uses;
-    for (const config::GraphItem& item : file_.nodes) ++uses[label_of(item)];
-    UniqueNames unique;
+    std::vector<std::string> names = config::names_of_nodes(file_);
     for (const config::GraphItem& item : file_.nodes) {
-      const std::string_view id = item.text("id"), label = label_of(item);
+      const std::string_view id = item.text("id");
       if (id.empty() || !index_.emplace(id, made_.nodes.size()).second)
         file_.refuse(item.line, fmt::format(R"(the id "{}" is empty or repeated; give each node an "id" of its own)",
                                             config::shown_text(id)));
-      if (std::max(id.size(), label.size()) > kLongestName)
-        file_.refuse(item.line, fmt::format("a node's name has more than {} bytes; shorten it", kLongestName));
       TopologyNode& node = made_.nodes.emplace_back();
-      node.name = unique(uses[label] > 1 ? fmt::format("{} #{}", label, id) : std::string{label});
+      node.name = std::move(names[made_.nodes.size() - 1]);
       node.is_waypoint = config::name_key(item.text("type")).ends_with("waypoint");
       locate(item, node);
     }
@@ -126,9 +116,8 @@ class TopologyBuilder {
                                         config::shown_text(link.text(end))));
   }
 
-  [[nodiscard]] std::optional<double> latency_of(const config::GraphItem& link, const TopologyNode& a,
-                                                 const TopologyNode& b) const {
-    if (const auto latency_s = attributes_.latency_s(link)) return latency_s;
+  [[nodiscard]] std::optional<double> latency_of_length(const config::GraphItem& link, const TopologyNode& a,
+                                                        const TopologyNode& b) const {
     if (const auto length_km = attributes_.length_km(link)) return *length_km / kLightInFibre_km_per_s;
     if (a.has_degrees && b.has_degrees) return great_circle_km(a, b) / kLightInFibre_km_per_s;
     return std::nullopt;
@@ -142,30 +131,62 @@ class TopologyBuilder {
     }
     const Ends ends = std::minmax(source, target);
     const TopologyNode &from = made_.nodes[ends.first], &to = made_.nodes[ends.second];
-    const std::optional<double> bandwidth_bps = attributes_.bandwidth_bps(item), latency_s = latency_of(item, from, to);
-    GraphLinkConfig link{.name = std::string{item.text("name")},
-                         .from = from.name,
-                         .to = to.name,
-                         .bandwidth_bps = bandwidth_bps.value_or(options_.bandwidth_bps),
-                         .latency_s = latency_s.value_or(options_.latency_s)};
+    ListedLink link{.line = item.line,
+                    .name = std::string{item.text("name")},
+                    .bandwidth_bps = attributes_.bandwidth_bps(item),
+                    .latency_s = attributes_.latency_s(item),
+                    .latency_of_length_s = {}};
+    if (!link.latency_s) link.latency_of_length_s = latency_of_length(item, from, to);
     if (link.name.empty()) link.name = fmt::format("{}–{}", from.name, to.name);
-    if (joins_opposite({target, source}, link)) return;
-    if (!bandwidth_bps) ++without_bandwidth_;
-    if (!latency_s) ++without_latency_;
-    GraphLinkConfig& added = links_.emplace(ends, std::move(link))->second;
-    if (file_.is_directed) one_way_.emplace(Ends{source, target}, &added);
+    const bool is_directed = config::truth_of(item.text("directed")).value_or(file_.is_directed);
+    if (is_directed && joins_opposite({target, source}, link)) return;
+    ListedLink& added = links_.emplace(ends, std::move(link))->second;
+    if (is_directed) one_way_.emplace(Ends{source, target}, &added);
   }
 
-  // The two directions become one link with their round trip.
-  bool joins_opposite(const Ends& opposite, const GraphLinkConfig& link) {
+  // The two directions become one link with their round trip. A value that one of them lacks is that of the other.
+  bool joins_opposite(const Ends& opposite, const ListedLink& link) {
     const auto found = one_way_.lower_bound(opposite);
     if (found == one_way_.end() || found->first != opposite) return false;
-    GraphLinkConfig& first = *found->second;
-    if (first.latency_s != link.latency_s || first.bandwidth_bps != link.bandwidth_bps) ++unequal_;
-    first.latency_s = std::midpoint(first.latency_s, link.latency_s);
-    first.bandwidth_bps = std::min(first.bandwidth_bps, link.bandwidth_bps);
+    ListedLink& first = *found->second;
+    bool differs = false;
+    const auto join = [&](std::optional<double> ListedLink::*value, double (*of_both)(double, double)) {
+      const std::optional<double> there = first.*value, back = link.*value;
+      differs = differs || (there && back && there != back);
+      if (back) first.*value = of_both(there.value_or(*back), *back);
+    };
+    const auto mean = [](double a, double b) { return std::midpoint(a, b); };
+    join(&ListedLink::latency_s, mean);
+    if (!first.latency_s) join(&ListedLink::latency_of_length_s, mean);
+    join(&ListedLink::bandwidth_bps, [](double a, double b) { return std::min(a, b); });
+    unequal_ += differs ? 1 : 0;
     one_way_.erase(found);
     return true;
+  }
+
+  void complete_links() {
+    config::UniqueNames unique;
+    for (const auto& [ends, link] : links_) {
+      made_.links.push_back({.name = unique(link.name),
+                             .from = made_.nodes[ends.first].name,
+                             .to = made_.nodes[ends.second].name,
+                             .bandwidth_bps = link.bandwidth_bps.value_or(options_.bandwidth_bps),
+                             .latency_s = link.latency().value_or(options_.latency_s)});
+      made_.lacks_bandwidth.push_back(!link.bandwidth_bps);
+      made_.lacks_latency.push_back(!link.latency());
+      if (!link.bandwidth_bps) without_bandwidth_.insert(link.line);
+      if (!link.latency()) without_latency_.insert(link.line);
+    }
+  }
+
+  void find_bandwidth_of_hosts() {
+    std::set<std::string> names;
+    for (const config::GraphItem& node : file_.nodes)
+      for (const auto& attribute : node.attributes) names.insert(attribute.first);
+    const std::vector<std::string> listed(names.begin(), names.end());
+    using enum config::ColumnRole;
+    for (const config::ColumnRole role : {bandwidth, download, upload})
+      if (const auto found = config::usual_column_for(listed, role)) made_.host_bandwidth_key = listed[*found];
   }
 
   // A log of pings looks like a table of links, but routes would take only the best ping of each pair.
@@ -174,15 +195,16 @@ class TopologyBuilder {
     for (auto next = links_.begin(); next != links_.end();) {
       const auto first = next;
       std::set<double> latencies_s;
-      for (; next != links_.end() && next->first == first->first; ++next) latencies_s.insert(next->second.latency_s);
+      for (; next != links_.end() && next->first == first->first; ++next)
+        latencies_s.insert(next->second.latency().value_or(options_.latency_s));
       if (latencies_s.size() <= kMostLatencies) continue;
       return warn_of_input(
           file_.path,
           fmt::format(R"(the links between "{}" and "{}" have {} different latencies, and shortest routes use only )"
-                      R"(the lowest; if these are repeated measurements, keep one mean for each pair, or read a table )"
-                      R"(of them with "columns" as the "latency" of the network "regions")",
-                      config::shown_text(first->second.from), config::shown_text(first->second.to),
-                      latencies_s.size()));
+                      R"(the lowest; if these are repeated measurements, keep one mean for each pair, or get a config )"
+                      R"(for them from "stakemine inspect --as pings")",
+                      config::shown_text(made_.nodes[first->first.first].name),
+                      config::shown_text(made_.nodes[first->first.second].name), latencies_s.size()));
     }
   }
 
@@ -190,16 +212,20 @@ class TopologyBuilder {
     const auto of_links = [&](std::size_t count, const std::string& what) {
       if (count > 0) made_.remarks.push_back(fmt::format("{} of {} links took {}", count, made_.links.size(), what));
     };
-    of_links(without_bandwidth_, "the default bandwidth of " +
-                                     config::format_quantity(options_.bandwidth_bps, config::Dimension::bandwidth));
-    of_links(without_latency_,
-             "the default latency of " + config::format_quantity(options_.latency_s, config::Dimension::duration));
+    const auto of_gaps = [&](const std::multiset<std::uint64_t>& lines, std::string_view quantity, double value,
+                             config::Dimension dimension) {
+      config::LineList shown;
+      for (const std::uint64_t line : lines) shown.add(line);
+      const bool names_lines = !lines.empty() && lines.size() < made_.links.size() && *lines.rbegin() > 1;
+      of_links(lines.size(), fmt::format("the default {} of {}{}", quantity, config::format_quantity(value, dimension),
+                                         names_lines ? fmt::format(" ({})", shown.text()) : ""));
+    };
+    of_gaps(without_bandwidth_, "bandwidth", options_.bandwidth_bps, config::Dimension::bandwidth);
+    of_gaps(without_latency_, "latency", options_.latency_s, config::Dimension::duration);
     of_links(unequal_, "the mean latency and the lower bandwidth of two unequal directions");
     if (loops_ > 0) made_.remarks.push_back(fmt::format("links from a node to itself are left out ({})", loops_));
     if (bad_coordinates_ > 0)
       made_.remarks.push_back(fmt::format("coordinates that are no degrees are left out ({})", bad_coordinates_));
-    if (!file_.nodes.front().text("host_bandwidth_up").empty())
-      made_.remarks.emplace_back(R"(the miners' bandwidths come from "link", not from "host_bandwidth_up")");
     made_.remarks.insert(made_.remarks.end(), attributes_.remarks().begin(), attributes_.remarks().end());
   }
 
@@ -208,9 +234,10 @@ class TopologyBuilder {
   LinkAttributes attributes_;
   Topology made_;
   std::map<std::string_view, std::size_t> index_;  // of the nodes, by id
-  std::multimap<Ends, GraphLinkConfig> links_;
-  std::multimap<Ends, GraphLinkConfig*> one_way_;
-  std::size_t without_bandwidth_ = 0, without_latency_ = 0, unequal_ = 0, loops_ = 0, bad_coordinates_ = 0;
+  std::multimap<Ends, ListedLink> links_;
+  std::multimap<Ends, ListedLink*> one_way_;
+  std::multiset<std::uint64_t> without_bandwidth_, without_latency_;  // the lines of such links
+  std::size_t unequal_ = 0, loops_ = 0, bad_coordinates_ = 0;
 };
 
 }  // namespace

@@ -100,6 +100,7 @@ stakemine_module(NAME report
     text/sweep_table.cpp
     text/wording.cpp
     job/inspection.cpp
+    job/file_kind.cpp job/node_proposal.cpp job/proposal.cpp job/task_proposal.cpp job/trace_proposal.cpp
     job/prediction.cpp
     job/catalog.cpp
     job/config_files.cpp
@@ -124,7 +125,7 @@ stakemine_module(NAME report
     text/joining_words.cpp
     store/history_file.cpp
     answer/run_graph.cpp
-    job/network_inspection.cpp
+    job/topology_proposal.cpp
     store/graph_files.cpp
     job/conclusions.cpp
     job/old_conclusions.cpp
@@ -134,7 +135,7 @@ stakemine_module(NAME report
     answer/run_own_work.cpp
     answer/run_leaders.cpp
     answer/run_coordinator.cpp
-    job/matrix_proposal.cpp
+    job/ping_proposal.cpp
   DEPENDS core config engine experiment statistics study game stress
   PRIVATE_LIBRARIES fmt::fmt)
 target_include_directories(stakemine_report PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)

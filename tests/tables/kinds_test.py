@@ -111,8 +111,8 @@ class Matrices(Proposals):
         self.assertAlmostEqual(self.summary()["round_s"], 1 + 2 * (0.001 + 10), 5)
 
     def test_a_gap_is_announced(self):
-        Path("a.csv").write_text("from,Oslo,Lima,Pune\nOslo,,20,90\nLima,20,,\nPune,90,,\n")
-        self.assertIn('will be refused: a.csv: has no value between "Lima" and "Pune"', self.inspect("a.csv")[1])
+        _, said = self.run_file("from,Oslo,Lima,Pune\nOslo,,20,90\nLima,20,,\nPune,90,,\n")
+        self.assertRegex(said, 'warning: file.txt: has no value between "Lima" and "Pune".*45 ms stands in')
 
     def test_a_matrix_without_names_must_be_square(self):
         Path("a.csv").write_text("0,9,5\n9,0,7\n")

@@ -129,6 +129,7 @@ int new_command(const NewArguments& arguments);
 struct InspectArguments {
   std::vector<std::string> files;
   std::string label, miners;        ///< names of columns; empty: guessed
+  std::string kind;                 ///< the name of a report::FileKind; empty: guessed
   std::vector<std::string> format;  ///< KEY=VALUE of config::TableFormat
 };
 int inspect_command(const InspectArguments& arguments);

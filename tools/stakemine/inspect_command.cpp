@@ -9,12 +9,17 @@
 namespace stakemine::tools {
 
 int inspect_command(const InspectArguments& arguments) {
-  const report::Inspection inspection =
-      report::inspect({.file = arguments.files.front(),
-                       .label = arguments.label,
-                       .miners = arguments.miners,
-                       .format = config::parse_table_format(arguments.format),
-                       .more_files = {arguments.files.begin() + 1, arguments.files.end()}});
+  report::Inspection inspection;
+  {
+    const HeldNotes after_guess;
+    inspection = report::inspect({.file = arguments.files.front(),
+                                  .label = arguments.label,
+                                  .miners = arguments.miners,
+                                  .format = config::parse_table_format(arguments.format),
+                                  .more_files = {arguments.files.begin() + 1, arguments.files.end()},
+                                  .kind = report::parse_file_kind(arguments.kind)});
+    std::cerr << inspection.guess;
+  }
   std::cerr << inspection.description
             << "A config to start from follows; save it, for example as network.json, and run it with "
                "\"stakemine run network.json\".\n\n";

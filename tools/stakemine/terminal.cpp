@@ -8,6 +8,7 @@
 #include <cstdio>
 #include <iostream>
 #include <new>
+#include <optional>
 #include <sstream>
 #include <streambuf>
 #include <string>
@@ -94,6 +95,11 @@ FilteredStream& filtered_errors() {
   return *stream;
 }
 
+std::optional<std::string>& held_notes() {
+  static std::optional<std::string> lines;
+  return lines;
+}
+
 }  // namespace
 
 // The C library of GNU lets a program assign to its standard streams.
@@ -106,7 +112,20 @@ void filter_standard_streams() {
 }
 
 void print_note(std::string_view line) {
-  (void)std::fputs((printable(line) + '\n').c_str(), stderr);
+  if (held_notes()) {
+    *held_notes() += printable(line) + '\n';
+  } else {
+    (void)std::fputs((printable(line) + '\n').c_str(), stderr);
+  }
+}
+
+HeldNotes::HeldNotes() {
+  held_notes().emplace();
+}
+
+HeldNotes::~HeldNotes() {
+  (void)std::fputs(held_notes()->c_str(), stderr);
+  held_notes().reset();
 }
 
 void print_json(const std::function<void(std::ostream&)>& write) {
@@ -114,8 +133,14 @@ void print_json(const std::function<void(std::ostream&)>& write) {
   write(out);
   const std::string text = std::move(out).str();
   std::string escaped;
+  DirectionFilter directions;
   for (const char character : text) {
     const auto byte = static_cast<unsigned char>(character);
+    if (directions.apply(character) != character) {  // the last of the three bytes of U+20xx
+      const unsigned middle = static_cast<unsigned char>(escaped.back());
+      escaped.replace(escaped.size() - 2, 2, fmt::format("\\u20{:02x}", (middle & 3U) << 6U | (byte & 0x3FU)));
+      continue;
+    }
     const bool is_high_control = byte >= 0x80 && byte <= 0x9F && escaped.ends_with('\xC2');
     if (is_high_control) escaped.pop_back();
     escaped += is_high_control || byte == 0x7F ? fmt::format("\\u{:04x}", byte) : std::string{character};

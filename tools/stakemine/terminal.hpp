@@ -15,8 +15,17 @@ void filter_standard_streams();
 /// Prints one line to standard error. A line break within it becomes `?`.
 void print_note(std::string_view line);
 
+/// While it lives, print_note() keeps its lines back. They are printed at its end. There is one at a time.
+class HeldNotes {
+ public:
+  HeldNotes();
+  ~HeldNotes();
+  HeldNotes(const HeldNotes&) = delete;
+  HeldNotes& operator=(const HeldNotes&) = delete;
+};
+
 /// Prints the JSON text that `write` makes to standard output. Its strings keep their values, because the control
-/// characters that JSON allows in them become escapes.
+/// characters and direction marks that JSON allows in them become escapes.
 void print_json(const std::function<void(std::ostream&)>& write);
 
 /// Standard output for a table that must keep the user's texts as they are. It is filtered only if it is a terminal.

@@ -141,6 +141,7 @@ class CsvColumn final : public Distribution {
     std::optional<double> divide_by{};
     std::optional<bool> round_trip{};  ///< true: the cells are times there and back, and are halved
     std::optional<Value> where{};      ///< an object with the text, or the texts, that a row must have in a column
+    std::optional<Value> missing{};    ///< "median", or the value for a row without one; absent: it is refused
     static const ObjectDescription& description();
   };
   explicit CsvColumn(const Options& options) : values_(options.values) {}

@@ -367,6 +367,14 @@ struct PrivacyReport {
   std::optional<UnprotectedRun> unprotected;
 };
 
+/// The values behind a run's limits that neither the config nor its files have chosen, in words such as "the default
+/// of 10 Gbit/s". Each is empty if there is none.
+struct AssumedValues {
+  std::string hub{};           ///< the bandwidth of the coordinator's link
+  std::string busiest_link{};  ///< the bandwidth of a graph's busiest link
+  std::string messages{};      ///< the miners' bandwidth or latency, if it causes most of the time of messages
+};
+
 /// judge() of judgement.hpp says what it means.
 struct Summary {
   std::string description;
@@ -443,6 +451,7 @@ struct Summary {
   std::optional<double> useful_shards{};
   std::optional<CoordinatorReport> coordinator{};  ///< with /protocol/message_time, or if that is missing and matters
   std::optional<DispatchReport> dispatch{};        ///< with /protocol/dispatch
+  AssumedValues assumed{};
 };
 
 /// The simulator's real time in one phase of the run.

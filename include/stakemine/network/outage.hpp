@@ -108,9 +108,11 @@ class TraceOutages final : public OutageProcess {
   struct Options {
     config::InputFile path;
     std::optional<config::TableFormat> format{};
-    std::optional<std::string> unit{};  ///< of times that have none; absent: seconds
+    std::optional<std::string> unit{};  ///< of times that have none; absent: that in the column's name, or seconds
     /// The names of the miners by index, which the file may use; null: they have none. Not a field of the config.
     std::shared_ptr<const std::vector<std::string>> names{};
+    std::optional<bool> renumber{};     ///< true: the file's miners get the indices in the order of their first rows
+    std::optional<bool> shift_times{};  ///< true: the run starts at the file's earliest time
     static const config::ObjectDescription& description();
   };
   /// \throws UserError `file:line: …` for the first invalid row.

@@ -5,6 +5,7 @@
 #include "stakemine/config/codec.hpp"
 #include "stakemine/config/input_file.hpp"
 #include "stakemine/config/table_format.hpp"
+#include "stakemine/config/value.hpp"
 
 #include <memory>
 #include <optional>
@@ -25,6 +26,7 @@ struct MatrixFile {
   bool round_trip = false;  ///< whether each direction gets half the mean of both
   std::optional<config::TableFormat> format;
   std::shared_ptr<const PairTable> table;  ///< It is read together with the config.
+  std::optional<config::Value> missing{};  ///< "median", or the value for a pair without one; absent: it is refused
   static const config::ObjectDescription& description();
 
   /// The median of the table's values between different names; 0 if it has none.

@@ -415,6 +415,11 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
   io("faults", summary.faults);
   io("outcomes", summary.outcomes);
   io("attack", summary.attack);
+  io.group("assumed", [&](Io& assumed) {
+    assumed.unless_empty("hub", summary.assumed.hub);
+    assumed.unless_empty("busiest_link", summary.assumed.busiest_link);
+    assumed.unless_empty("messages", summary.assumed.messages);
+  });
   io.unless_empty("warnings", summary.warnings);
   io("not_modelled", summary.not_modelled);
   io("longest_round_s", summary.longest_round_s);

@@ -8,6 +8,7 @@
 #include "stakemine/study/limit_search.hpp"
 #include "stakemine/study/scale.hpp"
 
+#include <map>
 #include <ostream>
 #include <string>
 #include <vector>
@@ -33,6 +34,8 @@ struct ScaleReport {
   bool is_in_real_time = false;  ///< the runs had the wall clock
   /// Under the wall clock: `network` for each number of threads. Otherwise they are all equal, and this is empty.
   std::vector<StudyResult> network_by_threads{};
+  /// By the name of a limit: its value, such as "the default of 20 ms", if neither the config nor a file has chosen it.
+  std::map<std::string, std::string> assumed_values{};
 };
 
 [[nodiscard]] ScaleReport make_scale_report(const study::ScaleStudy& study, std::vector<study::TrialRecord> records);

@@ -17,16 +17,32 @@
 namespace stakemine::config {
 namespace {
 
-// Empty unless the name is one of XML's five, or the number of a character.
+// GML writes the characters U+00A0 to U+00FF with the names that HTML has for them. Returns 0 for any other name.
+std::uint32_t latin_character(std::string_view name) {
+  constexpr std::string_view kNames =
+      " nbsp iexcl cent pound curren yen brvbar sect uml copy ordf laquo not shy reg macr deg plusmn sup2 sup3 acute "
+      "micro para middot cedil sup1 ordm raquo frac14 frac12 frac34 iquest Agrave Aacute Acirc Atilde Auml Aring AElig "
+      "Ccedil Egrave Eacute Ecirc Euml Igrave Iacute Icirc Iuml ETH Ntilde Ograve Oacute Ocirc Otilde Ouml times "
+      "Oslash Ugrave Uacute Ucirc Uuml Yacute THORN szlig agrave aacute acirc atilde auml aring aelig ccedil egrave "
+      "eacute ecirc euml igrave iacute icirc iuml eth ntilde ograve oacute ocirc otilde ouml divide oslash ugrave "
+      "uacute ucirc uuml yacute thorn yuml ";
+  static_assert(std::ranges::count(kNames, ' ') == 0x100 - 0xA0 + 1);
+  const std::size_t place = kNames.find(fmt::format(" {} ", name));
+  if (place == std::string_view::npos || name.find(' ') != std::string_view::npos) return 0;
+  return 0xA0 + static_cast<std::uint32_t>(std::ranges::count(kNames.substr(0, place), ' '));
+}
+
+// Empty unless the name is one of XML's five or of Latin-1, or the number of a character.
 std::string character_of_entity(std::string_view name) {
   for (const auto& [known, text] : {std::pair{"amp", "&"}, {"lt", "<"}, {"gt", ">"}, {"quot", "\""}, {"apos", "'"}})
     if (name == known) return text;
-  if (!name.starts_with('#')) return {};
-  const bool is_hex = name.starts_with("#x");
-  name.remove_prefix(is_hex ? 2 : 1);
-  std::uint32_t code = 0;
-  if (std::from_chars(name.data(), name.data() + name.size(), code, is_hex ? 16 : 10).ptr != name.data() + name.size())
-    return {};
+  std::uint32_t code = latin_character(name);
+  if (name.starts_with('#')) {
+    const bool is_hex = name.starts_with("#x");
+    name.remove_prefix(is_hex ? 2 : 1);
+    const char* const end = name.data() + name.size();
+    if (std::from_chars(name.data(), end, code, is_hex ? 16 : 10).ptr != end) return {};
+  }
   if (code == 0 || code > 0x10FFFF || (code >= 0xD800 && code < 0xE000)) return {};
   if (code < 0x80) return {static_cast<char>(code)};
   // UTF-8 has six bits in each following byte, and each of these takes one bit from the first.

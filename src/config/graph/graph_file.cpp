@@ -4,8 +4,10 @@
 #include "stakemine/config/input_file.hpp"
 #include "stakemine/config/json.hpp"
 #include "stakemine/config/table_reader.hpp"
+#include "stakemine/config/table_units.hpp"
 #include "stakemine/core/interruption.hpp"
 
+#include "config/table/column_roles.hpp"
 #include "config/table/json_table.hpp"
 
 #include <algorithm>
@@ -35,32 +37,15 @@ bool begins_like_gml(std::string head) {
   return false;
 }
 
-using EndColumns = std::pair<std::size_t, std::size_t>;
-
-std::optional<EndColumns> named_end_columns(const std::vector<std::string>& header) {
-  const auto column = [&](std::string_view name) {
-    return static_cast<std::size_t>(std::ranges::find(header, name, name_key) - header.begin());
-  };
-  for (const auto& [from, to] : {std::pair{"source", "target"},
-                                 {"source", "destination"},
-                                 {"from", "to"},
-                                 {"src", "dst"},
-                                 {"src", "dest"},
-                                 {"node1", "node2"},
-                                 {"nodea", "nodeb"}})
-    if (column(from) < header.size() && column(to) < header.size()) return EndColumns{column(from), column(to)};
-  return std::nullopt;
-}
-
 // Both ends of links are nodes, so the two columns have texts in common. A first row of nodes is no header.
 bool has_common_ends(const TableReader& table, EndColumns ends) {
   std::set<std::string_view> sources;
-  for (const auto& row : table.sample()) sources.insert(row[ends.first]);
-  return std::ranges::any_of(table.sample(), [&](const auto& row) { return sources.contains(row[ends.second]); });
+  for (const auto& row : table.sample()) sources.insert(row[ends.from]);
+  return std::ranges::any_of(table.sample(), [&](const auto& row) { return sources.contains(row[ends.to]); });
 }
 
 bool has_link_as_header(const TableReader& table) {
-  if (table.header().size() < 2 || named_end_columns(table.header())) return false;
+  if (table.header().size() < 2 || end_columns(table.header())) return false;
   const auto is_in_header = [&](const std::string& text) {
     return text == table.header()[0] || text == table.header()[1];
   };
@@ -68,14 +53,12 @@ bool has_link_as_header(const TableReader& table) {
                              [&](const auto& row) { return is_in_header(row[0]) || is_in_header(row[1]); });
 }
 
-void read_edge_list(TableFormat format, GraphFile& graph) {
-  if (!format.header_line && has_link_as_header(TableReader{graph.path, {.text = {.format = format}}}))
-    format.header_line = 0;
-  TableReader table{graph.path, {.text = {.format = format}}};
+void read_edge_list(const TableFormat& format, GraphFile& graph) {
+  TableReader table{graph.path, {.text = {.format = format_of_pairs(graph.path, format)}}};
   if (table.header().size() < 2)
     graph.refuse(
         1, R"(is no topology; expected GraphML, GML, node-link JSON, or a table with the columns "from" and "to")");
-  const auto [from, to] = named_end_columns(table.header()).value_or(EndColumns{0, 1});
+  const auto [from, to] = end_columns(table.header()).value_or(EndColumns{0, 1});
   graph.is_directed = true;
   while (table.next()) {
     GraphItem& link = graph.add_link(table.line());
@@ -109,30 +92,6 @@ bool has_numbered_ends(const TableReader& table) {
   const bool is_star = links.begin()->first == links.rbegin()->first;
   return *nodes.begin() <= 1 && (is_star || has_common_ends(table, {0, 1})) &&
          (*nodes.rbegin() <= 1.25 * static_cast<double>(nodes.size()) || (is_sorted && links.size() > kManyRows));
-}
-
-bool looks_like_edge_list(const TableReader& table) {
-  constexpr std::size_t kMostColumns = 8;
-  const std::vector<std::string>& header = table.header();
-  if (header.size() < 2 || header.size() > kMostColumns || table.sample().empty()) return false;
-  if (const auto ends = named_end_columns(header)) {
-    const auto is_of_link = [](const std::string& name) {
-      return name_key(name).starts_with("latency") || name_key(name).starts_with("bandwidth");
-    };
-    // A table to learn from may have a "source" and a "target" that are both 0 or 1.
-    const auto loops =
-        std::ranges::count_if(table.sample(), [&](const auto& row) { return row[ends->first] == row[ends->second]; });
-    return std::ranges::any_of(header, is_of_link) ||
-           (has_common_ends(table, *ends) && 10 * loops < std::ssize(table.sample()));
-  }
-  // A first link such as "0 1 2" is taken for a header.
-  if (header.size() <= 3 && (header[0] == "column_1" || table.parse(0, header[0])) &&
-      has_numbered_ends(
-          TableReader{table.path(), {.text = {.format = {.header_line = 0}, .extent = TextRequest::Extent::head}}}))
-    return true;
-  const bool has_names = !table.parse(0, table.sample().front()[0]);
-  return header.size() <= 3 && has_names && (header[0] == "column_1" || has_link_as_header(table)) &&
-         has_common_ends(table, {0, 1});
 }
 
 const Value* links_of_document(const Value& document) {
@@ -229,18 +188,52 @@ GraphFile read_graph_file(const std::string& path, const TableFormat& format) {
   return graph;
 }
 
-bool looks_like_graph_file(const std::string& path, const TableFormat& format) {
-  const TextRequest request{.format = format, .extent = TextRequest::Extent::head};
-  const std::string head = document_head(*open_text_file(path, request).bytes);
-  if (head.starts_with('<'))
-    return head.find("<graphml") != std::string::npos || head.find("<platform") != std::string::npos;
+bool looks_like_edge_list(const TableReader& table) {
+  constexpr std::size_t kFewColumns = 8;
+  const std::vector<std::string>& header = table.header();
+  if (header.size() < 2 || table.sample().empty()) return false;
+  if (const auto ends = end_columns(header)) {
+    for (const ColumnMatch& label : columns_for(header, ColumnRole::label))
+      if (label.column != ends->to && header.size() > kFewColumns) return false;
+    for (const ColumnRole role : {ColumnRole::latency, ColumnRole::link_bandwidth})
+      for (const ColumnMatch& match : columns_for(header, role))
+        if (match.is_usual || !unit_in_name(header[match.column], dimension_of(role)).empty()) return true;
+    // A table to learn from may have a "source" and a "target" that are both 0 or 1.
+    const auto loops =
+        std::ranges::count_if(table.sample(), [&](const auto& row) { return row[ends->from] == row[ends->to]; });
+    return header.size() <= kFewColumns && has_common_ends(table, *ends) && 10 * loops < std::ssize(table.sample());
+  }
+  // A first link such as "0 1 2" is taken for a header.
+  if (header.size() <= 3 && (header[0] == "column_1" || table.parse(0, header[0])) &&
+      has_numbered_ends(
+          TableReader{table.path(), {.text = {.format = {.header_line = 0}, .extent = TextRequest::Extent::head}}}))
+    return true;
+  const bool has_names = !table.parse(0, table.sample().front()[0]);
+  return header.size() <= 3 && has_names && (header[0] == "column_1" || has_link_as_header(table)) &&
+         has_common_ends(table, {0, 1});
+}
+
+bool begins_like_graph_markup(const ByteSource& bytes) {
+  const std::string head = document_head(bytes);
+  return head.starts_with('<') ? head.find("graphml") != std::string::npos : begins_like_gml(head);
+}
+
+bool is_graph_document(const std::string& path, const TableFormat& format) {
+  const TextFile file = open_text_file(path, {.format = format, .extent = TextRequest::Extent::head});
+  const std::string head = document_head(*file.bytes);
   if (head.starts_with('{') && !format.list) {
     const std::string text = document_text(*open_text_file(path, {.format = format}).bytes);
     return text.find(R"("nodes")") != std::string::npos && text.find(R"("source")") != std::string::npos &&
            links_of_document(parse_json(text, path)) != nullptr;
   }
-  return begins_like_gml(head) || begins_with_dictionary_edge(head) ||
-         looks_like_edge_list(TableReader{path, {.text = request}});
+  const bool is_simgrid = head.starts_with('<') && head.find("<platform") != std::string::npos;
+  return is_simgrid || begins_like_graph_markup(*file.bytes) || begins_with_dictionary_edge(head);
+}
+
+TableFormat format_of_pairs(const std::string& path, TableFormat format) {
+  if (!format.header_line && has_link_as_header(TableReader{path, {.text = {.format = format}}}))
+    format.header_line = 0;
+  return format;
 }
 
 }  // namespace stakemine::config

@@ -3,9 +3,11 @@
 #pragma once
 
 #include "stakemine/config/table_format.hpp"
+#include "stakemine/config/text_file.hpp"
 #include "stakemine/config/value.hpp"
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -13,7 +15,9 @@
 
 namespace stakemine::config {
 
-/// A node with "id", or a link with "source" and "target".
+class TableReader;
+
+/// A node with "id", or a link with "source" and "target", and perhaps its own "directed".
 struct GraphItem {
   std::uint64_t line = 0;
   std::vector<std::pair<std::string, std::string>> attributes{};  ///< the names as in the file, with their texts
@@ -41,8 +45,28 @@ struct GraphFile {
 /// Finds the format from the content. \throws UserError `file:line: …`
 [[nodiscard]] GraphFile read_graph_file(const std::string& path, const TableFormat& format);
 
-/// Whether a regular file is meant as a graph, and not as rows to learn from.
-[[nodiscard]] bool looks_like_graph_file(const std::string& path, const TableFormat& format);
+/// Whether the text is GraphML or GML.
+[[nodiscard]] bool begins_like_graph_markup(const ByteSource& bytes);
+/// Whether a regular file has a graph in another form than a table.
+[[nodiscard]] bool is_graph_document(const std::string& path, const TableFormat& format);
+/// Whether each row of a table is a pair of nodes, and no example to learn from.
+[[nodiscard]] bool looks_like_edge_list(const TableReader& table);
+/// The format, which also says that a table of pairs has no header if its first line is a pair.
+[[nodiscard]] TableFormat format_of_pairs(const std::string& path, TableFormat format);
+
+/// Gives a repeated name the end " (2)", " (3)" and so on.
+class UniqueNames {
+ public:
+  std::string operator()(std::string name);
+
+ private:
+  std::map<std::string, std::size_t> uses_;
+};
+
+/// [nodes] their labels, with their ids if labels repeat. \throws UserError for a name that is too long.
+[[nodiscard]] std::vector<std::string> names_of_nodes(const GraphFile& graph);
+/// A table with a row for each node: its name in the column "node", and its attributes.
+[[nodiscard]] TextFile csv_of_nodes(const GraphFile& graph);
 
 void read_graphml(std::string_view text, GraphFile& graph);
 void read_dictionary_edges(std::string_view text, GraphFile& graph);

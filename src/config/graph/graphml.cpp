@@ -91,7 +91,10 @@ class GraphmlParser {
   }
 
   void begin(const char* name, const char** attributes) {
-    const std::string tag = name_key(name);
+    std::string_view local = name;
+    if (open_.empty()) prefix_ = local.substr(0, local.find(':') + 1);
+    if (local.starts_with(prefix_)) local.remove_prefix(prefix_.size());
+    const std::string tag = name_key(local);
     check_tag(tag);
     open_.push_back(tag);
     const auto given = [&](std::string_view key) { return graphml_attribute(attributes, key); };
@@ -104,7 +107,7 @@ class GraphmlParser {
     if (tag == "data" || tag == "default" || tag == kDrawnLabel) text_.clear();
     if (open_.size() != kItemDepth || (tag != "node" && tag != "edge")) return;
     item_ = tag == "node" ? &graph_.add_node(line()) : &graph_.add_link(line());
-    for (const char* key : {"id", "source", "target"}) graph_.add_attribute(*item_, key, given(key));
+    for (const char* key : {"id", "source", "target", "directed"}) graph_.add_attribute(*item_, key, given(key));
   }
 
   void end() {
@@ -136,6 +139,7 @@ class GraphmlParser {
   GraphFile& graph_;
   std::map<std::string, Key> keys_;
   std::vector<std::string> open_;
+  std::string prefix_;  // of GraphML's tags, such as "ns0:"
   std::string key_, text_, drawn_label_;
   GraphItem* item_ = nullptr;
   std::uint64_t lines_before_ = 0;

@@ -14,8 +14,8 @@ namespace {
 using std::string_view_literals::operator""sv;
 
 // 0x1A ends the files of DOS.
-constexpr std::array kBlanks{" "sv,      "\t"sv,     "\0"sv,     "\x1A"sv,   "\u00A0"sv,
-                             "\u2009"sv, "\u200B"sv, "\u202F"sv, "\u3000"sv, "\uFEFF"sv};
+constexpr std::array kBlanks{" "sv,      "\t"sv,     "\0"sv,     "\x1A"sv,   "\u00A0"sv, "\u2009"sv,
+                             "\u200B"sv, "\u200E"sv, "\u200F"sv, "\u202F"sv, "\u3000"sv, "\uFEFF"sv};
 
 constexpr std::array<std::string_view, 16> kUsualMissingTexts{
     "NA", "N/A", "n/a", "na", "NaN", "nan", "NULL", "null", "None", "#N/A", "?", "-", ".", "--", "k.A.", "n.a."};
@@ -114,7 +114,9 @@ std::string spelling_key(std::string_view text) {
   while (!text.empty()) {
     const char32_t letter = take_code_point(text);
     const bool is_accent = letter >= 0x300 && letter < 0x370;
-    if (!is_accent) append_utf8(letter == 0xA0 ? U' ' : plain_letter(letter), key);
+    const bool is_direction_mark = (letter >= 0x200B && letter <= 0x200F) || (letter >= 0x202A && letter <= 0x202E) ||
+                                   (letter >= 0x2066 && letter <= 0x2069);
+    if (!is_accent && !is_direction_mark) append_utf8(letter == 0xA0 ? U' ' : plain_letter(letter), key);
   }
   if (key.size() > 1 && key.back() == '.') key.pop_back();
   return key;

@@ -21,15 +21,16 @@ struct RoleRule {
   std::string_view excluded{};  // words with which such a name means something else
 };
 
-constexpr std::string_view kSpread = "jitter std stddev stdev sd dev mdev var variance count samples rank ratio loss";
+constexpr std::string_view kSpread =
+    "jitter std stddev stdev sd dev mdev var variance count samples rank ratio loss vote block";
 constexpr std::string_view kNoBandwidth =
     "std stddev stdev sd var variance count samples rank ratio unit units note label type used usage utilization "
-    "utilisation memory mem disk latency time cost price";
+    "utilisation memory mem disk latency time cost price traffic";
 
 constexpr std::array kRoleRules{
     RoleRule{.role = ColumnRole::name,
              .usual = "moniker name hostname host node validator miner hotkey nodepubkey operatoraddress address "
-                      "nodename device devicename machine server worker peer client",
+                      "nodename device devicename machine server worker peer client key",
              .parts = "moniker validatorname poolname ticker identity pubkey publickey hotkey coldkey address account "
                       "validator delegator operator owner poolid nodeid validatorid deviceid clientid name id",
              .excluded = "count number num share commission"},
@@ -67,10 +68,11 @@ constexpr std::array kRoleRules{
              .excluded = kSpread},
     RoleRule{.role = ColumnRole::link_bandwidth,
              .dimension = Dimension::bandwidth,
-             .usual = "linkspeedraw bandwidth capacity bw speed throughput bitrate",
-             .parts = "bandwidth throughput bitrate",
+             .usual = "linkspeedraw bandwidth capacity bw speed throughput bitrate mbps gbps",
+             .parts = "bandwidth throughput bitrate capacity bw speed",
              .excluded = kNoBandwidth},
-    RoleRule{.role = ColumnRole::length, .usual = "dist distance length"},
+    RoleRule{.role = ColumnRole::length, .usual = "dist distance length", .parts = "dist distance length"},
+    RoleRule{.role = ColumnRole::measurement, .usual = "avg average mean median p50 value time"},
     RoleRule{.role = ColumnRole::miner,
              .usual = "miner node name machine host hostname worker peer client device minerid nodeid machineid id",
              .parts = "miner node machine host worker peer client device instance",
@@ -89,10 +91,11 @@ constexpr std::array kRoleRules{
     RoleRule{.role = ColumnRole::task_time,
              .dimension = Dimension::duration,
              .usual = "jobruntime elapsedraw elapsed realtime runtime duration walltime wallclock elapsedtime "
-                      "executiontime exectime tasktime seconds secs sec s minutes hours ms hms time",
-             .parts = "duration runtime elapsed walltime wallclock time",
+                      "executiontime exectime tasktime seconds secs sec s minutes hours ms hms time dur took wall",
+             .parts = "duration runtime elapsed walltime wallclock time latency",
              .excluded = "start end submit submission begin finish launch arrival created wait waiting queue queued "
                          "stamp timestamp date limit requested req deadline gc cpu user sys system std stddev"},
+    RoleRule{.role = ColumnRole::task, .usual = "task job shard seq", .parts = "task job shard taskid jobid jobname"},
     RoleRule{.role = ColumnRole::task_state, .usual = "state status"},
     RoleRule{.role = ColumnRole::label, .usual = "label class target outcome"}};
 
@@ -177,8 +180,8 @@ std::optional<Likelihood> likelihood_of(std::string_view name, const RoleRule& r
   const std::vector<std::string_view> parts = listed_keys(rule.parts);
   for (std::size_t place = 0; place < parts.size(); ++place)
     if (has_part(words, parts[place])) return Likelihood{Fit::part, place, words.size()};
-  const bool unit_suffices = rule.role == ColumnRole::speed || rule.role == ColumnRole::bandwidth ||
-                             rule.role == ColumnRole::link_bandwidth || rule.role == ColumnRole::task_time;
+  const bool unit_suffices =
+      rule.role == ColumnRole::speed || rule.role == ColumnRole::bandwidth || rule.role == ColumnRole::task_time;
   return has_unit && unit_suffices ? std::optional{Likelihood{Fit::unit, 0, words.size()}} : std::nullopt;
 }
 
@@ -189,8 +192,8 @@ bool is_of_one_direction(std::string_view name) {
 // The column whose name is the mark of an end, alone or with a word for a place.
 std::optional<std::size_t> column_of_end(std::span<const std::string> names, std::string_view mark) {
   constexpr std::string_view kPlaces =
-      "name node nodename region regionname site city host hostname location zone router server datacenter dc "
-      "endpoint id nodeid country ip address addr";
+      "name node nodename region regionname site city host hostname location zone router server datacenter dc endpoint "
+      "id nodeid country ip address addr";
   std::optional<std::pair<std::size_t, std::size_t>> best;
   for (std::size_t column = 0; column < names.size(); ++column) {
     const std::string key = name_key(names[column]);

@@ -31,6 +31,7 @@ enum class ColumnRole : std::uint8_t {
   // Of links:
   link_bandwidth,
   length,
+  measurement,  ///< a value of a pair whose name, such as "avg", does not say what was measured
   // Of traces:
   miner,
   event_time,
@@ -38,6 +39,7 @@ enum class ColumnRole : std::uint8_t {
   down_from,
   up_at,
   // Of tasks:
+  task,
   task_time,
   task_state,
   // Of rows to learn from:

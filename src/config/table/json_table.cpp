@@ -7,6 +7,7 @@
 #include "stakemine/core/input_notes.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -32,6 +33,29 @@ class JsonRows {
     if (value.is_array() && !value.array().empty() && value.array().front().is_object()) lists[name] = &value.array();
     if (!value.is_object()) return;
     for (const Entry& entry : value.object()) find_lists(entry.value, nested_name(name, entry), lists);
+  }
+
+  // Finds the largest object that has only objects.
+  static void find_keyed_rows(const Value& value, const Value*& largest) {
+    if (!value.is_object()) return;
+    const Value::Object& entries = value.object();
+    if (entries.size() > (largest != nullptr ? largest->object().size() : 1) &&
+        std::ranges::all_of(entries, [](const Entry& entry) { return entry.value.is_object(); }))
+      largest = &value;
+    for (const Entry& entry : entries) find_keyed_rows(entry.value, largest);
+  }
+
+  // Each key names a row. In a matrix, the columns get the order of the rows.
+  std::string csv_of_keyed_rows(const Value& rows) {
+    const Value::Object& first = rows.object().front().value.object();
+    const bool is_matrix = !first.empty() && rows.find(first.front().key) != nullptr;
+    columns_.emplace("key", 0);
+    Value::Array list;
+    for (const Entry& entry : rows.object()) {
+      if (is_matrix) columns_.emplace(entry.key, columns_.size());
+      list.emplace_back(entry.value).set("key", entry.key);
+    }
+    return csv(list);
   }
 
   std::string csv(const Value::Array& list) {
@@ -90,14 +114,29 @@ class JsonRows {
 
 // If the first line ends with "}" and the second begins with "{", the file is JSON Lines, and becomes one list.
 std::string list_of_json_lines(std::string text) {
-  const std::size_t end = text.find_first_of("\r\n"), next = text.find_first_not_of("\r\n", end);
-  if (next == std::string::npos || text.front() != '{' || text[end - 1] != '}' || text[next] != '{') return text;
-  std::string list = "[";
-  for (const char byte : text) {
+  const std::size_t begin = text.find_first_not_of("\r\n");
+  const std::size_t end = text.find_first_of("\r\n", begin), next = text.find_first_not_of("\r\n", end);
+  if (next == std::string::npos || text[begin] != '{' || text[end - 1] != '}' || text[next] != '{') return text;
+  std::string list = text.substr(0, begin) + "[";
+  for (const char byte : std::string_view{text}.substr(begin)) {
     if (byte == '{' && (list.back() == '\n' || list.back() == '\r')) list += ',';
     list += byte;
   }
   return list + "]";
+}
+
+// Keeps their line breaks.
+std::string without_leading_comments(std::string text) {
+  for (std::size_t begin = 0; begin < text.size() && (text[begin] == '#' || text.compare(begin, 2, "//") == 0);) {
+    text.erase(begin, text.find_first_of("\r\n", begin) - begin);
+    begin = text.find_first_not_of(" \t\r\n", begin);
+  }
+  return text;
+}
+
+TextFile text_file_of(const std::string& path, std::string csv) {
+  const std::uint64_t size = csv.size();
+  return {std::make_shared<const ByteSource>(path, std::move(csv)), size};
 }
 
 }  // namespace
@@ -133,7 +172,8 @@ std::string text_of_value(const Value& value) {
 }
 
 bool begins_like_json_table(const ByteSource& bytes) {
-  const std::string head = document_head(bytes);
+  std::string head = without_leading_comments(document_head(bytes));
+  head.erase(0, head.find_first_not_of(" \t\r\n"));
   const std::size_t second = head.find_first_not_of(" \t\r\n", 1);
   return second != std::string::npos &&
          ((head[0] == '{' && head[second] == '"') || (head[0] == '[' && head[second] == '{'));
@@ -141,10 +181,18 @@ bool begins_like_json_table(const ByteSource& bytes) {
 
 TextFile csv_of_json(const ByteSource& bytes, const std::optional<std::string>& list) {
   const std::string& path = bytes.path();
-  const Value document = parse_json(list_of_json_lines(document_text(bytes)), path);
+  const Value document = parse_json(list_of_json_lines(without_leading_comments(document_text(bytes))), path);
   JsonRows rows{path};
   ListsByName lists;
   rows.find_lists(document, "", lists);
+  const Value* keyed = nullptr;
+  if (lists.empty()) JsonRows::find_keyed_rows(document, keyed);
+  if (keyed != nullptr) {
+    note_input(path, fmt::format(R"(its {} objects are read as rows, with their keys in the column "key"; messages )"
+                                 "call the first one line 2",
+                                 keyed->object().size()));
+    return text_file_of(path, rows.csv_of_keyed_rows(*keyed));
+  }
   if (lists.empty())
     throw UserError(fmt::format(
         R"({}: is JSON without a list of objects; write an object for each row, as in [{{"stake": 5}}, {{"stake": 3}}])",
@@ -159,9 +207,11 @@ TextFile csv_of_json(const ByteSource& bytes, const std::optional<std::string>& 
   }
   note_input(
       path, fmt::format("its {} objects are read as rows; messages call the first one line 2", chosen->second->size()));
-  std::string csv = rows.csv(*chosen->second);
-  const std::uint64_t size = csv.size();
-  return {std::make_shared<const ByteSource>(path, std::move(csv)), size};
+  return text_file_of(path, rows.csv(*chosen->second));
+}
+
+TextFile csv_of_objects(const std::string& path, const Value::Array& objects) {
+  return text_file_of(path, JsonRows{path}.csv(objects));
 }
 
 }  // namespace stakemine::config

@@ -79,6 +79,23 @@ bool is_gap(std::string_view text) {
   return text.empty() || is_usual_missing_text(text);
 }
 
+std::optional<double> stand_in_of(const Value& missing, const FieldOptions& cell) {
+  if (missing.is_string() && missing.string() == "median") return std::nullopt;
+  std::optional<double> value;
+  if (missing.is_number()) value = missing.number();
+  if (missing.is_string()) value = parse_quantity(missing.string(), cell.dimension);
+  if (value && cell.range.contains(*value)) return value;
+  throw UserError(fmt::format(R"("missing" is not legal; expected "median", or {} {})", quantity_hint(cell.dimension),
+                              cell.range.text(cell.dimension)));
+}
+
+double median_of(std::vector<double> values) {
+  if (values.empty()) return 0;
+  const auto middle = values.begin() + static_cast<std::ptrdiff_t>(values.size() / 2);
+  std::ranges::nth_element(values, middle);
+  return *middle;
+}
+
 void LineList::add(std::uint64_t line) {
   constexpr std::size_t kShownLines = 5;
   if (size_++ < kShownLines) first_.push_back(line);
@@ -132,12 +149,19 @@ std::optional<double> QuantityCells::value() {
   return seconds;
 }
 
+bool QuantityCells::is_missing(const Range& legal) {
+  const std::string_view text = table_.text(column_);
+  if (is_gap(text) || std::ranges::none_of(text, [](char byte) { return byte >= '0' && byte <= '9'; })) return true;
+  const std::optional<double> number = value();
+  return number && *number <= 0 && !legal.contains(*number);
+}
+
 std::vector<double> QuantityCells::sample() const {
   std::vector<double> values;
   std::size_t filled = 0;
   for (const std::vector<std::string>& row : table_.sample()) {
     const std::string& text = row[column_];
-    if (config::is_gap(text)) continue;
+    if (is_gap(text)) continue;
     ++filled;
     const WrittenNumber written = read_written_number(text);
     std::optional<double> number = table_.parse(column_, text);

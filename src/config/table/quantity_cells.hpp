@@ -2,6 +2,7 @@
 /// Reads the cells of one column as quantities: with their units, and with their gaps.
 #pragma once
 
+#include "stakemine/config/reader.hpp"
 #include "stakemine/config/table_reader.hpp"
 #include "stakemine/config/units.hpp"
 
@@ -16,6 +17,15 @@ namespace stakemine::config {
 
 /// Whether a cell is empty, or has a text such as "NA".
 [[nodiscard]] bool is_gap(std::string_view text);
+
+inline constexpr std::string_view kMissingText =
+    R"(What stands in for an empty cell or a failed measurement: a value, or "median". Default: they are refused.)";
+
+/// The value of the field "missing"; nothing for "median". \throws UserError if it is neither that nor a legal value.
+[[nodiscard]] std::optional<double> stand_in_of(const Value& missing, const FieldOptions& cell);
+
+/// The upper of the two middle values; 0 if there are none.
+[[nodiscard]] double median_of(std::vector<double> values);
 
 /// Some lines of a table, for a message.
 class LineList {
@@ -43,7 +53,8 @@ class QuantityCells {
   /// The unit of bare numbers; empty if nothing states one.
   [[nodiscard]] const std::string& unit() const { return unit_; }
 
-  [[nodiscard]] bool is_gap() const { return config::is_gap(table_.text(column_)); }
+  /// Whether the cell is a gap, or says that a measurement failed: by a word, or by an illegal number ≤ 0.
+  [[nodiscard]] bool is_missing(const Range& legal);
   /// The cell of the current row in the base unit; nothing if it is no such quantity.
   [[nodiscard]] std::optional<double> value();
   /// Whether the last value was a number for which nothing states a unit.

@@ -4,11 +4,12 @@
 #include "stakemine/config/table_reader.hpp"
 #include "stakemine/core/input_notes.hpp"
 
+#include "config/known_units.hpp"
 #include "config/table/quantity_cells.hpp"
 #include "config/table/task_times.hpp"
+#include "config/unit_hints.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <numeric>
 
@@ -16,17 +17,6 @@
 
 namespace stakemine::config {
 namespace {
-
-// The values that real links and machines have, with a wide margin.
-struct PlausibleValues {
-  std::string_view field;
-  double least, greatest;
-  std::string_view likely_unit;
-};
-constexpr std::array kPlausibleValues{
-    PlausibleValues{"latency", 0, 0.999, "ms"}, PlausibleValues{"bandwidth", 1e5, 1e14, "Mbit/s"},
-    PlausibleValues{"upload", 1e5, 1e14, "Mbit/s"}, PlausibleValues{"download", 1e5, 1e14, "Mbit/s"},
-    PlausibleValues{"speed", 1e6, 1e20, "Gflop/s"}};
 
 class QuantityReader {
  public:
@@ -44,6 +34,7 @@ class QuantityReader {
     check_round_trip();
     for (RowFilter rows{table_, options_.where}; rows.next();)
       if (!is_left_out()) read_row();
+    if (options_.missing) fill_gaps();
     check_last_row();
     if (lacks_unit_) check_unit_of_bare_numbers();
     return std::move(values_);
@@ -80,13 +71,20 @@ class QuantityReader {
     if (values_.size() == 1) has_names_ = !last_name_.empty();
   }
 
+  // NaN for a gap.
   double value() {
     constexpr double kStakeLimit = 0x1p62;
+    if (options_.missing && cells_.is_missing(cell_.range)) {
+      gaps_.add(table_.line());
+      return std::nan("");
+    }
     const double value = cells_.value().value_or(std::nan("")) / options_.divide_by.value_or(1);
     lacks_unit_ = lacks_unit_ || cells_.lacks_unit();
     if (!std::isfinite(value) || !cell_.range.contains(value))
-      throw table_.error(column_, fmt::format(R"("{}" is not legal; expected {} {})", shown_text(table_.text(column_)),
-                                              quantity_hint(cell_.dimension), cell_.range.text(cell_.dimension)));
+      throw table_.error(column_,
+                         fmt::format(R"("{}" is not legal; expected {} {}{})", shown_text(table_.text(column_)),
+                                     quantity_hint(cell_.dimension), cell_.range.text(cell_.dimension),
+                                     is_gap(table_.text(column_)) ? R"(, or "missing" beside "column")" : ""));
     if (field_ == "stake" && value >= kStakeLimit)
       throw table_.error(column_, fmt::format(R"(a stake of {:.3g} is above the limit of 2^62 (4.6e18); if the stakes )"
                                               R"(have 18 decimals, add "divide_by": 1e18 beside "column")",
@@ -122,17 +120,30 @@ class QuantityReader {
   }
 
   void check_unit_of_bare_numbers() const {
-    const auto* const plausible = std::ranges::find(kPlausibleValues, field_, &PlausibleValues::field);
-    if (plausible == kPlausibleValues.end() || values_.empty()) return;
-    std::vector<double> sorted = values_;
-    const auto middle = sorted.begin() + static_cast<std::ptrdiff_t>(sorted.size() / 2);
-    std::ranges::nth_element(sorted, middle);
-    if (*middle >= plausible->least && *middle <= plausible->greatest) return;
+    const double median = median_of(values_);
+    const std::string_view likely = values_.empty() ? "" : likely_unit(median, cell_.dimension, field_);
+    if (likely.empty()) return;
     warn_of_input(table_.path(),
                   fmt::format(R"(column "{}" has no unit, so its median is read as {} {}, which is unlikely for a {}; )"
                               R"(add the unit beside "column", such as "unit": "{}")",
-                              name_, *middle, base_unit(cell_.dimension),
-                              field_.ends_with("load") ? "bandwidth" : field_, plausible->likely_unit));
+                              name_, median, base_unit(cell_.dimension),
+                              field_.ends_with("load") ? "bandwidth" : field_, likely));
+  }
+
+  void fill_gaps() {
+    const std::optional<double> given = stand_in_of(*options_.missing, cell_);
+    if (gaps_.size() == 0) return;
+    std::vector<double> known = values_;
+    std::erase_if(known, [](double value) { return std::isnan(value); });
+    if (!given && known.empty())
+      throw UserError(fmt::format(R"({}: column "{}" has no value, and so no median; give "missing" a value)",
+                                  table_.path(), name_));
+    const double value = given.value_or(median_of(std::move(known)));
+    std::ranges::replace_if(
+        values_, [](double one) { return std::isnan(one); }, value);
+    warn_of_input(table_.path(), fmt::format(R"(column "{}" has no value in {}; {}{} stands in, as "missing" says)",
+                                             name_, gaps_.text(), given ? "" : "the median of ",
+                                             format_rounded_quantity(value, cell_.dimension)));
   }
 
   const CsvColumn::Options& options_;
@@ -142,6 +153,7 @@ class QuantityReader {
   std::size_t column_;
   std::string name_;
   QuantityCells cells_;
+  LineList gaps_;
   std::vector<double> values_;
   std::string last_name_;  // the first text before the last value
   // Lines of the last value, of that value if its row is named like a total, and of an empty line after it; or 0.

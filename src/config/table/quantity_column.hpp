@@ -6,6 +6,7 @@
 #include "stakemine/config/distributions.hpp"
 
 #include "config/table/column_roles.hpp"
+#include "config/table/quantity_cells.hpp"
 #include "config/table/row_filter.hpp"
 
 #include <cstddef>
@@ -50,6 +51,7 @@ Description<T>&& describe_quantity_column(Description<T>&& description) {
       .template field<std::optional<bool>>("round_trip", &T::round_trip,
                                            "Whether the cells are times there and back, which are halved.")
       .template field<std::optional<Value>>("where", &T::where, kWhereText)
+      .template field<std::optional<Value>>("missing", &T::missing, kMissingText)
       .template field<std::optional<TableFormat>>("format", &T::format,
                                                   "How the table is written. Default: as the file shows.");
 }

@@ -100,6 +100,13 @@ void prefer_aligned_columns(const std::shared_ptr<const ByteSource>& head, std::
     probe = std::move(aligned);
 }
 
+// The words of comments may be as many as the fields of a row.
+std::size_t agreeing_rows(const Probe& probe) {
+  return static_cast<std::size_t>(std::ranges::count_if(probe.records, [&](const HeadRecord& record) {
+    return record.cells.size() == probe.width && !begins_comment(record.cells.front());
+  }));
+}
+
 // The best separator gives a header with the wanted column, and then the most records of one width.
 Probe find_separator(const std::shared_ptr<const ByteSource>& head, const TableRequest& request,
                      std::optional<TableSeparator> given, std::uint64_t first_line) {
@@ -132,10 +139,10 @@ Probe find_separator(const std::shared_ptr<const ByteSource>& head, const TableR
   const bool is_regular = spaced.width > 1 && 10 * spaced.agreeing >= 9 * spaced.records.size();
   // In "Oslo,Norway Lima,Peru 7", the commas belong to the names.
   const bool frees_numbers =
-      spaced.agreeing == best.agreeing && !has_cell(best, is_one_number) &&
+      agreeing_rows(spaced) == agreeing_rows(best) && !has_cell(best, is_one_number) &&
       std::ranges::all_of(spaced.records, [](const HeadRecord& record) { return is_one_number(record.cells.back()); });
   const bool beats_commas =
-      best.separator == TableSeparator::comma && (spaced.agreeing > best.agreeing || frees_numbers);
+      best.separator == TableSeparator::comma && (agreeing_rows(spaced) > agreeing_rows(best) || frees_numbers);
   const bool is_better = best.width <= 1 || fits(spaced) || beats_commas;
   if (is_regular && is_better) return spaced;
   return best;

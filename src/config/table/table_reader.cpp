@@ -4,6 +4,7 @@
 #include "stakemine/core/input_notes.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
+#include "config/graph/graph_file.hpp"
 #include "config/quoted.hpp"
 #include "config/table/json_table.hpp"
 #include "config/table/sheet.hpp"
@@ -53,11 +54,13 @@ struct TableReader::Opened {
 TableReader::Opened TableReader::open(const std::string& path, const TableRequest& request) {
   auto [file, sheet] = open_table_file(path, request.text);
   if (sheet != nullptr) return {std::move(file), find_layout(sheet, request)};
-  if (begins_like_json_table(*file.bytes)) {
+  const bool has_graph_nodes = request.text.format.list == "nodes" && begins_like_graph_markup(*file.bytes);
+  if (has_graph_nodes || begins_like_json_table(*file.bytes)) {
     TableRequest whole{.text = request.text};
     whole.text.extent = TextRequest::Extent::whole;
     if (request.text.extent != whole.text.extent && file.bytes->size()) file = open_text_file(path, whole.text);
-    file = csv_of_json(*file.bytes, request.text.format.list);
+    file = has_graph_nodes ? csv_of_nodes(read_graph_file(path, request.text.format))
+                           : csv_of_json(*file.bytes, request.text.format.list);
     whole.text.format = {.separator = TableSeparator::comma, .decimal_comma = false, .header_line = 1};
     return {file, find_layout(*file.bytes, whole)};
   }

@@ -9,6 +9,7 @@
 #include "config/table/quantity_column.hpp"
 
 #include <algorithm>
+#include <cstdint>
 #include <initializer_list>
 #include <optional>
 #include <string_view>
@@ -31,12 +32,15 @@ bool is_job_step(std::string_view id) {
   return end > 0 && end != std::string_view::npos && id[end] == '.';
 }
 
+enum class Gaps : std::uint8_t { left_out, filled };
+
 // Decides which rows are tasks, and counts the others.
 class TaskRows {
  public:
-  TaskRows(const TableReader& table, std::size_t column)
+  TaskRows(const TableReader& table, std::size_t column, Gaps gaps)
       : table_(table),
         column_(column),
+        fills_gaps_(gaps == Gaps::filled),
         job_(column_with_key(table, {"jobid", "jobidraw"})),
         state_(column_for(table.header(), ColumnRole::task_state)),
         exit_code_(column_with_key(table, {"exitval", "exitcode", "exit"})) {
@@ -88,11 +92,12 @@ class TaskRows {
       return &unfinished_;
     // The reader of the column knows the empty lines of a single column, and totals.
     const bool is_known = time.empty() && (table_.header().size() == 1 || table_.is_named_total());
-    return is_gap(time) && !is_known ? &gaps_ : nullptr;
+    return is_gap(time) && !is_known && !fills_gaps_ ? &gaps_ : nullptr;
   }
 
   const TableReader& table_;
   std::size_t column_;
+  bool fills_gaps_;
   std::optional<std::size_t> job_, state_, exit_code_;
   LineList steps_, unfinished_, gaps_, failed_;
 };
@@ -121,6 +126,9 @@ std::vector<std::size_t> task_time_columns(const TableReader& table) {
   // No name fits, so the only column of quantities is taken.
   for (std::size_t column = 0; column < table.header().size(); ++column) add(column);
   if (columns.size() > 1)
+    for (const ColumnRole role : {ColumnRole::name, ColumnRole::task})
+      for (const ColumnMatch& match : columns_for(table.header(), role)) std::erase(columns, match.column);
+  if (columns.size() > 1)
     std::erase_if(columns, [&](std::size_t column) {
       return QuantityCells{table, column, Dimension::duration}.sample_lacks_unit();
     });
@@ -133,7 +141,7 @@ std::vector<double> read_task_times(const CsvColumn::Options& options) {
                     {.text = {.format = options.format.value_or(TableFormat{}), .column = options.column}}};
   const std::size_t column =
       options.column.empty() ? likely_task_time_column(table) : table.column_index(options.column);
-  TaskRows rows{table, column};
+  TaskRows rows{table, column, options.missing ? Gaps::filled : Gaps::left_out};
   std::vector<double> seconds =
       read_quantity_rows(table, column, options, {.dimension = Dimension::duration, .range = at_least(0)}, "shard_time",
                          [&] { return rows.is_left_out(); });

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/experiment/config_warnings.hpp"
 
+#include "stakemine/config/cell_text.hpp"
 #include "stakemine/experiment/config.hpp"
 
 #include "experiment/config/check_tree.hpp"
 #include "experiment/config/emission_limit.hpp"
+#include "network/topology.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -215,6 +217,17 @@ void warn_of_overridden_link(const ExperimentConfig& config, ConfigWarnings& war
   if (link.download_bps) warn("download", has_download, has_bandwidth);
 }
 
+void warn_of_unused_hosts(const ExperimentConfig& config, ConfigWarnings& warnings) {
+  const auto* const graph = config.network.options_as<network::Graph::Options>();
+  if (graph == nullptr || !graph->topology || graph->topology->content == nullptr) return;
+  const std::string& key = graph->topology->content->host_bandwidth_key;
+  const auto has_own = [](const MinerGroup& group) { return group.bandwidth || group.upload || group.download; };
+  if (!key.empty() && std::ranges::none_of(config.miners, has_own))
+    warnings.push_back(fmt::format(R"(the nodes of /network/topology have "{}", but the miners' bandwidths come from )"
+                                   R"(/network/link; "stakemine inspect" proposes a config that reads them)",
+                                   config::shown_text(key)));
+}
+
 }  // namespace
 
 std::vector<std::string> config_warnings(const ExperimentConfig& config) {
@@ -230,6 +243,7 @@ std::vector<std::string> config_warnings(const ExperimentConfig& config, std::ui
   warn_of_unused_capacities(config, warnings);
   warn_of_incentives(config, rounds, warnings);
   warn_of_overridden_link(config, warnings);
+  warn_of_unused_hosts(config, warnings);
   warn_of_uncovered_parts(config, warnings);
   warn_of_shared_start(config, warnings);
   warn_of_few_clients(config, warnings);

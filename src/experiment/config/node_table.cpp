@@ -4,6 +4,7 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/input_notes.hpp"
 
+#include "config/table/quantity_cells.hpp"
 #include "config/table/row_filter.hpp"
 
 #include <algorithm>
@@ -35,7 +36,8 @@ void read_names_and_places(NodeTable& nodes) {
       {.text = {.format = nodes.format.value_or(config::TableFormat{}), .column = nodes.name.value_or("")}}};
   const std::optional<std::size_t> name = nodes.name ? table.column_index(*nodes.name) : table.find_column("name");
   const std::size_t place = nodes.place ? table.column_index(*nodes.place) : 0;
-  std::uint64_t unplaced = 0, total_line = 0;
+  std::uint64_t total_line = 0;
+  config::LineList unplaced;
   for (config::RowFilter rows{table, nodes.where}; rows.next();) {
     if (table.header().size() == 1 && table.text(0).empty()) continue;
     // The reader of a column skips such a row, so names and values would no longer belong together.
@@ -47,12 +49,12 @@ void read_names_and_places(NodeTable& nodes) {
       total_line = table.line();
     ++nodes.rows;
     if (name && !nodes.draw) nodes.names.emplace_back(table.text(*name));
-    if (nodes.place && nodes.places.emplace_back(table.text(place)).empty()) ++unplaced;
+    if (nodes.place && nodes.places.emplace_back(table.text(place)).empty()) unplaced.add(table.line());
   }
   if (nodes.rows == 0) throw UserError(fmt::format("{}: has no rows; expected one for each node", table.path()));
-  if (unplaced > 0)
-    note_input(table.path(),
-               fmt::format("{} of {} rows have no place, so the network places them", unplaced, nodes.rows));
+  if (unplaced.size() > 0)
+    note_input(table.path(), fmt::format("{} of {} rows have no place, so the network places them: {}", unplaced.size(),
+                                         nodes.rows, unplaced.text()));
 }
 
 // The distribution that reads a column of the table.
@@ -75,7 +77,9 @@ const config::ObjectDescription& NodeTable::description() {
       R"(A column's name, or an object with "column" and other options of the distribution "csv".)";
   static const auto described =
       config::Description<NodeTable>("node_table", "A table with one row for each node of a group.")
-          .field("path", &NodeTable::path, "CSV, xlsx, or JSON with a list of objects.", {.required = true})
+          .field("path", &NodeTable::path,
+                 R"(CSV, xlsx, JSON with objects, or a topology with the "list" "nodes" in "format".)",
+                 {.required = true})
           .field("format", &NodeTable::format, "How the table is written. Default: as the file shows.")
           .field("where", &NodeTable::where, config::kWhereText)
           .field("draw", &NodeTable::draw,

@@ -16,6 +16,7 @@
 #include "experiment/run/region_tally.hpp"
 #include "experiment/run/round_times.hpp"
 #include "experiment/run/tested_model.hpp"
+#include "experiment/summary/assumed_values.hpp"
 #include "experiment/summary/places.hpp"
 
 #include <algorithm>
@@ -133,6 +134,7 @@ RunResult run_once(const Network& network, const SimulateOptions& options, const
   }
   if (options.spool != nullptr) result.all_rounds = rounds_of(*options.spool, run.faults_by_request);
   result.timeline = times.take(result.summary);
+  result.summary.assumed = assumed_values_of_run(network.config, result.summary);
   return result;
 }
 

@@ -85,6 +85,32 @@ std::optional<Leak::Kind> leak_of_classes(std::span<const ValueAndLabel> sorted,
   return std::nullopt;
 }
 
+// Whether a column of codes tells one of several classes from the others.
+bool tells_one_class(std::span<const ValueAndLabel> sorted, FieldKind kind, double columns) {
+  constexpr std::size_t kMostCodes = 12, kMostClasses = 20;
+  std::set<double> codes;
+  std::map<std::uint32_t, double> rows_of_class;
+  for (const auto& [value, label] : sorted) {
+    codes.insert(value);
+    rows_of_class[label] += 1;
+    if (codes.size() > kMostCodes || rows_of_class.size() > kMostClasses) return false;
+  }
+  if (rows_of_class.size() < 3) return false;
+  const auto all = static_cast<double>(sorted.size());
+  return std::ranges::any_of(rows_of_class, [&](const auto& one) {
+    constexpr double kLeastRows = 10;
+    std::vector<ValueAndLabel> against_rest;
+    for (const auto& [value, label] : sorted) against_rest.emplace_back(value, label == one.first ? 1 : 0);
+    std::ranges::sort(against_rest);
+    const double share = one.second / all;
+    const LabelShares shares{.classes = 2,
+                             .minority = std::min(one.second, all - one.second),
+                             .alike = share * share + (1 - share) * (1 - share)};
+    return shares.minority >= kLeastRows &&
+           leak_of_classes(against_rest, kind, shares, columns) == Leak::Kind::by_value;
+  });
+}
+
 bool is_proportional(const Matrix& fields, std::size_t column, const std::vector<double>& targets,
                      std::span<const std::size_t> rows) {
   constexpr double kLeastRows = 10, kLeastSquaredCorrelation = 0.9999;
@@ -227,16 +253,28 @@ std::vector<Leak> find_leaks(const CsvColumns& columns, const Matrix& fields, co
       sorted.emplace_back(std::isnan(value) ? -std::numeric_limits<double>::infinity() : value, labels[row]);
     }
     std::ranges::sort(sorted);
-    if (const auto kind = leak_of_classes(sorted, column.kind, shares, static_cast<double>(fields.columns)))
+    if (const auto kind = leak_of_classes(sorted, column.kind, shares, static_cast<double>(fields.columns))) {
       leaks.push_back({column.index, *kind});
+    } else if (tells_one_class(sorted, column.kind, static_cast<double>(fields.columns))) {
+      leaks.push_back({column.index, Leak::Kind::of_one_class});
+    }
   }
   return leaks;
 }
 
-std::string doubt_of_leak(const std::string& column, const std::string& label) {
-  return fmt::format(R"(column "{}" alone tells "{}" in nearly all rows, so the scores may be too good; if it is not )"
+bool tells_whole_label(const std::vector<Leak>& leaks) {
+  return std::ranges::any_of(leaks, [](const Leak& leak) { return leak.kind != Leak::Kind::of_one_class; });
+}
+
+std::string what_leak_tells(const Leak& leak, const std::string& label) {
+  return fmt::format(R"(alone tells {}"{}" in nearly all rows)",
+                     leak.kind == Leak::Kind::of_one_class ? "one class of " : "", config::shown_text(label));
+}
+
+std::string doubt_of_leak(const Leak& leak, const std::string& column, const std::string& label) {
+  return fmt::format(R"(column "{}" {}, so the scores may be too good; if it is not )"
                      R"(known before the label is, add it to "ignore")",
-                     config::shown_text(column), config::shown_text(label));
+                     config::shown_text(column), what_leak_tells(leak, label));
 }
 
 std::vector<std::string> doubts_of_placeholders(const std::vector<std::string>& header, const CsvColumns& columns,
@@ -333,8 +371,8 @@ void warn_of_doubts(const std::string& file, const std::vector<std::string>& hea
                                   doubt_of_single_rows(header[columns.label], rows.classes),
                                   doubt_of_unknown_class(header[columns.label], rows.classes.index.names())};
   const std::vector<Leak> leaks = find_leaks(columns, fields, rows);
-  if (leaks.empty()) doubts.push_back(doubt_of_spread_label(header, columns, fields, rows));
-  for (const Leak& leak : leaks) doubts.push_back(doubt_of_leak(header[leak.column], header[columns.label]));
+  if (!tells_whole_label(leaks)) doubts.push_back(doubt_of_spread_label(header, columns, fields, rows));
+  for (const Leak& leak : leaks) doubts.push_back(doubt_of_leak(leak, header[leak.column], header[columns.label]));
   for (std::size_t i = 0; i < columns.features.size(); ++i)
     doubts.push_back(doubt_of_spellings(header[columns.features[i].index], rows.texts[i].names()));
   for (std::string& doubt : doubts_of_placeholders(header, columns, fields, rows)) doubts.push_back(std::move(doubt));

@@ -17,8 +17,9 @@ namespace stakemine::learning {
 /// A column from which the label follows in nearly all rows, which is unlikely to be chance.
 struct Leak {
   enum class Kind {
-    by_value,  ///< each of its values, which repeat, has one label
-    by_order,  ///< its numbers sort the rows by label, or are proportional to it
+    by_value,      ///< each of its values, which repeat, has one label
+    by_order,      ///< its numbers sort the rows by label, or are proportional to it
+    of_one_class,  ///< its few values tell whether a row has one of three or more classes
   };
   std::size_t column = 0;  ///< of the file
   Kind kind = Kind::by_value;
@@ -26,7 +27,10 @@ struct Leak {
 
 /// \param fields, rows as load_rows() gives them.
 [[nodiscard]] std::vector<Leak> find_leaks(const CsvColumns& columns, const Matrix& fields, const CsvRows& rows);
-[[nodiscard]] std::string doubt_of_leak(const std::string& column, const std::string& label);
+[[nodiscard]] bool tells_whole_label(const std::vector<Leak>& leaks);
+/// Such as `alone tells "status" in nearly all rows`.
+[[nodiscard]] std::string what_leak_tells(const Leak& leak, const std::string& label);
+[[nodiscard]] std::string doubt_of_leak(const Leak& leak, const std::string& column, const std::string& label);
 
 /// Empty unless several columns of two values each mark rows of one class, and together tell the label.
 [[nodiscard]] std::string doubt_of_spread_label(const std::vector<std::string>& header, const CsvColumns& columns,

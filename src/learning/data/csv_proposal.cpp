@@ -145,16 +145,19 @@ void ignore_leaks(const CsvTable& sample, CsvProposal& proposal) {
   const std::vector<ColumnProfile>& columns = proposal.profile.columns;
   const std::string& label = columns[proposal.label].name;
   const std::vector<Leak> leaks = find_leaks(sample.load.columns, sample.fields, sample.rows);
+  const auto partial = std::ranges::count(leaks, Leak::Kind::of_one_class, &Leak::kind);
   for (const Leak& leak : leaks) {
     const std::string& name = columns[leak.column].name;
-    if (leak.kind == Leak::Kind::by_value && leaks.size() < sample.fields.columns) {
+    // If many columns each tell a class, they are more likely the traits that define the classes.
+    const bool is_ignored =
+        leak.kind == Leak::Kind::by_value || (leak.kind == Leak::Kind::of_one_class && partial == 1);
+    if (is_ignored && leaks.size() < sample.fields.columns) {
       proposal.reasons_to_ignore[leak.column] = "gives the label away";
-      proposal.doubts.push_back(
-          fmt::format(R"(column "{}" is ignored, because it alone tells "{}" in nearly all rows; )"
-                      R"(if it is known before the label is, remove it from "ignore")",
-                      name, label));
+      proposal.doubts.push_back(fmt::format(R"(column "{}" is ignored, because it {}; )"
+                                            R"(if it is known before the label is, remove it from "ignore")",
+                                            name, what_leak_tells(leak, label)));
     } else {
-      proposal.doubts.push_back(doubt_of_leak(name, label));
+      proposal.doubts.push_back(doubt_of_leak(leak, name, label));
     }
   }
 }

@@ -79,6 +79,10 @@ std::string listed_words(const std::vector<std::string>& words) {
   return list_clauses({words.begin(), words.end()}, "and").text;
 }
 
+std::string at_assumed(const std::string& value) {
+  return value.empty() ? "" : ", at " + value;
+}
+
 Clause citing(std::string text, const std::vector<Clause>& figures) {
   Clause whole{std::move(text)};
   for (const Clause& part : figures)

@@ -63,6 +63,8 @@ template <class... Parts>
 [[nodiscard]] Clause list_clauses(const std::vector<Clause>& parts, std::string_view last_word);
 /// The same with "and", for words without figures.
 [[nodiscard]] std::string listed_words(const std::vector<std::string>& words);
+/// Such as ", at the default of 20 ms", to follow a limit; empty if no value is assumed.
+[[nodiscard]] std::string at_assumed(const std::string& value);
 /// A text that was worded elsewhere, with those of the figures that it shows.
 [[nodiscard]] Clause citing(std::string text, const std::vector<Clause>& figures);
 /// A number that follows from stored ones. \param formula such as "a / b". \param operands a, b and so on, each with

@@ -20,7 +20,9 @@ void find_busiest_link(const JudgedRun& run, Findings& findings) {
                           run.at("graph/links/0/busy_forward"), run.at("graph/links/0/busy_back"));
   const bool limits = busy >= kLimiting && busy >= summary.hub->utilisation_to_nodes + summary.hub->utilisation_to_hub;
   if (limits && !run.has_model() && !run.is_about_pay()) {
-    findings.add("links", FindingRank::answer, say(R"(The link "{}" limits the round: it is {}.)", name, load));
+    findings.add(
+        "links", FindingRank::answer,
+        say(R"(The link "{}" limits the round{}: it is {}.)", name, at_assumed(summary.assumed.busiest_link), load));
   } else {
     findings.add("links", FindingRank::line, say(R"(the busiest, "{}", is {})", name, load));
   }

@@ -55,10 +55,12 @@ Clause use_of_a_round(const JudgedRun& run) {
   constexpr double kBusy = 0.5;
   if (*summary.compute_utilisation >= kBusy) return say("{}.", computing);
   if (const auto& hub = summary.hub; hub && hub->utilisation_to_nodes + hub->utilisation_to_hub >= kBusy)
-    return say("{}; the coordinator's link sends for {} of it and receives for {}.", computing,
-               run.at("hub/utilisation_to_nodes"), run.at("hub/utilisation_to_hub"));
+    return say("{}; the coordinator's link sends for {} of it and receives for {}{}.", computing,
+               run.at("hub/utilisation_to_nodes"), run.at("hub/utilisation_to_hub"), at_assumed(summary.assumed.hub));
   const std::string_view other = longer_than_computing(run);
-  return other.empty() ? say("{}.", computing) : say("{}; more of it goes to {}.", computing, other);
+  if (other.empty()) return say("{}.", computing);
+  return say("{}; more of it goes to {}{}.", computing, other,
+             other == "messages" ? at_assumed(summary.assumed.messages) : "");
 }
 
 Clause traffic_line(const JudgedRun& run) {

@@ -37,6 +37,17 @@ std::string holds_back(const std::vector<std::string>& limits) {
   return subject + (subject.ends_with('s') ? " hold" : " holds") + " this network back";
 }
 
+// Names the values of these limits that the user has not given.
+std::string assumed_among(const ScaleReport& report, const std::vector<std::string>& limits) {
+  std::vector<std::string> parts;
+  for (const std::string& limit : limits)
+    if (const auto found = report.assumed_values.find(limit); found != report.assumed_values.end()) {
+      if (limits.size() == 1) return at_assumed(found->second);
+      parts.push_back(fmt::format("{} at {}", limit, found->second));
+    }
+  return parts.empty() ? "" : ", with " + listed_words(parts);
+}
+
 // The values of a change, or their number if a headline has no room for them.
 std::string change_text(const Remedy& remedy) {
   constexpr std::size_t kMostCharacters = 80;
@@ -95,7 +106,8 @@ std::string seeds_sentence(const Remedy& remedy) {
 }
 
 // "With 10 to 1,000 nodes, the limit is unequal stake." for each range of sizes with another limit than the largest.
-std::vector<std::string> smaller_sizes_sentences(const std::vector<SizeLimits>& sizes) {
+std::vector<std::string> smaller_sizes_sentences(const ScaleReport& report) {
+  const std::vector<SizeLimits>& sizes = report.search.sizes;
   const auto limit_of = [](const SizeLimits& size) {
     return size.remedies.empty() || size.only_faster_miners_help ? "" : listed_words(size.remedies.front().limits);
   };
@@ -105,9 +117,10 @@ std::vector<std::string> smaller_sizes_sentences(const std::vector<SizeLimits>& 
     auto last = first;
     while (last + 1 != sizes.rend() && limit_of(*(last + 1)) == limit) ++last;
     if (!limit.empty() && limit != limit_of(sizes.front()))
-      sentences.push_back(fmt::format("With {}{}, the limit is {}.",
+      sentences.push_back(fmt::format("With {}{}, the limit is {}{}.",
                                       first == last ? "" : format_count(first->nodes) + " to ",
-                                      plural(last->nodes, "node"), limit));
+                                      plural(last->nodes, "node"), limit,
+                                      assumed_among(report, last->remedies.front().limits)));
     first = last + 1;
   }
   return sentences;
@@ -116,7 +129,8 @@ std::vector<std::string> smaller_sizes_sentences(const std::vector<SizeLimits>& 
 Answer name_bottleneck(const ScaleReport& report, const SizeLimits& size) {
   const Remedy& best = size.remedies.front();
   return {
-      fmt::format("{}. {}", holds_back(best.limits), effect_sentence(best, size.nodes)),
+      fmt::format("{}{}. {}", holds_back(best.limits), assumed_among(report, best.limits),
+                  effect_sentence(best, size.nodes)),
       fmt::format("{}{}{}{} After the change, run scale again: another limit may take its place.",
                   round_and_cost_sentence(best, report.currency), best.caution, best.caution.empty() ? "" : " ", seeds_sentence(best))};
 }
@@ -216,7 +230,7 @@ Findings findings_of(const ScaleReport& report) {
   findings.add("design", basis, without_purchase_sentence(sizes.front()));
   if (!sizes.front().is_complete && !sizes.front().remedies.empty())
     findings.add("outcome", basis, "The search was interrupted, so there may be a better change.");
-  for (std::string& sentence : smaller_sizes_sentences(sizes)) findings.add("sizes", basis, std::move(sentence));
+  for (std::string& sentence : smaller_sizes_sentences(report)) findings.add("sizes", basis, std::move(sentence));
   return findings;
 }
 

@@ -11,11 +11,12 @@
 #include "core/printable.hpp"
 #include "core/text_stream.hpp"
 #include "learning/data/libsvm_proposal.hpp"
-#include "report/job/network_inspection.hpp"
+#include "report/job/proposal.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
+#include <filesystem>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -263,19 +264,11 @@ Inspection inspect_libsvm(const learning::LibsvmProposal& found) {
   return {proposal, text + describe_trial(proposal), proposed_config(proposal, section)};
 }
 
-// Whether the options leave open what the file is, and it can be read several times to find out.
-bool may_be_no_learning_table(const InspectOptions& options) {
-  return options.label.empty() && options.miners.empty() && options.more_files.empty() &&
-         config::FileStamp::of(options.file).is_regular;
+bool implies_data(const InspectOptions& options) {
+  return !options.label.empty() || !options.miners.empty() || !options.more_files.empty();
 }
 
-}  // namespace
-
-Inspection inspect(const InspectOptions& options) {
-  if (may_be_no_learning_table(options)) {
-    if (const auto found = learning::propose_for_libsvm(options.file, options.format)) return inspect_libsvm(*found);
-    if (std::optional<Inspection> network = inspect_network(options)) return std::move(*network);
-  }
+Inspection inspect_table_to_learn(const InspectOptions& options) {
   CsvProposal proposal = learning::propose_learning({.file = options.file,
                                                      .label = options.label,
                                                      .holder = options.miners,
@@ -289,6 +282,52 @@ Inspection inspect(const InspectOptions& options) {
   std::string description = describe_columns(proposal, options);
   std::string config = proposed_config(proposal, data_section(proposal, options));
   return {std::move(proposal), std::move(description), std::move(config)};
+}
+
+Inspection inspect_as(FileKind kind, const InspectOptions& options) {
+  switch (kind) {
+    case FileKind::nodes:
+      return propose_nodes(options);
+    case FileKind::links:
+      return propose_topology(options, LinksAre::cables);
+    case FileKind::pings:
+      return propose_pings(options);
+    case FileKind::trace:
+      return propose_trace(options);
+    case FileKind::tasks:
+      return propose_tasks(options);
+    case FileKind::data:
+      break;
+  }
+  return inspect_table_to_learn(options);
+}
+
+// An error may come from a wrong guess.
+Inspection inspect_as_guessed(FileKind kind, const InspectOptions& options) try {
+  return inspect_as(kind, options);
+} catch (const UserError& error) {
+  if (kind == FileKind::data || error.lines().size() != 1) throw;
+  throw UserError(fmt::format("{} ({})", error.lines().front(), guess_in_words(kind)));
+}
+
+}  // namespace
+
+Inspection inspect(const InspectOptions& options) {
+  const bool may_be_data = options.kind.value_or(FileKind::data) == FileKind::data;
+  if (!may_be_data && implies_data(options))
+    throw UserError("--as: --label, --miners and several files are only for data; remove them, or write --as data");
+  if (implies_data(options)) return inspect_table_to_learn(options);
+  const bool can_be_read_again = config::FileStamp::of(options.file).is_regular;
+  if (!may_be_data) {
+    if (!can_be_read_again && std::filesystem::exists(options.file))
+      throw UserError(fmt::format("{}: is no regular file, so a config cannot name it; save it as one", options.file));
+    return inspect_as(*options.kind, options);
+  }
+  const auto libsvm = can_be_read_again ? learning::propose_for_libsvm(options.file, options.format) : std::nullopt;
+  const FileKind kind = libsvm || options.kind || !can_be_read_again ? FileKind::data : guess_file_kind(options);
+  Inspection inspection = libsvm ? inspect_libsvm(*libsvm) : inspect_as_guessed(kind, options);
+  if (!options.kind) inspection.guess = fmt::format("{}: {}.\n", printable(options.file), guess_in_words(kind));
+  return inspection;
 }
 
 }  // namespace stakemine::report

@@ -8,6 +8,7 @@
 #include "stakemine/report/csv_writer.hpp"
 #include "stakemine/report/scale_page.hpp"
 
+#include "experiment/summary/assumed_values.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/job/conclusions.hpp"
 #include "tasks/own/own_work_task.hpp"
@@ -203,6 +204,7 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   report.title = study.base().description_text;
   report.rounds = study.base().rounds;
   report.seed = study.base().seed;
+  report.assumed_values = experiment::assumed_values_of_limits(study.base());
   report.fits = study::fit_scale(study, records);
   report.search = study::found_limits(study, records);
   const bool is_only_grid = study::is_finished_grid(study, records);

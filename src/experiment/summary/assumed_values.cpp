@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/summary/assumed_values.hpp"
+
+#include "stakemine/config/cell_text.hpp"
+#include "stakemine/network/full_mesh.hpp"
+#include "stakemine/network/regions.hpp"
+#include "stakemine/network/star.hpp"
+
+#include "network/whole_graph.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+namespace {
+
+using config::Dimension;
+
+std::string default_in_words(double value, Dimension dimension) {
+  return "the default of " + config::format_quantity(value, dimension);
+}
+
+// A value that some or all miners have for their own link.
+struct AssumedLink {
+  double value = 0;
+  std::string words{};
+  bool is_for_all = false;
+
+  [[nodiscard]] std::string text() const { return is_for_all ? words : words + " where no other value is given"; }
+};
+
+bool has_value(const config::Quantity& quantity, double value) {
+  return quantity.is_constant() && quantity.constant() == value;
+}
+
+bool has_file_of_places(const ExperimentConfig& config) {
+  if (const auto* const graph = config.network.options_as<network::Graph::Options>())
+    return graph->topology.has_value();
+  const auto* const regions = config.network.options_as<network::Regions::Options>();
+  return regions != nullptr && (regions->latency_s.file || (regions->bandwidth_bps && regions->bandwidth_bps->file));
+}
+
+std::optional<AssumedLink> assumed_bandwidth(const ExperimentConfig& config, const network::LinkConfig& link) {
+  const double usual_bps = network::LinkConfig{}.bandwidth_bps.constant();
+  const bool is_proposed = has_file_of_places(config) && has_value(link.bandwidth_bps, kProposedLink_bps);
+  if (!is_proposed && !has_value(link.bandwidth_bps, usual_bps)) return std::nullopt;
+  std::size_t directions = 0;
+  for (const MinerGroup& group : config.miners)
+    if (!group.bandwidth)
+      directions += (group.upload || link.upload_bps ? 0U : 1U) + (group.download || link.download_bps ? 0U : 1U);
+  if (directions == 0) return std::nullopt;
+  return AssumedLink{.value = link.bandwidth_bps.constant(),
+                     .words = is_proposed
+                                  ? fmt::format("the {} that `inspect` assumes",
+                                                config::format_quantity(kProposedLink_bps, Dimension::bandwidth))
+                                  : default_in_words(usual_bps, Dimension::bandwidth),
+                     .is_for_all = directions == 2 * config.miners.size()};
+}
+
+std::optional<AssumedLink> assumed_latency(const ExperimentConfig& config, const network::LinkConfig& link) {
+  const double usual_s = network::LinkConfig{}.latency_s.constant();
+  const auto groups = std::ranges::count_if(config.miners, [](const MinerGroup& group) { return !group.latency; });
+  if (groups == 0 || !has_value(link.latency_s, usual_s)) return std::nullopt;
+  const bool is_only_latency = config.network.options_as<network::Star::Options>() != nullptr && !link.jitter_s;
+  return AssumedLink{.value = usual_s,
+                     .words = default_in_words(usual_s, Dimension::duration),
+                     .is_for_all = is_only_latency && groups == std::ssize(config.miners)};
+}
+
+template <class... Models>
+const network::HubConfig* hub_among(const ExperimentConfig& config) {
+  const network::HubConfig* hub = nullptr;
+  const auto take = [&](const auto* options) { hub = options != nullptr ? &options->hub : hub; };
+  (take(config.network.options_as<typename Models::Options>()), ...);
+  return hub;
+}
+
+std::string assumed_hub(const ExperimentConfig& config) {
+  const auto* const hub = hub_among<network::Star, network::Regions, network::Graph, network::FullMesh>(config);
+  const double usual_bps = network::HubConfig{}.bandwidth_bps;
+  if (hub == nullptr || hub->bandwidth_bps != usual_bps || hub->upload_bps || hub->download_bps) return {};
+  return default_in_words(usual_bps, Dimension::bandwidth) + (hub->servers > 1U ? " for each server" : "");
+}
+
+// [links] of the whole graph: their bandwidth in words, or nothing if it is given.
+std::vector<std::string> assumed_bandwidths_of_links(const network::WholeGraph& graph) {
+  const std::vector<network::GraphLinkConfig>& links = graph.options.links;
+  const std::optional<network::TopologyConfig>& topology = graph.options.topology;
+  const std::size_t typed = links.size() - (topology ? topology->content->links.size() : 0);
+  std::vector<std::string> words(links.size());
+  for (std::size_t link = 0; link < links.size(); ++link) {
+    const double bandwidth_bps = links[link].bandwidth_bps;
+    if (link < typed ? bandwidth_bps == network::GraphLinkConfig{}.bandwidth_bps
+                     : topology->content->lacks_bandwidth[link - typed] && bandwidth_bps == topology->bandwidth_bps)
+      words[link] = default_in_words(bandwidth_bps, Dimension::bandwidth) +
+                    (link < typed ? "" : " for links whose bandwidth the file lacks");
+  }
+  return words;
+}
+
+void add_assumed_graph(const network::WholeGraph& graph, std::map<std::string, std::string>& values) {
+  const std::vector<std::string> words = assumed_bandwidths_of_links(graph);
+  const std::vector<bool> used = graph.used_links();
+  const std::optional<network::TopologyConfig>& topology = graph.options.topology;
+  const std::size_t typed = words.size() - (topology ? topology->content->links.size() : 0);
+  for (std::size_t link = 0; link < words.size(); ++link) {
+    if (!used[link]) continue;
+    if (link < typed) {
+      values[fmt::format(R"(the link "{}")", config::shown_text(graph.options.links[link].name))] = words[link];
+      continue;
+    }
+    if (!words[link].empty()) values["the graph's links"] = words[link];
+    if (topology->content->lacks_latency[link - typed])
+      values["latency"] =
+          default_in_words(topology->latency_s, Dimension::duration) + " for links whose latency the file lacks";
+  }
+}
+
+std::string assumed_time_of_messages(const ExperimentConfig& config, const Summary& summary) {
+  if (!summary.round_time || summary.messages == 0) return {};
+  const auto model = config.network.make();
+  const double one_way_s = (summary.round_time->assignment_s + summary.round_time->result_s) / 2;
+  const double message_bits = 8 * static_cast<double>(summary.bytes) / static_cast<double>(summary.messages);
+  if (const auto link = assumed_bandwidth(config, model->link());
+      link && link->is_for_all && 2 * message_bits / link->value > one_way_s)
+    return link->words;
+  const auto link = assumed_latency(config, model->link());
+  return link && link->is_for_all && 2 * link->value > one_way_s ? link->words + " for latency" : "";
+}
+
+}  // namespace
+
+std::map<std::string, std::string> assumed_values_of_limits(const ExperimentConfig& config) {
+  const auto model = config.network.make();
+  std::map<std::string, std::string> values{{"the coordinator's link", assumed_hub(config)}};
+  if (const auto link = assumed_bandwidth(config, model->link())) values["the nodes' links"] = link->text();
+  if (const auto link = assumed_latency(config, model->link())) values["latency"] = link->text();
+  if (const auto* const tcp = model->tcp();
+      tcp != nullptr && tcp->max_window_bytes == network::TcpConfig{}.max_window_bytes)
+    values["TCP's window"] = default_in_words(tcp->max_window_bytes, Dimension::size);
+  if (const auto* const graph = config.network.options_as<network::Graph::Options>())
+    add_assumed_graph(network::WholeGraph{*graph}, values);
+  std::erase_if(values, [](const auto& entry) { return entry.second.empty(); });
+  return values;
+}
+
+AssumedValues assumed_values_of_run(const ExperimentConfig& config, const Summary& summary) {
+  AssumedValues values{.hub = summary.hub ? assumed_hub(config) : "",
+                       .messages = assumed_time_of_messages(config, summary)};
+  const auto* const options = config.network.options_as<network::Graph::Options>();
+  if (options == nullptr || !summary.graph || summary.graph->links.empty()) return values;
+  const network::WholeGraph graph{*options};
+  const auto busiest =
+      std::ranges::find(graph.options.links, summary.graph->links.front().name, &network::GraphLinkConfig::name);
+  values.busiest_link =
+      assumed_bandwidths_of_links(graph).at(static_cast<std::size_t>(busiest - graph.options.links.begin()));
+  return values;
+}
+
+}  // namespace stakemine::experiment

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Finds the values of a network that the user has not given, so that an answer does not blame them as facts. A
+/// resolved config names every field, so a value counts as not given if it equals its default.
+#pragma once
+
+#include "stakemine/experiment/config.hpp"
+#include "stakemine/experiment/result.hpp"
+
+#include <map>
+#include <string>
+
+namespace stakemine::experiment {
+
+/// The link that `inspect` gives each miner of a topology or of a matrix. These files say nothing about it.
+inline constexpr double kProposedLink_bps = 1e9, kProposedLink_s = 1e-3;
+
+/// As ScaleReport::assumed_values.
+[[nodiscard]] std::map<std::string, std::string> assumed_values_of_limits(const ExperimentConfig& config);
+
+/// \param summary has all other parts.
+[[nodiscard]] AssumedValues assumed_values_of_run(const ExperimentConfig& config, const Summary& summary);
+
+}  // namespace stakemine::experiment

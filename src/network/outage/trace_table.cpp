@@ -1,0 +1,255 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "network/outage/trace_table.hpp"
+
+#include "stakemine/core/ids.hpp"
+#include "stakemine/core/nearest_name.hpp"
+
+#include "config/table/column_roles.hpp"
+#include "config/table/quantity_cells.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include <fmt/core.h>
+
+namespace stakemine::network {
+namespace {
+
+using config::ColumnRole;
+
+// Whether the miner is up after an event; nothing if the text names no event.
+std::optional<bool> is_up_after(std::string_view event) {
+  const std::string key = config::name_key(event);
+  for (const std::string_view up : {"add", "added", "up", "join", "joined", "online"})
+    if (key == up) return true;
+  for (const std::string_view down : {"remove", "removed", "down", "leave", "left", "offline"})
+    if (key == down) return false;
+  return std::nullopt;
+}
+
+std::optional<std::size_t> column_of_events(const config::TableReader& table) {
+  const auto has_events = [&](std::size_t column) {
+    const auto is_event = [&](const auto& row) { return is_up_after(row[column]).has_value(); };
+    return !table.sample().empty() && 2 * std::ranges::count_if(table.sample(), is_event) >= std::ssize(table.sample());
+  };
+  for (const config::ColumnMatch& match : config::columns_for(table.header(), ColumnRole::event))
+    if (has_events(match.column)) return match.column;
+  for (std::size_t column = 0; column < table.header().size(); ++column)
+    if (has_events(column)) return column;
+  return std::nullopt;
+}
+
+std::optional<TraceColumns> columns_of_events(const config::TableReader& table, std::size_t event) {
+  std::vector<std::size_t> others;
+  for (std::size_t column = 0; column < table.header().size(); ++column)
+    if (column != event && !table.is_empty_column(column) &&
+        !std::ranges::all_of(table.sample(), [&](const auto& row) { return row[column].empty(); }))
+      others.push_back(column);
+  const auto take = [&](ColumnRole role) -> std::optional<std::size_t> {
+    for (const config::ColumnMatch& match : config::columns_for(table.header(), role))
+      if (std::erase(others, match.column) > 0) return match.column;
+    return std::nullopt;
+  };
+  std::optional<std::size_t> time = take(ColumnRole::event_time), miner = take(ColumnRole::miner);
+  const std::size_t unnamed = (time ? 0U : 1U) + (miner ? 0U : 1U);
+  const bool has_header = table.header().front() != "column_1";
+  if (others.size() < unnamed || (has_header && unnamed > 0 && others.size() > unnamed)) return std::nullopt;
+  // Without names, the time comes before the miner, unless only the later column has times.
+  const auto has_times = [&](std::size_t column) {
+    return !config::QuantityCells{table, column, config::Dimension::duration}.sample().empty();
+  };
+  if (unnamed == 2 && !has_times(others[0]) && has_times(others[1])) std::swap(others[0], others[1]);
+  if (!time) time = others[0];
+  if (!miner) miner = others[unnamed - 1];
+  return TraceColumns{.miner = *miner, .time = *time, .event = event};
+}
+
+// "2024-03-31T14:05:00Z", also with a space, a fraction or a zone, as seconds since 1970.
+std::optional<double> seconds_of_date(std::string_view text) {
+  const auto number = [&](std::size_t begin, std::size_t digits) {
+    double value = -1;
+    return begin + digits <= text.size() && config::parse_number(text.substr(begin, digits), value) && value >= 0 &&
+                   value < 1e4
+               ? value
+               : -1;
+  };
+  constexpr std::size_t kSecondsAt = 17;
+  if (text.size() < kSecondsAt + 2 || text[4] != '-' || text[7] != '-' || text[13] != ':' || text[16] != ':') return {};
+  const std::size_t zone = std::min(text.find_first_not_of("0123456789.", kSecondsAt), text.size());
+  const double year = number(0, 4), month = number(5, 2), day = number(8, 2);
+  const double hour = number(11, 2), minute = number(14, 2), second = number(kSecondsAt, zone - kSecondsAt);
+  if (std::min({year, month, day, hour, minute, second}) < 0 || month > 12 || day > 31) return {};
+  double ahead_s = 0;
+  if (const std::string_view rest = config::trimmed(text.substr(zone)); !rest.empty() && rest != "Z" && rest != "UTC") {
+    const double hours = number(zone + 1, 2), minutes = rest.size() > 3 ? number(text.size() - 2, 2) : 0;
+    if ((text[zone] != '+' && text[zone] != '-') || hours < 0 || minutes < 0) return {};
+    ahead_s = (text[zone] == '+' ? 60 : -60) * (60 * hours + minutes);
+  }
+  // Years that begin in March have their leap day at the end, and months of 30.6 days on average.
+  const double years = month <= 2 ? year - 1 : year, months = month <= 2 ? month + 9 : month - 3;
+  constexpr double kDaysUntil1970 = 719'469;
+  const double days = 365 * years + std::floor(years / 4) - std::floor(years / 100) + std::floor(years / 400) +
+                      std::floor((153 * months + 2) / 5) + day - kDaysUntil1970;
+  return ((days * 24 + hour) * 60 + minute) * 60 + second - ahead_s;
+}
+
+// Finds a miner by its name, or else by its index.
+class TracedMiners {
+ public:
+  explicit TracedMiners(const TraceOutages::Options& options) : renumbers_(options.renumber.value_or(false)) {
+    if (renumbers_ || options.names == nullptr) return;
+    for (std::size_t miner = 0; miner < options.names->size(); ++miner)
+      if (const std::string& name = (*options.names)[miner]; !name.empty()) by_name_[name].push_back(miner);
+  }
+
+  // An owner's identities have one name. A number stays an index, even if a miner has it as its name.
+  [[nodiscard]] std::vector<std::uint64_t> of(const config::TableReader& table, std::size_t column) {
+    const std::string_view text = table.text(column);
+    if (text.empty() || (!renumbers_ && table.parse(column, text))) return {index_in(table, column)};
+    if (const auto found = by_name_.find(text); found != by_name_.end()) return found->second;
+    if (renumbers_) return by_name_.emplace(text, std::vector<std::uint64_t>{by_name_.size()}).first->second;
+    throw table.error(column, fmt::format(R"("{}" is not a number, and no miner has this name; expected an index from )"
+                                          R"(0, a name from a "table" whose rows one group takes alone, or )"
+                                          R"("renumber": true)",
+                                          config::shown_text(text)));
+  }
+
+  void count(Trace& trace) const {
+    if (!renumbers_) return;
+    trace.renumbered = by_name_.size();
+    trace.has_dense_indices = true;
+    for (std::size_t index = 0; index < by_name_.size(); ++index)
+      trace.has_dense_indices = trace.has_dense_indices && by_name_.contains(std::to_string(index));
+  }
+
+ private:
+  static std::uint64_t index_in(const config::TableReader& table, std::size_t column) {
+    const double number = table.number(column);
+    if (number >= 0 && number < static_cast<double>(kMaximumMiners) && number == std::floor(number))
+      return static_cast<std::uint64_t>(number);
+    throw table.error(column, fmt::format(R"("{}" is invalid; expected the index of a miner, from 0)",
+                                          config::shown_text(table.text(column))));
+  }
+
+  bool renumbers_;
+  std::map<std::string, std::vector<std::uint64_t>, std::less<>> by_name_;
+};
+
+// An event, or an outage.
+struct TraceRow {
+  std::uint64_t node = 0, line = 0;
+  double time_s = 0;
+  std::optional<double> up_at_s{};
+  bool is_up = false;
+};
+
+double read_trace_time(const config::TableReader& table, config::QuantityCells& cells,
+                       const TraceOutages::Options& options) {
+  const std::string_view text = table.text(cells.column());
+  const std::optional<double> date_s = seconds_of_date(text), time_s = date_s ? date_s : cells.value();
+  if (time_s && (options.shift_times == true || (!date_s && *time_s >= 0))) return *time_s;
+  throw table.error(cells.column(),
+                    fmt::format(R"("{}" is invalid; expected a time ≥ 0 since the start of the run, in seconds or )"
+                                "with a unit{}",
+                                config::shown_text(text), date_s ? R"(; for dates, add "shift_times": true)" : ""));
+}
+
+std::vector<TraceRow> read_trace_rows(config::TableReader& table, const TraceColumns& columns,
+                                      const TraceOutages::Options& options, Trace& trace) {
+  TracedMiners miners{options};
+  config::QuantityCells times{table, columns.time, config::Dimension::duration, options.unit};
+  config::QuantityCells ends{table, columns.event ? columns.time : columns.up_at, config::Dimension::duration,
+                             options.unit};
+  std::vector<TraceRow> rows;
+  while (table.next()) {
+    const std::vector<std::uint64_t> named = miners.of(table, columns.miner);
+    TraceRow row{.line = table.line(), .time_s = read_trace_time(table, times, options)};
+    if (columns.event) {
+      const std::optional<bool> is_up = is_up_after(table.text(*columns.event));
+      if (!is_up) throw table.error(*columns.event, "is no event; expected add, up, join, remove, down or leave");
+      row.is_up = *is_up;
+    } else if (!table.text(columns.up_at).empty()) {
+      row.up_at_s = read_trace_time(table, ends, options);
+      if (*row.up_at_s <= row.time_s) throw table.error(columns.up_at, "must be later than down_from");
+    }
+    trace.first_s = trace.rows++ == 0 ? row.time_s : std::min(trace.first_s, row.time_s);
+    trace.last_s = std::max(trace.last_s, row.up_at_s.value_or(row.time_s));
+    for (const std::uint64_t node : named) rows.emplace_back(row).node = node;
+  }
+  miners.count(trace);
+  std::ranges::stable_sort(rows, {}, [](const TraceRow& row) { return std::pair{row.node, row.time_s}; });
+  return rows;
+}
+
+VirtualTime time_of_run(double time_s, double start_s) {
+  return later(VirtualTime{}, duration_from_seconds(time_s - start_s));
+}
+
+std::vector<TracedOutage> outages_of_events(const std::vector<TraceRow>& rows, double start_s) {
+  std::vector<TracedOutage> outages;
+  for (auto row = rows.begin(); row != rows.end();) {
+    const std::uint64_t node = row->node;
+    VirtualTime down_since = row->is_up ? VirtualTime{} : kNever;
+    for (; row != rows.end() && row->node == node; ++row) {
+      const VirtualTime time = time_of_run(row->time_s, start_s);
+      if (row->is_up && down_since < time) outages.push_back({node, row->line, {down_since, time}});
+      down_since = row->is_up ? kNever : std::min(down_since, time);
+    }
+    if (down_since != kNever) outages.push_back({node, 0, {down_since, kNever}});
+  }
+  return outages;
+}
+
+std::vector<TracedOutage> listed_outages(const std::string& path, const std::vector<TraceRow>& rows, double start_s) {
+  std::vector<TracedOutage> outages;
+  for (const TraceRow& row : rows) {
+    const Outage outage{time_of_run(row.time_s, start_s), row.up_at_s ? time_of_run(*row.up_at_s, start_s) : kNever};
+    if (outage.until <= outage.from)
+      throw UserError(
+          fmt::format("{}:{}: the outage is too short or too late for the clock; remove it", path, row.line));
+    if (!outages.empty() && outages.back().node == row.node && outage.from < outages.back().outage.until)
+      throw UserError(
+          fmt::format("{}:{}: miner {} is already down according to line {}; expected outages that do not overlap",
+                      path, row.line, row.node, outages.back().line));
+    outages.push_back({row.node, row.line, outage});
+  }
+  return outages;
+}
+
+}  // namespace
+
+std::optional<TraceColumns> find_trace_columns(const config::TableReader& table) {
+  const auto column = [&](ColumnRole role) { return config::column_for(table.header(), role); };
+  const auto miner = column(ColumnRole::miner), from = column(ColumnRole::down_from), until = column(ColumnRole::up_at);
+  if (miner && from && until) return TraceColumns{.miner = *miner, .time = *from, .up_at = *until};
+  const std::optional<std::size_t> event = column_of_events(table);
+  return event ? columns_of_events(table, *event) : std::nullopt;
+}
+
+TraceColumns trace_columns(const config::TableReader& table) {
+  if (const std::optional<TraceColumns> columns = find_trace_columns(table)) return *columns;
+  const auto has = [&](ColumnRole role) { return config::column_for(table.header(), role).has_value(); };
+  if (has(ColumnRole::down_from) || has(ColumnRole::up_at))
+    (void)table.column_index(!has(ColumnRole::miner) ? "miner" : (has(ColumnRole::up_at) ? "down_from" : "up_at"));
+  throw UserError(fmt::format(
+      R"({}:1: is no trace; expected the columns "miner", "down_from" and "up_at", or "time", "miner" and an "event" )"
+      "that is add or remove; its columns are {}",
+      table.path(), quoted_list(std::vector<std::string_view>(table.header().begin(), table.header().end()))));
+}
+
+Trace read_trace(const TraceOutages::Options& options) {
+  config::TableReader table{
+      options.path.path, {.text = {.format = options.format.value_or(config::TableFormat{}), .column = "down_from"}}};
+  const TraceColumns columns = trace_columns(table);
+  Trace trace;
+  const std::vector<TraceRow> rows = read_trace_rows(table, columns, options, trace);
+  const double start_s = options.shift_times == true ? trace.first_s : 0;
+  trace.outages = columns.event ? outages_of_events(rows, start_s) : listed_outages(table.path(), rows, start_s);
+  return trace;
+}
+
+}  // namespace stakemine::network

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The kinds of files that `inspect` knows, and its guess among them.
+#include "stakemine/core/error.hpp"
+
+#include "config/graph/graph_file.hpp"
+#include "config/table/column_roles.hpp"
+#include "config/table/task_times.hpp"
+#include "network/outage/trace_table.hpp"
+#include "report/job/proposal.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+struct KindOfFile {
+  FileKind kind;
+  std::string_view name, words;
+};
+constexpr std::array kKindsOfFiles{KindOfFile{FileKind::nodes, "nodes", "a list of nodes"},
+                                   KindOfFile{FileKind::links, "links", "the links of a topology"},
+                                   KindOfFile{FileKind::pings, "pings", "pings or other measurements between places"},
+                                   KindOfFile{FileKind::trace, "trace", "a trace of outages"},
+                                   KindOfFile{FileKind::tasks, "tasks", "the times of tasks"},
+                                   KindOfFile{FileKind::data, "data", "data to learn from"}};
+
+std::string names_of_kinds() {
+  std::string names;
+  for (const KindOfFile& one : kKindsOfFiles) names += fmt::format("{}{}", names.empty() ? "" : "|", one.name);
+  return names;
+}
+
+// A label may also be "up" or "down".
+bool looks_like_trace(const config::TableReader& table) {
+  const std::optional<network::TraceColumns> columns = network::find_trace_columns(table);
+  if (!columns || !columns->event) return columns.has_value();
+  const auto has = [&](config::ColumnRole role) { return config::column_for(table.header(), role).has_value(); };
+  if (has(config::ColumnRole::label)) return false;
+  return (has(config::ColumnRole::event_time) && has(config::ColumnRole::miner)) ||
+         (columns->time < *columns->event && *columns->event < columns->miner);
+}
+
+// Data to learn from often has a "duration" or a "time" too, but hardly a column about jobs.
+bool looks_like_tasks(const config::TableReader& table) {
+  using enum config::ColumnRole;
+  const std::vector<std::string>& header = table.header();
+  const std::vector<std::size_t> times = config::task_time_columns(table);
+  if (times.empty() || !config::column_for(header, task_time) || config::column_for(header, label)) return false;
+  const std::optional<std::size_t> of_task = config::column_for(header, task);
+  if (of_task) return config::name_key(header[*of_task]) != "job" || header.size() <= 4;  // It may be a profession.
+  return header.size() == 1 || (header.size() == 2 && config::column_for(header, name));
+}
+
+}  // namespace
+
+std::optional<FileKind> parse_file_kind(std::string_view name) {
+  if (name.empty()) return std::nullopt;
+  const auto* const found = std::ranges::find(kKindsOfFiles, name, &KindOfFile::name);
+  if (found != kKindsOfFiles.end()) return found->kind;
+  throw UserError(fmt::format(R"(--as: "{}" is not legal; expected {})", config::shown_text(name), names_of_kinds()));
+}
+
+std::string guess_in_words(FileKind kind) {
+  return fmt::format("taken for {}; --as {} states the kind",
+                     std::ranges::find(kKindsOfFiles, kind, &KindOfFile::kind)->words, names_of_kinds());
+}
+
+FileKind guess_file_kind(const InspectOptions& options) {
+  if (config::is_graph_document(options.file, options.format)) return FileKind::links;
+  const config::TableReader table = open_head(options.file, options.format);
+  if (looks_like_trace(table)) return FileKind::trace;
+  if (config::looks_like_edge_list(table)) return looks_like_pings(options) ? FileKind::pings : FileKind::links;
+  if (looks_like_matrix(table, options.format)) return FileKind::pings;
+  if (looks_like_nodes(table)) return FileKind::nodes;
+  return looks_like_tasks(table) ? FileKind::tasks : FileKind::data;
+}
+
+}  // namespace stakemine::report

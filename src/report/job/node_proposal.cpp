@@ -1,0 +1,250 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Proposes a group of miners for a list of nodes.
+#include "stakemine/config/json.hpp"
+#include "stakemine/core/nearest_name.hpp"
+
+#include "config/table/column_roles.hpp"
+#include "config/table/quantity_column.hpp"
+#include "core/printable.hpp"
+#include "report/job/proposal.hpp"
+
+#include <algorithm>
+#include <array>
+#include <map>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+using config::ColumnRole;
+
+struct NodeQuantity {
+  std::string_view key;
+  ColumnRole role;
+};
+constexpr std::array kNodeQuantities{
+    NodeQuantity{"latency", ColumnRole::latency}, NodeQuantity{"upload", ColumnRole::upload},
+    NodeQuantity{"download", ColumnRole::download}, NodeQuantity{"bandwidth", ColumnRole::bandwidth},
+    NodeQuantity{"speed", ColumnRole::speed}};
+
+// The columns of a list of nodes.
+class NodeColumns {
+ public:
+  explicit NodeColumns(const config::TableReader& table) : table_(table) {
+    for (const NodeQuantity& quantity : kNodeQuantities) find_quantity(quantity.role);
+    find_stake();
+    find_name();
+  }
+
+  // Tables to learn from also have columns such as "tokens", "speed" and "latency", but hardly one about stake.
+  [[nodiscard]] bool is_likely() const {
+    constexpr std::size_t kFewColumns = 3, kSomeColumns = 8;
+    const std::size_t columns = table_.header().size();
+    if (config::column_for(table_.header(), ColumnRole::label)) return false;
+    if (has_sure_stake_) return name || columns <= kFewColumns;
+    if (has_usual_name_ && (stake || !sure_.empty())) return true;
+    const bool has_both_directions = sure_.contains(ColumnRole::upload) && sure_.contains(ColumnRole::download);
+    return columns <= kSomeColumns && (has_both_directions || (name && sure_.contains(ColumnRole::bandwidth)));
+  }
+
+  [[nodiscard]] double largest_in(std::size_t column) const {
+    const std::vector<double> numbers = config::QuantityCells{table_, column, config::Dimension::none}.sample();
+    return numbers.empty() ? -1 : std::ranges::max(numbers);
+  }
+
+  std::optional<std::size_t> name, stake;
+  std::map<ColumnRole, std::size_t> quantities;
+
+ private:
+  [[nodiscard]] bool is_taken(std::size_t column) const {
+    return column == stake || std::ranges::any_of(quantities, [&](const auto& one) { return one.second == column; });
+  }
+
+  void find_quantity(ColumnRole role) {
+    for (const config::ColumnMatch& match : config::columns_for(table_.header(), role)) {
+      const config::QuantityCells cells{table_, match.column, config::dimension_of(role)};
+      if (is_taken(match.column) || cells.sample().empty()) continue;
+      quantities[role] = match.column;
+      const bool is_plain_word = role == ColumnRole::speed || table_.header()[match.column].size() <= 2 ||
+                                 config::name_key(table_.header()[match.column]) == "delay";
+      if (!cells.sample_lacks_unit() || (match.is_usual && !is_plain_word)) sure_.insert(role);
+      return;
+    }
+  }
+
+  // Of several columns without a usual name, the largest is taken: the others are parts of it, shares or ranks.
+  void find_stake() {
+    const std::vector<std::string>& header = table_.header();
+    bool is_usual = false;
+    for (const config::ColumnMatch& match : config::columns_for(header, ColumnRole::stake)) {
+      const double largest = largest_in(match.column);
+      if (largest < 0 || is_taken(match.column)) continue;
+      has_sure_stake_ = has_sure_stake_ || !config::name_key(header[match.column]).ends_with("tokens");
+      if (is_usual || (stake && largest <= largest_in(*stake))) continue;
+      stake = match.column;
+      is_usual = match.is_usual;
+    }
+    if (header.size() == 1 && header.front() == "column_1" && largest_in(0) >= 0) {
+      stake = 0;
+      has_sure_stake_ = true;
+    }
+    const auto amount = config::column_for(header, ColumnRole::amount);
+    if (!stake && amount && largest_in(*amount) >= 0 && config::column_for(header, ColumnRole::staker)) stake = amount;
+  }
+
+  void find_name() {
+    const std::vector<std::string>& header = table_.header();
+    name = config::usual_column_for(header, ColumnRole::name);
+    if (!name) name = config::column_for(header, ColumnRole::staker);
+    has_usual_name_ = name.has_value();
+    for (const config::ColumnMatch& match : config::columns_for(header, ColumnRole::name)) {
+      const bool may_name = largest_in(match.column) < 0 || config::name_key(header[match.column]).ends_with("id");
+      if (!name && may_name && !is_taken(match.column)) name = match.column;
+    }
+  }
+
+  const config::TableReader& table_;
+  std::set<ColumnRole> sure_;  // Name or unit leave no doubt about these.
+  bool has_usual_name_ = false, has_sure_stake_ = false;
+};
+
+// Writes the columns into the field "table" of a group, and says what it guessed.
+class MinerProposal {
+ public:
+  MinerProposal(const config::TableReader& table, const config::TableFormat& format, config::Value section)
+      : table_(table), format_(format), made_{.table = std::move(section)} {}
+
+  ListedMiners propose() {
+    const NodeColumns columns{table_};
+    if (columns.name) add("name", *columns.name, table_.header()[*columns.name], "");
+    if (const config::Value* const place = made_.table.find("place"))
+      add("place", table_.column_index(place->string()), config::Value{*place}, "");
+    for (const NodeQuantity& quantity : kNodeQuantities)
+      if (const auto found = columns.quantities.find(quantity.role); found != columns.quantities.end())
+        add_quantity(quantity, found->second);
+    if (columns.stake) add_stake(*columns.stake, columns.largest_in(*columns.stake));
+    made_.description += unused_columns(table_, used_);
+    for (const NodeQuantity& quantity : kNodeQuantities)
+      if (!columns.quantities.contains(quantity.role)) warn_of_texts(quantity.key, quantity.role);
+    if (!columns.stake) warn_of_texts("stake", ColumnRole::stake);
+    return std::move(made_);
+  }
+
+ private:
+  void add(std::string_view key, std::size_t column, const config::Value& value, std::string_view remark) {
+    made_.table.set(key, value);
+    used_.insert(column);
+    made_.description += fmt::format("  {:<10} {}{}\n", key, printable(config::to_json(value)), remark);
+  }
+
+  void warn_of_texts(std::string_view key, ColumnRole role) {
+    if (const auto column = config::usual_column_for(table_.header(), role); column && !used_.contains(*column))
+      made_.description += fmt::format("Warning: most cells of \"{}\" are empty or no {}, so it is not used.\n",
+                                       printable(table_.header()[*column]), key);
+  }
+
+  [[nodiscard]] config::CsvColumn::Options options_of(std::size_t column) const {
+    const config::Value* const where = made_.table.find("where");
+    return {.path = config::InputFile{table_.path(), table_.path()},
+            .column = table_.header()[column],
+            .values = nullptr,
+            .format = format_,
+            .where = where != nullptr ? std::optional{*where} : std::nullopt};
+  }
+
+  // Reads the whole column as a run does, which names its gaps and refuses its bad cells.
+  static config::Value checked_column(config::CsvColumn::Options options, const config::FieldOptions& cell,
+                                      std::string_view key, const config::Value& stand_in) {
+    try {
+      (void)config::read_quantity_column(options, cell, key);
+    } catch (const UserError&) {
+      options.missing = stand_in;
+      (void)config::read_quantity_column(options, cell, key);
+    }
+    config::Value value = config::Value::make_object({{"column", options.column}});
+    if (options.unit) value.set("unit", *options.unit);
+    if (options.divide_by) value.set("divide_by", *options.divide_by);
+    if (options.round_trip) value.set("round_trip", *options.round_trip);
+    if (options.missing) value.set("missing", *options.missing);
+    return value;
+  }
+
+  void add_quantity(const NodeQuantity& quantity, std::size_t column) {
+    const config::Dimension dimension = config::dimension_of(quantity.role);
+    const config::QuantityCells cells{table_, column, dimension};
+    config::CsvColumn::Options options = options_of(column);
+    std::string_view remark;
+    if (cells.sample_lacks_unit()) {
+      const bool is_of_shadow =
+          format_.list == "nodes" && options.column.starts_with("bandwidth") && quantity.role != ColumnRole::bandwidth;
+      options.unit = is_of_shadow ? "KiB/s" : guessed_unit(config::median_of(cells.sample()), dimension);
+      remark = is_of_shadow ? "; the unit is that of Shadow" : "; the unit is a guess";
+    }
+    const bool is_latency = quantity.role == ColumnRole::latency;
+    if (is_latency && config::is_name_of_round_trip(options.column)) options.round_trip = true;
+    const config::FieldOptions cell{.dimension = dimension,
+                                    .range = is_latency ? config::at_least(0) : config::above(0)};
+    add(quantity.key, column, checked_column(options, cell, quantity.key, "median"), remark);
+    made_.has_bandwidth = made_.has_bandwidth || dimension == config::Dimension::bandwidth;
+  }
+
+  // Chains count in units of 10^-6, 10^-9, 10^-18 or 10^-24 token, and a total must stay below 2^62.
+  void add_stake(std::size_t column, double largest) {
+    config::CsvColumn::Options options = options_of(column);
+    for (const auto& [above, divisor] : {std::pair{1e9, 1e6}, {1e15, 1e9}, {1e18, 1e18}, {1e28, 1e24}})
+      if (largest > above) options.divide_by = divisor;
+    add("stake", column, checked_column(options, {.range = config::at_least(0)}, "stake", 0),
+        options.divide_by ? "; the divisor is a guess" : "");
+    made_.has_stake = true;
+  }
+
+  const config::TableReader& table_;
+  const config::TableFormat& format_;
+  ListedMiners made_;
+  std::set<std::size_t> used_;
+};
+
+config::Value::Array regions_in_column(const InspectOptions& options, std::size_t column) {
+  std::map<std::string, std::string> by_spelling;
+  for (config::TableReader all{options.file, {.text = {.format = options.format}}}; all.next();)
+    if (const std::string_view name = all.text(column); !name.empty())
+      by_spelling.emplace(config::spelling_key(name), name);
+  config::Value::Array regions;
+  for (const auto& [spelling, name] : by_spelling) regions.push_back(config::Value::make_object({{"name", name}}));
+  return regions;
+}
+
+}  // namespace
+
+bool looks_like_nodes(const config::TableReader& table) {
+  return !table.sample().empty() && NodeColumns{table}.is_likely();
+}
+
+ListedMiners propose_miners(const config::TableReader& table, const config::TableFormat& format,
+                            config::Value section) {
+  return MinerProposal{table, format, std::move(section)}.propose();
+}
+
+Inspection propose_nodes(const InspectOptions& options) {
+  const config::TableReader table = open_head(options.file, options.format);
+  if (table.sample().empty()) throw UserError(fmt::format("{}: has no rows; expected one for each node", options.file));
+  if (const NodeColumns columns{table}; !columns.stake && columns.quantities.empty())
+    throw UserError(fmt::format(
+        R"({}: has no column of numbers that is called stake, speed, latency, bandwidth, upload or download; rename )"
+        "one of {}",
+        options.file, quoted_list(std::vector<std::string_view>(table.header().begin(), table.header().end()))));
+  config::Value section = section_of_file(options.file, options.format);
+  const auto place = config::column_for(table.header(), ColumnRole::place);
+  const config::Value::Array regions = place ? regions_in_column(options, *place) : config::Value::Array{};
+  if (!regions.empty()) section.set("place", table.header()[*place]);
+  const ListedMiners miners = propose_miners(table, options.format, std::move(section));
+  const std::string text = fmt::format("{}: a list of nodes\n{}", printable(options.file), miners.description);
+  if (regions.empty()) return example_round(text, R"("star")", miners);
+  return example_round(
+      text + "The config has no latency between the regions; set it in \"network\".\n",
+      config::to_json(config::Value::make_object({{"type", "regions"}, {"regions", regions}, {"latency", "0 ms"}})),
+      miners);
+}
+
+}  // namespace stakemine::report

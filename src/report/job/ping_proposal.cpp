@@ -1,0 +1,294 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Proposes a network of regions for measurements between them: a matrix, or a list of pairs.
+#include "stakemine/config/json.hpp"
+#include "stakemine/config/table_units.hpp"
+#include "stakemine/core/nearest_name.hpp"
+#include "stakemine/report/wording.hpp"
+
+#include "config/graph/graph_file.hpp"
+#include "config/table/column_roles.hpp"
+#include "core/printable.hpp"
+#include "network/pair_table.hpp"
+#include "report/job/proposal.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+std::size_t corner_of(const config::TableReader& table) {
+  std::size_t corner = 0;
+  while (corner + 1 < table.header().size() && table.is_empty_column(corner)) ++corner;
+  return corner;
+}
+
+// Whether at least three of four rows begin with another one of the destinations.
+bool has_regions_in_header(const config::TableReader& table) {
+  const std::size_t corner = corner_of(table);
+  std::set<std::string> keys;
+  for (std::size_t i = corner + 1; i < table.header().size(); ++i)
+    if (!table.is_empty_column(i)) keys.insert(config::name_key(table.header()[i]));
+  std::size_t sources = 0;
+  for (const auto& row : table.sample()) sources += keys.erase(config::name_key(row[corner]));
+  // pandas numbers the rows and the columns of any table.
+  const bool may_be_rows = sources > 0 && table.parse(corner, table.sample()[0][corner]) && !keys.empty();
+  return sources >= 2 && 4 * sources >= 3 * table.sample().size() && !may_be_rows;
+}
+
+bool is_square_of_numbers(const config::TableReader& table, const config::TableFormat& format) {
+  const auto& rows = table.sample();
+  const std::size_t size = table.header().size();
+  if (rows.size() > size) return false;
+  std::size_t zeros = 0;  // Some nodes have measured the time to themselves.
+  for (std::size_t i = 0; i < rows.size(); ++i) zeros += table.parse(i, rows[i][i]).value_or(0) == 0 ? 1 : 0;
+  if (2 * zeros <= rows.size()) return false;
+  std::size_t all_rows = 0;
+  for (config::TableReader all{table.path(), {.text = {.format = format}}}; all_rows <= size && all.next();) ++all_rows;
+  return all_rows == size;
+}
+
+bool speaks_of_bandwidth(const std::string& title) {
+  const std::string key = config::name_key(title);
+  const auto has = [&](std::string_view word) { return key.find(word) != std::string::npos; };
+  return has("bandwidth") || has("throughput") || has("iperf") ||
+         !config::unit_in_name(title, config::Dimension::bandwidth).empty();
+}
+
+// The columns of a list of pairs.
+struct PairColumns {
+  explicit PairColumns(const config::TableReader& table)
+      : ends(config::end_columns(table.header()).value_or(config::EndColumns{0, 1})) {
+    using enum config::ColumnRole;
+    const auto first_of = [&](config::ColumnRole role, config::Dimension dimension) -> std::optional<std::size_t> {
+      for (const config::ColumnMatch& match : config::columns_for(table.header(), role))
+        if (!config::QuantityCells{table, match.column, dimension}.sample().empty()) return match.column;
+      return std::nullopt;
+    };
+    rates = first_of(link_bandwidth, config::Dimension::bandwidth);
+    times = first_of(latency, config::Dimension::duration);
+    is_round_trip = times && config::is_name_of_round_trip(table.header()[*times]);
+    if (times || rates) return;
+    times = first_of(measurement, config::Dimension::duration);
+    is_round_trip = times.has_value();
+    if (!times && table.header().size() >= 3 && table.header()[2] == "column_3") times = 2;
+  }
+
+  config::EndColumns ends;
+  std::optional<std::size_t> times, rates;
+  bool is_round_trip = false;
+};
+
+// The latencies or the bandwidths of a file.
+class MeasuredValues {
+ public:
+  // \param file lacks its unit if nothing states one.
+  MeasuredValues(network::MatrixFile file, config::Dimension dimension)
+      : file_(std::move(file)), dimension_(dimension) {
+    const config::FieldOptions cell{.dimension = dimension,
+                                    .range = is_time() ? config::at_least(0) : config::above(0)};
+    file_.missing = "median";
+    if (file_.unit == "") {
+      network::MatrixFile bare = file_;
+      bare.unit = config::base_unit(dimension);
+      bare.round_trip = false;
+      file_.unit = guessed_unit(network::PairTable{bare, cell}.median(), dimension);
+      is_unit_guessed_ = true;
+    }
+    file_.table = std::make_shared<const network::PairTable>(file_, cell);
+  }
+
+  [[nodiscard]] const network::PairTable& table() const { return *file_.table; }
+  [[nodiscard]] bool is_time() const { return dimension_ == config::Dimension::duration; }
+
+  [[nodiscard]] std::string description() const {
+    std::string text =
+        file_.columns ? fmt::format("The values of \"{}\"", printable(file_.columns->back())) : "Its values";
+    if (!is_time()) {
+      text += " are taken for bandwidths.\n";
+    } else {
+      text += file_.round_trip ? " are taken for round trips; if they are one way, remove \"round_trip\".\n"
+                               : " are taken for one way; if they are round trips, add \"round_trip\": true.\n";
+    }
+    return is_unit_guessed_ ? fmt::format("{}The unit \"{}\" is a guess.\n", text, *file_.unit) : text;
+  }
+
+  // Also reads the values as a run does, which names the gaps and refuses bad cells.
+  [[nodiscard]] std::string section_for(const std::vector<std::string>& regions) const {
+    config::Value section = section_of_file(file_.path.path, *file_.format);
+    if (file_.columns) section.set("columns", config::Value::Array(file_.columns->begin(), file_.columns->end()));
+    if (file_.unit) section.set("unit", *file_.unit);
+    if (file_.round_trip) section.set("round_trip", true);
+    if (table().needs_stand_in(regions)) section.set("missing", *file_.missing);
+    (void)table().rows_for(regions, 0);
+    return config::to_json(section);
+  }
+
+ private:
+  network::MatrixFile file_;
+  config::Dimension dimension_;
+  bool is_unit_guessed_ = false;
+};
+
+network::MatrixFile matrix_file_of(const config::TableReader& table, const config::TableFormat& format) {
+  network::MatrixFile file;
+  file.path = config::InputFile{table.path(), table.path()};
+  file.format = format;
+  return file;
+}
+
+MeasuredValues values_of_matrix(const config::TableReader& table, const config::TableFormat& format) {
+  const std::size_t corner = corner_of(table);
+  if (corner + 1 == table.header().size())
+    throw UserError(fmt::format(
+        R"({}: has only one column; expected a matrix, or the columns "from", "to" and "rtt_ms")", table.path()));
+  const std::string &path = table.path(), &title = table.header()[corner], &unit_of_cells = table.unit(corner + 1);
+  const std::string file_name = path.substr(path.rfind('/') + 1);
+  const bool is_bandwidth = speaks_of_bandwidth(fmt::format("{} {} {}", file_name, title, unit_of_cells));
+  const auto dimension = is_bandwidth ? config::Dimension::bandwidth : config::Dimension::duration;
+  network::MatrixFile file = matrix_file_of(table, format);
+  file.unit = config::unit_in_name(title, dimension);
+  if (file.unit == "" && config::in_base_unit(1, unit_of_cells, dimension)) file.unit = unit_of_cells;
+  file.round_trip = !is_bandwidth;
+  return {file, dimension};
+}
+
+// The latencies come first.
+std::vector<MeasuredValues> values_of_pairs(const config::TableReader& table, const config::TableFormat& format,
+                                            std::string& remarks) {
+  PairColumns columns{table};
+  std::set<std::size_t> used{columns.ends.from, columns.ends.to};
+  for (std::size_t column = 0; table.header().size() == 3 && !columns.rates && !columns.times; ++column)
+    if (!used.contains(column)) columns.times = column;
+  std::vector<MeasuredValues> all;
+  for (const auto& [column, dimension] : {std::pair{columns.times, config::Dimension::duration},
+                                          std::pair{columns.rates, config::Dimension::bandwidth}}) {
+    if (!column) continue;
+    network::MatrixFile file = matrix_file_of(table, format);
+    file.columns = {table.header()[columns.ends.from], table.header()[columns.ends.to], table.header()[*column]};
+    if (config::QuantityCells{table, *column, dimension}.sample_lacks_unit()) file.unit = "";
+    file.round_trip = columns.is_round_trip && dimension == config::Dimension::duration;
+    all.emplace_back(file, dimension);
+    used.insert(*column);
+  }
+  if (all.empty())
+    throw UserError(fmt::format(
+        R"({}: has no column of latencies or bandwidths; call one "rtt_ms" or "bandwidth_mbps")", table.path()));
+  remarks = unused_columns(table, used);
+  return all;
+}
+
+bool has_pairs_in_rows(const config::TableReader& table, const config::TableFormat& format) {
+  if (config::end_columns(table.header())) return true;
+  if (table.header().size() < 3 || looks_like_matrix(table, format)) return false;
+  return table.header().size() == 3 || config::QuantityCells{table, 1, config::Dimension::duration}.sample().empty();
+}
+
+// The coordinator's region, and the regions with which it has a value.
+struct ChosenRegions {
+  ChosenRegions(const network::PairTable& values, const std::string& path) {
+    constexpr std::size_t kMostRegions = 4096;
+    std::vector<std::string> all = values.region_names();
+    std::erase_if(all, [](const std::string& name) {
+      const std::string key = config::name_key(name);
+      return key == "average" || key == "mean" || key == "total";
+    });
+    const std::string best = config::name_key(values.best_measured_name());
+    const auto place = static_cast<std::size_t>(std::ranges::find(all, best, config::name_key) - all.begin());
+    if (place == all.size()) throw UserError(fmt::format("{}: has no value between two places; expected one", path));
+    hub = all[place];
+    const std::vector<bool> partners = values.partners_of(all, place);
+    for (std::size_t i = 0; i < all.size(); ++i) (partners[i] || i == place ? kept : omitted).push_back(all[i]);
+    if (kept.size() > kMostRegions)
+      throw UserError(
+          fmt::format("{}: has more than {} places, the limit; keep those that you need", path, kMostRegions));
+  }
+
+  std::string hub;
+  std::vector<std::string> kept, omitted;
+};
+
+}  // namespace
+
+bool looks_like_matrix(const config::TableReader& table, const config::TableFormat& format) {
+  return network::is_matrix_without_names(table) ? is_square_of_numbers(table, format) : has_regions_in_header(table);
+}
+
+// Cables join few of all pairs, and have a capacity. Pings join many, and have a round trip.
+bool looks_like_pings(const InspectOptions& options) {
+  constexpr std::size_t kMostPairs = 1'000'000;
+  config::TableReader table{options.file, {.text = {.format = config::format_of_pairs(options.file, options.format)}}};
+  const PairColumns columns{table};
+  if (!columns.times && !columns.rates) return false;
+  std::map<std::string, std::size_t, std::less<>> ids;
+  std::set<std::pair<std::size_t, std::size_t>> pairs;
+  std::set<std::size_t> sources;
+  while (pairs.size() < kMostPairs && table.next()) {
+    const std::size_t from = ids.emplace(table.text(columns.ends.from), ids.size()).first->second;
+    const std::size_t to = ids.emplace(table.text(columns.ends.to), ids.size()).first->second;
+    if (from != to) pairs.emplace(std::min(from, to), std::max(from, to));
+    sources.insert(from);
+  }
+  const std::size_t nodes = ids.size();
+  if (nodes < 3) return false;
+  std::vector<std::size_t> partners(nodes);
+  for (const auto& [a, b] : pairs) {
+    ++partners[a];
+    ++partners[b];
+  }
+  const std::size_t most = std::ranges::max(partners);
+  const bool is_complete = 20 * pairs.size() >= 9 * nodes * (nodes - 1);
+  const bool is_dense = sources.size() == 1 || (pairs.size() >= nodes && most == nodes - 1) ||
+                        (2 * most >= nodes && 2 * pairs.size() >= 3 * nodes);
+  if (!columns.rates) return columns.is_round_trip ? is_dense : is_complete && nodes > 3;
+  const std::string key = config::name_key(table.header()[*columns.rates]);
+  const bool is_measured = key.find("throughput") != std::string::npos || key.find("bitrate") != std::string::npos;
+  return is_measured ? is_dense : columns.is_round_trip && is_complete;
+}
+
+Inspection propose_pings(const InspectOptions& options) {
+  if (config::is_graph_document(options.file, options.format)) return propose_topology(options, LinksAre::paths);
+  const config::TableReader head = open_head(options.file, options.format);
+  const bool has_pairs = has_pairs_in_rows(head, options.format);
+  const config::TableFormat format = has_pairs ? config::format_of_pairs(options.file, options.format) : options.format;
+  std::string remarks;
+  const std::vector<MeasuredValues> all = has_pairs ? values_of_pairs(open_head(options.file, format), format, remarks)
+                                                    : std::vector{values_of_matrix(head, format)};
+  ChosenRegions regions{all.front().table(), options.file};
+  for (std::size_t column = 0; column < head.header().size(); ++column)
+    if (head.is_empty_column(column)) std::erase(regions.omitted, head.header()[column]);
+
+  std::string text = fmt::format("{}: {} between {}\n", printable(options.file), has_pairs ? "pairs" : "a matrix",
+                                 plural(regions.kept.size() + regions.omitted.size(), "region"));
+  std::string fields = all.front().is_time() ? "" : "\n    \"latency\": \"0 ms\",";
+  for (const MeasuredValues& values : all) {
+    text += values.description();
+    fields +=
+        fmt::format("\n    \"{}\": {},", values.is_time() ? "latency" : "bandwidth", values.section_for(regions.kept));
+  }
+  text += remarks;
+  if (!all.front().is_time()) text += "The config has no latency between the regions.\n";
+  if (!regions.omitted.empty())
+    text += fmt::format(
+        "Warning: the config omits {} without a value to \"{}\": {}.\n", plural(regions.omitted.size(), "region"),
+        printable(regions.hub),
+        printable(quoted_list(std::vector<std::string_view>(regions.omitted.begin(), regions.omitted.end()))));
+  text += fmt::format("The config puts the coordinator in \"{}\", and one miner in each region.\n{}",
+                      printable(regions.hub), about_proposed_link());
+  config::Value::Array listed;
+  for (const std::string& name : regions.kept)
+    listed.push_back(config::Value::make_object({{"name", name}, {"count", std::uint64_t{1}}}));
+  return example_round(text,
+                       fmt::format(R"({{
+    "type": "regions",{}
+    "hub": {{"region": {}}},
+    "link": {},
+    "regions": {}
+  }})",
+                                   fields, config::to_json(regions.hub), proposed_link(), config::to_json(listed)),
+                       regions.kept.size());
+}
+
+}  // namespace stakemine::report

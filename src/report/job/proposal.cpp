@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/job/proposal.hpp"
+
+#include "stakemine/config/description.hpp"
+#include "stakemine/config/json.hpp"
+
+#include "core/printable.hpp"
+#include "experiment/summary/assumed_values.hpp"
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+struct ExampleTask {
+  std::string_view config, words;
+};
+
+constexpr ExampleTask kEqualSteps{R"({"type": "timing", "parameters": 2500000, "step_time": "1 s"})",
+                                  "a model of 10 MB, and a step of 1 s at 1 Gflop/s"};
+constexpr ExampleTask kShardsByStake{R"("synthetic")", "small shards, which the miners get in proportion to stake"};
+// The mean miner has the work and the traffic of kEqualSteps.
+constexpr ExampleTask kLargeShardsByStake{
+    R"({"type": "synthetic", "shard_size": "2.5 MB", "result_size": "10 MB"})",
+    "shards of 2.5 MB, which the miners get in proportion to stake, and updates of 10 MB"};
+
+Inspection round_of_example(const std::string& description, const ExampleTask& task, const std::string& network,
+                            const config::Value& group) {
+  return proposal_of(fmt::format("{}The task is an example: {}.\n", description, task.words),
+                     {{"rounds", "1"},
+                      {"task", std::string{task.config}},
+                      {"network", network},
+                      {"miners", fmt::format("[{}]", config::to_json(group))}});
+}
+
+std::string proposed_bandwidth() {
+  return config::format_quantity(experiment::kProposedLink_bps, config::Dimension::bandwidth);
+}
+
+std::string proposed_latency() {
+  return config::format_quantity(experiment::kProposedLink_s, config::Dimension::duration);
+}
+
+}  // namespace
+
+config::TableReader open_head(const std::string& path, const config::TableFormat& format) {
+  return config::TableReader{path, {.text = {.format = format, .extent = config::TextRequest::Extent::head}}};
+}
+
+config::Value section_of_file(const std::string& path, const config::TableFormat& format) {
+  config::Value section = config::Value::make_object({{"path", path}});
+  config::ValueBuilder builder;
+  config::TableFormat::description().write(&format, builder);
+  if (config::Value written = builder.take(); !written.object().empty()) section.set("format", std::move(written));
+  return section;
+}
+
+std::string guessed_unit(double number, config::Dimension dimension) {
+  if (dimension == config::Dimension::bandwidth) return number < 1e5 ? "Mbit/s" : "bit/s";
+  if (dimension == config::Dimension::speed) return number < 1e6 ? "Gflop/s" : "flop/s";
+  if (number > 0 && number < 1) return "s";
+  return number < 5000 ? "ms" : "us";
+}
+
+std::string unused_columns(const config::TableReader& table, const std::set<std::size_t>& used) {
+  std::string names;
+  for (std::size_t column = 0; column < table.header().size(); ++column)
+    if (!used.contains(column) && !table.is_empty_column(column))
+      names += (names.empty() ? "" : ", ") + printable(table.header()[column]);
+  return names.empty() ? "" : fmt::format("Not used: {}.\n", names);
+}
+
+std::string proposed_link() {
+  return fmt::format(R"({{"bandwidth": "{}", "latency": "{}"}})", proposed_bandwidth(), proposed_latency());
+}
+
+std::string about_proposed_link() {
+  return fmt::format("Where the file gives none, a miner's own link is assumed to have {} and {}.\n",
+                     proposed_bandwidth(), proposed_latency());
+}
+
+Inspection proposal_of(std::string description, const std::vector<std::pair<std::string_view, std::string>>& sections) {
+  std::string text = "{\n  \"seed\": 1";
+  for (const auto& [key, value] : sections) text += fmt::format(",\n  \"{}\": {}", key, value);
+  return {.proposal = {}, .description = std::move(description), .config = text + "\n}\n"};
+}
+
+Inspection example_round(const std::string& description, const std::string& network, const ListedMiners& miners) {
+  const ExampleTask& by_stake = miners.has_bandwidth ? kLargeShardsByStake : kShardsByStake;
+  return round_of_example(description, miners.has_stake ? by_stake : kEqualSteps, network,
+                          config::Value::make_object({{"table", miners.table}}));
+}
+
+Inspection example_round(const std::string& description, const std::string& network, std::uint64_t miners) {
+  return round_of_example(description, kEqualSteps, network, config::Value::make_object({{"count", miners}}));
+}
+
+}  // namespace stakemine::report

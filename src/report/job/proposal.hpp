@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+/// What `inspect` proposes for a regular file that is no data to learn from. Each kind has a file KIND_proposal.cpp.
+/// All functions throw a UserError for a bad file.
+#pragma once
+
+#include "stakemine/config/table_reader.hpp"
+#include "stakemine/config/value.hpp"
+#include "stakemine/report/inspection.hpp"
+
+#include "config/table/quantity_cells.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace stakemine::report {
+
+[[nodiscard]] FileKind guess_file_kind(const InspectOptions& options);
+/// Names the guess, and the option that replaces it.
+[[nodiscard]] std::string guess_in_words(FileKind kind);
+
+/// Paths are measured from end to end, so nobody shares their bandwidth.
+enum class LinksAre : std::uint8_t { cables, paths };
+
+[[nodiscard]] Inspection propose_nodes(const InspectOptions& options);
+[[nodiscard]] Inspection propose_topology(const InspectOptions& options, LinksAre links);
+[[nodiscard]] Inspection propose_pings(const InspectOptions& options);
+[[nodiscard]] Inspection propose_trace(const InspectOptions& options);
+[[nodiscard]] Inspection propose_tasks(const InspectOptions& options);
+
+[[nodiscard]] bool looks_like_nodes(const config::TableReader& table);
+/// Whether rows and columns have the same names, or have none and form a square whose diagonal is mostly 0.
+[[nodiscard]] bool looks_like_matrix(const config::TableReader& table, const config::TableFormat& format);
+/// Whether a table of pairs has measurements from end to end, and no cables.
+[[nodiscard]] bool looks_like_pings(const InspectOptions& options);
+
+/// A group of miners for the rows of a table.
+struct ListedMiners {
+  config::Value table{};      ///< this field of the group
+  std::string description{};  ///< lines about the columns
+  bool has_stake = false, has_bandwidth = false;
+};
+/// Finds the quantities of the nodes, and reads them once. \param section has the file, and perhaps its "place".
+[[nodiscard]] ListedMiners propose_miners(const config::TableReader& table, const config::TableFormat& format,
+                                          config::Value section);
+
+// The parts that proposals share.
+
+/// Opens the table for its header and its sample.
+[[nodiscard]] config::TableReader open_head(const std::string& path, const config::TableFormat& format);
+/// An object with "path" and "format".
+[[nodiscard]] config::Value section_of_file(const std::string& path, const config::TableFormat& format);
+/// The likely unit of a latency, a bandwidth or a speed whose typical number is this.
+[[nodiscard]] std::string guessed_unit(double number, config::Dimension dimension);
+/// A line that lists the other columns; empty if there are none.
+[[nodiscard]] std::string unused_columns(const config::TableReader& table, const std::set<std::size_t>& used);
+/// The field "link" of a network whose file says nothing about it, and a line that says so.
+[[nodiscard]] std::string proposed_link();
+[[nodiscard]] std::string about_proposed_link();
+
+/// \param sections the keys after "seed", with their values as JSON.
+[[nodiscard]] Inspection proposal_of(std::string description,
+                                     const std::vector<std::pair<std::string_view, std::string>>& sections);
+/// One round of an example task, in which work follows stake if the miners have stakes.
+[[nodiscard]] Inspection example_round(const std::string& description, const std::string& network,
+                                       const ListedMiners& miners);
+[[nodiscard]] Inspection example_round(const std::string& description, const std::string& network,
+                                       std::uint64_t miners);
+
+}  // namespace stakemine::report

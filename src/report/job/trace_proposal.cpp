@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Proposes a run that lasts as long as a trace of outages.
+#include "stakemine/config/json.hpp"
+#include "stakemine/report/wording.hpp"
+
+#include "core/printable.hpp"
+#include "network/outage/trace_table.hpp"
+#include "report/job/proposal.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+constexpr double kLeastDate_s = 3.15e8;  // ten years
+
+// Times since 1970 tell their unit by their size. Other traces hardly last longer than a month.
+std::string_view guessed_unit_of_times(double first, double last) {
+  constexpr double kMonth_s = 3e6;
+  const bool are_dates = first >= kLeastDate_s;
+  double size = are_dates ? first / 1e11 : last / kMonth_s;
+  for (const std::string_view unit : {"s", "ms", "us"}) {
+    if (size < 1) return unit;
+    size /= 1000;
+  }
+  return "ns";
+}
+
+// The time with one digit that divides the trace into some hundred rounds.
+double step_for(double length_s) {
+  constexpr double kRoundsOfTrace = 500;
+  const double least_s = std::max(1.0, length_s / kRoundsOfTrace),
+               power = std::pow(10, std::floor(std::log10(least_s)));
+  return std::ceil(least_s / power) * power;
+}
+
+}  // namespace
+
+Inspection propose_trace(const InspectOptions& options) {
+  const config::TableReader table{options.file, {.text = {.format = options.format, .column = "down_from"}}};
+  const network::TraceColumns columns = network::trace_columns(table);
+  network::TraceOutages::Options file{.path = config::InputFile{options.file, options.file},
+                                      .format = options.format,
+                                      .renumber = true,
+                                      .shift_times = true};
+  network::Trace trace = network::read_trace(file);
+  if (trace.rows == 0) throw UserError(fmt::format("{}: has no rows; expected outages or events", options.file));
+  config::Value section = config::Value::make_object({{"type", "trace"}, {"effect", "leave"}});
+  const config::Value place = section_of_file(options.file, options.format);
+  for (const config::Entry& entry : place.object()) section.set(entry.key, entry.value);
+  std::string guesses;
+  if (config::QuantityCells{table, columns.time, config::Dimension::duration}.sample_lacks_unit()) {
+    file.unit = guessed_unit_of_times(trace.first_s, trace.last_s);
+    section.set("unit", *file.unit);
+    trace = network::read_trace(file);
+    guesses += fmt::format("The unit \"{}\" is a guess.\n", *file.unit);
+  }
+  if (!trace.has_dense_indices) {
+    section.set("renumber", true);
+    guesses += "The miners are numbered in the order of their first rows.\n";
+  }
+  const bool shifts = trace.first_s >= kLeastDate_s || trace.first_s < 0;
+  if (shifts) {
+    section.set("shift_times", true);
+    guesses += "The run starts at the earliest time of the file.\n";
+  }
+  const double length_s = trace.last_s - (shifts ? trace.first_s : 0), step_s = step_for(length_s);
+  const std::size_t third = columns.event.value_or(columns.up_at);
+  const auto line = [&](std::string_view role, std::size_t column) {
+    return fmt::format("  {:<10} \"{}\"\n", role, printable(table.header()[column]));
+  };
+  const std::string text = fmt::format(
+      "{}: a trace of {} of {}, over {}\n{}{}{}{}{}The task is an example: steps of {} on a small model. A miner that "
+      "is down has left; \"effect\" can make it crash.\n",
+      printable(options.file), plural(trace.rows, columns.event ? "event" : "outage"),
+      plural(trace.renumbered, "miner"), format_duration(length_s), line("miner", columns.miner),
+      line(columns.event ? "time" : "down_from", columns.time), line(columns.event ? "event" : "up_at", third),
+      unused_columns(table, {columns.miner, columns.time, third}), guesses, format_duration(step_s));
+  return proposal_of(
+      text, {{"rounds", fmt::format("{:.0f}", std::ceil(length_s / step_s) + 1)},
+             {"stop_when", fmt::format(R"("virtual_time_s > {}")", length_s)},
+             {"task", fmt::format(R"({{"type": "timing", "parameters": 25000, "step_time": "{} s"}})", step_s)},
+             {"protocol", fmt::format(R"({{"deadline": "{} s"}})", 2 * step_s)},
+             {"faults", fmt::format(R"({{"churn": [{}]}})", config::to_json(section))},
+             {"miners", fmt::format(R"([{{"count": {}}}])", trace.renumbered)}});
+}
+
+}  // namespace stakemine::report

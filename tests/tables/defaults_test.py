@@ -1,0 +1,94 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A default is no fact, and a typed config gets the hints that keep its units."""
+
+import json
+import unittest
+from pathlib import Path
+
+from table_files import TIMING, InFolder
+
+SYNTHETIC = {"seed": 1, "rounds": 1, "task": "synthetic", "miners": [{"count": 2}]}
+
+
+class Answers(InFolder):
+    def answer(self, config):
+        self.run_config(config)
+        return Path("run/findings.json").read_text()
+
+    def limit(self, config):
+        Path("c.json").write_text(json.dumps(config))
+        done = self.command("scale", "c.json", "--nodes=4", "--repetitions=1", "--out=scale", "--force")
+        return " ".join(done.stdout.split()).split(". With")[0]
+
+    def test_a_link_without_a_bandwidth_is_not_blamed_as_a_fact(self):
+        config = {**TIMING, "miners": [{"count": 40}], "network": {"type": "graph", "topology": {"path": "net"}}}
+        Path("net").write_text("from,to,latency,bandwidth_mbps\na,b,5,\n")
+        self.assertIn("limits the round, at the default of 1 Gbit/s for links whose bandwidth", self.answer(config))
+        Path("net").write_text("from,to,latency,bandwidth_mbps\na,b,5,1000\n")
+        self.assertIn("limits the round: it is full", self.answer(config))
+
+    def test_the_hub_and_messages_name_their_defaults(self):
+        crowd, few = {**TIMING, "miners": [{"count": 500}]}, {**TIMING, "miners": [{"count": 2}]}
+        self.assertRegex(self.answer(crowd), "receives for [0-9.]+ %, at the default of 10 Gbit/s")
+        self.assertNotIn("default", self.answer({**crowd, "network": {"type": "star", "hub": {"bandwidth": "5 Gbit/s"}}}))
+        self.assertIn("goes to messages, at the default of 100 Mbit/s", self.answer(few))
+        self.assertIn("goes to messages.", self.answer({**few, "miners": [{"count": 2, "bandwidth": "90 Mbit/s"}]}))
+
+    def test_scale_names_a_default_beside_its_limit(self):
+        task = {"type": "timing", "parameters": 10, "step_time": "1 ms"}
+        config = {**SYNTHETIC, "task": task}
+        self.assertEqual(self.limit(config), "Latency holds this network back, at the default of 20 ms")
+        config["miners"] = [{"count": 2, "latency": "30 ms"}]
+        self.assertEqual(self.limit(config), "Latency holds this network back")
+
+    def test_the_link_that_inspect_adds_is_no_fact_either(self):
+        Path("a.csv").write_text("rtt_ms,a,b\na,0,2\nb,2,0\n")
+        config, _ = self.inspect("a.csv")
+        config["task"]["step_time"] = "1 ms"
+        self.assertIn("at the 1 Gbit/s that `inspect` assumes", self.limit(config))
+
+
+class TypedConfigs(InFolder):
+    def said(self, status=0, **changes):
+        Path("c.json").write_text(json.dumps(SYNTHETIC | changes))
+        return self.command("validate", "c.json", status=status).stderr
+
+    def test_a_hint_keeps_the_unit_of_the_key(self):
+        for key, value, hint in (
+            ("latency_ms", 50, '"latency", with the value "50 ms"?'),
+            ("latencyMs", {"type": "uniform"}, '"latency", with the unit in each value, as in "5 ms"?'),
+            ("latency_seconds", 0.05, '"latency"?'),
+            ("bandwith_mbps", 100, '"bandwidth", with the value "100 Mbit/s"?'),
+            ("upload_mbit_s", 8, '"upload", with the value "8 Mbit/s"?'),
+            ("speed_tflops", 2.5, '"speed", with the value "2.5 Tflop/s"?'),
+        ):
+            self.assertIn("did you mean " + hint, self.said(2, miners=[{key: value}]))
+        self.assertIn('"shard_size", with the value "4 MB"?', self.said(2, task={"type": "synthetic", "shard_size_mb": 4}))
+        self.assertIn('/link/latency", with the value "50 ms"?', self.said(2, network={"type": "star", "latency_ms": 50}))
+
+    def test_an_unlikely_bare_number_gets_a_warning(self):
+        for key, value, likely in (
+            ("latency", 50, '"50 ms"'),
+            ("latency", {"type": "uniform", "minimum": 0, "maximum": 80}, '"80 ms"'),
+            ("latency", {"type": "explicit", "values": [20, 30, 40]}, '"5 ms"'),
+            ("bandwidth", 100, '"100 Mbit/s"'),
+            ("speed", 2.0, '"2 Gflop/s"'),
+        ):
+            (line,) = self.said(miners=[{key: value}]).splitlines()
+            self.assertRegex(line, f"^warning: c.json: /miners/0/{key}.*{likely}")
+        self.assertEqual(len(self.said(miners=[{"speed": 2}] * 500).splitlines()), 11)
+
+    def test_likely_numbers_and_units_get_none(self):
+        group = {"latency": 0.05, "bandwidth": 1e6, "upload": "100 bit/s", "speed": "2 flop/s"}
+        self.assertEqual(self.said(miners=[group], protocol={"deadline": 60}), "")
+
+    def test_a_missing_comma_is_called_that(self):
+        for text in ('{"seed": 1\n"rounds": 2}', '{"miners": [{}\n{}]}', '{"a": [1\n2]}'):
+            Path("c.json").write_text(text)
+            self.assertIn("c.json:2: not JSON: a comma is missing", self.command("validate", "c.json", status=2).stderr)
+        Path("c.json").write_text('{"seed": 1')
+        self.assertNotIn("comma", self.command("validate", "c.json", status=2).stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()
