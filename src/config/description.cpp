@@ -56,7 +56,7 @@ void refuse_key(const Entry& entry, Reader& reader, const std::vector<std::strin
       if (field == nullptr && member != nullptr) field = member->options->find(*near);
     }
     if (field != nullptr && reader.resolve(field->options()).dimension != split.dimension) continue;
-    meant = meaning_of(split.key);
+    meant = field != nullptr ? fmt::format("\"{}\"", field->name()) : meaning_of(split.key);
     if (meant.empty()) continue;
     meant += value_with_unit(entry.value, split);
     break;

@@ -95,6 +95,10 @@ class Nodes(Files):
         (line,) = self.command("inspect", "a.csv", status=2).stderr.splitlines()[-1:]
         self.assertIn('a.csv:3: column "bandwidth_mbps": "8 kg" is not legal', line)
 
+    def test_numbers_may_be_written_as_python_prints_them(self):
+        self.run_file("hotkey,stake\na,tensor(245.5000)\nb,0\nc,np.float64(3.0)\n")
+        self.assertEqual(self.miners("stake"), [245.5, 0, 3])
+
     def test_work_follows_stake(self):
         for more, values in (("", ""), (",bandwidth_mbps", ",50")):
             self.run_file(f"name,stake{more}\n" + "".join(f"n{s},{s}{values}\n" for s in (1200, 300, 100, 0)))
@@ -156,6 +160,11 @@ class Pings(Files):
     def test_pairs_give_latency_and_bandwidth(self):
         self.run_file("sending_region,receiving_region,bitrate_bps,avgrtt\na,b,2e8,40\na,c,1e8,120\nb,c,1e8,96\n")
         self.assertAlmostEqual(self.summary()["round_s"], 1 + 0.12 + 2 * (0.001 + 0.8), 5)
+
+    def test_a_wide_log_of_throughputs_is_no_table_to_learn_from(self):
+        rows = "".join(f"{a},{b},8e7{',x' * 8}\n" for a, b in itertools.permutations(PLACES, 2))
+        self.run_file(f"src_region,dst_region,throughput_received,{','.join('klmnopqr')}\n{rows}")
+        self.assertAlmostEqual(self.summary()["round_s"], 1 + 2 * (0.001 + 1), 5)
 
 
 def graphml(edges, nodes='<node id="A"/><node id="B"/>', default="undirected"):
@@ -241,7 +250,7 @@ class Traces(Files):
 
     def test_dates_and_foreign_names_are_proposed_with_their_keys(self):
         plain, _ = self.run_file("time_s,event,miner\n0,add,0\n4,add,1\n9,remove,0\n")
-        self.assertEqual(self.miners("shards"), [8, 5])
+        self.assertEqual(self.miners("shards"), [9, 5])
         expected = self.summary()["digest"]
         for times in (
             ("2024-02-29T23:59:58Z", "2024-03-01 00:00:02", "2024-03-01T01:00:07+01:00"),

@@ -63,6 +63,10 @@ class Logs(InFolder):
         self.assertIn("read as minutes and seconds", self.propose("task,duration\na,1:30\nb,2:00\n")[1])
         self.assertIn("rows without a time are left out: line 3", self.propose("task,seconds\na,5\nb,NA\nc,7\n")[1])
 
+    def test_a_time_limit_is_no_duration(self):
+        Path("log").write_text("CPUTimeRAW|Timelimit|State\n90|1-00:00:00|COMPLETED\n70|02:00:00|COMPLETED\n")
+        self.assertIn("has no column of durations", self.command("inspect", "log", "--as=tasks", status=2).stderr)
+
     def test_a_bad_cell_gets_one_line(self):
         for cell in ("soon", "-3", "1:75:00", "5 kg"):
             Path("log").write_text(f"task,seconds\na,5\nb,{cell}\nc,7\n")

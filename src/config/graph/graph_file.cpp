@@ -193,15 +193,18 @@ bool looks_like_edge_list(const TableReader& table) {
   const std::vector<std::string>& header = table.header();
   if (header.size() < 2 || table.sample().empty()) return false;
   if (const auto ends = end_columns(header)) {
-    for (const ColumnMatch& label : columns_for(header, ColumnRole::label))
-      if (label.column != ends->to && header.size() > kFewColumns) return false;
+    const auto is_label = [&](const ColumnMatch& match) { return match.column != ends->to; };
+    if (header.size() > kFewColumns && std::ranges::any_of(columns_for(header, ColumnRole::label), is_label))
+      return false;
     for (const ColumnRole role : {ColumnRole::latency, ColumnRole::link_bandwidth})
       for (const ColumnMatch& match : columns_for(header, role))
         if (match.is_usual || !unit_in_name(header[match.column], dimension_of(role)).empty()) return true;
     // A table to learn from may have a "source" and a "target" that are both 0 or 1.
     const auto loops =
         std::ranges::count_if(table.sample(), [&](const auto& row) { return row[ends->from] == row[ends->to]; });
-    return header.size() <= kFewColumns && has_common_ends(table, *ends) && 10 * loops < std::ssize(table.sample());
+    const bool has_rates = column_for(header, ColumnRole::latency) || column_for(header, ColumnRole::link_bandwidth);
+    return (header.size() <= kFewColumns || has_rates) && has_common_ends(table, *ends) &&
+           10 * loops < std::ssize(table.sample());
   }
   // A first link such as "0 1 2" is taken for a header.
   if (header.size() <= 3 && (header[0] == "column_1" || table.parse(0, header[0])) &&

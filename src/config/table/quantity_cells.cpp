@@ -63,6 +63,15 @@ std::optional<double> seconds_of_parts(std::string_view text, double short_unit_
   return total;
 }
 
+// Python writes the numbers of PyTorch and NumPy as "tensor(1.5)" and "np.float64(1.5)".
+std::optional<double> number_of_python(std::string_view text) {
+  if (!text.ends_with(')') || (!text.starts_with("tensor(") && !text.starts_with("np."))) return std::nullopt;
+  text.remove_suffix(1);
+  double number = 0;
+  const bool is_number = parse_number(text.substr(text.find('(') + 1), number) && std::isfinite(number);
+  return is_number ? std::optional{number} : std::nullopt;
+}
+
 // Beside "time_max", "time_min" is no number of minutes.
 std::string unit_of_column(const TableReader& table, std::size_t column, Dimension dimension) {
   const std::string& name = table.header()[column];
@@ -131,7 +140,8 @@ std::optional<double> QuantityCells::duration_in(std::string_view text) const {
 }
 
 std::optional<double> QuantityCells::value() {
-  const std::optional<NumberWithUnit> cell = table_.number_with_unit(column_);
+  std::optional<NumberWithUnit> cell = table_.number_with_unit(column_);
+  if (const auto number = cell ? std::nullopt : number_of_python(table_.text(column_))) cell = NumberWithUnit{*number};
   is_bare_ = cell && cell->unit.empty();
   if (cell && !is_bare_ && dimension_ == Dimension::none) return table_.number(column_);
   if (is_bare_ && std::exchange(must_tell_unit_, false))
@@ -165,6 +175,7 @@ std::vector<double> QuantityCells::sample() const {
     ++filled;
     const WrittenNumber written = read_written_number(text);
     std::optional<double> number = table_.parse(column_, text);
+    if (!number) number = number_of_python(text);
     if (!number && dimension_ != Dimension::none) number = written.with_point ? written.with_point : written.with_comma;
     if (number && dimension_ != Dimension::none) number = in_base({*number, written.unit});
     if (!number) number = duration_in(text);
@@ -177,7 +188,7 @@ std::vector<double> QuantityCells::sample() const {
 bool QuantityCells::sample_lacks_unit() const {
   return unit_.empty() && std::ranges::any_of(table_.sample(), [&](const std::vector<std::string>& row) {
            const WrittenNumber written = read_written_number(row[column_]);
-           return written.exists() && written.unit.empty();
+           return (written.exists() && written.unit.empty()) || number_of_python(row[column_]);
          });
 }
 

@@ -9,6 +9,7 @@
 #include "config/table/quantity_column.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <initializer_list>
 #include <optional>
@@ -115,6 +116,8 @@ std::size_t likely_task_time_column(const TableReader& table) {
 
 std::vector<std::size_t> task_time_columns(const TableReader& table) {
   constexpr double kLeastDate_s = 5e8;  // Seconds since 1970 are no durations.
+  constexpr std::array<std::string_view, 8> kOtherTimes{"limit", "cpu",    "wait",   "queue",
+                                                        "start", "submit", "finish", "deadline"};
   std::vector<std::size_t> columns;
   const auto add = [&](std::size_t column) {
     const std::vector<double> sample = QuantityCells{table, column, Dimension::duration}.sample();
@@ -123,8 +126,12 @@ std::vector<std::size_t> task_time_columns(const TableReader& table) {
   };
   for (const ColumnMatch& match : columns_for(table.header(), ColumnRole::task_time)) add(match.column);
   if (!columns.empty()) return columns;
-  // No name fits, so the only column of quantities is taken.
-  for (std::size_t column = 0; column < table.header().size(); ++column) add(column);
+  // No name fits, so the only column of quantities is taken. A time limit, or the time of all cores, is no duration.
+  for (std::size_t column = 0; column < table.header().size(); ++column) {
+    const std::string key = name_key(table.header()[column]);
+    const auto is_in_name = [&](std::string_view word) { return key.find(word) != std::string::npos; };
+    if (std::ranges::none_of(kOtherTimes, is_in_name)) add(column);
+  }
   if (columns.size() > 1)
     for (const ColumnRole role : {ColumnRole::name, ColumnRole::task})
       for (const ColumnMatch& match : columns_for(table.header(), role)) std::erase(columns, match.column);
