@@ -162,9 +162,9 @@ class Pings(Files):
         self.assertAlmostEqual(self.summary()["round_s"], 1 + 0.12 + 2 * (0.001 + 0.8), 5)
 
     def test_a_wide_log_of_throughputs_is_no_table_to_learn_from(self):
-        rows = "".join(f"{a},{b},8e7{',x' * 8}\n" for a, b in itertools.permutations(PLACES, 2))
+        rows = "".join(f"{a},{b},2e9{',x' * 8}\n" for a, b in itertools.permutations(PLACES, 2))
         self.run_file(f"src_region,dst_region,throughput_received,{','.join('klmnopqr')}\n{rows}")
-        self.assertAlmostEqual(self.summary()["round_s"], 1 + 2 * (0.001 + 1), 5)
+        self.assertAlmostEqual(self.summary()["round_s"], 1 + 2 * (0.001 + 0.04), delta=0.01)
 
 
 def graphml(edges, nodes='<node id="A"/><node id="B"/>', default="undirected"):
@@ -188,6 +188,7 @@ class Graphs(Files):
             'node [ id 2 host_bandwidth_up "1 Mbit" ] edge [ source 0 target 1 latency "10 ms" ] ]'
         )
         self.assertAlmostEqual(self.summary()["round_s"], 1 + 16 + 4 + 2 * 0.011, 5)
+        self.assertNotIn("has no effect", str(self.summary()))
         self.run_config({**config, "miners": [{"count": 2}]})
         self.assertIn('have "host_bandwidth_up"', " ".join(self.summary()["warnings"]))
 

@@ -269,6 +269,7 @@ Inspection propose_pings(const InspectOptions& options) {
         fmt::format("\n    \"{}\": {},", values.is_time() ? "latency" : "bandwidth", values.section_for(regions.kept));
   }
   text += remarks;
+  const ProposedLink link{all.back().is_time() ? BandwidthOf::others : BandwidthOf::paths};
   if (!all.front().is_time()) text += "The config has no latency between the regions.\n";
   if (!regions.omitted.empty())
     text += fmt::format(
@@ -276,7 +277,7 @@ Inspection propose_pings(const InspectOptions& options) {
         printable(regions.hub),
         printable(quoted_list(std::vector<std::string_view>(regions.omitted.begin(), regions.omitted.end()))));
   text += fmt::format("The config puts the coordinator in \"{}\", and one miner in each region.\n{}",
-                      printable(regions.hub), about_proposed_link());
+                      printable(regions.hub), link.description);
   config::Value::Array listed;
   for (const std::string& name : regions.kept)
     listed.push_back(config::Value::make_object({{"name", name}, {"count", std::uint64_t{1}}}));
@@ -287,7 +288,7 @@ Inspection propose_pings(const InspectOptions& options) {
     "link": {},
     "regions": {}
   }})",
-                                   fields, config::to_json(regions.hub), proposed_link(), config::to_json(listed)),
+                                   fields, config::to_json(regions.hub), link.field, config::to_json(listed)),
                        regions.kept.size());
 }
 

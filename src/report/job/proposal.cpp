@@ -33,14 +33,6 @@ Inspection round_of_example(const std::string& description, const ExampleTask& t
                       {"miners", fmt::format("[{}]", config::to_json(group))}});
 }
 
-std::string proposed_bandwidth() {
-  return config::format_quantity(experiment::kProposedLink_bps, config::Dimension::bandwidth);
-}
-
-std::string proposed_latency() {
-  return config::format_quantity(experiment::kProposedLink_s, config::Dimension::duration);
-}
-
 }  // namespace
 
 config::TableReader open_head(const std::string& path, const config::TableFormat& format) {
@@ -70,13 +62,14 @@ std::string unused_columns(const config::TableReader& table, const std::set<std:
   return names.empty() ? "" : fmt::format("Not used: {}.\n", names);
 }
 
-std::string proposed_link() {
-  return fmt::format(R"({{"bandwidth": "{}", "latency": "{}"}})", proposed_bandwidth(), proposed_latency());
-}
-
-std::string about_proposed_link() {
-  return fmt::format("Where the file gives none, a miner's own link is assumed to have {} and {}.\n",
-                     proposed_bandwidth(), proposed_latency());
+ProposedLink::ProposedLink(BandwidthOf known) {
+  const std::string latency = config::format_quantity(experiment::kProposedLink_s, config::Dimension::duration);
+  const std::string bandwidth = config::format_quantity(
+      known == BandwidthOf::paths ? kNoLimit_bps : experiment::kProposedLink_bps, config::Dimension::bandwidth);
+  field = known == BandwidthOf::miners ? fmt::format(R"({{"latency": "{}"}})", latency)
+                                       : fmt::format(R"({{"bandwidth": "{}", "latency": "{}"}})", bandwidth, latency);
+  description = fmt::format("Where the file gives no value, a miner's own link is assumed to have {}{}.\n",
+                            known == BandwidthOf::others ? bandwidth + " and " : "", latency);
 }
 
 Inspection proposal_of(std::string description, const std::vector<std::pair<std::string_view, std::string>>& sections) {

@@ -58,9 +58,15 @@ struct ListedMiners {
 [[nodiscard]] std::string guessed_unit(double number, config::Dimension dimension);
 /// A line that lists the other columns; empty if there are none.
 [[nodiscard]] std::string unused_columns(const config::TableReader& table, const std::set<std::size_t>& used);
-/// The field "link" of a network whose file says nothing about it, and a line that says so.
-[[nodiscard]] std::string proposed_link();
-[[nodiscard]] std::string about_proposed_link();
+
+inline constexpr double kNoLimit_bps = 1e15;
+/// Where a file has the bandwidths that limit a miner.
+enum class BandwidthOf : std::uint8_t { others, paths, miners };
+/// The field "link" of a network with places, and a line about what it assumes.
+struct ProposedLink {
+  explicit ProposedLink(BandwidthOf known);
+  std::string field, description;
+};
 
 /// \param sections the keys after "seed", with their values as JSON.
 [[nodiscard]] Inspection proposal_of(std::string description,

@@ -83,7 +83,6 @@ std::optional<ListedMiners> hosts_of(const InspectOptions& options, const networ
 }  // namespace
 
 Inspection propose_topology(const InspectOptions& options, LinksAre links) {
-  constexpr double kNoLimit_bps = 1e15;
   network::TopologyConfig file{.path = config::InputFile{options.file, options.file}, .format = options.format};
   auto topology = network::load_topology(file);
   const bool has_hosts = !topology->host_bandwidth_key.empty();
@@ -107,7 +106,11 @@ Inspection propose_topology(const InspectOptions& options, LinksAre links) {
             : "Only its nodes have bandwidths, so its links limit nothing.\n";
   text += fmt::format("\nThe config puts the coordinator at \"{}\". It reaches {}, which get one miner each.\n",
                       printable(hub), plural(places.size(), "place"));
-  text += about_proposed_link();
+  const std::optional<ListedMiners> hosts = has_hosts ? hosts_of(options, *topology, places) : std::nullopt;
+  const auto has = [&](std::string_view key) { return hosts && hosts->table.find(key) != nullptr; };
+  const ProposedLink link{has("bandwidth") || (has("upload") && has("download")) ? BandwidthOf::miners
+                                                                                 : BandwidthOf::others};
+  text += link.description;
 
   config::Value section = section_of_file(options.file, options.format);
   section.set("bandwidth", config::format_quantity(file.bandwidth_bps, config::Dimension::bandwidth));
@@ -119,10 +122,10 @@ Inspection propose_topology(const InspectOptions& options, LinksAre links) {
     "hub": {{"node": {}}},
     "link": {}{}
   }})",
-      config::to_json(section), config::to_json(hub), proposed_link(),
+      config::to_json(section), config::to_json(hub), link.field,
       links == LinksAre::paths ? ",\n    \"routes\": " + config::to_json(direct_routes(*topology, hub)) : "");
   if (!has_hosts) return example_round(text, network, places.size());
-  if (const std::optional<ListedMiners> hosts = hosts_of(options, *topology, places))
+  if (hosts)
     return example_round(text + "The miners have the values of their nodes:\n" + hosts->description, network, *hosts);
   return example_round(text + "Warning: the nodes' bandwidths are not used; give each node a label of its own.\n",
                        network, places.size());
