@@ -368,6 +368,14 @@ struct PrivacyReport {
   std::optional<UnprotectedRun> unprotected;
 };
 
+/// The values behind a run's limits that neither the config nor its files have chosen, in words such as "the default
+/// of 10 Gbit/s". Each is empty if there is none.
+struct AssumedValues {
+  std::string hub{};           ///< the bandwidth of the coordinator's link
+  std::string busiest_link{};  ///< the bandwidth of a graph's busiest link
+  std::string messages{};      ///< the miners' bandwidth or latency, if it causes most of the time of messages
+};
+
 /// judge() of judgement.hpp says what it means.
 struct Summary {
   std::string description;
@@ -446,6 +454,7 @@ struct Summary {
   std::optional<DispatchReport> dispatch{};        ///< with /protocol/dispatch
   std::optional<LengthReport> lengths{};           ///< if the shards differ in work
   std::optional<double> useful_flop{};             ///< the work in `useful_shards`; absent before 0.7.0
+  AssumedValues assumed{};
 };
 
 /// The simulator's real time in one phase of the run.

@@ -8,6 +8,7 @@
 #include "stakemine/study/limit_search.hpp"
 #include "stakemine/study/scale.hpp"
 
+#include <map>
 #include <ostream>
 #include <string>
 #include <vector>
@@ -40,6 +41,8 @@ struct ScaleReport {
   /// The measure of `network` that tells what is learned, such as "test_accuracy"; empty if the task has no model.
   std::string quality{};
   bool seeks_advice = true;
+  /// By the name of a limit: its value, such as "the default of 20 ms", if neither the config nor a file has chosen it.
+  std::map<std::string, std::string> assumed_values{};
 };
 
 [[nodiscard]] ScaleReport make_scale_report(const study::ScaleStudy& study, std::vector<study::TrialRecord> records);

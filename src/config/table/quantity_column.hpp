@@ -5,8 +5,12 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/distributions.hpp"
 
+#include "config/table/column_roles.hpp"
+#include "config/table/quantity_cells.hpp"
 #include "config/table/row_filter.hpp"
 
+#include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -17,14 +21,16 @@
 namespace stakemine::config {
 
 /// Returns the values in base units. A last row that holds their total is left out. \param field the key of the config
-/// that gets the values, such as "latency"; it tells which values are plausible. \throws UserError `file:line: …` for
-/// the first cell that is not legal according to `cell`.
+/// that gets the values, such as "latency"; it tells which values are plausible, and "shard_time" is read by
+/// read_task_times(). \throws UserError `file:line: …` for the first cell that is not legal according to `cell`.
 [[nodiscard]] std::shared_ptr<const std::vector<double>> read_quantity_column(const CsvColumn::Options& options,
                                                                               const FieldOptions& cell,
                                                                               std::string_view field);
 
-/// Whether a name such as "rtt_ms" or "ping" speaks of times there and back.
-[[nodiscard]] bool is_name_of_round_trip(std::string_view name);
+/// The same for the rest of an open table. \param is_left_out is asked once about each row that "where" takes.
+[[nodiscard]] std::vector<double> read_quantity_rows(TableReader& table, std::size_t column,
+                                                     const CsvColumn::Options& options, const FieldOptions& cell,
+                                                     std::string_view field, const std::function<bool()>& is_left_out);
 
 /// Describes the fields of CsvColumn::Options as T's own.
 template <class T>
@@ -45,6 +51,7 @@ Description<T>&& describe_quantity_column(Description<T>&& description) {
       .template field<std::optional<bool>>("round_trip", &T::round_trip,
                                            "Whether the cells are times there and back, which are halved.")
       .template field<std::optional<Value>>("where", &T::where, kWhereText)
+      .template field<std::optional<Value>>("missing", &T::missing, kMissingText)
       .template field<std::optional<TableFormat>>("format", &T::format,
                                                   "How the table is written. Default: as the file shows.");
 }

@@ -36,6 +36,17 @@ std::string holds_back(const std::vector<std::string>& limits) {
   return subject + (subject.ends_with('s') ? " hold" : " holds") + " this network back";
 }
 
+// Names the values of these limits that the user has not given.
+std::string assumed_among(const ScaleReport& report, const std::vector<std::string>& limits) {
+  std::vector<std::string> parts;
+  for (const std::string& limit : limits)
+    if (const auto found = report.assumed_values.find(limit); found != report.assumed_values.end()) {
+      if (limits.size() == 1) return at_assumed(found->second);
+      parts.push_back(fmt::format("{} at {}", limit, found->second));
+    }
+  return parts.empty() ? "" : ", with " + listed_words(parts);
+}
+
 // The values of a change, or their number if a headline has no room for them.
 std::string change_text(const Remedy& remedy) {
   constexpr std::size_t kMostCharacters = 80;
@@ -87,7 +98,8 @@ std::string seeds_sentence(const Remedy& remedy) {
 }
 
 // "With 10 to 1,000 nodes, the limit is unequal stake." for each range of sizes with another limit than the largest.
-std::vector<std::string> smaller_sizes_sentences(const std::vector<SizeLimits>& sizes) {
+std::vector<std::string> smaller_sizes_sentences(const ScaleReport& report) {
+  const std::vector<SizeLimits>& sizes = report.search.sizes;
   const auto limit_of = [](const SizeLimits& size) {
     return size.remedies.empty() || size.only_faster_miners_help ? "" : listed_words(size.remedies.front().limits);
   };
@@ -97,9 +109,10 @@ std::vector<std::string> smaller_sizes_sentences(const std::vector<SizeLimits>& 
     auto last = first;
     while (last + 1 != sizes.rend() && limit_of(*(last + 1)) == limit) ++last;
     if (!limit.empty() && limit != limit_of(sizes.front()))
-      sentences.push_back(fmt::format("With {}{}, the limit is {}.",
+      sentences.push_back(fmt::format("With {}{}, the limit is {}{}.",
                                       first == last ? "" : format_count(first->nodes) + " to ",
-                                      plural(last->nodes, "node"), limit));
+                                      plural(last->nodes, "node"), limit,
+                                      assumed_among(report, last->remedies.front().limits)));
     first = last + 1;
   }
   return sentences;
@@ -108,7 +121,7 @@ std::vector<std::string> smaller_sizes_sentences(const std::vector<SizeLimits>& 
 std::string limit_sentence(const ScaleReport& report, const RankedRemedy& first) {
   if (first.remedy->limits != std::vector<std::string>{"computing"} ||
       !std::ranges::find(report.search.sizes, first.nodes, &SizeLimits::nodes)->only_faster_miners_help)
-    return holds_back(first.remedy->limits) + ".";
+    return holds_back(first.remedy->limits) + assumed_among(report, first.remedy->limits) + ".";
   if (!limit_by_long_shard(report).empty()) return "";  // The curve names that limit.
   const ScaleSize size = size_with(report, first.nodes);
   const double round_s = size.mean("round_time_s").value_or(0);
@@ -216,7 +229,7 @@ Findings findings_of(const ScaleReport& report) {
     findings.add("outcome", basis, "The search was interrupted, so there may be a better change.");
   if (report.target) return findings;
   findings.add("design", basis, without_purchase_sentence(sizes.front()));
-  for (std::string& sentence : smaller_sizes_sentences(sizes)) findings.add("sizes", basis, std::move(sentence));
+  for (std::string& sentence : smaller_sizes_sentences(report)) findings.add("sizes", basis, std::move(sentence));
   return findings;
 }
 

@@ -8,6 +8,7 @@
 #include "stakemine/report/csv_writer.hpp"
 #include "stakemine/report/scale_page.hpp"
 
+#include "experiment/summary/assumed_values.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/long_shard.hpp"
 #include "report/job/conclusions.hpp"
@@ -244,6 +245,7 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   report.seed = study.base().seed;
   report.target = study::target_of(study);
   report.seeks_advice = study.options().seeks_advice;
+  report.assumed_values = experiment::assumed_values_of_limits(study.base());
   report.fits = study::fit_scale(study, records);
   report.search = study::found_limits(study, records);
   const bool is_only_grid = study::is_finished_grid(study, records);
