@@ -9,6 +9,12 @@
 ///
 /// `apply(Result all, const std::vector<protocol::ShardRange>& missing)` also learns which shards the result lacks.
 /// State and Result are numbers, strings, standard containers, or structs with a `void serialize(Archive&)`.
+///
+/// Three members are optional (tasks/work_events.hpp):
+///
+///     void on_work_start(WorkStart& run);                // on each run's copy, first: reads options and the seed
+///     void on_work_round(WorkRound& round) const;        // after apply: sets metrics
+///     void on_work_finish(const WorkFinish& run) const;  // once, if the run has a folder: writes files there
 #pragma once
 
 #include "stakemine/core/error.hpp"
@@ -17,7 +23,27 @@
 #include <concepts>
 
 namespace stakemine {
+namespace config {
+struct Override;
+}  // namespace config
+namespace experiment {
+struct ExperimentConfig;
+}  // namespace experiment
+
 namespace detail {
+
+/// A matrix of another library may have a begin(), but cannot be filled again from a list of its numbers.
+template <class T>
+concept Container =
+    requires(T& value) {
+      typename T::value_type;
+      *value.begin();
+    } &&
+    (
+        requires { typename T::key_type; } || requires(T& value) { value.resize(0); } ||
+        requires(T& value) { value.fill(value[0]); });
+template <class T>
+concept Optional = std::same_as<T, std::optional<typename T::value_type>>;
 
 template <class T>
 constexpr bool is_serializable() {
@@ -25,8 +51,7 @@ constexpr bool is_serializable() {
     return false;
   } else if constexpr (requires(T& value, Archive& archive) { value.serialize(archive); }) {
     return true;
-  } else if constexpr (
-      requires(T& value) { value.begin(); } || requires(T& value) { value.has_value(); }) {
+  } else if constexpr (Container<T> || Optional<T>) {
     return is_serializable<typename T::value_type>();
   } else if constexpr (requires { std::tuple_size<T>::value; }) {
     return []<std::size_t... kIndex>(std::index_sequence<kIndex...>) {
@@ -60,6 +85,19 @@ concept LearnsMissing = requires(Work& work, ResultOf<Work> all, const std::vect
 };
 template <class Work>
 concept HasApply = LearnsMissing<Work> || requires(Work& work, ResultOf<Work> all) { work.apply(std::move(all)); };
+template <class Work>
+concept HasStart = requires(Work& work, WorkStart& run) { work.on_work_start(run); };
+template <class Work>
+concept HasRound = requires(const Work& work, WorkRound& round) { work.on_work_round(round); };
+template <class Work>
+concept HasFinish = requires(const Work& work, const WorkFinish& run) { work.on_work_finish(run); };
+/// A member with one of these names and another signature would never be called.
+template <class Work>
+concept HasWrongStart = requires { &Work::on_work_start; } && !HasStart<Work>;
+template <class Work>
+concept HasWrongRound = requires { &Work::on_work_round; } && !HasRound<Work>;
+template <class Work>
+concept HasWrongFinish = requires { &Work::on_work_finish; } && !HasFinish<Work>;
 
 }  // namespace detail
 
@@ -75,6 +113,7 @@ class TypedCode final : public tasks::ShardCode {
  public:
   explicit TypedCode(Work work) : work_(std::move(work)) {}
   [[nodiscard]] const Work& work() const { return work_; }
+  [[nodiscard]] bool is_copy_of(const TypedCode& other) const { return origin_ == other.origin_; }
 
  private:
   using Result = ResultOf<Work>;
@@ -118,8 +157,20 @@ class TypedCode final : public tasks::ShardCode {
     return write(typed(result), json);
   }
   void write_state(config::JsonWriter& json) const override { write(work_.state, json); }
+  void start([[maybe_unused]] WorkStart& run) override {
+    if constexpr (HasStart<Work>) work_.on_work_start(run);
+  }
+  [[nodiscard]] bool has_start() const override { return HasStart<Work>; }
+  void set_metrics([[maybe_unused]] WorkRound& round) const override {
+    if constexpr (HasRound<Work>) work_.on_work_round(round);
+  }
+  [[nodiscard]] bool has_metrics() const override { return HasRound<Work>; }
+  void finish([[maybe_unused]] const WorkFinish& run) const override {
+    if constexpr (HasFinish<Work>) work_.on_work_finish(run);
+  }
 
   Work work_;
+  std::shared_ptr<const char> origin_ = std::make_shared<char>();  // All copies share it.
 };
 
 /// Keeps the compiler from explaining a failed concept at length, so that each mistake gets one sentence.
@@ -142,6 +193,9 @@ std::shared_ptr<const tasks::ShardCode> code_of(Work& work) {
     static_assert(holds(HasMerge<Work>), "your work needs: static void merge(Result& all, const Result& next)");
     static_assert(holds(HasApply<Work>), "your work needs: void apply(Result all)");
   }
+  static_assert(holds(!HasWrongStart<Work>), "expected: void on_work_start(stakemine::WorkStart& run)");
+  static_assert(holds(!HasWrongRound<Work>), "expected: void on_work_round(stakemine::WorkRound& round) const");
+  static_assert(holds(!HasWrongFinish<Work>), "expected: void on_work_finish(const stakemine::WorkFinish& run) const");
   if constexpr (ShardWork<Work>) return std::make_shared<TypedCode<Work>>(std::move(work));
   return nullptr;
 }
@@ -149,26 +203,41 @@ std::shared_ptr<const tasks::ShardCode> code_of(Work& work) {
 /// The command line of stakemine. \param mpi_plug_in a further place of that file; may be empty.
 int run_commands(int argc, char** argv, const char* mpi_plug_in);
 
+/// The part of OwnWork that does not depend on the work's type.
+class WorkOfConfigs {
+ public:
+  /// As the functions of experiment/config.hpp, but the config gets this work even if a later OwnWork lives.
+  [[nodiscard]] experiment::ExperimentConfig read_config(const std::string& file) const;
+  [[nodiscard]] experiment::ExperimentConfig read_config(const std::string& file,
+                                                         const std::vector<config::Override>& overrides) const;
+  [[nodiscard]] experiment::ExperimentConfig read_config_text(std::string_view text, const std::string& name) const;
+
+ protected:
+  explicit WorkOfConfigs(std::shared_ptr<const tasks::ShardCode> code) : scope_(std::move(code)) {}
+  [[nodiscard]] const tasks::ShardCode& code() const { return *scope_.code(); }
+
+ private:
+  tasks::WorkScope scope_;
+};
+
 }  // namespace detail
 
 /// For the jobs of stakemine/stakemine.hpp: while it lives, every config that the process reads has this work as its
-/// task. Such a config keeps the work afterwards.
+/// task. Such a config keeps the work afterwards. Of several that live, the latest counts; read_config() chooses one.
 template <class Work>
-class OwnWork {
+class OwnWork : public detail::WorkOfConfigs {
  public:
-  explicit OwnWork(Work work) : scope_(detail::code_of(work)) {}
+  explicit OwnWork(Work work) : WorkOfConfigs(detail::code_of(work)) {}
 
   /// The state after the last finished round. \param result an experiment::RunResult. \throws UserError if it is not
   /// that of a run of this work.
   [[nodiscard]] auto state_of(const auto& result) const {
-    const auto* const code = dynamic_cast<const detail::TypedCode<Work>*>(result.work.get());
-    if (code == nullptr)
-      throw UserError("state_of: this work has not computed the result; read the config after making the OwnWork");
-    return code->work().state;
+    using Code = detail::TypedCode<Work>;
+    const auto* const used = dynamic_cast<const Code*>(result.work.get());
+    if (used == nullptr || !used->is_copy_of(static_cast<const Code&>(code())))
+      throw UserError("state_of: this work has not computed the result; read the config with its read_config()");
+    return used->work().state;
   }
-
- private:
-  tasks::WorkScope scope_;
 };
 
 /// Gives your program all commands of stakemine, with this work as the task. \return the exit status.

@@ -20,6 +20,7 @@
 #include "stakemine/report/inspection.hpp"
 #include "stakemine/report/plan_job.hpp"
 #include "stakemine/report/prediction.hpp"
+#include "stakemine/report/profile_job.hpp"
 #include "stakemine/report/run_job.hpp"
 #include "stakemine/report/scale_job.hpp"
 #include "stakemine/report/sizing_job.hpp"

@@ -10,6 +10,7 @@
 #include "stakemine/report/folder_diff.hpp"
 #include "stakemine/report/inspection.hpp"
 #include "stakemine/report/prediction.hpp"
+#include "stakemine/report/profile_job.hpp"
 #include "stakemine/report/stored_page.hpp"
 #include "stakemine/report/stress_job.hpp"
 
@@ -156,7 +157,8 @@ report::StressJobOptions stress_options_of(const py::dict& given) {
           .limits = given["fail_if"].cast<Texts>(),
           .out = given["out"].cast<std::optional<std::string>>(),
           .overwrite = given["force"].cast<bool>() ? report::Overwrite::replace : report::Overwrite::refuse,
-          .command_line = {"python", "stress"}};
+          .command_line = {"python", "stress"},
+          .repetitions = given["repetitions"].cast<std::uint64_t>()};
 }
 
 py::dict stress_engine(const py::object& request, const py::dict& given, const py::object& show) {
@@ -193,6 +195,17 @@ py::dict stress_engine(const py::object& request, const py::dict& given, const p
                                   "is_interrupt"_a = is_interrupt));
 }
 
+// All calls of the work run on the caller's thread, without a switch between them.
+py::dict profile_work(const py::object& request, const std::string& out) {
+  LibraryCall call;
+  experiment::ExperimentConfig network = input_of(request).read_network();
+  put_functions(network, request.attr("functions"), call.calls());
+  report::Profile done;
+  call.run([&] { call.calls().call_as_one("/task", 0, [&] { done = report::profile(network, {.out = out}); }); });
+  for (const std::string& warning : done.warnings) call.notify()(warning);
+  return call.with_notes(py::dict("costs"_a = done.costs));
+}
+
 }  // namespace
 
 void bind_commands(py::module_& module) {
@@ -206,6 +219,7 @@ void bind_commands(py::module_& module) {
   module.def("members", &members_of);
   module.def("configs", &configs_beside);
   module.def("stress", &stress_engine);
+  module.def("profile", &profile_work);
   module.def("schema", [](int kind) { return report::schema_text(static_cast<report::ConfigKind>(kind)); });
 }
 

@@ -4,6 +4,7 @@
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "core/platform/busy_time.hpp"
 #include "tasks/own/own_work_task.hpp"
 
 #include <pybind11/stl.h>
@@ -39,13 +40,24 @@ void write_plain_value(py::handle value, config::JsonWriter& json) {
   is_object ? json.end_object() : json.end_array();
 }
 
+// The default decides the type. \param usual a bool, an int, a float or a str.
+py::object option_of(WorkStart& run, const std::string& name, const py::object& usual) {
+  if (py::isinstance<py::bool_>(usual)) return py::bool_{run.option(name, usual.cast<bool>())};
+  if (py::isinstance<py::int_>(usual)) return py::int_{run.option(name, usual.cast<std::int64_t>())};
+  if (py::isinstance<py::float_>(usual)) return py::float_{run.option(name, usual.cast<double>())};
+  return py::str{run.option(name, usual.cast<std::string>())};
+}
+
 class PythonWork final : public tasks::ShardCode {
  public:
   PythonWork(py::object code, Calls& calls)
       : code_(shared_object(std::move(code))),
         calls_(&calls),
         name_(code_->attr("name").cast<std::string>()),
-        shards_(code_->attr("shards").cast<std::uint64_t>()) {
+        shards_(code_->attr("shards").cast<std::uint64_t>()),
+        has_start_(has_member("on_work_start")),
+        has_metrics_(has_member("on_work_round")),
+        has_finish_(has_member("on_work_finish")) {
     if (const py::object workers = code_->attr("workers"); !workers.is_none())
       runner_ = waiting_threads(calls.join_workers(workers));
   }
@@ -67,9 +79,38 @@ class PythonWork final : public tasks::ShardCode {
   }
   [[nodiscard]] tasks::ShardResult compute(protocol::ShardRange range) const override {
     tasks::ShardResult result;
-    const auto work = [&] { result = shared_object(call("compute", range.first, range.count)); };
-    runner_ ? calls_->call_on_this_thread("/task", 0, work) : calls_->call_as_one("/task", 0, work);
+    for_miner([&] { result = shared_object(call("compute", range.first, range.count)); });
     return result;
+  }
+  // The time begins when the interpreter is free.
+  [[nodiscard]] tasks::ShardResult timed_compute(protocol::ShardRange range, double& busy_s) const override {
+    tasks::ShardResult result;
+    for_miner([&] {
+      const platform::BusyTime time;
+      result = shared_object(call("compute", range.first, range.count));
+      busy_s += time.elapsed_s();
+    });
+    return result;
+  }
+  [[nodiscard]] bool has_start() const override { return has_start_; }
+  void start(WorkStart& run) override {
+    if (!has_start_) return;
+    calls_->call_as_one("/task", 0, [&] {
+      const py::cpp_function read{
+          [&run](const std::string& name, const py::object& usual) { return option_of(run, name, usual); }};
+      shards_ = call("start", read, run.seed()).cast<std::uint64_t>();
+    });
+  }
+  [[nodiscard]] bool has_metrics() const override { return has_metrics_; }
+  void set_metrics(WorkRound& round) const override {
+    if (!has_metrics_) return;
+    calls_->call_as_one("/task", 0, [&] {
+      for (const auto& [name, value] : call("metrics").cast<std::vector<std::pair<std::string, double>>>())
+        round.set(name, value);
+    });
+  }
+  void finish(const WorkFinish& run) const override {
+    if (has_finish_) calls_->call_as_one("/task", 0, [&] { call("finish", py::bytes{run.folder()}); });
   }
   void merge(const tasks::ShardResult& all, const tasks::ShardResult& next) const override {
     calls_->call_as_one("/task", 0, [&] { call("merge", object_of(all), object_of(next)); });
@@ -107,6 +148,10 @@ class PythonWork final : public tasks::ShardCode {
   }
 
  private:
+  [[nodiscard]] bool has_member(const char* name) const { return py::hasattr(code_->attr("work"), name); }
+  void for_miner(const std::function<void()>& work) const {
+    runner_ ? calls_->call_on_this_thread("/task", 0, work) : calls_->call_as_one("/task", 0, work);
+  }
   static const py::object& object_of(const tasks::ShardResult& result) {
     return *static_cast<const py::object*>(result.get());
   }
@@ -131,6 +176,7 @@ class PythonWork final : public tasks::ShardCode {
   Calls* calls_;
   std::string name_;
   std::uint64_t shards_;
+  bool has_start_, has_metrics_, has_finish_;
   BlockRunner runner_;
 };
 

@@ -21,11 +21,12 @@ from ._torch_model import TorchModel
 
 __version__: str = _core.version
 __all__ = ["run", "sweep", "load", "open", "aggregate", "tree_sum", "Run", "Sweep", "TorchModel", "Arrays", "FlowerTask", "ConfigError", "RunError", "Interrupted",
-           "inspect", "predict", "diff", "report", "validate", "explain", "schema", "members", "configs", "calc", "stress", "Diff", "Stress",
+           "inspect", "predict", "diff", "report", "validate", "explain", "schema", "members", "configs", "calc", "stress", "profile", "Diff", "Stress",
            "scale", "plan", "incentives", "whatif", "Study", "Scale", "Plan", "Incentives", "WhatIf"]
 
 if _typing.TYPE_CHECKING:
     from ._folders import Diff, diff, report
+    from ._profile import profile
     from ._reference import calc, configs, explain, members, schema, validate
     from ._results import Incentives, Plan, Scale, Study, Sweep, WhatIf
     from ._stress import Stress, stress
@@ -36,6 +37,7 @@ else:
     # These modules are read when one of their names is first used, so that they do not slow down the import.
     _LATER = {
         "._folders": ("Diff", "diff", "report"),
+        "._profile": ("profile",),
         "._reference": ("calc", "configs", "explain", "members", "schema", "validate"),
         "._results": ("Incentives", "Plan", "Scale", "Study", "Sweep", "WhatIf"),
         "._stress": ("Stress", "stress"),

@@ -45,7 +45,7 @@ class Diff:
 
 
 def diff(left: Path, right: Path, *, events: bool = True) -> Diff:
-    """Compares the folders of two runs or of two studies.
+    """Compares the folders of two runs, two studies or two stress tests.
 
     events  repeat both runs up to the first round that differs, to find the first event that differs
     """

@@ -9,17 +9,19 @@ import dataclasses
 import inspect
 import operator
 import pickle
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
 from ._errors import ConfigError, RunError
 from ._values import Plain, encoded
+from ._work_events import WorkFinish, WorkRound, WorkStart
 
 if TYPE_CHECKING:
     from ._workers.calls import Workers
 
 PLACE = "/task/work"  # among the functions of a Request
 _MOST_SHARDS = 2**53
+_MOST_STARTED = 4  # copies of works that a worker keeps
 
 
 def is_work(value: object) -> bool:
@@ -39,18 +41,24 @@ def _shards_of(work: Any) -> int:
     return operator.index(count)
 
 
-def _check_members(work: Any) -> None:
+def _check_members(work: Any, data: tuple[str, ...]) -> None:
     if isinstance(work, type):
         raise ConfigError([f"/task: {work.__name__} is a class; expected an object, such as {work.__name__}()"])
-    missing = [name for name in ("shards", "state") if not hasattr(work, name)]
+    missing = [name for name in data if not hasattr(work, name)]
     missing += [name for name in ("compute", "merge", "apply") if not callable(getattr(work, name, None))]
     if missing:
         expected = "shards, state, compute(range), merge(all, next) and apply(all)"
         raise ConfigError([f"/task: the object has no `{name}`; expected {expected}" for name in missing])
+
+
+def _checked_shards(work: Any) -> int:
+    """Checks what `on_work_start` may still change."""
+    _check_members(work, ("shards", "state"))
     try:
         encoded(work.state)
     except TypeError as error:
         raise ConfigError([f"/task: {error}"]) from None
+    return _shards_of(work)
 
 
 def _learns_missing(work: Any) -> bool:
@@ -61,7 +69,30 @@ def _learns_missing(work: Any) -> bool:
     )
 
 
-def _compute_in_worker(work: Any, state: bytes, shards: range) -> _Result:
+def _copy_of(work: Any) -> Any:
+    made = copy.copy(work)
+    if hasattr(work, "state"):
+        made.state = _copied(work.state)
+    return made
+
+
+_Start = tuple[int, dict[str, Any]]  # the seed and the options of a run
+_started: list[tuple[Any, _Start, Any]] = []  # in a worker: a work, a start, and the copy that has had this start
+
+
+def _started_in_worker(work: Any, start: _Start) -> Any:
+    for known, its_start, started in list(_started):
+        if known is work and its_start == start:
+            return started
+    started = _copy_of(work)
+    started.on_work_start(WorkStart(start[0], None, start[1]))
+    _started[:] = [(work, start, started), *_started][:_MOST_STARTED]
+    return started
+
+
+def _compute_in_worker(work: Any, state: bytes, shards: range, start: _Start | None) -> _Result:
+    if start is not None:
+        work = _started_in_worker(work, start)
     work.state = pickle.loads(state)
     value = work.compute(shards)
     return _Result(value, encoded(value))
@@ -78,8 +109,10 @@ class WorkCode:
     """The object as the compiled half calls it. Each run has a copy with a state of its own."""
 
     def __init__(self, work: Any) -> None:
-        _check_members(work)
-        self.work, self.name, self.shards = work, type(work).__name__, _shards_of(work)
+        _check_members(work, ())
+        self.work, self.name = work, type(work).__name__
+        self.shards = 0 if hasattr(work, "on_work_start") else _checked_shards(work)
+        self._start: _Start | None = None
         self.workers: Workers | None = None
         self._key, self._saved = 0, b""
         # All copies share these.
@@ -95,14 +128,32 @@ class WorkCode:
 
     def copy(self) -> WorkCode:
         code = copy.copy(self)
-        code.work = copy.copy(self.work)
-        code.work.state = _copied(self.work.state)
+        code.work = _copy_of(self.work)
         return code
+
+    def start(self, read: Callable[[str, Any], Any], seed: int) -> int:
+        """Returns the number of shards."""
+        self._start = (seed, {})
+        run = WorkStart(seed, read, self._start[1])
+        try:
+            self.work.on_work_start(run)
+        finally:
+            run.close()
+        self.shards = _checked_shards(self.work)
+        return self.shards
+
+    def metrics(self) -> list[tuple[str, float]]:
+        ended = WorkRound()
+        self.work.on_work_round(ended)
+        return ended.metrics
+
+    def finish(self, folder: bytes) -> None:
+        self.work.on_work_finish(WorkFinish(folder))
 
     def compute(self, first: int, count: int) -> _Result:
         shards = range(first, first + count)
         if self.workers is not None:
-            result: _Result = self.workers.call(_compute_in_worker, (self._key,), self._saved, shards)
+            result: _Result = self.workers.call(_compute_in_worker, (self._key,), self._saved, shards, self._start)
             return result
         value = self.work.compute(shards)
         content = encoded(value)

@@ -21,9 +21,10 @@ if TYPE_CHECKING:
 class Stress:
     """The result of a stress test.
 
-    passed   whether all invariants and limits held
-    summary  the content of summary.json
-    table    a DataFrame with the columns of stress.csv
+    passed     whether all invariants and limits held, as far as they were checked
+    unchecked  what the test has not checked, because it was interrupted or its time ran out
+    summary    the content of summary.json
+    table      a DataFrame with the columns of stress.csv
     """
 
     def __init__(self, *, summary: str, table: str, page: str | None = None) -> None:
@@ -33,6 +34,10 @@ class Stress:
     @property
     def passed(self) -> bool:
         return bool(self.summary["clean"]) and not self.summary.get("failed_limits")
+
+    @property
+    def unchecked(self) -> list[str]:
+        return list(self.summary.get("unchecked", []))
 
     @functools.cached_property
     def table(self) -> pandas.DataFrame:
@@ -44,7 +49,8 @@ class Stress:
         return _page.frame(self._page)
 
     def __repr__(self) -> str:
-        return f"<stakemine.Stress: {self.summary['load']}, {'passed' if self.passed else 'failed'}>"
+        verdict = "failed" if not self.passed else "partly checked" if self.unchecked else "passed"
+        return f"<stakemine.Stress: {self.summary['load']}, {verdict}>"
 
 
 def stress(
@@ -54,6 +60,7 @@ def stress(
     messages: float | None = None,
     nodes: float | Iterable[float] = (),
     threads: int | Iterable[int] = (),
+    repetitions: int = 1,
     chaos: int | None = None,
     fail_if: str | Iterable[str] = (),
     seed: int | None = None,
@@ -66,6 +73,7 @@ def stress(
 
     duration, messages  when each test ends; the duration is in seconds
     nodes, threads      each combination is tested; default: as the config says
+    repetitions         of each test, to show the spread of its rate and its percentiles
     chaos               a seed for random disturbances of the threads
     fail_if             conditions such as "p99 > 1 ms"
 
@@ -80,6 +88,7 @@ def stress(
         "messages": None if messages is None else whole_number("messages", messages),
         "nodes": _counts("nodes", nodes),
         "threads": _counts("threads", threads),
+        "repetitions": whole_number("repetitions", repetitions),
         "chaos": None if chaos is None else whole_number("chaos", chaos),
         "fail_if": [str(condition) for condition in ([fail_if] if isinstance(fail_if, str) else fail_if)],
         "out": None if out is None else path_text("out", out),

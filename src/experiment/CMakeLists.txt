@@ -17,6 +17,7 @@ stakemine_module(NAME experiment
     config/outside_behaviors.cpp
     config/prices.cpp
     config/validator_config.cpp
+    config/work_of_configs.cpp
     run/baselines.cpp
     run/checkpoints.cpp
     run/divide_rows.cpp

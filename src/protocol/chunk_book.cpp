@@ -5,6 +5,7 @@
 #include "stakemine/protocol/messages.hpp"
 
 #include "protocol/live/real_time.hpp"
+#include "protocol/result_merger.hpp"
 #include "protocol/shared_metrics.hpp"
 
 namespace stakemine::protocol {
@@ -69,7 +70,7 @@ Errand ChunkBook::open(MinerIndex miner, ShardRange shards, VirtualTime now) {
           .target = actor_of(miner),
           .tag = own.wait.tag,
           .bytes = own.bytes,
-          .response_bytes = parts_.workload.update_message_bytes(),
+          .response_bytes = expect_response(parts_.workload, shards),
           .timeout = deadline_,
           .update = own.update,
           .shards = shards};

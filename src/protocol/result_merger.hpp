@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string_view>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -29,7 +30,25 @@ class ResultMerger {
   [[nodiscard]] virtual std::vector<std::uint64_t> expect(const WorkPlan& plan, const Assignments& assignments) = 0;
   /// Merges the accepted results, for Workload::apply(). \return false if there is none that is not empty.
   [[nodiscard]] virtual bool merge(std::vector<MinerShards> accepted) = 0;
+
+  /// The size of a response with the result of these shards, as far as it is known before they are computed.
+  [[nodiscard]] virtual std::uint64_t expected_bytes(ShardRange shards) const = 0;
+  /// By how much the results of the latest merge() were larger than their responses were counted; may be negative.
+  [[nodiscard]] virtual double uncounted_bytes() const = 0;
+  /// Enters that the coordinator merges so many results, and applies the sum. \return the simulated time of that.
+  [[nodiscard]] virtual Duration spend_merging(std::uint64_t results) = 0;
+  /// Whether the work may set columns of rounds.csv.
+  [[nodiscard]] virtual bool has_metrics() const = 0;
+  /// The value of the column for "stop_when" in this round; absent if the round has applied nothing. \throws UserError
+  /// if the work has set other columns only.
+  [[nodiscard]] virtual std::optional<double> metric(std::string_view name) const = 0;
 };
+
+/// The size of the response to one range.
+[[nodiscard]] inline std::uint64_t expect_response(const Workload& workload, ShardRange shards) {
+  const ResultMerger* const merger = workload.merger();
+  return merger != nullptr ? merger->expected_bytes(shards) : workload.update_message_bytes();
+}
 
 /// Call it before each request for updates. \return Request::response_bytes.
 [[nodiscard]] inline std::vector<std::uint64_t> expect_responses(const Workload& workload, const WorkPlan& plan,

@@ -34,6 +34,7 @@ stakemine_module(NAME report
     answer/run_work.cpp
     answer/scale.cpp
     answer/stress.cpp
+    answer/stress_comparison.cpp
     answer/sweep.cpp
     answer/sweep_caveats.cpp
     answer/sweep_figures.cpp
@@ -107,6 +108,9 @@ stakemine_module(NAME report
     job/stored_page.cpp
     job/stress_job.cpp
     job/stress_limits.cpp
+    job/stress_repetitions.cpp
+    job/profile_job.cpp
+    job/work_metric_names.cpp
     job/incentives_job.cpp
     job/scale_job.cpp
     job/study_session.cpp

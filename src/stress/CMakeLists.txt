@@ -6,7 +6,8 @@ stakemine_module(NAME stress
           checker/blame.cpp checker/books.cpp checker/capacity.cpp checker/causes.cpp checker/checked_run.cpp checker/votes.cpp
           checker/outage_table.cpp checker/outages.cpp checker/round_checker.cpp checker/shards.cpp checker/waits.cpp
           checked_history.cpp network_trials.cpp recording_text.cpp
-          own/division_check.cpp own/race_check.cpp own/work_checks.cpp
+          own/division_check.cpp own/first_calls.cpp own/network_of_work.cpp own/race_check.cpp own/round_checks.cpp
+          own/tolerance.cpp own/work_checks.cpp
           checker/chunks.cpp checker/message_time.cpp
           delivery_check.cpp early_ends.cpp node_watch.cpp
   DEPENDS core config engine network tasks experiment

@@ -10,13 +10,37 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
+#include <utility>
 
 #include <fmt/core.h>
 
 namespace stakemine::stress {
+namespace {
 
-NetworkTrials::NetworkTrials(experiment::ExperimentConfig config, const StressOptions& options, Verdicts& verdicts)
+// Is called once in each round, and says whether one more would take too long. The time begins with the first call,
+// after the data are loaded.
+class RoundBudget {
+ public:
+  explicit RoundBudget(double longest_s) : longest_s_(longest_s) {}
+
+  bool is_spent() {
+    const std::int64_t time_ns = now_ns();
+    if (steps_++ == 0) first_ns_ = latest_ns_ = time_ns;
+    const std::int64_t round_ns = time_ns - std::exchange(latest_ns_, time_ns);
+    return 1e-9 * static_cast<double>(time_ns + round_ns - first_ns_) >= longest_s_;
+  }
+  [[nodiscard]] std::uint64_t steps() const { return steps_; }
+
+ private:
+  double longest_s_;
+  std::uint64_t steps_ = 0;
+  std::int64_t first_ns_ = 0, latest_ns_ = 0;
+};
+
+}  // namespace
+
+NetworkTrials::NetworkTrials(experiment::ExperimentConfig config, const StressOptions& options, Verdicts& verdicts,
+                             double longest_s)
     : config_(std::move(config)),
       options_(options),
       verdicts_(verdicts),
@@ -25,10 +49,15 @@ NetworkTrials::NetworkTrials(experiment::ExperimentConfig config, const StressOp
   experiment::ExperimentConfig alone = config_;
   alone.runtime.clock = experiment::Clock::simulated;
   alone.runtime.threads = 1;
+  const bool is_limited = longest_s < kNoTimeLimit;
+  expected_.has_enough = [this, budget = RoundBudget{longest_s}]() mutable {
+    if (budget.is_spent()) last_step_ = budget.steps();
+    return last_step_.has_value();
+  };
   simulated_ = experiment::simulate(alone, {.stop = options.stop,
                                             .data = &data_,
                                             .storage = protocol::UpdateStorage::stored,
-                                            .recording = timing_decides_ ? nullptr : &expected_});
+                                            .recording = timing_decides_ && !is_limited ? nullptr : &expected_});
   config_.runtime.clock = experiment::Clock::wall;
   for (const protocol::RoundRecord& round : simulated_.rounds)
     longest_round_s_ = std::max(longest_round_s_, round["duration_s"].value_or(0));
@@ -116,17 +145,26 @@ void NetworkTrials::check_books(const experiment::ExperimentConfig& config, cons
                    [] { return std::string{"the sums of the ledger under the wall clock do not agree"}; });
 }
 
+std::function<bool()> NetworkTrials::end_of_recorded_run(const CheckedHistory& history, double longest_s) {
+  constexpr std::size_t kMostEntries = 12'000'000;  // 300 MB
+  return [this, &history, budget = RoundBudget{longest_s}]() mutable {
+    const bool is_late = budget.is_spent() || budget.steps() == last_step_;
+    has_timed_out_ = has_timed_out_ || is_late;
+    return is_cut_short_ = is_late || history.is_nearly_full(config_) || recording_.entries.size() > kMostEntries;
+  };
+}
+
 void NetworkTrials::run(const RunVariation& variation, experiment::SimulateOptions options, double longest_s,
                         StressCell& cell) {
   const experiment::ExperimentConfig config = prepare(variation);
   CheckedHistory history;
   recording_.clear();
-  if (!variation.is_batched) {
+  is_cut_short_ = false;
+  if (variation.is_batched) {
+    recording_.has_enough = [this, steps = std::uint64_t{0}]() mutable { return ++steps == last_step_; };
+  } else {
     options.history = &history;
-    recording_.has_enough = [&history, miners = config.miner_count(),
-                             end = std::chrono::steady_clock::now() + duration_from_seconds(longest_s)] {
-      return history.is_nearly_full(miners) || std::chrono::steady_clock::now() > end;
-    };
+    recording_.has_enough = end_of_recorded_run(history, longest_s);
   }
   const NodeWatch watch{recording_, pauses_of(variation), verdicts_};
   const Ending real = play(config, options);
@@ -138,10 +176,18 @@ void NetworkTrials::run(const RunVariation& variation, experiment::SimulateOptio
     compare_with_simulation();
     if (verdicts_.clean()) compare_networks(real.result, simulated_, verdicts_);
   } else {
-    if (const auto again = play_again(config, {.stop = options.stop}); again && again->error == real.error)
-      own_error.clear();
+    // A long history is checked in the replay, where that takes no time from a round.
+    CheckedHistory of_replay;
+    experiment::SimulateOptions replay_options{.stop = options.stop};
+    if (history.is_long())
+      of_replay.follow(config, replay_options, verdicts_, experiment::real_time_factor(config, recording_.pace));
+    const std::optional<Ending> again = play_again(config, replay_options);
+    if (again && again->error == real.error) own_error.clear();
     if (options.stop.stop_requested()) return;
-    check_books(config, real, history);
+    check_books(config, real, history.is_long() && again ? of_replay : history);
+    has_long_history_ = has_long_history_ || history.is_long();
+    most_recorded_rounds_ = std::max(most_recorded_rounds_, real.result.summary.rounds);
+    has_whole_run_ = has_whole_run_ || !is_cut_short_ || real.result.summary.rounds == config.rounds;
     const bool has_cause =
         !real.error.empty() && !real.error.ends_with(experiment::explain_standstill({}, config.runtime.clock));
     if (!recording_.has_ended && !has_cause) own_error = "the run has stopped with nothing left to do";
@@ -151,6 +197,7 @@ void NetworkTrials::run(const RunVariation& variation, experiment::SimulateOptio
   if (!verdicts_.clean()) cell.failed_run = {recording_text(variation, recording_), history.records()};
 
   NetworkCoverage& coverage = cell.coverage ? *cell.coverage : cell.coverage.emplace();
+  ++runs_;
   ++coverage.runs;
   coverage.rounds += real.result.summary.rounds;
   coverage.late += provoked.late;
@@ -166,12 +213,25 @@ void NetworkTrials::replay(std::string_view text, const experiment::SimulateOpti
   if (recorded.is_batched) return compare_with_simulation();
   const experiment::ExperimentConfig config = prepare(recorded);
   CheckedHistory history;
-  const std::optional<Ending> again = play_again(config, {.stop = options.stop, .history = &history});
+  experiment::SimulateOptions followed{.stop = options.stop};
+  history.follow(config, followed, verdicts_, experiment::real_time_factor(config, recording_.pace));
+  const std::optional<Ending> again = play_again(config, followed);
   if (!again || options.stop.stop_requested()) return;
   check_books(config, *again, history);
   cell.messages = again->result.summary.messages;
   verdicts_.expect(Invariant::quiescent, recording_.has_ended,
                    [] { return std::string{"the recording ends before the run does"}; });
+}
+
+std::vector<std::string> NetworkTrials::unchecked() const {
+  if (runs_ == 0) return {kUncheckedNetwork};
+  std::vector<std::string> parts;
+  if (!has_whole_run_) parts.push_back("the network in " + rounds_after(most_recorded_rounds_, config_.rounds));
+  if (can_batch_ && runs_ < kinds()) parts.emplace_back("requests in batches");
+  if (has_long_history_)
+    parts.emplace_back(CheckedHistory::can_follow(config_) ? "the sums over a history of more than a million rows"
+                                                           : "an asynchronous history of more than a million rows");
+  return parts;
 }
 
 bool NetworkTrials::is_alive() {

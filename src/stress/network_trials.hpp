@@ -8,14 +8,16 @@
 #include "stress/checked_history.hpp"
 #include "stress/node_watch.hpp"
 #include "stress/recording_text.hpp"
+#include "stress/time_limit.hpp"
 
 namespace stakemine::stress {
 
 class NetworkTrials {
  public:
   /// Simulates the network once. \param config has nothing that needs simulated time. \param options, \param verdicts
-  /// must outlive this.
-  NetworkTrials(experiment::ExperimentConfig config, const StressOptions& options, Verdicts& verdicts);
+  /// must outlive this. \param longest_s the simulation ends with the round that fills this time, and so do all runs.
+  NetworkTrials(experiment::ExperimentConfig config, const StressOptions& options, Verdicts& verdicts,
+                double longest_s = kNoTimeLimit);
 
   /// How the run with this number, from 0, should differ from the config.
   [[nodiscard]] RunVariation variation(std::uint64_t run) const;
@@ -28,6 +30,13 @@ class NetworkTrials {
   void run(const RunVariation& variation, experiment::SimulateOptions options, double longest_s, StressCell& cell);
   /// Checks a recorded run again.
   void replay(std::string_view text, const experiment::SimulateOptions& options, StressCell& cell);
+
+  /// The rounds that a run may have.
+  [[nodiscard]] Round most_rounds() const { return last_step_ ? simulated_.summary.rounds : config_.rounds; }
+  /// What the finished runs have left unchecked.
+  [[nodiscard]] std::vector<std::string> unchecked() const;
+  /// Whether that is so because they were too few, or had to end early.
+  [[nodiscard]] bool lacked_time() const { return runs_ < kinds() || (!has_whole_run_ && has_timed_out_); }
 
   /// Whether a run has done something since the last call, or waits for a timer. For one other thread.
   [[nodiscard]] bool is_alive();
@@ -47,6 +56,7 @@ class NetworkTrials {
   /// Absent if it differs.
   [[nodiscard]] std::optional<Ending> play_again(experiment::ExperimentConfig config,
                                                  const experiment::SimulateOptions& options);
+  [[nodiscard]] std::function<bool()> end_of_recorded_run(const CheckedHistory& history, double longest_s);
   void compare_with_simulation();
   void check_books(const experiment::ExperimentConfig& config, const Ending& ending, CheckedHistory& history);
 
@@ -59,6 +69,12 @@ class NetworkTrials {
   experiment::RunResult simulated_;
   double longest_round_s_ = 0, usual_pace_ = 0;
   std::uint64_t events_seen_ = 0;
+  std::optional<std::uint64_t> last_step_;  // the call of Recording::has_enough that has ended the simulation
+  bool is_cut_short_ = false;               // whether the latest run was ended before its last round
+  // Of the runs that were checked:
+  std::uint64_t runs_ = 0;
+  Round most_recorded_rounds_ = 0;
+  bool has_whole_run_ = false, has_timed_out_ = false, has_long_history_ = false;
 };
 
 }  // namespace stakemine::stress

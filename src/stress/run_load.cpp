@@ -104,6 +104,14 @@ void compare_clocks(const StressConfig& config, const Load& load, const StressOp
   compare_loads(*real, *simulated, request.rounds, verdicts);
 }
 
+// Each message was checked when it arrived. Everything else shows only when all have.
+void close_interrupted(LoadRun& load_run, StressCell& cell) {
+  for (const Invariant invariant : {Invariant::not_duplicated, Invariant::not_invented, Invariant::not_torn,
+                                    Invariant::in_order, Invariant::one_at_a_time})
+    load_run.verdicts().checked(invariant, load_run.received());
+  cell.unchecked = {"lost messages", "the sum of the stakes", "the bounds of mailboxes", "the end of the run"};
+}
+
 }  // namespace
 
 bool StressCell::clean() const {
@@ -122,6 +130,7 @@ StressCell run_load(const StressConfig& config, const StressOptions& options) {
   StressCell cell;
   cell.nodes = config.actors;
   cell.asked_messages = config.messages;
+  cell.asked_s = config.duration_s;
   const UsageMeter meter;
   const Watchdog watchdog{options, load_run->verdicts(), [&] { return load_run->latencies().count(); }};
   const engine::RuntimeOptions runtime = runtime_of(config, watchdog.stop());
@@ -133,7 +142,9 @@ StressCell run_load(const StressConfig& config, const StressOptions& options) {
   cell.messages_a_second = static_cast<double>(cell.messages) / cell.elapsed_s;
   cell.interrupted = report.interrupted() && !watchdog.stuck();
   cell.queues = figures_of(report);
-  if (!cell.interrupted) {
+  if (cell.interrupted) {
+    close_interrupted(*load_run, cell);
+  } else {
     compare_books(report, *load_run);
     cell.queues->bounds = check_mailboxes(report, runtime.mailbox, *load_run);
   }

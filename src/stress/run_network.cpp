@@ -8,6 +8,7 @@
 #include "stress/early_ends.hpp"
 #include "stress/network_trials.hpp"
 #include "stress/random_faults.hpp"
+#include "stress/time_limit.hpp"
 #include "stress/usage.hpp"
 #include "stress/watchdog.hpp"
 #include "stress/without_simulated_time.hpp"
@@ -21,8 +22,6 @@
 
 namespace stakemine::stress {
 namespace {
-
-using SteadyClock = std::chrono::steady_clock;
 
 // Counts the messages of rounds, and measures their durations, which do not include loading the data.
 class RoundClock final : public protocol::RoundObserver {
@@ -71,7 +70,7 @@ void check_first_rounds(experiment::ExperimentConfig config, experiment::Simulat
   config.rounds = std::min({config.rounds, kMostFaultyRounds, fitting});
   config.runtime.clock = experiment::Clock::simulated;
   CheckedHistory history;
-  options.history = &history;
+  history.follow(config, options, verdicts);
   history.check(config, experiment::simulate(config, options), verdicts);
 }
 
@@ -87,7 +86,7 @@ void check_under_faults(experiment::ExperimentConfig config, double longest_roun
   experiment::SimulateOptions recorded = options;
   recorded.events = &deliveries;
   CheckedHistory history;
-  recorded.history = &history;
+  history.follow(config, recorded, verdicts);
   config.runtime.threads = 1;
   const experiment::RunResult alone = experiment::simulate(config, recorded);
   config.runtime.threads = threads;
@@ -112,6 +111,8 @@ void add_violations(const Verdicts& simulated, Verdicts& verdicts) {
 }  // namespace
 
 StressCell run_network(const NetworkStress& network, const StressOptions& options) {
+  // A simulation is followed by a run on threads, its replay and a batched run, which each take about as long.
+  constexpr double kShareOfSimulation = 0.15, kSimulationsPerCheck = 2;
   experiment::ExperimentConfig whole = network.config;
   whole.report.attack_baselines = false;
   whole.report.fault_baselines = false;
@@ -119,46 +120,59 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   whole.report.split_pairs = 0;
   whole.stop_when.reset();  // Runs under both clocks must have the same rounds.
   Verdicts verdicts, of_simulations;
+  const TimeLimit limit{options.stop, network.replay.empty() ? network.duration_s : std::nullopt};
+  StressOptions limited = options;
+  limited.stop = limit.stop();
   constexpr Duration kTick = std::chrono::milliseconds{100};
-  std::optional<engine::Ticker> preparing;  // The first simulation may take longer than the test should.
+  std::optional<engine::Ticker> preparing;
   if (options.tick) preparing.emplace(kTick, [&, waited = Duration{}]() mutable { options.tick(0, seconds(waited += kTick)); });
-  NetworkTrials trials{without_simulated_time(whole), options, verdicts};
+  NetworkTrials trials{without_simulated_time(whole), limited, verdicts, kShareOfSimulation * limit.left_s()};
+  whole.rounds = std::max<Round>(1, trials.most_rounds());
   StressCell cell;
   cell.nodes = whole.miner_count();
   cell.threads = network.replay.empty() ? engine::worker_count(whole.runtime.threads) : 1;
   cell.left_out = left_out_of(network.config);
   cell.asked_messages = network.messages;
-  if (!cell.left_out.empty()) check_first_rounds(whole, {.stop = options.stop, .data = &trials.data()}, of_simulations);
+  cell.asked_s = network.duration_s;
+  if (!cell.left_out.empty()) check_first_rounds(whole, {.stop = limited.stop, .data = &trials.data()}, of_simulations);
   preparing.reset();
 
   RoundClock measured, others, simulated;
   const auto messages = [&] { return measured.messages() + others.messages(); };
   const UsageMeter meter;
-  StressOptions patient = options;  // A round may take as long as the whole simulation did.
-  patient.patience += duration_from_seconds(4 * trials.simulated().summary.wall_time_s);
+  const double simulation_s = trials.simulated().summary.wall_time_s;
+  StressOptions patient = limited;  // A round may take as long as the whole simulation did.
+  patient.patience += duration_from_seconds(4 * simulation_s);
   const Watchdog watchdog{patient, verdicts, messages, [&, seen = std::uint64_t{0}]() mutable {
                             return trials.is_alive() || std::exchange(seen, simulated.messages()) != simulated.messages();
                           }};
   if (network.replay.empty())
     check_early_ends(whole.runtime.threads, watchdog.stop(), verdicts);
-  const auto began = SteadyClock::now();
-  const double until_s = network.duration_s.value_or(network.messages ? 1e9 : kUsualDurationS);
+  const double began_s = limit.elapsed_s();
+  const double until_s = network.duration_s.value_or(began_s + (network.messages ? 1e9 : kUsualDurationS));
   if (!network.replay.empty()) trials.replay(network.replay, {.stop = watchdog.stop()}, cell);
   for (std::uint64_t run = 0; network.replay.empty() && verdicts.clean() && !watchdog.stop().stop_requested(); ++run) {
     const RunVariation variation = trials.variation(run);
     const bool is_measured = trials.is_measured(variation);
+    const double longest_s = network.duration_s ? (limit.left_s() - kSimulationsPerCheck * simulation_s) / 2
+                                                : until_s - began_s;
     trials.run(variation, {.stop = watchdog.stop(), .observers = {is_measured ? &measured : &others}, .chaos = options.chaos},
-               std::max(until_s, kUsualDurationS), cell);
+               longest_s, cell);
+    if (!watchdog.stop().stop_requested() || watchdog.stuck()) cell.messages = messages();  // Only these were checked.
     if (variation.fault_seed)
       check_under_faults(whole, trials.longest_round_s(), *variation.fault_seed,
                          {.stop = watchdog.stop(), .observers = {&simulated}, .data = &trials.data()}, of_simulations);
-    cell.messages = messages();
-    cell.elapsed_s = std::chrono::duration<double>(SteadyClock::now() - began).count();
-    if ((run + 1) % trials.kinds() == 0 && (cell.elapsed_s >= until_s || cell.messages >= network.messages.value_or(UINT64_MAX))) break;
+    const bool has_enough = limit.elapsed_s() >= until_s || cell.messages >= network.messages.value_or(UINT64_MAX);
+    if ((run + 1) % trials.kinds() == 0 && has_enough) break;
   }
+  cell.elapsed_s = limit.elapsed_s() - began_s;
   // The new folder may replace the one that had the recording.
   if (!network.replay.empty() && !verdicts.clean()) cell.failed_run = FailedRun{network.replay, {}};
-  cell.interrupted = watchdog.stop().stop_requested() && !watchdog.stuck();
+  cell.interrupted = options.stop.stop_requested() && !watchdog.stuck();
+  if (network.replay.empty() && verdicts.clean()) {
+    cell.unchecked = trials.unchecked();
+    cell.is_out_of_time = !cell.interrupted && trials.lacked_time();
+  }
   meter.report(cell);
   measured.report(cell);
   add_violations(of_simulations, verdicts);

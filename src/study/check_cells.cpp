@@ -6,6 +6,7 @@
 #include "stakemine/study/study.hpp"
 
 #include "study/search_trials.hpp"
+#include "tasks/own/started_work.hpp"
 
 #include <functional>
 #include <limits>
@@ -52,6 +53,7 @@ std::vector<CellEstimate> check_cells(const Study& study, config::InputFiles* in
     try {
       const experiment::ExperimentConfig config = study.config(cell);
       warn_of_listed_miners(config);
+      tasks::check_work_options(config.task, config.seed, config.file);
       cells[cell] = estimate(config);
       refuse_memory(config, cells[cell], usable_bytes);
       if (inputs != nullptr && !config.files.empty()) return [inputs, files = config.files] { inputs->add(files); };

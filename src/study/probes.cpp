@@ -10,6 +10,7 @@
 #include "experiment/summary/lost_work.hpp"
 #include "study/candidates.hpp"
 #include "study/graph_candidates.hpp"
+#include "study/own_work_trials.hpp"
 #include "study/search_trials.hpp"
 #include "study/useful_work.hpp"
 
@@ -182,6 +183,7 @@ void Probes::simulate(std::uint64_t number, std::uint64_t nodes, std::uint64_t r
   try {
     experiment::ExperimentConfig config = with_overrides(base_of_size(study_, nodes), set);
     config.runtime.threads = study_.threads().back();
+    skip_work(config, study_.work_outline());
     StudyOptions options = simulator_->options;
     options.observer = nullptr;
     Journal single = Journal::in_memory();

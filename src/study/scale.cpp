@@ -13,6 +13,7 @@
 #include "experiment/config/node_table.hpp"
 #include "experiment/run/listed_nodes.hpp"
 #include "study/candidates.hpp"
+#include "study/own_work_trials.hpp"
 #include "study/probes.hpp"
 
 #include <algorithm>
@@ -130,6 +131,7 @@ ScaleStudy::ScaleStudy(experiment::ExperimentConfig config, ScaleOptions options
         "{}: /miners: scale does not support several identities per miner; expected \"identities\": 1", base_.file));
   base_.report.attack_baselines = false;
   base_.report.fault_baselines = false;
+  outline_ = outline_of(base_);
   std::ranges::sort(options_.nodes);
   std::uint64_t trials = 0;
   for (const std::uint64_t nodes : options_.nodes) {
@@ -173,6 +175,7 @@ experiment::ExperimentConfig ScaleStudy::config(std::uint64_t cell) const {
   rescale(sized, wanted.nodes);
   sized.runtime.threads = wanted.threads;
   if (wanted.without) lift(*wanted.without, sized);
+  if (wanted.without) skip_work(sized, outline_);
   return sized;
 }
 

@@ -9,6 +9,7 @@
 #include "stakemine/study/journal.hpp"
 #include "stakemine/tasks/loaded_data.hpp"
 
+#include "study/own_work_trials.hpp"
 #include "study/process_meter.hpp"
 
 #include <algorithm>
@@ -68,6 +69,8 @@ class StudyLoop {
   void warm_up(const std::vector<std::uint64_t>& pending) const {
     constexpr double kCheapS = 0.05;
     if (options_.order != StudyOptions::Order::one_at_a_time || pending.empty()) return;
+    // The estimate does not know what a user's own work costs.
+    if (simulated_work_of(study_.config(study_.trial(pending.front()).cell)) != nullptr) return;
     if (seconds_of(pending.front()) < kCheapS) (void)run_trial(pending.front(), 1);
   }
 
@@ -97,6 +100,7 @@ class StudyLoop {
     try {
       experiment::ExperimentConfig config = study_.config(trial.cell);
       config.seed = trial.seed;
+      if (options_.asks_only_times) skip_measured_work(config);
       if (!config.runtime.memory_limit_bytes) config.runtime.memory_limit_bytes = memory_bytes_;
       if (concurrent_trials > 1) config.runtime.threads = 1;
       // A run must not take all cores of a machine on which the study was given only some.

@@ -28,6 +28,8 @@ target_link_libraries(study_bench PRIVATE stakemine::study benchmark::benchmark 
 add_executable(own_work_bench own_work_bench.cpp)
 target_include_directories(own_work_bench PRIVATE ${PROJECT_SOURCE_DIR}/docs/examples)
 target_link_libraries(own_work_bench PRIVATE stakemine::experiment TBB::tbb)
+add_executable(own_costs_works own_costs_works.cpp)
+target_link_libraries(own_costs_works PRIVATE stakemine::stakemine)
 
 add_executable(faults_bench faults_bench.cpp)
 target_link_libraries(faults_bench PRIVATE stakemine::experiment benchmark::benchmark benchmark::benchmark_main)

@@ -49,6 +49,14 @@ struct Spelling {
   void apply(const Letters& all) { state += all.text; }
 };
 
+// It has the members by which a matrix of Eigen looks like a container.
+struct ForeignMatrix {
+  using value_type = double;
+  void begin();
+  void resize(int);
+};
+
+static_assert(!detail::Serializable<ForeignMatrix>);
 static_assert(ShardWork<Spelling> && !ShardWork<Letters>);
 static_assert(!detail::Serializable<std::map<std::string_view, int>> && !detail::Serializable<std::vector<int*>>);
 
@@ -100,6 +108,16 @@ TEST(OwnWork, StaysWithAnEditedConfigAndLeavesLaterOnesAlone) {
   }();
   EXPECT_EQ(simulate(edit_config(config, {{{"task", "shard_work"}, 7}})).summary.own_work->shard_work_flop, 7);
   EXPECT_THROW((void)read_config_text(text, "own"), UserError);
+}
+
+TEST(OwnWork, EachOfTwoReadsItsOwnConfigAndKnowsItsResult) {
+  const std::string text = R"({"seed": 1, "rounds": 1, "miners": [{"count": 2}]})";
+  Tally tally;
+  const OwnWork first{Spelling{&tally, "first "}}, second{Spelling{&tally, "second "}};
+  const RunResult of_latest = simulate(read_config_text(text, "own"));
+  EXPECT_THAT(second.state_of(of_latest), testing::StartsWith("second 0 1"));
+  EXPECT_THROW((void)first.state_of(of_latest), UserError);
+  EXPECT_THAT(first.state_of(simulate(first.read_config_text(text, "own"))), testing::StartsWith("first 0 1"));
 }
 
 TEST(OwnWork, ContainersAreSavedAndShownAsJson) {

@@ -55,7 +55,7 @@ READERS = {
     "help": [[NAME]],
     "completion": [[NAME]],
 }
-WITHOUT_NAMES = {"schema"}
+WITHOUT_NAMES = {"schema", "profile"}  # This program refuses `profile`; tests/own_work has one that runs it.
 CONTROL = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\udc80-\udc9f]|^broken", re.MULTILINE)
 AWKWARD = 'Anna\'s run $(touch gone) "x"'
 

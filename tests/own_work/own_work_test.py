@@ -53,9 +53,9 @@ class InFolder(unittest.TestCase):
     def network(self, **sections: Any) -> None:
         (self.folder / "network.json").write_text(json.dumps({"seed": 1, "rounds": 3, "miners": EIGHT, **sections}))
 
-    def call(self, *words: object, status: int = 0, mistake: str = "") -> str:
+    def call(self, *words: object, status: int = 0, mistake: str = "", work: str = "") -> str:
         """Returns all that the command prints, in one line."""
-        environment = {**os.environ, "MISTAKE": mistake}
+        environment = {**os.environ, "MISTAKE": mistake, "WORK": work}
         done = subprocess.run(
             [*map(str, words)], cwd=self.folder, env=environment, capture_output=True, text=True, check=False
         )
@@ -210,10 +210,11 @@ class Mistakes(InFolder):
             ("order", THREE, "divided. In round 2, miner 1.*70 at /shards/0"),
             ("rounding", THREE[:1], "divided. In round 2, miner 0.*/wave"),
             ("compute", THREE, "round 2, miner 2.*planted"),
+            ("drift", THREE, "round 2, two calls of your `apply`"),
         ):
             with self.subTest(mistake):
                 self.network(miners=miners, rounds=2)
-                printed = self.call(TRIAL, "stress", "network.json", "--duration", 0.01, mistake=mistake, status=1)
+                printed = self.call(TRIAL, "stress", "network.json", "--messages", 1, mistake=mistake, status=1)
                 self.assertRegex(printed, f"^The fault is in your code.*{cause}")
 
 
@@ -277,6 +278,7 @@ class Installed(InFolder):
             ("merge(Counts& all", "merge(Counts all", "needs: static void merge"),
             ("range) const", "range)", "needs: Result compute"),
             ("state", "total", "needs a member `state`"),
+            ("void apply", "void on_work_round(stakemine::WorkRound&) {}\nvoid apply", "WorkRound& round) const"),
         ):
             (self.folder / "wrong.cpp").write_text(code.replace(right, wrong))
             printed = self.call("c++", "-std=c++20", "-fsyntax-only", f"-I{DOCS.parent}/include", "wrong.cpp", status=1)

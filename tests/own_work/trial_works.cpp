@@ -2,6 +2,7 @@
 // A work whose merge is not commutative: it lists its shards. The variable MISTAKE plants a mistake in it.
 #include "stakemine/shard_work.hpp"
 
+#include <atomic>
 #include <cmath>
 #include <csignal>
 #include <cstdlib>
@@ -45,6 +46,8 @@ struct Listing {
       result.shards.assign(tree.begin(), tree.end());
     }
     if (has("counter")) result.wave += static_cast<double>(++buffer[0]);
+    static std::atomic<int> calls = 0;
+    if (mistake == "last bit" && ++calls % 3 == 0) result.wave = std::nextafter(result.wave, 1e9);
     if (has("rounding")) result.wave = std::ceil(result.wave + 0.25);
     return result;
   }
@@ -56,6 +59,8 @@ struct Listing {
   void apply(Listed all, std::span<const ShardRange> missing) {
     const bool throws = has("apply");
     if (has("kill")) std::raise(SIGKILL);
+    static double calls = 0;
+    if (has("drift")) all.wave += ++calls;
     state.emplace_back().first = std::move(all);
     for (const ShardRange& range : missing)
       for (std::uint64_t index = 0; index < range.count; ++index) state.back().second.push_back(range.first + index);

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import collections
+import pathlib
 import tempfile
 import traceback
 import unittest
@@ -34,6 +35,29 @@ class Listing:
 
     def apply(self, merged: Any) -> None:
         self.state += merged
+
+
+class Shrinking:
+    """It has its shards and its state only when it has started."""
+
+    def on_work_start(self, run: Any) -> None:
+        self.factor, self.shards, self.state = run.option("factor", 0.5), run.option("size", 10), 1.0
+        self.seed = run.seed()
+
+    def compute(self, shards: range) -> float:
+        return self.factor * len(shards)
+
+    def merge(self, merged: float, following: float) -> float:
+        return merged + following
+
+    def apply(self, merged: float) -> None:
+        self.state *= merged / self.shards
+
+    def on_work_round(self, ended: Any) -> None:
+        ended.set("value", self.state)
+
+    def on_work_finish(self, run: Any) -> None:
+        pathlib.Path(run.folder(), "seed.txt").write_text(str(self.seed))
 
 
 def network(task: object, **sections: object) -> dict[str, Any]:
@@ -109,9 +133,33 @@ class OwnWork(unittest.TestCase):
             sm.run(network(listing_with(apply=lambda own, merged: setattr(own, "latest", merged))))
 
     def test_stress_finds_a_dependence_on_the_division(self) -> None:
-        self.assertTrue(sm.stress(network(Listing()), duration=0.01).passed)
-        wrong = sm.stress(network(listing_with(merge=lambda _, merged, following: following + merged)), duration=0.01)
+        self.assertTrue(sm.stress(network(Listing()), messages=1).passed)
+        wrong = sm.stress(network(listing_with(merge=lambda _, merged, following: following + merged)), messages=1)
         self.assertRegex(str(wrong.summary), "The fault is in your code.*round 1, miner 1")
+
+    def test_options_metrics_and_the_final_file(self) -> None:
+        config = network({"type": Shrinking(), "options": {"factor": 0.25}}, rounds=9, stop_when="value < 0.02", seed=7)
+        with tempfile.TemporaryDirectory() as folder:
+            run = sm.run(config, out=f"{folder}/run")
+            self.assertEqual(pathlib.Path(folder, "run/seed.txt").read_text(), "7")
+        self.assertEqual(list(run.rounds["value"]), [1 / 4, 1 / 16, 1 / 64])
+        self.assertEqual(sm.run(config, workers=1).state, 1 / 64)
+        with self.assertRaisesRegex(sm.ConfigError, 'factr: Shrinking does not read this option; expected "factor"'):
+            sm.run(config, set={"/task/options/factr": 1})
+        sweep = sm.sweep(network(Shrinking()), {"/task/options/factor": [0.5, 0.25]}, seeds=1, metrics=["value"])
+        self.assertEqual(list(sweep.runs["value"]), [1 / 8, 1 / 64])
+
+    def test_a_study_with_costs_computes_nothing(self) -> None:
+        calls = []
+        work = listing_with(compute=lambda _, shards: calls.append(shards) or list(shards), apply=lambda _, merged: None)
+        with tempfile.TemporaryDirectory() as folder:
+            costs = sm.profile(network(work, rounds=1), out=f"{folder}/costs.json")
+            self.assertEqual((costs["costs_of"], costs["shards"]), ("Changed", 100))
+            config = network({"type": work, "costs": f"{folder}/costs.json"})
+            round_s = sm.run(config).summary["virtual_time_s"] / 3
+            calls.clear()
+            self.assertAlmostEqual(sm.scale(config, nodes=[3], repetitions=1).runs["round_time_s"][0], round_s)
+        self.assertEqual(calls, [])
 
     def test_the_manual(self) -> None:
         manual_examples.check_example(self, "own-work.md")

@@ -53,6 +53,8 @@ set_tests_properties(Round.CoordinatorHasTheKnownAnswers PROPERTIES LABELS rando
 
 add_test(NAME Round.RunsOnRealThreads COMMAND ${round_python}/threads_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.RunsOnRealThreads PROPERTIES LABELS random TIMEOUT 600)
+add_test(NAME Stress.GivesHonestVerdicts COMMAND ${round_python}/stress_verdicts_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Stress.GivesHonestVerdicts PROPERTIES LABELS random TIMEOUT 600)
 add_test(NAME Round.ScaffoldReachesTheOptimum COMMAND ${round_python}/scaffold_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.ScaffoldReachesTheOptimum PROPERTIES LABELS random TIMEOUT 600)
 set(shipped_stress ${round_python}/shipped_stress_test.py $<TARGET_FILE:stakemine>)

@@ -94,7 +94,7 @@ struct StressArguments {
   std::string config;
   std::string duration, nodes, threads;  ///< nodes and threads are comma-separated
   std::vector<std::string> sets, limits;
-  std::optional<std::uint64_t> seed, messages, chaos, explore, schedule, depth;
+  std::optional<std::uint64_t> seed, messages, chaos, explore, schedule, depth, repetitions;
   std::string out, replay;
   bool force = false, quiet = false, json = false;
   std::vector<std::string> command_line;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/command_parts.hpp"
+#include "stakemine/profile_command.hpp"
 #include "stakemine/report/incentives_job.hpp"
 #include "stakemine/report/incentives_report.hpp"
 #include "stakemine/report/wording.hpp"
@@ -17,6 +18,7 @@ int incentives_command(const IncentivesArguments& arguments) {
   StudyTerminal terminal{arguments.study, arguments.json ? stderr : stdout};
   report::IncentivesJob job{read_network(arguments.config, arguments.sets, arguments.seed), arguments.threads,
                             terminal.options()};
+  if (!arguments.study.quiet) advise_profile(arguments.config, arguments.sets);
 
   const report::IncentivesJobResult done = terminal.run(job);
   if (done.report && arguments.json)

@@ -6,10 +6,12 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/input_notes.hpp"
 #include "stakemine/help_command.hpp"
+#include "stakemine/profile_command.hpp"
 #include "stakemine/ranks/launched_ranks.hpp"
 #include "stakemine/shard_work.hpp"
 #include "stakemine/terminal.hpp"
 
+#include "core/platform/single_heap.hpp"
 #include "report/store/program_name.hpp"
 
 #include <cerrno>
@@ -220,6 +222,7 @@ void add_stress(CLI::App& app, StressArguments& arguments) {
   stress.add_option("--duration", arguments.duration,
                     "Duration of the test, in seconds or with a unit, such as \"2 min\"");
   add_number(stress, "--messages", arguments.messages, "Approximate number of messages");
+  add_number(stress, "--repetitions", arguments.repetitions, "Repeat each test, to show the spread of its speed");
   stress
       .add_option("--threads", arguments.threads,
                   "Numbers of threads (0: one per core); may exceed the number of cores")
@@ -393,7 +396,7 @@ bool simulates_in_one_process(const CLI::App& command) {
   const std::string& name = command.get_name();
   if (name == "sweep") return command.count("--part") == 0;
   return name == "scale" || name == "plan" || name == "incentives" || name == "whatif" || name == "stress" ||
-         name == "hub";
+         name == "hub" || name == "profile";
 }
 
 int dispatch(int argc, char** argv) {
@@ -419,6 +422,7 @@ int dispatch(int argc, char** argv) {
   add(add_whatif, whatif_command).command_line = command_line;
   add(add_hub, hub_command);
   add(add_stress, stress_command).command_line = command_line;
+  add(add_profile, profile_command);
   add(add_report, report_command).command_line = command_line;
   add(add_diff, diff_command);
   add(add_new, new_command);
@@ -470,6 +474,7 @@ void explain_termination_without_memory() {
 }  // namespace stakemine::tools
 
 int stakemine::detail::run_commands(int argc, char** argv, const char* mpi_plug_in) {
+  platform::fit_heaps_to_address_limit();
   tools::further_plug_in() = mpi_plug_in;
   if (argc > 0 && tasks::WorkScope::current() != nullptr) report::program_name() = argv[0];
   // A closed pipe and a limit on file sizes must be reported as write errors instead of killing the process.

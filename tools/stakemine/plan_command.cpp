@@ -2,11 +2,13 @@
 #include "stakemine/command_parts.hpp"
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/profile_command.hpp"
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/plan_job.hpp"
 #include "stakemine/report/sizing_job.hpp"
 
 #include "core/printable.hpp"
+#include "report/job/work_metric_names.hpp"
 
 #include <fmt/core.h>
 
@@ -34,7 +36,7 @@ study::SweepConfig sweep_of_plan(const PlanArguments& arguments) {
   for (const std::string& condition : sweep.require.value_or(std::vector<std::string>{}))
     conditions.emplace_back(condition);
   for (const std::string& condition : arguments.require) {
-    (void)report::read_requirement(condition, "--require");
+    (void)report::read_requirement(report::with_work_metric(condition), "--require");
     conditions.emplace_back(condition);
   }
   overrides.push_back({{"require"}, conditions});
@@ -46,6 +48,7 @@ int plan_sweep_file(const PlanArguments& arguments) {
   report::SizingJob job{sweep_of_plan(arguments), {.threads = arguments.threads.value_or(0)}, terminal.options()};
   const report::SizingJobResult done = terminal.run(job);
   if (!arguments.study.quiet) print_plan(done.answer, done.table, done);
+  if (!arguments.study.quiet) advise_profile(arguments.config, arguments.sets);
   const int status = end_study(done);
   return status == kDone && done.outcome == study::PlanOutcome::out_of_reach ? kFailed : status;
 }
@@ -74,6 +77,7 @@ int plan_command(const PlanArguments& arguments) {
       terminal.options()};
   const report::PlanJobResult done = terminal.run(job);
   if (!arguments.study.quiet) print_plan(report::answer_of(done.report), report::plan_table(done.report), done);
+  if (!arguments.study.quiet && done.report.assumes_work) advise_profile(arguments.config, arguments.sets);
   const int status = end_study(done);
   return status == kDone && !done.report.result.meets ? kFailed : status;
 }

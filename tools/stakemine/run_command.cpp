@@ -4,6 +4,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/engine/signals.hpp"
 #include "stakemine/experiment/config.hpp"
+#include "stakemine/profile_command.hpp"
 #include "stakemine/ranks/cost_estimate.hpp"
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/progress.hpp"
@@ -122,6 +123,7 @@ int run_and_print(const RunArguments& arguments, const experiment::ExperimentCon
       const auto verbosity = arguments.verbose ? report::Verbosity::verbose : report::Verbosity::brief;
       std::cout << report::closing_summary(done.result, done.directory, verbosity) << std::flush;
       if (!arguments.verbose) print_left_out(config);
+      advise_profile(config);
     }
   }
   if (cost != nullptr && !arguments.quiet && !interrupted) std::fputs(cost->describe(done.result).c_str(), stderr);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/command_parts.hpp"
 #include "stakemine/core/ids.hpp"
+#include "stakemine/profile_command.hpp"
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/scale_job.hpp"
 
@@ -32,6 +33,7 @@ int scale_command(const ScaleArguments& arguments) {
     std::fflush(stdout);
     fmt::print(stderr, "\nPage: {0}/report.html\nTable: {0}/scale.csv\nAdvice: {0}/advice.json\n",
                printable(done.directory.string()));
+    advise_profile(config);
   }
   return end_study(done);
 }

@@ -2,6 +2,7 @@
 #include "stakemine/command_parts.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/ids.hpp"
+#include "stakemine/core/now_ns.hpp"
 #include "stakemine/engine/signals.hpp"
 #include "stakemine/report/stress_job.hpp"
 #include "stakemine/terminal.hpp"
@@ -24,7 +25,8 @@ report::StressJobOptions stress_options(const StressArguments& arguments) {
       .overwrite = arguments.force ? report::Overwrite::replace : report::Overwrite::refuse,
       .command_line = arguments.command_line,
       .notify = print_note,
-      .replay = arguments.replay};
+      .replay = arguments.replay,
+      .repetitions = arguments.repetitions.value_or(1)};
   if (!arguments.duration.empty())
     options.duration_s = parse_seconds(arguments.duration, "--duration", report::kShortestStress_s);
   if (!arguments.nodes.empty()) options.nodes = parse_counts(arguments.nodes, "--nodes", 1, kMaximumMiners);
@@ -43,18 +45,21 @@ int stress_command(const StressArguments& arguments) {
   report::ConfigInput input{.file = arguments.config, .overrides = parse_overrides(arguments.sets)};
   if (arguments.seed) input.overrides.push_back({{"seed"}, *arguments.seed});
   report::StressJobOptions options = stress_options(arguments);
-  const bool shows_progress = !arguments.quiet && ::isatty(STDERR_FILENO) == 1;
   const bool shows_table = !arguments.quiet && !arguments.json;
-  if (shows_progress)
-    options.progress = [](const std::string& line) {
-      clear_terminal_line();
-      fmt::print(stderr, "{}", line);
+  // Elsewhere than on a terminal, only a test that lasts shows its progress.
+  constexpr std::int64_t kQuiet_ns = 5'000'000'000;
+  const report::ProgressStyle style = report::ProgressStyle::detect(STDERR_FILENO);
+  report::Progress progress{STDERR_FILENO, style, 0};
+  const std::int64_t first_ns = now_ns() + (style.form == report::ProgressStyle::Form::bar ? 0 : kQuiet_ns);
+  if (!arguments.quiet)
+    options.progress = [&](const std::string& line) {
+      if (now_ns() >= first_ns) progress.note(line);
     };
-  if (shows_progress) options.cell_finished = [](const stress::StressCell&) { clear_terminal_line(); };
   report::StressJob job{input, std::move(options)};
   std::stop_source interrupt;
   const engine::InterruptHandler handler{interrupt};
   const report::StressJobResult done = job.run(interrupt.get_token());
+  progress.finish();
 
   if (shows_table) std::cout << report::stress_conclusion(done.report) << std::flush;
   if (arguments.json) print_json([&](std::ostream& out) { report::write_stress_json(out, done.report); });

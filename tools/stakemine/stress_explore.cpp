@@ -28,6 +28,7 @@ void refuse_options_without_effect(const StressArguments& arguments) {
   if (!arguments.replay.empty()) refuse("--replay");
   if (!arguments.duration.empty()) refuse("--duration");
   if (!arguments.out.empty()) refuse("--out");
+  if (arguments.repetitions) refuse("--repetitions");
   if (arguments.force) refuse("--force");
   if (arguments.json) refuse("--json");
   if (!arguments.limits.empty()) refuse("--fail-if");

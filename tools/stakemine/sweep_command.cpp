@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/command_parts.hpp"
+#include "stakemine/profile_command.hpp"
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/sweep_job.hpp"
@@ -34,6 +35,7 @@ int sweep_command(const SweepArguments& arguments) {
     std::fputs(report::sweep_table(*done.report, kMostTableLines).c_str(), stdout);
     std::fflush(stdout);
     fmt::print(stderr, "\nPage: {0}/report.html\nTable: {0}/sweep.csv\n", printable(done.directory.string()));
+    advise_profile(arguments.sweep, arguments.sets);
   }
   return end_study(done);
 }

@@ -132,8 +132,4 @@ int output_error() {
   return filtered_output().error();
 }
 
-void clear_terminal_line() {
-  (void)write_unfiltered(STDERR_FILENO, "\r\x1b[K");
-}
-
 }  // namespace stakemine::tools

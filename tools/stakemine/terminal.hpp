@@ -25,7 +25,4 @@ void print_json(const std::function<void(std::ostream&)>& write);
 /// The `errno` of the last write to standard output that failed, or 0.
 [[nodiscard]] int output_error();
 
-/// Clears the current line of standard error, which must be a terminal.
-void clear_terminal_line();
-
 }  // namespace stakemine::tools

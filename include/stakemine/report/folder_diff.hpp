@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Compares two stored runs or two stored studies: `stakemine diff`.
+/// Compares two stored runs, studies or stress tests: `stakemine diff`.
 #pragma once
 
 #include "stakemine/report/difference.hpp"

@@ -7,6 +7,12 @@
 namespace stakemine::report {
 
 template <class Io>
+void members_of(Io& io, typename Io::template Of<tasks::WorkMetric>& metric) {
+  io("name", metric.name);
+  io("last", metric.last);
+}
+
+template <class Io>
 void members_of(Io& io, typename Io::template Of<tasks::OwnWorkReport>& work) {
   io("shards", work.shards);
   io("missing_shards", work.missing_shards);
@@ -17,6 +23,10 @@ void members_of(Io& io, typename Io::template Of<tasks::OwnWorkReport>& work) {
   io("shard_work_is_assumed", work.shard_work_is_assumed);
   io("measured_shard_s", work.measured_shard_s);
   io("measured_shard_work_flop", work.measured_shard_work_flop);
+  io("has_costs", work.has_costs);
+  io("merge_s", work.merge_s);
+  io("measured_imbalance_s", work.measured_imbalance_s);
+  io.unless_empty("metrics", work.metrics);
 }
 
 }  // namespace stakemine::report

@@ -18,7 +18,8 @@ struct PlanReport {
   study::PlanConfig plan;
   config::Condition condition;  ///< its figure is a path in summary.json
   study::PlanResult result;
-  std::string currency{};  ///< of the network's prices
+  std::string currency{};     ///< of the network's prices
+  bool assumes_work = false;  ///< the time of a user's own work is neither given nor measured
 };
 
 /// Reads a condition on a number of summary.json, such as "virtual_time_s <= 20 s". \param place names the text in

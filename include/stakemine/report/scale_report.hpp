@@ -33,6 +33,7 @@ struct ScaleReport {
   bool is_in_real_time = false;  ///< the runs had the wall clock
   /// Under the wall clock: `network` for each number of threads. Otherwise they are all equal, and this is empty.
   std::vector<StudyResult> network_by_threads{};
+  bool assumes_work = false;  ///< the time of a user's own work is neither given nor measured
 };
 
 [[nodiscard]] ScaleReport make_scale_report(const study::ScaleStudy& study, std::vector<study::TrialRecord> records);

@@ -18,6 +18,7 @@
 namespace stakemine::report {
 
 inline constexpr std::uint64_t kMostStressThreads = 1024;
+inline constexpr std::uint64_t kMostStressRepetitions = 1000;
 inline constexpr double kShortestStress_s = 1e-3;
 
 struct StressJobOptions {
@@ -36,6 +37,7 @@ struct StressJobOptions {
   std::function<void(const stress::StressCell& cell)> cell_finished{};
   std::function<void(const std::string& line)> notify{};  ///< receives messages for the user
   std::filesystem::path replay{};  ///< the recording.csv of a failed test of a network, to replay only that run
+  std::uint64_t repetitions = 1;   ///< of each test, to show how much its rate and its percentiles vary
 };
 
 struct StressJobResult {
@@ -45,7 +47,7 @@ struct StressJobResult {
   std::filesystem::path target{};     ///< the requested folder; empty: none
   std::filesystem::path directory{};  ///< with the result; not `target` if something else took that name
 
-  /// Whether all invariants and limits held.
+  /// Whether all invariants and limits held, as far as they were checked (StressCell::unchecked).
   [[nodiscard]] bool passed() const { return report.clean() && report.failed_limits.empty(); }
 };
 

@@ -26,6 +26,7 @@ struct StressReport {
   std::vector<stress::StressCell> cells;
   std::string replay_command{};  ///< repeats the first run that has failed, if its recording was written
   bool runs_users_code = false;  ///< whether the task of the network is a user's
+  std::vector<std::string> kept_limits{};  ///< a line with the value of each other limit in each cell
 
   [[nodiscard]] bool clean() const;
   [[nodiscard]] bool interrupted() const;

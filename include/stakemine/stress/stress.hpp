@@ -61,6 +61,12 @@ struct FailedRun {
   std::vector<std::pair<Round, protocol::AssignmentRecord>> history;  ///< in the seconds of the config
 };
 
+/// The speed in one of several repetitions of a test.
+struct Repetition {
+  double messages_a_second = 0;
+  std::optional<std::array<double, kQuantiles.size()>> corrected_s{};  ///< absent if no latency was measured
+};
+
 /// The result of one load or network with a given number of nodes and threads.
 struct StressCell {
   std::uint64_t nodes = 0, threads = 0;
@@ -85,6 +91,13 @@ struct StressCell {
   std::optional<NetworkCoverage> coverage{};  ///< absent for a load
   std::optional<FailedRun> failed_run{};
   std::optional<std::uint64_t> asked_messages{};  ///< if the test was to end after so many
+  std::optional<double> asked_s{};                ///< if it was to end after this time
+  /// What the test has not checked, such as "rounds 5 to 100".
+  std::vector<std::string> unchecked{};
+  bool is_out_of_time = false;  ///< the duration ran out before all of that was checked
+  std::string rounding{};       ///< where a user's own work has repeated only within the tolerance; else empty
+  /// Empty for a single test. Otherwise the rate and the percentiles above are their medians, and counts their sums.
+  std::vector<Repetition> repetitions{};
 
   [[nodiscard]] bool clean() const;
 };
@@ -99,6 +112,8 @@ struct StressOptions {
   /// Random disturbances of the threads: delays, pauses, changed orders, and workers that end. For a network there are
   /// also runs with random faults.
   std::optional<engine::ChaosOptions> chaos;
+  /// Receives a line about the checks of a user's own work, ten times per second. May be null.
+  std::function<void(const std::string& line)> show_check{};
 };
 
 /// Runs a load with `config.actors` actors on `config.runtime.threads` threads. Before that, it runs a short version
@@ -106,7 +121,8 @@ struct StressOptions {
 [[nodiscard]] StressCell run_load(const StressConfig& config, const StressOptions& options);
 
 /// Runs a whole network repeatedly until `messages` or `duration_s` is reached (default: kUsualDurationS), and compares
-/// each round with a replay on one thread, or with virtual time. Latencies are durations of rounds.
+/// each round with a replay on one thread, or with virtual time. Latencies are durations of rounds. Only a given
+/// duration interrupts a run: after one more second, or a tenth more if that is longer.
 struct NetworkStress {
   experiment::ExperimentConfig config;
   std::optional<std::uint64_t> messages;

@@ -9,11 +9,16 @@
 #include <array>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
+
+namespace stakemine::tasks {
+class WorkOutline;
+}  // namespace stakemine::tasks
 
 namespace stakemine::study {
 
@@ -74,6 +79,8 @@ class ScaleStudy final : public Study {
   [[nodiscard]] std::span<const std::uint32_t> threads() const { return options_.threads; }
   [[nodiscard]] const ScaleOptions& options() const { return options_; }
   [[nodiscard]] const experiment::ExperimentConfig& base() const { return base_; }
+  /// What the search knows of a user's own work, so that it need not compute it; null for other tasks.
+  [[nodiscard]] const std::shared_ptr<tasks::WorkOutline>& work_outline() const { return outline_; }
   [[nodiscard]] std::uint64_t repetitions(std::uint64_t nodes) const;
 
   [[nodiscard]] std::vector<NamedHash> identity() const override;
@@ -87,6 +94,7 @@ class ScaleStudy final : public Study {
 
  private:
   experiment::ExperimentConfig base_;
+  std::shared_ptr<tasks::WorkOutline> outline_;
   ScaleOptions options_;
   std::vector<Limit> limits_;
   std::vector<Trial> trials_;

@@ -112,6 +112,9 @@ struct StudyOptions {
     rethrow,  ///< an error ends the study; a run that cannot go on is a result, as for experiment::simulate()
   };
   Failures failures = Failures::record;
+  /// Whether the study reads neither the state nor a metric of a user's own work. With /task/costs, that work is then
+  /// not computed.
+  bool asks_only_times = false;
 };
 
 /// Whether this part of the study contains the trial.

@@ -4,10 +4,18 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
+#include <vector>
 
 namespace stakemine::tasks {
 
 class ShardCode;
+
+/// A figure that the work sets in `on_work_round`.
+struct WorkMetric {
+  std::string name;
+  double last = 0;
+};
 
 struct OwnWorkReport {
   std::uint64_t shards = 0;          ///< of one round
@@ -19,6 +27,12 @@ struct OwnWorkReport {
   bool shard_work_is_assumed = false;
   /// Wall clock only: the real time for a shard, and the work that a miner of median speed does in that time.
   std::optional<double> measured_shard_s{}, measured_shard_work_flop{};
+  bool has_costs = false;  ///< whether the simulated times come from a profile
+  /// The coordinator's time for `merge` and `apply` in a round: from the profile, or measured under the wall clock.
+  std::optional<double> merge_s{};
+  /// Wall clock only: how much longer the slowest range of a round took than it would with equal shards.
+  std::optional<double> measured_imbalance_s{};
+  std::vector<WorkMetric> metrics{};
 };
 
 }  // namespace stakemine::tasks

@@ -5,6 +5,7 @@
 #include "stakemine/core/archive.hpp"
 #include "stakemine/core/blocks.hpp"
 #include "stakemine/protocol/shard_range.hpp"
+#include "stakemine/tasks/work_events.hpp"
 
 #include <memory>
 #include <typeinfo>
@@ -49,6 +50,16 @@ class ShardCode {
   [[nodiscard]] virtual BlockRunner worker_runner() const { return {}; }
   /// Whether several calls of compute() really run in this process at the same time.
   [[nodiscard]] virtual bool can_race() const { return true; }
+
+  /// The optional members of the work. start() comes before all other calls of a copy, except name().
+  virtual void start(WorkStart& /*run*/) {}
+  [[nodiscard]] virtual bool has_start() const { return false; }
+  virtual void set_metrics(WorkRound& /*round*/) const {}
+  [[nodiscard]] virtual bool has_metrics() const { return false; }
+  virtual void finish(const WorkFinish& /*run*/) const {}
+
+  /// compute(), which also adds its time to `busy_s`, without the time in which it has waited for a core.
+  [[nodiscard]] virtual ShardResult timed_compute(protocol::ShardRange range, double& busy_s) const;
 };
 
 /// While it lives, every config that the process reads has this work as its task. The latest one counts.
@@ -61,6 +72,7 @@ class WorkScope {
 
   /// Null outside of all scopes. Thread-safe.
   [[nodiscard]] static std::shared_ptr<const ShardCode> current();
+  [[nodiscard]] const std::shared_ptr<const ShardCode>& code() const { return code_; }
 
  private:
   std::shared_ptr<const ShardCode> code_;

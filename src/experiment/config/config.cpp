@@ -301,7 +301,9 @@ const config::ObjectDescription& RuntimeConfig::description() {
           .field("delay_scale", &RuntimeConfig::delay_scale,
                  "Wall clock only: the real seconds for each second of a miner's link and computing, and of deadlines "
                  "and outages. The hub's link has no effect. 0: no delays; deadlines and outages are real seconds.",
-                 {.range = config::between(0, 1e6)});
+                 {.range = config::between(0, 1e6)})
+          .field("scale_rating_deadline", &RuntimeConfig::scale_rating_deadline,
+                 "Wall clock only: whether delay_scale also applies to rating_deadline. Default: it does not.");
   return described;
 }
 

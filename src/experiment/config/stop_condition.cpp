@@ -7,6 +7,8 @@
 #include "stakemine/protocol/round_metrics.hpp"
 
 #include "experiment/config/refusals.hpp"
+#include "tasks/own/own_work_task.hpp"
+#include "tasks/own/work_metrics.hpp"
 
 #include <algorithm>
 #include <vector>
@@ -40,8 +42,15 @@ std::string unknown_column(std::string_view name) {
 
 }  // namespace
 
+bool stops_on_work_metric(const ExperimentConfig& config) {
+  if (!config.stop_when) return false;
+  const std::string_view column = config::figure_of_condition(*config.stop_when);
+  return !dimension_of_column(column) && tasks::is_metric_name(column) && tasks::may_have_metrics(config.task);
+}
+
 std::optional<config::Condition> stop_condition(const ExperimentConfig& config) {
   if (!config.stop_when) return std::nullopt;
+  if (stops_on_work_metric(config)) return config::parse_condition(*config.stop_when, config::Dimension::none);
   const auto dimension = dimension_of_column(config::figure_of_condition(*config.stop_when));
   return dimension ? config::parse_condition(*config.stop_when, *dimension) : std::nullopt;
 }
@@ -50,8 +59,10 @@ void check_stop_when(const ExperimentConfig& config, config::Reader& reader) {
   if (!config.stop_when) return;
   const std::string& text = *config.stop_when;
   const std::string_view column = config::figure_of_condition(text);
-  if (text.find_first_of("<>") != std::string::npos && !dimension_of_column(column))
-    return refuse(reader, "/stop_when", unknown_column(column));
+  if (text.find_first_of("<>") != std::string::npos && !dimension_of_column(column) && !stops_on_work_metric(config))
+    return refuse(reader, "/stop_when",
+                  unknown_column(column) +
+                      (tasks::own_work_of(config.task) != nullptr ? "; your work can add one in `on_work_round`" : ""));
   const std::optional<config::Condition> condition = stop_condition(config);
   if (!condition)
     return refuse(reader, "/stop_when",

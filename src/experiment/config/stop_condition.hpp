@@ -17,6 +17,9 @@ namespace stakemine::experiment {
 /// data.
 void check_stop_when(const ExperimentConfig& config, config::Reader& reader);
 
+/// Whether the column is none of the simulator's, and so must be a metric of the user's own work.
+[[nodiscard]] bool stops_on_work_metric(const ExperimentConfig& config);
+
 /// Whether the column counts faults of messages. In asynchronous mode, those of a round are known only later.
 [[nodiscard]] bool stops_on_faults(const ExperimentConfig& config);
 

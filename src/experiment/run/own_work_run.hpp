@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Ends a run whose miners compute a user's own work. For other tasks, these functions do nothing.
+/// Begins and ends a run whose miners compute a user's own work. For other tasks, these functions do nothing.
 #pragma once
 
 #include "experiment/run/network_run.hpp"
 #include "tasks/own/merging_workload.hpp"
 
 namespace stakemine::experiment {
+
+inline void prepare_own_work(const ExperimentConfig& config, const protocol::Workload& workload) {
+  const auto* const own = dynamic_cast<const tasks::MergingWorkload*>(&workload);
+  if (own != nullptr && config.runtime.clock == Clock::wall && config.runtime.delay_scale > 0)
+    own->estimate_result_size();
+}
 
 /// Why the user's code has ended the run; empty if it has not. The engine takes that for an interruption.
 [[nodiscard]] inline std::string fault_of_work(const protocol::Workload& workload) {
@@ -25,7 +31,13 @@ inline void finish_own_work(protocol::Workload& workload, NetworkRun& run) {
   tasks::MergingWorkload::Outcome outcome = own->finish();
   run.own_work = outcome.report;
   run.work = std::move(outcome.code);
-  if (!outcome.warning.empty()) run.warnings.insert(run.warnings.begin(), std::move(outcome.warning));
+  run.results_table = own->results();
+  run.work_flops = outcome.useful_flop.value_or(run.work_flops);
+  if (outcome.has_waited_for_cores && run.outcomes[protocol::WorkOutcome::late] > 0)
+    outcome.warnings.emplace_back(
+        "miners missed a time limit while they shared this machine's cores, or Python's interpreter, which those of a "
+        "real network do not; use fewer miners, or the virtual clock");
+  run.warnings.insert(run.warnings.begin(), outcome.warnings.begin(), outcome.warnings.end());
 }
 
 inline void report_own_work(const ExperimentConfig& config, const NetworkRun& run, RunResult& result) {
@@ -35,6 +47,8 @@ inline void report_own_work(const ExperimentConfig& config, const NetworkRun& ru
   result.summary.aggregation = "your merge, in the order of the shards";
   if (config.exchange.is_tree())
     result.summary.not_modelled.emplace_back("results that grow in a tree (an aggregator sends one of mean size)");
+  if (config.exchange.is_tree() && run.own_work->has_costs)
+    result.summary.not_modelled.emplace_back("the time in which the aggregators of a tree merge results");
 }
 
 }  // namespace stakemine::experiment

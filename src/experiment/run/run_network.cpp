@@ -285,6 +285,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   RunStop stop{options.stop, checkpoints != nullptr ? kPatience : Duration{0}};
   const Interruptible interruptible{stop.abandoned()};
   const Parts parts = build_parts(network, options);
+  prepare_own_work(config, *parts.workload);
   FaultyNetwork faulty{config.faults, *network.model, population};
   protocol::RunInfo info = faulty.run_info();
   info.is_synchronous = !config.protocol.is_asynchronous() && !config.protocol.dispatch;
@@ -303,6 +304,8 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   setup.recording = options.recording;
   CoordinatorMachine machine{config, faulty, setup};
   if (real_time) real_time->queue_times = machine.queue_times();
+  std::uint64_t waits_for_threads = 0;
+  if (real_time) real_time->waits_for_threads = &waits_for_threads;
   // The spool is first, so that it has the round when a checkpoint is saved.
   if (options.spool != nullptr) setup.observers.insert(setup.observers.begin(), options.spool);
   if (keeper.saves()) setup.checkpoints = &keeper;
@@ -366,6 +369,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   run.has_work = run.work_flops > 0 || parts.workload->flops(0, {.first = 0, .count = parts.workload->shards()}) > 0;
   run.warnings = find_warnings(network, run, *parts.workload);
   if (const auto warning = missing_hub_link(config, population, run)) run.warnings.push_back(*warning);
+  add_wall_warnings(config, waits_for_threads, run);
   finish_own_work(*parts.workload, run);
   return run;
 }

@@ -5,6 +5,7 @@
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/network/star.hpp"
 
+#include "experiment/run/network_run.hpp"
 #include "protocol/recording.hpp"
 
 #include <algorithm>
@@ -39,11 +40,12 @@ std::optional<protocol::RealTime> real_time_of(const ExperimentConfig& config, c
   const bool is_paced = own_pace > 0 || config.runtime.delay_scale > 0;
   const bool is_watched = options.history != nullptr || (recording != nullptr && recording->has_timing);
   if (!is_paced && !is_watched && !timing_decides(config)) return std::nullopt;
-  return protocol::RealTime{.pace = is_paced ? real_time_factor(config, own_pace) : 0,
-                            .paces_rating_deadline = own_pace > 0,
-                            .tallies = &tallies,
-                            .runner = engine::block_runner(config.runtime.threads),
-                            .stop = stop};
+  return protocol::RealTime{
+      .pace = is_paced ? real_time_factor(config, own_pace) : 0,
+      .paces_rating_deadline = own_pace > 0 || config.runtime.scale_rating_deadline.value_or(false),
+      .tallies = &tallies,
+      .runner = engine::block_runner(config.runtime.threads),
+      .stop = stop};
 }
 
 engine::RunReport run_under_wall_clock(protocol::ProtocolRun& run, const protocol::ProtocolSetup& setup,
@@ -61,6 +63,12 @@ engine::RunReport run_under_wall_clock(protocol::ProtocolRun& run, const protoco
     constexpr std::uint32_t kMostMailboxes = 4096;
     if (runtime.lp_size == 0) runtime.lp_size = std::bit_ceil(1 + (program.actor_count() - 2) / kMostMailboxes);
     runtime.is_punctual = true;
+  } else if (runtime.lp_size == 0) {
+    // One thread at a time serves a mailbox, so each thread needs several.
+    constexpr std::uint32_t kMailboxesPerThread = 8;
+    const std::uint32_t nodes = program.actor_count() - 1;
+    const std::uint32_t share = nodes / (kMailboxesPerThread * engine::worker_count(runtime.threads));
+    if (share < engine::default_lp_size(nodes)) runtime.lp_size = std::bit_floor(std::max(1U, share));
   }
   return (options.chaos ? engine::make_chaotic_wall_runtime(runtime, *options.chaos)
                         : engine::make_wall_runtime(runtime))
@@ -78,6 +86,23 @@ std::optional<std::string> missing_hub_link(const ExperimentConfig& config, cons
     return std::nullopt;
   return "the wall clock leaves out the hub's link (/network/hub), which would slow this network down; use the virtual "
          "clock to see its effect";
+}
+
+void add_wall_warnings(const ExperimentConfig& config, std::uint64_t waits_for_threads, NetworkRun& run) {
+  if (config.runtime.clock != Clock::wall) return;
+  const unsigned threads = engine::worker_count(config.runtime.threads);
+  if (waits_for_threads > 0 && run.outcomes[protocol::WorkOutcome::late] > 0 && config.miner_count() > threads)
+    run.warnings.insert(
+        run.warnings.begin(),
+        fmt::format("miners missed a time limit while they waited for a thread, which those of a real network do not: "
+                    "{} miners share {} thread{}; raise /runtime/threads, or use the virtual clock",
+                    config.miner_count(), threads, threads == 1 ? "" : "s"));
+  const double scale = config.runtime.delay_scale;
+  if (!config.consensus || scale == 0 || scale == 1 || config.runtime.scale_rating_deadline) return;
+  if (const auto consensus = config.consensus.make(); consensus->ratings() && consensus->ratings()->deadline)
+    run.warnings.emplace_back(
+        "/consensus/rating_deadline counts real seconds, while all other time limits follow delay_scale; to scale it "
+        "too, set /runtime/scale_rating_deadline to true");
 }
 
 std::string explain_standstill(const engine::RunReport& report, Clock clock) {

@@ -12,6 +12,8 @@
 
 namespace stakemine::experiment {
 
+struct NetworkRun;
+
 /// Whether the real times of messages can change the result of a run under the wall clock.
 [[nodiscard]] bool timing_decides(const ExperimentConfig& config);
 /// The real seconds for each second of the config; 1 in virtual time.
@@ -28,6 +30,8 @@ namespace stakemine::experiment {
 [[nodiscard]] std::optional<std::string> missing_hub_link(const ExperimentConfig& config,
                                                           const protocol::Population& population,
                                                           const protocol::RunOutcome& run);
+/// Warns of miners that were late because they had to wait for a thread, and of a "rating_deadline" that is not scaled.
+void add_wall_warnings(const ExperimentConfig& config, std::uint64_t waits_for_threads, NetworkRun& run);
 /// Why a run has nothing left to do before its last round.
 [[nodiscard]] std::string explain_standstill(const engine::RunReport& report, Clock clock);
 

@@ -129,6 +129,9 @@ std::optional<StopReport> stop_report(const ExperimentConfig& config, const Netw
   report.bytes.emplace(if_reached(run.totals["bytes"].sum.value()));
   if (condition->figure == "round") {
     report.value = static_cast<double>(summary.rounds);
+  } else if (stops_on_work_metric(config)) {
+    for (const tasks::WorkMetric& metric : run.own_work->metrics)
+      if (metric.name == condition->figure) report.value = metric.last;
   } else if (const protocol::MetricTotal& column = run.totals[condition->figure]; column.rounds > 0) {
     report.value = column.last;
   }

@@ -2,6 +2,7 @@
 #include "protocol/live/live_errand.hpp"
 
 #include "stakemine/core/interruption.hpp"
+#include "stakemine/core/now_ns.hpp"
 #include "stakemine/protocol/model_workload.hpp"
 
 namespace stakemine::protocol {
@@ -13,6 +14,7 @@ void LiveErrand::enter(State next) {
 
 void LiveErrand::run(Workload& workload, const std::function<void(Step)>& on_step) {
   if (State expected = State::waiting; !state.compare_exchange_strong(expected, State::serving)) return;
+  started_ns = now_ns();
   try {
     on_step(Step::before_serving);
     if (is_served_by_node) busy = serve(began);

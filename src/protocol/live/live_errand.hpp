@@ -33,11 +33,13 @@ struct LiveErrand {
   VirtualTime done = kNever;             ///< when the work ended; kNever if the wait ended before that was known
   std::uint8_t copies = 0, replies = 0;  ///< of the request: those in the node's mailbox so far, and those handled
   std::uint8_t responses = 0;            ///< copies that have arrived
+  std::int64_t posted_ns = 0;            ///< real time at which it reached the node's mailbox
   bool is_collected = false;
   bool is_under_way = false;  ///< a response may still arrive
   std::atomic<bool> is_cancelled{false};
 
   // Written by the node. The coordinator reads them once the state is `finished`.
+  std::int64_t started_ns = 0;  ///< real time at which a thread took it; also valid after withdraw()
   std::optional<Duration> busy;
   std::vector<double> values;
   bool has_computed = false;

@@ -2,12 +2,24 @@
 #include "protocol/live/live_network.hpp"
 
 #include "stakemine/core/digest.hpp"
+#include "stakemine/core/now_ns.hpp"
 #include "stakemine/protocol/link_delay.hpp"
 
 #include "protocol/live/real_time.hpp"
 #include "protocol/queue_times.hpp"
 
 namespace stakemine::protocol {
+namespace {
+
+void count_wait_for_thread(const LiveErrand& errand, bool has_begun, const RealTime& time) {
+  constexpr std::int64_t kLeastWait_ns = 1'000'000, kShareDivisor = 5;
+  if (time.waits_for_threads == nullptr || !errand.compute || errand.copies == 0) return;
+  const std::int64_t spent_ns = now_ns() - errand.posted_ns;
+  const std::int64_t waited_ns = has_begun ? errand.started_ns - errand.posted_ns : spent_ns;
+  if (waited_ns >= kLeastWait_ns && waited_ns >= spent_ns / kShareDivisor) ++*time.waits_for_threads;
+}
+
+}  // namespace
 
 LiveNetwork::LiveNetwork(RunParts& parts, Agenda& agenda, std::function<void(LiveErrand&)> post)
     : parts_(parts),
@@ -43,7 +55,15 @@ LiveNetwork::Passage LiveNetwork::carry(const LiveErrand& errand, network::Direc
 void LiveNetwork::send_all(std::span<const Handle> errands, const network::SendingOrder& order) {
   std::vector<VirtualTime> departures(errands.size(), agenda_.now());
   if (has_queue() && requests_travel(errands.front()->travelling)) queue_.send_all(agenda_.now(), order, departures);
-  for (std::size_t i = 0; i < errands.size(); ++i) depart(errands[i], departures[i]);
+  // Threads serve the requests in the order in which they leave. So that the same nodes do not always wait, the first
+  // one moves on by the golden ratio each time.
+  constexpr std::uint64_t kGoldenStep = 0x9E3779B9;  // of 2^32
+  if (errands.size() > 1) first_share_ = (first_share_ + kGoldenStep) & 0xFFFFFFFF;
+  const std::size_t first = first_share_ * errands.size() >> 32;
+  for (std::size_t step = 0; step < errands.size(); ++step) {
+    const std::size_t i = (first + step) % errands.size();
+    depart(errands[i], departures[i]);
+  }
 }
 
 void LiveNetwork::depart(const Handle& errand, VirtualTime departure) {
@@ -69,6 +89,7 @@ void LiveNetwork::deliver(const Handle& errand, const Passage& passage) {
   errand->began = passage.arrival;
   if (!errand->is_served_by_node && !errand->is_cancelled) errand->busy = errand->serve(passage.arrival);
   errand->copies = passage.copies;
+  errand->posted_ns = now_ns();
   {
     const std::lock_guard lock{mutex_};
     posted_.emplace(errand->id, errand);
@@ -167,7 +188,9 @@ void LiveNetwork::collect(LiveErrand& errand) {
 void LiveNetwork::cancel(const Handle& errand) {
   errand->is_cancelled = true;
   if (errand->is_collected) return;
-  if (!decide(Recording::Kind::served, *errand, !replays() && errand->withdraw())) {
+  const bool has_begun = !replays() && errand->withdraw();
+  if (!replays()) count_wait_for_thread(*errand, has_begun, *parts_.setup.real_time);
+  if (!decide(Recording::Kind::served, *errand, has_begun)) {
     errand->is_collected = true;
     return;
   }

@@ -72,6 +72,7 @@ class LiveNetwork {
   std::function<void(LiveErrand&)> post_;
   network::MessageQueue queue_;  // of the coordinator
   std::uint64_t errands_ = 0;
+  std::uint64_t first_share_ = 0;  // where the latest send_all() began, of 2^32
   std::deque<std::pair<Handle, Passage>> at_once_;
   std::vector<Handle> unsettled_;
   ProvokedEvents provoked_;

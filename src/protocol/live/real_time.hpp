@@ -20,6 +20,9 @@ struct RealTime {
   BlockRunner runner{};                ///< for the coordinator's own work
   std::stop_token stop{};              ///< abandons the computations that run
   QueueTimes* queue_times = nullptr;   ///< receives the delays by `message_time`; may be null
+  /// Counts the computations that were given up after they had spent much of their time waiting for a thread; may be
+  /// null.
+  std::uint64_t* waits_for_threads = nullptr;
 
   [[nodiscard]] bool spends_time() const { return pace > 0; }
   /// The protocol counts the config's seconds. This factor turns them into real ones.

@@ -2,12 +2,15 @@
 /// Merges the accepted results of a user's own work. The stages after it see only their hashes.
 #pragma once
 
+#include "stakemine/network/tree_network.hpp"
 #include "stakemine/protocol/round_stage.hpp"
 #include "stakemine/protocol/round_state.hpp"
 
 #include "protocol/result_merger.hpp"
 #include "protocol/run_parts.hpp"
+#include "protocol/shared_metrics.hpp"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -17,7 +20,7 @@ class MergeResults final : public RoundStage {
  public:
   [[nodiscard]] static bool is_wanted(const ProtocolSetup& setup) { return setup.merger != nullptr; }
 
-  explicit MergeResults(RunParts& parts) : merger_(*parts.setup.merger) {}
+  explicit MergeResults(RunParts& parts) : merger_(*parts.setup.merger), tree_(parts.setup.tree) {}
   [[nodiscard]] std::string_view name() const override { return "merge_results"; }
 
   std::optional<Request> begin(RoundState& round, engine::Context&) override {
@@ -26,7 +29,11 @@ class MergeResults final : public RoundStage {
       accepted.push_back({.miner = round.plan.miner[update], .shards = round.plan.shards[update]});
       if (round.updates.is_stored()) accepted.back().update = round.updates.row(update).front();
     }
-    if (merger_.merge(std::move(accepted))) return std::nullopt;
+    if (merger_.merge(std::move(accepted))) {
+      round.record.metrics.add(kBytes, merger_.uncounted_bytes());
+      const Duration busy = merger_.spend_merging(results_at_coordinator(round.plan.size()));
+      return busy > Duration{0} ? std::optional{Request{.timeout = busy}} : std::nullopt;
+    }
     round.combine = [](RoundState&, const aggregation::Updates&) {
       aggregation::Aggregate none;
       none.refusal = "all accepted results were empty";
@@ -36,7 +43,13 @@ class MergeResults final : public RoundStage {
   }
 
  private:
+  [[nodiscard]] std::uint64_t results_at_coordinator(std::uint64_t accepted) const {
+    if (tree_ == nullptr || tree_->relays_updates()) return accepted;
+    return std::min<std::uint64_t>(accepted, tree_->shape().size_of(tree_->shape().levels()));
+  }
+
   ResultMerger& merger_;
+  const network::TreeNetwork* tree_;
 };
 
 }  // namespace stakemine::protocol

@@ -7,6 +7,7 @@
 #include "stakemine/protocol/run_outcome.hpp"
 
 #include "protocol/build_pipeline.hpp"
+#include "protocol/result_merger.hpp"
 #include "protocol/stages/record_round.hpp"
 
 #include <algorithm>
@@ -39,13 +40,24 @@ void check_stop_column(const RunParts& parts, const std::string& column) {
 StopWhen::StopWhen(RunParts& parts)
     : parts_(parts), condition_(parts.setup.stop_when.value_or(config::Condition{})), evaluation_(parts) {
   if (condition_.figure == "round") return;
+  if (std::ranges::none_of(round_metrics(), [&](const Metric& metric) { return metric.is_named(condition_.figure); })) {
+    if (parts.setup.merger != nullptr && parts.setup.merger->has_metrics()) return;
+    throw UserError(fmt::format("/stop_when: rounds.csv has no column \"{}\"; your work can set it in `on_work_round`",
+                                condition_.figure));
+  }
   column_.emplace(condition_.figure);
   check_stop_column(parts, condition_.figure);
 }
 
+std::optional<double> StopWhen::value_in(const RoundState& round) const {
+  if (column_) return round.record.metrics[*column_];
+  if (condition_.figure == "round") return static_cast<double>(round.number);
+  return parts_.setup.merger->metric(condition_.figure);
+}
+
 std::optional<Request> StopWhen::begin(RoundState& round, engine::Context& context) {
   RecordRound::complete_metrics(parts_.setup, round, context.now());
-  const std::optional<double> value = column_ ? round.record.metrics[*column_] : static_cast<double>(round.number);
+  const std::optional<double> value = value_in(round);
   if (!value || !condition_.holds(*value)) return std::nullopt;
   is_met_ = true;
   value_ = *value;

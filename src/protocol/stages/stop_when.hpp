@@ -23,9 +23,11 @@ class StopWhen final : public RoundStage {
   void report(const RoundState& round, RunOutcome& outcome) const override;
 
  private:
+  [[nodiscard]] std::optional<double> value_in(const RoundState& round) const;
+
   RunParts& parts_;
   config::Condition condition_;
-  std::optional<MetricId> column_;  // absent: the column "round"
+  std::optional<MetricId> column_;  // absent: the column "round", or a metric of a user's own work
   EvaluateModel evaluation_;
   bool is_met_ = false;
   double value_ = 0;  // that met the condition

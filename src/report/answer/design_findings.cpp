@@ -4,6 +4,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "experiment/summary/coordinator_load.hpp"
+#include "report/answer/assumed_work.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/designs.hpp"
 #include "report/text/judgement_words.hpp"
@@ -314,7 +315,9 @@ class DesignFindings {
 }  // namespace
 
 Findings findings_of(const DesignStudy& designs) {
-  return DesignFindings{designs}.find();
+  Findings findings = DesignFindings{designs}.find();
+  if (assumes_time_of_work(*designs.sweep)) findings.qualify_answer(kAssumedWork);
+  return findings;
 }
 
 }  // namespace stakemine::report

@@ -92,6 +92,8 @@ class Findings {
  public:
   /// Adds nothing if the clause is empty.
   void add(std::string_view topic, FindingRank rank, Clause clause);
+  /// Adds a sentence to the first one of the answer, so that it always stands in the headline.
+  void qualify_answer(const Clause& sentence);
 
   [[nodiscard]] const std::vector<Finding>& all() const { return all_; }
   /// The texts of those with one of these ranks.

@@ -6,6 +6,7 @@
 
 #include "config/value_like.hpp"
 #include "experiment/summary/coordinator_load.hpp"
+#include "report/answer/assumed_work.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/text/judgement_words.hpp"
@@ -155,6 +156,7 @@ Findings findings_of(const PlanReport& report) {
   const study::PlanResult& result = report.result;
   Findings findings;
   findings.add("plan", answer, outcome_of_plan(report));
+  if (report.assumes_work) findings.qualify_answer(kAssumedWork);
   if (result.check && !result.check->meets)
     findings.add("check", warning, "That misses a condition; leave some room, or use more `--seeds`.");
   if (result.meets && !check_of_plan(report).empty())

@@ -2,6 +2,7 @@
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/answer/assumed_work.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/run_topics.hpp"
@@ -83,6 +84,8 @@ Findings findings_of(const experiment::RunResult& result) {
   }
   find_own_work(run, findings);  // An incomplete result comes before every topic.
   for (const auto topic : kTopics) topic(run, findings);
+  if (const auto& work = result.summary.own_work; work && work->shard_work_is_assumed && !work->measured_shard_s)
+    findings.qualify_answer(kAssumedWork);
   return findings;
 }
 

@@ -5,6 +5,7 @@
 
 #include "config/value_like.hpp"
 #include "experiment/summary/coordinator_load.hpp"
+#include "report/answer/assumed_work.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/text/judgement_words.hpp"
@@ -203,6 +204,7 @@ Findings findings_of(const ScaleReport& report) {
     findings.add("start", warning, "This answer describes only the start of the run; set more `/rounds`.");
   const Answer limit = sizes.empty() ? without_search(report) : of_largest_size(report, sizes.front());
   findings.add("limit", answer, limit.text);
+  if (report.assumes_work) findings.qualify_answer(kAssumedWork);
   if (report.outgrows_trace)
     findings.add("trace", warning, "But added miners never fail unless the trace of outages lists them.");
   findings.add("time", answer, round_of_largest(report));

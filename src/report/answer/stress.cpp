@@ -31,6 +31,30 @@ std::string fault_of_users_code(const StressReport& report) {
   return fmt::format("The fault is most likely a data race in your code, since only results differ: {}.", example);
 }
 
+// A test that was cut short begins with that.
+std::string early_end_of_test(const StressReport& report) {
+  const auto cell = std::ranges::find_if(report.cells, &stress::StressCell::interrupted);
+  if (cell != report.cells.end())
+    return fmt::format("The test was interrupted after {}{}.", format_duration(cell->elapsed_s),
+                       cell->asked_s ? " of " + format_duration(*cell->asked_s) : "");
+  const bool is_out_of_time = std::ranges::any_of(report.cells, &stress::StressCell::is_out_of_time);
+  return is_out_of_time ? "The time ran out before everything was checked." : "";
+}
+
+Clause rate_of_fastest(const StressReport& report) {
+  const auto& fastest = *std::ranges::max_element(report.cells, {}, &stress::StressCell::messages_a_second);
+  if (fastest.messages_a_second < 1) return {};  // A replay measures nothing.
+  const Clause rate = count_of_cell(report, fastest, "messages_a_second", fastest.messages_a_second);
+  const std::vector<double> rates = repeated_rates(fastest);
+  if (rates.size() < 2) return say("It delivered up to {} messages per second.", rate);
+  const auto shown = [&](auto place) {
+    return count_of_cell(report, fastest, fmt::format("repetitions/{}/messages_a_second", place - rates.begin()), *place);
+  };
+  return say("It delivered {}{} messages per second, the median of repetitions from {} to {}.",
+             report.cells.size() > 1 ? "up to " : "", rate, shown(std::ranges::min_element(rates)),
+             shown(std::ranges::max_element(rates)));
+}
+
 void add_stress_verdict(const StressReport& report, Findings& findings) {
   const auto answer = [&](Clause clause) { findings.add("invariants", FindingRank::answer, std::move(clause)); };
   if (const std::string fault = fault_of_users_code(report); !fault.empty()) return answer(fault);
@@ -44,17 +68,52 @@ void add_stress_verdict(const StressReport& report, Findings& findings) {
       broken += fmt::format("{}{}", broken.empty() ? "" : "; ", stress::invariant_name(outcome.invariant));
   }
   if (!broken.empty()) return answer(say("The engine failed. These invariants were violated: {}.", broken));
+  const std::string early_end = early_end_of_test(report);
   if (!report.failed_limits.empty()) {
     findings.add("invariants", FindingRank::basis, "No invariant was violated.");
-    return answer(say("The test failed on {}.", report.failed_limits.front()));
+    answer(say("The test failed on {}.", report.failed_limits.front()));
+    answer(early_end);
+  } else if (!early_end.empty()) {
+    answer(early_end);
+    answer(checked == 0 ? Clause{"Nothing was checked."}
+                        : say("No violation of {} was found{}.", plural(checked, "invariant"),
+                              messages > 0 ? " in " + plural(messages, "message") : ""));
+  } else if (checked == 0) {
+    answer("The test ended before anything was checked.");
+  } else {
+    answer(join_clauses(
+        {say("The engine passed: {} held for {}.", plural(checked, "invariant"), plural(messages, "message")),
+         rate_of_fastest(report)},
+        " "));
   }
-  if (checked == 0) return answer("The test ended before anything was checked.");
-  const auto& fastest = *std::ranges::max_element(report.cells, {}, &stress::StressCell::messages_a_second);
-  if (fastest.messages_a_second < 1)  // A replay measures nothing.
-    return answer(say("The engine passed: {} held for {}.", plural(checked, "invariant"), plural(messages, "message")));
-  answer(say("The engine passed: {} held for {}. It delivered up to {} messages per second.",
-             plural(checked, "invariant"), plural(messages, "message"),
-             count_of_cell(report, fastest, "messages_a_second", fastest.messages_a_second)));
+  if (const std::vector<std::string> parts = unchecked_parts(report); !parts.empty())
+    findings.add("unchecked", FindingRank::warning,
+                 say("Not checked: {}.", join_clauses({parts.begin(), parts.end()}, "; ")));
+}
+
+Clause rounding_of_work(const StressReport& report) {
+  for (const stress::StressCell& cell : report.cells)
+    if (!cell.rounding.empty())
+      return say("Your results differ by rounding, within the tolerance: {}. So runs do not repeat to the bit, and an "
+                 "audit or a majority would reject such a result.",
+                 cell.rounding);
+  return {};
+}
+
+// Says whether the order of the two fastest cells means anything.
+Clause lead_of_fastest(const StressReport& report) {
+  if (report.cells.size() < 2) return {};
+  std::vector<const stress::StressCell*> cells;
+  for (const stress::StressCell& cell : report.cells) cells.push_back(&cell);
+  std::ranges::stable_sort(cells, std::greater<>{}, &stress::StressCell::messages_a_second);
+  if (cells[1]->messages_a_second == 0) return {};
+  const std::optional<bool> is_clear = differ_beyond_spread(repeated_rates(*cells[0]), repeated_rates(*cells[1]));
+  if (!is_clear) return "Each test ran once, so its speed may be chance; `--repetitions` shows the spread.";
+  const auto name_of_cell = [](const stress::StressCell* cell) {
+    return plural(cell->nodes, "node") + " on " + plural(cell->threads, "thread");
+  };
+  return say("The test with {} is {} faster than that with {}.", name_of_cell(cells[0]),
+             *is_clear ? "clearly" : "not clearly", name_of_cell(cells[1]));
 }
 
 // No invariant forbids this, so a test that has passed would otherwise seem to have delivered everything.
@@ -94,9 +153,11 @@ void add_mailbox_findings(const StressReport& report, Findings& findings) {
 Findings findings_of(const StressReport& report) {
   Findings findings;
   add_stress_verdict(report, findings);
+  findings.add("rounding", FindingRank::warning, rounding_of_work(report));
   add_undelivered_findings(report, findings);
   add_mailbox_findings(report, findings);
   findings.add("coverage", FindingRank::basis, describe_coverage(report));
+  findings.add("spread", FindingRank::basis, lead_of_fastest(report));
   findings.add("length", FindingRank::basis, describe_surplus(report));
   findings.add("left out", FindingRank::warning, describe_left_out(report));
   return findings;

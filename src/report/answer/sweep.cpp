@@ -3,6 +3,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "experiment/summary/coordinator_load.hpp"
+#include "report/answer/assumed_work.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/designs.hpp"
 #include "report/answer/findings_of.hpp"
@@ -342,8 +343,11 @@ class SweepFindings {
 Findings findings_of(const SweepReport& report) {
   if (report.sweep->sweep_config().has_goal()) return findings_of(designs_of_sweep(report));
   const auto& records = report.result.records;
-  if (std::ranges::any_of(records, [](const study::TrialRecord& record) { return record.failure.empty(); }))
-    return SweepFindings{report}.find();
+  if (std::ranges::any_of(records, [](const study::TrialRecord& record) { return record.failure.empty(); })) {
+    Findings found = SweepFindings{report}.find();
+    if (assumes_time_of_work(*report.sweep)) found.qualify_answer(kAssumedWork);
+    return found;
+  }
   Findings findings;
   findings.add("outcome", FindingRank::answer, "No run was finished, so there is no result.");
   return findings;

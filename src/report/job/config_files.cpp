@@ -11,6 +11,7 @@
 #include "stakemine/study/sweep.hpp"
 
 #include "report/answer/goal.hpp"
+#include "report/job/work_metric_names.hpp"
 
 #include <fmt/core.h>
 
@@ -40,7 +41,7 @@ ConfigDocument document_of(ConfigKind kind) {
 }
 
 void validate_sweep(const ConfigInput& input, const std::function<void(const std::string&)>& notify) {
-  const study::Sweep sweep{study::read_sweep_config(input.file, input.overrides)};
+  const study::Sweep sweep{with_work_metrics(study::read_sweep_config(input.file, input.overrides))};
   check_goal(sweep);
   (void)Metrics{sweep.sweep_config()};
   std::vector<std::uint64_t> skipped;
@@ -82,7 +83,7 @@ void validate_network(const ConfigInput& input, const std::function<void(const s
 config::Value resolved_values(const ConfigInput& input, ConfigKind kind) {
   config::ValueBuilder builder;
   if (kind == ConfigKind::sweep) {
-    const study::Sweep sweep{study::read_sweep_config(input.file, input.overrides)};
+    const study::Sweep sweep{with_work_metrics(study::read_sweep_config(input.file, input.overrides))};
     check_goal(sweep);
     (void)Metrics{sweep.sweep_config()};
     study::write_sweep_config(sweep.sweep_config(), builder);

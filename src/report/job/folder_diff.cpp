@@ -5,11 +5,13 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/first_event.hpp"
+#include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/stored_files.hpp"
 #include "stakemine/report/stored_page.hpp"
 #include "stakemine/report/study_directory.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/answer/stress_comparison.hpp"
 #include "report/store/replacing.hpp"
 
 #include <algorithm>
@@ -75,6 +77,25 @@ class DifferenceSearch {
                              "coalitions.csv", "repairs.csv"})
       if (has(left, name) || has(right, name)) compare_tables(name);
     if (!found_.differs) out_ << "equal\n";
+    return std::move(found_);
+  }
+
+  // Real times always differ, so they count only beyond the spread of the repetitions.
+  FolderDiff of_stress_tests() && {
+    const std::vector<StoredStress> tests{StoredStress{options_.left}, StoredStress{options_.right}};
+    out_ << terminal_text(answer_of(std::span{tests}));
+    compare_configs(config::parse_json_file(options_.left / "config.json"),
+                    config::parse_json_file(options_.right / "config.json"));
+    found_.differs = found_.differs || tests.front().verdict() != tests.back().verdict();
+    std::vector<std::vector<std::string>> rows;
+    for (const StressChange& change : stress_changes(tests.front(), tests.back())) {
+      found_.differs = found_.differs || change.is_clear.value_or(false);
+      found_.metrics.push_back({change.figure + " with " + change.cell, change.before, change.after});
+      rows.push_back({change.cell, change.figure, change.text_of(change.before), change.text_of(change.after),
+                      change.change(), std::string{change.certainty()}});
+    }
+    found_.differs = found_.differs || rows.empty();
+    write_columns("speed", std::move(rows));
     return std::move(found_);
   }
 
@@ -181,6 +202,8 @@ FolderDiff diff(const DiffOptions& options, std::ostream& out, const std::stop_t
   for (const std::filesystem::path& folder : {options.left, options.right})
     for (const std::string& line : notes_on_folder(folder))
       if (options.notify) options.notify(line);
+  if (is_stress_directory(options.left) || is_stress_directory(options.right))
+    return DifferenceSearch{options, out, stop}.of_stress_tests();
   const bool are_studies = exists(options.left / kJournalName);
   if (are_studies != exists(options.right / kJournalName)) {
     if (const std::filesystem::path& other = are_studies ? options.right : options.left; !exists(other))

@@ -12,8 +12,10 @@
 
 #include "config/value_like.hpp"
 #include "experiment/config/identity_text.hpp"
+#include "report/answer/assumed_work.hpp"
 #include "report/answer/goal.hpp"
 #include "report/job/study_session.hpp"
+#include "report/job/work_metric_names.hpp"
 #include "report/store/library_command.hpp"
 
 #include <algorithm>
@@ -129,7 +131,7 @@ PlanRange PlanRange::parse(study::PlanGoal goal, std::string_view text) {
 }
 
 PlanJob::PlanJob(PlanQuestion question, StudyJobOptions options)
-    : question_(std::move(question)),
+    : question_(with_work_metrics(std::move(question))),
       options_(std::move(options)),
       document_(question_.make_config ? config::Value{} : document_of_network(question_.network)),
       report_{
@@ -138,6 +140,7 @@ PlanJob::PlanJob(PlanQuestion question, StudyJobOptions options)
   study::PlanConfig& plan = report_.plan;
   plan.first_seed = config_with(plan.from).seed;
   if (const auto prices = config_with(plan.to).prices) report_.currency = prices->currency;
+  report_.assumes_work = assumes_time_of_work(config_with(plan.to));
   for (const study::MetricConfig& metric : figures_of_conditions(report_))
     if (const std::string reason = why_unavailable(metric.field, config_with(plan.from));
         !reason.empty() && !why_unavailable(metric.field, config_with(plan.to)).empty())
@@ -230,6 +233,7 @@ PlanJobResult PlanJob::run(const std::stop_token& stop) try {
 
   PlanProgress progress{options_};
   trials.stop = stop;
+  trials.asks_only_times = are_only_times(figures_of_conditions(report_));
   trials.observer = &progress;
   trials.inputs = &inputs_;
   report.result = study::run_plan(plan, report.condition, subject(), session.journal(), trials);

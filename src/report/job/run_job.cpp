@@ -20,6 +20,7 @@
 #include "report/job/failed_write.hpp"
 #include "report/store/history_file.hpp"
 #include "report/store/library_command.hpp"
+#include "tasks/own/started_work.hpp"
 
 #include <functional>
 #include <utility>
@@ -191,6 +192,8 @@ RunJobResult RunJob::run(std::stop_token stop) try {
   job.result.all_rounds = {};  // the spool ends here; the rounds are in rounds.csv
   spool.reset();               // On NFS and Windows, its open file would keep the folder from being removed.
   if (!interrupted) checkpoints.remove();
+  if (!interrupted && job.result.work && job.result.summary.failure.empty())
+    tasks::finish_work(*job.result.work, job.directory.string());
   return job;
 } catch (const RunError& error) {
   state_->advise_resuming(error);

@@ -120,6 +120,7 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) try {
   trials.order = study::StudyOptions::Order::one_at_a_time;
   trials.stop = std::move(stop);
   trials.observer = &table;
+  trials.asks_only_times = study_.threads().size() == 1;  // Threads are compared by their real work.
   trials.inputs = &inputs_;
   if (study::run_study(study_, estimates_, session.journal(), trials)) {
     show_progress(options_, {.what = "", .share = 0, .begins_part = true});

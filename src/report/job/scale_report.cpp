@@ -8,6 +8,7 @@
 #include "stakemine/report/csv_writer.hpp"
 #include "stakemine/report/scale_page.hpp"
 
+#include "report/answer/assumed_work.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/job/conclusions.hpp"
 #include "tasks/own/own_work_task.hpp"
@@ -225,6 +226,7 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   std::erase_if(records, [&](const TrialRecord& record) { return record.trial >= study.grid_trials(); });
   report.is_in_real_time = study.base().runtime.clock == experiment::Clock::wall;
   if (!report.is_in_real_time) report.diverged = diverged_sizes(study, records);
+  report.assumes_work = assumes_time_of_work(study.base());
   if (tasks::runs_users_code(study.base().task))
     report.cause_of_divergence = "most likely a data race in your code; the command `stress` looks for it";
   report.network = network_result(study, records, 0);

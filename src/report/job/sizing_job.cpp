@@ -10,7 +10,9 @@
 #include "report/job/sizing_report.hpp"
 #include "report/job/stored_base.hpp"
 #include "report/job/study_session.hpp"
+#include "report/job/work_metric_names.hpp"
 #include "report/store/library_command.hpp"
+#include "tasks/own/started_work.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -84,10 +86,12 @@ bool keep_chosen_run(const DesignStudy& designs, const std::filesystem::path& fo
 SizingJob::SizingJob(study::SweepConfig sweep, SizingOptions how, StudyJobOptions options)
     : how_(how),
       options_(std::move(options)),
-      sweep_(with_a_goal(std::move(sweep))),
+      sweep_(with_a_goal(with_work_metrics(std::move(sweep)))),
       metrics_(metrics_of_goal(sweep_)) {
   if (!metrics_.need_attack_baselines()) sweep_.leave_out_attack_baselines();
   collect_files();
+  const experiment::ExperimentConfig valid = sweep_.config(sweep_.valid_cell());
+  tasks::check_work_options(valid.task, valid.seed, valid.file);
 }
 
 // Each choice is tried beside the values of a valid cell, since it may name a file.
@@ -133,6 +137,7 @@ SizingJobResult SizingJob::run(const std::stop_token& stop) try {
   trials.stop = stop;
   trials.observer = &progress;
   trials.target_accuracy = definition.target;
+  trials.asks_only_times = are_only_times(definition.metrics);
   trials.inputs = &inputs_;
   const auto measure = [this](const experiment::RunResult& one) {
     std::vector<std::optional<double>> values = metrics_.measure(one);

@@ -22,6 +22,7 @@
 #include "report/job/sizing_report.hpp"
 #include "report/job/stored_base.hpp"
 #include "report/page_data/page_json.hpp"
+#include "report/page_data/stored_stress.hpp"
 #include "report/store/old_formats.hpp"
 #include "report/store/program_name.hpp"
 #include "report/store/replacing.hpp"
@@ -283,16 +284,20 @@ std::filesystem::path write_stored_page(const StoredPageOptions& options) {
                       page.path().string()));
     return page.path();
   }
+  const bool are_stress_tests = std::ranges::any_of(options.folders, is_stress_directory);
   std::vector<StoredRun> runs;
   for (const std::string& folder : options.folders) {
     for (const std::string& line : notes_on_folder(folder)) notify(line);
-    runs.push_back(read_run_directory(folder));
+    if (!are_stress_tests) runs.push_back(read_run_directory(folder));
   }
   std::filesystem::path page = options.out.empty() ? "comparison.html" : options.out;
   if (!may_become_page(page))
     throw UserError(fmt::format("{}: exists and is not a page of stakemine; choose another --out", page.string()));
   const Manifest manifest = begin_manifest(options.command_line);
-  write_file_atomically(page, [&](std::ostream& out) { render_comparison(out, runs, page, manifest); });
+  write_file_atomically(page, [&](std::ostream& out) {
+    are_stress_tests ? render_stress_comparison(out, options.folders, manifest)
+                     : render_comparison(out, runs, page, manifest);
+  });
   return page;
 }
 

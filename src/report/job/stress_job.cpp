@@ -14,6 +14,7 @@
 #include "core/text_stream.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/job/stress_limits.hpp"
+#include "report/job/stress_repetitions.hpp"
 #include "report/store/history_file.hpp"
 #include "report/store/replacing.hpp"
 #include "report/store/stored_summary.hpp"
@@ -23,6 +24,7 @@
 #include "tasks/own/own_work_task.hpp"
 
 #include <cmath>
+#include <map>
 #include <utility>
 
 #include <fmt/core.h>
@@ -37,7 +39,9 @@ class StressSubject {
   [[nodiscard]] virtual std::uint32_t threads() const = 0;
   /// \throws UserError if this number of nodes is not possible.
   virtual void resize(std::uint64_t nodes, std::uint32_t threads) = 0;
-  [[nodiscard]] virtual stress::StressCell run(const stress::StressOptions& options) const = 0;
+  /// Called for each number of nodes, before any test runs.
+  virtual void prepare(const stress::StressOptions& /*options*/) {}
+  [[nodiscard]] virtual stress::StressCell run(const stress::StressOptions& options) = 0;
   [[nodiscard]] virtual std::string resolved() const = 0;
   [[nodiscard]] virtual StressReport empty_report() const = 0;
 };
@@ -62,7 +66,7 @@ class LoadSubject final : public StressSubject {
       throw UserError(
           fmt::format("--nodes: {} is not legal for {}; expected 2 to {}", nodes, config_.load.name(), most));
   }
-  [[nodiscard]] stress::StressCell run(const stress::StressOptions& options) const override {
+  [[nodiscard]] stress::StressCell run(const stress::StressOptions& options) override {
     return stress::run_load(config_, options);
   }
   [[nodiscard]] std::string resolved() const override {
@@ -102,8 +106,17 @@ class NetworkSubject final : public StressSubject {
     if (nodes != this->nodes()) study::rescale(network_.config, nodes);
     network_.config.runtime.threads = threads;
   }
-  [[nodiscard]] stress::StressCell run(const stress::StressOptions& options) const override {
-    return stress::check_work_and_network(network_, options);
+  void prepare(const stress::StressOptions& options) override {
+    if (tasks::own_work_of(network_.config.task) != nullptr) checks_[nodes()] = stress::check_work(network_, options);
+  }
+  [[nodiscard]] stress::StressCell run(const stress::StressOptions& options) override {
+    if (tasks::own_work_of(network_.config.task) == nullptr) return stress::run_network(network_, options);
+    stress::WorkCheck& check = checks_[nodes()];
+    stress::StressCell cell = stress::run_network_of_work(network_, check, options);
+    // Only the first test of this size counts the checks of the work, and their time.
+    check.elapsed_s = 0;
+    if (!check.has_mistake()) check.outcomes.clear();
+    return cell;
   }
   [[nodiscard]] std::string resolved() const override { return experiment::resolved_text(network_.config); }
   [[nodiscard]] StressReport empty_report() const override {
@@ -115,6 +128,7 @@ class NetworkSubject final : public StressSubject {
 
  private:
   stress::NetworkStress network_;
+  std::map<std::uint64_t, stress::WorkCheck> checks_;  // of a user's own work, by the number of nodes
 };
 
 std::unique_ptr<StressSubject> subject_of(const ConfigInput& input, const StressJobOptions& options) {
@@ -128,6 +142,11 @@ void check_stress_options(const StressJobOptions& options) {
       duration_s && (std::isnan(*duration_s) || *duration_s < kShortestStress_s || *duration_s > kLongest_s))
     throw UserError(
         fmt::format("duration: {} is not legal; expected seconds from {} to 1e6", *duration_s, kShortestStress_s));
+  if (options.repetitions < 1 || options.repetitions > kMostStressRepetitions)
+    throw UserError(
+        fmt::format("repetitions: {} is not legal; expected 1 to {}", options.repetitions, kMostStressRepetitions));
+  if (options.repetitions > 1 && !options.replay.empty())
+    throw UserError("--repetitions: has no effect with --replay, which measures nothing");
   for (const std::uint64_t count : options.nodes)
     if (count < 1 || count > kMaximumMiners)
       throw UserError(fmt::format("nodes: {} is not legal; expected 1 to {}", count, kMaximumMiners));
@@ -220,26 +239,60 @@ struct StressJob::State {
   std::optional<RunPlace> place{};
   StressJobResult result{};
 
-  void run_cell(std::uint64_t nodes, std::uint64_t threads, const std::stop_token& stop) {
-    subject->resize(nodes, static_cast<std::uint32_t>(threads));
-    SpeedCourse course;
+  [[nodiscard]] stress::StressOptions options_of_test(std::uint64_t repetition, const std::stop_token& stop) const {
     stress::StressOptions test;
     test.stop = stop;
-    if (options.chaos_seed) test.chaos = engine::ChaosOptions{.seed = *options.chaos_seed};
+    if (options.chaos_seed) test.chaos = engine::ChaosOptions{.seed = *options.chaos_seed + repetition};
+    test.show_check = options.progress;
+    return test;
+  }
+
+  stress::StressCell run_test(std::uint64_t nodes, std::uint64_t threads, stress::StressOptions test) const {
+    subject->resize(nodes, static_cast<std::uint32_t>(threads));
+    SpeedCourse course;
     test.tick = [&](std::uint64_t messages, double elapsed_s) {
       course.add(messages, elapsed_s);
       if (!options.progress) return;
       const double rate = elapsed_s > 0 ? static_cast<double>(messages) / elapsed_s : 0;
-      const bool is_overdue = elapsed_s > options.duration_s.value_or(elapsed_s) + 1;
-      options.progress(fmt::format("{} nodes on {} threads: {} messages in {:.1f} s, {} per second{}", nodes, threads,
-                                   format_count(messages), elapsed_s, format_count(static_cast<std::uint64_t>(rate)),
-                                   is_overdue ? "; finishing a run" : ""));
+      options.progress(fmt::format("{} nodes on {} threads: {} messages, {} per second", nodes, threads,
+                                   format_count(messages), format_count(static_cast<std::uint64_t>(rate))));
     };
-    stress::StressCell& cell = result.report.cells.emplace_back(subject->run(test));
+    stress::StressCell cell = subject->run(test);
     cell.course = course.take();
-    for (const StressLimit& limit : limits)
-      if (auto failure = limit.failure(cell)) result.report.failed_limits.push_back(std::move(*failure));
     if (options.cell_finished) options.cell_finished(cell);
+    return cell;
+  }
+
+  // The cells take turns, so that a change in the machine's load meets all of them. The first test starts even after a
+  // stop, and then ends at once, so that a report always has a cell. \return [cells that have begun, repetitions]
+  [[nodiscard]] std::vector<std::vector<stress::StressCell>> run_tests(const std::stop_token& stop) const {
+    for (const std::uint64_t nodes : options.nodes) {
+      subject->resize(nodes, static_cast<std::uint32_t>(options.threads.front()));
+      subject->prepare(options_of_test(0, stop));
+    }
+    std::vector<std::vector<stress::StressCell>> tests;
+    const std::size_t cells = options.nodes.size() * options.threads.size();
+    for (std::uint64_t index = 0; index < cells * options.repetitions; ++index) {
+      if (index > 0 && stop.stop_requested()) {
+        tests[(index - 1) % cells].back().interrupted = true;
+        tests.front().front().unchecked.emplace_back("the tests that had not begun");
+        break;
+      }
+      std::vector<stress::StressCell>& own = index < cells ? tests.emplace_back() : tests[index % cells];
+      if (!own.empty() && !own.back().clean()) continue;
+      own.push_back(run_test(options.nodes[index % cells / options.threads.size()],
+                             options.threads[index % options.threads.size()], options_of_test(index / cells, stop)));
+    }
+    return tests;
+  }
+
+  void add_cell(std::span<const stress::StressCell> tests) {
+    StressReport& report = result.report;
+    report.cells.push_back(combine_repetitions(tests));
+    for (const StressLimit& limit : limits) {
+      StressLimit::Verdict verdict = limit.judge(tests);
+      (verdict.fails ? report.failed_limits : report.kept_limits).push_back(std::move(verdict.line));
+    }
   }
 };
 
@@ -268,10 +321,7 @@ StressJobResult StressJob::run(const std::stop_token& stop) {
   State& state = *state_;
   StressJobResult& result = state.result;
   result.manifest = begin_manifest(state.options.command_line);
-  // The first test starts even after a stop, and then ends at once, so that a report always has a cell.
-  for (const std::uint64_t nodes : state.options.nodes)
-    for (const std::uint64_t threads : state.options.threads)
-      if (result.report.cells.empty() || !stop.stop_requested()) state.run_cell(nodes, threads, stop);
+  for (const std::vector<stress::StressCell>& tests : state.run_tests(stop)) state.add_cell(tests);
   result.manifest.seed = result.report.seed;
   result.manifest.threads = result.report.cells.back().threads;
   result.manifest.finished = current_time_utc();
@@ -303,6 +353,8 @@ std::string stress_conclusion(const StressReport& report) {
   text += report.load != "network"
               ? stress_table_legend() + "\n"
               : plural(report.cores, "core") + "; \"-\": not measured; p50, p99: real time of a round\n\n";
+  for (const std::string& line : report.kept_limits) text += indented_lines(0, "Did not fail on " + line + ".");
+  for (const std::string& line : report.failed_limits) text += indented_lines(0, "Failed on " + line + ".");
   if (const stress::StressCell* const cell = fullest_cell(report)) text += indented_lines(0, describe_waiting(*cell));
   for (const std::string& line : describe_outcomes(report)) {
     const std::size_t indent = line.find_first_not_of(' ');

@@ -65,15 +65,21 @@ StressLimit::StressLimit(std::string text) : text_(std::move(text)) {
   condition_ = *condition;
 }
 
-std::optional<std::string> StressLimit::failure(const StressCell& cell) const {
+StressLimit::Verdict StressLimit::judge(std::span<const StressCell> tests) const {
+  using enum config::Condition::Comparison;
   const std::string& name = condition_.figure;
   const StressFigure& figure = *std::ranges::find(kStressFigures, name, &StressFigure::name);
-  const std::optional<double> measured = figure.of(cell);
-  if (measured && !condition_.holds(*measured)) return std::nullopt;
-  return fmt::format(
-      "{}: {} with {} on {}", text_,
-      measured ? fmt::format("{} is {}", name, stress_figure_text(figure, *measured)) : name + " was not measured",
-      plural(cell.nodes, "node"), plural(cell.threads, "thread"));
+  const bool is_upper_limit = condition_.comparison == above || condition_.comparison == at_least;
+  std::optional<double> worst;
+  for (const StressCell& test : tests)
+    if (const std::optional<double> value = figure.of(test); value && (!worst || (*value > *worst) == is_upper_limit))
+      worst = value;
+  return {.fails = !worst || condition_.holds(*worst),
+          .line = fmt::format(
+              "{}: {} with {} on {}{}", text_,
+              worst ? fmt::format("{} is {}", name, stress_figure_text(figure, *worst)) : name + " was not measured",
+              plural(tests.front().nodes, "node"), plural(tests.front().threads, "thread"),
+              tests.size() > 1 ? fmt::format(", in the worst of {} repetitions", tests.size()) : "")};
 }
 
 std::vector<StressLimit> stress_limits(const std::vector<std::string>& texts) {

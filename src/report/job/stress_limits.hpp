@@ -5,7 +5,7 @@
 #include "stakemine/config/condition.hpp"
 #include "stakemine/stress/stress.hpp"
 
-#include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -19,8 +19,12 @@ class StressLimit {
   /// option.
   explicit StressLimit(std::string text);
 
-  /// Why the cell fails, in one line; absent if it does not. A figure that was not measured fails too.
-  [[nodiscard]] std::optional<std::string> failure(const stress::StressCell& cell) const;
+  struct Verdict {
+    bool fails = false;
+    std::string line;  ///< the condition and the value
+  };
+  /// Judges by the worst repetition of a test. A figure that was not measured fails. \param tests at least one.
+  [[nodiscard]] Verdict judge(std::span<const stress::StressCell> tests) const;
 
  private:
   std::string text_;

@@ -56,6 +56,41 @@ void write_bounds(JsonMembers& members, const stress::BoundFigures& bounds) {
     members.text("exceeded_by", bounds.excess == stress::Waiting::Excess::cycle ? "cycle" : "timers");
 }
 
+void write_repetitions(JsonTextWriter& json, const StressCell& cell) {
+  JsonMembers members{json};
+  json.key("repetitions");
+  json.begin_array();
+  for (const stress::Repetition& one : cell.repetitions) {
+    json.begin_object();
+    members.number("messages_a_second", one.messages_a_second);
+    if (one.corrected_s) members.numbers("corrected_latency_s", *one.corrected_s);
+    json.end_object();
+  }
+  json.end_array();
+}
+
+// The least and the greatest value; nothing if there are none.
+std::array<std::optional<double>, 2> spread_of(const std::vector<double>& values) {
+  if (values.empty()) return {};
+  return {std::ranges::min(values), std::ranges::max(values)};
+}
+
+// Two lines below that of the cell, in its columns.
+std::string spread_lines(const StressCell& cell) {
+  if (cell.repetitions.size() < 2) return {};
+  std::string lines;
+  for (const std::size_t end : {0U, 1U}) {
+    const auto latency = [&](std::size_t quantile) {
+      const std::optional<double> value = spread_of(repeated_latencies_s(cell, quantile)).at(end);
+      return value ? format_duration(*value) : std::string{kNotMeasured};
+    };
+    lines += fmt::format("{:>31} {:>13} {:>9} {:>9} {:>9}\n",
+                         fmt::format("{} of {}", end == 0 ? "least" : "most", cell.repetitions.size()),
+                         rounded(*spread_of(repeated_rates(cell)).at(end)), latency(0), latency(2), latency(4));
+  }
+  return lines;
+}
+
 void write_cell(JsonTextWriter& json, const StressCell& cell) {
   JsonMembers members{json};
   json.begin_object();
@@ -97,6 +132,9 @@ void write_cell(JsonTextWriter& json, const StressCell& cell) {
     json.end_object();
   }
   if (cell.moves) members.count("moves", *cell.moves);
+  if (!cell.repetitions.empty()) write_repetitions(json, cell);
+  if (!cell.unchecked.empty()) members.texts("unchecked", cell.unchecked);
+  if (!cell.rounding.empty()) members.text("rounding", cell.rounding);
   json.key("course");
   json.begin_array();
   for (const stress::SpeedAt& part : cell.course) {
@@ -122,6 +160,8 @@ void write_report(JsonTextWriter& json, const StressReport& report) {
   members.count("seed", report.seed);
   members.count("cores", report.cores);
   if (!report.failed_limits.empty()) members.texts("failed_limits", report.failed_limits);
+  if (!report.kept_limits.empty()) members.texts("kept_limits", report.kept_limits);
+  members.texts("unchecked", unchecked_parts(report));
   if (report.chaos_seed) members.count("chaos_seed", *report.chaos_seed);
   if (!report.cells.empty()) members.texts("left_out", report.cells.front().left_out);
   if (!report.replay_command.empty()) members.text("replay_command", report.replay_command);
@@ -173,9 +213,11 @@ std::string stress_table_line(const StressCell& cell) {
                      cell.threads, format_count(cell.messages), rounded(cell.messages_a_second), latency(0), latency(2),
                      latency(4), cell.queues ? format_count(cell.queues->deepest) : kNotMeasured,
                      cell.moves ? format_count(*cell.moves) : kNotMeasured,
-                     !cell.clean()      ? "BROKEN"
-                     : cell.interrupted ? "interrupted"
-                                        : "clean");
+                     !cell.clean()         ? "BROKEN"
+                     : cell.interrupted    ? "interrupted"
+                     : cell.is_out_of_time ? "out of time"
+                                           : "clean") +
+         spread_lines(cell);
 }
 
 std::vector<std::string> describe_outcomes(const StressReport& report) {
@@ -232,7 +274,20 @@ void write_stress_csv(std::ostream& out, const StressReport& report) {
               "cpu_s",
               "peak_memory_bytes",
               "broken",
-              "most_for_one_actor"});
+              "most_for_one_actor",
+              "repetitions",
+              "least_messages_a_second",
+              "most_messages_a_second",
+              "least_p50_s",
+              "most_p50_s",
+              "least_p90_s",
+              "most_p90_s",
+              "least_p99_s",
+              "most_p99_s",
+              "least_p99.9_s",
+              "most_p99.9_s",
+              "least_p99.99_s",
+              "most_p99.99_s"});
   for (const StressCell& cell : report.cells) {
     csv.cell(cell.nodes);
     csv.cell(cell.threads);
@@ -260,6 +315,10 @@ void write_stress_csv(std::ostream& out, const StressReport& report) {
     csv.cell(broken);
     const auto most = cell.queues && cell.queues->bounds ? cell.queues->bounds->actor_most : std::nullopt;
     csv.cell(most ? std::optional{static_cast<double>(*most)} : std::nullopt);
+    csv.cell(std::max<std::uint64_t>(1, cell.repetitions.size()));
+    for (const std::optional<double>& end : spread_of(repeated_rates(cell))) csv.cell(end);
+    for (std::size_t i = 0; i + 1 < kQuantiles.size(); ++i)
+      for (const std::optional<double>& end : spread_of(repeated_latencies_s(cell, i))) csv.cell(end);
     csv.end_row();
   }
 }

@@ -13,9 +13,11 @@
 #include "report/job/stored_base.hpp"
 #include "report/job/study_session.hpp"
 #include "report/job/sweep_advice.hpp"
+#include "report/job/work_metric_names.hpp"
 #include "report/page_data/learning_curves.hpp"
 #include "study/search_trials.hpp"
 #include "study/sweep_check.hpp"
+#include "tasks/own/started_work.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -117,6 +119,8 @@ study::Meter meter_of(const Metrics& metrics, study::KeepRuns keep, const std::f
       manifest.finished = current_time_utc();
       write_run_directory(folder / kept_run(trial), Overwrite::replace, result, experiment::resolved_text(config),
                           manifest);
+      if (result.work && result.summary.failure.empty())
+        tasks::finish_work(*result.work, (folder / kept_run(trial)).string());
     }
     std::vector<std::optional<double>> values = metrics.record(result);
     metrics.append_work(result, values);
@@ -203,7 +207,7 @@ std::vector<std::string> usual_metrics() {
 SweepJob::SweepJob(study::SweepConfig sweep, SweepOptions how, StudyJobOptions options)
     : how_(with_base(std::move(how), sweep)),
       options_(std::move(options)),
-      sweep_(std::move(sweep), how_.base, how_.make_cell),
+      sweep_(with_work_metrics(std::move(sweep), how_.make_cell), how_.base, how_.make_cell),
       metrics_(complete_metrics(sweep_, how_.own_columns)) {
   if (how_.part) {
     kept_runs_ = options_.out.value_or("");
@@ -302,6 +306,7 @@ SweepJobResult SweepJob::run(std::stop_token stop) try {
   trials.threads = how_.threads;
   trials.stop = std::move(stop);
   trials.target_accuracy = definition.target;
+  trials.asks_only_times = definition.keep_runs == study::KeepRuns::none && are_only_times(definition.metrics);
   trials.inputs = &inputs_;
   trials.part = how_.part.value_or(study::Part{});
   // The record of a skipped cell says why the config refuses it.

@@ -56,6 +56,17 @@ function addCurve(title, column, write, better, bestWord) {
 // Whether the value of this run or of a baseline changed over the rounds.
 const hasCurve = (column) => rounds[column].some((x) => finite(x) !== null) && learningSeries(column, false).some(({y}) => varies(y));
 
+function addWorkMetrics() {
+  const write = (x) => (x === null ? 'not a number' : significant(x));
+  for (const {name, round, values} of data.work_metrics) {
+    const y = values.map(finite), log = y.every((one) => one === null || one > 0) && isWide(y, 30);
+    addChart('own-work-charts', {
+      title: name, gist: `From ${write(y[0])} after round ${count(round[0])} to ${write(last(y))} after round ${count(last(round))}.${log ? ' Logarithmic scale.' : ''}`,
+      option: (colours) => lineOption(colours, {series: [{name, colour: 'run', dash: 'solid', x: round, y}], write, log, joined: true, xMin: 'dataMin', xName: 'round', xTitle: roundName}),
+    });
+  }
+}
+
 function addAxisSwitch() {
   byId('learning-note').textContent = 'The curves of the other runs use the times at which this run finished its rounds.';
   byId('axis-switch').addEventListener('change', () => {
@@ -141,6 +152,7 @@ const kContents = [
   ['learning', () => !hasCurve('test_auc') && hasCurve('test_accuracy'), () => addCurve('Accuracy on test rows', 'test_accuracy', writeAccuracy, (a, b) => a > b, 'best')],
   ['learning', () => hasCurve('train_loss'), () => addCurve('Training loss', 'train_loss', (x) => significant(x), (a, b) => a < b, 'lowest')],
   ['learning', () => hasCurve('test_accuracy') || hasCurve('train_loss'), addAxisSwitch],
+  ['own-work', () => data.work_metrics?.length > 0, addWorkMetrics],
   ['privacy', () => summary.privacy, addPrivacy],
   ['classes', () => summary.scores?.roc, addRocCurve],
   ['classes', () => summary.scores?.risk_groups, addRiskGroups],
@@ -175,7 +187,7 @@ fillHead({title: summary.description, story: data.story, notice: summary.interru
 for (const word of document.querySelectorAll('.time-word')) word.textContent = isWall ? 'real' : 'simulated';
 addCardsOfFindings();
 // The sections that answer the config's question come first.
-const leading = data.is_about_pay ? ['money', 'work'] : hasModel ? [] : ['time', 'faults'];
+const leading = data.is_about_pay ? ['money', 'work'] : hasModel ? [] : ['own-work', 'time', 'faults'];
 byId('joining').before(...leading.map(byId));
 for (const [section, isUseful, add] of kContents) {
   if (!isUseful()) continue;

@@ -6,20 +6,35 @@ const {cells, invariants, quantiles} = data;
 const quantileName = (q) => q === 1 ? 'longest' : `p${significant(q * 100, 6)}`;
 const axisCount = (n) => n >= 1e6 ? `${significant(n / 1e6)}M` : n >= 1e3 ? `${significant(n / 1e3)}k` : significant(n);
 const rate = (x) => withPrefix(x, '/s');
-const label = (cell) => `${plural(cell.nodes, 'node')}, ${plural(cell.threads, 'thread')}`;
+const isComparison = data.first_test !== undefined;
+const ofTest = (one) => (isComparison ? `${one.test}: ` : '');
+const label = (cell) => `${ofTest(cell)}${plural(cell.nodes, 'node')}, ${plural(cell.threads, 'thread')}`;
 const looked = invariants.filter((one) => one.checks > 0 || one.broken > 0);
 const broken = looked.filter((one) => one.broken > 0);
 const best = cells.reduce((a, b) => (a.messages_a_second >= b.messages_a_second ? a : b));
 
+// The least and the greatest value of the repetitions; nothing for a single test.
+function spreadOf(cell, value) {
+  const values = (cell.repetitions ?? []).filter((one) => one.corrected_latency_s).map(value);
+  return values.length > 1 ? {low: Math.min(...values), high: Math.max(...values)} : {};
+}
+
+function addChanges() {
+  addPart('changes', `Changes from ${data.first_test}`, 'A change is beyond the spread if the 95 % intervals of the repetitions do not overlap.');
+  const heads = ['Test', 'Size', 'Figure', 'Before', 'After', 'Change', 'Certainty'];
+  byId('changes-tables').append(table({caption: 'Rates and percentiles', rows: data.changes,
+    columns: heads.map((head, i) => ({head, number: i >= 3 && i <= 5, cell: (row) => row[i]}))}));
+}
+
 function addCards() {
-  const isExceeded = cells.some((cell) => cell.mailboxes?.exceeded_by);
-  addCard('Invariants', broken.length ? `${broken.length} violated` : isExceeded ? 'none violated' : `all ${looked.length} hold`,
+  const isPartial = cells.some((cell) => cell.mailboxes?.exceeded_by || cell.interrupted || cell.unchecked);
+  addCard('Invariants', broken.length ? `${broken.length} violated` : isPartial || isComparison ? 'none violated' : `all ${looked.length} hold`,
       `${count(looked.reduce((sum, one) => sum + one.checks, 0))} checks by code that is independent of the engine`);
   addCard('Messages', count(cells.reduce((sum, cell) => sum + cell.messages, 0)), plural(cells.length, 'run'));
   addCard('Fastest', rate(best.messages_a_second), label(best));
   const waits = cells.map((cell) => cell.longest_wait_s).filter((wait) => wait !== undefined);
   if (waits.length) addCard('Longest wait', duration(Math.max(...waits)), 'time that a message waited for its receiver');
-  addCard('Cores', count(data.cores), 'more threads than cores slow each other down');
+  if (!isComparison) addCard('Cores', count(data.cores), 'more threads than cores slow each other down');
 }
 
 // Curves over the number of nodes, one for each number of threads; over the threads if there is only one number of nodes.
@@ -27,9 +42,10 @@ function addThroughput() {
   const id = addPart('throughput', 'Throughput and latency');
   const overThreads = new Set(cells.map((cell) => cell.nodes)).size === 1;
   const [x, by] = overThreads ? ['threads', 'nodes'] : ['nodes', 'threads'];
-  const groups = [...new Set(cells.map((cell) => cell[by]))];
-  const series = (value) => groups.map((group, k) => ({name: plural(group, by.slice(0, -1)), colour: kStyles[k % kStyles.length][0], dash: kStyles[k % kStyles.length][1],
-    points: cells.filter((cell) => cell[by] === group).map((cell) => ({x: cell[x], y: value(cell)})).sort((a, b) => a.x - b.x)}));
+  const groupOf = (cell) => ofTest(cell) + plural(cell[by], by.slice(0, -1));
+  const groups = [...new Set(cells.map(groupOf))];
+  const series = (value) => groups.map((group, k) => ({name: group, colour: kStyles[k % kStyles.length][0], dash: kStyles[k % kStyles.length][1],
+    points: cells.filter((cell) => groupOf(cell) === group).map((cell) => ({x: cell[x], y: value(cell), ...spreadOf(cell, value)})).sort((a, b) => a.x - b.x)}));
   const add = (title, value, write, gist, more = {}) => {
     if (cells.length < 2) return;
     const drawn = series(value);
@@ -51,13 +67,16 @@ function addTables() {
   const id = 'throughput-tables';
   const column = (head, value, write, wide = true) => ({head, number: true, wide, by: (cell) => value(cell) ?? -1,
     cell: (cell) => value(cell) === undefined ? 'not measured' : write(value(cell))});
+  const test = isComparison ? [{head: 'Test', by: (cell) => cell.test, cell: (cell) => cell.test}] : [];
+  const spread = cells.some((cell) => cell.repetitions) ? [['Least rate', 'low'], ['Greatest rate', 'high']] : [];
   byId(id).append(sortableTable({caption: 'Runs (stress.csv)', rows: cells, rowClass: (cell) => (cell.clean ? '' : 'bad'), columns: [
-    column('Nodes', (cell) => cell.nodes, count, false), column('Threads', (cell) => cell.threads, count, false), column('Messages', (cell) => cell.messages, count),
+    ...test, column('Nodes', (cell) => cell.nodes, count, false), column('Threads', (cell) => cell.threads, count, false), column('Messages', (cell) => cell.messages, count),
     column('Messages per second', (cell) => cell.messages_a_second, rate, false),
+    ...spread.map(([head, end]) => column(head, (cell) => spreadOf(cell, (one) => one.messages_a_second)[end], rate)),
     ...quantiles.map((q, i) => column(quantileName(q), (cell) => cell.corrected_latency_s[i], duration)),
     column('p99, uncorrected', (cell) => cell.latency_s[quantiles.indexOf(0.99)], duration)]}));
   byId(id).append(sortableTable({caption: 'Mailboxes, threads and memory', rows: cells, columns: [
-    column('Nodes', (cell) => cell.nodes, count, false), column('Threads', (cell) => cell.threads, count, false),
+    ...test, column('Nodes', (cell) => cell.nodes, count, false), column('Threads', (cell) => cell.threads, count, false),
     column('Longest mailbox queue', (cell) => cell.mailboxes?.deepest, count, false), column('Median of the longest queues', (cell) => cell.mailboxes?.median_deepest, count), column('Sends that waited', (cell) => cell.mailboxes?.blocked, count),
     column('Messages refused', (cell) => cell.mailboxes?.refused, count), column('Messages dropped', (cell) => cell.mailboxes?.dropped, count), column('Messages above capacity', (cell) => cell.mailboxes?.overflowed, count),
     column('Most for one actor', (cell) => cell.mailboxes?.most_for_one_actor, count), column('Bound for one actor', (cell) => cell.mailboxes?.actor_bound, count),
@@ -69,17 +88,19 @@ function addTables() {
 function addInvariants() {
   addPart('invariants', 'Invariants', 'The test keeps its own records of all messages sent and received, and compares them.');
   byId('invariants-tables').append(table({caption: 'Checked invariants', rows: looked, rowClass: (one) => (one.broken ? 'bad' : ''), columns: [
-    {head: 'Invariant', cell: (one) => one.name}, {head: 'Checks', number: true, cell: (one) => count(one.checks)}, {head: 'Violations', number: true, cell: (one) => count(one.broken)},
+    {head: 'Invariant', cell: (one) => ofTest(one) + one.name}, {head: 'Checks', number: true, cell: (one) => count(one.checks)}, {head: 'Violations', number: true, cell: (one) => count(one.broken)},
     {head: 'First examples', cell: (one) => one.examples.join('; ')}]}));
 }
 
 const failedLimits = data.failed_limits ?? [];
 const chaos = data.chaos_seed === undefined ? [] : [`chaos ${data.chaos_seed}`];
-fillHead({title: data.title || `Stress: ${data.load}`, kicker: ['stress', data.load, `seed ${data.seed}`, ...chaos],
+fillHead({title: data.title || `Stress: ${data.load}`, kicker: isComparison ? ['stress', 'comparison'] : ['stress', data.load, `seed ${data.seed}`, ...chaos],
   story: [...failedLimits.slice(broken.length ? 0 : 1).map((one) => `It also failed on ${one}.`),
+    ...(data.kept_limits ?? []).map((one) => `It did not fail on ${one}.`),
     ...(chaos.length ? ['Random delays were added in the scheduler.'] : []), ...(data.interrupted ? ['The test was interrupted. This page shows the finished part.'] : [])],
   notice: broken.length > 0 || data.interrupted});
 addCards();
+if (data.changes?.length) addChanges();
 addThroughput();
 addTables();
 addInvariants();

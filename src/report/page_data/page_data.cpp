@@ -100,6 +100,27 @@ void write_metrics(JsonTextWriter& json, const experiment::Summary& summary) {
   json.end_array();
 }
 
+// Writes a curve for each metric of a user's own work.
+void write_work_metrics(JsonTextWriter& json, const protocol::ResultTable& table) {
+  JsonMembers members{json};
+  const auto steps = even_steps(table.rows.rows, kMostRounds);
+  const auto column_at = [&](std::size_t column) {
+    std::vector<double> values;
+    for (const std::size_t step : steps) values.push_back(table.rows.row(step)[column]);
+    return values;
+  };
+  json.key("work_metrics");
+  json.begin_array();
+  for (std::size_t column = 1; column < table.columns.size() && table.rows.rows > 0; ++column) {
+    json.begin_object();
+    members.text("name", table.columns[column]);
+    members.numbers("round", column_at(0));
+    members.numbers("values", column_at(column));
+    json.end_object();
+  }
+  json.end_array();
+}
+
 // The figures that the page's scripts name by their descriptions.
 std::set<std::string> shown_figures(const experiment::Summary& summary, const experiment::Judgement& judgement) {
   std::set<std::string> paths{std::string{path_of(judgement.measure)},
@@ -285,6 +306,7 @@ std::string page_data(const RunResult& result, std::string_view resolved_config,
   write_page_figures(json, shown_figures(result.summary, judgement));
   write_rounds(json, result);
   write_metrics(json, result.summary);
+  if (result.summary.own_work) write_work_metrics(json, result.results);
   write_lorenz(json, shares);
   const auto groups = shares_of_groups(result.miners, shares);
   const Selection selection = select(result.miners, groups);

@@ -1,37 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/config/json.hpp"
-#include "stakemine/config/value.hpp"
-#include "stakemine/core/error.hpp"
+#include "report/page_data/stored_stress.hpp"
+
+#include "stakemine/report/json_members.hpp"
 #include "stakemine/report/page.hpp"
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/stress_report.hpp"
 
 #include "core/text_stream.hpp"
+#include "report/answer/stress_comparison.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/store/stored_summary.hpp"
 
+#include <algorithm>
 #include <utility>
-
-#include <fmt/core.h>
 
 namespace stakemine::report {
 namespace {
 
 namespace fs = std::filesystem;
 
-// Checks the members that the script of the page expects.
-void check(const config::Value& summary, const fs::path& file) {
-  const auto is_array = [&](const config::Value& object, std::string_view key) {
-    const config::Value* const value = object.find(key);
-    return value != nullptr && value->is_array();
-  };
-  bool sound = summary.is_object() && is_array(summary, "cells") && is_array(summary, "quantiles") &&
-               is_array(summary, "invariants");
-  if (sound)
-    for (const config::Value& cell : summary.find("cells")->array())
-      sound = sound && cell.is_object() && is_array(cell, "latency_s") && is_array(cell, "corrected_latency_s");
-  if (!sound) throw UserError(fmt::format("{}: not a summary of `stakemine stress`", file.string()));
+// Writes the lists of all tests as one, and gives each element the name of its test.
+void write_joined_lists(config::JsonTextWriter& json, std::string_view key, const std::vector<StoredStress>& tests) {
+  json.key(key);
+  json.begin_array();
+  for (const StoredStress& test : tests)
+    for (config::Value element : test.summary.find(key)->array()) {
+      if (element.is_object()) element.set("test", test.name);
+      json.value(element);
+    }
+  json.end_array();
+}
+
+void write_stress_changes(config::JsonTextWriter& json, const std::vector<StoredStress>& tests) {
+  json.key("changes");
+  json.begin_array();
+  for (const StoredStress& other : std::span{tests}.subspan(1))
+    for (const StressChange& change : stress_changes(tests.front(), other))
+      json.value(config::Value::make_array({other.name, change.cell, change.figure, change.text_of(change.before),
+                                            change.text_of(change.after), change.change(), change.certainty()}));
+  json.end_array();
 }
 
 }  // namespace
@@ -42,9 +50,7 @@ bool is_stress_directory(const fs::path& directory) {
 }
 
 void render_stored_stress_page(std::ostream& out, const fs::path& directory) {
-  const fs::path file = directory / "summary.json";
-  const config::Value summary = config::parse_json_file(file);
-  check(summary, file);
+  const config::Value summary = StoredStress{directory}.summary;
   TextStream text;
   config::JsonTextWriter json{text, config::Layout::compact};
   json.begin_object();
@@ -54,6 +60,28 @@ void render_stored_stress_page(std::ostream& out, const fs::path& directory) {
   }
   write_page_config(json, text_of(directory / "config.json"));
   write_page_origin(json, read_manifest(directory / "manifest.json"));
+  json.end_object();
+  assemble_page(out, PageKind::stress, without_markup(std::move(text).str()));
+}
+
+void render_stress_comparison(std::ostream& out, const std::vector<std::string>& folders, const Manifest& manifest) {
+  const std::vector<StoredStress> tests(folders.begin(), folders.end());
+  TextStream text;
+  config::JsonTextWriter json{text, config::Layout::compact};
+  JsonMembers members{json};
+  json.begin_object();
+  write_page_answer(json, answer_of(std::span{tests}));
+  members.text("title", "A comparison of stress tests");
+  members.text("first_test", tests.front().name);
+  members.flag("interrupted",
+               std::ranges::any_of(tests, [](const StoredStress& test) { return test.verdict() == "interrupted"; }));
+  members.numbers("quantiles", stress::kQuantiles);
+  for (const char* key : {"cells", "invariants"}) write_joined_lists(json, key, tests);
+  write_stress_changes(json, tests);
+  std::string configs;
+  for (const std::string& folder : folders) configs += folder + ":\n" + text_of(fs::path{folder} / "config.json") + "\n";
+  write_page_config(json, configs);
+  write_page_origin(json, manifest);
   json.end_object();
   assemble_page(out, PageKind::stress, without_markup(std::move(text).str()));
 }

@@ -10,6 +10,7 @@
 
 #include "report/store/old_formats.hpp"
 #include "report/store/summary_pointer.hpp"
+#include "report/store/work_metric_path.hpp"
 #include "study/search_trials.hpp"
 #include "study/useful_work.hpp"
 
@@ -78,6 +79,7 @@ std::optional<std::string_view> similar_path(const std::string& name, std::span<
 }
 
 void check(const MetricConfig& metric, const std::string& place) {
+  if (!work_metric_in(metric.column).empty()) return;
   if (!metric.column.empty()) {
     std::vector<std::string_view> columns;
     columns.emplace_back("round");
@@ -100,7 +102,27 @@ std::string name_of(const MetricConfig& metric) {
   return metric.round ? fmt::format("{}@{}", metric.column, *metric.round) : metric.column;
 }
 
+// The names of a work's metrics are known only when it has run.
+void check_work_metric(const MetricConfig& metric, const experiment::Summary& summary) {
+  const std::string_view name = work_metric_in(metric.column.empty() ? metric.field : metric.column);
+  if (name.empty() || !summary.own_work || summary.own_work->metrics.empty()) return;
+  std::vector<std::string_view> names;
+  for (const tasks::WorkMetric& one : summary.own_work->metrics) names.emplace_back(one.name);
+  if (std::ranges::find(names, name) == names.end())
+    throw UserError(fmt::format("no figure \"{}\"; expected one of `stakemine list results`, or your work's {}", name,
+                                quoted_list(names)));
+}
+
+std::optional<double> work_metric_of_round(const MetricConfig& metric, const protocol::ResultTable& table) {
+  const auto found = std::ranges::find(table.columns, work_metric_in(metric.column));
+  for (std::size_t row = 0; found != table.columns.end() && row < table.rows.rows; ++row)
+    if (table.rows.row(row).front() == static_cast<double>(metric.round.value_or(0)))
+      return table.rows.row(row)[static_cast<std::size_t>(found - table.columns.begin())];
+  return std::nullopt;
+}
+
 std::optional<double> column_value(const MetricConfig& metric, const RunResult& result) {
+  if (!work_metric_in(metric.column).empty()) return work_metric_of_round(metric, result.results);
   if (result.rounds.empty()) return std::nullopt;
   const std::uint64_t wanted = metric.round.value_or(result.rounds.back().round);
   const auto round = std::ranges::lower_bound(result.rounds, wanted, {}, &experiment::RoundRecord::round);
@@ -143,6 +165,7 @@ std::vector<std::optional<double>> Metrics::measure(const RunResult& result) con
   const config::Value summary = summary_document(result.summary);
   std::vector<std::optional<double>> values;
   for (const MetricConfig& metric : metrics_) {
+    check_work_metric(metric, result.summary);
     if (!column_of_metric(metric).empty()) {
       values.push_back(is_among(own_columns_, metric) ? last_value(result.results, metric.column)
                                                       : column_value(metric, result));

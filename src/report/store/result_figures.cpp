@@ -5,6 +5,7 @@
 #include "stakemine/protocol/round_metrics.hpp"
 
 #include "report/store/figure_table.hpp"
+#include "report/store/work_metric_path.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -134,7 +135,11 @@ const ResultFigure* find_figure(std::string_view path) {
 }
 
 ResultFigure figure_of(std::string_view path) {
-  if (const ResultFigure* const figure = find_figure(path)) return *figure;
+  if (const ResultFigure* const figure = find_figure(path)) {
+    ResultFigure found = *figure;
+    if (const std::string_view name = work_metric_in(path); !name.empty()) found.label = name;
+    return found;
+  }
   return {.path = std::string{path},
           .label = std::string{path},
           .unit = FigureUnit::signed_number,

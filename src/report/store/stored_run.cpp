@@ -125,14 +125,18 @@ void read_miners(const fs::path& file, MinerTable& miners) {
   }
 }
 
-// Reads only the number of rows and the column names, since the page shows no more.
-void read_results(const fs::path& file, protocol::ResultTable& table) {
+// The page shows only the number of rows and the column names, except for the metrics of a user's own work.
+void read_results(const fs::path& file, experiment::RunResult& result) {
   std::error_code ignored;
   if (!fs::exists(file, ignored)) return;
+  protocol::ResultTable& table = result.results;
   CsvReader reader{file};
   table.columns = reader.header();
   std::size_t rows = 0;
-  while (reader.next()) ++rows;
+  for (; reader.next(); ++rows)
+    for (std::size_t column = 0; result.summary.own_work && column < table.columns.size(); ++column)
+      if (!config::parse_number(reader.row()[column], table.rows.data.emplace_back()))
+        throw reader.error(column, "expected a number");
   table.rows.rows = rows;
   table.rows.columns = table.columns.size();
 }
@@ -194,7 +198,7 @@ StoredRun read_run_directory(const fs::path& directory) {
   read_groups(run.config, run.result.miners);
   read_miners(directory / "miners.csv", run.result.miners);
   read_joining_columns(directory / "miners.csv", run.result);
-  read_results(directory / "results.csv", run.result.results);
+  read_results(directory / "results.csv", run.result);
   read_baselines(directory / "baselines.csv", run.result);
   const fs::path timeline = directory / "timeline.json";
   if (std::error_code ignored; fs::exists(timeline, ignored))

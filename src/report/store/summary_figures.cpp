@@ -266,7 +266,11 @@ void add_network_figures(FigureTable& table) {
           {"incomplete_rounds", "incomplete rounds", count, lower, "Those with missing shards."},
           {"first_incomplete_round", "first incomplete round", count, neither, "0 if there is none."},
           {"shard_work_flop", "work of a shard", number, neither, "In flop, as it was simulated."},
-          {"shard_work_is_assumed", "work is assumed", flag, neither, "Whether the config has no `shard_work`."},
+          {"shard_work_is_assumed", "work is assumed", flag, neither, "If there is no `shard_work` or `costs`."},
+          {"has_costs", "work is measured", flag, neither, "Whether its times come from `costs`."},
+          {"merge_s", "time of merge and apply", seconds, lower, "In a round: from `costs`, or under the wall clock."},
+          {"measured_imbalance_s", "delay by unequal shards", seconds, lower, "In a round. Wall clock only."},
+          {"metrics/*/last", "metric of your work", signed_number, neither, "The last value of its column."},
           {"measured_shard_s", "real time of a shard", seconds, lower, "Wall clock only."},
           {"measured_shard_work_flop", "measured work of a shard", number, lower, "That time at the median speed."},
       });

@@ -2,10 +2,12 @@
 #include "report/text/stress_words.hpp"
 
 #include "stakemine/report/wording.hpp"
+#include "stakemine/statistics/statistics.hpp"
 
 #include "report/answer/finding.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include <fmt/core.h>
@@ -51,18 +53,20 @@ std::string describe_excess(const StressReport& report) {
                      is_actor ? "for one actor" : "in one mailbox", format_count(bounds.capacity));
 }
 
+stress::NetworkCoverage sum_of_coverage(const stress::NetworkCoverage& a, const stress::NetworkCoverage& b) {
+  return {a.runs + b.runs,
+          a.rounds + b.rounds,
+          a.late + b.late,
+          a.duplicates + b.duplicates,
+          a.overlapping + b.overlapping,
+          a.most_pace > 0 && b.most_pace > 0 ? std::min(a.least_pace, b.least_pace) : a.least_pace + b.least_pace,
+          std::max(a.most_pace, b.most_pace)};
+}
+
 std::string describe_coverage(const StressReport& report) {
   stress::NetworkCoverage sum;
-  for (const stress::StressCell& cell : report.cells) {
-    const stress::NetworkCoverage own = cell.coverage.value_or(stress::NetworkCoverage{});
-    sum = {sum.runs + own.runs,
-           sum.rounds + own.rounds,
-           sum.late + own.late,
-           sum.duplicates + own.duplicates,
-           sum.overlapping + own.overlapping,
-           sum.most_pace > 0 ? std::min(sum.least_pace, own.least_pace) : own.least_pace,
-           std::max(sum.most_pace, own.most_pace)};
-  }
+  for (const stress::StressCell& cell : report.cells)
+    if (cell.coverage) sum = sum_of_coverage(sum, *cell.coverage);
   if (sum.runs == 0) return "";
   std::vector<std::string> met, missing;
   const auto add = [&](std::uint64_t count, const std::string& what) {
@@ -91,6 +95,39 @@ std::string describe_left_out(const StressReport& report) {
   if (report.cells.empty() || report.cells.front().left_out.empty()) return "";
   return fmt::format("The test in real time left out what needs simulated time: {}.",
                      listed_words(report.cells.front().left_out));
+}
+
+std::vector<std::string> unchecked_parts(const StressReport& report) {
+  std::vector<std::string> parts;
+  for (const stress::StressCell& cell : report.cells)
+    for (const std::string& part : cell.unchecked)
+      if (std::ranges::find(parts, part) == parts.end()) parts.push_back(part);
+  return parts;
+}
+
+std::vector<double> repeated_rates(const stress::StressCell& cell) {
+  std::vector<double> rates;
+  for (const stress::Repetition& one : cell.repetitions) rates.push_back(one.messages_a_second);
+  return rates;
+}
+
+std::vector<double> repeated_latencies_s(const stress::StressCell& cell, std::size_t quantile) {
+  std::vector<double> latencies_s;
+  for (const stress::Repetition& one : cell.repetitions)
+    if (one.corrected_s) latencies_s.push_back(one.corrected_s->at(quantile));
+  return latencies_s;
+}
+
+std::optional<bool> differ_beyond_spread(std::span<const double> a, std::span<const double> b) {
+  const auto interval_of = [](std::span<const double> values) {
+    std::vector<double> logarithms;
+    for (const double value : values)
+      if (value > 0) logarithms.push_back(std::log(value));
+    return statistics::student_interval(logarithms);
+  };
+  const auto of_a = interval_of(a), of_b = interval_of(b);
+  if (!of_a || !of_b) return std::nullopt;
+  return of_a->high < of_b->low || of_b->high < of_a->low;
 }
 
 }  // namespace stakemine::report

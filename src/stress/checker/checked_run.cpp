@@ -99,7 +99,7 @@ bool is_too_stale(const CheckedRun& run, const HistoryRow& row) {
 
 void LawCheck::expect(bool holds, std::string_view rule, const HistoryRow& row, double limit) const {
   ++report_.exercised[law_];
-  if (holds || !has_room()) return;
+  if (holds || !has_room(row.round)) return;
   std::string figures =
       fmt::format("{} shards, {}: sent {}, began {}, done {}, arrived {}, ended {}", row.shards,
                   kOutcomeNames.at(static_cast<std::size_t>(row.outcome)), time_text(row.sent_s),
@@ -111,7 +111,7 @@ void LawCheck::expect(bool holds, std::string_view rule, const HistoryRow& row, 
 void LawCheck::expect_between(double found, double least, double most, std::string_view rule,
                               const Place& place) const {
   ++report_.exercised[law_];
-  if ((not_after(least, found) && not_after(found, most)) || !has_room()) return;
+  if ((not_after(least, found) && not_after(found, most)) || !has_room(place.round)) return;
   report_.violations.push_back({law_, rule, place.round, place.miner,
                                 fmt::format("found {:.12g}, expected {:.12g}{}", found, least,
                                             least == most ? "" : fmt::format(" to {:.12g}", most))});

@@ -92,7 +92,9 @@ class LawCheck {
   void expect_between(double found, double least, double most, std::string_view rule, const Place& place) const;
 
  private:
-  [[nodiscard]] bool has_room() const { return report_.violations.size() < CheckReport::kMostViolations; }
+  [[nodiscard]] bool has_room(std::optional<std::uint64_t> round) const {
+    return report_.violations.size() < CheckReport::kMostViolations && round >= report_.first_round;
+  }
 
   CheckReport& report_;
   Law law_;

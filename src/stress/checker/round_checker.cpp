@@ -54,6 +54,7 @@ CheckReport check_rounds(const experiment::ExperimentConfig& config, const RunTa
   CheckReport report;
   check_form(config, tables, {report, Law::books});
   if (!report.violations.empty()) return report;
+  report.first_round = tables.first_round;
   const CheckedRun run{config, tables};
   check_causes(run, {report, Law::cause});
   check_capacity(run, {report, Law::capacity});

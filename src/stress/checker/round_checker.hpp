@@ -53,6 +53,8 @@ struct RunTables {
   std::vector<RoundRow> rounds{};                          ///< all finished rounds, from the first
   std::vector<MinerRow> miners{};                          ///< all miners
   std::optional<std::array<std::uint64_t, 6>> outcomes{};  ///< of the summary, by Outcome; absent: not compared
+  /// If it is present, the history lacks earlier rounds. Only the rules about single rounds from this one on count.
+  std::optional<std::uint64_t> first_round{};
 };
 
 /// The values are the numbers of the laws. `books` says that the tables follow from the history.
@@ -72,8 +74,9 @@ struct Violation {
 
 struct CheckReport {
   static constexpr std::size_t kMostViolations = 1000;
-  std::vector<Violation> violations;       ///< the first kMostViolations
-  std::map<Law, std::uint64_t> exercised;  ///< how often a rule of each law applied
+  std::vector<Violation> violations;           ///< the first kMostViolations
+  std::map<Law, std::uint64_t> exercised;      ///< how often a rule of each law applied
+  std::optional<std::uint64_t> first_round{};  ///< as in the tables
 };
 
 /// With the wall clock, no time is compared with a speed. Takes O(n log n) time and about 200 bytes for each row.

@@ -1,10 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
+// A race often crashes or hangs, so the checks run in child processes. A child lacks the threads that the program had
+// started, such as those of its own pool. So a failure there counts only while calls overlap, after the same calls have
+// passed alone. After any other failure, the checks run in this process.
 #include "stress/own/work_checks.hpp"
 
+#include "stakemine/core/now_ns.hpp"
+#include "stakemine/engine/ticker.hpp"
 #include "stakemine/engine/workers.hpp"
-#include "stakemine/experiment/simulate.hpp"
 
-#include "tasks/own/own_work_task.hpp"
+#include "core/platform/child_process.hpp"
+#include "core/platform/interleaving.hpp"
+#include "stress/own/first_calls.hpp"
+#include "stress/time_limit.hpp"
+#include "tasks/own/started_work.hpp"
 #include "tasks/own/users_call.hpp"
 
 #include <algorithm>
@@ -13,74 +21,244 @@ namespace stakemine::stress {
 namespace {
 
 constexpr Round kMostCheckedRounds = 100;
-// Least time for which calls overlap: in the first round, and in all others together.
-constexpr double kOverlap_s = 0.3;
 
-// Gives missing shards to a neighbour.
-std::vector<protocol::MinerShards> without_gaps(std::span<const protocol::MinerShards> accepted, std::uint64_t shards) {
-  std::vector<protocol::MinerShards> parts(accepted.begin(), accepted.end());
-  parts.front().shards.first = 0;
-  for (std::size_t index = 0; index < parts.size(); ++index)
-    parts[index].shards.count =
-        (index + 1 < parts.size() ? parts[index + 1].shards.first : shards) - parts[index].shards.first;
-  return parts;
-}
+// What a process that has computed nothing else gets for the first round, one call after another.
+struct SerialRound {
+  std::vector<std::array<std::uint64_t, 3>> parts;  // miner, first shard, count
+  std::vector<std::string> results;                 // empty if a call has thrown an exception
+  double parts_s = 0, all_shards_s = 0;
 
-// A mistake ends the run.
-void count_check(Outcome& outcome, const std::string& mistake) {
-  ++outcome.checks;
-  if (mistake.empty()) return;
-  ++outcome.broken;
-  outcome.examples.push_back(mistake);
-  throw Interrupted{};
-}
-
-// One thread in virtual time gives the states and the divisions of the first rounds.
-std::vector<Outcome> check_work(experiment::ExperimentConfig config, const std::stop_token& stop) {
-  Outcome repeats{.invariant = Invariant::work_repeats, .examples = {}}, divides = repeats, returns = repeats;
-  divides.invariant = Invariant::work_divides;
-  returns.invariant = Invariant::work_returns;
-  config.rounds = std::min(config.rounds, kMostCheckedRounds);
-  config.runtime.clock = experiment::Clock::simulated;
-  config.runtime.threads = 1;
-  config.report.fault_baselines = false;
-  config.report.split_pairs = 0;
-  tasks::OwnWorkTask::Options task = *tasks::own_work_of(config.task);
-  RacePlace where = RacePlace::child_process;
-  task.inspect = [&](Round number, const tasks::ShardCode& code, std::span<const protocol::MinerShards> accepted) {
-    const std::vector<protocol::MinerShards> parts = without_gaps(accepted, code.shards());
-    // The unused work also shows races in what only its first call does.
-    const DividedRound round{.number = number, .code = number == 1 ? task.code.get() : &code, .parts = parts};
-    count_check(repeats, find_race(round, kOverlap_s / static_cast<double>(number == 1 ? 1 : config.rounds), where));
-    count_check(divides, find_dependence_on_division({.number = number, .code = &code, .parts = parts}));
-  };
-  task.notice_fault = [&](const std::string& fault) { returns.examples = {"The run ended, because " + fault}; };
-  config.task = tasks::OwnWorkTask::choose(task);
-  try {
-    returns.checks = experiment::simulate(config, {.stop = stop}).summary.rounds;
-  } catch (const RunError&) {
-    if (returns.examples.empty()) throw;
+  void serialize(Archive& archive) { archive(parts, results, parts_s, all_shards_s); }
+  [[nodiscard]] std::vector<protocol::MinerShards> ranges() const {
+    std::vector<protocol::MinerShards> made;
+    for (const auto& [miner, first, count] : parts) made.push_back({static_cast<MinerIndex>(miner), {first, count}});
+    return made;
   }
-  returns.broken = returns.examples.size();
-  returns.checks += returns.broken;
-  return {repeats, divides, returns};
+};
+
+template <class Answer>
+std::string bytes_for_parent(Answer answer) {
+  Archive archive;
+  archive(answer);
+  return std::move(archive).bytes();
 }
+
+template <class Answer>
+Answer answer_of_child(const platform::ChildEnd& end) {
+  Answer answer;
+  Archive{std::string_view{end.answer}}(answer);
+  return answer;
+}
+
+class WorkChecker {
+ public:
+  WorkChecker(const NetworkStress& network, const StressOptions& options)
+      : config_(network.config), all_rounds_(config_.rounds), duration_s_(network.duration_s), options_(options) {
+    config_.rounds = std::min(config_.rounds, kMostCheckedRounds);
+    config_.runtime.clock = experiment::Clock::simulated;
+    config_.runtime.threads = 1;
+    config_.report.attack_baselines = false;
+    config_.report.fault_baselines = false;
+    config_.report.split_pairs = 0;
+  }
+
+  WorkCheck check() {
+    const auto& code = tasks::own_work_of(config_.task)->code;
+    const bool can_race = code != nullptr && code->can_race();
+    const std::optional<SerialRound> serial = can_race ? serial_round_in_child() : std::nullopt;
+    std::optional<WorkVerdict> verdict;
+    if (serial) {
+      all_shards_s_ = serial->all_shards_s;
+      if (!serial->results.empty()) verdict = first_calls_in_children(*serial);
+      if (!verdict && !must_stop()) verdict = rounds_in_child();
+    }
+    if (!verdict && !must_stop()) verdict = check_in_this_process(can_race && !serial ? Calls::all : Calls::later);
+    return report(verdict.value_or(WorkVerdict{}));
+  }
+
+ private:
+  using Kind = platform::ChildEnd::Kind;
+  enum class Calls : std::uint8_t { all, later };
+
+  [[nodiscard]] double elapsed_s() const { return 1e-9 * static_cast<double>(now_ns() - began_ns_); }
+  // The first round's check for races always finishes.
+  [[nodiscard]] bool must_stop() const {
+    return options_.stop.stop_requested() ||
+           (duration_s_ && notes_->repeats > 0 && elapsed_s() > TimeLimit::longest_s(*duration_s_));
+  }
+  // The network needs time too.
+  [[nodiscard]] bool has_enough() const { return duration_s_ && elapsed_s() > TimeLimit::longest_s(*duration_s_) / 2; }
+
+  void show_progress() {
+    constexpr double kInterval_s = 0.1;
+    if (!options_.show_check || elapsed_s() < shown_s_ + kInterval_s) return;
+    shown_s_ = elapsed_s();
+    options_.show_check(fmt::format("checking your code: round {} of {}, {} calls", notes_->round(), config_.rounds,
+                                    notes_->steps.load()));
+  }
+
+  // The child is stopped if it makes no step for a long time, or for a short one without using the processor.
+  platform::ChildEnd in_child(const std::function<std::string()>& act) {
+    constexpr double kHung_s = 5, kSlow_s = 30, kIdle_s = 2, kLeastWork_s = 0.01, kSlowerFactor = 50, kSleepFactor = 3;
+    notes_->overlaps = false;
+    std::uint64_t steps = notes_->steps;
+    platform::ChildTimes at_step, at_work;
+    return platform::run_in_child(act, [&](const platform::ChildTimes& now) {
+      show_progress();
+      if (const std::uint64_t latest = notes_->steps; std::exchange(steps, latest) != latest) at_step = at_work = now;
+      if (now.cpu_s > at_work.cpu_s + kLeastWork_s) at_work = now;
+      if (must_stop()) return false;
+      if (notes_->overlaps) return now.waited_s < at_step.waited_s + kHung_s + kSlowerFactor * notes_->serial_s;
+      const double pass_s = std::max(all_shards_s_, notes_->serial_s.load());
+      return now.waited_s < at_step.waited_s + kSlow_s + kSlowerFactor * pass_s &&
+             now.waited_s < at_work.waited_s + kIdle_s + kSleepFactor * pass_s;
+    });
+  }
+
+  // Absent unless the child has crashed or hung while calls overlapped.
+  [[nodiscard]] std::optional<WorkVerdict> race_in(const platform::ChildEnd& end) const {
+    if (!notes_->overlaps || (end.kind != Kind::crashed && (end.kind != Kind::stopped || must_stop()))) return {};
+    return WorkVerdict{.mistake = race_at(notes_->place(), end.kind == Kind::crashed ? "crashed" : "did not return")};
+  }
+
+  // It meets the same timers as the overlapping calls. Absent if the code does not run in a child.
+  std::optional<SerialRound> serial_round_in_child() {
+    const platform::ChildEnd end = in_child([this] {
+      constexpr std::int64_t kFirstTurn_ns = 50'000;
+      (void)engine::run_jobs(2, 2, {}, [](std::uint64_t) { return [] {}; });  // ThreadSanitizer ends a child here.
+      SerialRound serial;
+      try {
+        const FirstRound first{config_};
+        double shards = 0;
+        for (const protocol::MinerShards& part : first.parts) {
+          serial.parts.push_back({part.miner, part.shards.first, part.shards.count});
+          shards += static_cast<double>(part.shards.count);
+        }
+        const platform::Interleaving turns{kFirstTurn_ns};
+        const double began_s = elapsed_s();
+        serial.results = serial_results({1, first.code.get(), first.parts}, *notes_);
+        serial.parts_s = elapsed_s() - began_s;
+        serial.all_shards_s = serial.parts_s * static_cast<double>(first.code->shards()) / shards;
+      } catch (const tasks::WorkFault&) {  // The check of the rounds reports it.
+        serial.results.clear();
+      }
+      return bytes_for_parent(serial);
+    });
+    return end.kind == Kind::returned ? std::optional{answer_of_child<SerialRound>(end)} : std::nullopt;
+  }
+
+  // \param results makes those that are compared with the serial ones. The answer is first_wrong_result().
+  platform::ChildEnd compare_in_child(const SerialRound& serial,
+                                      const std::function<OverlappedResults(const DividedRound&)>& results) {
+    return in_child([&] {
+      const auto code = tasks::start_work(*tasks::own_work_of(config_.task), config_.seed, config_.file).code;
+      const std::vector<protocol::MinerShards> parts = serial.ranges();
+      const DividedRound round{1, code.get(), parts};
+      return first_wrong_result(round, results(round), serial.results, *notes_);
+    });
+  }
+
+  // Each attempt needs a new process, because a static variable is filled only once. Absent if they find nothing.
+  std::optional<WorkVerdict> first_calls_in_children(const SerialRound& serial) {
+    constexpr unsigned kLeastAttempts = 2, kMostAttempts = 16;
+    constexpr double kUsualTime_s = 1.5;
+    notes_->serial_s = serial.parts_s;
+    const double end_s = elapsed_s() + kUsualTime_s;
+    for (unsigned attempt = 0; attempt < kLeastAttempts || (attempt < kMostAttempts && elapsed_s() < end_s);
+         ++attempt) {
+      const platform::ChildEnd end = compare_in_child(
+          serial, [&](const DividedRound& round) { return overlap_first_calls(round, attempt, *notes_); });
+      if (end.kind != Kind::returned) return race_in(end);
+      if (!end.answer.empty()) return WorkVerdict{.mistake = cause_of_wrong_result(serial, end.answer)};
+    }
+    return std::nullopt;
+  }
+
+  // A result may also depend on the time, or on a seed from the system.
+  std::string cause_of_wrong_result(const SerialRound& serial, const std::string& place) {
+    const platform::ChildEnd again = compare_in_child(serial, [this](const DividedRound& round) {
+      OverlappedResults results;
+      for (std::string& bytes : serial_results(round, *notes_)) results.emplace_back(results.size(), std::move(bytes));
+      return results;
+    });
+    return again.answer.empty() ? race_at(place, "gave a wrong result") : second_result_at(again.answer);
+  }
+
+  std::optional<WorkVerdict> rounds_in_child() {
+    const platform::ChildEnd end = in_child([this] {
+      return bytes_for_parent(check_rounds_of_work(
+          config_, {}, [this] { return has_enough(); }, *notes_));
+    });
+    return end.kind == Kind::returned ? std::optional{answer_of_child<WorkVerdict>(end)} : race_in(end);
+  }
+
+  WorkVerdict check_in_this_process(Calls calls) {
+    const std::stop_callback forward{options_.stop, [this] { stop_.request_stop(); }};
+    notes_->repeats = notes_->divides = 0;
+    const engine::Ticker ticker{std::chrono::milliseconds{20}, [&] {
+                                  show_progress();
+                                  if (must_stop()) stop_.request_stop();
+                                }};
+    if (const std::string place = calls == Calls::all ? wrong_first_call() : ""; !place.empty())
+      return {.mistake = race_at(place, "gave a wrong result")};
+    return check_rounds_of_work(
+        config_, stop_.get_token(), [this] { return has_enough(); }, *notes_);
+  }
+
+  // The check of the rounds reports an exception.
+  std::string wrong_first_call() try {
+    const FirstRound first{config_};
+    const auto unused = first.code->copy();
+    const OverlappedResults results = overlap_first_calls({1, first.code.get(), first.parts}, 0, *notes_);
+    const DividedRound alone{1, unused.get(), first.parts};
+    return first_wrong_result(alone, results, serial_results(alone, *notes_), *notes_);
+  } catch (const tasks::WorkFault&) {
+    return {};
+  }
+
+  [[nodiscard]] WorkCheck report(const WorkVerdict& verdict) const {
+    WorkCheck made{.outcomes = {{Invariant::work_repeats, notes_->repeats, 0, {}},
+                                {Invariant::work_divides, notes_->divides, 0, {}},
+                                {Invariant::work_returns, notes_->divides, 0, {}}},
+                   .rounding = notes_->rounding(),
+                   .elapsed_s = elapsed_s()};
+    if (!verdict.mistake.empty()) {
+      Outcome& broken = *std::ranges::find(made.outcomes, verdict.broken, &Outcome::invariant);
+      broken = {verdict.broken, broken.checks + 1, 1, {verdict.mistake}};
+    } else if (!verdict.is_complete) {
+      made.is_interrupted = options_.stop.stop_requested();
+      made.is_out_of_time = !made.is_interrupted;
+      const Round repeated = notes_->repeated, divided = notes_->divided;
+      if (repeated == divided && divided < all_rounds_)
+        made.unchecked.push_back("your code in " + rounds_after(divided, all_rounds_));
+      if (repeated != divided && repeated < all_rounds_)
+        made.unchecked.push_back("your `compute` in " + rounds_after(repeated, all_rounds_));
+      if (repeated != divided)
+        made.unchecked.push_back("your `merge` and `apply` in " + rounds_after(divided, all_rounds_));
+    } else if (verdict.rounds == kMostCheckedRounds && all_rounds_ > verdict.rounds) {
+      made.unchecked.push_back("your code in " + rounds_after(verdict.rounds, all_rounds_));
+    }
+    return made;
+  }
+
+  experiment::ExperimentConfig config_;
+  Round all_rounds_;
+  std::optional<double> duration_s_;
+  const StressOptions& options_;
+  std::stop_source stop_;  // of the checks in this process
+  std::shared_ptr<CheckNotes> notes_ = platform::share_with_children<CheckNotes>();
+  std::int64_t began_ns_ = now_ns();
+  double shown_s_ = 0, all_shards_s_ = 0;
+};
 
 }  // namespace
 
-StressCell check_work_and_network(const NetworkStress& network, const StressOptions& options) {
-  if (tasks::own_work_of(network.config.task) == nullptr) return run_network(network, options);
-  const std::vector<Outcome> of_work = check_work(network.config, options.stop);
-  StressCell cell;
-  if (std::ranges::all_of(of_work, [](const Outcome& outcome) { return outcome.broken == 0; })) {
-    cell = run_network(network, options);
-  } else {
-    cell.nodes = network.config.miner_count();
-    cell.threads = engine::worker_count(network.config.runtime.threads);
-    cell.outcomes = Verdicts{}.outcomes();
-  }
-  cell.outcomes.insert(cell.outcomes.end(), of_work.begin(), of_work.end());
-  return cell;
+bool WorkCheck::has_mistake() const {
+  return std::ranges::any_of(outcomes, [](const Outcome& outcome) { return outcome.broken > 0; });
+}
+
+WorkCheck check_work(const NetworkStress& network, const StressOptions& options) {
+  return WorkChecker{network, options}.check();
 }
 
 }  // namespace stakemine::stress

@@ -3,30 +3,29 @@
 #pragma once
 
 #include "stakemine/stress/stress.hpp"
-#include "stakemine/tasks/shard_code.hpp"
 
-#include "protocol/result_merger.hpp"
-
-#include <span>
 #include <string>
+#include <vector>
 
 namespace stakemine::stress {
 
-/// The work with the state at the beginning of a round, and a division of all its shards.
-struct DividedRound {
-  Round number = 0;
-  const tasks::ShardCode* code = nullptr;
-  std::span<const protocol::MinerShards> parts;
+struct WorkCheck {
+  std::vector<Outcome> outcomes{};
+  std::vector<std::string> unchecked{};
+  std::string rounding{};  ///< as in StressCell
+  double elapsed_s = 0;
+  bool is_interrupted = false, is_out_of_time = false;
+
+  [[nodiscard]] bool has_mistake() const;
 };
 
-/// Where calls run at the same time. find_race() changes it if the code cannot run in a child.
-enum class RacePlace : std::uint8_t { child_process, this_process };
+/// Checks the code of a task "own". Call it before this process computes anything: it tests the very first calls in
+/// copies of the process, and so leaves it as it was, unless the code cannot run there.
+[[nodiscard]] WorkCheck check_work(const NetworkStress& network, const StressOptions& options);
 
-/// Both return a sentence on the first mistake, without its full stop; empty if there is none. \throws WorkFault
-[[nodiscard]] std::string find_race(const DividedRound& round, double least_s, RacePlace& where);
-[[nodiscard]] std::string find_dependence_on_division(const DividedRound& round);
-
-/// run_network(), after the checks of the user's code if the task is "own". If they fail, it is left out.
-[[nodiscard]] StressCell check_work_and_network(const NetworkStress& network, const StressOptions& options);
+/// run_network() for the same task, in the time that the check has left; the cell gets the check's outcomes. It is left
+/// out after a mistake. Results that differ only by rounding count as equal.
+[[nodiscard]] StressCell run_network_of_work(NetworkStress network, const WorkCheck& check,
+                                             const StressOptions& options);
 
 }  // namespace stakemine::stress

@@ -2,6 +2,8 @@
 #include "tasks/own/merging_workload.hpp"
 
 #include "stakemine/core/digest.hpp"
+#include "stakemine/core/free_memory.hpp"
+#include "stakemine/core/now_ns.hpp"
 
 #include "core/byte_count.hpp"
 #include "tasks/own/users_call.hpp"
@@ -14,18 +16,37 @@ namespace stakemine::tasks {
 
 using protocol::MinerShards;
 
-MergingWorkload::MergingWorkload(const OwnWorkTask::Options& options, const TaskRequest& request)
+namespace {
+
+// A result that is dropped is computed again within its round. Only the wall clock would show that time.
+std::uint64_t usual_held_bytes(const TaskRequest& request) {
+  constexpr double kLeastBytes = 128 << 20;
+  const double free_bytes = request.runs_in_real_time ? free_memory_bytes().value_or(0) : 0;
+  return byte_count(std::max(kLeastBytes, std::min(free_bytes, request.memory_limit_bytes.value_or(free_bytes)) / 4));
+}
+
+}  // namespace
+
+MergingWorkload::MergingWorkload(const OwnWorkTask::Options& options, StartedWork work, const TaskRequest& request)
     : options_(options),
       population_(request.population),
       runs_in_real_time_(request.runs_in_real_time),
-      code_(options.code->copy()),
+      code_(std::move(work.code)),
+      fingerprints_(std::move(work.fingerprints)),
+      costs_(std::move(work.costs)),
       results_({.code = code_.get(),
                 .runner = code_->worker_runner() ? code_->worker_runner() : request.runner,
                 .ranks = request.ranks,
-                .most_held_bytes = options.most_held_bytes}),
+                .most_held_bytes = options.most_held_bytes ? *options.most_held_bytes : usual_held_bytes(request),
+                .fingerprints = fingerprints_.get(),
+                .measures_time = runs_in_real_time_}),
       report_{.shards = code_->shards(),
               .shard_work_flop = options.shard_work_flop.value_or(OwnWorkTask::kAssumedShardWork_flop),
-              .shard_work_is_assumed = !options.shard_work_flop} {
+              .shard_work_is_assumed = !options.shard_work_flop && costs_ == nullptr,
+              .has_costs = costs_ != nullptr} {
+  if (costs_ != nullptr)
+    report_.shard_work_flop =
+        CostModel::kCoreFlops * costs_->compute_s({0, report_.shards}) / static_cast<double>(report_.shards);
   note_state();
   identity_ = hash_text(fmt::format("{} {} {}", code_->name(), report_.shards, state_.hash));
   request.ranks->share([&](std::size_t rank, Archive& archive) {
@@ -52,8 +73,9 @@ void MergingWorkload::end_run_on_fault(const std::function<void()>& calls) const
 void MergingWorkload::note_state() {
   state_ = call_users("state", round_.number, nullptr, [&] {
     State state{.saved = code_->state_bytes()};
-    state.hash = hash_as_number(state.saved);
-    state.bytes = state.saved.size();
+    const Fingerprint print = fingerprints_->of_state(state.saved);
+    state.hash = print.hash;
+    state.bytes = print.bytes;
     if (auto saved = code_->save_state()) state.saved = std::move(*saved);
     return state;
   });
@@ -67,25 +89,38 @@ std::uint64_t MergingWorkload::assignment_bytes(protocol::ShardRange range) cons
   return byte_count(static_cast<double>(state_.bytes) + std::round(samples(range) * options_.shard_size_bytes));
 }
 
-// Before there is any result, the size is that of an equal share of the shards.
-std::uint64_t MergingWorkload::update_message_bytes() const {
-  if (options_.result_size_bytes) return byte_count(std::round(*options_.result_size_bytes));
+protocol::ShardRange MergingWorkload::equal_share() const {
+  return {0, std::max<std::uint64_t>(1, shards() / (population_ != nullptr ? population_->size() : 1))};
+}
+
+void MergingWorkload::estimate_result_size() const {
   const std::scoped_lock lock{mutex_};
-  if (mean_result_bytes_) return *mean_result_bytes_;
-  const protocol::ShardRange share{
-      0, std::max<std::uint64_t>(1, shards() / (population_ != nullptr ? population_->size() : 1))};
+  if (mean_result_bytes_ || knows_sizes()) return;
   try {
-    mean_result_bytes_ = code_->result_bytes(code_->compute(share)).size();
+    mean_result_bytes_ = fingerprints_->of_result(*code_, code_->compute(equal_share()), equal_share()).bytes;
   } catch (...) {  // The round reports the exception, with its miner.
     mean_result_bytes_ = 0;
   }
-  return *mean_result_bytes_;
+}
+
+std::uint64_t MergingWorkload::update_message_bytes() const {
+  if (knows_sizes()) return expected_bytes(equal_share());
+  if (!runs_in_real_time_) estimate_result_size();
+  const std::scoped_lock lock{mutex_};
+  return mean_result_bytes_.value_or(0);
+}
+
+std::uint64_t MergingWorkload::expected_bytes(protocol::ShardRange range) const {
+  if (options_.result_size_bytes) return byte_count(std::round(*options_.result_size_bytes));
+  return costs_ != nullptr ? result_size_at(costs_->costs().result_sizes, range.count) : update_message_bytes();
 }
 
 void MergingWorkload::note_sizes(std::span<const MinerShards> parts) {
-  if (parts.empty() || options_.result_size_bytes) return;
+  if (parts.empty() || knows_sizes()) return;
   std::uint64_t bytes = 0;
   for (const MinerShards& part : parts) bytes += results_.known(part.shards)->bytes;
+  if (runs_in_real_time_)
+    round_.uncounted_bytes = static_cast<double>(bytes) - static_cast<double>(parts.size() * update_message_bytes());
   const std::scoped_lock lock{mutex_};
   mean_result_bytes_ = bytes / parts.size();
 }
@@ -112,9 +147,10 @@ std::vector<std::uint64_t> MergingWorkload::expect(const protocol::WorkPlan& pla
   std::iota(updates.begin(), updates.end(), assignments.first_update_of(0));
   compute_ahead(plan, updates);
   const auto bytes_of = [&](std::size_t update) -> std::uint64_t {
-    if (options_.result_size_bytes || runs_in_real_time_) return update_message_bytes();
+    if (options_.result_size_bytes || runs_in_real_time_) return expected_bytes(plan.shards[update]);
     const auto known = results_.known(plan.shards[update]);
-    return known && works(plan.miner[update]) ? known->bytes : 0;
+    if (!known || !works(plan.miner[update])) return 0;
+    return costs_ != nullptr ? expected_bytes(plan.shards[update]) : known->bytes;
   };
   std::vector<std::uint64_t> bytes(assignments.size());
   for (std::size_t i = 0; i < bytes.size(); ++i)
@@ -145,12 +181,24 @@ bool MergingWorkload::merge(std::vector<MinerShards> accepted) {
   std::ranges::sort(accepted, {}, [](const MinerShards& part) { return part.shards.first; });
   note_missing(accepted);
   if (accepted.empty()) return false;
+  const std::int64_t began_ns = now_ns();
   end_run_on_fault([&] {
     round_.merged = results_.merge(accepted);
-    if (options_.inspect) options_.inspect(round_.number, *code_, accepted);
+    if (options_.inspect) options_.inspect(round_.number, *code_, accepted, round_.merged);
   });
+  if (runs_in_real_time_) times_.merge_s += 1e-9 * static_cast<double>(now_ns() - began_ns);
+  ++times_.merges;
   note_sizes(accepted);
+  if (costs_ != nullptr)
+    for (const MinerShards& part : accepted) round_.useful_s += costs_->useful_s(part.shards);
   return true;
+}
+
+Duration MergingWorkload::spend_merging(std::uint64_t results) {
+  if (costs_ == nullptr || runs_in_real_time_) return {};
+  const double time_s = costs_->merge_s(results) + costs_->costs().apply_s;
+  times_.merge_s += time_s;
+  return duration_from_seconds(time_s);
 }
 
 void MergingWorkload::note_missing(std::span<const MinerShards> merged) {
@@ -171,6 +219,7 @@ void MergingWorkload::note_missing(std::span<const MinerShards> merged) {
 
 void MergingWorkload::apply(std::span<const double>) {
   STAKEMINE_ASSERT(round_.merged != nullptr, "the results were merged");
+  const std::int64_t began_ns = now_ns();
   end_run_on_fault([&] {
     call_users("apply", round_.number, nullptr,
                [&] { code_->apply(std::exchange(round_.merged, nullptr), round_.missing); });
@@ -179,8 +228,11 @@ void MergingWorkload::apply(std::span<const double>) {
       throw WorkFault{
           fmt::format("your `apply` changed the number of shards from {} to {} in round {}; it must stay the same",
                       shards(), now, round_.number)};
+    if (code_->has_metrics()) metrics_.add(round_.number, metrics_of(*code_, round_.number));
     note_state();
   });
+  if (runs_in_real_time_) times_.merge_s += 1e-9 * static_cast<double>(now_ns() - began_ns);
+  times_.useful_s += round_.useful_s;
 }
 
 void MergingWorkload::serialize(Archive& archive) {
@@ -188,24 +240,43 @@ void MergingWorkload::serialize(Archive& archive) {
   archive(identity);
   if (identity != identity_) throw UserError("your work had another name, other shards or another first state");
   archive(state_.saved, state_.hash, state_.bytes, mean_result_bytes_, report_.missing_shards, report_.empty_shards,
-          report_.incomplete_rounds, report_.first_incomplete_round);
+          report_.incomplete_rounds, report_.first_incomplete_round, metrics_, times_.merge_s, times_.merges,
+          times_.useful_s);
   if (archive.reads()) code_->load_state(state_.saved);
 }
 
-MergingWorkload::Outcome MergingWorkload::finish() {
-  if (!fault_.empty()) code_->load_state(state_.saved);  // `apply` may have changed a part of it.
-  Outcome outcome{.report = fault_.empty() ? report_ : round_.report_before, .code = code_, .warning = {}};
+void MergingWorkload::report_real_times(Outcome& outcome) const {
+  constexpr double kNotableShare = 0.25;
   const RoundResults::Observed& observed = results_.observed();
-  if (!observed.unequal_at.empty())
-    outcome.warning =
-        fmt::format("your `compute` gave two different results in {}; the command `stress` looks for the cause",
-                    observed.unequal_at);
-  if (!runs_in_real_time_ || observed.shards == 0 || population_ == nullptr) return outcome;
+  if (observed.shards == 0 || population_ == nullptr) return;
   std::vector<double> speeds(population_->speed_flops.begin(), population_->speed_flops.begin() + population_->size());
   const auto median = speeds.begin() + population_->size() / 2;
   std::nth_element(speeds.begin(), median, speeds.end());
   outcome.report.measured_shard_s = observed.compute_s / observed.shards;
   outcome.report.measured_shard_work_flop = *median * observed.compute_s / observed.shards;
+  if (times_.merges > 0) outcome.report.measured_imbalance_s = observed.imbalance_s / times_.merges;
+  outcome.has_waited_for_cores = observed.waited_s > kNotableShare * observed.compute_s;
+  if (observed.computed_again > 0)
+    outcome.warnings.push_back(fmt::format(
+        "{} results did not fit into the memory and were computed again, so the rounds took longer; use fewer miners",
+        observed.computed_again));
+}
+
+MergingWorkload::Outcome MergingWorkload::finish() {
+  if (!fault_.empty()) {
+    code_->load_state(state_.saved);  // `apply` may have changed a part of it.
+    metrics_.remove(round_.number);
+  }
+  Outcome outcome{
+      .report = fault_.empty() ? report_ : round_.report_before, .code = code_, .warnings = {}, .useful_flop = {}};
+  outcome.report.metrics = metrics_.latest();
+  if (costs_ != nullptr) outcome.useful_flop = CostModel::kCoreFlops * times_.useful_s;
+  if (times_.merges > 0 && (runs_in_real_time_ || costs_ != nullptr))
+    outcome.report.merge_s = times_.merge_s / times_.merges;
+  if (const std::string& place = results_.observed().unequal_at; !place.empty())
+    outcome.warnings.push_back(fmt::format(
+        "your `compute` gave two different results in {}; the command `stress` looks for the cause", place));
+  if (runs_in_real_time_) report_real_times(outcome);
   return outcome;
 }
 

@@ -2,12 +2,22 @@
 /// The task "own": a user's computation on shards (stakemine/shard_work.hpp).
 #pragma once
 
+#include "stakemine/config/input_file.hpp"
+#include "stakemine/config/value.hpp"
 #include "stakemine/tasks/shard_code.hpp"
 #include "stakemine/tasks/task.hpp"
 
 #include "protocol/result_merger.hpp"
 
 namespace stakemine::tasks {
+
+class Fingerprints;
+class WorkOutline;
+
+/// The field "options".
+struct WorkOptions {
+  config::Value::Object values;
+};
 
 class OwnWorkTask final : public Task {
  public:
@@ -17,13 +27,19 @@ class OwnWorkTask final : public Task {
     std::optional<double> shard_work_flop;
     double shard_size_bytes = 0;
     std::optional<double> result_size_bytes;
+    std::optional<WorkOptions> options;
+    std::optional<config::InputFile> costs;
 
     // These are not fields of the document.
     std::shared_ptr<const ShardCode> code;  ///< null in a program that can only read this config
-    /// Sees the accepted ranges of each round in their order, before the state changes; may be empty.
-    std::function<void(Round, const ShardCode&, std::span<const protocol::MinerShards>)> inspect;
+    /// Sees the accepted ranges of each round in their order and their merged result, before the state changes; may be
+    /// empty.
+    std::function<void(Round, const ShardCode&, std::span<const protocol::MinerShards>, const ShardResult&)> inspect;
     std::function<void(const std::string&)> notice_fault;  ///< learns why the user's code ends the run; may be empty
-    std::uint64_t most_held_bytes = std::uint64_t{128} << 20;  ///< of results that wait for their merge
+    /// Of results that wait for their merge. Absent: 128 MiB, or under the wall clock a quarter of the free memory.
+    std::optional<std::uint64_t> most_held_bytes;
+    std::function<std::shared_ptr<Fingerprints>()> make_fingerprints;  ///< for each run; empty: the usual ones
+    std::shared_ptr<WorkOutline> outline;  ///< if it is not null, runs follow it and compute nothing (stand_in.hpp)
 
     static const config::ObjectDescription& description();
   };
@@ -45,6 +61,10 @@ class OwnWorkTask final : public Task {
 }
 /// Gives the code to a task "own". Other tasks stay as they are.
 void bind_code(config::Choice<Task>& task, std::shared_ptr<const ShardCode> code);
+/// Whether the simulated time of a user's own work rests on neither "shard_work" nor "costs".
+[[nodiscard]] bool assumes_work(const config::Choice<Task>& task);
+/// Whether the task is "own", and its work has `on_work_round` or is not known.
+[[nodiscard]] bool may_have_metrics(const config::Choice<Task>& task);
 /// Whether the miners run a user's code: the task "own", or one that is not in the family's table.
 [[nodiscard]] bool runs_users_code(const config::Choice<Task>& task);
 

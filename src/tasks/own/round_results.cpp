@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tasks/own/round_results.hpp"
 
-#include "stakemine/core/digest.hpp"
 #include "stakemine/core/now_ns.hpp"
 
 #include "tasks/own/users_call.hpp"
@@ -11,10 +10,6 @@
 namespace stakemine::tasks {
 
 using protocol::MinerShards;
-
-double hash_as_number(std::string_view bytes) {
-  return 1 + 0x1p-52 * static_cast<double>(hash_text(bytes) >> 12);
-}
 
 void RoundResults::begin_round(Round round) {
   const std::scoped_lock lock{mutex_};
@@ -27,20 +22,38 @@ void RoundResults::begin_round(Round round) {
 
 RoundResults::Entry RoundResults::make(const MinerShards& part) {
   interruption_point();
+  const ShardCode& code = *setup_.code;
+  Entry entry;
   const std::int64_t began_ns = now_ns();
-  ShardResult result = call_users("compute", round_, &part, [&] { return setup_.code->compute(part.shards); });
-  const std::int64_t took_ns = now_ns() - began_ns;
-  const std::string bytes = call_users("serialize", round_, &part, [&] { return setup_.code->result_bytes(result); });
-  Entry entry{.figures = {hash_as_number(bytes), bytes.size()}, .result = std::move(result)};
+  entry.result = call_users("compute", round_, &part, [&] {
+    return setup_.measures_time ? code.timed_compute(part.shards, entry.busy_s) : code.compute(part.shards);
+  });
+  const double took_s = 1e-9 * static_cast<double>(now_ns() - began_ns);
+  entry.figures = call_users("serialize", round_, &part,
+                             [&] { return setup_.fingerprints->of_result(code, entry.result, part.shards); });
+  if (!setup_.measures_time) return entry;
   const std::scoped_lock lock{mutex_};
-  observed_.compute_s += 1e-9 * static_cast<double>(took_ns);
+  observed_.compute_s += entry.busy_s;
+  observed_.waited_s += took_s - entry.busy_s;
   observed_.shards += static_cast<double>(part.shards.count);
   return entry;
 }
 
+void RoundResults::note_imbalance() {
+  const std::scoped_lock lock{mutex_};
+  double total_s = 0, slowest_s = 0, shards = 0, most_shards = 0;
+  for (const auto& [range, entry] : entries_) {
+    total_s += entry.busy_s;
+    slowest_s = std::max(slowest_s, entry.busy_s);
+    shards += static_cast<double>(range.second);
+    most_shards = std::max(most_shards, static_cast<double>(range.second));
+  }
+  if (shards > 0) observed_.imbalance_s += std::max(0.0, slowest_s - total_s * most_shards / shards);
+}
+
 void RoundResults::keep(const MinerShards& part, Entry entry) {
   const std::scoped_lock lock{mutex_};
-  Entry& kept = entries_.try_emplace(entries_.end(), key_of(part), Entry{.figures = entry.figures})->second;
+  Entry& kept = entries_.try_emplace(entries_.end(), key_of(part), Entry{entry.figures, nullptr, entry.busy_s})->second;
   if (kept.figures.hash != entry.figures.hash && observed_.unequal_at.empty())
     observed_.unequal_at = place_of_work(round_, part);
   largest_bytes_ = std::max({largest_bytes_, entry.figures.bytes, std::uint64_t{1}});
@@ -65,16 +78,16 @@ bool RoundResults::is_full() const {
   return held_bytes_ > setup_.most_held_bytes;
 }
 
-RoundResults::Figures RoundResults::compute(const MinerShards& part) {
+Fingerprint RoundResults::compute(const MinerShards& part) {
   Entry entry = make(part);
-  const Figures figures = entry.figures;
+  const Fingerprint figures = entry.figures;
   // The order of the threads decides what is dropped, but all ranks must hold the same results.
   if (setup_.ranks->count() == 1 && is_full()) entry.result.reset();
   keep(part, std::move(entry));
   return figures;
 }
 
-std::optional<RoundResults::Figures> RoundResults::known(protocol::ShardRange shards) const {
+std::optional<Fingerprint> RoundResults::known(protocol::ShardRange shards) const {
   const std::scoped_lock lock{mutex_};
   const auto found = entries_.find({shards.first, shards.count});
   return found != entries_.end() ? std::optional{found->second.figures} : std::nullopt;
@@ -109,9 +122,8 @@ void RoundResults::compute_batch(std::span<const MinerShards> batch) {
   division.share([&](std::size_t index, Archive& archive) {
     Entry& entry = made[index];
     std::string bytes = entry.result != nullptr ? setup_.code->result_bytes(entry.result) : "";
-    archive(faults[index], bytes);
-    if (archive.reads() && faults[index].empty())
-      entry = {{hash_as_number(bytes), bytes.size()}, setup_.code->read_result(bytes)};
+    archive(faults[index], bytes, entry.figures.hash, entry.figures.bytes);
+    if (archive.reads() && faults[index].empty()) entry.result = setup_.code->read_result(bytes);
   });
   for (std::size_t index = 0; index < batch.size(); ++index) {
     if (!faults[index].empty()) throw WorkFault{faults[index]};
@@ -152,16 +164,19 @@ void RoundResults::append(const MinerShards& part, ShardResult result) {
 }
 
 ShardResult RoundResults::merge(std::span<const MinerShards> accepted) {
+  if (setup_.measures_time) note_imbalance();
   if (std::ranges::mismatch(merged_ranges_, accepted, {}, {}, key_of).in1 != merged_ranges_.end()) {
     merged_.reset();
     merged_ranges_.clear();
   }
+  const bool is_over_limit = is_full();
   for (auto rest = accepted.subspan(merged_ranges_.size()); !rest.empty();) {
     const auto batch = next_batch(rest);
     std::vector<ShardResult> held;
     std::vector<MinerShards> dropped;
     for (const MinerShards& part : batch)
       if (held.emplace_back(take(part)) == nullptr) dropped.push_back(part);
+    if (is_over_limit) observed_.computed_again += dropped.size();
     compute_batch(dropped);
     for (std::size_t index = 0; index < batch.size(); ++index)
       append(batch[index], held[index] != nullptr ? std::move(held[index]) : take({.shards = batch[index].shards}));

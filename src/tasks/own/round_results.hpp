@@ -10,14 +10,12 @@
 #include "stakemine/tasks/shard_code.hpp"
 
 #include "protocol/result_merger.hpp"
+#include "tasks/own/fingerprints.hpp"
 
 #include <map>
 #include <mutex>
 
 namespace stakemine::tasks {
-
-/// A hash as a number in [1, 2), so that it is a valid update and differs from the 0 of an empty result.
-[[nodiscard]] double hash_as_number(std::string_view bytes);
 
 /// compute() and known() are thread-safe. The rest belongs to the coordinator's thread. \throws WorkFault
 class RoundResults {
@@ -29,23 +27,24 @@ class RoundResults {
     BlockRunner runner;
     Ranks* ranks = nullptr;
     std::uint64_t most_held_bytes = 0;
-  };
-  struct Figures {
-    double hash = 0;
-    std::uint64_t bytes = 0;
+    const Fingerprints* fingerprints = nullptr;
+    bool measures_time = false;
   };
   /// Covers all rounds.
   struct Observed {
     double compute_s = 0, shards = 0;
-    std::string unequal_at;  ///< the first range that had two different results; empty if there is none
+    double waited_s = 0;     ///< by calls of `compute`, for a core or for the interpreter
+    double imbalance_s = 0;  ///< by which the slowest range of each round exceeds what equal shards would take
+    std::uint64_t computed_again = 0;  ///< results that did not fit into the memory
+    std::string unequal_at;            ///< the first range that had two different results; empty if there is none
   };
 
   explicit RoundResults(Setup setup) : setup_(std::move(setup)) {}
 
   void begin_round(Round round);
   /// Computes the result on this thread, even if it is known.
-  Figures compute(const protocol::MinerShards& part);
-  [[nodiscard]] std::optional<Figures> known(protocol::ShardRange shards) const;
+  Fingerprint compute(const protocol::MinerShards& part);
+  [[nodiscard]] std::optional<Fingerprint> known(protocol::ShardRange shards) const;
   /// Collective: computes the unknown results on all threads and ranks, each range once.
   void compute_all(std::vector<protocol::MinerShards> parts);
   /// Collective. \param accepted in the order of their shards. \return null if there are none.
@@ -55,8 +54,9 @@ class RoundResults {
  private:
   using Key = std::pair<std::uint64_t, std::uint64_t>;
   struct Entry {
-    Figures figures{};
+    Fingerprint figures{};
     ShardResult result{};  // null if it is not held
+    double busy_s = 0;
   };
 
   [[nodiscard]] static Key key_of(const protocol::MinerShards& part) { return {part.shards.first, part.shards.count}; }
@@ -68,6 +68,7 @@ class RoundResults {
   void append(const protocol::MinerShards& part, ShardResult result);
   void merge_ahead(std::span<const protocol::MinerShards> parts);
   [[nodiscard]] bool is_full() const;
+  void note_imbalance();
 
   Setup setup_;
   Round round_ = 0;

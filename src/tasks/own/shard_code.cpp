@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/tasks/shard_code.hpp"
 
+#include "core/platform/busy_time.hpp"
+#include "tasks/own/chosen_work.hpp"
+
 #include <mutex>
 
 #include <boost/core/demangle.hpp>
@@ -18,7 +21,22 @@ OpenScopes& open_scopes() {
   return scopes;
 }
 
+constinit thread_local const WorkScope* chosen_scope = nullptr;
+
 }  // namespace
+
+ShardResult ShardCode::timed_compute(protocol::ShardRange range, double& busy_s) const {
+  const platform::BusyTime time;
+  ShardResult result = compute(range);
+  busy_s += time.elapsed_s();
+  return result;
+}
+
+ChosenWork::ChosenWork(const WorkScope& scope) : before_(std::exchange(chosen_scope, &scope)) {}
+
+ChosenWork::~ChosenWork() {
+  chosen_scope = before_;
+}
 
 WorkScope::WorkScope(std::shared_ptr<const ShardCode> code) : code_(std::move(code)) {
   const std::scoped_lock lock{open_scopes().mutex};
@@ -31,6 +49,7 @@ WorkScope::~WorkScope() {
 }
 
 std::shared_ptr<const ShardCode> WorkScope::current() {
+  if (chosen_scope != nullptr) return chosen_scope->code_;
   const std::scoped_lock lock{open_scopes().mutex};
   return open_scopes().list.empty() ? nullptr : open_scopes().list.back()->code_;
 }

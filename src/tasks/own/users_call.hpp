@@ -27,12 +27,12 @@ class WorkFault final : public RunError {
                      part.shards.first + part.shards.count - 1);
 }
 
-/// \param part null on the coordinator. \throws WorkFault, Interrupted
+/// \param round 0 outside the rounds. \param part null on the coordinator. \throws WorkFault, Interrupted
 auto call_users(std::string_view function, Round round, const protocol::MinerShards* part, const auto& call) {
   const auto fault = [&](const char* what) {
-    return WorkFault{fmt::format("your `{}` threw an exception in {}: {}", function,
-                                 part != nullptr ? place_of_work(round, *part) : fmt::format("round {}", round),
-                                 printable(what))};
+    const std::string place = part != nullptr ? place_of_work(round, *part) : fmt::format("round {}", round);
+    return WorkFault{
+        fmt::format("your `{}` threw an exception{}: {}", function, round > 0 ? " in " + place : "", printable(what))};
   };
   try {
     return call();

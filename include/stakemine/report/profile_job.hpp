@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Measures what a user's own work costs, for /task/costs: the command `profile`.
+#pragma once
+
+#include "stakemine/experiment/config.hpp"
+
+#include <filesystem>
+#include <functional>
+#include <string>
+#include <vector>
+
+namespace stakemine::report {
+
+struct ProfileOptions {
+  std::filesystem::path out{};  ///< the file of costs; empty: none is written. It replaces only another such file.
+  std::function<void(const std::string& line)> progress{};  ///< called many times on the caller's thread; may be empty
+};
+
+struct Profile {
+  std::string costs;  ///< the text of the file
+  std::string text;   ///< for a terminal: the answer, the warnings and a table
+  std::vector<std::string> warnings;
+};
+
+/// Computes the config's work on the calling thread, in at most seven passes over its shards. \throws UserError if the
+/// config has no such work, RunError if that throws an exception, and Interrupted (core/interruption.hpp).
+[[nodiscard]] Profile profile(const experiment::ExperimentConfig& config, const ProfileOptions& options = {});
+
+}  // namespace stakemine::report

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/answer/stress_comparison.hpp"
+
+#include "stakemine/config/json.hpp"
+#include "stakemine/core/error.hpp"
+#include "stakemine/report/wording.hpp"
+
+#include "core/printable.hpp"
+#include "report/answer/choice.hpp"
+#include "report/text/stress_words.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+// Checks the members that the script of the page expects.
+bool is_stress_summary(const config::Value& summary) {
+  const auto is_array = [](const config::Value& object, std::string_view key) {
+    const config::Value* const value = object.find(key);
+    return value != nullptr && value->is_array();
+  };
+  return is_array(summary, "cells") && is_array(summary, "quantiles") && is_array(summary, "invariants") &&
+         std::ranges::all_of(summary.find("cells")->array(), [&](const config::Value& cell) {
+           return is_array(cell, "latency_s") && is_array(cell, "corrected_latency_s");
+         });
+}
+
+// 0 if the cell or the repetition has not measured it. \param quantile absent: the rate.
+double speed_figure_of(const config::Value& cell, std::optional<std::size_t> quantile) {
+  const config::Value* value = cell.find(quantile ? "corrected_latency_s" : "messages_a_second");
+  if (value != nullptr && quantile)
+    value = value->is_array() && *quantile < value->array().size() ? &value->array()[*quantile] : nullptr;
+  return value != nullptr && value->is_number() ? std::clamp(value->number(), 0.0, 1e15) : 0;
+}
+
+std::vector<double> repeated_figure_of(const config::Value& cell, std::optional<std::size_t> quantile) {
+  std::vector<double> values;
+  if (const config::Value* const list = cell.find("repetitions"); list != nullptr && list->is_array())
+    for (const config::Value& one : list->array()) values.push_back(speed_figure_of(one, quantile));
+  return values;
+}
+
+std::string name_of_stored_cell(const config::Value& cell) {
+  const auto count = [&](std::string_view key) {
+    const config::Value* const value = cell.find(key);
+    return value != nullptr && value->is_unsigned_integer() ? value->unsigned_integer() : 0;
+  };
+  return plural(count("nodes"), "node") + " on " + plural(count("threads"), "thread");
+}
+
+// The largest change of a rate, and a clear one before others.
+std::string sentence_on_rates(const StoredStress& first, const StoredStress& other) {
+  std::vector<StressChange> changes = stress_changes(first, other);
+  std::erase_if(changes, [](const StressChange& change) { return change.figure != "rate"; });
+  if (changes.empty())
+    return fmt::format("`{}` and `{}` have measured no test with the same nodes and threads.", first.name, other.name);
+  const StressChange most = std::ranges::max(changes, {}, [](const StressChange& change) {
+    return std::pair{change.is_clear.value_or(false), std::abs(std::log(change.after / change.before))};
+  });
+  const std::string rates =
+      fmt::format("{} against {} with {}", most.text_of(most.after), most.text_of(most.before), most.cell);
+  if (most.is_clear == false)
+    return fmt::format("`{}` is not clearly faster or slower than `{}`: {}.", other.name, first.name, rates);
+  return fmt::format("`{}` {} {} times the rate of `{}`: {}.{}", other.name, most.is_clear ? "has" : "had",
+                     format_significant(most.after / most.before), first.name, rates,
+                     most.is_clear ? "" : " That may be chance; `--repetitions` shows the spread.");
+}
+
+}  // namespace
+
+StoredStress::StoredStress(const std::filesystem::path& folder) : name(printable(folder.string())) {
+  if (!is_stress_directory(folder))
+    throw UserError(fmt::format("{}: is no stress test; a stress test can be compared only with another one", name));
+  const std::string file = (folder / "summary.json").string();
+  summary = config::parse_json_file(file);
+  if (!is_stress_summary(summary)) throw UserError(fmt::format("{}: not a summary of `stakemine stress`", file));
+}
+
+std::string StoredStress::verdict() const {
+  const auto is_set = [this](std::string_view key) {
+    const config::Value* const value = summary.find(key);
+    return value != nullptr && (value->is_bool() ? value->boolean() : value->is_array() && !value->array().empty());
+  };
+  if (!is_set("clean") || is_set("failed_limits")) return "failed";
+  if (is_set("interrupted")) return "interrupted";
+  return is_set("unchecked") ? "partly checked" : "passed";
+}
+
+std::string StressChange::text_of(double value) const {
+  return figure == "rate" ? format_count(static_cast<std::uint64_t>(std::llround(value))) + "/s"
+                          : format_duration(value);
+}
+
+std::string StressChange::change() const {
+  return fmt::format("{:+.1f} %", 100 * (after / before - 1));
+}
+
+std::string_view StressChange::certainty() const {
+  if (!is_clear) return "spread unknown";
+  return *is_clear ? "beyond the spread" : "within the spread";
+}
+
+std::vector<StressChange> stress_changes(const StoredStress& before, const StoredStress& after) {
+  constexpr std::pair<const char*, std::optional<std::size_t>> kFigures[] = {{"rate", {}}, {"p50", 0}, {"p99", 2}};
+  const bool is_single = before.cells().size() == 1 && after.cells().size() == 1;
+  std::vector<StressChange> changes;
+  for (const config::Value& first : before.cells()) {
+    std::string cell = name_of_stored_cell(first);
+    const auto second = is_single ? after.cells().begin() : std::ranges::find(after.cells(), cell, name_of_stored_cell);
+    if (second == after.cells().end()) continue;
+    if (const std::string other = name_of_stored_cell(*second); other != cell)
+      cell = fmt::format("{} against {}", other, cell);
+    for (const auto& [figure, quantile] : kFigures) {
+      const double from = speed_figure_of(first, quantile), to = speed_figure_of(*second, quantile);
+      if (from > 0 && to > 0)
+        changes.push_back(
+            {cell, figure, from, to,
+             differ_beyond_spread(repeated_figure_of(first, quantile), repeated_figure_of(*second, quantile))});
+    }
+  }
+  return changes;
+}
+
+Answer answer_of(std::span<const StoredStress> tests) {
+  std::vector<std::string> sentences;
+  for (const StoredStress& test : tests)
+    if (const std::string verdict = test.verdict(); verdict != "passed")
+      sentences.push_back(fmt::format("`{}` {}{}.", test.name, verdict == "failed" ? "" : "was ", verdict));
+  const bool have_passed = sentences.empty();
+  for (const StoredStress& other : tests.subspan(1)) sentences.push_back(sentence_on_rates(tests.front(), other));
+  return fit_headline(sentences, have_passed ? "Each of these tests has passed." : "");
+}
+
+}  // namespace stakemine::report

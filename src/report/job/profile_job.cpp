@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stakemine/report/profile_job.hpp"
+
+#include "stakemine/config/json.hpp"
+#include "stakemine/core/error.hpp"
+#include "stakemine/report/answer.hpp"
+#include "stakemine/report/closing_summary.hpp"
+#include "stakemine/report/study_directory.hpp"
+#include "stakemine/report/wording.hpp"
+
+#include "core/byte_count.hpp"
+#include "tasks/own/work_profile.hpp"
+
+#include <algorithm>
+#include <ostream>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+void check_file_of_costs(const std::filesystem::path& file) {
+  std::error_code ignored;
+  const std::filesystem::path folder = file.parent_path();
+  if (!folder.empty() && !std::filesystem::is_directory(folder, ignored))
+    throw UserError(fmt::format("{}: is no folder; create it, or choose another --out", folder.string()));
+  if (!std::filesystem::exists(std::filesystem::symlink_status(file, ignored))) return;
+  const auto has_costs = [&] {
+    try {
+      return config::parse_json_file(file).find("costs_of") != nullptr;
+    } catch (const UserError&) {
+      return false;
+    }
+  };
+  if (!std::filesystem::is_regular_file(file, ignored) || !has_costs())
+    throw UserError(fmt::format("{}: exists and is not a file of costs; choose another --out", file.string()));
+}
+
+// A single short segment may have been disturbed, so it compares sixteen blocks.
+std::string describe_inequality(const tasks::CostModel& model) {
+  constexpr double kNotableFactor = 1.5;
+  const std::uint64_t shards = model.costs().shards, blocks = std::min<std::uint64_t>(16, shards);
+  const auto shard_s = [&](protocol::ShardRange range) {
+    return model.useful_s(range) / static_cast<double>(range.count);
+  };
+  protocol::ShardRange slowest = tasks::equal_range(0, blocks, shards);
+  for (std::uint64_t block = 1; block < blocks; ++block)
+    slowest = std::ranges::max(slowest, tasks::equal_range(block, blocks, shards), {}, shard_s);
+  if (shard_s(slowest) <= kNotableFactor * shard_s({0, shards})) return {};
+  return fmt::format(" Shards {} to {} take {} times as long as the mean.", slowest.first,
+                     slowest.first + slowest.count - 1, format_significant(shard_s(slowest) / shard_s({0, shards})));
+}
+
+std::string table_of_costs(const tasks::WorkCosts& costs) {
+  std::string text = fmt::format("{:>8} {:>10} {:>10} {:>12}\n", "ranges", "compute", "merge", "one result");
+  for (const tasks::MeasuredDivision& division : costs.divisions)
+    text += fmt::format("{:>8} {:>10} {:>10} {:>12}\n", format_count(division.ranges),
+                        format_duration(division.compute_s), format_duration(division.merge_s),
+                        format_bytes(tasks::result_size_at(costs.result_sizes, costs.shards / division.ranges)));
+  return text + fmt::format("\nA call of compute takes {} by itself, and apply takes {}. The state has {}.\n",
+                            format_duration(costs.call_s), format_duration(costs.apply_s),
+                            format_bytes(byte_count(costs.state_bytes.back())));
+}
+
+}  // namespace
+
+Profile profile(const experiment::ExperimentConfig& config, const ProfileOptions& options) {
+  const tasks::OwnWorkTask::Options* const own = tasks::own_work_of(config.task);
+  if (own == nullptr)
+    throw UserError(fmt::format("{}: /task: `profile` measures your own work; run it with the program that contains it",
+                                config.file));
+  if (!options.out.empty()) check_file_of_costs(options.out);
+  tasks::OwnWorkTask::Options task = *own;
+  task.costs.reset();
+  const tasks::WorkProfile measured = tasks::measure_work(tasks::start_work(task, config.seed, config.file),
+                                                          config.rounds, [&](const std::string& line) {
+                                                            if (options.progress) options.progress(line);
+                                                          });
+
+  const tasks::CostModel model{measured.costs};
+  Profile made{.costs = measured.costs.text(), .text = {}, .warnings = {}};
+  Answer answer{fmt::format("One core computes the {} of {} in {}.{}", plural(measured.costs.shards, "shard"),
+                            measured.costs.work, format_duration(model.compute_s({0, measured.costs.shards})),
+                            describe_inequality(model)),
+                ""};
+  for (const std::string& change : measured.changes) {
+    made.warnings.push_back("the costs change between rounds: " + change);
+    answer.text += fmt::format(" Warning: {}.", made.warnings.back());
+    answer.basis = "A simulation uses the same costs in all rounds, so single rounds will be off.";
+  }
+  made.text = terminal_text(answer) + table_of_costs(measured.costs);
+  if (!options.out.empty()) write_file_atomically(options.out, [&](std::ostream& out) { out << made.costs; });
+  return made;
+}
+
+}  // namespace stakemine::report

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+// The runs of a network are compared by hashes, which rounding would change. So a result's hash here is that of its
+// range, unless it really differs from the first result of that range and state.
+#include "stakemine/engine/workers.hpp"
+
+#include "stress/own/round_checks.hpp"
+#include "stress/own/work_checks.hpp"
+#include "stress/time_limit.hpp"
+#include "tasks/own/started_work.hpp"
+
+#include <mutex>
+
+#include <fmt/core.h>
+
+namespace stakemine::stress {
+namespace {
+
+// The first results of all runs of a test, as far as they fit into the memory. Thread-safe.
+class FirstResults {
+ public:
+  using Key = std::array<std::uint64_t, 4>;  // round, hash of the state, first shard, count
+
+  // Returns the first result if that has other bytes.
+  std::optional<std::string> other_than(const Key& key, const std::string& bytes) {
+    constexpr std::size_t kMostBytes = 128 << 20, kBytesPerEntry = 112;
+    const std::scoped_lock lock{mutex_};
+    if (const auto found = results_.find(key); found != results_.end())
+      return found->second == bytes ? std::nullopt : std::optional{found->second};
+    if (bytes_ < kMostBytes) bytes_ += kBytesPerEntry + results_.emplace(key, bytes).first->second.size();
+    return std::nullopt;
+  }
+
+  CheckNotes notes;
+
+ private:
+  std::mutex mutex_;  // guards the members below
+  std::map<Key, std::string> results_;
+  std::size_t bytes_ = 0;
+};
+
+class TolerantFingerprints final : public tasks::Fingerprints {
+ public:
+  explicit TolerantFingerprints(FirstResults& first) : first_(first) {}
+
+  [[nodiscard]] tasks::Fingerprint of_result(const tasks::ShardCode& code, const tasks::ShardResult& result,
+                                             protocol::ShardRange shards) const override {
+    const std::string bytes = code.result_bytes(result);
+    const tasks::Fingerprint of_range{tasks::hash_as_number(fmt::format("{} {}", shards.first, shards.count)),
+                                      bytes.size()};
+    // Python's results cannot be read back.
+    const auto other =
+        code.can_race() ? first_.other_than({round_, state_, shards.first, shards.count}, bytes) : std::nullopt;
+    if (!other) return of_range;
+    const ValueDifference difference =
+        ResultComparison{code, round_, {{.miner = 0, .shards = shards}}}.compare(result, code.read_result(*other));
+    first_.notes.note_rounding("compute", difference);
+    return difference.is_real() ? tasks::Fingerprint::of(bytes) : of_range;
+  }
+
+  // The check of the work has compared the states.
+  [[nodiscard]] tasks::Fingerprint of_state(std::string_view state) override {
+    state_ = hash_text(state);
+    return {tasks::hash_as_number(std::to_string(++round_)), state.size()};
+  }
+
+ private:
+  FirstResults& first_;
+  Round round_ = 0;
+  std::uint64_t state_ = 0;
+};
+
+config::Choice<tasks::Task> task_for_threads(tasks::OwnWorkTask::Options task, const WorkCheck& check,
+                                             FirstResults& first) {
+  if (task.code->can_race() || !check.rounding.empty())
+    task.make_fingerprints = [&first] { return std::make_shared<TolerantFingerprints>(first); };
+  if (task.costs) {  // The laws of a round know no time for merging.
+    const tasks::CostModel model{tasks::WorkCosts::read(task.costs->path)};
+    const std::uint64_t shards = model.costs().shards;
+    task.shard_work_flop = tasks::CostModel::kCoreFlops * model.compute_s({0, shards}) / static_cast<double>(shards);
+    task.costs.reset();
+  }
+  return tasks::OwnWorkTask::choose(std::move(task));
+}
+
+}  // namespace
+
+StressCell run_network_of_work(NetworkStress network, const WorkCheck& check, const StressOptions& options) {
+  const std::optional<double> asked_s = network.duration_s;
+  const bool has_time = !asked_s || check.elapsed_s < TimeLimit::longest_s(*asked_s);
+  FirstResults first;
+  StressCell cell;
+  if (!check.has_mistake() && !check.is_interrupted && has_time) {
+    if (asked_s) network.duration_s = std::max(0.0, *asked_s - check.elapsed_s);
+    network.config.task = task_for_threads(*tasks::own_work_of(network.config.task), check, first);
+    cell = run_network(network, options);
+  } else {
+    cell.nodes = network.config.miner_count();
+    cell.threads = engine::worker_count(network.config.runtime.threads);
+    cell.outcomes = Verdicts{}.outcomes();
+    cell.interrupted = check.is_interrupted;
+    cell.is_out_of_time = !has_time;
+    cell.unchecked = {kUncheckedNetwork};
+  }
+  cell.asked_s = asked_s;
+  cell.elapsed_s += check.elapsed_s;
+  cell.is_out_of_time = cell.is_out_of_time || check.is_out_of_time;
+  cell.rounding = check.rounding.empty() ? first.notes.rounding() : check.rounding;
+  cell.outcomes.insert(cell.outcomes.end(), check.outcomes.begin(), check.outcomes.end());
+  cell.unchecked.insert(cell.unchecked.begin(), check.unchecked.begin(), check.unchecked.end());
+  return cell;
+}
+
+}  // namespace stakemine::stress

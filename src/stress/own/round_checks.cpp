@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "stress/own/round_checks.hpp"
+
+#include "stakemine/experiment/simulate.hpp"
+
+#include "stress/own/first_calls.hpp"
+#include "tasks/own/own_work_task.hpp"
+#include "tasks/own/users_call.hpp"
+
+#include <algorithm>
+
+namespace stakemine::stress {
+namespace {
+
+// Least time for which calls overlap: in the first round, and in all others together.
+constexpr double kOverlap_s = 0.3;
+
+// Gives missing shards to a neighbour.
+std::vector<protocol::MinerShards> without_gaps(std::span<const protocol::MinerShards> accepted, std::uint64_t shards) {
+  std::vector<protocol::MinerShards> parts(accepted.begin(), accepted.end());
+  parts.front().shards.first = 0;
+  for (std::size_t index = 0; index < parts.size(); ++index)
+    parts[index].shards.count =
+        (index + 1 < parts.size() ? parts[index + 1].shards.first : shards) - parts[index].shards.first;
+  return parts;
+}
+
+class RoundInspector {
+ public:
+  RoundInspector(Round rounds, CheckNotes& notes) : rounds_(rounds), notes_(notes) {}
+
+  // A mistake ends the run with Interrupted.
+  void inspect(Round number, const tasks::ShardCode& code, std::span<const protocol::MinerShards> accepted,
+               const tasks::ShardResult& merged) {
+    const std::vector<protocol::MinerShards> parts = without_gaps(accepted, code.shards());
+    const DividedRound round{.number = number, .code = &code, .parts = parts};
+    const double overlap_s = kOverlap_s / static_cast<double>(notes_.repeats == 0 ? 1 : rounds_);
+    expect(Invariant::work_repeats, find_race(round, overlap_s, notes_));
+    if (applied_ && notes_.repeats == 1) expect(Invariant::work_repeats, find_race_after_apply(round));
+    notes_.repeated = number;
+    ++notes_.repeats;
+    expect(Invariant::work_divides, find_dependence_on_division(round, notes_));
+    std::uint64_t shards = 0;
+    for (const protocol::MinerShards& part : accepted) shards += part.shards.count;
+    if (code.can_race() && shards == code.shards()) expect(Invariant::work_repeats, apply_twice(round, merged));
+    notes_.divided = number;
+    ++notes_.divides;
+  }
+
+  WorkVerdict verdict;
+
+ private:
+  void expect(Invariant invariant, const std::string& mistake) {
+    if (mistake.empty()) return;
+    verdict = {.broken = invariant, .mistake = mistake};
+    throw Interrupted{};
+  }
+
+  std::string apply_twice(const DividedRound& round, const tasks::ShardResult& merged) {
+    const std::string bytes = round.code->result_bytes(merged);
+    applied_ = {round.code->copy(), round.code->copy()};
+    for (const auto& copy : *applied_)
+      tasks::call_users("apply", round.number, nullptr, [&] { copy->apply(copy->read_result(bytes), {}); });
+    const ValueDifference difference = compare_states(*applied_->front(), *applied_->back());
+    notes_.note_rounding("apply", difference);
+    if (!difference.is_real()) return {};
+    return fmt::format(
+        "In round {}, two calls of your `apply` with the same result gave different states: {}. It must depend only on "
+        "the result and the state, and change only the state",
+        round.number, difference.text());
+  }
+
+  // `apply` may have emptied a cache. The run has filled it again, but these copies have computed nothing since.
+  std::string find_race_after_apply(const DividedRound& round) {
+    const std::vector<protocol::MinerShards> parts = few_parts(round.parts);
+    const OverlappedResults results = overlap_first_calls({round.number, applied_->front().get(), parts}, 0, notes_);
+    const DividedRound alone{round.number, applied_->back().get(), parts};
+    const std::string place = first_wrong_result(alone, results, serial_results(alone, notes_), notes_);
+    notes_.overlaps = false;
+    return place.empty() ? "" : race_at(place, "gave a wrong result");
+  }
+
+  Round rounds_;
+  CheckNotes& notes_;
+  std::optional<std::array<std::shared_ptr<tasks::ShardCode>, 2>> applied_;  // with the state after the last round
+};
+
+}  // namespace
+
+void CheckNotes::begin_call(Round round, const protocol::MinerShards& part) {
+  ++steps;
+  // The numbers of one call must stay together, and no lock may be held at a crash.
+  if (is_place_taken_.exchange(true)) return;
+  round_ = round;
+  miner_ = part.miner;
+  first_ = part.shards.first;
+  count_ = part.shards.count;
+  is_place_taken_ = false;
+}
+
+std::string CheckNotes::place() const {
+  return tasks::place_of_work(round_, {static_cast<MinerIndex>(miner_), {first_, count_}});
+}
+
+void CheckNotes::note_rounding(std::string_view function, const ValueDifference& difference) {
+  if (difference.kind != ValueDifference::Kind::rounding || is_rounding_taken_.exchange(true)) return;
+  std::string text = fmt::format("two calls of your `{}` gave {}", function, difference.text());
+  if (text.size() >= rounding_.size()) text.resize(text.size() - difference.place.size());
+  text.copy(rounding_.data(), rounding_.size() - 1);
+  has_rounding_ = true;
+}
+
+std::string race_at(const std::string& place, std::string_view what) {
+  return fmt::format(
+      "In {}, your `compute` {} while other miners computed, but not alone. That is a data race: look for a "
+      "`mutable`, static or global variable that it changes",
+      place, what);
+}
+
+std::string second_result_at(const std::string& place) {
+  return fmt::format(
+      "In {}, a second call of your `compute` gave another result. It must depend only on the range and the state; "
+      "anything that calls share is also a data race",
+      place);
+}
+
+WorkVerdict check_rounds_of_work(experiment::ExperimentConfig config, const std::stop_token& stop,
+                                 const std::function<bool()>& has_enough, CheckNotes& notes) {
+  RoundInspector inspector{config.rounds, notes};
+  WorkVerdict& verdict = inspector.verdict;
+  tasks::OwnWorkTask::Options task = *tasks::own_work_of(config.task);
+  task.inspect = [&](Round number, const tasks::ShardCode& code, std::span<const protocol::MinerShards> accepted,
+                     const tasks::ShardResult& merged) {
+    inspector.inspect(number, code, accepted, merged);
+    if (number < config.rounds && has_enough()) throw Interrupted{};
+  };
+  task.notice_fault = [&](const std::string& fault) {
+    verdict = {.broken = Invariant::work_returns, .mistake = "The run ended, because " + fault};
+  };
+  config.task = tasks::OwnWorkTask::choose(task);
+  try {
+    const experiment::Summary summary = experiment::simulate(config, {.stop = stop}).summary;
+    verdict.is_complete = !summary.interrupted;
+    verdict.rounds = summary.rounds;
+  } catch (const RunError&) {
+    if (verdict.mistake.empty()) throw;
+  }
+  return verdict;
+}
+
+}  // namespace stakemine::stress

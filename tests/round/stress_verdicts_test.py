@@ -1,0 +1,98 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What `stress` says of its repetitions, its limits and its unchecked parts. Usage: stress_verdicts_test.py PROGRAM"""
+
+import csv
+import json
+import signal
+import statistics
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+PROGRAM = str(Path(sys.argv.pop(1)).resolve())
+LOAD = ("stress/burst", "--nodes", "10", "--messages", "2000")
+NETWORK = {"seed": 1, "rounds": 3, "task": "synthetic", "miners": [{"count": 4}]}
+
+
+class StressVerdicts(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = Path(folder.name)
+
+    def said(self, *words, status=0):
+        ended = subprocess.run([PROGRAM, *words], capture_output=True, text=True, check=False, cwd=self.folder)
+        self.assertEqual(ended.returncode, status, ended.stdout + ended.stderr)
+        return " ".join((ended.stdout + ended.stderr).split())
+
+    def summary(self, name):
+        return json.loads((self.folder / name / "summary.json").read_text(encoding="utf-8"))
+
+    def network(self, **sections):
+        (self.folder / "network.json").write_text(json.dumps(NETWORK | sections))
+        return "network.json"
+
+    def test_repetitions_give_the_median_and_the_spread(self):
+        text = self.said("stress", *LOAD, "--repetitions", "3", "--threads", "1,2", "--out", "out")
+        self.assertRegex(text, "the median of repetitions from .* clearly faster than .* least of 3 .* most of 3")
+        with (self.folder / "out/stress.csv").open() as table:
+            for cell, row in zip(self.summary("out")["cells"], csv.DictReader(table), strict=True):
+                rates = [one["messages_a_second"] for one in cell["repetitions"]]
+                found = [float(row[f"{which}messages_a_second"]) for which in ("least_", "", "most_")]
+                self.assertEqual((len(rates), found), (3, [min(rates), statistics.median(rates), max(rates)]))
+                self.assertEqual(float(row["most_p99_s"]), max(one["corrected_latency_s"][2] for one in cell["repetitions"]))
+        self.assertIn("repetitions", self.said("stress", *LOAD, "--repetitions", "0", status=2))
+
+    def test_each_limit_is_printed_with_its_value(self):
+        text = self.said("stress", *LOAD, "--fail-if", "p99 > 1 h", "--fail-if", "rate > 0", status=1)
+        self.assertRegex(text, r"Did not fail on p99 > 1 h: p99 is \d.*Failed on rate > 0: rate is \d")
+
+    def test_two_tests_are_compared_by_their_spread(self):
+        self.said("stress", *LOAD, "--repetitions", "3", "--out", "a")
+        self.said("stress", *LOAD, "--repetitions", "3", "--out", "b")
+        for rates, status, words in (([90, 100, 110], 0, "not clearly faster"), ([990, 1000, 1010], 1, "10 times")):
+            for name, own in (("a", [99, 100, 101]), ("b", rates)):
+                summary = self.summary(name)
+                summary["cells"][0] |= {"messages_a_second": own[1]}
+                summary["cells"][0]["repetitions"] = [{"messages_a_second": rate} for rate in own]
+                (self.folder / name / "summary.json").write_text(json.dumps(summary))
+            self.assertIn(words, self.said("diff", "a", "b", status=status))
+            self.said("report", "a", "b")
+            self.assertIn(words, (self.folder / "comparison.html").read_text(encoding="utf-8"))
+        self.said("run", self.network(), "--out", "run")
+        for command in ("diff", "report"):
+            self.assertIn("run: is no stress test", self.said(command, "a", "run", status=2))
+
+    def test_an_interrupted_test_says_what_it_has_checked(self):
+        words = [PROGRAM, "stress", "stress/many-to-one", "--nodes", "10", "--duration", "10 min", "--out", "out"]
+        with subprocess.Popen(words, cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as test:
+            self.assertIn("messages", test.stderr.readline())  # This is its progress.
+            test.send_signal(signal.SIGINT)
+            text = " ".join(test.communicate()[0].split())
+        self.assertEqual(test.returncode, 130)
+        self.assertRegex(text, "^The test was interrupted after .* of 10 min.*Not checked: lost messages.*order: held")
+        self.assertNotIn("passed", text)
+
+    def test_the_duration_interrupts_a_round(self):
+        network = self.network(runtime={"delay_scale": 1}, network={"link": {"latency": "1 h"}})
+        text = self.said("stress", network, "--duration", "0.1", "--out", "out")
+        self.assertRegex(text, "^The time ran out.*Nothing was checked")
+        self.assertEqual(self.summary("out")["unchecked"], ["the network on real threads"])
+
+    def test_an_unscaled_rating_deadline_gets_a_warning(self):
+        # The slow validator needs 2 s of the config, which are 20 ms.
+        network = self.network(
+            rounds=1,
+            validators=[{"count": 3}, {"latency": 1}],
+            consensus={"type": "yuma", "rating_deadline": 0.5},
+            incentives={"reward": "consensus"},
+            runtime={"clock": "wall", "delay_scale": 0.01},
+        )
+        self.assertIn("scale_rating_deadline", self.said("run", network))
+        self.assertNotIn("counts real", self.said("run", network, "--set", "/runtime/scale_rating_deadline=true"))
+
+
+if __name__ == "__main__":
+    unittest.main()
