@@ -85,7 +85,8 @@ class Options(WithOptions):
         self.assertEqual(self.column("study/sweep.csv", "value"), [1 / 8, 1 / 64])
         self.assertEqual(self.column("study/sweep.csv", "value@1"), [1 / 2, 1 / 4])
         self.assertEqual(len(list(self.folder.glob("study/runs/*/finish.txt"))), 2)
-        self.assertIn("your work's", self.study("sweep", "sweep.json", "--set", '/metrics=["valeu"]', status=1))
+        self.study("sweep", "sweep.json", "--set", '/metrics=["valeu"]', status=1)
+        self.assertIn("or your work's", (self.folder / "study/failures.csv").read_text())
         self.study("plan", "network.json", "--least", "/rounds=1,20", "--require", "value <= 0.01", "--seeds", 1)
         self.assertEqual(len(self.column("study/meets/rounds.csv", "value")), 7)
 
@@ -157,7 +158,7 @@ class Costs(WithOptions):
         self.network(task={"options": {"slow_ms": 10}, "costs": "costs.json"})
         self.assertIn("--set /task/costs=costs.json", self.call(OPTIONS, "profile", "network.json"))
         self.assertLessEqual(self.computed(), 7 * 64 + 10)
-        costs = self.stored("../costs")
+        costs = json.loads((self.folder / "costs.json").read_text())
         self.assertEqual((costs["options"], costs["state_bytes"]), (USUAL | {"slow_ms": 10}, 4 * [16]))
         self.assertEqual({size["bytes"] - size["shards"] for size in costs["result_sizes"]}, {8})
         self.assertEqual(set(sorted(range(64), key=costs["segments_s"].__getitem__)[-8:]), set(range(8)))

@@ -25,7 +25,7 @@ namespace {
 std::string option_for_costs(const std::filesystem::path& costs, const std::filesystem::path& config) {
   const std::filesystem::path path =
       std::filesystem::proximate(std::filesystem::absolute(costs), std::filesystem::absolute(config).parent_path());
-  return report::shell_command({"--set", "/task/costs=" + path.string()});
+  return report::shell_command({"--set", "/task/costs=" + (costs.is_absolute() ? costs : path).string()});
 }
 
 void print_profile_advice(const std::string& file, const experiment::ExperimentConfig& config,

@@ -163,7 +163,8 @@ class WorkChecker {
     constexpr unsigned kLeastAttempts = 2, kMostAttempts = 16;
     constexpr double kUsualTime_s = 1.5;
     notes_->serial_s = serial.parts_s;
-    const double end_s = elapsed_s() + kUsualTime_s;
+    const double share_s = duration_s_ ? TimeLimit::longest_s(*duration_s_) / 4 : kUsualTime_s;
+    const double end_s = elapsed_s() + std::min(kUsualTime_s, share_s);
     for (unsigned attempt = 0; attempt < kLeastAttempts || (attempt < kMostAttempts && elapsed_s() < end_s);
          ++attempt) {
       const platform::ChildEnd end = compare_in_child(
