@@ -42,12 +42,16 @@ struct Summed {
 template <class T>
 struct Joined {
   std::vector<T> state{};
-  static void merge(std::vector<T>& all, const std::vector<T>& next) { all.insert(all.end(), next.begin(), next.end()); }
+  static void merge(std::vector<T>& all, const std::vector<T>& next) {
+    all.insert(all.end(), next.begin(), next.end());
+  }
   void apply(std::vector<T> all) { state = std::move(all); }
 };
 
 struct Added {
-  static void merge(Numbers& all, const Numbers& next) { std::ranges::transform(all, next, all.begin(), std::plus<>{}); }
+  static void merge(Numbers& all, const Numbers& next) {
+    std::ranges::transform(all, next, all.begin(), std::plus<>{});
+  }
 };
 
 struct MonteCarlo : Summed<std::uint64_t> {
@@ -212,10 +216,14 @@ int start(int argc, char** argv) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::map<std::string, int (*)(int, char**)> works{
-      {"monte-carlo", start<MonteCarlo>}, {"pagerank", start<PageRank>}, {"mandelbrot", start<Mandelbrot>},
-      {"grep", start<Grep>},              {"sort", start<Sort>},         {"primes", start<Primes>},
-      {"descent", start<GradientDescent>}, {"histogram", start<Histogram>}};
+  const std::map<std::string, int (*)(int, char**)> works{{"monte-carlo", start<MonteCarlo>},
+                                                          {"pagerank", start<PageRank>},
+                                                          {"mandelbrot", start<Mandelbrot>},
+                                                          {"grep", start<Grep>},
+                                                          {"sort", start<Sort>},
+                                                          {"primes", start<Primes>},
+                                                          {"descent", start<GradientDescent>},
+                                                          {"histogram", start<Histogram>}};
   const char* const name = std::getenv("WORK");
   return works.at(name != nullptr ? name : "primes")(argc, argv);
 }

@@ -254,7 +254,8 @@ struct StressJob::State {
       course.add(messages, elapsed_s);
       if (!options.progress) return;
       const double rate = elapsed_s > 0 ? static_cast<double>(messages) / elapsed_s : 0;
-      options.progress(fmt::format("{} nodes on {} threads: {} messages, {} per second", nodes, threads,
+      options.progress(fmt::format("{} on {}: {} messages, {} per second", plural(nodes, "node"),
+                                   plural(engine::worker_count(static_cast<unsigned>(threads)), "thread"),
                                    format_count(messages), format_count(static_cast<std::uint64_t>(rate))));
     };
     stress::StressCell cell = subject->run(test);
