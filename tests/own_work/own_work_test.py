@@ -274,7 +274,9 @@ class Installed(InFolder):
 
     def test_a_wrong_member_gets_one_short_error(self) -> None:
         code = (DOCS / "examples/word_count.cpp").read_text()
+        matrix = "struct Matrix { void resize(int); } cells; void serialize(stakemine::Archive& all) { all(cells); }"
         for right, wrong, sentence in (
+            ("Counts state{};", f"struct State {{ {matrix} void operator=(Counts&&); }} state{{}};", "is no list"),
             ("merge(Counts& all", "merge(Counts all", "needs: static void merge"),
             ("range) const", "range)", "needs: Result compute"),
             ("state", "total", "needs a member `state`"),

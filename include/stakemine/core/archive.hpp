@@ -132,7 +132,9 @@ class Archive {
     } else if constexpr (requires { typename T::key_type; }) {
       transfer_keyed(value);
     } else if constexpr (requires { value.resize(0); }) {
-      transfer_list(value);
+      constexpr bool kIsList = requires { *value.begin(); };
+      static_assert(kIsList, "a matrix is no list; serialise its rows, its columns and then its numbers()");
+      if constexpr (kIsList) transfer_list(value);
     } else if constexpr (std::is_array_v<T> || requires { value.fill(value[0]); }) {
       transfer_row(std::data(value), std::size(value));
     } else if constexpr (requires { std::tuple_size<T>::value; }) {
