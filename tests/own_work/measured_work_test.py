@@ -66,7 +66,8 @@ class Options(WithOptions):
             with self.subTest(change):
                 self.assertIn(f"/task/options/{error}", self.run_it("--set", f"/task/options/{change}", status=2))
         self.assertIn("it reads none", self.simulate("--set", "/task/options/a=1", status=2))
-        self.assertIn("factr", self.study("scale", "network.json", "--nodes", 2, "--set=/task/options/factr=1", status=2))
+        printed = self.study("scale", "network.json", "--nodes", 2, "--set=/task/options/factr=1", status=2)
+        self.assertIn("factr", printed)
         self.assertIn("has already", self.run_it("--set", "/task/options/label=bytes", status=1))
 
     def test_a_metric_stops_the_run(self):

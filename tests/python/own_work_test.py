@@ -151,7 +151,7 @@ class OwnWork(unittest.TestCase):
 
     def test_a_study_with_costs_computes_nothing(self) -> None:
         calls = []
-        work = listing_with(compute=lambda _, shards: calls.append(shards) or list(shards), apply=lambda _, merged: None)
+        work = listing_with(compute=lambda _, shards: calls.append(shards) or list(shards), apply=lambda _, both: None)
         with tempfile.TemporaryDirectory() as folder:
             costs = sm.profile(network(work, rounds=1), out=f"{folder}/costs.json")
             self.assertEqual((costs["costs_of"], costs["shards"]), ("Changed", 100))

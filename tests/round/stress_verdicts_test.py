@@ -42,7 +42,8 @@ class StressVerdicts(unittest.TestCase):
                 rates = [one["messages_a_second"] for one in cell["repetitions"]]
                 found = [float(row[f"{which}messages_a_second"]) for which in ("least_", "", "most_")]
                 self.assertEqual((len(rates), found), (3, [min(rates), statistics.median(rates), max(rates)]))
-                self.assertEqual(float(row["most_p99_s"]), max(one["corrected_latency_s"][2] for one in cell["repetitions"]))
+                worst = max(one["corrected_latency_s"][2] for one in cell["repetitions"])
+                self.assertEqual(float(row["most_p99_s"]), worst)
         self.assertIn("repetitions", self.said("stress", *LOAD, "--repetitions", "0", status=2))
 
     def test_each_limit_is_printed_with_its_value(self):
@@ -67,7 +68,8 @@ class StressVerdicts(unittest.TestCase):
 
     def test_an_interrupted_test_says_what_it_has_checked(self):
         words = [PROGRAM, "stress", "stress/many-to-one", "--nodes", "10", "--duration", "10 min", "--out", "out"]
-        with subprocess.Popen(words, cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as test:
+        pipe = subprocess.PIPE
+        with subprocess.Popen(words, cwd=self.folder, stdout=pipe, stderr=pipe, text=True) as test:
             self.assertIn("messages", test.stderr.readline())  # This is its progress.
             test.send_signal(signal.SIGINT)
             text = " ".join(test.communicate()[0].split())
