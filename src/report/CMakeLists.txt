@@ -36,6 +36,7 @@ stakemine_module(NAME report
     answer/scale.cpp
     answer/scale_curve.cpp
     answer/stress.cpp
+    answer/stress_comparison.cpp
     answer/sweep.cpp
     answer/sweep_caveats.cpp
     answer/sweep_figures.cpp
@@ -114,6 +115,9 @@ stakemine_module(NAME report
     job/stored_page.cpp
     job/stress_job.cpp
     job/stress_limits.cpp
+    job/stress_repetitions.cpp
+    job/profile_job.cpp
+    job/work_metric_names.cpp
     job/incentives_job.cpp
     job/scale_job.cpp
     job/study_session.cpp

@@ -12,6 +12,7 @@
 #include "experiment/summary/lost_work.hpp"
 #include "study/candidates.hpp"
 #include "study/graph_candidates.hpp"
+#include "study/own_work_trials.hpp"
 #include "study/search_trials.hpp"
 #include "study/useful_work.hpp"
 
@@ -259,6 +260,7 @@ void Probes::prepare(std::span<const ProbeRequest> batch) {
     try {
       runs.push_back({number, repetition, with_overrides(base_of_size(study_, nodes), set)});
       runs.back().config.runtime.threads = study_.threads().back();
+      skip_work(runs.back().config, study_.work_outline());
     } catch (const UserError& error) {
       store({.trial = number, .failure = error.lines().front(), .digest = {}, .values = {}, .cost = {}}, nodes);
     }

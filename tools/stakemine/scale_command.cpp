@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/command_parts.hpp"
 #include "stakemine/core/ids.hpp"
+#include "stakemine/profile_command.hpp"
 #include "stakemine/report/scale_job.hpp"
 
 #include "core/printable.hpp"
@@ -26,6 +27,7 @@ int scale_command(const ScaleArguments& arguments) {
     if (arguments.verbose) std::fputs(report::details_text(done.report).c_str(), stdout);
     std::fflush(stdout);
     fmt::print(stderr, "\nPage: {}/report.html\n", printable(done.directory.string()));
+    advise_profile(config);
   }
   return end_study(done);
 }

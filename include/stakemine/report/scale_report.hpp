@@ -43,6 +43,7 @@ struct ScaleReport {
   bool seeks_advice = true;
   /// By the name of a limit: its value, such as "the default of 20 ms", if neither the config nor a file has chosen it.
   std::map<std::string, std::string> assumed_values{};
+  bool assumes_work = false;  ///< the time of a user's own work is neither given nor measured
 };
 
 [[nodiscard]] ScaleReport make_scale_report(const study::ScaleStudy& study, std::vector<study::TrialRecord> records);

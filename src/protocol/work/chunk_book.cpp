@@ -80,6 +80,7 @@ Errand ChunkBook::open(std::uint32_t slot, MinerIndex miner, ShardRange shards, 
   Slot& chunk = slots_[slot];
   chunk = {.shards = shards,
            .tag = next_tag(own),
+           .response_bytes = expect_response(parts_.workload, shards),
            .sent = now,
            .update = add_to_plan(miner, shards),
            .miner = miner,
@@ -121,7 +122,7 @@ AssignedWork ChunkBook::work_of(const Slot& chunk) const {
 double ChunkBook::transfers_s(const Slot& chunk) const {
   return 2 * parts_.population.latency_s[chunk.miner] +
          own_link_s(parts_.population, parts_.setup.tcp, chunk.miner,
-                    {static_cast<double>(chunk.bytes), static_cast<double>(parts_.workload.update_message_bytes())});
+                    {static_cast<double>(chunk.bytes), static_cast<double>(chunk.response_bytes)});
 }
 
 bool ChunkBook::is_too_slow(std::uint32_t slot) const {

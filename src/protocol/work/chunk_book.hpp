@@ -36,6 +36,7 @@ class ChunkBook {
   [[nodiscard]] VirtualTime sent(std::uint32_t slot) const { return slots_[slot].sent; }
   /// Grows with each chunk of a miner.
   [[nodiscard]] std::uint64_t tag(std::uint32_t slot) const { return slots_[slot].tag; }
+  [[nodiscard]] std::uint64_t response_bytes(std::uint32_t slot) const { return slots_[slot].response_bytes; }
   [[nodiscard]] IndexRange updates(std::uint32_t slot) const { return {slots_[slot].update, slots_[slot].update + 1}; }
   /// Whether the miner's own machine and link need the whole deadline for the slot's latest chunk.
   [[nodiscard]] bool is_too_slow(std::uint32_t slot) const;
@@ -61,7 +62,7 @@ class ChunkBook {
   struct Slot {
     OpenAssignment work{};  // serve() writes this
     ShardRange shards{};
-    std::uint64_t tag = 0, bytes = 0;
+    std::uint64_t tag = 0, bytes = 0, response_bytes = 0;
     VirtualTime sent{};
     std::size_t update = 0;
     MinerIndex miner = 0;

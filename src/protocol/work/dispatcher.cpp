@@ -245,7 +245,7 @@ std::optional<Duration> Dispatcher::serve(const Errand& errand, VirtualTime arri
 }
 
 std::uint64_t Dispatcher::response_bytes(const Errand& errand) const {
-  return errand.kind == MessageKind::probe ? 0 : parts_.workload.update_message_bytes();
+  return errand.kind == MessageKind::probe ? 0 : book_.response_bytes(errand.slot);
 }
 
 void Dispatcher::prefetch(std::uint32_t slot) const {

@@ -7,6 +7,7 @@
 #include "config/value_like.hpp"
 #include "experiment/summary/coordinator_load.hpp"
 #include "experiment/summary/equal_miners.hpp"
+#include "report/answer/assumed_work.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/text/judgement_words.hpp"
@@ -161,6 +162,7 @@ Findings findings_of(const PlanReport& report) {
                  say("{} With 5 % of noise in their speed, {}. {}", experiment::kEqualMinersInStep,
                      noisy->meets ? "the answer is " + value_of_attempt(noisy->meets->value) : "no value suffices",
                      experiment::kHowToAddNoise));
+  if (report.assumes_work) findings.qualify_answer(kAssumedWork);
   if (result.check && !result.check->meets)
     findings.add("check", warning, "That misses a condition; leave some room, or use more `--seeds`.");
   if (result.meets && !check_of_plan(report).empty())

@@ -4,6 +4,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "experiment/summary/coordinator_load.hpp"
+#include "report/answer/assumed_work.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/long_shard.hpp"
 #include "report/answer/sweep_ranking.hpp"
@@ -338,6 +339,7 @@ std::string mean_time_text(const ScaleReport& report, const study::MeasureSummar
 Findings curve_findings(const ScaleReport& report) {
   Findings findings = CurveFindings{report}.find();
   findings.add("long shard", FindingRank::answer, limit_by_long_shard(report));
+  if (report.assumes_work) findings.qualify_answer(kAssumedWork);
   return findings;
 }
 

@@ -177,6 +177,7 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) try {
   trials.order = study::StudyOptions::Order::one_at_a_time;
   trials.stop = std::move(stop);
   trials.observer = &progress;
+  trials.asks_only_times = study_.threads().size() == 1;  // Threads are compared by their real work.
   trials.inputs = &inputs_;
   const bool has_curve = study::run_study(CurveTrials{study_}, estimates_, session.journal(), trials);
   ScaleJobResult result;
