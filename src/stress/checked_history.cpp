@@ -18,10 +18,13 @@ void CheckedHistory::check(const experiment::ExperimentConfig& config, const exp
     tables.history.push_back({round, record.miner, record.shards.first, record.shards.count, time_s(record.sent),
                               time_s(record.began), time_s(record.done), time_s(record.arrived), time_s(record.ended),
                               static_cast<checker::Outcome>(record.outcome)});
-  for (const protocol::RoundRecord& round : result.rounds)
+  for (const protocol::RoundRecord& round : result.rounds) {
     tables.rounds.push_back(
         {round["virtual_time_s"].value_or(0) / time_factor, static_cast<std::uint64_t>(round["shards"].value_or(0)),
          static_cast<std::uint64_t>(round["lost_shards"].value_or(0)), round["commit_latency_s"].has_value()});
+    if (const auto leader = round["leader"]) tables.rounds.back().leader = static_cast<std::uint32_t>(*leader);
+    tables.rounds.back().bytes = round["bytes"].value_or(0);
+  }
   const experiment::MinerTable& miners = result.miners;
   for (std::size_t miner = 0; miner < miners.size(); ++miner) {
     tables.miners.push_back({miners.compute_s[miner], static_cast<double>(miners.reward[miner])});

@@ -60,7 +60,11 @@ class RandomAnswers : public testing::Test {
     constexpr double kLeastShare = 0.7;
     double least_share = 1;
     for (std::uint64_t number = 0; networks > 0; ++number) {
-      draw(2, number);
+      const Json drawn = draw(2, number);
+      if (read_json(path("run") / "summary.json").value("useful_shards", 0.0) == 0) {
+        expect_no_factor(drawn);
+        continue;
+      }
       const std::optional<Planted> planted = plant(number);
       if (!planted || !scale(planted->config)) continue;
       --networks;
@@ -68,7 +72,12 @@ class RandomAnswers : public testing::Test {
       double most = 1;
       for (const Json& one : advice) most = std::max(most, one.value("times_as_fast", 1.0));
       // To make all miners faster always helps, so `scale` advises it only if nothing else doubles the speed.
-      if (planted->field == "/miners/0/speed" && planted->config.at("miners").size() == 1 && most >= 2) continue;
+      if (planted->field == "/miners/0/speed" && planted->config.at("miners").size() == 1 &&
+          std::ranges::none_of(advice, [&](const Json& one) { return one.at("set").contains(planted->field); })) {
+        EXPECT_GE(most, 2) << "case " << number << ": " << advice.dump() << "\n" << planted->config.dump();
+        EXPECT_GT(replay(path("scale")), 0U);
+        continue;
+      }
       // Advice buys at most ten times today's value, which leaves a tenth of the planted time.
       const double share = most / (planted->gain / (1 + (planted->gain - 1) / 10));
       least_share = std::min(least_share, share);
@@ -140,6 +149,15 @@ class RandomAnswers : public testing::Test {
     return all.size();
   }
 
+  // Nothing is a number of times as fast as a network without useful work. Advice says how to get some done.
+  void expect_no_factor(const Json& config) const {
+    if (!scale(config) || replay(path("scale")) == 0) return;
+    for (const Json& advice : read_json(path("scale") / "advice.json")) {
+      EXPECT_FALSE(advice.contains("times_as_fast")) << advice.dump() << "\n" << config.dump();
+      EXPECT_NE(advice.at("after"), advice.at("before")) << advice.dump() << "\n" << config.dump();
+    }
+  }
+
   // Slows down a random field of the config in the folder "run", so that the same work takes much longer.
   [[nodiscard]] std::optional<Planted> plant(std::uint64_t number) const {
     constexpr int kAttempts = 4;
@@ -160,16 +178,18 @@ class RandomAnswers : public testing::Test {
       if (run(config, "planted").status != 0) continue;
       const Json slow = read_json(path("planted") / "summary.json");
       const double gain = slow.at("virtual_time_s").get<double>() / healthy.at("virtual_time_s").get<double>();
-      if (gain >= kLeastGain && learns_or_needs_not(slow) && slow.at("work") == healthy.at("work") &&
-          slow.at("metrics").at("results") == healthy.at("metrics").at("results"))
+      if (slow.value("useful_shards", 0.0) == 0) {
+        expect_no_factor(config);
+      } else if (gain >= kLeastGain && learns_or_needs_not(slow) && slow.at("work") == healthy.at("work") &&
+          slow.at("metrics").at("results") == healthy.at("metrics").at("results")) {
         return Planted{config, field.to_string(), gain};
+      }
     }
     return std::nullopt;
   }
 
-  // `scale` gives no advice for a network that fails, and no factor for one without useful work.
+  // `scale` gives no advice for a network that fails.
   static bool learns_or_needs_not(const Json& summary) {
-    if (summary.value("useful_shards", 0.0) == 0) return false;
     const std::string outcome = summary.value("/judgement/outcome"_json_pointer, "");
     return outcome == "completed" || outcome == "learned" || outcome == "not_learned";
   }

@@ -49,7 +49,9 @@ add_test(NAME Round.ProtectedPairsRun COMMAND ${round_python}/protected_pairs_te
 set_tests_properties(Round.LeadersFollowTheFormulas Round.ProtectedPairsRun PROPERTIES LABELS random TIMEOUT 600)
 
 add_test(NAME Round.CoordinatorHasTheKnownAnswers COMMAND ${round_python}/coordinator_test.py $<TARGET_FILE:stakemine>)
-set_tests_properties(Round.CoordinatorHasTheKnownAnswers PROPERTIES LABELS random TIMEOUT 1800)
+add_test(NAME Round.QueueHasTheKnownAnswers COMMAND ${round_python}/queue_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.CoordinatorHasTheKnownAnswers Round.QueueHasTheKnownAnswers
+  PROPERTIES LABELS random TIMEOUT 1800)
 
 add_test(NAME Round.RunsOnRealThreads COMMAND ${round_python}/threads_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.RunsOnRealThreads PROPERTIES LABELS random TIMEOUT 600)

@@ -47,9 +47,12 @@ checker::HistoryRow history_row(const config::CsvReader& table) {
 checker::RunTables read_stored_tables(const std::string& folder) {
   checker::RunTables tables;
   for (config::CsvReader table{folder + "/history.csv"}; table.next();) tables.history.push_back(history_row(table));
-  for (config::CsvReader table{folder + "/rounds.csv"}; table.next();)
+  for (config::CsvReader table{folder + "/rounds.csv"}; table.next();) {
     tables.rounds.push_back({cell(table, "virtual_time_s").value_or(0), whole_cell(table, "shards"),
                              whole_cell(table, "lost_shards"), cell(table, "commit_latency_s").has_value()});
+    if (const auto leader = cell(table, "leader")) tables.rounds.back().leader = static_cast<std::uint32_t>(*leader);
+    tables.rounds.back().bytes = cell(table, "bytes").value_or(0);
+  }
   for (config::CsvReader table{folder + "/miners.csv"}; table.next();)
     tables.miners.push_back(
         {cell(table, "compute_s").value_or(0), cell(table, "reward").value_or(0), cell(table, "stake_at_end")});

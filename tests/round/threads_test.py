@@ -103,17 +103,14 @@ class RealThreads(unittest.TestCase):
 
     def test_a_miner_forgets_work_that_its_speed_would_not_have_finished(self):
         training = {"type": "distributed_gradient", "worker_momentum": 0.9}
-        miners = [{"slowdown": {"type": "share_of_rounds", "share": 0.3, "factor": 1e6}, "speed": 1e7}]
-        config = BASE | {
-            "rounds": 6,
-            "task": TASK | {"training": training},
-            "miners": miners,
-            "protocol": {"deadline": 2},
-        }
-        real, simulated = on_threads(config, 0.1)["rounds"], run_tables(PROGRAM, config)["rounds"]
-        self.assertIn("01", "".join(column(simulated, "results")))
-        if column(real, "results") != column(simulated, "results"):
-            self.skipTest("this machine has missed a deadline")
+        miners = [{"count": 2, "slowdown": {"type": "share_of_rounds", "share": 0.5, "factor": 1e6}, "speed": 1e6}]
+        config = BASE | {"seed": 3, "rounds": 4, "task": TASK | {"training": training}, "miners": miners}
+        config["protocol"] = {"quorum": 0.5}
+        tables = run_tables(PROGRAM, config)
+        # Under this seed, one miner of each round would need hours. So no delay of this machine changes the winner.
+        winners = [row["miner"] for row in tables["history"] if row["done_s"]]
+        self.assertEqual(winners, ["0", "0", "1", "1"])
+        real, simulated = on_threads(config, 1)["rounds"], tables["rounds"]
         self.assertEqual(column(real, "train_loss"), column(simulated, "train_loss"))
 
     def test_interrupted_asynchronous_work_is_no_result(self):

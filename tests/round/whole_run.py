@@ -4,6 +4,7 @@
 import json
 import subprocess
 import tempfile
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
@@ -11,11 +12,11 @@ from stored_run import read_table
 
 
 class WholeRun:
-    def __init__(self, program: str, config: dict[str, Any]) -> None:
+    def __init__(self, program: str, config: dict[str, Any], flags: Iterable[str] = ()) -> None:
         with tempfile.TemporaryDirectory() as scratch:
             file, folder = Path(scratch, "network.json"), Path(scratch, "run")
             file.write_text(json.dumps({"report": {"attack_baselines": False, "privacy_costs": False}, **config}))
-            command = [program, "run", str(file), "--quiet", "--threads", "1", "--out", str(folder)]
+            command = [program, "run", str(file), "--quiet", "--threads", "1", "--out", str(folder), *flags]
             ended = subprocess.run(command, capture_output=True, text=True, check=False)
             if not (folder / "summary.json").exists():
                 raise RuntimeError(f"status {ended.returncode}: {ended.stderr}")

@@ -20,6 +20,7 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
 
 from few_cases import few_or_all  # noqa: E402
+from keyed_random import first_bits  # noqa: E402
 
 OPTIONS = argparse.Namespace()
 TABLES = ("deviations", "pairs", "coalitions", "path")
@@ -84,22 +85,22 @@ def each_figure_is_its_subjects(study):
             assert stored == figure["value"] and figure["text"] in finding["clause"], figure
 
 
+def certifying_seeds(study, count):
+    """Every certification takes its seeds from the start of this list. Searches take none of them."""
+    purpose, first_node = 64, 2**41 + 1000
+    return [str(first_bits(study["config"]["seed"], purpose, first_node + number) >> 24) for number in range(count)]
+
+
 def gains_follow_from_their_pairs(study):
-    """The pairs of a certification have consecutive seeds. Other searches may draw the same member."""
-    seeds = list(dict.fromkeys(pair["seed"] for pair in study["pairs"]))
     for row in study["summary.json"]["deviations"]:
         if not row["member"].startswith("member "):
             continue
         subject = ("0", row["group"], row["name"], row["member"].split()[1], "1")
         keys = ("network", "group", "name", "member", "members")
         own = {pair["seed"]: pair for pair in study["pairs"] if tuple(pair[key] for key in keys) == subject}
-        gains = []
-        for end in range(row["pairs"], len(seeds) + 1):
-            pairs = [own.get(seed) for seed in seeds[end - row["pairs"] : end]]
-            if all(pairs):
-                gained = sum(float(pair["deviating"]) - float(pair["honest"]) for pair in pairs)
-                gains.append(gained / sum(float(pair[row["share_of"]]) for pair in pairs))
-        assert any(abs(gain - row["gain"]) < 1e-9 for gain in gains), row
+        pairs = [own[seed] for seed in certifying_seeds(study, row["pairs"])]
+        gained = sum(float(pair["deviating"]) - float(pair["honest"]) for pair in pairs)
+        assert abs(gained / sum(float(pair[row["share_of"]]) for pair in pairs) - row["gain"]) < 1e-9, row
 
 
 def lines_are_short(study):

@@ -99,14 +99,16 @@ TEST(RealThreads, InterruptedWorkIsNoResultWithDispatch) {
   EXPECT_EQ(experiment::simulate(network).miners.results[0], 0U);
 }
 
+// Each computation waits twice as long as the one before, so that a busy machine only makes the test longer.
 TEST(RealThreads, FewMinersComputeOnSeveralThreads) {
   for (const char* rules : {"{}", R"({"mode": "asynchronous", "asynchronous": {"buffer": 4}})"})
     for (const auto clock : {experiment::Clock::simulated, experiment::Clock::wall}) {
-      std::atomic<int> computing = 0;
+      std::atomic<int> computing = 0, calls = 0;
       std::atomic<bool> have_met = false;
       result_of = [&](MinerIndex, Round) {
         if (++computing > 1) have_met = true;
-        for (int step = 0; step < 300 && !have_met; ++step) std::this_thread::sleep_for(std::chrono::milliseconds{1});
+        const int steps = 100 << std::min(calls++, 7);
+        for (int step = 0; step < steps && !have_met; ++step) std::this_thread::sleep_for(std::chrono::milliseconds{1});
         --computing;
         return 1.0;
       };
@@ -117,16 +119,26 @@ TEST(RealThreads, FewMinersComputeOnSeveralThreads) {
     }
 }
 
+// The first message takes a day. The few events before it cannot explain so many signs of life in a row.
 TEST(RealThreads, ARoundThatWaitsForItsTimersIsNotStuck) {
+  constexpr int kSigns = 100, kMostLooks = 100'000;
   result_of = [](MinerIndex, Round) { return 1.0; };
-  NetworkStress network{.config = scripted_network(R"({"message_time": 0.5})"), .messages = 1, .duration_s = {}};
-  network.config.rounds = 1;
-  network.config.runtime.delay_scale = 1;
-  StressOptions options;
-  options.patience = std::chrono::seconds{3};
-  const StressCell cell = run_network(network, options);
-  EXPECT_TRUE(cell.clean());
-  EXPECT_GT(cell.longest_wait_s, seconds(options.patience));
+  experiment::ExperimentConfig network = scripted_network(R"({"message_time": "1 d"})");
+  network.rounds = 1;
+  network.runtime.delay_scale = 1;
+  const StressOptions options;
+  Verdicts verdicts;
+  NetworkTrials trials{network, options, verdicts};
+  EXPECT_FALSE(trials.is_alive());
+  StressCell cell;
+  const std::jthread running{
+      [&](const std::stop_token& stop) { trials.run(trials.variation(0), {.stop = stop}, 1, cell); }};
+  int signs = 0;
+  for (int look = 0; look < kMostLooks && signs < kSigns; ++look) {
+    signs = trials.is_alive() ? signs + 1 : 0;
+    std::this_thread::sleep_for(std::chrono::milliseconds{1});
+  }
+  EXPECT_EQ(signs, kSigns);
 }
 
 // The test's time is that of its rounds plus that of the loading, however slow the machine is.

@@ -109,11 +109,90 @@ TEST_F(RoundChecker, CatchesMoreLostShardsThanHaveFailed) {
   expect_caught("law 5 (shards)", "no attempt has delivered");
 }
 
-TEST_F(RoundChecker, ALeaderLosesAllWorkOfARoundOrNone) {
-  changes_ = {R"(/validators=[{"count": 4}])", R"(/consensus={"type": "quorum", "leader": {}})"};
-  expect_sound();
-  row(1).outcome = lost;
+// The leader crashes at 4 s, after the first update, and the others give it up 5 s later.
+class VoidRoundChecker : public RoundChecker {
+ protected:
+  VoidRoundChecker() {
+    changes_ = {R"(/validators=[{"name": "first"}, {"count": 3}])", R"(/consensus={"type": "quorum", "leader": {}})",
+                R"(/faults/churn=[{"groups": ["crashing"], "from": 1}, {"groups": ["first"], "from": 4}])"};
+    row(0).outcome = row(1).outcome = lost;
+    tables_.rounds[0] = {.virtual_time_s = 9, .shards = 9, .lost_shards = 9, .leader = 0};
+    tables_.miners = {{2, 0, 1}, {4.5, 0, 1}, {0.5, 0, 1}};
+    tables_.outcomes.reset();
+    expect_sound();
+  }
+};
+
+TEST_F(VoidRoundChecker, CatchesALeaderThatActsAfterItsCrash) {
+  tables_.history.push_back({1, 0, 3, 3, 5, kNoTime, kNoTime, kNoTime, 9, lost});
+  expect_caught("law 3 (outages), round 1, miner 0", "sends nothing");
+  changes_.emplace_back("/faults/churn/1/from=2.9");
+  expect_caught("law 3 (outages), round 1, miner 0", "receives nothing");
+  expect_caught("law 3 (outages), round 1", "one timeout after");
+}
+
+TEST_F(VoidRoundChecker, CatchesAWaitBeyondItsDeadline) {
+  changes_.emplace_back("/protocol/deadline=2.9");
+  expect_caught("law 4 (waits), round 1, miner 0", "nothing counts after");
+  expect_caught("law 4 (waits), round 1, miner 1", "ends by its deadline");
+}
+
+TEST_F(VoidRoundChecker, CatchesWorkThatCountsOrIsPunished) {
+  row(0).outcome = counted;
+  tables_.rounds[0].lost_shards = 6;
+  tables_.miners[2].stake_at_end = 0.5;
+  expect_caught("law 3 (outages), round 1, miner 0", "without a commit");
+  expect_caught("law 5 (shards), round 1", "loses all its shards");
+  expect_caught("law 7 (blame), miner 2", "its own faults");
+}
+
+TEST_F(VoidRoundChecker, CatchesWorkThatALivingLeaderLoses) {
+  changes_.emplace_back("/faults/churn/1/from=6");
   expect_caught("law 7 (blame), round 1, miner 1", "possible cause");
+}
+
+// Each miner's 24 bits need 0.4 s at 60 bit/s, so the hub could carry one assignment in time, but not all three.
+TEST_F(RoundChecker, CatchesTransfersThatOverfillTheLinkOfTheHub) {
+  changes_ = {"/network/hub/bandwidth=150"};
+  expect_sound();
+  changes_ = {"/network/hub/bandwidth=60"};
+  expect_caught("law 2 (capacity), round 1", "assignments are no faster than the hub's link");
+  changes_ = {"/network/hub/bandwidth=15"};
+  expect_caught("law 2 (capacity), round 1, miner 0", "updates are no faster than the hub's link");
+}
+
+TEST_F(RoundChecker, CatchesTransfersThatOverfillTheLinkOfAMiner) {
+  changes_ = {"/miners/0/bandwidth=2401"};
+  expect_sound();
+  changes_ = {"/miners/0/bandwidth=700"};
+  expect_caught("law 2 (capacity), round 1, miner 0", "assignments are no faster than their link");
+  expect_caught("law 2 (capacity), round 1, miner 0", "updates are no faster than their link");
+}
+
+TEST_F(RoundChecker, CatchesVotesThatBypassTheLinkOfTheHub) {
+  for (const std::string mode : {"synchronous", "asynchronous"}) {
+    changes_ = {"/protocol/mode=" + mode, "/network/hub/bandwidth=8000"};
+    tables_.rounds[0].bytes = 9'900;
+    EXPECT_THAT(violations(), testing::Each(testing::Not(testing::HasSubstr("all messages together"))));
+    tables_.rounds[0].bytes = 10'100;
+    expect_caught("law 2 (capacity), round 1", "all messages together");
+  }
+}
+
+TEST_F(RoundChecker, CatchesWorkForANetworkThatHasLeft) {
+  changes_ = {R"(/faults/churn=[{"effect": "leave", "until": 20}])"};
+  expect_caught("law 3 (outages), round 1, miner 0", "has left gets no work");
+}
+
+// Alone, miner 1 would need 3.98 s for its three shards, or more with a pause.
+TEST_F(RoundChecker, CatchesAPenaltyForLatenessThatOthersCaused) {
+  changes_ = {"/miners/1/speed=1e9"};
+  row(1).began_s = 4;
+  tables_.miners[1].compute_s = 1;
+  expect_caught("law 7 (blame), miner 1", "its own faults");
+  changes_.emplace_back(R"(/faults/churn=[{"groups": ["crashing"], "from": 1},
+      {"effect": "pause", "groups": ["group1"], "from": 2, "until": 4}])");
+  expect_sound();
 }
 
 TEST_F(RoundChecker, CatchesAShardThatIsDividedAmongCores) {

@@ -38,6 +38,21 @@ TEST(Watchdog, StopsARunWithoutProgress) {
   EXPECT_THAT(quiescence(outcomes).examples, testing::ElementsAre(testing::HasSubstr("after 17 messages")));
 }
 
+TEST(Watchdog, DoesNotStopARunThatWaitsForATimer) {
+  StressOptions options;
+  options.patience = std::chrono::milliseconds{200};  // two checks
+  std::stop_source checked;
+  int checks = 0;
+  const auto is_alive = [&] {
+    if (++checks == 5) checked.request_stop();
+    return true;
+  };
+  Verdicts verdicts;
+  const Watchdog watchdog{options, verdicts, [] { return std::uint64_t{17}; }, is_alive};
+  wait_for(checked.get_token());
+  EXPECT_FALSE(watchdog.stuck());
+}
+
 TEST(Watchdog, DoesNotStopARunWithProgress) {
   std::stop_source enough;
   StressOptions options;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Law 7: nobody is punished for what others did.
+#include "stakemine/network/tree.hpp"
+
 #include "stress/checker/checked_run.hpp"
-#include "stress/checker/leaders.hpp"
 
 namespace stakemine::stress::checker {
 namespace {
@@ -16,18 +17,73 @@ bool others_can_fail(const CheckedRun& run) {
   return !faults.hub_outage.empty() || run.is_secure || ((run.is_ring || run.is_tree) && !faults.churn.empty());
 }
 
-// The largest share of its stake that an assignment can cost its miner.
-double largest_penalty(const CheckedRun& run, const incentive::SlashingConfig& slashing, const HistoryRow& row) {
-  const bool is_missed = row.outcome == Outcome::late || row.outcome == Outcome::down ||
-                         (row.outcome == Outcome::lost && own_link_can_fail(run.config.faults));
-  if (!is_missed && row.outcome != Outcome::rejected) return 0;
-  if (slashing.correlated.correlation > 0) return 1;
-  return is_missed ? slashing.downtime : std::min(1.0, slashing.wrong_result + slashing.invalid_result);
+/// Tells whether a late miner would also have been late alone, with its own share of shards of the mean length.
+class OwnLateness {
+ public:
+  explicit OwnLateness(const CheckedRun& run) : run_(run), limit_s_(run.deadline_s), is_known_(is_known(run)) {
+    if (const auto* const tree = run.config.exchange.pattern.options_as<network::TreeOptions>())
+      limit_s_ = std::min(limit_s_, tree->wait_s.value_or(kNoTime));
+    // The history does not show which of the first ranges is the miner's own, so the largest one stands for it.
+    for (const CheckedRound& round : run.rounds)
+      for (const HistoryRow& row : round.rows)
+        if (run.is_asynchronous || row.sent_s == round.rows.front().sent_s)
+          own_shards_[key_of(row)] = std::max(own_shards_[key_of(row)], row.shards);
+  }
+
+  [[nodiscard]] bool is_possible(const HistoryRow& row) const {
+    if (!is_known_) return true;
+    const double shards = own_shards(row), cores = run_.cores_of_assignment(row.miner);
+    const std::optional<double> flops = run_.core_flops(row);
+    if (!flops) return true;
+    const protocol::Population& links = run_.population;
+    const double transfers_s = 2 * links.latency_s[row.miner] +
+                               links.transmission_s(row.miner, {shards * run_.costs.mean_bits() / kBitsPerByte,
+                                                                run_.costs.update_bits() / kBitsPerByte});
+    const double paused_s = run_.outages[row.miner].paused.length_s(row.sent_s, row.ended_s);
+    return not_after(limit_s_, std::ceil(shards / cores) * run_.costs.mean_flop() / *flops + transfers_s + paused_s);
+  }
+
+ private:
+  // Whether the config states all that a miner needs alone.
+  static bool is_known(const CheckedRun& run) {
+    const network::FaultsConfig& faults = run.config.faults;
+    const auto model = run.config.network.make();
+    const bool is_plain_link = run.config.network.name() == "star" && model->tcp() == nullptr &&
+                               !model->link().jitter_s && !own_link_can_fail(faults) && faults.reordering.rate == 0 &&
+                               faults.reordering.windows.empty();
+    return run.is_simulated && run.costs.knows_sizes() && !run.outages.empty() && is_plain_link;
+  }
+  [[nodiscard]] std::pair<std::uint64_t, std::uint32_t> key_of(const HistoryRow& row) const {
+    return {run_.is_asynchronous ? 0 : row.round, row.miner};
+  }
+  [[nodiscard]] double own_shards(const HistoryRow& row) const {
+    if (run_.is_dispatched)
+      return static_cast<double>(run_.config.protocol.dispatch->chunk) * run_.cores_of_assignment(row.miner);
+    const auto found = own_shards_.find(key_of(row));
+    return found == own_shards_.end() ? 1 : static_cast<double>(found->second);
+  }
+
+  const CheckedRun& run_;
+  double limit_s_;
+  bool is_known_;
+  std::map<std::pair<std::uint64_t, std::uint32_t>, std::uint64_t> own_shards_;  // by round and miner
+};
+
+// A leader that censors makes an update look late.
+bool may_be_missed(const CheckedRun& run, const OwnLateness& lateness, const HistoryRow& row) {
+  if (row.outcome == Outcome::late) return row.is_dropped || (row.arrived_s == kNoTime && lateness.is_possible(row));
+  return row.outcome == Outcome::down || (row.outcome == Outcome::lost && own_link_can_fail(run.config.faults));
 }
 
 void check_slashing(const CheckedRun& run, const incentive::SlashingConfig& slashing, const LawCheck& law) {
+  const OwnLateness lateness{run};
   std::vector<double> kept(run.population.size(), 1);
-  for (const HistoryRow& row : run.rows) kept[row.miner] *= 1 - largest_penalty(run, slashing, row);
+  for (const HistoryRow& row : run.rows) {
+    const bool is_missed = may_be_missed(run, lateness, row);
+    if (run.rounds[row.round - 1].is_void || (!is_missed && row.outcome != Outcome::rejected)) continue;
+    const double penalty = is_missed ? slashing.downtime : slashing.wrong_result + slashing.invalid_result;
+    kept[row.miner] *= slashing.correlated.correlation > 0 ? 0 : std::max(0.0, 1 - penalty);
+  }
   for (std::uint32_t miner = 0; miner < kept.size(); ++miner) {
     if (run.population.groups[run.population.group[miner]].whitewashes) continue;  // New identities cost stake.
     const double stake = run.population.stake.tokens(miner);
@@ -40,10 +96,11 @@ void check_slashing(const CheckedRun& run, const incentive::SlashingConfig& slas
 
 void check_blame(const CheckedRun& run, const LawCheck& law) {
   for (const HistoryRow& row : run.rows) {
-    if (is_censored(run, row) || (row.outcome == Outcome::lost && may_be_void(run, run.rounds[row.round - 1])))
-      continue;
+    if (row.is_dropped) continue;
+    const CheckedRound& round = run.rounds[row.round - 1];
     if (row.outcome == Outcome::lost)
-      law.expect(own_link_can_fail(run.config.faults) || others_can_fail(run), "lost work has a possible cause", row);
+      law.expect(own_link_can_fail(run.config.faults) || others_can_fail(run) || outlives_leader(run, round, row),
+                 "lost work has a possible cause", row);
     if (row.outcome == Outcome::late && !run.is_tree && !is_too_stale(run, row))
       law.expect(run.deadline_s != kNoTime, "nobody is called late without a deadline", row);
   }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Pay and the summary's outcomes follow from the history.
 #include "stress/checker/checked_run.hpp"
-#include "stress/checker/leaders.hpp"
 
 namespace stakemine::stress::checker {
 namespace {
@@ -41,7 +40,7 @@ void check_pay(const CheckedRun& run, const LawCheck& law) {
   const std::uint64_t epoch_rounds = rules.rounds_per_epoch.value_or(1);
   // Asynchronous work is paid by windows of several epochs, which tests/money checks.
   const bool is_exact = reward == "work" && !run.config.protocol.is_asynchronous() && pays_plain_emission(rules) &&
-                        run.rounds.size() % epoch_rounds == 0 && (epoch_rounds == 1 || !has_leaders(run));
+                        run.rounds.size() % epoch_rounds == 0 && (epoch_rounds == 1 || !run.has_leaders());
   const std::vector<double> shares = shares_of_epochs(run, epoch_rounds);
   for (std::uint32_t miner = 0; miner < shares.size(); ++miner) {
     const double paid = run.tables.miners[miner].reward;

@@ -1,49 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Law 2: nothing exceeds its capacity, and interrupted work counts as far as it went.
-#include "stakemine/tasks/timing_task.hpp"
-
 #include "stress/checker/checked_run.hpp"
 
 namespace stakemine::stress::checker {
 namespace {
 
-// It is absent if it depends on the data or on the miner.
-std::optional<double> shard_work_flop(const experiment::ExperimentConfig& config) {
-  constexpr double kUsualFlops = 1e9;
-  if (const auto* const task = config.task.options_as<tasks::SyntheticTask::Options>()) return task->shard_work_flop;
-  const auto* const task = config.task.options_as<tasks::TimingTask::Options>();
-  if (task == nullptr || task->match_speed || !(task->step_time_s || task->step_work_flop)) return std::nullopt;
-  return static_cast<double>(task->local_steps) *
-         task->step_work_flop.value_or(task->step_time_s.value_or(0) * kUsualFlops);
-}
-
 std::optional<double> needed_time_s(const CheckedRun& run, const Assignment& work) {
-  const auto& group = run.population.groups[run.population.group[work.miner]];
-  const auto flop = shard_work_flop(run.config);
-  if (!flop || group.host.work_share != 1) return std::nullopt;
-  const double turns = std::ceil(static_cast<double>(work.shards) / group.host.cores);
-  const double usual_s = turns * *flop / (run.population.speed_flops[work.miner] * (1 - group.host.background));
-  if (group.host.slowdown == nullptr) return usual_s;
-  if (run.is_asynchronous) return std::nullopt;  // Its slowdowns are not drawn by round.
-  KeyedRandom random{run.config.seed, Purpose::speed, work.miner, work.round};
-  return usual_s * group.host.slowdown->factor(random);
-}
-
-void check_own_link(const CheckedRun& run, const Assignment& work, const LawCheck& law) {
-  constexpr double kBitsPerByte = 8;
-  const protocol::Population& links = run.population;
-  double down_s = links.latency_s[work.miner], up_s = down_s;
-  const auto* const task = run.config.task.options_as<tasks::SyntheticTask::Options>();
-  if (task != nullptr && !run.is_secure) {
-    down_s += kBitsPerByte * std::floor(task->shard_size_bytes) * static_cast<double>(work.shards) /
-              links.bandwidth_bps[work.miner];
-    up_s += kBitsPerByte * std::floor(task->result_size_bytes) * static_cast<double>(work.ranges.size()) /
-            (links.upload_bps.empty() ? links.bandwidth_bps : links.upload_bps)[work.miner];
-  }
-  if (work.began_s != kNoTime && !run.has_own_clocks)
-    law.expect(not_after(work.sent_s + down_s, work.began_s), "an assignment is no faster than its link", work, down_s);
-  if (work.arrived_s != kNoTime && !run.is_ring && run.config.exchange.overlap.backward == 0)
-    law.expect(not_after(work.done_s + up_s, work.arrived_s), "an update is no faster than its link", work, up_s);
+  const std::optional<double> flops = run.core_flops(work);
+  if (!flops || !run.costs.knows_work() || run.population.work_share(work.miner) != 1) return std::nullopt;
+  return std::ceil(static_cast<double>(work.shards) / run.cores_of_assignment(work.miner)) * run.costs.mean_flop() / *flops;
 }
 
 /// What the assignments so far say about a miner's machine.
@@ -78,10 +43,8 @@ void check_computing(const CheckedRun& run, const Assignment& work, MachineUse& 
 
 void check_capacity(const CheckedRun& run, const LawCheck& law) {
   std::vector<MachineUse> uses(run.population.size());
-  for (const Assignment& work : run.assignments) {
-    if (run.is_simulated) check_own_link(run, work, law);
+  for (const Assignment& work : run.assignments)
     if (work.began_s != kNoTime && !run.outages.empty()) check_computing(run, work, uses[work.miner], law);
-  }
   if (!run.is_simulated) return;
   for (std::uint32_t miner = 0; miner < uses.size(); ++miner) {
     const double compute_s = run.tables.miners[miner].compute_s;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stress/checker/checked_run.hpp"
 
+#include "experiment/config/leaders.hpp"
+
 #include <tuple>
 
 #include <fmt/core.h>
@@ -13,6 +15,7 @@ RunTraits traits_of(const experiment::ExperimentConfig& config) {
   const double most_copies = config.protocol.verification ? config.protocol.verification.make()->maximum_copies() : 1;
   const bool can_be_busy = config.runtime.clock == experiment::Clock::wall || config.protocol.coordinator_speed_flops ||
                            (config.consensus && config.consensus.make()->vote_options());
+  const auto leaders = experiment::leader_options(config);
   return {.is_simulated = config.runtime.clock == experiment::Clock::simulated,
           .is_asynchronous = config.protocol.is_asynchronous(),
           .is_tree = exchange.is_tree(),
@@ -24,7 +27,8 @@ RunTraits traits_of(const experiment::ExperimentConfig& config) {
           .updates_wait = config.protocol.is_asynchronous() && (can_be_busy || most_copies > 1),
           .most_copies = most_copies,
           .is_dispatched = config.protocol.dispatch.has_value(),
-          .message_s = config.protocol.message_time_s.value_or(0)};
+          .message_s = config.protocol.message_time_s.value_or(0),
+          .leader_timeout_s = leaders ? leaders->timeout_s : kNoTime};
 }
 
 auto message_key(const HistoryRow& row) {
@@ -49,12 +53,34 @@ std::vector<Assignment> assignments_of(std::span<const HistoryRow> rows) {
   return assignments;
 }
 
+bool is_dropped_by_leader(const CheckedRun& run, const HistoryRow& row) {
+  if (!run.has_leaders() || row.arrived_s == kNoTime) return false;
+  if (row.outcome == Outcome::lost) return !run.tables.rounds[row.round - 1].is_committed;
+  const std::string& name = run.population.groups[run.population.group[row.miner]].name;
+  return row.outcome == Outcome::late &&
+         std::ranges::any_of(run.config.validators, [&](const experiment::ValidatorGroupConfig& group) {
+           return group.as_leader && std::ranges::count(group.as_leader->censors, name) > 0;
+         });
+}
+
+// A leader may be down when its round begins, and get its turn after others. It is in office at the first message.
+double failure_of_leader_s(const CheckedRun& run, const CheckedRound& round) {
+  if (!round.leader || round.rows.empty() || run.outages.empty()) return kNoTime;
+  const Periods& failed = run.outages[run.population.size() + *round.leader].failed;
+  const double first_s = std::max(round.began_s, round.rows.front().sent_s);
+  return failed.first_s(run.has_own_clocks || !run.is_simulated ? failed.end_s(first_s) : first_s);
+}
+
 std::vector<CheckedRound> rounds_of(const CheckedRun& run) {
   std::vector<CheckedRound> rounds;
   rounds.reserve(run.tables.rounds.size());
   for (const RoundRow& row : run.tables.rounds)
     rounds.push_back({row, rounds.size() + 1, rounds.empty() ? 0 : rounds.back().virtual_time_s});
   for (const HistoryRow& row : run.rows) extend(rounds[row.round - 1].rows, row);
+  for (CheckedRound& round : rounds) {
+    round.is_void = run.has_leaders() && !round.is_committed;
+    round.leader_fails_s = failure_of_leader_s(run, round);
+  }
   const bool begin_together = !run.is_asynchronous && !run.has_own_clocks;
   double chunks_end_s = -1;
   for (const Assignment& work : run.assignments) {
@@ -83,12 +109,27 @@ CheckedRun::CheckedRun(const experiment::ExperimentConfig& its_config, const Run
       config(its_config),
       tables(its_tables),
       population(experiment::build_population(config, config.network.make()->link())),
+      costs(config),
       outages(list_outages(config, end_s())),
       rows(tables.history) {
+  for (HistoryRow& row : rows) row.is_dropped = is_dropped_by_leader(*this, row);
   std::ranges::stable_sort(rows, {}, message_key);
   assignments = assignments_of(rows);
   if (updates_wait) std::ranges::stable_sort(assignments, {}, &Assignment::sent_s);
   rounds = rounds_of(*this);
+}
+
+double CheckedRun::cores_of_assignment(std::uint32_t miner) const {
+  return population.groups[population.group[miner]].host.cores;
+}
+
+std::optional<double> CheckedRun::core_flops(const HistoryRow& row) const {
+  const protocol::HostTraits& host = population.groups[population.group[row.miner]].host;
+  const double usual_flops = population.speed_flops[row.miner] * (1 - host.background);
+  if (host.slowdown == nullptr) return usual_flops;
+  if (is_asynchronous) return std::nullopt;  // Its slowdowns are not drawn by round.
+  KeyedRandom random{config.seed, Purpose::speed, row.miner, row.round};
+  return usual_flops / host.slowdown->factor(random);
 }
 
 bool is_too_stale(const CheckedRun& run, const HistoryRow& row) {

@@ -4,12 +4,15 @@
 
 #include "stress/checker/outage_table.hpp"
 #include "stress/checker/round_checker.hpp"
+#include "stress/checker/shard_costs.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <span>
 
 namespace stakemine::stress::checker {
+
+inline constexpr double kBitsPerByte = 8;
 
 /// Times are rounded to nanoseconds in several steps, and then to doubles.
 [[nodiscard]] inline double slack_s(double time_s) {
@@ -23,7 +26,7 @@ namespace stakemine::stress::checker {
 }
 /// Whether the update arrived while the coordinator waited for it.
 [[nodiscard]] inline bool was_taken(const HistoryRow& row) {
-  return row.outcome == Outcome::counted || row.outcome == Outcome::rejected;
+  return row.outcome == Outcome::counted || row.outcome == Outcome::rejected || row.is_dropped;
 }
 
 /// The rows of one message to a miner. The base is the first of them, with the shards of all.
@@ -40,6 +43,8 @@ struct Wait {
 struct CheckedRound : RoundRow {
   std::uint64_t number = 0;
   double began_s = 0;
+  bool is_void = false;
+  double leader_fails_s = kNoTime;  ///< may be after the round
   std::span<const HistoryRow> rows{};
   std::vector<Wait> waits{};  ///< in the order of time; at most one if miners do not begin together
 };
@@ -56,6 +61,7 @@ struct RunTraits {
   double most_copies = 1;      ///< for the verification
   bool is_dispatched = false;  ///< the first wait of a round has all its chunks
   double message_s = 0;
+  double leader_timeout_s = kNoTime;  ///< kNoTime: there are no leaders
 };
 
 /// The tables must name only miners and rounds that exist. It cannot be copied, because its parts refer to each other.
@@ -65,10 +71,16 @@ struct CheckedRun : RunTraits {
   CheckedRun& operator=(const CheckedRun&) = delete;
 
   [[nodiscard]] double end_s() const { return tables.rounds.empty() ? 0 : tables.rounds.back().virtual_time_s; }
+  [[nodiscard]] bool has_leaders() const { return leader_timeout_s != kNoTime; }
+  /// The number of cores that compute one assignment of the miner.
+  [[nodiscard]] double cores_of_assignment(std::uint32_t miner) const;
+  /// The speed of one core during an assignment, with its slowdown. Absent if that is not known.
+  [[nodiscard]] std::optional<double> core_flops(const HistoryRow& row) const;
 
   const experiment::ExperimentConfig& config;
   const RunTables& tables;
   protocol::Population population;    ///< only its columns are read
+  ShardCosts costs;
   std::vector<MinerOutages> outages;  ///< [miners + validators]; empty: not known
   std::vector<HistoryRow> rows;       ///< by round, time of sending, and miner
   std::vector<Assignment> assignments;
@@ -77,6 +89,11 @@ struct CheckedRun : RunTraits {
 
 /// Whether the update has arrived, but more rounds than max_staleness may have ended since it was sent.
 [[nodiscard]] bool is_too_stale(const CheckedRun& run, const HistoryRow& row);
+
+/// Whether the assignment may still have been open when the round's leader failed.
+[[nodiscard]] inline bool outlives_leader(const CheckedRun& run, const CheckedRound& round, const HistoryRow& row) {
+  return round.is_void && (run.outages.empty() || not_after(round.leader_fails_s, row.ended_s));
+}
 
 /// Enters the rules of one law into a report.
 class LawCheck {
@@ -107,6 +124,8 @@ void check_chunks(const CheckedRun& run, const CheckedRound& round, const LawChe
 void check_message_time(const CheckedRun& run, const LawCheck& law);
 void check_causes(const CheckedRun& run, const LawCheck& law);
 void check_capacity(const CheckedRun& run, const LawCheck& law);
+void check_links(const CheckedRun& run, const LawCheck& law);
+void check_leaders(const CheckedRun& run, const LawCheck& law);
 void check_outages(const CheckedRun& run, const LawCheck& law);
 void check_waits(const CheckedRun& run, const LawCheck& law);
 void check_votes(const CheckedRun& run, const LawCheck& law);

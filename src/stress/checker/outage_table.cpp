@@ -53,6 +53,11 @@ double Periods::first_s(double from_s) const {
   return std::max(from_s, period->from_s);
 }
 
+double Periods::end_s(double from_s) const {
+  const auto period = std::ranges::upper_bound(periods_, from_s, {}, &Period::until_s);
+  return period != periods_.end() && period->from_s <= from_s ? period->until_s : from_s;
+}
+
 double Periods::length_s(double from_s, double until_s) const {
   double sum_s = 0;
   auto period = std::ranges::upper_bound(periods_, from_s, {}, &Period::until_s);

@@ -20,6 +20,8 @@ class Periods {
 
   /// The first time of the set at or after `from_s`, or kNoTime.
   [[nodiscard]] double first_s(double from_s) const;
+  /// The first time at or after `from_s` that is not in the set.
+  [[nodiscard]] double end_s(double from_s) const;
   /// The length of the set between two finite times.
   [[nodiscard]] double length_s(double from_s, double until_s) const;
 

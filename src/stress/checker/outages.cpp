@@ -42,22 +42,12 @@ void check_named_cause(const CheckedRun& run, const Assignment& work, const LawC
   law.expect(not_after(work.ended_s, fails_s), "a miner that failed during its work is called down", work, fails_s);
 }
 
-void check_absent_get_no_work(const CheckedRun& run, const Wait& wait, const LawCheck& law) {
-  // Under the wall clock, time passes between the plan of a round and its messages.
-  const auto planned_s = [&](const Assignment* work) {
-    return run.is_simulated || run.is_asynchronous ? work->sent_s : run.rounds[work->round - 1].began_s;
-  };
-  const auto was_away = [&](const Assignment* work) {
-    return run.outages[work->miner].away.first_s(planned_s(work)) <= work->sent_s;
-  };
-  // If all have left, a synchronous round assigns its work as if none had.
-  if (!run.is_asynchronous && std::ranges::all_of(wait.assignments, was_away)) return;
-  for (const Assignment* work : wait.assignments) {
-    const double away_s = run.outages[work->miner].away.length_s(planned_s(work), work->sent_s);
-    const bool is_back = run.outages[work->miner].away.first_s(work->sent_s) > work->sent_s;
-    law.expect(is_back || !not_after(work->sent_s - planned_s(work), away_s), "a miner that has left gets no work",
-               *work);
-  }
+void check_absent_get_no_work(const CheckedRun& run, const Assignment& work, const LawCheck& law) {
+  // In these cases, time passes between the plan of a round and the messages that the history shows.
+  const bool is_delayed = !run.is_asynchronous && (!run.is_simulated || run.is_secure || run.has_own_clocks);
+  const double planned_s = is_delayed ? run.rounds[work.round - 1].began_s : work.sent_s;
+  const double back_s = run.outages[work.miner].away.end_s(std::min(planned_s, work.sent_s));
+  law.expect(not_after(back_s, std::max(planned_s, work.sent_s)), "a miner that has left gets no work", work, back_s);
 }
 
 }  // namespace
@@ -68,10 +58,8 @@ void check_outages(const CheckedRun& run, const LawCheck& law) {
   for (const Assignment& work : run.assignments) {
     if (has_churn) check_work_while_down(run, work, law);
     if (has_churn || work.outcome == Outcome::down) check_named_cause(run, work, law);
+    if (has_churn) check_absent_get_no_work(run, work, law);
   }
-  if (!has_churn || run.has_own_clocks || run.is_secure) return;
-  for (const CheckedRound& round : run.rounds)
-    for (const Wait& wait : round.waits) check_absent_get_no_work(run, wait, law);
 }
 
 }  // namespace stakemine::stress::checker

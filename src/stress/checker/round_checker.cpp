@@ -20,6 +20,10 @@ void check_form(const experiment::ExperimentConfig& config, const RunTables& tab
     law.expect(std::isfinite(row.sent_s + row.ended_s) && !std::isnan(row.began_s + row.done_s + row.arrived_s),
                "an assignment was sent and has ended", row);
   }
+  for (const RoundRow& round : tables.rounds)
+    if (round.leader)
+      law.expect_between(*round.leader + 1.0, 1, static_cast<double>(config.validator_count()),
+                         "a leader is a validator", {});
 }
 
 }  // namespace
@@ -57,8 +61,10 @@ CheckReport check_rounds(const experiment::ExperimentConfig& config, const RunTa
   const CheckedRun run{config, tables};
   check_causes(run, {report, Law::cause});
   check_capacity(run, {report, Law::capacity});
+  check_links(run, {report, Law::capacity});
   check_message_time(run, {report, Law::capacity});
   check_outages(run, {report, Law::outages});
+  check_leaders(run, {report, Law::outages});
   check_waits(run, {report, Law::waits});
   check_votes(run, {report, Law::waits});
   check_shards(run, {report, Law::shards});

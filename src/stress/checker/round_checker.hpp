@@ -32,6 +32,7 @@ struct HistoryRow {
   std::uint64_t first_shard = 0, shards = 0;
   double sent_s = 0, began_s = kNoTime, done_s = kNoTime, arrived_s = kNoTime, ended_s = 0;
   Outcome outcome = Outcome::counted;
+  bool is_dropped = false;  ///< set by the checker: it arrived in time, but was censored or its round was void
 };
 
 /// A row of rounds.csv.
@@ -39,6 +40,8 @@ struct RoundRow {
   double virtual_time_s = 0;
   std::uint64_t shards = 0, lost_shards = 0;
   bool is_committed = false;  ///< by a vote of validators
+  std::optional<std::uint32_t> leader{};
+  double bytes = 0;
 };
 
 /// A row of miners.csv.

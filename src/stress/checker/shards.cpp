@@ -57,7 +57,8 @@ void check_shards(const CheckedRun& run, const LawCheck& law) {
     const auto shards = static_cast<double>(round.shards), lost = static_cast<double>(round.lost_shards);
     const ShardCount counted =
         count_shards(round, [](const HistoryRow& row) { return row.outcome == Outcome::counted; });
-    const ShardCount taken = count_shards(round, was_taken);
+    const ShardCount taken = 
+        count_shards(round, [](const HistoryRow& row) { return was_taken(row) && !row.is_dropped; });
     if (run.is_asynchronous) {
       const double needed =
           count_shards(round, [](const HistoryRow& row) { return row.outcome != Outcome::not_needed; }).with_copies;
@@ -75,6 +76,7 @@ void check_shards(const CheckedRun& run, const LawCheck& law) {
     const double all = run.is_dispatched ? shards : assigned;
     law.expect_between(lost, all - taken.distinct, all - counted.distinct,
                        "lost_shards are those without a counted update", place);
+    if (round.is_void) law.expect_between(lost, shards, shards, "a void round loses all its shards", place);
     if (run.config.protocol.verification) continue;
     law.expect_between(counted.with_copies, counted.distinct, counted.distinct * run.config.protocol.replication.copies,
                        "no shard counts more often than it has copies", place);

@@ -3,7 +3,6 @@
 #include "stakemine/network/tree.hpp"
 
 #include "stress/checker/checked_run.hpp"
-#include "stress/checker/leaders.hpp"
 
 #include <set>
 
@@ -57,9 +56,14 @@ void check_wait_at_hub(const CheckedRun& run, const Wait& wait, double served_s,
   // If miners have their own clocks, the history does not show when the coordinator began to wait.
   const double deadline_s = run.has_own_clocks ? wait.ended_s : wait.sent_s + run.deadline_s;
   const double end_s = std::min(served_s, deadline_s);
+  const CheckedRound& round = run.rounds[wait.assignments.front()->round - 1];
   for (const Assignment* work : wait.assignments) {
     if (was_taken(*work)) {
       law.expect(not_after(work->arrived_s, end_s), "nothing counts after the purpose or the deadline", *work, end_s);
+      continue;
+    }
+    if (outlives_leader(run, round, *work)) {
+      law.expect(not_after(work->ended_s, end_s), "a wait without a leader ends by its deadline", *work, end_s);
       continue;
     }
     law.expect(same_time(work->ended_s, end_s), "a wait ends at its purpose or its deadline", *work, end_s);
@@ -192,7 +196,7 @@ void check_waits(const CheckedRun& run, const LawCheck& law) {
   if (run.is_asynchronous) check_timeouts(run, law);
   for (const CheckedRound& round : run.rounds) {
     if (run.is_asynchronous) check_buffer(run, round, law);
-    if (round.waits.empty() || leader_dropped_updates(run, round)) continue;
+    if (round.waits.empty()) continue;
     if (!run.is_asynchronous) check_synchronous_waits(run, round, law);
     const double last_s = round.waits.back().ended_s;
     if (ends_with_updates(run))

@@ -3,6 +3,7 @@
 
 #include "random/trial.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <cmath>
 #include <csignal>
@@ -47,6 +48,16 @@ double LawRun::sum_of(const std::string& group, const std::string& column) const
   return sum;
 }
 
+double LawRun::last_sent_s(const std::string& group) const {
+  double last_s = 0;
+  if (history.empty()) return last_s;
+  const std::vector<std::string>& workers = history.at("miner");
+  for (std::size_t row = 0; row < workers.size(); ++row)
+    if (miners.at("group").at(std::stoul(workers[row])) == group)
+      last_s = std::max(last_s, std::stod(history.at("sent_s").at(row)));
+  return last_s;
+}
+
 Outcome LawRunner::try_run(const std::string& name, Json config) const {
   config["report"] = {{"attack_baselines", false}, {"privacy_costs", false}, {"split_pairs", 0}};
   std::filesystem::create_directories(folder_);
@@ -54,7 +65,7 @@ Outcome LawRunner::try_run(const std::string& name, Json config) const {
   const std::filesystem::path file = folder_ / (name + ".json");
   std::ofstream{file} << config.dump(2) << '\n';
   RunningProgram running{
-      {"run", file.string(), "--quiet", "--threads", "1", "--out", (folder_ / name).string()}, "", program_};
+      {"run", file.string(), "--quiet", "--history", "--threads", "1", "--out", (folder_ / name).string()}, "", program_};
   // A run takes less than a second; only one that will never end takes so long.
   if (!running.ends_within(std::chrono::minutes{1})) running.send(SIGKILL);
   return running.wait();
@@ -63,7 +74,8 @@ Outcome LawRunner::try_run(const std::string& name, Json config) const {
 LawRun LawRunner::result(const std::string& name) const {
   return {.resolved = Json::parse(read_file(folder_ / name / "config.json")),
           .miners = read_columns(folder_ / name / "miners.csv"),
-          .rounds = read_columns(folder_ / name / "rounds.csv")};
+          .rounds = read_columns(folder_ / name / "rounds.csv"),
+          .history = read_columns(folder_ / name / "history.csv")};
 }
 
 LawRun LawRunner::run(const std::string& name, const Json& config) const {

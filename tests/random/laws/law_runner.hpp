@@ -20,10 +20,12 @@ using Columns = std::map<std::string, std::vector<std::string>>;
 
 struct LawRun {
   Json resolved;  ///< the config with all defaults
-  Columns miners, rounds;
+  Columns miners, rounds, history;
 
   /// The sum of a column of miners.csv over the miners of a group.
   [[nodiscard]] double sum_of(const std::string& group, const std::string& column) const;
+  /// When a miner of the group got its last assignment; 0 if none got any.
+  [[nodiscard]] double last_sent_s(const std::string& group) const;
 };
 
 /// Thrown if a law does not apply to a config: it has one of the law's exceptions, or a changed config is refused.

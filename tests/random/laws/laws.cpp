@@ -60,13 +60,8 @@ Json with_group(Json config, const Json& group) {
 }
 
 // A miner that is absent for the whole run.
-//
-// Exception: if all miners have left, a synchronous round assigns its work as if none had, and waits for the deadline.
-// So the other miners crash here instead of leaving.
 Json ready_for_absence(Json config) {
   if (!config["protocol"].contains("deadline")) config["protocol"]["deadline"] = kDistantDeadline;
-  for (Json& churn : config["faults"]["churn"])
-    if (churn["effect"] == "leave") churn["effect"] = "crash";
   return config;
 }
 
@@ -145,19 +140,28 @@ constexpr std::array kNeutralSettings{
     NeutralSetting{"/network/link/jitter", R"({"network": {"link": {"jitter": 0}}})"},
 };
 
+// A ring enters each region once, so its regions take the miners in their order.
+Json regions_without_distance(const LawRun& base) {
+  Json regions = Json::parse(R"([{"name": "a", "share": 0.5}, {"name": "b", "share": 0.5}])");
+  if (at(base.resolved, "/exchange/type") == "all_reduce") {
+    const std::size_t miners = base.miners.at("group").size();
+    regions = Json::array({{{"name", "a"}, {"count", miners / 2}}, {{"name", "b"}, {"count", miners - miners / 2}}});
+    for (const Json& group : base.resolved.at("validators"))
+      regions.push_back({{"name", fmt::format("c{}", regions.size())}, {"groups", Json::array({group.at("name")})}});
+  }
+  return {{"type", "regions"}, {"latency", 0}, {"regions", regions}};
+}
+
 // These need more than a patch.
-std::vector<Json> other_neutral_configs(const Json& config) {
+std::vector<Json> other_neutral_configs(const LawRun& base) {
+  const Json& config = base.resolved;
   std::vector<Json> configs;
   if (at(config, "/consensus/type") == "yuma" && !mentions(config["validators"], "sample")) {
     for (Json& group : configs.emplace_back(config)["validators"]) group["sample"] = 1000;
   }
-  // Exceptions: in a tree, each region has its own aggregators. A ring is ordered by regions.
-  const bool has_ring = at(config, "/exchange/type") == "all_reduce";
-  if (at(config, "/network/type") == "star" && !has_tree(config) && !has_ring) {
-    Json& network = configs.emplace_back(config)["network"];
-    network.merge_patch(Json::parse(R"({"type": "regions", "latency": [[0, 0], [0, 0]],
-        "regions": [{"name": "a", "share": 0.5}, {"name": "b", "share": 0.5}]})"));
-  }
+  // Exception: in a tree, each region has its own aggregators.
+  if (at(config, "/network/type") == "star" && !has_tree(config))
+    configs.emplace_back(config)["network"].merge_patch(regions_without_distance(base));
   // Exception: with "reassign", validators evaluate updates in another way by default.
   if (!config["protocol"].contains("deadline") && config["validators"].empty())
     configs.emplace_back(config)["protocol"].merge_patch({{"deadline", "1e7 s"}, {"reassign", 2}});
@@ -175,7 +179,7 @@ std::vector<Json> other_neutral_configs(const Json& config) {
 
 void neutral_setting_changes_nothing(const LawCase& law_case) {
   const Json& config = law_case.base.resolved;
-  std::vector<Json> configs = other_neutral_configs(config);
+  std::vector<Json> configs = other_neutral_configs(law_case.base);
   for (const NeutralSetting& setting : kNeutralSettings) {
     const Json patch = Json::parse(setting.patch);
     if (!at(config, setting.place).is_null() || (patch.contains("consensus") && !config.contains("consensus")))
@@ -256,15 +260,12 @@ void miner_below_the_minimum_gets_nothing(const LawCase& law_case) {
 // A miner that is out after half of the rounds has no more work and pay after all of them.
 //
 // Exceptions: the epoch in which it drops out pays for its earlier work, so each round is an epoch here. With a budget
-// of privacy, the number of rounds changes the noise. An asynchronous update that arrived in time can wait for
-// its copies during many rounds.
+// of privacy, the number of rounds changes the noise.
 void miner_that_is_out_gets_no_more(const LawCase& law_case) {
   constexpr double kStake = 40;
   constexpr std::uint64_t kRounds = 12;
   Json config = with_minimum_stake(law_case.base.resolved);
   require(at(config, "/privacy/budget").is_null());
-  const Json check = at(config, "/protocol/verification/type");
-  require(!is_asynchronous(config) || (check != "majority" && check != "adaptive" && check != "credibility"));
   Json& incentives = config["incentives"];
   incentives.erase("rounds_per_epoch");
   incentives["compound"] = false;
@@ -282,6 +283,11 @@ void miner_that_is_out_gets_no_more(const LawCase& law_case) {
   require(half.miners.contains("stake_at_end") && half.sum_of("out", "stake_at_end") < half.sum_of("out", "stake"));
   config["rounds"] = kRounds;
   const LawRun whole = law_case.runner.run("whole", config);
+  if (const double sent_s = whole.last_sent_s("out"); sent_s > std::stod(half.rounds.at("virtual_time_s").back()))
+    throw LawIsBroken{fmt::format("a miner that is out gets an assignment at {} s", sent_s)};
+  // An asynchronous update that arrived in time can wait for its copies during many rounds, and counts only then.
+  const Json check = at(config, "/protocol/verification/type");
+  if (is_asynchronous(config) && (check == "majority" || check == "adaptive" || check == "credibility")) return;
   // An asynchronous miner may finish the assignment that it has, but its update does not count.
   // Its pay for earlier work depends on all work of the window, which the shorter run cuts off.
   for (const char* column :

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+// Law 3 for leaders: one that has failed sends and receives nothing, and its round is void.
+#include "stress/checker/checked_run.hpp"
+
+namespace stakemine::stress::checker {
+namespace {
+
+void check_failed_leader(const CheckedRun& run, const CheckedRound& round, const LawCheck& law) {
+  const double fails_s = round.leader_fails_s;
+  double last_s = 0;
+  for (const HistoryRow& row : round.rows) {
+    last_s = std::max(last_s, row.ended_s);
+    if (!run.has_own_clocks)
+      law.expect(not_after(row.sent_s, fails_s), "a leader that has failed sends nothing", row, fails_s);
+    if (was_taken(row))
+      law.expect(not_after(row.arrived_s, fails_s), "a leader that has failed receives nothing", row, fails_s);
+  }
+  if (not_after(round.virtual_time_s, fails_s)) return;
+  const double given_up_s = fails_s + run.leader_timeout_s;
+  // Votes that were under way can still commit the aggregate.
+  if (!round.is_committed || fails_s < last_s)
+    law.expect_between(round.virtual_time_s, given_up_s, given_up_s, "a round ends one timeout after its leader fails",
+                       {.round = round.number});
+}
+
+}  // namespace
+
+void check_leaders(const CheckedRun& run, const LawCheck& law) {
+  for (const CheckedRound& round : run.rounds) {
+    // Under the wall clock, time passes between a decision and its record.
+    if (round.leader_fails_s != kNoTime && run.is_simulated) check_failed_leader(run, round, law);
+    if (!round.is_void) continue;
+    for (const HistoryRow& row : round.rows)
+      law.expect(round.leader && row.outcome != Outcome::counted, "nothing counts without a commit", row);
+  }
+}
+
+}  // namespace stakemine::stress::checker
