@@ -19,10 +19,10 @@ void check_outcomes(const CheckedRun& run, const LawCheck& law) {
 std::vector<double> shares_of_epochs(const CheckedRun& run, std::uint64_t epoch_rounds) {
   std::vector<double> totals(run.rounds.size() / epoch_rounds + 1), shares(run.population.size());
   for (const HistoryRow& row : run.rows)
-    if (row.outcome == Outcome::counted) totals[(row.round - 1) / epoch_rounds] += static_cast<double>(row.shards);
+    if (row.outcome == Outcome::counted) totals[(row.round - 1) / epoch_rounds] += run.costs.mean_shards(row);
   for (const HistoryRow& row : run.rows)
     if (row.outcome == Outcome::counted && row.shards > 0)
-      shares[row.miner] += static_cast<double>(row.shards) / totals[(row.round - 1) / epoch_rounds];
+      shares[row.miner] += run.costs.mean_shards(row) / totals[(row.round - 1) / epoch_rounds];
   return shares;
 }
 

@@ -8,7 +8,7 @@ namespace {
 std::optional<double> needed_time_s(const CheckedRun& run, const Assignment& work) {
   const std::optional<double> flops = run.core_flops(work);
   if (!flops || !run.costs.knows_work() || run.population.work_share(work.miner) != 1) return std::nullopt;
-  return std::ceil(static_cast<double>(work.shards) / run.cores_of_assignment(work.miner)) * run.costs.mean_flop() / *flops;
+  return run.costs.flop_of_busiest_core(work.ranges, run.cores_of_assignment(work.miner)) / *flops;
 }
 
 /// What the assignments so far say about a miner's machine.

@@ -1,17 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The work and the sizes of shards, as far as the config states them.
+/// The work and the sizes of shards, as far as the config states them. Their draws are an input of the checker.
 #pragma once
 
-#include <cstdint>
-#include <optional>
+#include "protocol/shard_lengths.hpp"
+#include "stress/checker/round_checker.hpp"
 
-namespace stakemine::experiment {
-struct ExperimentConfig;
-}
+#include <optional>
+#include <span>
 
 namespace stakemine::stress::checker {
-
-struct HistoryRow;
 
 class ShardCosts {
  public:
@@ -20,18 +17,24 @@ class ShardCosts {
   /// False if the work depends on the data or on the miner.
   [[nodiscard]] bool knows_work() const { return mean_flop_.has_value(); }
   [[nodiscard]] double mean_flop() const { return *mean_flop_; }
-  [[nodiscard]] double flop(std::uint64_t shard) const;
+  /// The work of the core that ends last, if the cores take the shards in order, each when it is free.
+  [[nodiscard]] double flop_of_busiest_core(std::span<const HistoryRow> ranges, double cores) const;
+  /// The work of a range, in shards of the mean length.
+  [[nodiscard]] double mean_shards(const HistoryRow& range) const;
 
   /// If it is false, all sizes are 0.
   [[nodiscard]] bool knows_sizes() const { return knows_sizes_; }
-  [[nodiscard]] double mean_bits() const { return mean_bits_; }
+  [[nodiscard]] double mean_bits() const;
   [[nodiscard]] double bits(const HistoryRow& range) const;
   [[nodiscard]] double update_bits() const { return update_bits_; }
 
  private:
+  [[nodiscard]] bool has_equal_work() const { return !lengths_ || lengths_->work_flop.are_equal(); }
+
+  std::optional<protocol::ShardLengths> lengths_;
   std::optional<double> mean_flop_;
   bool knows_sizes_ = false;
-  double mean_bits_ = 0, update_bits_ = 0;
+  double update_bits_ = 0;
 };
 
 }  // namespace stakemine::stress::checker
