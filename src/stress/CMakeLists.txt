@@ -8,6 +8,7 @@ stakemine_module(NAME stress
           checked_history.cpp network_trials.cpp recording_text.cpp
           own/division_check.cpp own/race_check.cpp own/work_checks.cpp
           checker/chunks.cpp checker/leaders.cpp checker/links.cpp checker/message_time.cpp checker/shard_costs.cpp
+          checker/turns.cpp
           delivery_check.cpp early_ends.cpp node_watch.cpp
   DEPENDS core config engine network tasks experiment
   PRIVATE_LIBRARIES fmt::fmt)

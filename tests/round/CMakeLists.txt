@@ -23,7 +23,7 @@ find_library(SIMGRID_LIBRARY simgrid)
 if(SIMGRID_INCLUDE_DIR AND SIMGRID_LIBRARY AND NOT STAKEMINE_SANITIZE)
   add_executable(round_reference
     reference/calls.cpp reference/hub.cpp reference/main.cpp reference/ring.cpp reference/tree.cpp
-    reference/dispatch.cpp)
+    reference/dispatch.cpp reference/queues.cpp reference/shards.cpp)
   target_include_directories(round_reference PRIVATE ${PROJECT_SOURCE_DIR}/tests)
   target_include_directories(round_reference SYSTEM PRIVATE ${SIMGRID_INCLUDE_DIR})
   target_link_libraries(round_reference PRIVATE stakemine::options stakemine_test_options ${SIMGRID_LIBRARY})
@@ -31,7 +31,10 @@ if(SIMGRID_INCLUDE_DIR AND SIMGRID_LIBRARY AND NOT STAKEMINE_SANITIZE)
     ${round_python}/reference_test.py $<TARGET_FILE:stakemine> $<TARGET_FILE:round_reference> --cases)
   stakemine_add_counted_test(Round.BusyCoordinatorAgreesWithSimGrid 20 60
     ${round_python}/reference_test.py $<TARGET_FILE:stakemine> $<TARGET_FILE:round_reference> --busy --cases)
-  set_tests_properties(Round.BusyCoordinatorAgreesWithSimGrid PROPERTIES LABELS random TIMEOUT 1800)
+  stakemine_add_counted_test(Round.QueueAgreesWithSimGrid 20 60
+    ${round_python}/reference_test.py $<TARGET_FILE:stakemine> $<TARGET_FILE:round_reference> --queue --cases)
+  set_tests_properties(Round.BusyCoordinatorAgreesWithSimGrid Round.QueueAgreesWithSimGrid
+    PROPERTIES LABELS random TIMEOUT 1800)
 else()
   add_test(NAME Round.AgreesWithSimGrid COMMAND sh -c "echo 'It needs libsimgrid-dev and no sanitizer.' && exit 77")
 endif()

@@ -19,6 +19,8 @@ class Node:
     down_s: float = math.inf
     up_s: float = math.inf
     shards: int = 1
+    cores: int = 1
+    leaves: int = 0
 
 
 @dataclass
@@ -43,6 +45,14 @@ class Network:
     backups: int = 0
     steals: bool = True
     probes: bool = False
+    prefetch: int = 0
+    per_core: bool = False
+    shares_queue: bool = False
+    notices_leave: bool = False
+    lengths: list[tuple[float, int]] = field(default_factory=list)  # the work and bytes of each shard, if they differ
+
+    def shards(self) -> int:
+        return sum(miner.shards for miner in self.miners)
 
     def aggregators(self) -> list[Node]:
         return [node for level in self.levels for node in level]
@@ -118,16 +128,40 @@ def draw_busy_network(seed: int, number: int, *, plain: bool = False) -> Network
     return network
 
 
+def draw_queue_network(seed: int, number: int, *, plain: bool = False) -> Network:
+    """Shards differ, miners have several cores and may leave, and chunks follow all rules of the queue."""
+    draw = random.Random(f"queue {seed} {number}")
+    kind = (0, 0, 1, 0, 0, 1, 0, 3, 0, 4)[number % 10]  # the ways of busy networks
+    network = draw_busy_network(seed, 5 * number + kind, plain=plain)
+    network.lengths = [
+        (network.shard_flop * draw.lognormvariate(-0.5, 1), draw.randint(0, 2 * network.shard_bytes))
+        for _ in range(network.shards())
+    ]
+    for miner in network.miners:
+        miner.cores = draw.choice([1, 1, 2, 3])
+        miner.speed_flops /= miner.cores
+        miner.leaves = int(network.way in ("hub", "dispatch") and draw.random() < 0.5)
+    network.notices_leave = network.way in ("hub", "dispatch") and draw.random() < 0.7
+    if network.way == "dispatch":
+        network.chunk = draw.randint(6, 25)
+        network.per_core, network.prefetch = draw.random() < 0.5, draw.choice([0, 0, 1, 2])
+        network.shares_queue = network.steals and draw.random() < 0.4
+        network.copies, network.quorum = draw.choice([1, 1, 1, 2, 3]), draw.choice([1, 1, 1, draw.uniform(0.5, 0.95)])
+    return network
+
+
 def reference_input(network: Network, *, switches_off: bool) -> str:
     def nodes(group: list[Node]) -> list[float]:
         return [len(group), *(number for node in group for number in astuple(node))]
 
     words = [network.way, int(switches_off), network.rounds, network.copies, network.reassign, network.buffer]
-    words += [network.shard_bytes, network.update_bytes, network.shard_flop]
-    words += [network.quorum, network.deadline_s, network.wait_s]
+    words += [network.update_bytes, network.quorum, network.deadline_s, network.wait_s]
     words += [*nodes([network.hub]), *nodes(network.miners), len(network.levels)]
     words += [word for level in network.levels for word in nodes(level)]
     words += [network.message_s, network.chunk, network.backups, int(network.steals), int(network.probes)]
+    words += [network.prefetch, int(network.per_core), int(network.shares_queue), int(network.notices_leave)]
+    lengths = network.lengths or [(network.shard_flop, network.shard_bytes)] * network.shards()
+    words += [len(lengths), *(flop for flop, _ in lengths), *(size for _, size in lengths)]
     rounds = range(1, network.rounds + 1 if network.way == "dispatch" else 1)
     words += [len(rounds), *(miner for number in rounds for miner in drawn_order(1, number, len(network.miners)))]
     return " ".join(map(str, words))
@@ -141,7 +175,7 @@ def churn_of(network: Network) -> list[dict[str, Any]]:
     named = [(node, "groups", f"m{index}") for index, node in enumerate(network.miners)]
     numbered = [(node, "aggregators", index) for index, node in enumerate(network.aggregators())]
     return [
-        {key: [name], "from": node.down_s, **finite(until=node.up_s)}
+        {key: [name], "effect": "leave" if node.leaves else "crash", "from": node.down_s, **finite(until=node.up_s)}
         for node, key, name in [*named, *numbered]
         if node.down_s != math.inf
     ]
@@ -153,7 +187,7 @@ def config_of(network: Network) -> dict[str, Any]:
         "rounds": network.rounds,
         "task": {
             "type": "synthetic",
-            "shards": sum(miner.shards for miner in network.miners),
+            "shards": network.shards(),
             "shard_work": network.shard_flop,
             "shard_size": network.shard_bytes,
             "result_size": network.update_bytes,
@@ -164,6 +198,7 @@ def config_of(network: Network) -> dict[str, Any]:
                 "name": f"m{index}",
                 "stake": miner.shards,
                 "speed": miner.speed_flops,
+                "cores": miner.cores,
                 "latency": miner.latency_s,
                 "bandwidth": miner.bandwidth_bps,
             }
@@ -175,6 +210,11 @@ def config_of(network: Network) -> dict[str, Any]:
         "runtime": {"threads": 1},
     }
     config["protocol"] |= finite(deadline=network.deadline_s)
+    if network.lengths:
+        for key, values in zip(("shard_work", "shard_size"), zip(*network.lengths)):
+            config["task"][key] = {"type": "explicit", "values": values}
+    if any(miner.leaves for miner in network.miners):
+        config["protocol"]["notice_leave"] = network.notices_leave
     if network.message_s > 0:
         config["protocol"]["message_time"] = network.message_s
     if network.way == "dispatch":
@@ -183,6 +223,9 @@ def config_of(network: Network) -> dict[str, Any]:
             "backups": network.backups,
             "steal": network.steals,
             "probe": network.probes,
+            "per_core": network.per_core,
+            "prefetch": network.prefetch,
+            "queue": "shared" if network.shares_queue else "by_stake",
         }
     if network.quorum < 1:
         config["protocol"]["quorum"] = network.quorum

@@ -23,7 +23,8 @@ def shards(count, seconds):
 
 
 def timed(*seconds):
-    return {"type": "synthetic", "shard_time": list(seconds), "shard_size": 0, "result_size": 0}
+    lengths = {"type": "explicit", "values": seconds}
+    return {"type": "synthetic", "shard_time": lengths, "shard_size": 0, "result_size": 0}
 
 
 def churn(*entries):

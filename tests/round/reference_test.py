@@ -11,7 +11,7 @@ from collections import Counter
 from itertools import zip_longest
 from pathlib import Path
 
-from networks import Network, config_of, draw_busy_network, draw_network, reference_input
+from networks import Network, config_of, draw_busy_network, draw_network, draw_queue_network, reference_input
 from stored_run import TIMES, Table, in_order, read_table, run_tables
 
 TOLERANCE = 0.001
@@ -31,7 +31,7 @@ def rounds_of(network: Network, history: Table) -> Table:
             lost = sum(int(row["shards"]) for row in rows if row["outcome"] in ("late", "down"))
         else:
             counted = {row["first_shard"]: int(row["shards"]) for row in rows if row["outcome"] == "counted"}
-            lost = sum(miner.shards for miner in network.miners) - sum(counted.values())
+            lost = network.shards() - sum(counted.values())
         end_s = max(float(row["ended_s"]) for row in rows)
         rounds.append({"round": str(number), "virtual_time_s": str(end_s), "lost_shards": str(lost)})
         if network.way == "dispatch" and lost > 0:
@@ -102,6 +102,7 @@ def read_options() -> argparse.Namespace:
     parser.add_argument("--case", type=int, help="run only this case")
     parser.add_argument("--plain", action="store_true", help="no deadlines, quorums, copies or crashes")
     parser.add_argument("--busy", action="store_true", help="networks with message_time and dispatch")
+    parser.add_argument("--queue", action="store_true", help="also unequal shards, cores, leaves and all of dispatch")
     parser.add_argument("--rounds-only", action="store_true", help="for releases without --history")
     parser.add_argument("--allowance", action="store_true", help="also measure the effect of switching hosts off")
     parser.add_argument("--keep", type=Path, default=Path("round_reference.failures"))
@@ -111,7 +112,7 @@ def read_options() -> argparse.Namespace:
 def main() -> int:
     options = read_options()
     numbers = range(options.cases) if options.case is None else [options.case]
-    draw = draw_busy_network if options.busy else draw_network
+    draw = draw_queue_network if options.queue else draw_busy_network if options.busy else draw_network
     networks = {number: draw(options.seed, number, plain=options.plain) for number in numbers}
     failed: Counter[str] = Counter()
     largest = 0.0

@@ -87,6 +87,8 @@ class CaseDrawer {
     if (is_central || (!sets("/task") && !sets("/exchange") && chance(0.6))) {
       add(0.8, {R"(/task={"type": "synthetic", "shard_work": 500, "shard_size": 60, "result_size": 200})",
                 "/task/shards=" + whole(4, 30)});
+      add(0.4, {R"(/task/shard_work={"type": "lognormal", "median": 400, "sigma": 0.8})"});
+      add(0.2, {R"(/task/shard_size={"type": "uniform", "minimum": 0, "maximum": 200})"});
     } else {
       add(0.8, {R"(/task={"type": "timing", "parameters": 50, "step_work": 1000, "local_steps": 2})"});
     }
@@ -154,6 +156,12 @@ class CaseDrawer {
     add(0.5, {"/protocol/dispatch/chunk=" + whole(1, 3), "/protocol/dispatch/backups=" + whole(0, 2),
               "/protocol/dispatch/steal=" + one_of({"true", "true", "false"}),
               "/protocol/dispatch/probe=" + one_of({"true", "false"})});
+    add_new(0.2, {"/protocol/notice_leave=" + one_of({"true", "false"})});
+    if (!sets("/protocol/dispatch")) return;
+    add_new(0.4, {"/protocol/dispatch/per_core=true", "/miners/0/cores=" + whole(2, 3)});
+    add_new(0.4, {"/protocol/dispatch/prefetch=" + whole(1, 2)});
+    add_new(0.3, {"/protocol/dispatch/queue=shared"});
+    if (sets("/protocol/verification")) add_new(0.3, {"/protocol/reputation={}"});
   }
 
   KeyedRandom random_;

@@ -292,13 +292,13 @@ TEST_F(ChunkChecker, CatchesAWaitForASpareCopy) {
 
 TEST_F(ChunkChecker, CatchesAChunkThatIsGivenUpEarly) {
   row(1).ended_s = 3;
-  for (const char* rule : {"a chunk ends with", "needed until a copy", "returns no more often"}) expect_broken(rule);
-  row(1).outcome = late;
-  expect_broken("only at its deadline");
+  for (const char* rule : {"only at its deadline", "needed until a copy", "returns no more often"}) expect_broken(rule);
+  changes_.emplace_back("/protocol/deadline=2.5");
+  expect_broken("ends by its deadline");
 }
 
 TEST_F(ChunkChecker, CatchesAChunkForAMinerThatHasNotAnswered) {
-  changes_.emplace_back("/protocol/dispatch/probe=true");
+  changes_.insert(changes_.end(), {"/protocol/dispatch/probe=true", "/protocol/deadline=2"});
   row(0).arrived_s = kNoTime;
   expect_broken("only after a probe");
   row(2).arrived_s = kNoTime;
@@ -306,10 +306,111 @@ TEST_F(ChunkChecker, CatchesAChunkForAMinerThatHasNotAnswered) {
 }
 
 TEST_F(ChunkChecker, CatchesAMinerThatIsGivenUpAfterOneLoss) {
-  changes_.emplace_back("/protocol/dispatch/probe=true");
+  changes_.insert(changes_.end(), {"/protocol/dispatch/probe=true", "/protocol/deadline=2"});
   tables_.rounds[0].shards = 4;
   row(3).arrived_s = kNoTime;
   expect_broken("is probed while shards wait");
+}
+
+// Two equal miners compute two chunks each. A third one is away.
+class QueueChecker : public RoundChecker {
+ protected:
+  QueueChecker() {
+    changes_ = {"/task/shards=4", R"(/miners=[{}, {"name": "second"}, {"name": "third"}])", "/protocol/dispatch={}",
+                R"(/faults/churn=[{"groups": ["third"], "effect": "leave"}])", "/incentives={}"};
+    tables_ = {.history = {{1, 0, 0, 1, 0, 0.5, 1.5, 2, 2, counted},
+                           {1, 1, 2, 1, 0, 0.5, 1.5, 2, 2, counted},
+                           {1, 0, 1, 1, 2, 2.5, 3.5, 4, 4, counted},
+                           {1, 1, 3, 1, 2, 2.5, 3.5, 4, 4, counted}},
+               .rounds = {{4, 4, 0}},
+               .miners = {{2, 5e8}, {2, 5e8}, {0, 0}}};
+    expect_sound();
+  }
+
+  // Each miner checks the chunks of the other one.
+  void add_copies() {
+    changes_.emplace_back("/protocol/verification=majority");
+    for (std::size_t index = 0; index < 4; ++index) {
+      HistoryRow copy = row(index);
+      copy.miner = 1 - copy.miner;
+      for (double* time_s : {&copy.sent_s, &copy.began_s, &copy.done_s, &copy.arrived_s, &copy.ended_s}) *time_s += 4;
+      tables_.history.push_back(copy);
+    }
+    tables_.rounds[0].virtual_time_s = 8;
+    tables_.miners[0].compute_s = tables_.miners[1].compute_s = 4;
+  }
+};
+
+TEST_F(QueueChecker, CatchesAMinerThatIsForgottenAfterItsReturn) {
+  changes_.emplace_back("/faults/churn/0/until=1");
+  expect_caught("law 4 (waits), round 1, miner 2", "a free miner gets");
+  changes_.emplace_back("/faults={}");
+  expect_caught("law 4 (waits), round 1, miner 2", "a free miner gets");
+}
+
+TEST_F(QueueChecker, CatchesAWaitForAMinerThatHasLeft) {
+  changes_.emplace_back(R"(/faults/churn=[{"groups": ["third"], "effect": "leave"},
+      {"groups": ["second"], "effect": "leave", "from": 3.51}])");
+  row(3) = {1, 1, 3, 1, 2, 2.5, 3.5, kNoTime, 4, down};
+  tables_.rounds[0].lost_shards = 1;
+  tables_.miners = {{2, 2e9 / 3}, {2, 1e9 / 3}, {0, 0}};
+  expect_sound();
+  row(3).ended_s = 3.6;
+  expect_caught("law 4 (waits), round 1, miner 1", "given up only at its deadline");
+  row(3).ended_s = tables_.rounds[0].virtual_time_s = 7;
+  expect_caught("law 3 (outages), round 1, miner 1", "one latency after");
+}
+
+TEST_F(QueueChecker, CatchesARoundThatDoesNotWaitForMiners) {
+  changes_.emplace_back(R"(/faults/churn=[{"effect": "leave"}])");
+  tables_ = {.rounds = {{5, 4, 4}}, .miners = {{}, {}, {}}};
+  expect_sound();
+  changes_.emplace_back("/faults/churn/0/until=60");
+  expect_caught("law 3 (outages), round 1, miner 0", "the first miner that comes");
+}
+
+TEST_F(QueueChecker, CatchesAMinerThatChecksItself) {
+  add_copies();
+  expect_sound();
+  std::swap(row(4).miner, row(5).miner);
+  expect_caught("law 4 (waits), round 1, miner 0", "at most one copy");
+}
+
+TEST_F(QueueChecker, CatchesCopiesThatShareOneDeadline) {
+  add_copies();
+  row(6).sent_s = 4;
+  expect_caught("law 4 (waits), round 1, miner 1", "only after its response");
+}
+
+TEST_F(QueueChecker, TellsChunksFromCopiesInAVoidRound) {
+  add_copies();
+  changes_.insert(changes_.end(), {R"(/validators=[{"count": 4}])", R"(/consensus={"type": "quorum", "leader": {}})"});
+  for (HistoryRow& one : tables_.history) one.outcome = lost;
+  tables_.rounds[0] = {.virtual_time_s = 9, .shards = 4, .lost_shards = 4, .leader = 0};
+  tables_.miners[0].reward = tables_.miners[1].reward = 0;
+  expect_sound();
+  row(2).sent_s = row(3).sent_s = 2.001;
+  expect_caught("law 4 (waits), round 1, miner 0", "a free miner gets");
+}
+
+TEST_F(QueueChecker, CatchesChunksThatCountAfterTheQuorum) {
+  changes_.emplace_back("/protocol/quorum=0.5");
+  expect_caught("law 4 (waits), round 1, miner 0", "after the quorum");
+}
+
+TEST_F(QueueChecker, CatchesACoreThatWaitsOrComputesTwoChunks) {
+  changes_.insert(changes_.end(), {"/protocol/dispatch/per_core=true", "/miners/0/cores=2"});
+  expect_caught("law 4 (waits), round 1, miner 0", "a free miner gets");
+  expect_caught("law 2 (capacity), miner 0", "compute_s");
+  changes_.emplace_back("/protocol/dispatch/prefetch=1");
+  row(3) = {1, 1, 3, 1, 0, 1, 2, 2.5, 2.5, counted};
+  expect_caught("law 2 (capacity), round 1, miner 1", "one assignment at a time");
+}
+
+TEST_F(QueueChecker, CatchesTimeAndPayThatIgnoreTheLengthsOfShards) {
+  changes_.emplace_back(R"(/task/shard_work={"type": "explicit", "values": [1e9, 1e9, 1e9, 2e9]})");
+  expect_caught("law 2 (capacity), round 1, miner 1", "one shard at a time");
+  expect_caught("the books, miner 1", "pay follows");
 }
 
 TEST_F(RoundChecker, CatchesAnAsynchronousRoundWithTooFewUpdates) {

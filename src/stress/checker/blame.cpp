@@ -48,7 +48,7 @@ class OwnLateness {
   static bool is_known(const CheckedRun& run) {
     const network::FaultsConfig& faults = run.config.faults;
     const auto model = run.config.network.make();
-    const bool is_plain_link = run.config.network.name() == "star" && model->tcp() == nullptr &&
+    const bool is_plain_link = run.is_star && model->tcp() == nullptr &&
                                !model->link().jitter_s && !own_link_can_fail(faults) && faults.reordering.rate == 0 &&
                                faults.reordering.windows.empty();
     return run.is_simulated && run.costs.knows_sizes() && !run.outages.empty() && is_plain_link;
@@ -99,7 +99,7 @@ void check_blame(const CheckedRun& run, const LawCheck& law) {
     if (row.is_dropped) continue;
     const CheckedRound& round = run.rounds[row.round - 1];
     if (row.outcome == Outcome::lost)
-      law.expect(own_link_can_fail(run.config.faults) || others_can_fail(run) || outlives_leader(run, round, row),
+      law.expect(own_link_can_fail(run.config.faults) || others_can_fail(run) || outlives_leader(round, row),
                  "lost work has a possible cause", row);
     if (row.outcome == Outcome::late && !run.is_tree && !is_too_stale(run, row))
       law.expect(run.deadline_s != kNoTime, "nobody is called late without a deadline", row);

@@ -2,6 +2,8 @@
 // Law 2: nothing exceeds its capacity, and interrupted work counts as far as it went.
 #include "stress/checker/checked_run.hpp"
 
+#include <set>
+
 namespace stakemine::stress::checker {
 namespace {
 
@@ -13,7 +15,7 @@ std::optional<double> needed_time_s(const CheckedRun& run, const Assignment& wor
 
 /// What the assignments so far say about a miner's machine.
 struct MachineUse {
-  double free_s = 0;               ///< when it last stopped computing
+  std::multiset<double> free_s;    ///< when each of its workers last stopped computing
   double least_s = 0, most_s = 0;  ///< bounds of its computing time
 };
 
@@ -21,8 +23,11 @@ void check_computing(const CheckedRun& run, const Assignment& work, MachineUse& 
   const MinerOutages& outages = run.outages[work.miner];
   const bool is_done = work.done_s != kNoTime;
   const double stop_s = is_done ? work.done_s : std::min(work.ended_s, outages.failed.first_s(work.began_s));
-  law.expect(not_after(use.free_s, work.began_s), "a miner computes one assignment at a time", work, use.free_s);
-  use.free_s = stop_s;
+  const double workers = run.workers_of(work.miner);
+  const bool all_have_worked = static_cast<double>(use.free_s.size()) >= workers;
+  const double free_s = all_have_worked ? use.free_s.extract(use.free_s.begin()).value() : 0;
+  law.expect(not_after(free_s, work.began_s), "a miner computes one assignment at a time", work, free_s);
+  use.free_s.insert(stop_s);
   if (!run.is_simulated) return;
 
   const double busy_s = stop_s - work.began_s - outages.paused.length_s(work.began_s, stop_s);
@@ -35,16 +40,19 @@ void check_computing(const CheckedRun& run, const Assignment& work, MachineUse& 
   if (needed_s && is_exact)
     law.expect(busy_s <= *needed_s + slack, "a miner is done when its work is", work, *needed_s);
   const double certain_s = is_done ? needed_s.value_or(0) : 0;
-  use.least_s += (is_exact ? busy_s : certain_s) - slack;
-  use.most_s += busy_s + slack;
+  use.least_s += (is_exact ? busy_s : certain_s) / workers - slack;
+  use.most_s += busy_s / workers + slack;
 }
 
 }  // namespace
 
 void check_capacity(const CheckedRun& run, const LawCheck& law) {
   std::vector<MachineUse> uses(run.population.size());
+  std::vector<const Assignment*> begun;
   for (const Assignment& work : run.assignments)
-    if (work.began_s != kNoTime && !run.outages.empty()) check_computing(run, work, uses[work.miner], law);
+    if (work.began_s != kNoTime && !run.outages.empty()) begun.push_back(&work);
+  std::ranges::stable_sort(begun, {}, [](const Assignment* work) { return std::pair{work->began_s, work->done_s}; });
+  for (const Assignment* work : begun) check_computing(run, *work, uses[work->miner], law);
   if (!run.is_simulated) return;
   for (std::uint32_t miner = 0; miner < uses.size(); ++miner) {
     const double compute_s = run.tables.miners[miner].compute_s;

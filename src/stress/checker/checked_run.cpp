@@ -20,6 +20,7 @@ RunTraits traits_of(const experiment::ExperimentConfig& config) {
           .is_asynchronous = config.protocol.is_asynchronous(),
           .is_tree = exchange.is_tree(),
           .is_ring = exchange.is_direct(),
+          .is_star = config.network.name() == "star",
           .has_own_clocks = exchange.has_own_clocks() && config.task.make()->miners_hold_data(),
           .overlaps = exchange.overlap.steps > 0 || exchange.overlap.backward > 0,
           .is_secure = config.privacy && config.privacy->secure_aggregation,
@@ -40,10 +41,10 @@ void extend(std::span<const HistoryRow>& rows, const HistoryRow& next) {
   rows = {rows.empty() ? &next : rows.data(), rows.size() + 1};
 }
 
-std::vector<Assignment> assignments_of(std::span<const HistoryRow> rows) {
+std::vector<Assignment> assignments_of(const CheckedRun& run) {
   std::vector<Assignment> assignments;
-  for (const HistoryRow& row : rows) {
-    if (assignments.empty() || message_key(assignments.back()) != message_key(row)) {
+  for (const HistoryRow& row : run.rows) {
+    if (assignments.empty() || run.is_dispatched || message_key(assignments.back()) != message_key(row)) {
       assignments.push_back({row, {}});
     } else {
       assignments.back().shards += row.shards;
@@ -71,6 +72,17 @@ double failure_of_leader_s(const CheckedRun& run, const CheckedRound& round) {
   return failed.first_s(run.has_own_clocks || !run.is_simulated ? failed.end_s(first_s) : first_s);
 }
 
+double possible_failure_s(const CheckedRun& run, const CheckedRound& round) {
+  if (!round.is_void || !round.leader) return kNoTime;
+  const double silent_s = round.virtual_time_s - run.leader_timeout_s;
+  const bool may_be_silent =
+      run.outages.empty() || round.rows.empty() || !run.config.faults.partitions.empty() ||
+      run.outages[run.population.size() + *round.leader].paused.length_s(round.began_s, round.virtual_time_s) > 0;
+  const double crash_s = round.leader_fails_s <= round.virtual_time_s ? round.leader_fails_s : kNoTime;
+  if (!may_be_silent) return crash_s;
+  return run.is_simulated ? std::min(crash_s, silent_s) : round.began_s;
+}
+
 std::vector<CheckedRound> rounds_of(const CheckedRun& run) {
   std::vector<CheckedRound> rounds;
   rounds.reserve(run.tables.rounds.size());
@@ -80,6 +92,7 @@ std::vector<CheckedRound> rounds_of(const CheckedRun& run) {
   for (CheckedRound& round : rounds) {
     round.is_void = run.has_leaders() && !round.is_committed;
     round.leader_fails_s = failure_of_leader_s(run, round);
+    round.leader_may_fail_s = possible_failure_s(run, round);
   }
   const bool begin_together = !run.is_asynchronous && !run.has_own_clocks;
   double chunks_end_s = -1;
@@ -87,8 +100,9 @@ std::vector<CheckedRound> rounds_of(const CheckedRun& run) {
     std::vector<Wait>& waits = rounds[work.round - 1].waits;
     if (waits.empty() && run.is_dispatched) chunks_end_s = end_of_chunks_s(run, rounds[work.round - 1]);
     const bool is_chunk = work.ended_s <= chunks_end_s;
-    if (waits.empty() || (!is_chunk && (begin_together || run.is_dispatched) && waits.back().sent_s != work.sent_s))
-      waits.emplace_back().sent_s = work.sent_s;
+    const bool is_new = waits.empty() || (run.is_dispatched ? !is_chunk && waits.size() == 1
+                                                            : begin_together && waits.back().sent_s != work.sent_s);
+    if (is_new) waits.emplace_back().sent_s = work.sent_s;
     Wait& wait = is_chunk ? waits.front() : waits.back();
     wait.assignments.push_back(&work);
     wait.ended_s = std::max(wait.ended_s, work.ended_s);
@@ -111,16 +125,23 @@ CheckedRun::CheckedRun(const experiment::ExperimentConfig& its_config, const Run
       population(experiment::build_population(config, config.network.make()->link())),
       costs(config),
       outages(list_outages(config, end_s())),
-      rows(tables.history) {
+      rows(tables.history),
+      first_rejection(population.size(), UINT64_MAX) {
   for (HistoryRow& row : rows) row.is_dropped = is_dropped_by_leader(*this, row);
   std::ranges::stable_sort(rows, {}, message_key);
-  assignments = assignments_of(rows);
+  for (const HistoryRow& row : rows)
+    if (row.outcome == Outcome::rejected) first_rejection[row.miner] = std::min(first_rejection[row.miner], row.round);
+  assignments = assignments_of(*this);
   if (updates_wait) std::ranges::stable_sort(assignments, {}, &Assignment::sent_s);
   rounds = rounds_of(*this);
 }
 
 double CheckedRun::cores_of_assignment(std::uint32_t miner) const {
-  return population.groups[population.group[miner]].host.cores;
+  return population.groups[population.group[miner]].host.cores / workers_of(miner);
+}
+
+double CheckedRun::workers_of(std::uint32_t miner) const {
+  return is_dispatched && config.protocol.dispatch->per_core ? population.groups[population.group[miner]].host.cores : 1;
 }
 
 std::optional<double> CheckedRun::core_flops(const HistoryRow& row) const {
@@ -130,6 +151,19 @@ std::optional<double> CheckedRun::core_flops(const HistoryRow& row) const {
   if (is_asynchronous) return std::nullopt;  // Its slowdowns are not drawn by round.
   KeyedRandom random{config.seed, Purpose::speed, row.miner, row.round};
   return usual_flops / host.slowdown->factor(random);
+}
+
+double notice_of_leave_s(const CheckedRun& run, const HistoryRow& row) {
+  if (!run.config.protocol.notice_leave.value_or(run.is_dispatched) || run.outages.empty()) return kNoTime;
+  return run.outages[row.miner].away.first_s(row.sent_s) + run.least_latency_s(row.miner);
+}
+
+bool always_may_work(const CheckedRun& run, std::uint32_t miner) {
+  const incentive::IncentivesConfig& rules = run.config.incentives;
+  const protocol::Population& miners = run.population;
+  return run.config.task.name() == "synthetic" && !rules.slashing && rules.withdrawals.empty() &&
+         (miners.refused.empty() || miners.refused[miner] == 0) && miners.stake.units[miner] > 0 &&
+         miners.capacity.empty();
 }
 
 bool is_too_stale(const CheckedRun& run, const HistoryRow& row) {

@@ -44,7 +44,9 @@ struct CheckedRound : RoundRow {
   std::uint64_t number = 0;
   double began_s = 0;
   bool is_void = false;
-  double leader_fails_s = kNoTime;  ///< may be after the round
+  double leader_fails_s = kNoTime;  ///< it crashes or leaves; this may be after the round
+  /// In a void round, the earliest time from which its leader can have been given up, also for a pause or a partition.
+  double leader_may_fail_s = kNoTime;
   std::span<const HistoryRow> rows{};
   std::vector<Wait> waits{};  ///< in the order of time; at most one if miners do not begin together
 };
@@ -52,6 +54,7 @@ struct CheckedRound : RoundRow {
 /// The properties of a config that decide which rules apply.
 struct RunTraits {
   bool is_simulated = true, is_asynchronous = false, is_tree = false, is_ring = false;
+  bool is_star = true;          ///< a message needs only the latency of its node
   bool has_own_clocks = false;  ///< miners begin without a message of the coordinator
   bool overlaps = false;        ///< miners compute while updates travel
   bool is_secure = false;       ///< the history shows only one of the phases of secure aggregation
@@ -59,7 +62,7 @@ struct RunTraits {
   /// In asynchronous mode, an update may wait for a later round: for copies, or while the coordinator is busy.
   bool updates_wait = false;
   double most_copies = 1;      ///< for the verification
-  bool is_dispatched = false;  ///< the first wait of a round has all its chunks
+  bool is_dispatched = false;  ///< a round has one wait for its chunks, and one for their verification
   double message_s = 0;
   double leader_timeout_s = kNoTime;  ///< kNoTime: there are no leaders
 };
@@ -74,6 +77,12 @@ struct CheckedRun : RunTraits {
   [[nodiscard]] bool has_leaders() const { return leader_timeout_s != kNoTime; }
   /// The number of cores that compute one assignment of the miner.
   [[nodiscard]] double cores_of_assignment(std::uint32_t miner) const;
+  /// The number of assignments that the miner can compute at the same time.
+  [[nodiscard]] double workers_of(std::uint32_t miner) const;
+  /// Under the wall clock, messages may take no time.
+  [[nodiscard]] double least_latency_s(std::uint32_t miner) const {
+    return is_simulated ? population.latency_s[miner] : 0;
+  }
   /// The speed of one core during an assignment, with its slowdown. Absent if that is not known.
   [[nodiscard]] std::optional<double> core_flops(const HistoryRow& row) const;
 
@@ -85,15 +94,20 @@ struct CheckedRun : RunTraits {
   std::vector<HistoryRow> rows;       ///< by round, time of sending, and miner
   std::vector<Assignment> assignments;
   std::vector<CheckedRound> rounds;
+  std::vector<std::uint64_t> first_rejection;  ///< [miners] the round; the largest number if there is none
 };
 
 /// Whether the update has arrived, but more rounds than max_staleness may have ended since it was sent.
 [[nodiscard]] bool is_too_stale(const CheckedRun& run, const HistoryRow& row);
 
 /// Whether the assignment may still have been open when the round's leader failed.
-[[nodiscard]] inline bool outlives_leader(const CheckedRun& run, const CheckedRound& round, const HistoryRow& row) {
-  return round.is_void && (run.outages.empty() || not_after(round.leader_fails_s, row.ended_s));
+[[nodiscard]] inline bool outlives_leader(const CheckedRound& round, const HistoryRow& row) {
+  return not_after(round.leader_may_fail_s, row.ended_s);
 }
+/// The earliest time at which the coordinator can know that the miner has left with this work; kNoTime if it cannot.
+[[nodiscard]] double notice_of_leave_s(const CheckedRun& run, const HistoryRow& row);
+/// Whether only an outage can keep this miner from work. Jail, for example, is not in the tables.
+[[nodiscard]] bool always_may_work(const CheckedRun& run, std::uint32_t miner);
 
 /// Enters the rules of one law into a report.
 class LawCheck {

@@ -1,167 +1,204 @@
 // SPDX-License-Identifier: Apache-2.0
-// Law 4 for /protocol/dispatch: each chunk has its own wait, and a free miner waits only if there is no work for it.
-#include "stakemine/tasks/task.hpp"
+// Law 4 for /protocol/dispatch: each chunk has its own wait, and is repeated no more often than the rules allow.
+#include "stress/checker/chunks.hpp"
 
-#include "stress/checker/checked_run.hpp"
-
-#include <algorithm>
-#include <map>
 #include <tuple>
+#include <utility>
 
 namespace stakemine::stress::checker {
 namespace {
 
-using Chunks = std::vector<const Assignment*>;  // in the order of sending
-
-std::uint32_t patience_of(const CheckedRun& run) {
-  return run.config.protocol.dispatch->probe ? run.config.protocol.reassign + 2 : 1;
+void sort_by_sending(Chunks& chunks) {
+  std::ranges::stable_sort(chunks, {}, [](const Assignment* work) { return std::tuple{work->sent_s, -work->ended_s}; });
 }
 
-class FirstResponses {
+// The deadline of a prefetched chunk begins when the one before it ends. The history does not show which that is.
+double latest_deadline_s(const ChunkRound& chunks, const Assignment& work) {
+  double start_s = work.sent_s;
+  if (chunks.rules.prefetch > 0) {
+    const std::set<double>& ends_s = chunks.ends_s.at(work.miner);
+    if (const auto own = ends_s.find(work.ended_s); own != ends_s.begin()) start_s = std::max(start_s, *std::prev(own));
+  }
+  return start_s + chunks.run.deadline_s;
+}
+
+// A miner says that it leaves, and announces itself after a crash. Either takes its latency.
+bool is_known_to_be_down(const CheckedRun& run, const Assignment& work) {
+  if (work.outcome != Outcome::down) return false;
+  if (run.outages.empty()) return true;
+  const Periods& failed = run.outages[work.miner].failed;
+  const double back_s = failed.end_s(failed.first_s(work.sent_s));
+  return not_after(std::min(notice_of_leave_s(run, work), back_s + run.least_latency_s(work.miner)), work.ended_s);
+}
+
+void check_end_of_chunk(const ChunkRound& chunks, const Assignment& work, const LawCheck& law) {
+  const CheckedRun& run = chunks.run;
+  const double deadline_s = latest_deadline_s(chunks, work);
+  if (run.is_simulated) law.expect(not_after(work.ended_s, deadline_s), "a chunk ends by its deadline", work, deadline_s);
+  if (work.arrived_s != kNoTime) {
+    law.expect(same_time(work.ended_s, work.arrived_s), "a chunk ends with its response", work);
+  } else if (!outlives_leader(chunks.round, work)) {
+    const double chunks_end_s = chunks.round.waits.front().ended_s;
+    const double served_s = work.ended_s > chunks_end_s
+                                ? chunks.first_check.of(work)
+                                : std::max(chunks_end_s, std::min(chunks.first.of(work), chunks.quorum_s));
+    law.expect(chunks.is_overdue(work) || is_known_to_be_down(run, work) || not_after(served_s, work.ended_s),
+               "a chunk is given up only at its deadline, with its miner, or with the wait", work, deadline_s);
+  }
+}
+
+void check_outcome_of_chunk(const ChunkRound& chunks, const Assignment& work, const LawCheck& law) {
+  const double first_s = chunks.first.of(work);
+  if (was_taken(work)) {
+    law.expect(not_after(work.arrived_s, chunks.quorum_s), "no chunk counts after the quorum", work, chunks.quorum_s);
+    if (chunks.run.config.protocol.replication.copies == 1)
+      law.expect(work.arrived_s == first_s, "the first response counts", work, first_s);
+  } else if (work.outcome == Outcome::not_needed) {
+    law.expect(not_after(std::min(first_s, chunks.quorum_s), work.ended_s), "a chunk is needed until a copy arrives",
+               work, first_s);
+  } else {
+    law.expect(work.arrived_s == kNoTime, "a chunk that arrives in time is taken", work);
+  }
+  if (work.outcome == Outcome::late)
+    law.expect(not_after(work.ended_s, first_s), "a chunk is not late after a copy has arrived", work, first_s);
+}
+
+/// Follows the copies of each shard in the order of sending.
+class Attempts {
  public:
-  explicit FirstResponses(const CheckedRound& round) {
-    for (const HistoryRow& row : round.rows)
-      if (was_taken(row)) times_s_[row.first_shard] = std::min(of(row), row.arrived_s);
+  Attempts(const ChunkRound& chunks, const LawCheck& law)
+      : chunks_(chunks), rules_(chunks.run.config.protocol), law_(law) {}
+
+  /// Returns whether its shards are sent for the first time.
+  bool add(const Assignment& work) {
+    const std::uint64_t end_shard = work.first_shard + work.shards;
+    const auto next = latest_.upper_bound(work.first_shard);
+    const bool is_first = next == latest_.begin() || std::prev(next)->second.end_shard <= work.first_shard;
+    Attempt own{.end_shard = end_shard, .ended_s = work.ended_s, .is_free = chunks_.ends_with_another(work)};
+    if (!is_first) {
+      Attempt& earlier = std::prev(next)->second;
+      if (work.sent_s < earlier.ended_s) {
+        add_copy(work, earlier);
+        return false;
+      }
+      own.sendings = earlier.sendings + (earlier.is_free ? 0 : 1);
+      // A backup can also be sent at the very moment at which the chunk ends, and a replica later still.
+      const bool may_be_copy = replicas() > 0 || (work.sent_s == earlier.ended_s && earlier.copies < backups());
+      own.returns = earlier.returns + (may_be_copy || earlier.is_free ? 0 : 1);
+      law_.expect(own.returns <= rules_.reassign && own.sendings < (1 + rules_.reassign) * (1 + replicas() + backups()),
+                  "a chunk returns no more often than allowed", work);
+      if (earlier.end_shard > end_shard) latest_[end_shard] = earlier;
+      earlier.end_shard = work.first_shard;
+    }
+    latest_[work.first_shard] = own;
+    // A copy that is sent together with its chunk has the size for the other miner.
+    const double most = chunks_.run.cores_of_assignment(work.miner) * static_cast<double>(chunks_.rules.chunk);
+    if (backups() + replicas() == 0)
+      law_.expect(static_cast<double>(work.shards) <= most, "a chunk has no more shards than allowed", work, most);
+    return is_first;
   }
-  [[nodiscard]] double of(const HistoryRow& row) const {
-    const auto found = times_s_.find(row.first_shard);
-    return found == times_s_.end() ? kNoTime : found->second;
-  }
+  [[nodiscard]] double first_backup_s() const { return first_backup_s_; }
 
  private:
-  std::map<std::uint64_t, double> times_s_;
-};
-
-void check_ends_of_chunks(const CheckedRun& run, const CheckedRound& round, const LawCheck& law) {
-  const Wait& wait = round.waits.front();
-  const FirstResponses first{round};
-  double needed_until_s = 0;
-  for (const Assignment* work : wait.assignments) {
-    const double deadline_s = work->sent_s + run.deadline_s, first_s = first.of(*work);
-    const double end_s = std::min({work->arrived_s, deadline_s, wait.ended_s});
-    law.expect(run.is_simulated ? same_time(work->ended_s, end_s) : not_after(end_s, work->ended_s),
-               "a chunk ends with its response, its deadline or the round", *work, end_s);
-    if (was_taken(*work)) law.expect(work->arrived_s == first_s, "the first response counts", *work, first_s);
-    if (work->outcome == Outcome::not_needed) {
-      law.expect(not_after(first_s, work->ended_s), "a chunk is needed until a copy arrives", *work, first_s);
-    } else if (!was_taken(*work) && first_s > work->ended_s) {
-      law.expect(work->arrived_s == kNoTime && not_after(deadline_s, work->ended_s),
-                 "a needed chunk is given up only at its deadline", *work, deadline_s);
-    }
-    if (work->outcome == Outcome::late)
-      law.expect(not_after(work->ended_s, first_s), "a chunk is not late after a copy has arrived", *work, first_s);
-    needed_until_s = std::max(needed_until_s, std::min(work->ended_s, first_s));
-  }
-  // Otherwise it may have waited for the miner of a spare copy, to give it shards that were left.
-  if (round.lost_shards == 0 && run.is_simulated)
-    law.expect_between(wait.ended_s, needed_until_s, needed_until_s, "nobody waits for spare copies",
-                       {.round = round.number});
-}
-
-// Returns until when shards waited that had never been sent; kNoTime if some never were.
-double check_repeated_chunks(const CheckedRun& run, const CheckedRound& round, const Chunks& chunks,
-                             const LawCheck& law) {
   struct Attempt {
-    std::uint64_t end_shard = 0, returns = 0, backups = 0;
+    std::uint64_t end_shard = 0, sendings = 0, returns = 0, copies = 0;
     double ended_s = 0;
+    bool is_free = false;  // It may have returned without using a retry.
   };
-  const protocol::ProtocolConfig& rules = run.config.protocol;
-  std::map<std::uint64_t, Attempt> latest;  // by first shard; the ranges are disjoint
-  double waiting_until_s = 0, first_backup_s = kNoTime;
-  std::uint64_t sent = 0;
-  for (const Assignment* work : chunks) {
-    const std::uint64_t end_shard = work->first_shard + work->shards;
-    const auto next = latest.upper_bound(work->first_shard);
-    Attempt own{.end_shard = end_shard, .ended_s = work->ended_s};
-    if (next == latest.begin() || std::prev(next)->second.end_shard <= work->first_shard) {
-      sent += work->shards;
-      waiting_until_s = work->sent_s;
-    } else if (Attempt& earlier = std::prev(next)->second; work->sent_s < earlier.ended_s) {
-      ++earlier.backups;
-      law.expect(earlier.backups <= rules.dispatch->backups, "a chunk has no more backups than allowed", *work);
-      earlier.ended_s = std::max(earlier.ended_s, work->ended_s);
-      first_backup_s = std::min(first_backup_s, work->sent_s);
-      continue;
-    } else {
-      // A backup can also be sent at the very moment at which the chunk ends.
-      const bool may_be_backup = work->sent_s == earlier.ended_s && earlier.backups < rules.dispatch->backups;
-      own.returns = earlier.returns + (may_be_backup ? 0 : 1);
-      law.expect(own.returns <= rules.reassign, "a chunk returns no more often than allowed", *work);
-      if (earlier.end_shard > end_shard) latest[end_shard] = earlier;
-      earlier.end_shard = work->first_shard;
-    }
-    latest[work->first_shard] = own;
-    // A backup that is sent together with its chunk has the size for the other miner.
-    const double cores = run.population.groups[run.population.group[work->miner]].host.cores;
-    if (rules.dispatch->backups == 0)
-      law.expect(static_cast<double>(work->shards) <= cores * static_cast<double>(rules.dispatch->chunk),
-                 "a chunk has no more shards than allowed", *work);
-  }
-  if (sent < round.shards) waiting_until_s = kNoTime;
-  law.expect_between(first_backup_s, waiting_until_s, kNoTime, "backups begin when no shard waits",
-                     {.round = round.number});
-  return waiting_until_s;
-}
 
-bool can_leave(const CheckedRun& run, const Assignment& last) {
-  return run.outages.empty() ? !run.config.faults.churn.empty()
-                             : run.outages[last.miner].away.first_s(last.sent_s) != kNoTime;
-}
+  [[nodiscard]] std::uint64_t replicas() const { return rules_.replication.copies - 1; }
+  [[nodiscard]] std::uint64_t backups() const { return chunks_.rules.backups; }
 
-// Probes are not in the history, but they take time. A miner that has delivered a chunk is fast enough for another one
-// of that size, so the round must not give up shards without waiting for its probes.
-void check_overdue_miners(const CheckedRun& run, const CheckedRound& round, const Chunks& chunks,
-                          double waiting_until_s, const LawCheck& law) {
-  struct Miner {
-    const Assignment* last = nullptr;
-    std::uint64_t missed = 0, largest_delivered = 0;
-  };
-  std::map<std::uint32_t, Miner> miners;
-  for (const Assignment* work : chunks) {
-    Miner& own = miners[work->miner];
-    law.expect(own.missed < patience_of(run), "a miner that misses too many chunks gets no more", *work);
-    if (own.missed > 0 && run.is_simulated && !can_leave(run, *own.last))
-      law.expect(not_after(own.last->ended_s + 2 * run.population.latency_s[work->miner], work->sent_s),
-                 "an overdue miner gets a chunk only after a probe", *work, own.last->ended_s);
-    own.last = work;
-    own.missed = work->arrived_s == kNoTime ? own.missed + 1 : 0;
-    if (own.missed == 0) own.largest_delivered = std::max(own.largest_delivered, work->shards);
+  void add_copy(const Assignment& work, Attempt& earlier) {
+    ++earlier.copies;
+    earlier.ended_s = std::max(earlier.ended_s, work.ended_s);
+    earlier.is_free = earlier.is_free || chunks_.ends_with_another(work);
+    // A prefetched replica that returns is sent again.
+    if (replicas() > 0 && earlier.is_free) return;
+    law_.expect(earlier.copies <= replicas() + backups(), "a chunk has no more backups than allowed", work);
+    if (earlier.copies > replicas()) first_backup_s_ = std::min(first_backup_s_, work.sent_s);
   }
-  // The shards of other tasks can differ in size.
-  if (waiting_until_s != kNoTime || run.config.task.options_as<tasks::SyntheticTask::Options>() == nullptr) return;
-  for (const auto& [miner, own] : miners)
-    if (own.missed > 0 && own.missed < patience_of(run) && own.last->shards <= own.largest_delivered &&
-        !can_leave(run, *own.last))
-      law.expect(not_after(own.last->ended_s + patience_of(run) * run.deadline_s, round.virtual_time_s),
-                 "an overdue miner is probed while shards wait", *own.last, round.virtual_time_s);
-}
 
-void check_turns(const CheckedRun& run, const Chunks& chunks, double waiting_until_s, const LawCheck& law) {
-  const bool steals = run.config.protocol.dispatch->steal;
-  const auto check_pause = [&](const Assignment& last, double next_s) {
-    // Shards that are never sent have lost their miner, so that everybody may take them in the end.
-    const bool may_take_any = steals || (waiting_until_s == kNoTime && next_s == kNoTime);
-    if (may_take_any && last.arrived_s < waiting_until_s && !can_leave(run, last))
-      law.expect(same_time(next_s, last.arrived_s), "a free miner gets the shards that wait", last, waiting_until_s);
-  };
-  std::map<std::uint32_t, const Assignment*> last_of;
-  for (const Assignment* work : chunks) {
-    const Assignment*& last = last_of[work->miner];
-    if (last != nullptr) {
-      law.expect(not_after(last->ended_s, work->sent_s), "a miner gets a chunk only after its response or deadline",
-                 *work, last->ended_s);
-      check_pause(*last, work->sent_s);
-    }
-    last = work;
-  }
-  for (const auto& [miner, last] : last_of) check_pause(*last, kNoTime);
-}
+  const ChunkRound& chunks_;
+  const protocol::ProtocolConfig& rules_;
+  const LawCheck& law_;
+  std::map<std::uint64_t, Attempt> latest_;  // by first shard; the ranges are disjoint
+  double first_backup_s_ = kNoTime;
+};
 
 }  // namespace
 
-double longest_probing_s(const CheckedRun& run, const CheckedRound& round) {
-  const bool probes = run.is_dispatched && run.config.protocol.dispatch->probe;
-  return probes && round.lost_shards > 0 && run.deadline_s != kNoTime ? patience_of(run) * run.deadline_s : 0;
+ChunkRound::ChunkRound(const CheckedRun& its_run, const CheckedRound& its_round)
+    : run(its_run),
+      round(its_round),
+      rules(*run.config.protocol.dispatch),
+      first(round),
+      first_check(round, round.waits.front().ended_s),
+      first_work(round.waits.front().assignments) {
+  const protocol::ProtocolConfig& protocol = run.config.protocol;
+  const double share = protocol.quorum.value_or(1 / (1 + protocol.over_provisioning));
+  const double needed = std::ceil(share * static_cast<double>(round.shards) - 1e-9);
+  std::map<std::uint64_t, bool> has_arrived;
+  for (const Assignment* work : first_work) {  // They are still in the order of arrival.
+    if (!was_taken(*work) || std::exchange(has_arrived[work->first_shard], true)) continue;
+    delivered += static_cast<double>(work->shards);
+    if (share < 1 && delivered >= needed) quorum_s = std::min(quorum_s, work->arrived_s);
+  }
+  sort_by_sending(first_work);
+  for (const Wait& wait : round.waits)
+    for (const Assignment* work : wait.assignments) of_miners[work->miner].push_back(work);
+  for (auto& [miner, own] : of_miners) sort_by_sending(own);
+  if (rules.prefetch > 0)
+    for (const HistoryRow& row : round.rows) ends_s[row.miner].insert(row.ended_s);
+}
+
+bool ChunkRound::is_overdue(const Assignment& work) const {
+  if (work.arrived_s != kNoTime || run.deadline_s == kNoTime) return false;
+  const auto begins_deadline = [&](double start_s) {
+    return run.is_simulated ? same_time(start_s + run.deadline_s, work.ended_s)
+                            : not_after(start_s + run.deadline_s, work.ended_s);
+  };
+  if (rules.prefetch == 0) return begins_deadline(work.sent_s);
+  return std::ranges::any_of(of_miners.at(work.miner), [&](const Assignment* other) {
+    return begins_deadline(other->sent_s) || begins_deadline(other->ended_s);
+  });
+}
+
+bool ChunkRound::ends_with_another(const Assignment& work) const {
+  if (rules.prefetch == 0 || work.arrived_s != kNoTime) return false;
+  return std::ranges::any_of(of_miners.at(work.miner), [&](const Assignment* other) {
+    return other != &work && other->sent_s <= work.sent_s && other->ended_s == work.ended_s;
+  });
+}
+
+void check_ends_of_chunks(const ChunkRound& chunks, const LawCheck& law) {
+  for (const auto& [miner, own] : chunks.of_miners)
+    for (const Assignment* work : own) check_end_of_chunk(chunks, *work, law);
+  double needed_until_s = 0;
+  for (const Assignment* work : chunks.first_work) {
+    check_outcome_of_chunk(chunks, *work, law);
+    needed_until_s = std::max(needed_until_s, std::min({work->ended_s, chunks.first.of(*work), chunks.quorum_s}));
+  }
+  // Otherwise it may have waited for the miner of a spare copy, to give it shards that were left.
+  const bool is_served = chunks.delivered >= static_cast<double>(chunks.round.shards) || chunks.quorum_s != kNoTime;
+  if (is_served && chunks.run.is_simulated)
+    law.expect_between(chunks.round.waits.front().ended_s, needed_until_s, needed_until_s,
+                       "nobody waits for spare copies", {.round = chunks.round.number});
+}
+
+double check_repeated_chunks(const ChunkRound& chunks, const LawCheck& law) {
+  Attempts attempts{chunks, law};
+  double waiting_until_s = 0;
+  std::uint64_t sent = 0;
+  for (const Assignment* work : chunks.first_work) {
+    if (!attempts.add(*work)) continue;
+    sent += work->shards;
+    waiting_until_s = work->sent_s;
+  }
+  if (sent < chunks.round.shards) waiting_until_s = kNoTime;
+  law.expect_between(attempts.first_backup_s(), waiting_until_s, kNoTime, "backups begin when no shard waits",
+                     {.round = chunks.round.number});
+  return waiting_until_s;
 }
 
 double end_of_chunks_s(const CheckedRun& run, const CheckedRound& round) {
@@ -174,12 +211,9 @@ double end_of_chunks_s(const CheckedRun& run, const CheckedRound& round) {
 }
 
 void check_chunks(const CheckedRun& run, const CheckedRound& round, const LawCheck& law) {
-  Chunks chunks = round.waits.front().assignments;
-  std::ranges::stable_sort(chunks, {}, [](const Assignment* work) { return std::tuple{work->sent_s, -work->ended_s}; });
-  check_ends_of_chunks(run, round, law);
-  const double waiting_until_s = check_repeated_chunks(run, round, chunks, law);
-  check_turns(run, chunks, waiting_until_s, law);
-  check_overdue_miners(run, round, chunks, waiting_until_s, law);
+  const ChunkRound chunks{run, round};
+  check_ends_of_chunks(chunks, law);
+  check_turns(chunks, check_repeated_chunks(chunks, law), law);
 }
 
 }  // namespace stakemine::stress::checker

@@ -110,8 +110,20 @@ void check_all_traffic(const CheckedRun& run, double both_ways_bps, const LawChe
   }
 }
 
+// A leader has the link of the hub or its own, so the wider one is certain to be a limit.
+network::HubConfig widest_hub(const CheckedRun& run) {
+  const network::HubConfig configured = experiment::hub_of_config(run.config);
+  double from_hub_bps = configured.from_hub_bps(), to_hub_bps = configured.to_hub_bps();
+  for (const CheckedRound& round : run.rounds) {
+    if (!round.leader) continue;
+    from_hub_bps = std::max(from_hub_bps, upload_bps(run.population, run.population.size() + *round.leader));
+    to_hub_bps = std::max(to_hub_bps, run.population.bandwidth_bps[run.population.size() + *round.leader]);
+  }
+  return {.upload_bps = from_hub_bps, .download_bps = to_hub_bps};
+}
+
 void check_link_of_hub(const CheckedRun& run, const LawCheck& law) {
-  const network::HubConfig hub = experiment::hub_of_config(run.config);
+  const network::HubConfig hub = widest_hub(run);
   LinkLoads loads;
   for (const Assignment& work : run.assignments) add_transfers(run, work, 0, loads);
   loads.to_miners.check(hub.from_hub_bps(), "assignments are no faster than the hub's link", law);

@@ -33,7 +33,7 @@ std::vector<network::ChurnConfig> only_effects(std::vector<network::ChurnConfig>
 Periods periods_of(network::Availability& schedule, std::uint32_t miner, double end_s) {
   std::vector<Periods::Period> periods;
   for (const network::Outage& outage : schedule.outages(miner, {}, VirtualTime{duration_from_seconds(end_s + 1e-6)}))
-    periods.push_back({seconds(outage.from), seconds(outage.until)});
+    periods.push_back({seconds(outage.from), outage.until == kNever ? kNoTime : seconds(outage.until)});
   return Periods{std::move(periods)};
 }
 

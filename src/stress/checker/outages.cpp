@@ -50,6 +50,22 @@ void check_absent_get_no_work(const CheckedRun& run, const Assignment& work, con
   law.expect(not_after(back_s, std::max(planned_s, work.sent_s)), "a miner that has left gets no work", work, back_s);
 }
 
+// A notice can wait for a busy coordinator, or for the end of a partition.
+void check_notice(const CheckedRun& run, const Assignment& work, const LawCheck& law) {
+  if (!run.is_simulated || !run.is_star || run.message_s > 0 || run.config.faults.concern_messages()) return;
+  const double notice_s = notice_of_leave_s(run, work);
+  if (notice_s < run.rounds[work.round - 1].leader_may_fail_s)
+    law.expect(not_after(work.ended_s, notice_s), "work ends one latency after its miner has left", work, notice_s);
+}
+
+// A round that sends nothing has waited for a miner in vain.
+void check_empty_round(const CheckedRun& run, const CheckedRound& round, const LawCheck& law) {
+  for (std::uint32_t miner = 0; miner < run.population.size(); ++miner)
+    if (always_may_work(run, miner))
+      law.expect_between(run.outages[miner].away.end_s(round.began_s), kNoTime, kNoTime,
+                         "work waits for the first miner that comes", {round.number, miner});
+}
+
 }  // namespace
 
 void check_outages(const CheckedRun& run, const LawCheck& law) {
@@ -59,7 +75,10 @@ void check_outages(const CheckedRun& run, const LawCheck& law) {
     if (has_churn) check_work_while_down(run, work, law);
     if (has_churn || work.outcome == Outcome::down) check_named_cause(run, work, law);
     if (has_churn) check_absent_get_no_work(run, work, law);
+    if (has_churn) check_notice(run, work, law);
   }
+  for (const CheckedRound& round : run.rounds)
+    if (!run.is_asynchronous && !run.is_secure && round.rows.empty() && !round.is_void) check_empty_round(run, round, law);
 }
 
 }  // namespace stakemine::stress::checker

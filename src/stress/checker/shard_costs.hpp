@@ -14,6 +14,7 @@ class ShardCosts {
  public:
   explicit ShardCosts(const experiment::ExperimentConfig& config);
 
+  [[nodiscard]] bool are_equal() const { return lengths_ && lengths_->are_equal(); }
   /// False if the work depends on the data or on the miner.
   [[nodiscard]] bool knows_work() const { return mean_flop_.has_value(); }
   [[nodiscard]] double mean_flop() const { return *mean_flop_; }

@@ -71,9 +71,12 @@ void check_shards(const CheckedRun& run, const LawCheck& law) {
     }
     const double assigned = count_shards(round, [](const HistoryRow&) { return true; }).distinct;
     // Chunks stay in their queues if no miner is left for them; check_chunks() tests that none was.
-    law.expect_between(assigned, run.is_dispatched ? 0 : shards, shards, "each shard of a round is in the history",
+    // Nothing is sent without miners or without a leader; check_outages() tests that.
+    const bool may_be_unsent = 
+        run.is_dispatched || (round.rows.empty() && (round.is_void || !run.config.faults.churn.empty()));
+    law.expect_between(assigned, may_be_unsent ? 0 : shards, shards, "each shard of a round is in the history",
                        place);
-    const double all = run.is_dispatched ? shards : assigned;
+    const double all = may_be_unsent ? shards : assigned;
     law.expect_between(lost, all - taken.distinct, all - counted.distinct,
                        "lost_shards are those without a counted update", place);
     if (round.is_void) law.expect_between(lost, shards, shards, "a void round loses all its shards", place);

@@ -62,10 +62,12 @@ void check_wait_at_hub(const CheckedRun& run, const Wait& wait, double served_s,
       law.expect(not_after(work->arrived_s, end_s), "nothing counts after the purpose or the deadline", *work, end_s);
       continue;
     }
-    if (outlives_leader(run, round, *work)) {
+    if (outlives_leader(round, *work)) {
       law.expect(not_after(work->ended_s, end_s), "a wait without a leader ends by its deadline", *work, end_s);
       continue;
     }
+    if (work->outcome == Outcome::down && work->ended_s < end_s && not_after(notice_of_leave_s(run, *work), work->ended_s))
+      continue;
     law.expect(same_time(work->ended_s, end_s), "a wait ends at its purpose or its deadline", *work, end_s);
     law.expect(not_after(end_s, work->arrived_s), "an update that arrives in time is taken", *work, end_s);
     law.expect(work->outcome != (served_s == kNoTime ? Outcome::not_needed : Outcome::late),
@@ -119,7 +121,22 @@ bool waits_like_hub(const CheckedRun& run) {
   return (rules.verification || rules.replication.copies > 1) && !run.config.exchange.may_end_early();
 }
 
+// Without dispatch, checkers that are drawn by stake may be drawn twice if there are fewer miners than copies.
+void check_single_copies(const CheckedRun& run, const CheckedRound& round, const LawCheck& law) {
+  const auto& verification = run.config.protocol.verification;
+  if (!run.is_dispatched && verification && verification.make()->checkers() == protocol::Checkers::stake &&
+      run.most_copies > static_cast<double>(round.waits.front().assignments.size()))
+    return;
+  std::map<std::pair<std::uint32_t, std::uint64_t>, double> held_until_s;  // by miner and first shard
+  for (const HistoryRow& row : round.rows) {
+    double& until_s = held_until_s[{row.miner, row.first_shard}];
+    law.expect(not_after(until_s, row.sent_s), "a miner gets at most one copy of the same shards", row);
+    until_s = was_taken(row) ? kNoTime : row.ended_s;
+  }
+}
+
 void check_synchronous_waits(const CheckedRun& run, const CheckedRound& round, const LawCheck& law) {
+  check_single_copies(run, round, law);
   if (run.is_ring) check_quorum_of_ring(run, round.waits.front(), law);
   if (!waits_like_hub(run)) {
     const auto check = run.is_tree ? check_wait_in_tree : check_wait_for_ring;
@@ -127,12 +144,7 @@ void check_synchronous_waits(const CheckedRun& run, const CheckedRound& round, c
       check(run, row, (run.is_tree ? row.sent_s : round.began_s) + run.deadline_s, law);
     return;
   }
-  if (run.is_dispatched) {
-    check_chunks(run, round, law);
-    for (const Wait& copies : std::span{round.waits}.subspan(1))
-      check_wait_at_hub(run, copies, was_taken(*copies.assignments.back()) ? copies.ended_s : kNoTime, law);
-    return;
-  }
+  if (run.is_dispatched) return check_chunks(run, round, law);
   Need need{run.config.protocol, round.waits.front()};
   for (const Wait& wait : round.waits) check_wait_at_hub(run, wait, follow_arrivals(run, wait, need, law), law);
 }

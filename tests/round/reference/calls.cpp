@@ -9,12 +9,6 @@
 namespace reference {
 namespace {
 
-std::uint64_t shards_in(const std::vector<Range>& ranges) {
-  std::uint64_t shards = 0;
-  for (const Range& range : ranges) shards += range.count;
-  return shards;
-}
-
 bool has_failed(const Call& call) {
   return call.node->fails_s(call.sent_s) <= now_s();
 }
@@ -57,12 +51,13 @@ std::shared_ptr<Call> Caller::call(const Node& node, const std::vector<Range>& r
     made->done_s = now_s();
     answers->put(made.get(), made->response_bytes);
   };
-  const auto ask = [=, bytes = shards_in(ranges) * network_.shard_bytes, responses = responses_] {
+  const auto ask = [=, bytes = bytes_of(network_, ranges), responses = responses_] {
     sg::this_actor::sleep_until(departure_s);
     requests->put(made.get(), bytes);
     answers->get<Call>();
     if (has_failed(*made)) return;
-    sg::this_actor::sleep_until(take_turn());
+    made->handled_s = take_turn();
+    sg::this_actor::sleep_until(made->handled_s);
     if (!made->outcome.empty()) return;
     made->arrived_s = made->ended_s = now_s();
     made->outcome = "counted";
@@ -83,8 +78,20 @@ std::shared_ptr<Call> Caller::call(const Node& node, const std::vector<Range>& r
 }
 
 std::shared_ptr<Call> Caller::call_miner(const Node& miner, const std::vector<Range>& ranges) {
-  return call(miner, ranges, [&network = network_](Call& work) {
-    sg::this_actor::execute(static_cast<double>(shards_in(work.ranges)) * network.shard_flop);
+  return call_miner(miner, ranges, std::make_shared<Machine>(miner.cores));
+}
+
+std::shared_ptr<Call> Caller::call_miner(const Node& miner, const std::vector<Range>& ranges,
+                                         const std::shared_ptr<Machine>& machine) {
+  return call(miner, ranges, [&network = network_, machine](Call& work) {
+    const double takes_s = flop_of_busiest_core(network, work.ranges, machine->cores) / work.node->speed_flops;
+    const double turn_s = std::max(now_s(), machine->free_s);
+    machine->free_s = std::min(turn_s + takes_s, work.node->fails_s(work.sent_s));
+    work.began_s = kNever;
+    sg::this_actor::sleep_until(turn_s);
+    if (is_over(work) || work.node->fails_s(work.sent_s) <= turn_s) return false;
+    work.began_s = now_s();
+    sg::this_actor::sleep_for(takes_s);
     work.response_bytes = work.ranges.size() * network.update_bytes;
     return true;
   });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The coordinator hands out chunks to the miners that are free (docs/coordinator.md).
-#include "round/reference/reference.hpp"
+// The coordinator hands out chunks to the workers that are free (docs/coordinator.md). A worker is a miner or a core.
+#include "round/reference/queues.hpp"
 
 #include <algorithm>
 #include <deque>
@@ -11,16 +11,33 @@ namespace {
 
 class ChunkRound {
  public:
-  ChunkRound(const Network& network, std::size_t round) : network_(network), round_(round), caller_(network) {
-    for (const std::size_t miner : network.drawn[round - 1])
-      queues_.push_back({&network.miners[miner], network.miners[miner].shards, 0, network.steals});
+  ChunkRound(const Network& network, std::size_t round)
+      : network_(network), round_(round), caller_(network), queues_(network, round) {
+    std::size_t most_cores = 1;
+    for (const Node& miner : network.miners) {
+      if (network.per_core) most_cores = std::max(most_cores, miner.cores);
+      expect_notices(miner);
+    }
+    for (std::size_t core = 0; core < most_cores; ++core)
+      for (const std::size_t index : network.drawn[round - 1])
+        if (const Node& miner = network.miners[index]; core < miner.cores)
+          workers_.push_back({&miner, std::make_shared<Machine>(network.per_core ? 1 : miner.cores)});
   }
 
   void run() {
-    for (Queue& own : queues_) give_work(own);
-    while (std::ranges::any_of(open_, &Copy::is_awaited) && !is_settled()) {
-      const auto first = std::ranges::min_element(open_, {}, &Copy::due_s);
-      caller_.next_response(first->due_s) ? take_response() : give_up(first);
+    hand_out_first_chunks();
+    while (!queues_.is_settled() && (std::ranges::any_of(open_, &Copy::is_awaited) || awaits_a_return())) {
+      const auto overdue = std::ranges::min_element(open_, {}, &Copy::due_s);
+      const auto notice = std::ranges::min_element(notices_, {}, &Notice::time_s);
+      const double due_s = overdue == open_.end() ? kNever : overdue->due_s;
+      const double notice_s = notice == notices_.end() ? kNever : notice->time_s;
+      if (caller_.next_response(std::min(due_s, notice_s))) {
+        take_response();
+      } else if (due_s <= notice_s) {
+        give_up(*overdue->worker);
+      } else {
+        take_notice(notice);
+      }
     }
     for (const Copy& copy : open_) end_calls({copy.call}, "not_needed");
     for (const auto& call : calls_) {
@@ -30,115 +47,176 @@ class ChunkRound {
   }
 
  private:
-  struct Queue {
+  struct Worker {
     const Node* miner = nullptr;
-    Range shards;
-    std::size_t returns = 0;
-    bool is_for_all = true;
+    std::shared_ptr<Machine> machine;
+    bool is_overdue = false;
     std::size_t missed_chunks = 0, missed_probes = 0;
-  };
-  struct Chunk {
-    Range shards;
-    std::size_t returns = 0, copies = 0;
-    bool has_arrived = false;
   };
   struct Copy {
     std::shared_ptr<Call> call;
     Chunk* chunk = nullptr;  // null: a probe
-    Queue* own = nullptr;
+    Worker* worker = nullptr;
     double due_s = kNever;
     bool is_awaited = true;
   };
+  struct Notice {
+    enum Kind { has_left, is_present, has_restarted };
+    double time_s = 0;
+    const Node* miner = nullptr;
+    Kind kind = has_left;
+  };
 
-  static bool is_needed(const Copy& copy) { return copy.chunk != nullptr && !copy.chunk->has_arrived; }
-  [[nodiscard]] bool is_settled() const { return !shards_wait() && std::ranges::none_of(open_, is_needed); }
   [[nodiscard]] std::size_t patience() const { return network_.probes ? network_.reassign + 2 : 1; }
-  [[nodiscard]] bool is_too_slow(const Node& miner, std::uint64_t shards) const {
-    const auto bits = static_cast<double>(8 * (shards * network_.shard_bytes + network_.update_bytes));
-    const double compute_s = static_cast<double>(shards) * network_.shard_flop / miner.speed_flops;
+  [[nodiscard]] std::size_t open_of(const Worker* worker) const {
+    return static_cast<std::size_t>(std::ranges::count(open_, worker, &Copy::worker));
+  }
+  [[nodiscard]] bool is_too_slow(const Worker& worker, Range shards) const {
+    const Node& miner = *worker.miner;
+    const auto bits = static_cast<double>(8 * (bytes_of(network_, {shards}) + network_.update_bytes));
+    const double compute_s = flop_of_busiest_core(network_, {shards}, worker.machine->cores) / miner.speed_flops;
     return 2 * miner.latency_s + bits / miner.bandwidth_bps + compute_s >= network_.deadline_s;
   }
-  [[nodiscard]] bool is_open(const Chunk& chunk) const {
-    return !chunk.has_arrived && std::ranges::count(open_, &chunk, &Copy::chunk) > 0;
-  }
-  [[nodiscard]] bool shards_wait() const {
-    return std::ranges::any_of(queues_, [](const Queue& queue) { return queue.shards.count > 0; });
+  [[nodiscard]] bool awaits_a_return() const {
+    return std::ranges::any_of(notices_, [](const Notice& notice) { return notice.miner->down_s <= now_s(); });
   }
 
-  Chunk* next_chunk(Queue& own) {
-    Queue* from = &own;
-    for (Queue& other : queues_)
-      if (own.shards.count == 0 && other.is_for_all && other.shards.count > from->shards.count) from = &other;
-    if (const std::uint64_t count = std::min(network_.chunk, from->shards.count); count > 0) {
-      from->shards.count -= count;
-      chunks_.push_back({{from->shards.first + (from == &own ? 0 : from->shards.count), count}, from->returns});
-      if (from == &own) own.shards.first += count;
-      return &chunks_.back();
-    }
-    for (Chunk& chunk : chunks_)
-      if (is_open(chunk) && chunk.copies <= network_.backups && !shards_wait()) return &chunk;
-    return nullptr;
+  void expect_notices(const Node& miner) {
+    const auto expect = [&](double time_s, Notice::Kind kind) {
+      if (time_s > now_s() && time_s != kNever) notices_.push_back({time_s, &miner, kind});
+    };
+    const bool is_noticed = miner.leaves && network_.notices_leave;
+    if (is_noticed) expect(miner.down_s + miner.latency_s, Notice::has_left);
+    if (miner.leaves) expect(miner.up_s, Notice::is_present);
+    if (!is_noticed) expect(miner.up_s + miner.latency_s, Notice::has_restarted);
   }
 
-  bool give_work(Queue& own) {
-    Chunk* const chunk = next_chunk(own);
+  void hand_out_first_chunks() {
+    for (std::size_t depth = 0; depth <= network_.prefetch; ++depth)
+      for (const bool may_steal : {false, true})
+        for (Worker& worker : workers_)
+          if (open_of(&worker) == depth && (may_steal || queues_.has_own_shards(*worker.miner))) give_work(worker);
+    for (Worker& worker : workers_) waiting_.push_back(&worker);
+  }
+
+  bool give_work(Worker& worker) {
+    const std::size_t open = open_of(&worker);
+    if (worker.is_overdue || open > network_.prefetch || worker.miner->has_left()) return false;
+    Chunk* const chunk = queues_.take(*worker.miner, network_.chunk * worker.machine->cores, open);
     if (chunk == nullptr) return false;
-    ++chunk->copies;
-    open_.push_back({calls_.emplace_back(caller_.call_miner(*own.miner, {chunk->shards})), chunk, &own,
-                     now_s() + network_.deadline_s});
+    open_.push_back({calls_.emplace_back(caller_.call_miner(*worker.miner, {chunk->shards}, worker.machine)), chunk,
+                     &worker, open == 0 ? now_s() + network_.deadline_s : kNever});
     return true;
   }
 
-  void employ_idle_miners() {
-    std::erase_if(idle_, [this](Queue* own) { return give_work(*own); });
+  // Those with the fewest chunks come first, and among them the one that has waited longest.
+  void employ_waiting_workers() {
+    for (std::size_t depth = 0; depth <= network_.prefetch; ++depth)
+      for (Worker* worker : std::list{waiting_})
+        if (open_of(worker) == depth && give_work(*worker)) {
+          waiting_.remove(worker);
+          waiting_.push_back(worker);
+        }
   }
 
-  void probe(Queue& own) {
+  void make_free(Worker& worker) {
+    worker.is_overdue = false;
+    worker.missed_probes = 0;
+    waiting_.remove(&worker);
+    if (open_of(&worker) == 0) give_work(worker);
+    employ_waiting_workers();
+    while (give_work(worker)) {
+    }
+    waiting_.push_back(&worker);
+  }
+
+  void probe(Worker& worker) {
     double limit_s = network_.deadline_s;
-    for (std::size_t missed = patience(); missed <= own.missed_probes; ++missed) limit_s *= 2;
-    const auto call = calls_.emplace_back(caller_.call(*own.miner, {}, [](Call&) { return true; }));
-    open_.push_back({call, nullptr, &own, now_s() + limit_s, own.missed_probes < patience()});
+    for (std::size_t missed = patience(); missed <= worker.missed_probes; ++missed) limit_s *= 2;
+    if (worker.miner->has_left()) return;
+    const auto call = calls_.emplace_back(caller_.call(*worker.miner, {}, [](Call&) { return true; }));
+    open_.push_back({call, nullptr, &worker, now_s() + limit_s, worker.missed_probes < patience()});
+  }
+
+  void start_next_deadline(const Worker& worker) {
+    const auto oldest = std::ranges::find(open_, &worker, &Copy::worker);
+    if (oldest != open_.end()) oldest->due_s = std::min(oldest->due_s, now_s() + network_.deadline_s);
   }
 
   void take_response() {
     const auto found = std::ranges::min_element(open_, {}, [](const Copy& one) { return one.call->arrived_s; });
     const Copy copy = *found;
     open_.erase(found);
-    if (!is_needed(copy)) copy.call->outcome = "not_needed";
-    copy.own->missed_probes = 0;
     if (copy.chunk != nullptr) {
-      copy.chunk->has_arrived = true;
-      copy.own->missed_chunks = 0;
+      if (!queues_.deliver(*copy.chunk)) copy.call->outcome = "not_needed";
+      copy.worker->missed_chunks = 0;
     }
-    if (!give_work(*copy.own)) idle_.push_back(copy.own);
-    employ_idle_miners();
+    start_next_deadline(*copy.worker);
+    if (!queues_.is_settled()) make_free(*copy.worker);
   }
 
-  void give_up(std::list<Copy>::iterator overdue) {
-    const Copy copy = *overdue;
-    open_.erase(overdue);
-    time_out(*copy.call);
-    if (copy.chunk == nullptr) {
-      ++copy.own->missed_probes;
-      return probe(*copy.own);
+  // Ends the worker's messages that were sent before this time. Returns the chunk of the first; null if there is none.
+  const Chunk* end_copies(Worker& worker, double before_s) {
+    const Chunk* first = nullptr;
+    open_.remove_if([&](const Copy& copy) {
+      if (copy.worker != &worker || copy.call->sent_s >= before_s) return false;
+      time_out(*copy.call);
+      if (copy.chunk == nullptr) return true;
+      if (copy.chunk->has_arrived && copy.call->outcome == "late") copy.call->outcome = "not_needed";
+      queues_.give_up(*copy.chunk, *worker.miner, first == nullptr ? 1 : 0);
+      if (first == nullptr) first = copy.chunk;
+      return true;
+    });
+    start_next_deadline(worker);
+    return first;
+  }
+
+  void give_up(Worker& worker) {
+    const Chunk* const chunk = end_copies(worker, kNever);
+    if (chunk == nullptr) {
+      ++worker.missed_probes;
+      return probe(worker);
     }
-    copy.own->is_for_all = true;
-    if (!is_needed(copy) && copy.call->outcome == "late") copy.call->outcome = "not_needed";
-    if (is_needed(copy) && !is_open(*copy.chunk) && copy.chunk->returns < network_.reassign)
-      queues_.push_back({nullptr, copy.chunk->shards, copy.chunk->returns + 1});
-    employ_idle_miners();
-    ++copy.own->missed_chunks;
-    if (copy.own->missed_chunks < patience() && !is_too_slow(*copy.own->miner, copy.chunk->shards.count))
-      probe(*copy.own);
+    worker.machine->free_s = 0;
+    worker.is_overdue = true;
+    queues_.abandon(*worker.miner);
+    employ_waiting_workers();
+    if (++worker.missed_chunks < patience() && !is_too_slow(worker, chunk->shards)) probe(worker);
+  }
+
+  void take_notice(std::list<Notice>::iterator due) {
+    const Notice notice = *due;
+    for (const Copy& copy : open_)
+      if (copy.call->node == notice.miner && copy.call->handled_s > now_s())
+        due->time_s = std::max(due->time_s, copy.call->handled_s + 1e-9);
+    if (due->time_s > notice.time_s) return;
+    notices_.erase(due);
+    std::vector<Worker*> own;
+    for (Worker& worker : workers_)
+      if (worker.miner == notice.miner) own.push_back(&worker);
+    if (notice.kind != Notice::is_present)
+      for (Worker* worker : own) end_copies(*worker, notice.miner->up_s);
+    if (notice.kind == Notice::has_left) {
+      queues_.abandon(*notice.miner);
+      return employ_waiting_workers();
+    }
+    for (Worker* worker : own) {
+      if (notice.kind == Notice::is_present && !network_.notices_leave && (worker->is_overdue || open_of(worker) > 0))
+        continue;
+      if (worker->is_overdue) end_copies(*worker, kNever);  // its probe
+      worker->missed_chunks = 0;
+      make_free(*worker);
+    }
   }
 
   const Network& network_;
   std::size_t round_;
   Caller caller_;
-  std::deque<Queue> queues_;
-  std::deque<Chunk> chunks_;
-  std::list<Copy> open_;
-  std::list<Queue*> idle_;
+  Queues queues_;
+  std::deque<Worker> workers_;
+  std::list<Worker*> waiting_;
+  std::list<Copy> open_;  // in the order of sending
+  std::list<Notice> notices_;
   Calls calls_;
 };
 

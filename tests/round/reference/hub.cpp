@@ -2,6 +2,7 @@
 // The coordinator talks to each miner itself, in rounds or asynchronously (docs/faults.md).
 #include "round/reference/reference.hpp"
 
+#include <iterator>
 #include <map>
 #include <set>
 
@@ -18,14 +19,18 @@ class HubRound {
   explicit HubRound(const Network& network) : network_(network), caller_(network) {
     for (const Node& miner : network.miners) by_stake_.push_back(&miner);
     std::ranges::sort(by_stake_, std::greater{}, [](const Node* miner) { return miner->shards.count; });
+    std::ranges::remove_copy_if(by_stake_, std::back_inserter(participants_), &Node::has_left);
   }
 
   Calls run() {
-    const std::size_t miners = by_stake_.size();
+    const std::vector<Range> allocated = allocate(network_);
+    const std::size_t miners = participants_.size();
     std::map<const Node*, std::vector<Range>> work;
-    for (std::size_t rank = 0; rank < miners; ++rank)
-      for (std::size_t copy = 0; copy < std::min(network_.copies, miners); ++copy)
-        work[by_stake_[(rank + copy) % miners]].push_back(by_stake_[rank]->shards);
+    // A miner's own shards come first.
+    for (std::size_t copy = 0; copy < std::min(network_.copies, miners); ++copy)
+      for (std::size_t rank = 0; rank < miners; ++rank)
+        work[participants_[(rank + copy) % miners]].push_back(
+            allocated[static_cast<std::size_t>(participants_[rank] - network_.miners.data())]);
     for (std::size_t attempt = 0; attempt <= network_.reassign && !is_served(); ++attempt)
       collect(attempt == 0 ? work : reassigned());
     return calls_;
@@ -49,15 +54,25 @@ class HubRound {
   }
 
   [[nodiscard]] bool is_served() const {
-    return !calls_.empty() && (missing().empty() || answered().size() >= quorum_of(network_, by_stake_.size()));
+    return !calls_.empty() && (missing().empty() || answered().size() >= quorum_of(network_, participants_.size()));
   }
 
-  // Lost shards go to the next miners by stake that have responded, one range each.
+  // Whether it is present, and has not been asked since it came.
+  [[nodiscard]] bool is_idle(const Node& miner) const {
+    const double came_s = miner.leaves && miner.up_s <= now_s() ? miner.up_s : 0;
+    return !miner.has_left() &&
+           std::ranges::none_of(calls_, [&](const auto& call) { return call->node == &miner && call->sent_s >= came_s; });
+  }
+
+  // Lost shards go to the next miners by stake, one range each. Idle miners help if too few have responded.
   [[nodiscard]] std::map<const Node*, std::vector<Range>> reassigned() const {
     std::set<const Node*> free;
-    for (const auto& call : answered()) free.insert(call->node);
-    std::map<const Node*, std::vector<Range>> work;
+    for (const auto& call : answered())
+      if (!call->node->has_left()) free.insert(call->node);
     const auto lost = missing();
+    for (const Node* miner : by_stake_)
+      if (free.size() < lost.size() && is_idle(*miner)) free.insert(miner);
+    std::map<const Node*, std::vector<Range>> work;
     for (std::size_t rank = 0; rank < by_stake_.size(); ++rank)
       for (const auto& [first, held] : lost) {
         if (held.first != by_stake_[rank] || free.empty()) continue;
@@ -66,6 +81,12 @@ class HubRound {
         work[by_stake_[next]] = {held.second};
       }
     return work;
+  }
+
+  // When the coordinator learns that the miner has left with this call.
+  [[nodiscard]] double notice_s(const Call& call) const {
+    const bool is_noticed = network_.notices_leave && call.node->leaves && call.outcome.empty() && call.handled_s == 0;
+    return is_noticed ? call.node->fails_s(call.sent_s) + call.node->latency_s : kNever;
   }
 
   void collect(const std::map<const Node*, std::vector<Range>>& work) {
@@ -79,14 +100,20 @@ class HubRound {
       const auto& [miner, ranges] = *std::next(work.begin(), static_cast<std::ptrdiff_t>(index));
       calls_[earlier + index] = caller_.call_miner(*miner, ranges);
     }
-    std::size_t open = work.size();
-    while (open > 0 && !is_served() && caller_.next_response(deadline_s)) --open;
+    const auto is_open = [](const auto& call) { return call->outcome.empty(); };
+    while (std::ranges::any_of(calls_, is_open) && !is_served()) {
+      const auto leaving = std::ranges::min_element(calls_, {}, [this](const auto& call) { return notice_s(*call); });
+      const double until_s = std::min(deadline_s, notice_s(**leaving));
+      if (caller_.next_response(until_s)) continue;
+      if (until_s == deadline_s) break;
+      if ((*leaving)->handled_s == 0) time_out(**leaving);
+    }
     end_calls(calls_, is_served() ? "not_needed" : "late");
   }
 
   const Network& network_;
   Caller caller_;
-  std::vector<const Node*> by_stake_;
+  std::vector<const Node*> by_stake_, participants_;
   Calls calls_;
 };
 

@@ -29,6 +29,7 @@ std::vector<Node> read_nodes(sg::NetZone& zone) {
       *number = read_number();
     node.shards = {shards, read_count()};
     shards += node.shards.count;
+    std::cin >> node.cores >> node.leaves;
     const std::string name = std::to_string(sg::Engine::get_instance()->get_host_count());
     node.host = zone.create_host(name, node.speed_flops);
     sg::SplitDuplexLink* const link = zone.create_split_duplex_link(name, node.bandwidth_bps / 8);
@@ -42,8 +43,8 @@ std::vector<Node> read_nodes(sg::NetZone& zone) {
 Network read_network() {
   Network network;
   std::cin >> network.way >> network.switches_off >> network.rounds >> network.copies >> network.reassign >>
-      network.buffer >> network.shard_bytes >> network.update_bytes;
-  for (double* number : {&network.shard_flop, &network.quorum, &network.deadline_s, &network.wait_s})
+      network.buffer >> network.update_bytes;
+  for (double* number : {&network.quorum, &network.deadline_s, &network.wait_s})
     *number = read_number();
   sg::NetZone* const zone = sg::create_star_zone("zone");
   network.hub = read_nodes(*zone).at(0);
@@ -52,6 +53,11 @@ Network read_network() {
   for (std::vector<Node>& level : network.levels) level = read_nodes(*zone);
   zone->seal();
   std::cin >> network.message_s >> network.chunk >> network.backups >> network.steals >> network.probes;
+  std::cin >> network.prefetch >> network.per_core >> network.shares_queue >> network.notices_leave;
+  network.shard_flops.resize(read_count());
+  std::ranges::generate(network.shard_flops, read_number);
+  network.shard_bytes.resize(network.shard_flops.size());
+  std::ranges::generate(network.shard_bytes, read_count);
   network.drawn.assign(read_count(), std::vector<std::size_t>(network.miners.size()));
   for (std::vector<std::size_t>& order : network.drawn) std::ranges::generate(order, read_count);
   return network;

@@ -18,18 +18,25 @@ namespace sg = simgrid::s4u;
 
 inline constexpr double kNever = std::numeric_limits<double>::infinity();
 
+[[nodiscard]] inline double now_s() {
+  return sg::Engine::get_clock();
+}
+
 struct Range {
   std::uint64_t first = 0, count = 0;
 };
 
 struct Node {
   double speed_flops = 1, latency_s = 0, bandwidth_bps = 0;
-  double down_s = kNever, up_s = kNever;  ///< its one crash
+  double down_s = kNever, up_s = kNever;  ///< its one outage
   Range shards;                           ///< of a miner; their number is also its stake
+  std::size_t cores = 1;
+  bool leaves = false;  ///< otherwise it crashes
   sg::Host* host = nullptr;
 
   /// The first time from `from_s` on at which it is down.
   [[nodiscard]] double fails_s(double from_s) const { return from_s < up_s ? std::max(from_s, down_s) : kNever; }
+  [[nodiscard]] bool has_left() const { return leaves && fails_s(now_s()) <= now_s(); }
 };
 
 struct Network {
@@ -37,14 +44,16 @@ struct Network {
   /// If it is false, the transfers of a miner that is down keep their share of the links, and fail when they end.
   bool switches_off = false;
   std::size_t rounds = 1, copies = 1, reassign = 0, buffer = 1;
-  double shard_flop = 0, quorum = 1, deadline_s = kNever, wait_s = kNever;
-  std::uint64_t shard_bytes = 0, update_bytes = 0;
+  double quorum = 1, deadline_s = kNever, wait_s = kNever;
+  std::uint64_t update_bytes = 0;
+  std::vector<double> shard_flops;
+  std::vector<std::uint64_t> shard_bytes;
   Node hub;
   std::vector<Node> miners;
   std::vector<std::vector<Node>> levels;  ///< of aggregators, from the lowest
   double message_s = 0;
-  std::size_t chunk = 1, backups = 0;
-  bool steals = true, probes = false;
+  std::size_t chunk = 1, backups = 0, prefetch = 0;
+  bool steals = true, probes = false, per_core = false, shares_queue = false, notices_leave = false;
   std::vector<std::vector<std::size_t>> drawn;  ///< with dispatch, for each round: the miners in the order for ties
 };
 
@@ -61,8 +70,15 @@ struct Call : Times {
   const Node* node = nullptr;
   std::vector<Range> ranges;
   std::uint64_t response_bytes = 0;
+  double handled_s = 0;  ///< its response waits for a busy coordinator until then
   std::vector<sg::ActorPtr> actors;
   Calls below;  ///< those that an aggregator has made for it
+};
+
+/// Cores that compute one call at a time, in the order of arrival.
+struct Machine {
+  std::size_t cores = 1;
+  double free_s = 0;
 };
 
 /// Makes calls from the current actor, and waits for their responses.
@@ -74,6 +90,7 @@ class Caller {
   explicit Caller(const Network& network) : network_(network) {}
   std::shared_ptr<Call> call(const Node& node, const std::vector<Range>& ranges, const Work& work);
   std::shared_ptr<Call> call_miner(const Node& miner, const std::vector<Range>& ranges);
+  std::shared_ptr<Call> call_miner(const Node& miner, const std::vector<Range>& ranges, const std::shared_ptr<Machine>& machine);
   /// Waits for one more response. Returns false if none comes before that time.
   bool next_response(double until_s);
   /// Drops the messages that it has not handled yet.
@@ -90,9 +107,12 @@ void time_out(Call& call);
 /// Stops the transfers and the work of the calls that are still open. They get this outcome unless their node failed.
 void end_calls(const Calls& calls, const std::string& outcome);
 
-[[nodiscard]] inline double now_s() {
-  return sg::Engine::get_clock();
-}
+/// Divides the shards among the miners that are present, by the largest remainders of their stakes. \return [miners]
+[[nodiscard]] std::vector<Range> allocate(const Network& network);
+[[nodiscard]] std::uint64_t bytes_of(const Network& network, const std::vector<Range>& ranges);
+/// The cores take the shards in order, each when it is free.
+[[nodiscard]] double flop_of_busiest_core(const Network& network, const std::vector<Range>& ranges, std::size_t cores);
+
 [[nodiscard]] sg::Mailbox* new_mailbox();
 [[nodiscard]] std::size_t quorum_of(const Network& network, std::size_t asked);
 /// The order in which the messages of a request are sent. \param request counts from 1.

@@ -132,7 +132,7 @@ void run_ring(const Network& network) {
       member = {};
       member.node = &network.miners[members.size()];
       member.sent_s = member.began_s = began_s;
-      member.done_s = began_s + network.shard_flop / member.node->speed_flops;
+      member.done_s = began_s + network.shard_flops.front() / member.node->speed_flops;
       members.push_back(&member);
     }
     run_round_of_ring(network, members);

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+// Law 4 for /protocol/dispatch: a free miner gets the shards that wait, and a busy or overdue one gets none.
+#include "stress/checker/chunks.hpp"
+
+namespace stakemine::stress::checker {
+namespace {
+
+std::uint32_t patience_of(const CheckedRun& run) {
+  return run.config.protocol.dispatch->probe ? run.config.protocol.reassign + 2 : 1;
+}
+
+// Whether the miner was down, or may have been, at some time between the two.
+bool may_have_failed(const CheckedRun& run, std::uint32_t miner, double from_s, double until_s) {
+  if (run.outages.empty()) return !run.config.faults.churn.empty();
+  const double fails_s = run.outages[miner].failed.first_s(from_s);
+  return fails_s != kNoTime && not_after(fails_s, until_s);
+}
+
+/// Counts the chunks of one miner at a given time.
+class OpenChunks {
+ public:
+  explicit OpenChunks(const Chunks& own) {
+    for (const Assignment* work : own) {
+      sent_s_.push_back(work->sent_s);
+      ended_s_.push_back(work->ended_s);
+      if (work->arrived_s == kNoTime) missed_s_.push_back(work->ended_s);
+    }
+    std::ranges::sort(ended_s_);
+    std::ranges::sort(missed_s_);
+  }
+  /// After all that happens at this time.
+  [[nodiscard]] double open(double time_s) const { return until(sent_s_, time_s) - until(ended_s_, time_s); }
+  [[nodiscard]] double missed(double time_s) const { return until(missed_s_, time_s); }
+
+ private:
+  static double until(const std::vector<double>& times_s, double time_s) {
+    return static_cast<double>(std::ranges::upper_bound(times_s, time_s) - times_s.begin());
+  }
+  std::vector<double> sent_s_, ended_s_, missed_s_;
+};
+
+// A miner that failed a check may have lost the right to steal.
+bool may_steal(const ChunkRound& chunks, std::uint32_t miner) {
+  const auto& reputation = chunks.run.config.protocol.reputation;
+  const bool weighs = reputation && std::ranges::count(reputation->applies_to, protocol::AppliesTo::allocation) > 0;
+  return !weighs || chunks.run.first_rejection[miner] >= chunks.round.number;
+}
+
+// Whether the coordinator hears of a miner one latency after its return.
+bool hears_at_once(const ChunkRound& chunks) {
+  const CheckedRun& run = chunks.run;
+  if (!run.is_simulated || run.message_s > 0 || run.config.faults.concern_messages() || !run.is_star) return false;
+  const auto& leader = chunks.round.leader;
+  return !leader || run.outages[run.population.size() + *leader].paused.first_s(chunks.round.began_s) == kNoTime;
+}
+
+void check_free_miner(const ChunkRound& chunks, std::uint32_t miner, const Chunks& own, double waiting_until_s,
+                      const LawCheck& law) {
+  const CheckedRun& run = chunks.run;
+  const MinerOutages& outages = run.outages[miner];
+  const OpenChunks count{own};
+  const double workers = run.workers_of(miner), start_s = chunks.first_work.front()->sent_s;
+  const double until_s = std::min({waiting_until_s, chunks.quorum_s, chunks.round.leader_may_fail_s});
+  const auto expect_busy = [&](double time_s, double least) {
+    if (not_after(until_s, time_s) || outages.away.first_s(time_s) <= time_s) return;
+    law.expect_between(count.open(time_s), least, kNoTime, "a free miner gets the shards that wait",
+                       {chunks.round.number, miner});
+  };
+  // Without stealing, shards that are never sent have lost their miner, so that everybody may take them in the end.
+  if (!chunks.rules.steal) {
+    if (until_s == kNoTime && !own.empty() && count.missed(kNoTime) == 0) expect_busy(own.back()->ended_s, 1);
+    return;
+  }
+  if (run.is_simulated) expect_busy(start_s, workers);
+  for (const Assignment* work : own)
+    if (work->arrived_s != kNoTime)
+      expect_busy(work->arrived_s, chunks.rules.per_core ? workers - count.missed(work->arrived_s) : 1);
+  if (!hears_at_once(chunks)) return;
+  for (double down_s = outages.failed.first_s(start_s); down_s < std::min(until_s, chunks.round.virtual_time_s);) {
+    const double back_s = outages.failed.end_s(down_s), heard_s = back_s + run.population.latency_s[miner];
+    if (back_s == kNoTime) return;
+    down_s = outages.failed.first_s(back_s);
+    if (!not_after(down_s, heard_s)) expect_busy(heard_s + slack_s(heard_s), 1);
+  }
+}
+
+void check_busy_miner(const ChunkRound& chunks, const Chunks& own, const LawCheck& law) {
+  const OpenChunks count{own};
+  const double room = chunks.run.workers_of(own.front()->miner) * (1 + chunks.rules.prefetch);
+  for (const Assignment* work : own)
+    law.expect(count.open(work->sent_s) <= room, "a miner gets a chunk only after its response or deadline", *work);
+}
+
+// Probes are not in the history, but they take time. A miner that has delivered a chunk is fast enough for another one
+// of that size, so the round must not give up shards without waiting for its probes.
+void check_overdue_miner(const ChunkRound& chunks, const Chunks& own, double waiting_until_s, const LawCheck& law) {
+  const CheckedRun& run = chunks.run;
+  const Assignment* overdue = nullptr;  // the last chunk that it has missed
+  std::uint64_t missed = 0, largest_delivered = 0;
+  for (const Assignment* work : own) {
+    if (overdue != nullptr && work->sent_s < overdue->ended_s) continue;  // It was prefetched.
+    // A miner that comes back announces itself.
+    if (missed > 0 && may_have_failed(run, work->miner, overdue->sent_s, work->sent_s)) missed = 0;
+    law.expect(missed < patience_of(run), "a miner that misses too many chunks gets no more", *work);
+    if (missed > 0 && run.is_simulated)
+      law.expect(not_after(overdue->ended_s + 2 * run.population.latency_s[work->miner], work->sent_s),
+                 "an overdue miner gets a chunk only after a probe", *work, overdue->ended_s);
+    missed = work->arrived_s == kNoTime && chunks.is_overdue(*work) ? missed + 1 : 0;
+    if (missed > 0) overdue = work;
+    if (work->arrived_s != kNoTime) largest_delivered = std::max(largest_delivered, work->shards);
+  }
+  if (waiting_until_s != kNoTime || chunks.may_end_early() || !run.costs.are_equal()) return;
+  if (missed > 0 && missed < patience_of(run) && overdue->shards <= largest_delivered &&
+      !may_have_failed(run, overdue->miner, overdue->sent_s, kNoTime))
+    law.expect(not_after(overdue->ended_s + patience_of(run) * run.deadline_s, chunks.round.virtual_time_s),
+               "an overdue miner is probed while shards wait", *overdue, chunks.round.virtual_time_s);
+}
+
+}  // namespace
+
+double longest_probing_s(const CheckedRun& run, const CheckedRound& round) {
+  const bool probes = run.is_dispatched && run.config.protocol.dispatch->probe;
+  return probes && round.lost_shards > 0 && run.deadline_s != kNoTime ? patience_of(run) * run.deadline_s : 0;
+}
+
+void check_turns(const ChunkRound& chunks, double waiting_until_s, const LawCheck& law) {
+  const CheckedRun& run = chunks.run;
+  for (const auto& [miner, own] : chunks.of_miners) check_busy_miner(chunks, own, law);
+  std::map<std::uint32_t, Chunks> first_work;
+  for (const Assignment* work : chunks.first_work) first_work[work->miner].push_back(work);
+  // The history does not show which core is overdue.
+  for (const auto& [miner, own] : first_work)
+    if (run.workers_of(miner) == 1) check_overdue_miner(chunks, own, waiting_until_s, law);
+  for (std::uint32_t miner = 0; miner < run.population.size() && !run.outages.empty(); ++miner)
+    if ((first_work.contains(miner) || always_may_work(run, miner)) && may_steal(chunks, miner))
+      check_free_miner(chunks, miner, first_work[miner], waiting_until_s, law);
+}
+
+}  // namespace stakemine::stress::checker

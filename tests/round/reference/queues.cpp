@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "round/reference/queues.hpp"
+
+namespace reference {
+
+Queues::Queues(const Network& network, std::size_t round) : network_(network) {
+  if (network.shares_queue) {
+    queues_.push_back({nullptr, {0, network.shard_flops.size()}});
+    return;
+  }
+  const std::vector<Range> allocated = allocate(network);
+  for (const std::size_t miner : network.drawn[round - 1])
+    queues_.push_back({&network.miners[miner], allocated[miner], 0, network.steals});
+}
+
+bool Queues::shards_wait() const {
+  return std::ranges::any_of(queues_, [](const Queue& queue) { return queue.shards.count > 0; });
+}
+
+bool Queues::is_settled() const {
+  return delivered_ >= quorum_of(network_, network_.shard_flops.size()) ||
+         (!shards_wait() && std::ranges::none_of(chunks_, &Chunk::is_open));
+}
+
+// A shared queue is everybody's own, but chunks that have returned come before it.
+Queues::Queue& Queues::own_queue(const Node& miner) {
+  if (!network_.shares_queue) return *std::ranges::find(queues_, &miner, &Queue::miner);
+  const auto returned =
+      std::find_if(queues_.begin() + 1, queues_.end(), [](const Queue& queue) { return queue.shards.count > 0; });
+  return returned == queues_.end() ? queues_.front() : *returned;
+}
+
+bool Queues::has_own_shards(const Node& miner) {
+  return own_queue(miner).shards.count > 0;
+}
+
+// A miner takes the beginning of its own queue, or the end of the longest one.
+Chunk* Queues::cut(const Node& miner, std::uint64_t most_shards) {
+  Queue& own = own_queue(miner);
+  Queue* from = &own;
+  for (Queue& other : queues_)
+    if (own.shards.count == 0 && other.is_for_all && other.shards.count > from->shards.count) from = &other;
+  const std::uint64_t count = std::min(most_shards, from->shards.count);
+  if (count == 0) return nullptr;
+  from->shards.count -= count;
+  chunks_.push_back(
+      {{from->shards.first + (from == &own ? 0 : from->shards.count), count}, from->returns, network_.copies - 1});
+  if (from == &own) own.shards.first += count;
+  return &chunks_.back();
+}
+
+Chunk* Queues::take(const Node& miner, std::uint64_t most_shards, std::size_t open) {
+  const auto oldest = [&](const auto& is_wanted) -> Chunk* {
+    for (Chunk& chunk : chunks_)
+      if (chunk.is_open() && !chunk.holders.contains(&miner) && is_wanted(chunk)) return &chunk;
+    return nullptr;
+  };
+  Chunk* chunk = oldest([](const Chunk& one) { return one.unsent_replicas > 0; });
+  if (chunk != nullptr) --chunk->unsent_replicas;
+  if (chunk == nullptr) chunk = cut(miner, most_shards);
+  if (chunk == nullptr && open == 0 && !shards_wait()) {
+    chunk = oldest([this](const Chunk& one) { return one.backups < network_.backups; });
+    if (chunk != nullptr) ++chunk->backups;
+  }
+  if (chunk != nullptr) chunk->holders.insert(&miner);
+  return chunk;
+}
+
+bool Queues::deliver(Chunk& chunk) {
+  if (chunk.has_arrived) return network_.copies > 1;
+  chunk.has_arrived = true;
+  delivered_ += chunk.shards.count;
+  return true;
+}
+
+void Queues::give_up(Chunk& chunk, const Node& miner, std::size_t retries) {
+  chunk.holders.erase(&miner);
+  if (!chunk.has_arrived && !chunk.is_open() && chunk.returns + retries <= network_.reassign)
+    queues_.push_back({nullptr, chunk.shards, chunk.returns + retries});
+}
+
+void Queues::abandon(const Node& miner) {
+  own_queue(miner).is_for_all = true;
+}
+
+}  // namespace reference

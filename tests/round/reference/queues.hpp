@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Decides which shards a free worker gets under `dispatch`. It sends nothing.
+#pragma once
+
+#include "round/reference/reference.hpp"
+
+#include <deque>
+#include <set>
+
+namespace reference {
+
+struct Chunk {
+  Range shards;
+  std::size_t returns = 0;
+  std::size_t unsent_replicas = 0, backups = 0;
+  std::set<const Node*> holders{};  ///< the miners that compute it, or have delivered it
+  bool has_arrived = false;
+
+  [[nodiscard]] bool is_open() const { return !has_arrived && (!holders.empty() || unsent_replicas > 0); }
+};
+
+class Queues {
+ public:
+  Queues(const Network& network, std::size_t round);
+
+  [[nodiscard]] bool has_own_shards(const Node& miner);
+  /// Returns null if there is no work for the worker. \param open the number of chunks that it has.
+  Chunk* take(const Node& miner, std::uint64_t most_shards, std::size_t open);
+  /// Returns whether this copy counts.
+  bool deliver(Chunk& chunk);
+  /// \param retries the number that it uses if it returns.
+  void give_up(Chunk& chunk, const Node& miner, std::size_t retries);
+  /// From now on, others may take the queue of this miner.
+  void abandon(const Node& miner);
+  [[nodiscard]] bool is_settled() const;
+
+ private:
+  struct Queue {
+    const Node* miner = nullptr;  // null: the shared queue, or a chunk that has returned
+    Range shards;
+    std::size_t returns = 0;
+    bool is_for_all = true;
+  };
+
+  [[nodiscard]] bool shards_wait() const;
+  [[nodiscard]] Queue& own_queue(const Node& miner);
+  [[nodiscard]] Chunk* cut(const Node& miner, std::uint64_t most_shards);
+
+  const Network& network_;
+  std::deque<Queue> queues_;
+  std::deque<Chunk> chunks_;  // the oldest first
+  std::uint64_t delivered_ = 0;
+};
+
+}  // namespace reference

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+// Which shards a miner gets, and what they cost (docs/allocation.md, docs/network.md).
+#include "round/reference/reference.hpp"
+
+#include <numeric>
+
+namespace reference {
+
+std::uint64_t bytes_of(const Network& network, const std::vector<Range>& ranges) {
+  std::uint64_t bytes = 0;
+  for (const Range& range : ranges)
+    for (std::uint64_t shard = range.first; shard < range.first + range.count; ++shard)
+      bytes += network.shard_bytes[shard];
+  return bytes;
+}
+
+double flop_of_busiest_core(const Network& network, const std::vector<Range>& ranges, std::size_t cores) {
+  std::vector<double> busy(cores);
+  for (const Range& range : ranges)
+    for (std::uint64_t shard = range.first; shard < range.first + range.count; ++shard)
+      *std::ranges::min_element(busy) += network.shard_flops[shard];
+  return std::ranges::max(busy);
+}
+
+std::vector<Range> allocate(const Network& network) {
+  const std::uint64_t shards = network.shard_flops.size();
+  std::vector<std::uint64_t> stakes, remainders;
+  for (const Node& miner : network.miners) stakes.push_back(miner.has_left() ? 0 : miner.shards.count);
+  const std::uint64_t total = std::accumulate(stakes.begin(), stakes.end(), std::uint64_t{0});
+  std::vector<Range> ranges;
+  std::uint64_t left = shards;
+  for (const std::uint64_t stake : stakes) {
+    left -= ranges.emplace_back(Range{0, shards * stake / total}).count;
+    remainders.push_back(shards * stake % total);
+  }
+  for (; left > 0; --left) {
+    const auto largest = std::ranges::max_element(remainders);
+    ++ranges[static_cast<std::size_t>(largest - remainders.begin())].count;
+    *largest = 0;
+  }
+  for (std::size_t miner = 1; miner < ranges.size(); ++miner)
+    ranges[miner].first = ranges[miner - 1].first + ranges[miner - 1].count;
+  return ranges;
+}
+
+}  // namespace reference
