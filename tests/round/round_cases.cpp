@@ -121,7 +121,6 @@ class CaseDrawer {
     add_new(0.1, {R"(/validators=[{"count": 4}])", "/consensus/type=quorum"});
     add_new(0.1, {"/aggregation/type=" + one_of({"coordinate_median", "centered_clipping"})});
     if (sets("/consensus/type=quorum")) add_new(0.5, {"/consensus/leader/check=" + one_of({"0", "0.5"})});
-    // No drawn hub is narrower than the leaders' own links.
     if (sets("/consensus/leader")) {
       add(0.4, {"/consensus/leader/link=own", "/validators/0/bandwidth=8000"});
       add(0.4, {"/consensus/leader/vote_after=quorum"});

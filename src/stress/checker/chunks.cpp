@@ -19,7 +19,7 @@ double latest_deadline_s(const ChunkRound& chunks, const Assignment& work) {
     const std::set<double>& ends_s = chunks.ends_s.at(work.miner);
     if (const auto own = ends_s.find(work.ended_s); own != ends_s.begin()) start_s = std::max(start_s, *std::prev(own));
   }
-  return start_s + chunks.run.deadline_s;
+  return std::min(start_s + chunks.run.deadline_s, work.sent_s + (1 + chunks.rules.prefetch) * chunks.run.deadline_s);
 }
 
 // A miner says that it leaves, and announces itself after a crash. Either takes its latency.

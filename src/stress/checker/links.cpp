@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Law 2 for links: none carries more than its bandwidth in any interval.
+#include "experiment/config/leaders.hpp"
 #include "experiment/summary/cost.hpp"
 #include "stress/checker/checked_run.hpp"
 
@@ -110,10 +111,11 @@ void check_all_traffic(const CheckedRun& run, double both_ways_bps, const LawChe
   }
 }
 
-// A leader has the link of the hub or its own, so the wider one is certain to be a limit.
-network::HubConfig widest_hub(const CheckedRun& run) {
-  const network::HubConfig configured = experiment::hub_of_config(run.config);
-  double from_hub_bps = configured.from_hub_bps(), to_hub_bps = configured.to_hub_bps();
+// If leaders have their own links, the widest of them is the limit.
+network::HubConfig link_of_hub(const CheckedRun& run) {
+  const auto leaders = experiment::leader_options(run.config);
+  if (!leaders || leaders->link == consensus::LeaderLink::hub) return experiment::hub_of_config(run.config);
+  double from_hub_bps = 1, to_hub_bps = 1;
   for (const CheckedRound& round : run.rounds) {
     if (!round.leader) continue;
     from_hub_bps = std::max(from_hub_bps, upload_bps(run.population, run.population.size() + *round.leader));
@@ -123,7 +125,7 @@ network::HubConfig widest_hub(const CheckedRun& run) {
 }
 
 void check_link_of_hub(const CheckedRun& run, const LawCheck& law) {
-  const network::HubConfig hub = widest_hub(run);
+  const network::HubConfig hub = link_of_hub(run);
   LinkLoads loads;
   for (const Assignment& work : run.assignments) add_transfers(run, work, 0, loads);
   loads.to_miners.check(hub.from_hub_bps(), "assignments are no faster than the hub's link", law);

@@ -138,9 +138,11 @@ class ChunkRound {
     open_.push_back({call, nullptr, &worker, now_s() + limit_s, worker.missed_probes < patience()});
   }
 
-  void start_next_deadline(const Worker& worker) {
+  // A chunk that was sent later does not come before the oldest one.
+  void start_next_deadline(const Worker& worker, double sent_s) {
     const auto oldest = std::ranges::find(open_, &worker, &Copy::worker);
-    if (oldest != open_.end()) oldest->due_s = std::min(oldest->due_s, now_s() + network_.deadline_s);
+    if (oldest == open_.end() || oldest->chunk == nullptr) return;
+    if (sent_s <= oldest->call->sent_s) oldest->due_s = now_s() + network_.deadline_s;
   }
 
   void take_response() {
@@ -148,10 +150,10 @@ class ChunkRound {
     const Copy copy = *found;
     open_.erase(found);
     if (copy.chunk != nullptr) {
-      if (!queues_.deliver(*copy.chunk)) copy.call->outcome = "not_needed";
+      if (!queues_.deliver(*copy.chunk, *copy.call->node)) copy.call->outcome = "not_needed";
       copy.worker->missed_chunks = 0;
     }
-    start_next_deadline(*copy.worker);
+    start_next_deadline(*copy.worker, copy.call->sent_s);
     if (!queues_.is_settled()) make_free(*copy.worker);
   }
 
@@ -167,7 +169,7 @@ class ChunkRound {
       if (first == nullptr) first = copy.chunk;
       return true;
     });
-    start_next_deadline(worker);
+    if (first != nullptr) start_next_deadline(worker, 0);
     return first;
   }
 
@@ -204,7 +206,6 @@ class ChunkRound {
       if (notice.kind == Notice::is_present && !network_.notices_leave && (worker->is_overdue || open_of(worker) > 0))
         continue;
       if (worker->is_overdue) end_copies(*worker, kNever);  // its probe
-      worker->missed_chunks = 0;
       make_free(*worker);
     }
   }

@@ -34,7 +34,7 @@ bool Queues::has_own_shards(const Node& miner) {
   return own_queue(miner).shards.count > 0;
 }
 
-// A miner takes the beginning of its own queue, or the end of the longest one.
+// A miner takes the beginning of its own queue, or the end of the longest one or of a chunk that has returned.
 Chunk* Queues::cut(const Node& miner, std::uint64_t most_shards) {
   Queue& own = own_queue(miner);
   Queue* from = &own;
@@ -43,9 +43,10 @@ Chunk* Queues::cut(const Node& miner, std::uint64_t most_shards) {
   const std::uint64_t count = std::min(most_shards, from->shards.count);
   if (count == 0) return nullptr;
   from->shards.count -= count;
+  const bool takes_beginning = from == &own && (own.miner != nullptr || from == &queues_.front());
   chunks_.push_back(
-      {{from->shards.first + (from == &own ? 0 : from->shards.count), count}, from->returns, network_.copies - 1});
-  if (from == &own) own.shards.first += count;
+      {{from->shards.first + (takes_beginning ? 0 : from->shards.count), count}, from->returns, network_.copies - 1});
+  if (takes_beginning) own.shards.first += count;
   return &chunks_.back();
 }
 
@@ -60,14 +61,16 @@ Chunk* Queues::take(const Node& miner, std::uint64_t most_shards, std::size_t op
   if (chunk == nullptr) chunk = cut(miner, most_shards);
   if (chunk == nullptr && open == 0 && !shards_wait()) {
     chunk = oldest([this](const Chunk& one) { return one.backups < network_.backups; });
-    if (chunk != nullptr) ++chunk->backups;
+    if (chunk == nullptr) return nullptr;
+    ++chunk->backups;
+    chunk->with_backup.insert(&miner);
   }
   if (chunk != nullptr) chunk->holders.insert(&miner);
   return chunk;
 }
 
-bool Queues::deliver(Chunk& chunk) {
-  if (chunk.has_arrived) return network_.copies > 1;
+bool Queues::deliver(Chunk& chunk, const Node& miner) {
+  if (chunk.has_arrived) return network_.copies > 1 && !chunk.with_backup.contains(&miner);
   chunk.has_arrived = true;
   delivered_ += chunk.shards.count;
   return true;
@@ -75,6 +78,7 @@ bool Queues::deliver(Chunk& chunk) {
 
 void Queues::give_up(Chunk& chunk, const Node& miner, std::size_t retries) {
   chunk.holders.erase(&miner);
+  chunk.with_backup.erase(&miner);
   if (!chunk.has_arrived && !chunk.is_open() && chunk.returns + retries <= network_.reassign)
     queues_.push_back({nullptr, chunk.shards, chunk.returns + retries});
 }

@@ -14,6 +14,7 @@ struct Chunk {
   std::size_t returns = 0;
   std::size_t unsent_replicas = 0, backups = 0;
   std::set<const Node*> holders{};  ///< the miners that compute it, or have delivered it
+  std::set<const Node*> with_backup{};
   bool has_arrived = false;
 
   [[nodiscard]] bool is_open() const { return !has_arrived && (!holders.empty() || unsent_replicas > 0); }
@@ -27,7 +28,7 @@ class Queues {
   /// Returns null if there is no work for the worker. \param open the number of chunks that it has.
   Chunk* take(const Node& miner, std::uint64_t most_shards, std::size_t open);
   /// Returns whether this copy counts.
-  bool deliver(Chunk& chunk);
+  bool deliver(Chunk& chunk, const Node& miner);
   /// \param retries the number that it uses if it returns.
   void give_up(Chunk& chunk, const Node& miner, std::size_t retries);
   /// From now on, others may take the queue of this miner.
