@@ -183,11 +183,11 @@ class Dispatch(unittest.TestCase):
         self.assertAlmostEqual(end_s(tables), 100 * (1 + 2 * losses * (1 + losses)), delta=25)
 
     def test_miners_work_again_after_an_outage(self) -> None:
-        # The second chunks are overdue at 3 s. Only a paused miner answers the probe that is sent then.
-        for effect, back_s in (("pause", 4), ("crash", 5)):
+        # The second chunks are overdue at 3 s. At 4 s, a paused miner answers its probe, and a crashed one is back.
+        for effect in ("pause", "crash"):
             faults = {"churn": [{"from": 1.5, "until": 4, "effect": effect}]}
             tables = run(faults=faults, protocol=PROBING | {"deadline": 2, "reassign": 1})
-            self.assertEqual((end_s(tables), column(tables["rounds"], "lost_shards")), (back_s + 9, [0]))
+            self.assertEqual((end_s(tables), column(tables["rounds"], "lost_shards")), (4 + 9, [0]))
 
     def test_without_probes_an_overdue_miner_gets_no_more(self) -> None:
         faults = {"churn": [{"from": 1.5, "until": 4, "effect": "pause"}]}
@@ -203,11 +203,11 @@ class Dispatch(unittest.TestCase):
         tables = run(faults=faults, protocol=STEALING | {"deadline": 2})
         self.assertEqual((end_s(tables), column(tables["miners"], "reward")), (12, [4e8, 3e8, 3e8]))
 
-    def test_a_round_that_begins_without_miners_ends_at_the_deadline(self) -> None:
+    def test_a_round_that_begins_without_miners_waits_for_them(self) -> None:
         faults = {"churn": [{"from": 0, "until": 1, "effect": "leave"}]}
-        miners = [{"count": 2}, {"stake": 0.001}]  # The last one has no shard, and is back at the deadline.
+        miners = [{"count": 2}, {"stake": 0.001}]  # The last one has no shard of its own.
         tables = run(rounds=2, miners=miners, faults=faults, protocol=STEALING | {"deadline": 2, "reassign": 1})
-        self.assertEqual((end_s(tables), column(tables["rounds"], "lost_shards")), (12, [30, 0]))
+        self.assertEqual((end_s(tables), column(tables["rounds"], "lost_shards")), (1 + 2 * 10, [0, 0]))
 
     def test_one_chunk_for_each_miner_moves_its_memory_as_without_dispatch(self) -> None:
         task = LEARNING | {"training": {"type": "distributed_gradient", "worker_momentum": 0.9}}

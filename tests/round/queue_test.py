@@ -156,16 +156,16 @@ class IdleMiners(unittest.TestCase):
         self.assertEqual((lost(result), result.summary["outcomes"]["counted"]), (0, 2 * 5))
 
     def test_a_run_says_that_it_made_fewer_copies(self):
-        def findings(count):
-            return run(task=shards(1, 1), miners=[{"count": count}], protocol={"replication": {"copies": 3}}).findings
-
-        self.assertIn("fewer copies", findings(2))
-        self.assertNotIn("fewer copies", findings(3))
+        fields = {"task": shards(1, 1), "miners": [{"count": 2}, {"name": "third"}]}
+        fields["protocol"] = {"replication": {"copies": 3}}
+        self.assertIn("fewer copies", run(faults=churn(leaves("third", until=100)), **fields).findings)
+        self.assertNotIn("fewer copies", run(**fields).findings)
 
 
 class Copies(unittest.TestCase):
     def assert_one_copy_each(self, result):
-        copies = Counter((row["round"], row["miner"], row["first_shard"]) for row in result.tables["history"])
+        received = [row for row in result.tables["history"] if row["began_s"]]
+        copies = Counter((row["round"], row["miner"], row["first_shard"]) for row in received)
         self.assertEqual(max(copies.values()), 1)
 
     def test_a_slow_checker_is_replaced(self):
@@ -293,7 +293,7 @@ class Votes(unittest.TestCase):
         fields |= {"validators": [{"count": 100}], "network": {"hub": {"bandwidth": "10 Mbit/s"}}}
         result = run(protocol={"mode": "asynchronous", "asynchronous": {"buffer": 4}}, **fields)
         self.assertLess(8 * result.summary["bytes"] / end_s(result), 10e6)
-        self.assertAlmostEqual(end_s(result), end_s(run(**fields)), delta=0.7)
+        self.assertTrue(4.5 < end_s(result) < end_s(run(**fields)), end_s(result))  # The votes have about 6 MB.
 
 
 class UnequalShards(unittest.TestCase):
@@ -308,6 +308,11 @@ class UnequalShards(unittest.TestCase):
     def test_a_shared_queue_keeps_the_order_of_the_shards(self):
         for lengths, expected_s in (((4, 1, 1, 1, 1), 4), ((1, 1, 1, 1, 4), 6)):
             self.assertEqual(self.round_s(timed(*lengths), [{"count": 2}], dispatch={"queue": "shared"}), expected_s)
+
+    def test_a_shared_queue_ignores_stake(self):
+        miners = [{"stake": 1e6}, {"count": 3}]
+        result = run(rounds=100, task=shards(2, 1), miners=miners, protocol={"dispatch": {"queue": "shared"}})
+        self.assertAlmostEqual(len(rows_of(result, 0)), 50, delta=15)
 
     def test_cores_wait_for_the_slowest_shard_of_a_chunk(self):
         for protocol, expected_s in (({}, 3), ({"dispatch": {}}, 4), ({"dispatch": {"per_core": True}}, 3)):
@@ -324,6 +329,12 @@ class UnequalShards(unittest.TestCase):
     def test_a_deadline_begins_when_the_chunk_before_has_ended(self):
         result = run(task=shards(4, 1), miners=[{}], protocol={"deadline": 1.5, "dispatch": {"prefetch": 3}})
         self.assertEqual((lost(result), round(end_s(result), 5)), (0, 4.002))
+
+    def test_later_chunks_do_not_keep_a_lost_one_open(self):
+        protocol = {"deadline": 3, "reassign": 9, "dispatch": {"prefetch": 1, "probe": True}}
+        result = run(task=shards(100, 1), miners=[{"count": 2}], protocol=protocol, faults={"loss": {"rate": 0.05}})
+        missed = [row for row in result.tables["history"] if row["outcome"] == "lost"]
+        self.assertLessEqual(max(float(row["ended_s"]) - float(row["sent_s"]) for row in missed), 2 * 3)
 
     def test_prefetched_chunks_of_an_overdue_miner_use_no_retry(self):
         protocol = {"deadline": 2, "dispatch": {"prefetch": 2}}

@@ -21,13 +21,15 @@ class ChunkRound {
     for (std::size_t core = 0; core < most_cores; ++core)
       for (const std::size_t index : network.drawn[round - 1])
         if (const Node& miner = network.miners[index]; core < miner.cores)
-          workers_.push_back({&miner, std::make_shared<Machine>(network.per_core ? 1 : miner.cores)});
+          workers_.push_back({workers_.size(), &miner, std::make_shared<Machine>(network.per_core ? 1 : miner.cores)});
   }
 
   void run() {
     hand_out_first_chunks();
     while (!queues_.is_settled() && (std::ranges::any_of(open_, &Copy::is_awaited) || awaits_a_return())) {
-      const auto overdue = std::ranges::min_element(open_, {}, &Copy::due_s);
+      const auto overdue = std::ranges::min_element(open_, {}, [this](const Copy& copy) {
+        return std::pair{copy.due_s, network_.prefetch > 0 && copy.chunk != nullptr ? 1 + copy.worker->number : 0};
+      });
       const auto notice = std::ranges::min_element(notices_, {}, &Notice::time_s);
       const double due_s = overdue == open_.end() ? kNever : overdue->due_s;
       const double notice_s = notice == notices_.end() ? kNever : notice->time_s;
@@ -48,9 +50,10 @@ class ChunkRound {
 
  private:
   struct Worker {
+    std::size_t number = 0;
     const Node* miner = nullptr;
     std::shared_ptr<Machine> machine;
-    bool is_overdue = false;
+    bool is_overdue = false, is_missed = false;  // is_missed: there was work for it while it was away
     std::size_t missed_chunks = 0, missed_probes = 0;
   };
   struct Copy {
@@ -97,11 +100,21 @@ class ChunkRound {
         for (Worker& worker : workers_)
           if (open_of(&worker) == depth && (may_steal || queues_.has_own_shards(*worker.miner))) give_work(worker);
     for (Worker& worker : workers_) waiting_.push_back(&worker);
+    employ_waiting_workers();
+  }
+
+  void miss(Worker& worker) {
+    worker.is_missed = true;
+    queues_.abandon(*worker.miner);
   }
 
   bool give_work(Worker& worker) {
     const std::size_t open = open_of(&worker);
-    if (worker.is_overdue || open > network_.prefetch || worker.miner->has_left()) return false;
+    if (worker.is_overdue || worker.is_missed || open > network_.prefetch) return false;
+    if (worker.miner->has_left()) {
+      if (Queues{queues_}.take(*worker.miner, 1, open) != nullptr) miss(worker);
+      return false;
+    }
     Chunk* const chunk = queues_.take(*worker.miner, network_.chunk * worker.machine->cores, open);
     if (chunk == nullptr) return false;
     open_.push_back({calls_.emplace_back(caller_.call_miner(*worker.miner, {chunk->shards}, worker.machine)), chunk,
@@ -111,29 +124,31 @@ class ChunkRound {
 
   // Those with the fewest chunks come first, and among them the one that has waited longest.
   void employ_waiting_workers() {
+    const std::size_t sent = calls_.size();
     for (std::size_t depth = 0; depth <= network_.prefetch; ++depth)
       for (Worker* worker : std::list{waiting_})
         if (open_of(worker) == depth && give_work(*worker)) {
           waiting_.remove(worker);
           waiting_.push_back(worker);
         }
+    if (calls_.size() > sent) employ_waiting_workers();  // A new chunk may have replicas.
   }
 
   void make_free(Worker& worker) {
-    worker.is_overdue = false;
+    worker.is_overdue = worker.is_missed = false;
     worker.missed_probes = 0;
     waiting_.remove(&worker);
     if (open_of(&worker) == 0) give_work(worker);
     employ_waiting_workers();
-    while (give_work(worker)) {
-    }
+    while (give_work(worker)) continue;
     waiting_.push_back(&worker);
+    employ_waiting_workers();
   }
 
   void probe(Worker& worker) {
     double limit_s = network_.deadline_s;
     for (std::size_t missed = patience(); missed <= worker.missed_probes; ++missed) limit_s *= 2;
-    if (worker.miner->has_left()) return;
+    if (worker.miner->has_left()) return miss(worker);
     const auto call = calls_.emplace_back(caller_.call(*worker.miner, {}, [](Call&) { return true; }));
     open_.push_back({call, nullptr, &worker, now_s() + limit_s, worker.missed_probes < patience()});
   }
@@ -193,21 +208,21 @@ class ChunkRound {
         due->time_s = std::max(due->time_s, copy.call->handled_s + 1e-9);
     if (due->time_s > notice.time_s) return;
     notices_.erase(due);
-    std::vector<Worker*> own;
-    for (Worker& worker : workers_)
-      if (worker.miner == notice.miner) own.push_back(&worker);
-    if (notice.kind != Notice::is_present)
-      for (Worker* worker : own) end_copies(*worker, notice.miner->up_s);
-    if (notice.kind == Notice::has_left) {
-      queues_.abandon(*notice.miner);
-      return employ_waiting_workers();
+    for (Worker& worker : workers_) {
+      if (worker.miner != notice.miner) continue;
+      if (notice.kind != Notice::is_present) {
+        learn_of_absence(worker);
+      } else if (worker.is_missed) {
+        make_free(worker);
+      }
     }
-    for (Worker* worker : own) {
-      if (notice.kind == Notice::is_present && !network_.notices_leave && (worker->is_overdue || open_of(worker) > 0))
-        continue;
-      if (worker->is_overdue) end_copies(*worker, kNever);  // its probe
-      make_free(*worker);
-    }
+  }
+
+  // The miner has nothing that was sent before its return.
+  void learn_of_absence(Worker& worker) {
+    if (worker.miner->has_left()) queues_.abandon(*worker.miner);
+    const bool has_lost_work = end_copies(worker, worker.is_overdue ? kNever : worker.miner->up_s) != nullptr;
+    !worker.is_missed && (has_lost_work || worker.is_overdue) ? make_free(worker) : employ_waiting_workers();
   }
 
   const Network& network_;
