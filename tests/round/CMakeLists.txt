@@ -23,7 +23,7 @@ find_library(SIMGRID_LIBRARY simgrid)
 if(SIMGRID_INCLUDE_DIR AND SIMGRID_LIBRARY AND NOT STAKEMINE_SANITIZE)
   add_executable(round_reference
     reference/calls.cpp reference/hub.cpp reference/main.cpp reference/ring.cpp reference/tree.cpp
-    reference/dispatch.cpp)
+    reference/dispatch.cpp reference/queues.cpp reference/shards.cpp)
   target_include_directories(round_reference PRIVATE ${PROJECT_SOURCE_DIR}/tests)
   target_include_directories(round_reference SYSTEM PRIVATE ${SIMGRID_INCLUDE_DIR})
   target_link_libraries(round_reference PRIVATE stakemine::options stakemine_test_options ${SIMGRID_LIBRARY})
@@ -31,7 +31,10 @@ if(SIMGRID_INCLUDE_DIR AND SIMGRID_LIBRARY AND NOT STAKEMINE_SANITIZE)
     ${round_python}/reference_test.py $<TARGET_FILE:stakemine> $<TARGET_FILE:round_reference> --cases)
   stakemine_add_counted_test(Round.BusyCoordinatorAgreesWithSimGrid 20 60
     ${round_python}/reference_test.py $<TARGET_FILE:stakemine> $<TARGET_FILE:round_reference> --busy --cases)
-  set_tests_properties(Round.BusyCoordinatorAgreesWithSimGrid PROPERTIES LABELS random TIMEOUT 1800)
+  stakemine_add_counted_test(Round.QueueAgreesWithSimGrid 20 60
+    ${round_python}/reference_test.py $<TARGET_FILE:stakemine> $<TARGET_FILE:round_reference> --queue --cases)
+  set_tests_properties(Round.BusyCoordinatorAgreesWithSimGrid Round.QueueAgreesWithSimGrid
+    PROPERTIES LABELS random TIMEOUT 1800)
 else()
   foreach(name Round.AgreesWithSimGrid Round.BusyCoordinatorAgreesWithSimGrid)
     stakemine_add_skipped_test(${name} "needs SimGrid (Debian: libsimgrid-dev), and a build without sanitizers")
@@ -54,7 +57,9 @@ add_test(NAME Round.ProtectedPairsRun COMMAND ${round_python}/protected_pairs_te
 set_tests_properties(Round.LeadersFollowTheFormulas Round.ProtectedPairsRun PROPERTIES LABELS random TIMEOUT 600)
 
 add_test(NAME Round.CoordinatorHasTheKnownAnswers COMMAND ${round_python}/coordinator_test.py $<TARGET_FILE:stakemine>)
-set_tests_properties(Round.CoordinatorHasTheKnownAnswers PROPERTIES LABELS random TIMEOUT 1800)
+add_test(NAME Round.QueueHasTheKnownAnswers COMMAND ${round_python}/queue_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.CoordinatorHasTheKnownAnswers Round.QueueHasTheKnownAnswers
+  PROPERTIES LABELS random TIMEOUT 1800)
 
 add_test(NAME Round.ShardsKeepTheirLengths COMMAND ${round_python}/lengths_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.ShardsKeepTheirLengths PROPERTIES LABELS random TIMEOUT 600)

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Pay and the summary's outcomes follow from the history.
 #include "stress/checker/checked_run.hpp"
-#include "stress/checker/leaders.hpp"
 
 namespace stakemine::stress::checker {
 namespace {
@@ -20,10 +19,10 @@ void check_outcomes(const CheckedRun& run, const LawCheck& law) {
 std::vector<double> shares_of_epochs(const CheckedRun& run, std::uint64_t epoch_rounds) {
   std::vector<double> totals(run.rounds.size() / epoch_rounds + 1), shares(run.population.size());
   for (const HistoryRow& row : run.rows)
-    if (row.outcome == Outcome::counted) totals[(row.round - 1) / epoch_rounds] += static_cast<double>(row.shards);
+    if (row.outcome == Outcome::counted) totals[(row.round - 1) / epoch_rounds] += run.costs.mean_shards(row);
   for (const HistoryRow& row : run.rows)
     if (row.outcome == Outcome::counted && row.shards > 0)
-      shares[row.miner] += static_cast<double>(row.shards) / totals[(row.round - 1) / epoch_rounds];
+      shares[row.miner] += run.costs.mean_shards(row) / totals[(row.round - 1) / epoch_rounds];
   return shares;
 }
 
@@ -41,7 +40,7 @@ void check_pay(const CheckedRun& run, const LawCheck& law) {
   const std::uint64_t epoch_rounds = rules.rounds_per_epoch.value_or(1);
   // Asynchronous work is paid by windows of several epochs, which tests/money checks.
   const bool is_exact = reward == "work" && !run.config.protocol.is_asynchronous() && pays_plain_emission(rules) &&
-                        run.rounds.size() % epoch_rounds == 0 && (epoch_rounds == 1 || !has_leaders(run));
+                        run.rounds.size() % epoch_rounds == 0 && (epoch_rounds == 1 || !run.has_leaders());
   const std::vector<double> shares = shares_of_epochs(run, epoch_rounds);
   for (std::uint32_t miner = 0; miner < shares.size(); ++miner) {
     const double paid = run.tables.miners[miner].reward;

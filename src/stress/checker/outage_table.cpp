@@ -33,7 +33,7 @@ std::vector<network::ChurnConfig> only_effects(std::vector<network::ChurnConfig>
 Periods periods_of(network::Availability& schedule, std::uint32_t miner, double end_s) {
   std::vector<Periods::Period> periods;
   for (const network::Outage& outage : schedule.outages(miner, {}, VirtualTime{duration_from_seconds(end_s + 1e-6)}))
-    periods.push_back({seconds(outage.from), seconds(outage.until)});
+    periods.push_back({seconds(outage.from), outage.until == kNever ? kNoTime : seconds(outage.until)});
   return Periods{std::move(periods)};
 }
 
@@ -51,6 +51,11 @@ double Periods::first_s(double from_s) const {
   const auto period = std::ranges::upper_bound(periods_, from_s, {}, &Period::until_s);
   if (period == periods_.end()) return kNoTime;
   return std::max(from_s, period->from_s);
+}
+
+double Periods::end_s(double from_s) const {
+  const auto period = std::ranges::upper_bound(periods_, from_s, {}, &Period::until_s);
+  return period != periods_.end() && period->from_s <= from_s ? period->until_s : from_s;
 }
 
 double Periods::length_s(double from_s, double until_s) const {

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The work and the sizes of shards, as far as the config states them. Their draws are an input of the checker.
+#pragma once
+
+#include "protocol/shard_lengths.hpp"
+#include "stress/checker/round_checker.hpp"
+
+#include <optional>
+#include <span>
+
+namespace stakemine::stress::checker {
+
+class ShardCosts {
+ public:
+  explicit ShardCosts(const experiment::ExperimentConfig& config);
+
+  [[nodiscard]] bool are_equal() const { return lengths_ && lengths_->are_equal(); }
+  /// False if the work depends on the data or on the miner.
+  [[nodiscard]] bool knows_work() const { return mean_flop_.has_value(); }
+  [[nodiscard]] double mean_flop() const { return *mean_flop_; }
+  /// The work of the core that ends last, if the cores take the shards in order, each when it is free.
+  [[nodiscard]] double flop_of_busiest_core(std::span<const HistoryRow> ranges, double cores) const;
+  /// The work of a range, in shards of the mean length.
+  [[nodiscard]] double mean_shards(const HistoryRow& range) const;
+
+  /// If it is false, all sizes are 0.
+  [[nodiscard]] bool knows_sizes() const { return knows_sizes_; }
+  [[nodiscard]] double mean_bits() const;
+  [[nodiscard]] double bits(const HistoryRow& range) const;
+  [[nodiscard]] double update_bits() const { return update_bits_; }
+
+ private:
+  [[nodiscard]] bool has_equal_work() const { return !lengths_ || lengths_->work_flop.are_equal(); }
+
+  std::optional<protocol::ShardLengths> lengths_;
+  std::optional<double> mean_flop_;
+  bool knows_sizes_ = false;
+  double update_bits_ = 0;
+};
+
+}  // namespace stakemine::stress::checker
