@@ -93,7 +93,7 @@ void Dispatcher::begin(Post& post, VirtualTime now) {
       for (std::uint32_t index = 0; index < workers_.size(); ++index) {
         const Worker& worker = workers_[index];
         if (worker.open != open || !worker.is_usable()) continue;
-        if (steals || queue_->has_work_for({worker.place, WorkQueue::Reach::own})) offer_work(index);
+        if (steals || has_own_shards(worker)) offer_work(index);
       }
   for (std::uint32_t index = 0; index < workers_.size(); ++index) list(index);
   employ_idle_workers();
@@ -149,6 +149,10 @@ WorkQueue::Taker Dispatcher::taker(const Worker& worker) const {
   return {worker.place, worker.open == 0 ? everything : waiting};
 }
 
+bool Dispatcher::has_own_shards(const Worker& worker) const {
+  return rules_.queue == QueueOrder::by_stake && queue_->has_work_for({worker.place, WorkQueue::Reach::own});
+}
+
 bool Dispatcher::offer_work(std::uint32_t index) {
   const Worker& worker = workers_[index];
   if (queue_->is_settled() || !queue_->has_work_for(taker(worker))) return false;
@@ -172,7 +176,7 @@ void Dispatcher::send_chunk(std::uint32_t index) {
 
   Errand errand = book_.open(slot, worker.miner, offer.shards, now_);
   // Stake is the first right to work: a miner takes its own shards before another one steals at the same moment.
-  errand.rank = worker.place + (queue_->has_work_for({worker.place, WorkQueue::Reach::own}) ? 0 : miners_.size());
+  errand.rank = worker.place + (has_own_shards(worker) ? 0 : miners_.size());
   errand.may_be_cancelled = depth_ > 1;
   if (depth_ == 1) errand.timeout = deadline_;
   ++awaited_;

@@ -81,6 +81,8 @@ class Dispatcher final : private Conversation {
 
   // Who gets work (dispatcher.cpp):
   [[nodiscard]] WorkQueue::Taker taker(const Worker& worker) const;
+  /// Whether shards wait that are the worker's own by stake.
+  [[nodiscard]] bool has_own_shards(const Worker& worker) const;
   /// Returns false if there is no work for the worker yet.
   bool offer_work(std::uint32_t index);
   void send_chunk(std::uint32_t index);
