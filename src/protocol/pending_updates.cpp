@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/pending_updates.hpp"
 
-
 #include <algorithm>
 
 namespace stakemine::protocol {

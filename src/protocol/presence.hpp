@@ -48,7 +48,7 @@ class Presence {
     /// All outages, if miners announce their return from a crash; else null. Presence makes its own copy.
     const network::Availability* announced = nullptr;
     network::MessageFaults* messages = nullptr;  ///< whose partitions delay such a notice; may be null
-    MinerSpeeds* speeds = nullptr;                  ///< that multiply the weights; may be null
+    MinerSpeeds* speeds = nullptr;               ///< that multiply the weights; may be null
   };
   explicit Presence(const Setup& setup) : setup_(setup) {
     if (setup.announced != nullptr) outages_ = *setup.announced;
@@ -71,12 +71,14 @@ class Presence {
   void keep_working(std::vector<MinerIndex>& miners, VirtualTime now) const;
   /// Whether the miner has left within this period, and is back at its end.
   [[nodiscard]] bool has_returned(MinerIndex miner, const network::Outage& period) const {
-    return miners_can_leave() && setup_.availability->down_at(miner, network::WhenDown::leave, period.from) < period.until &&
+    return miners_can_leave() &&
+           setup_.availability->down_at(miner, network::WhenDown::leave, period.from) < period.until &&
            !has_left(miner, period.until);
   }
   /// Whether the miner has left, and would take part in the round otherwise.
   [[nodiscard]] bool may_join(MinerIndex miner, VirtualTime now) const {
-    return has_left(miner, now) && setup_.assigner->weights()[miner] > 0 && setup_.assigner->weights_of_clients().empty();
+    return has_left(miner, now) && setup_.assigner->weights()[miner] > 0 &&
+           setup_.assigner->weights_of_clients().empty();
   }
   /// The miners that may get further work in this round, except `busy`, the largest stake first. O(n log n).
   /// \param busy ascending. \param tie_seed orders equal stakes.

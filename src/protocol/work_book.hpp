@@ -19,7 +19,7 @@ namespace stakemine::protocol {
 /// The computing that an assignment asks of its miner.
 struct Effort {
   double compute_s = 0;
-  double shards = 0;  ///< that it really works on; unequal ones count as multiples of their mean
+  double shards = 0;      ///< that it really works on; unequal ones count as multiples of their mean
   double idle_cores = 0;  ///< the share of the miner's cores that have no shard, on average over `compute_s`
 
   void serialize(Archive& archive) { archive(compute_s, shards, idle_cores); }
@@ -87,7 +87,7 @@ class WorkBook {
   // These members describe the current round.
   OutcomeShards of_round_;
   std::optional<PaidLengths> paid_lengths_;  // absent if all shards have the same work
-  std::vector<std::uint8_t> excused_;  // [miners], or empty if none ever was
+  std::vector<std::uint8_t> excused_;        // [miners], or empty if none ever was
   std::vector<MinerIndex> excused_miners_;
   std::vector<AssignmentRecord> records_;
   std::multimap<std::pair<MinerIndex, std::uint64_t>, std::size_t> by_range_;  // records by miner and first shard

@@ -72,7 +72,8 @@ std::string all_miners_overdue(const protocol::ProtocolConfig& rules, const Netw
 
 std::string waited_for_leavers(const ExperimentConfig& config, const NetworkRun& run) {
   constexpr double kNotableShare = 0.1;
-  const double share = real_time_factor(config) * run.shortfalls.waited_for_leavers_s / run.totals["virtual_time_s"].last;
+  const double share =
+      real_time_factor(config) * run.shortfalls.waited_for_leavers_s / run.totals["virtual_time_s"].last;
   const bool could_notice = config.exchange.is_hub() && !config.exchange.has_own_clocks() &&
                             !(config.privacy && config.privacy->secure_aggregation);
   if (config.protocol.notices_leave() || !could_notice || !(share > kNotableShare)) return {};
@@ -89,8 +90,9 @@ std::string missing_copies(const protocol::ProtocolConfig& rules, const NetworkR
         "{} of {} rounds made fewer copies than the {} of /protocol/replication/copies, because too few miners could "
         "work",
         run.shortfalls.missing_copies, run.totals.rounds(), rules.replication.copies);
-  return fmt::format("/protocol/verification made fewer copies than it wanted: for {} of them, no further miner could work",
-                     run.shortfalls.missing_copies);
+  return fmt::format(
+      "/protocol/verification made fewer copies than it wanted: for {} of them, no further miner could work",
+      run.shortfalls.missing_copies);
 }
 
 std::string large_retries(const NetworkRun& run) {

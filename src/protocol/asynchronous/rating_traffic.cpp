@@ -39,8 +39,8 @@ engine::Responses RatingTraffic::ask(RoundStage& stage) {
     RatingBody body{.tag = request.tag,
                     .response_bytes = static_cast<std::uint32_t>(
                         std::min<std::uint64_t>(response_bytes, std::numeric_limits<std::uint32_t>::max()))};
-    const VirtualTime asked =
-        carry(network::Direction::to_node, round_.request_sent, {.to_node = static_cast<double>(request.bytes[target])});
+    const VirtualTime asked = carry(network::Direction::to_node, round_.request_sent,
+                                    {.to_node = static_cast<double>(request.bytes[target])});
     if (const auto busy = asked != kNever ? stage.respond(round_, target, asked) : std::nullopt) {
       body.busy_s = static_cast<float>(seconds(*busy));
       const VirtualTime arrival =

@@ -64,9 +64,8 @@ class VirtualPost final : public Post {
   Traffic finish() {
     hand_over();
     advance(kNever);
-    Traffic traffic{.messages = messages_,
-                    .late_messages = late_messages_ + arriving_.size(),
-                    .cut = transport_.end_request(now_)};
+    Traffic traffic{
+        .messages = messages_, .late_messages = late_messages_ + arriving_.size(), .cut = transport_.end_request(now_)};
     traffic.bytes = std::max(0.0, bytes_ - traffic.cut.unsent_bytes) + traffic.cut.received_bytes.value();
     const auto ends = std::exchange(traffic.cut.message_ends, {});
     traffic.message_ends.assign(ends.begin(), ends.end());

@@ -173,7 +173,8 @@ EndedAssignment ChunkBook::judge(Slot& chunk, Wait wait) const {
   const double cores = parts_.population.groups[parts_.population.group[chunk.miner]].host.cores;
   UsualWork usual{.round = round_.number, .is_on_one_core = per_core_};
   if (wait.arrived == kNever) {
-    const std::uint64_t most = parts_.setup.protocol.dispatch->chunk * (per_core_ ? 1 : static_cast<std::uint64_t>(cores));
+    const std::uint64_t most =
+        parts_.setup.protocol.dispatch->chunk * (per_core_ ? 1 : static_cast<std::uint64_t>(cores));
     usual.shards = {chunk.shards.first, std::min(chunk.shards.count, most)};
     usual.share = work_of(chunk).share;
     usual.model_bytes = model_bytes(chunk);
@@ -190,7 +191,8 @@ void ChunkBook::arrive(std::uint32_t slot, WorkOutcome outcome, VirtualTime now)
   EndedAssignment ended = judge(chunk, {.arrived = now, .ended = now});
   ended.record.outcome = outcome;
   enter(chunk, ended);
-  show(chunk, {.began = ended.record.began, .done = ended.record.done, .arrived = now, .ended = now}, WorkOutcome::late);
+  show(chunk, {.began = ended.record.began, .done = ended.record.done, .arrived = now, .ended = now},
+       WorkOutcome::late);
   Miner& own = miners_[chunk.miner];
   own.compute_s += ended.effort.compute_s;
   own.transfer_s = (has_one_slot_each() ? own.transfer_s : 0) + transfers_s(chunk);  // Otherwise, transfers overlap.

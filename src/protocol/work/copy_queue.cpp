@@ -125,7 +125,8 @@ bool CopyQueue::has_work_for(const Taker& taker) {
 WorkQueue::Offer CopyQueue::take(const Taker& taker, std::uint64_t /*most*/) {
   Place& own = places_[taker.place];
   if (own.queue.empty()) {
-    const auto found = std::ranges::find_if(undrawn_, [&](const Entry& entry) { return may_check(taker.place, entry); });
+    const auto found =
+        std::ranges::find_if(undrawn_, [&](const Entry& entry) { return may_check(taker.place, entry); });
     give(taker.place, *found);
     undrawn_.erase(found);
   }

@@ -2,8 +2,8 @@
 /// The copies that verification wants under /protocol/dispatch.
 ///
 /// A checker is always drawn, and is never the first miner that is free: a fast cheat would get the copies of its own
-/// accomplices. Slow checkers are replaced only when the free ones have half of the weight, and the replacement is drawn
-/// among at least these. So no miner's chance for a copy is more than twice that of a draw among all.
+/// accomplices. Slow checkers are replaced only when the free ones have half of the weight, and the replacement is
+/// drawn among at least these. So no miner's chance for a copy is more than twice that of a draw among all.
 #pragma once
 
 #include "stakemine/core/random.hpp"

@@ -78,7 +78,8 @@ void Dispatcher::lose_chunks(std::uint32_t index, VirtualTime sent_before) {
     book_.stop_waiting(slot, queue_->is_open(offers_[slot]) ? WorkOutcome::late : WorkOutcome::not_needed, now_);
     --awaited_;
     --worker.open;
-    queue_->give_up(offers_[slot], worker.place, slot == slots.front() ? WorkQueue::Retry::used : WorkQueue::Retry::spared);
+    queue_->give_up(offers_[slot], worker.place,
+                    slot == slots.front() ? WorkQueue::Retry::used : WorkQueue::Retry::spared);
   }
   if (depth_ > 1) restart_deadline(index);
 }
