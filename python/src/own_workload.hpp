@@ -5,7 +5,7 @@
 #include "stakemine/tasks/update_workload.hpp"
 
 #include "own_task.hpp"
-#include "protocol/side_channel.hpp"
+#include "protocol/exchange/side_channel.hpp"
 #include "task_session.hpp"
 
 #include <cstdint>

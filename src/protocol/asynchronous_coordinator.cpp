@@ -9,7 +9,7 @@
 #include "protocol/run_parts.hpp"
 #include "protocol/shared_metrics.hpp"
 #include "protocol/transport/post.hpp"
-#include "protocol/work_turns.hpp"
+#include "protocol/asynchronous/work_turns.hpp"
 
 #include <algorithm>
 #include <string>

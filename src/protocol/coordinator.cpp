@@ -3,8 +3,8 @@
 
 #include "stakemine/protocol/messages.hpp"
 
-#include "protocol/request_gate.hpp"
-#include "protocol/stage_driver.hpp"
+#include "protocol/transport/request_gate.hpp"
+#include "protocol/transport/stage_driver.hpp"
 #include "protocol/transport/request_conversation.hpp"
 #include "protocol/transport/virtual_carrier.hpp"
 

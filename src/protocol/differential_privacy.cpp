@@ -4,7 +4,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/tree_sum.hpp"
 
-#include "protocol/side_channel.hpp"
+#include "protocol/exchange/side_channel.hpp"
 
 #include <algorithm>
 #include <limits>

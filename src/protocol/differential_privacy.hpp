@@ -8,7 +8,7 @@
 #include "stakemine/protocol/workload.hpp"
 
 #include "privacy/total_loss.hpp"
-#include "protocol/releases.hpp"
+#include "protocol/exchange/releases.hpp"
 
 #include <optional>
 #include <vector>

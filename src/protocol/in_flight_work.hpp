@@ -6,7 +6,7 @@
 #include "stakemine/protocol/protocol_config.hpp"
 #include "stakemine/protocol/round_state.hpp"
 
-#include "protocol/owed_work.hpp"
+#include "protocol/asynchronous/owed_work.hpp"
 
 #include <cstdint>
 #include <map>

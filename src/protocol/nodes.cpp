@@ -4,7 +4,7 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/protocol/messages.hpp"
 
-#include "protocol/request_gate.hpp"
+#include "protocol/transport/request_gate.hpp"
 
 namespace stakemine::protocol {
 

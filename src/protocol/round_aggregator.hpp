@@ -8,8 +8,8 @@
 #include "stakemine/protocol/population.hpp"
 #include "stakemine/protocol/round_state.hpp"
 
-#include "protocol/gossip_rule.hpp"
-#include "protocol/tree_rule.hpp"
+#include "protocol/exchange/gossip_rule.hpp"
+#include "protocol/exchange/tree_rule.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/protocol/round_state.hpp"
 
-#include "protocol/request_gate.hpp"
+#include "protocol/transport/request_gate.hpp"
 
 namespace stakemine::protocol {
 

@@ -9,11 +9,11 @@
 #include "stakemine/protocol/workload.hpp"
 
 #include "protocol/differential_privacy.hpp"
-#include "protocol/downtime.hpp"
+#include "protocol/work/downtime.hpp"
 #include "protocol/leader/leadership.hpp"
 #include "protocol/miner_clocks.hpp"
-#include "protocol/miner_speeds.hpp"
-#include "protocol/presence.hpp"
+#include "protocol/work/miner_speeds.hpp"
+#include "protocol/work/presence.hpp"
 #include "protocol/round_aggregator.hpp"
 #include "protocol/work_exchange.hpp"
 

@@ -8,9 +8,9 @@
 #include "stakemine/protocol/run_outcome.hpp"
 
 #include "network/carried_bytes.hpp"
-#include "protocol/result_merger.hpp"
-#include "protocol/presence.hpp"
-#include "protocol/shard_lengths.hpp"
+#include "protocol/work/result_merger.hpp"
+#include "protocol/work/presence.hpp"
+#include "protocol/work/shard_lengths.hpp"
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>

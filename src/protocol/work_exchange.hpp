@@ -12,11 +12,11 @@
 #include "stakemine/protocol/workload.hpp"
 
 #include "protocol/miner_clocks.hpp"
-#include "protocol/model_holders.hpp"
-#include "protocol/node_faults.hpp"
-#include "protocol/releases.hpp"
+#include "protocol/work/model_holders.hpp"
+#include "protocol/work/node_faults.hpp"
+#include "protocol/exchange/releases.hpp"
 #include "protocol/work/open_assignment.hpp"
-#include "protocol/work_book.hpp"
+#include "protocol/work/work_book.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -7,7 +7,7 @@
 #include "stakemine/stress/verdicts.hpp"
 
 #include "experiment/run/faulty_network.hpp"
-#include "protocol/recording.hpp"
+#include "protocol/live/recording.hpp"
 
 namespace stakemine::stress {
 

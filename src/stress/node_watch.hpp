@@ -5,7 +5,7 @@
 
 #include "stakemine/stress/verdicts.hpp"
 
-#include "protocol/recording.hpp"
+#include "protocol/live/recording.hpp"
 
 #include <thread>
 

@@ -2,7 +2,7 @@
 /// The file recording.csv, from which `stress --replay` repeats a run that has failed.
 #pragma once
 
-#include "protocol/recording.hpp"
+#include "protocol/live/recording.hpp"
 
 #include <optional>
 #include <string>

@@ -5,7 +5,7 @@
 #include "stakemine/core/matrix.hpp"
 #include "stakemine/network/gossip_rounds.hpp"
 
-#include "protocol/gossip_models.hpp"
+#include "protocol/exchange/gossip_models.hpp"
 #include "tasks/miner_models.hpp"
 
 #include <cstdint>

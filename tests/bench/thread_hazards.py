@@ -133,7 +133,7 @@ HAZARDS = [
     ),
     Hazard(
         "an asynchronous miner reads the current model",
-        "protocol/pending_updates.cpp",
+        "protocol/asynchronous/pending_updates.cpp",
         "sent.get()",
         "nullptr",
         ASYNCHRONOUS,

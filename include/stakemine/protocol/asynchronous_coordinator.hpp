@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The coordinator of asynchronous runs. Each miner gets new work as soon as it has responded. When enough updates have
 /// arrived, they form a round, which passes through the same stages as a synchronous one, from verify_updates on.
-/// Miners that may not work (src/protocol/presence.hpp) get no assignments.
+/// Miners that may not work (src/protocol/work/presence.hpp) get no assignments.
 #pragma once
 
 #include "stakemine/engine/actor.hpp"
@@ -25,7 +25,7 @@ class Reputations;
 class WorkTurns;
 
 /// Its messages pass a Post (src/protocol/transport/post.hpp). The miners only simulate the time of an update, which
-/// src/protocol/pending_updates.hpp computes. While validators vote or the coordinator audits, its messages wait.
+/// src/protocol/asynchronous/pending_updates.hpp computes. While validators vote or the coordinator audits, its messages wait.
 class AsynchronousCoordinator final : public engine::ActorGroup {
  public:
   static constexpr Metric kMetrics[] = {

@@ -6,7 +6,7 @@
 #include "stakemine/protocol/protocol_run.hpp"
 
 #include "experiment/run/faulty_network.hpp"
-#include "protocol/queued_transport.hpp"
+#include "protocol/transport/queued_transport.hpp"
 #include "protocol/transport/virtual_carrier.hpp"
 
 #include <optional>

@@ -11,7 +11,7 @@
 #include "stakemine/protocol/population.hpp"
 #include "stakemine/protocol/round_record.hpp"
 
-#include "protocol/tree_transport.hpp"
+#include "protocol/transport/tree_transport.hpp"
 
 #include <functional>
 #include <memory>

@@ -4,7 +4,7 @@
 #include "stakemine/experiment/memory.hpp"
 
 #include "experiment/config/check_tree.hpp"
-#include "protocol/ring_pattern.hpp"
+#include "protocol/exchange/ring_pattern.hpp"
 
 #include <algorithm>
 #include <string_view>

@@ -4,7 +4,7 @@
 #include "stakemine/protocol/link_delay.hpp"
 
 #include "experiment/summary/cost.hpp"
-#include "protocol/shard_lengths.hpp"
+#include "protocol/work/shard_lengths.hpp"
 
 #include <algorithm>
 #include <cmath>

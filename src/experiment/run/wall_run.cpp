@@ -7,7 +7,7 @@
 
 #include "experiment/config/leaders.hpp"
 #include "experiment/run/network_run.hpp"
-#include "protocol/recording.hpp"
+#include "protocol/live/recording.hpp"
 
 #include <algorithm>
 #include <bit>

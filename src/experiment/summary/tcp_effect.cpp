@@ -6,7 +6,7 @@
 
 #include "experiment/run/tcp_pauses.hpp"
 #include "experiment/run/tree_run.hpp"
-#include "protocol/ring_pattern.hpp"
+#include "protocol/exchange/ring_pattern.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -4,8 +4,8 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/protocol/messages.hpp"
 
-#include "protocol/stage_driver.hpp"
 #include "protocol/transport/request_conversation.hpp"
+#include "protocol/transport/stage_driver.hpp"
 
 #include <algorithm>
 

@@ -6,7 +6,7 @@
 #include "stakemine/protocol/link_delay.hpp"
 
 #include "protocol/live/real_time.hpp"
-#include "protocol/queue_times.hpp"
+#include "protocol/transport/queue_times.hpp"
 
 namespace stakemine::protocol {
 namespace {

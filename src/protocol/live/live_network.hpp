@@ -6,7 +6,7 @@
 #include "network/message_queue.hpp"
 #include "protocol/live/agenda.hpp"
 #include "protocol/live/live_errand.hpp"
-#include "protocol/recording.hpp"
+#include "protocol/live/recording.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <deque>

@@ -6,7 +6,7 @@
 #include "stakemine/protocol/messages.hpp"
 
 #include "protocol/live/live_errand.hpp"
-#include "protocol/recording.hpp"
+#include "protocol/live/recording.hpp"
 
 namespace stakemine::protocol {
 

@@ -6,7 +6,7 @@
 #include "stakemine/protocol/round_stage.hpp"
 #include "stakemine/protocol/round_state.hpp"
 
-#include "protocol/exchange_members.hpp"
+#include "protocol/exchange/exchange_members.hpp"
 #include "protocol/run_parts.hpp"
 
 namespace stakemine::protocol {

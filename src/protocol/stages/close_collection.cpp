@@ -3,10 +3,10 @@
 
 #include "core/tie_rank.hpp"
 #include "protocol/grouped_updates.hpp"
-#include "protocol/recomputation.hpp"
 #include "protocol/shared_metrics.hpp"
-#include "protocol/spare_copies.hpp"
 #include "protocol/stages/take_majority.hpp"
+#include "protocol/work/recomputation.hpp"
+#include "protocol/work/spare_copies.hpp"
 
 #include <algorithm>
 

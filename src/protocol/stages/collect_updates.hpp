@@ -5,7 +5,7 @@
 #include "stakemine/protocol/redundancy.hpp"
 #include "stakemine/protocol/round_stage.hpp"
 
-#include "protocol/every_range.hpp"
+#include "protocol/work/every_range.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <cstdint>

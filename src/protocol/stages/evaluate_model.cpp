@@ -3,7 +3,7 @@
 
 #include "stakemine/protocol/round_state.hpp"
 
-#include "protocol/control_variates.hpp"
+#include "protocol/exchange/control_variates.hpp"
 
 #include <algorithm>
 #include <vector>

@@ -3,8 +3,8 @@
 
 #include "core/byte_count.hpp"
 #include "protocol/leader/forge_aggregate.hpp"
-#include "protocol/recomputation.hpp"
 #include "protocol/stake_lottery.hpp"
+#include "protocol/work/recomputation.hpp"
 
 #include <utility>
 

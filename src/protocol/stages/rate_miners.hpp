@@ -9,8 +9,8 @@
 #include "stakemine/protocol/round_stage.hpp"
 #include "stakemine/protocol/run_outcome.hpp"
 
-#include "protocol/epoch_updates.hpp"
-#include "protocol/matches.hpp"
+#include "protocol/stages/epoch_updates.hpp"
+#include "protocol/stages/matches.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <cstdint>

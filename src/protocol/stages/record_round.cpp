@@ -7,7 +7,7 @@
 #include "stakemine/protocol/run_outcome.hpp"
 
 #include "protocol/live/real_time.hpp"
-#include "protocol/recording.hpp"
+#include "protocol/live/recording.hpp"
 #include "protocol/shared_metrics.hpp"
 
 namespace stakemine::protocol {

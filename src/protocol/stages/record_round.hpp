@@ -6,7 +6,7 @@
 #include "stakemine/protocol/round_stage.hpp"
 
 #include "protocol/run_parts.hpp"
-#include "protocol/running_median.hpp"
+#include "protocol/stages/running_median.hpp"
 
 namespace stakemine::protocol {
 

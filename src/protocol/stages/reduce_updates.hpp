@@ -15,7 +15,7 @@
 #include "stakemine/protocol/round_stage.hpp"
 #include "stakemine/protocol/round_state.hpp"
 
-#include "protocol/ring_attempts.hpp"
+#include "protocol/exchange/ring_attempts.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <optional>

@@ -5,7 +5,7 @@
 #include "stakemine/protocol/run_outcome.hpp"
 
 #include "core/byte_count.hpp"
-#include "protocol/masked_sum.hpp"
+#include "protocol/exchange/masked_sum.hpp"
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>

@@ -7,8 +7,8 @@
 #include "stakemine/protocol/run_outcome.hpp"
 
 #include "protocol/build_pipeline.hpp"
-#include "protocol/result_merger.hpp"
 #include "protocol/stages/record_round.hpp"
+#include "protocol/work/result_merger.hpp"
 
 #include <algorithm>
 #include <vector>

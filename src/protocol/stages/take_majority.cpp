@@ -2,9 +2,9 @@
 #include "protocol/stages/take_majority.hpp"
 
 #include "protocol/grouped_updates.hpp"
-#include "protocol/recomputation.hpp"
 #include "protocol/shared_metrics.hpp"
-#include "protocol/spare_copies.hpp"
+#include "protocol/work/recomputation.hpp"
+#include "protocol/work/spare_copies.hpp"
 
 #include <algorithm>
 

@@ -6,7 +6,7 @@
 #include "stakemine/protocol/messages.hpp"
 #include "stakemine/protocol/run_outcome.hpp"
 
-#include "protocol/recomputation.hpp"
+#include "protocol/work/recomputation.hpp"
 #include "protocol/shared_metrics.hpp"
 #include "protocol/stake_lottery.hpp"
 

@@ -4,7 +4,7 @@
 
 #include "stakemine/core/digest.hpp"
 
-#include "protocol/recording.hpp"
+#include "protocol/live/recording.hpp"
 #include "protocol/run_parts.hpp"
 
 namespace stakemine::protocol {

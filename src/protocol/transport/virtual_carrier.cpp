@@ -7,7 +7,7 @@
 #include "stakemine/protocol/network_transport.hpp"
 
 #include "core/tie_rank.hpp"
-#include "protocol/queued_transport.hpp"
+#include "protocol/transport/queued_transport.hpp"
 
 #include <algorithm>
 #include <queue>

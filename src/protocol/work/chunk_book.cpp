@@ -5,8 +5,8 @@
 #include "stakemine/protocol/link_delay.hpp"
 #include "stakemine/protocol/messages.hpp"
 
-#include "protocol/result_merger.hpp"
 #include "protocol/shared_metrics.hpp"
+#include "protocol/work/result_merger.hpp"
 
 #include <algorithm>
 #include <iterator>

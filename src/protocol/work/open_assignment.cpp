@@ -3,7 +3,7 @@
 
 #include "stakemine/protocol/link_delay.hpp"
 
-#include "protocol/shard_lengths.hpp"
+#include "protocol/work/shard_lengths.hpp"
 #include "protocol/work_exchange.hpp"
 
 namespace stakemine::protocol {

@@ -5,8 +5,8 @@
 
 #include "stakemine/protocol/work_plan.hpp"
 
-#include "protocol/node_faults.hpp"
-#include "protocol/work_book.hpp"
+#include "protocol/work/node_faults.hpp"
+#include "protocol/work/work_book.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/exchange/releases.hpp"
+
+#include "stakemine/core/assert.hpp"
+
+#include <utility>
+
+namespace stakemine::protocol {
+
+// Node 0 is the coordinator's.
+ReleaseDraws ReleaseDraws::of(std::uint64_t seed, MinerIndex miner, Round round, Round publication) {
+  return {.batches = KeyedRandom{seed, Purpose::shard_shuffle, miner + 1U, publication},
+          .noise = KeyedRandom{seed, Purpose::privacy_noise, miner + 1U, round}};
+}
+
+KeyedRandom Releases::SumNoise::of_coordinator() const {
+  return {releases_->setup_.seed, Purpose::privacy_noise, 0, releases_->round_};
+}
+
+Releases::Releases(const Setup& setup, privacy::PrivacyAccount account)
+    : setup_(setup),
+      account_(std::move(account)),
+      made_in_(setup.miners),
+      uncharged_(setup.are_remembered ? setup.miners : 0),
+      ordered_(setup.is_asynchronous ? setup.miners : 0) {
+  const bool is_consistent = setup.protects_single_updates || !setup.are_remembered;
+  STAKEMINE_ASSERT(is_consistent, "the noise of a sum cannot hide what miners carry over from earlier rounds");
+}
+
+void Releases::begin_round(Round round) {
+  STAKEMINE_ASSERT(round > round_, "a key of noise is used once");
+  round_ = round;
+}
+
+void Releases::make_update(MinerIndex miner) {
+  STAKEMINE_ASSERT(made_in_[miner] < round_, "a key of noise is used once");
+  made_in_[miner] = round_;
+  if (!uncharged_.empty()) ++uncharged_[miner];
+}
+
+Round Releases::order_update(MinerIndex miner) {
+  if (!uncharged_.empty()) ++uncharged_[miner];
+  return ++ordered_[miner];
+}
+
+// The accounting assumes that the records of each release are drawn independently. Nobody has seen a round that was
+// given up, so its draw of records serves for the next one.
+ReleaseDraws Releases::draws_of(MinerIndex miner) const {
+  if (setup_.is_asynchronous) return ReleaseDraws::of(setup_.seed, miner, made_in_[miner], made_in_[miner]);
+  STAKEMINE_ASSERT(made_in_[miner] == round_, "there is no noise without a release");
+  return ReleaseDraws::of(setup_.seed, miner, round_, Round{publications_} + 1);
+}
+
+void Releases::deliver_update(MinerIndex miner) {
+  const bool is_timely = setup_.is_asynchronous || made_in_[miner] == round_;
+  STAKEMINE_ASSERT(is_timely, "an update arrives in the round in which it was made");
+  if (setup_.protects_single_updates && !setup_.are_masked) reveal_update(miner);
+}
+
+void Releases::reveal_update(MinerIndex miner) {
+  account_.count(miner, uncharged_.empty() ? 1U : std::exchange(uncharged_[miner], 0U));
+}
+
+Releases::SumNoise Releases::make_sum(std::span<const MinerIndex> miners) {
+  STAKEMINE_ASSERT(!setup_.protects_single_updates);
+  STAKEMINE_ASSERT(summed_in_ < round_, "a key of noise is used once");
+  summed_in_ = round_;
+  if (setup_.hides_participants) {
+    account_.count_all();
+  } else {
+    account_.count(miners);
+  }
+  return SumNoise{*this};
+}
+
+double Releases::epsilon_after_next_round(std::span<const double> amounts) const {
+  privacy::PrivacyAccount revealed = account_;
+  if (!setup_.protects_single_updates) revealed.set_amounts(amounts);
+  for (MinerIndex miner = 0; miner < uncharged_.size(); ++miner) revealed.count(miner, uncharged_[miner]);
+  return revealed.largest(1).epsilon;
+}
+
+void Releases::serialize(Archive& archive) {
+  archive(account_, publications_);
+  if (setup_.are_remembered) archive(uncharged_);
+  if (setup_.is_asynchronous) archive(ordered_, round_);
+}
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Computes how the pieces of one attempt travel around a ring, if no member goes down.
+#pragma once
+
+#include "protocol/exchange/ring_pattern.hpp"
+#include "protocol/run_parts.hpp"
+
+#include <utility>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// The members of a ring, in its order.
+struct RingStart {
+  std::vector<MinerIndex> miners{};
+  std::vector<double> ready_s{};  ///< [members] after `origin`
+  VirtualTime origin{};
+  std::span<const double> other_crossings{};  ///< as for RegionHops::of_step
+  Round round = 0;
+  std::uint64_t attempt = 0;  ///< from 0; it keys the faults with the round
+};
+
+struct RingAttempt {
+  std::vector<VirtualTime> finish;  ///< [members] when each has the result; kNever if a piece is lost
+  /// The first piece that is lost for good.
+  struct Loss {
+    VirtualTime departure = kNever;
+    VirtualTime last_try = kNever;
+    MinerIndex from = 0, to = 0;
+    double share = 1;  ///< of the steps, up to its own
+  } loss;
+  /// The pieces that were lost, sent again, duplicated or reordered, with their departures.
+  std::vector<std::pair<VirtualTime, network::MessageFate>> faults;
+};
+
+/// O(n log n) for n members. With faults of messages or with slices, each of the 2 n² pieces is followed by itself.
+[[nodiscard]] RingAttempt attempt_ring(const RunParts& parts, const RingPattern& pattern, const RingStart& start);
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/stages/matches.hpp"
+
+#include "stakemine/protocol/model_workload.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+#include <utility>
+
+namespace stakemine::protocol {
+namespace {
+
+constexpr double kNoGain = std::numeric_limits<double>::quiet_NaN();
+
+// \param noise standard deviation, as a share of the mean absolute gain.
+void add_noise_to_gains(std::vector<double>& gains, double noise, KeyedRandom& random) {
+  if (noise == 0) return;
+  double sum = 0, count = 0;
+  for (const double gain : gains) {
+    if (!std::isfinite(gain)) continue;
+    sum += std::abs(gain);
+    ++count;
+  }
+  for (double& gain : gains)
+    if (std::isfinite(gain)) gain += noise * sum / count * random.normal();
+}
+
+}  // namespace
+
+Matches::Matches(const RunParts& parts) : parts_(parts) {
+  const ValidatorPopulation& validators = *parts.setup.validators;
+  const std::size_t miners = parts.population.size();
+  for (std::uint32_t validator = 0; validator < validators.size(); ++validator) {
+    const consensus::Rater& rater = *validators.group_of(validator).rater;
+    if (!rater.keeps_skills()) continue;
+    skills_.resize(validators.size());
+    skills_[validator].resize(miners);
+    failures_.resize(miners);
+    if (rater.tests_own_data()) shards_.resize(miners);
+  }
+}
+
+void Matches::add(const RoundState& round) {
+  if (skills_.empty()) return;
+  // An asynchronous round waits for nobody, so no update is missing in it.
+  if (!parts_.setup.protocol.is_asynchronous()) {
+    const std::span<const std::uint64_t> assigned = parts_.assigner.shards();
+    for (std::size_t miner = 0; miner < assigned.size(); ++miner)
+      if (assigned[miner] > 0 && round.accepted_work[miner] == 0 &&
+          !parts_.book.is_excused(static_cast<MinerIndex>(miner)))
+        failures_[miner] = std::max(failures_[miner], Failure::missing);
+  }
+  for (const RoundOffence& offence : round.offences)
+    if (offence.holder < failures_.size()) failures_[offence.holder] = Failure::wrong;
+  for (const MinerIndex miner : round.new_identities) {
+    failures_[miner] = Failure::none;
+    for (std::vector<consensus::Skill>& skills : skills_)
+      if (!skills.empty()) skills[miner] = {};
+  }
+  if (shards_.empty()) return;
+  const std::span<const ShardRange> held = parts_.workload.shards_of_miners();
+  for (std::size_t update = 0; update < round.rated_plan().size(); ++update) {
+    const MinerIndex miner = round.rated_plan().miner[update];
+    shards_[miner] = held.empty() ? round.rated_plan().shards[update] : held[miner];
+  }
+}
+
+void Matches::end_epoch(std::span<const EpochUpdate> updates) {
+  players_.clear();
+  auto next = updates.begin();
+  for (MinerIndex miner = 0; miner < failures_.size(); ++miner) {
+    const EpochUpdate* const update = next != updates.end() && next->miner == miner ? &*next++ : nullptr;
+    const Failure failure = std::exchange(failures_[miner], Failure::none);
+    if (update != nullptr || failure != Failure::none)
+      players_.push_back({miner, failure == Failure::wrong ? nullptr : update});
+  }
+}
+
+double Matches::gain_on_own_rows(std::uint32_t validator, Round round, const EpochUpdate& update) const {
+  constexpr int kValidatorBits = 32;  // Keys below 2^32 belong to the validators' test rows.
+  const std::uint64_t node = validator + ((std::uint64_t{update.miner} + 1) << kValidatorBits);
+  const auto* const model = dynamic_cast<const ModelWorkload*>(&parts_.workload);
+  if (model == nullptr) return kNoGain;
+  auto rows = model->own_rows(shards_[update.miner], parts_.setup.validators->group_of(validator).rows,
+                              KeyedRandom{parts_.setup.seed, Purpose::held_out, node, round});
+  return rows == nullptr ? kNoGain : UpdateEvaluator{std::move(rows)}.gain(update);
+}
+
+void Matches::play(std::uint32_t validator, Round round, std::span<const std::uint32_t> sample) {
+  const ValidatorGroup& group = parts_.setup.validators->group_of(validator);
+  UpdateEvaluator evaluator{parts_, validator, round};
+  std::vector<std::uint32_t> miners;
+  std::vector<double> gains, own_gains;
+  for (const std::uint32_t index : sample) {
+    const auto& [miner, update] = players_[index];
+    miners.push_back(miner);
+    gains.push_back(update == nullptr ? kNoGain : evaluator.gain(*update));
+    if (group.rater->tests_own_data())
+      own_gains.push_back(update == nullptr ? kNoGain : gain_on_own_rows(validator, round, *update));
+  }
+  KeyedRandom random{parts_.setup.seed, Purpose::rating, validator, round};
+  add_noise_to_gains(gains, group.noise, random);
+  add_noise_to_gains(own_gains, group.noise, random);
+  group.rater->learn({.miners = miners, .gains = gains, .own_gains = own_gains}, skills_[validator]);
+}
+
+std::span<const consensus::Skill> Matches::skills(std::uint32_t validator) const {
+  if (skills_.empty()) return {};
+  return skills_[validator];
+}
+
+void Matches::serialize_skills(std::size_t validator, Archive& archive) {
+  if (skills_.empty()) return;
+  for (consensus::Skill& skill : skills_[validator]) archive(skill.mu, skill.sigma, skill.own_data);
+}
+
+void Matches::serialize(Archive& archive) {
+  for (std::size_t validator = 0; validator < skills_.size(); ++validator) serialize_skills(validator, archive);
+  if (!skills_.empty()) archive(failures_, shards_);
+}
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/work/offence_book.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace stakemine::protocol {
+
+OffenceBook::OffenceBook(RunParts& parts)
+    : parts_(parts), penalties_(parts.payroll.setup().slashing.value_or(incentive::SlashingConfig{})) {
+  // An asynchronous round does not expect every miner, so downtime there has the round in which it is judged.
+  if (penalties_.punishes_downtime() && parts.payroll.setup().has_withdrawals() &&
+      !parts.setup.protocol.is_asynchronous())
+    first_miss_.resize(parts.population.size());
+  if (penalties_.punishes_missed_votes()) votes_.resize(parts.payroll.holders() - parts.population.size());
+}
+
+OffenceBook::Judged OffenceBook::judge(const RoundState& round) {
+  Judged judged;
+  for (const RoundOffence& offence : round.offences) {
+    judged.offenders.push_back(offence.holder);
+    if (parts_.payroll.setup().slashing) judged.slashed.push_back(with_penalty(offence, round.number));
+  }
+  std::ranges::stable_sort(judged.slashed, {}, &incentive::Offence::kind);
+  count_misses(round);
+  if (parts_.payroll.ends_epoch(round.number)) {
+    judge_downtime(round.number, judged);
+    judge_votes(judged);
+  }
+  return judged;
+}
+
+incentive::Offence OffenceBook::with_penalty(const RoundOffence& offence, Round round) const {
+  using incentive::OffenceKind;
+  if (offence.kind == RoundOffence::Kind::forgery)
+    return {offence.holder, penalties_.forgery.value_or(0), OffenceKind::forgery, round};
+  if (offence.kind == RoundOffence::Kind::equivocation)
+    return {offence.holder, penalties_.equivocation, OffenceKind::equivocation, round};
+  if (offence.kind == RoundOffence::Kind::wrong_update ||
+      (offence.failed_check && penalties_.wrong_result > penalties_.invalid_result))
+    return {offence.holder, penalties_.wrong_result, OffenceKind::wrong_result, round};
+  return {offence.holder, penalties_.invalid_result, OffenceKind::invalid_result, round};
+}
+
+void OffenceBook::count_misses(const RoundState& round) {
+  for (MinerIndex miner = 0; miner < first_miss_.size(); ++miner)
+    if (first_miss_[miner] == 0 && round.accepted_work[miner] < parts_.assigner.shards()[miner])
+      first_miss_[miner] = round.number;
+  const auto stakes = parts_.payroll.effective_stakes().subspan(parts_.population.size());
+  for (std::uint32_t validator = 0; validator < votes_.size(); ++validator) {
+    if (stakes[validator] == 0) continue;  // It has no vote.
+    Votes& votes = votes_[validator];
+    ++votes.due;
+    if (!std::ranges::binary_search(round.missed_votes, validator)) continue;
+    if (votes.missed++ == 0) votes.first_miss = round.number;
+  }
+}
+
+void OffenceBook::judge_downtime(Round round, Judged& judged) {
+  if (!parts_.downtime) return;
+  // Such a miner earns nothing for its weight, but only a missed time limit is slashed.
+  for (const MinerIndex miner : parts_.downtime->still_silent()) judged.offenders.push_back(miner);
+  for (const MinerIndex miner : parts_.downtime->end_epoch()) {
+    // An asynchronous assignment may time out after its miner has gone to jail.
+    if (parts_.setup.protocol.is_asynchronous() && !parts_.presence.is_admitted(miner)) continue;
+    judged.offenders.push_back(miner);
+    if (!penalties_.punishes_downtime()) continue;
+    const Round began = first_miss_.empty() || first_miss_[miner] == 0 ? round : first_miss_[miner];
+    judged.slashed.push_back({miner, penalties_.downtime, incentive::OffenceKind::downtime, began});
+  }
+  std::ranges::fill(first_miss_, 0);
+}
+
+void OffenceBook::judge_votes(Judged& judged) {
+  for (std::uint32_t validator = 0; validator < votes_.size(); ++validator) {
+    const auto [due, missed, began] = std::exchange(votes_[validator], {});
+    if (missed == 0 || static_cast<double>(missed) / static_cast<double>(due) <= penalties_.missed_share) continue;
+    const std::uint32_t holder = parts_.population.size() + validator;
+    judged.offenders.push_back(holder);
+    judged.slashed.push_back({holder, penalties_.missed_votes, incentive::OffenceKind::missed_votes, began});
+  }
+}
+
+}  // namespace stakemine::protocol

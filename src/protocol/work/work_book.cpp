@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/work/work_book.hpp"
+
+#include "stakemine/core/assert.hpp"
+
+#include <algorithm>
+
+namespace stakemine::protocol {
+
+void WorkBook::excuse(MinerIndex miner) {
+  excused_.resize(results_.size());
+  if (std::exchange(excused_[miner], 1) == 0) excused_miners_.push_back(miner);
+}
+
+void WorkBook::enter(RoundState& round, const AssignmentRecord& record) {
+  const std::uint64_t shards = record.shards.count;
+  round.accepted_work.resize(results_.size());
+  of_round_[record.outcome] += shards;
+  if (record.outcome == WorkOutcome::counted) {
+    round.accept_work(record.miner, shards);
+    if (paid_lengths_) paid_lengths_->accept(record.miner, record.shards);
+  } else if (!record.is_missed) {
+    excuse(record.miner);
+  }
+  if (history_ != nullptr) records_.push_back(record);
+  if (downtime_ == nullptr) return;
+  downtime_->count_asked(record.miner, shards);
+  if (record.is_missed) downtime_->count_missed(record.miner, shards);
+}
+
+[[gnu::flatten]] void WorkBook::enter_all(RoundState& round) {
+  for (std::size_t update = round.assignments.first_update; update < round.plan.size(); ++update)
+    enter(round, {.miner = round.plan.miner[update], .shards = round.plan.shards[update]});
+}
+
+void WorkBook::revise(RoundState& round, std::size_t update, const Revision& revision) {
+  const MinerIndex miner = round.plan.miner[update];
+  const ShardRange shards = round.plan.shards[update];
+  of_round_[WorkOutcome::counted] -= shards.count;
+  of_round_[revision.outcome] += shards.count;
+  if (revision.outcome != WorkOutcome::counted) round.accepted_work[miner] -= shards.count;
+  if (revision.outcome != WorkOutcome::counted && paid_lengths_) paid_lengths_->refuse(miner, shards);
+  const bool is_missed = revision.outcome == WorkOutcome::down || revision.outcome == WorkOutcome::late;
+  if (is_missed && downtime_ != nullptr) downtime_->count_missed(miner, shards.count);
+  if (revision.outcome == WorkOutcome::lost) excuse(miner);
+  if (history_ == nullptr) return;
+  for (; indexed_ < records_.size(); ++indexed_)
+    by_range_.emplace(std::pair{records_[indexed_].miner, records_[indexed_].shards.first}, indexed_);
+  const auto [first, last] = by_range_.equal_range({miner, shards.first});
+  const auto found = std::find_if(first, last, [&](const auto& entry) {
+    return records_[entry.second].outcome == WorkOutcome::counted &&
+           records_[entry.second].shards.count == shards.count;
+  });
+  STAKEMINE_ASSERT(found != last, "only counted work is revised");
+  AssignmentRecord& record = records_[found->second];
+  record.outcome = revision.outcome;
+  record.is_missed = is_missed;
+  record.arrived = std::max(record.done, revision.arrived.value_or(record.arrived));
+  record.ended = std::max(record.done, revision.ended.value_or(record.ended));
+}
+
+void WorkBook::screen(const RoundState& round) {
+  std::vector<MinerIndex> refused;
+  for (const std::size_t update : round.aggregate.rejected) {
+    const MinerIndex miner = refused.emplace_back(round.plan.miner[update]);
+    of_round_[WorkOutcome::counted] -= round.accepted_work[miner];
+    of_round_[WorkOutcome::rejected] += round.accepted_work[miner];
+  }
+  std::sort(refused.begin(), refused.end());
+  useful_.reject(refused);
+  for (AssignmentRecord& record : records_)
+    if (record.outcome == WorkOutcome::counted && std::ranges::binary_search(refused, record.miner))
+      record.outcome = WorkOutcome::rejected;
+}
+
+void WorkBook::lose_round(RoundState& round) {
+  screen(round);
+  useful_.discard_round();
+  of_round_[WorkOutcome::lost] += std::exchange(of_round_[WorkOutcome::counted], 0U);
+  std::ranges::fill(round.accepted_work, 0U);
+  if (paid_lengths_) paid_lengths_->clear();
+  for (AssignmentRecord& record : records_)
+    if (record.outcome == WorkOutcome::counted) record.outcome = WorkOutcome::lost;
+}
+
+void WorkBook::close(Round round) {
+  for (std::size_t i = 0; i < of_run_.shards.size(); ++i) of_run_.shards[i] += std::exchange(of_round_.shards[i], 0U);
+  useful_.close_round();
+  if (history_ != nullptr) history_->assignments_ended(round, records_);
+  if (paid_lengths_) paid_lengths_->clear();
+  for (const MinerIndex miner : excused_miners_) excused_[miner] = 0;
+  excused_miners_.clear();
+  records_.clear();
+  by_range_.clear();
+  indexed_ = 0;
+}
+
+void WorkBook::report(RunOutcome& outcome) const {
+  outcome.results = results_;
+  outcome.compute_s = compute_s_;
+  outcome.shards_done = shards_done_;
+  outcome.idle_cores_s = idle_cores_s_;
+  outcome.outcomes = of_run_;
+  outcome.useful_shards = useful_.total().shards;
+  outcome.useful_flop = useful_.total().flop;
+}
+
+}  // namespace stakemine::protocol
