@@ -34,18 +34,21 @@ FAULTS = DEADLINE | {
 }
 
 MAILBOX = "engine/wall_lp.cpp"
-ERRAND, MESSAGES, REQUEST, RUN = (f"protocol/live/live_{name}.cpp" for name in ("errand", "network", "request", "run"))
-OWN_ROW = "if (request.asks_for_updates) around_.ask_for_updates(*errand, updates_of(target));"
-SHARED_ROW = (
-    OWN_ROW
-    + """
-  if (errand->compute)
-    errand->compute = [own = errand->compute, row = around_.round.updates.row(updates_of(target).begin)](auto& values) {
-      std::ranges::fill(row, 0.0);
-      own(values);
-      std::copy_n(values.begin(), row.size(), row.begin());
-    };"""
-)
+ERRAND, MESSAGES, RUN = (f"protocol/live/live_{name}.cpp" for name in ("errand", "network", "run"))
+REQUEST = "protocol/transport/request_conversation.cpp"
+OWN_ROW = """
+  return round_.request.asks_for_updates ? compute_planned(workload_, round_.plan, updates_of(errand.slot)) : nullptr;
+"""
+SHARED_ROW = """
+  if (!round_.request.asks_for_updates) return nullptr;
+  const IndexRange updates = updates_of(errand.slot);
+  const Computation own = compute_planned(workload_, round_.plan, updates);
+  if (!own) return nullptr;
+  return [own, row = round_.updates.row(updates.begin)](auto& values) {
+    std::ranges::fill(row, 0.0);
+    own(values);
+    std::copy_n(values.begin(), row.size(), row.begin());
+  };"""
 
 HAZARDS = [
     Hazard(
