@@ -64,7 +64,7 @@ int profile_command(const ProfileArguments& arguments) {
   report::Progress progress{STDERR_FILENO, report::ProgressStyle::detect(STDERR_FILENO), 0};
   report::ProfileOptions options{.out = arguments.out};
   if (!arguments.quiet) options.progress = [&](const std::string& line) { progress.note("measuring " + line); };
-  std::stop_source interrupt;
+  const std::stop_source interrupt;
   const engine::InterruptHandler handler{interrupt};
   std::atomic<bool> is_abandoned = false;
   const std::stop_callback abandon{interrupt.get_token(), [&] { is_abandoned = true; }};

@@ -247,7 +247,8 @@ struct StressJob::State {
     return test;
   }
 
-  stress::StressCell run_test(std::uint64_t nodes, std::uint64_t threads, stress::StressOptions test) const {
+  [[nodiscard]] stress::StressCell run_test(std::uint64_t nodes, std::uint64_t threads,
+                                            stress::StressOptions test) const {
     subject->resize(nodes, static_cast<std::uint32_t>(threads));
     SpeedCourse course;
     test.tick = [&](std::uint64_t messages, double elapsed_s) {

@@ -220,7 +220,7 @@ class Profiler {
     const auto follow = [&](double MeasuredDivision::*time_s, double usual_s) {
       const double first_s = costs_.divisions.back().*time_s;
       if (first_s > 0 && differ(first_s, usual_s, kLeastNotable_s))
-        for (MeasuredDivision& division : costs_.divisions) division.*time_s *= usual_s / first_s;
+        for (MeasuredDivision& division : costs_.divisions) std::invoke(time_s, division) *= usual_s / first_s;
       costs_.divisions.back().*time_s = usual_s;
     };
     follow(&MeasuredDivision::compute_s, middle([](const ProfilePass& one) { return sum_of_times(one.ranges_s); }));
