@@ -26,7 +26,7 @@ class OwnLateness {
     // The history does not show which of the first ranges is the miner's own, so the largest one stands for it.
     for (const CheckedRound& round : run.rounds)
       for (const HistoryRow& row : round.rows)
-        if (run.is_asynchronous || row.sent_s == round.rows.front().sent_s)
+        if (run.is_asynchronous || run.has_own_clocks || row.sent_s == round.rows.front().sent_s)
           own_shards_[key_of(row)] = std::max(own_shards_[key_of(row)], row.shards);
   }
 

@@ -8,8 +8,9 @@
 namespace stakemine::stress::checker {
 namespace {
 
+// A chunk can end at the moment at which it is sent, and be sent again at once.
 void sort_by_sending(Chunks& chunks) {
-  std::ranges::stable_sort(chunks, {}, [](const Assignment* work) { return std::tuple{work->sent_s, -work->ended_s}; });
+  std::ranges::stable_sort(chunks, {}, [](const Assignment* work) { return std::tuple{work->sent_s, work->ended_s > work->sent_s, -work->ended_s}; });
 }
 
 // The deadline of a prefetched chunk begins when the one before it ends. The history does not show which that is.

@@ -129,6 +129,7 @@ void check_single_copies(const CheckedRun& run, const CheckedRound& round, const
     return;
   std::map<std::pair<std::uint32_t, std::uint64_t>, double> held_until_s;  // by miner and first shard
   for (const HistoryRow& row : round.rows) {
+    if (row.ended_s == row.sent_s) continue;  // It was taken back at once.
     double& until_s = held_until_s[{row.miner, row.first_shard}];
     law.expect(not_after(until_s, row.sent_s), "a miner gets at most one copy of the same shards", row);
     until_s = was_taken(row) ? kNoTime : row.ended_s;
