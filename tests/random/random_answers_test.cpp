@@ -181,7 +181,7 @@ class RandomAnswers : public testing::Test {
       if (slow.value("useful_shards", 0.0) == 0) {
         expect_no_factor(config);
       } else if (gain >= kLeastGain && learns_or_needs_not(slow) && slow.at("work") == healthy.at("work") &&
-          slow.at("metrics").at("results") == healthy.at("metrics").at("results")) {
+                 slow.at("metrics").at("results") == healthy.at("metrics").at("results")) {
         return Planted{config, field.to_string(), gain};
       }
     }

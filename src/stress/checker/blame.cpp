@@ -48,8 +48,8 @@ class OwnLateness {
   static bool is_known(const CheckedRun& run) {
     const network::FaultsConfig& faults = run.config.faults;
     const auto model = run.config.network.make();
-    const bool is_plain_link = run.is_star && model->tcp() == nullptr &&
-                               !model->link().jitter_s && !own_link_can_fail(faults) && faults.reordering.rate == 0 &&
+    const bool is_plain_link = run.is_star && model->tcp() == nullptr && !model->link().jitter_s &&
+                               !own_link_can_fail(faults) && faults.reordering.rate == 0 &&
                                faults.reordering.windows.empty();
     return run.is_simulated && run.costs.knows_sizes() && !run.outages.empty() && is_plain_link;
   }

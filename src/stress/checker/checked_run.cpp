@@ -141,7 +141,8 @@ double CheckedRun::cores_of_assignment(std::uint32_t miner) const {
 }
 
 double CheckedRun::workers_of(std::uint32_t miner) const {
-  return is_dispatched && config.protocol.dispatch->per_core ? population.groups[population.group[miner]].host.cores : 1;
+  return is_dispatched && config.protocol.dispatch->per_core ? population.groups[population.group[miner]].host.cores
+                                                             : 1;
 }
 
 std::optional<double> CheckedRun::core_flops(const HistoryRow& row) const {

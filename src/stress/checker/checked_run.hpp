@@ -88,7 +88,7 @@ struct CheckedRun : RunTraits {
 
   const experiment::ExperimentConfig& config;
   const RunTables& tables;
-  protocol::Population population;    ///< only its columns are read
+  protocol::Population population;  ///< only its columns are read
   ShardCosts costs;
   std::vector<MinerOutages> outages;  ///< [miners + validators]; empty: not known
   std::vector<HistoryRow> rows;       ///< by round, time of sending, and miner

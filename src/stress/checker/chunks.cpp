@@ -10,7 +10,9 @@ namespace {
 
 // A chunk can end at the moment at which it is sent, and be sent again at once.
 void sort_by_sending(Chunks& chunks) {
-  std::ranges::stable_sort(chunks, {}, [](const Assignment* work) { return std::tuple{work->sent_s, work->ended_s > work->sent_s, -work->ended_s}; });
+  std::ranges::stable_sort(chunks, {}, [](const Assignment* work) {
+    return std::tuple{work->sent_s, work->ended_s > work->sent_s, -work->ended_s};
+  });
 }
 
 // The deadline of a prefetched chunk begins when the one before it ends. The history does not show which that is.
@@ -35,7 +37,8 @@ bool is_known_to_be_down(const CheckedRun& run, const Assignment& work) {
 void check_end_of_chunk(const ChunkRound& chunks, const Assignment& work, const LawCheck& law) {
   const CheckedRun& run = chunks.run;
   const double deadline_s = latest_deadline_s(chunks, work);
-  if (run.is_simulated) law.expect(not_after(work.ended_s, deadline_s), "a chunk ends by its deadline", work, deadline_s);
+  if (run.is_simulated)
+    law.expect(not_after(work.ended_s, deadline_s), "a chunk ends by its deadline", work, deadline_s);
   if (work.arrived_s != kNoTime) {
     law.expect(same_time(work.ended_s, work.arrived_s), "a chunk ends with its response", work);
   } else if (!outlives_leader(chunks.round, work)) {

@@ -43,11 +43,11 @@ struct ChunkRound {
   const CheckedRound& round;
   const protocol::DispatchConfig& rules;
   FirstResponses first, first_check;
-  Chunks first_work;                          ///< all but the copies for verification
-  std::map<std::uint32_t, Chunks> of_miners;  ///< with these copies
+  Chunks first_work;                                 ///< all but the copies for verification
+  std::map<std::uint32_t, Chunks> of_miners;         ///< with these copies
   std::map<std::uint32_t, std::set<double>> ends_s;  ///< of each miner's chunks, if they are prefetched
-  double delivered = 0;                       ///< shards
-  double quorum_s = kNoTime;                  ///< when a quorum of the shards had arrived
+  double delivered = 0;                              ///< shards
+  double quorum_s = kNoTime;                         ///< when a quorum of the shards had arrived
 };
 
 /// Checks when chunks end, and with which outcome.

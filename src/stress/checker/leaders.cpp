@@ -19,8 +19,8 @@ void check_failed_leader(const CheckedRun& run, const CheckedRound& round, const
   const double given_up_s = fails_s + run.leader_timeout_s;
   // Votes that were under way can still commit the aggregate.
   if (!round.is_committed || fails_s < last_s)
-    law.expect_between(round.virtual_time_s, std::min(fails_s, round.leader_may_fail_s) + run.leader_timeout_s, given_up_s, "a round ends one timeout after its leader fails",
-                       {.round = round.number});
+    law.expect_between(round.virtual_time_s, std::min(fails_s, round.leader_may_fail_s) + run.leader_timeout_s,
+                       given_up_s, "a round ends one timeout after its leader fails", {.round = round.number});
 }
 
 }  // namespace

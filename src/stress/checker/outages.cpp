@@ -78,7 +78,8 @@ void check_outages(const CheckedRun& run, const LawCheck& law) {
     if (has_churn) check_notice(run, work, law);
   }
   for (const CheckedRound& round : run.rounds)
-    if (!run.is_asynchronous && !run.is_secure && round.rows.empty() && !round.is_void) check_empty_round(run, round, law);
+    if (!run.is_asynchronous && !run.is_secure && round.rows.empty() && !round.is_void)
+      check_empty_round(run, round, law);
 }
 
 }  // namespace stakemine::stress::checker

@@ -65,8 +65,8 @@ double ShardCosts::mean_bits() const {
 double ShardCosts::bits(const HistoryRow& range) const {
   if (!knows_sizes_) return 0;
   const protocol::ShardAmounts& sizes = lengths_->size_bytes;
-  return kBitsPerByte *
-         (sizes.are_equal() ? std::floor(sizes.mean()) * static_cast<double>(range.shards) : sum_of_range(range, sizes));
+  return kBitsPerByte * (sizes.are_equal() ? std::floor(sizes.mean()) * static_cast<double>(range.shards)
+                                           : sum_of_range(range, sizes));
 }
 
 }  // namespace stakemine::stress::checker

@@ -57,7 +57,7 @@ void check_shards(const CheckedRun& run, const LawCheck& law) {
     const auto shards = static_cast<double>(round.shards), lost = static_cast<double>(round.lost_shards);
     const ShardCount counted =
         count_shards(round, [](const HistoryRow& row) { return row.outcome == Outcome::counted; });
-    const ShardCount taken = 
+    const ShardCount taken =
         count_shards(round, [](const HistoryRow& row) { return was_taken(row) && !row.is_dropped; });
     if (run.is_asynchronous) {
       const double needed =
@@ -72,10 +72,9 @@ void check_shards(const CheckedRun& run, const LawCheck& law) {
     const double assigned = count_shards(round, [](const HistoryRow&) { return true; }).distinct;
     // Chunks stay in their queues if no miner is left for them; check_chunks() tests that none was.
     // Nothing is sent without miners or without a leader; check_outages() tests that.
-    const bool may_be_unsent = 
+    const bool may_be_unsent =
         run.is_dispatched || (round.rows.empty() && (round.is_void || !run.config.faults.churn.empty()));
-    law.expect_between(assigned, may_be_unsent ? 0 : shards, shards, "each shard of a round is in the history",
-                       place);
+    law.expect_between(assigned, may_be_unsent ? 0 : shards, shards, "each shard of a round is in the history", place);
     const double all = may_be_unsent ? shards : assigned;
     law.expect_between(lost, all - taken.distinct, all - counted.distinct,
                        "lost_shards are those without a counted update", place);

@@ -66,7 +66,8 @@ void check_wait_at_hub(const CheckedRun& run, const Wait& wait, double served_s,
       law.expect(not_after(work->ended_s, end_s), "a wait without a leader ends by its deadline", *work, end_s);
       continue;
     }
-    if (work->outcome == Outcome::down && work->ended_s < end_s && not_after(notice_of_leave_s(run, *work), work->ended_s))
+    if (work->outcome == Outcome::down && work->ended_s < end_s &&
+        not_after(notice_of_leave_s(run, *work), work->ended_s))
       continue;
     law.expect(same_time(work->ended_s, end_s), "a wait ends at its purpose or its deadline", *work, end_s);
     law.expect(not_after(end_s, work->arrived_s), "an update that arrives in time is taken", *work, end_s);

@@ -65,7 +65,9 @@ Outcome LawRunner::try_run(const std::string& name, Json config) const {
   const std::filesystem::path file = folder_ / (name + ".json");
   std::ofstream{file} << config.dump(2) << '\n';
   RunningProgram running{
-      {"run", file.string(), "--quiet", "--history", "--threads", "1", "--out", (folder_ / name).string()}, "", program_};
+      {"run", file.string(), "--quiet", "--history", "--threads", "1", "--out", (folder_ / name).string()},
+      "",
+      program_};
   // A run takes less than a second; only one that will never end takes so long.
   if (!running.ends_within(std::chrono::minutes{1})) running.send(SIGKILL);
   return running.wait();

@@ -60,8 +60,9 @@ class HubRound {
   // Whether it is present, and has not been asked since it came.
   [[nodiscard]] bool is_idle(const Node& miner) const {
     const double came_s = miner.leaves && miner.up_s <= now_s() ? miner.up_s : 0;
-    return !miner.has_left() &&
-           std::ranges::none_of(calls_, [&](const auto& call) { return call->node == &miner && call->sent_s >= came_s; });
+    return !miner.has_left() && std::ranges::none_of(calls_, [&](const auto& call) {
+      return call->node == &miner && call->sent_s >= came_s;
+    });
   }
 
   // Lost shards go to the next miners by stake, one range each. Idle miners help if too few have responded.

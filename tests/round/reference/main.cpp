@@ -44,8 +44,7 @@ Network read_network() {
   Network network;
   std::cin >> network.way >> network.switches_off >> network.rounds >> network.copies >> network.reassign >>
       network.buffer >> network.update_bytes;
-  for (double* number : {&network.quorum, &network.deadline_s, &network.wait_s})
-    *number = read_number();
+  for (double* number : {&network.quorum, &network.deadline_s, &network.wait_s}) *number = read_number();
   sg::NetZone* const zone = sg::create_star_zone("zone");
   network.hub = read_nodes(*zone).at(0);
   network.miners = read_nodes(*zone);

@@ -90,7 +90,8 @@ class Caller {
   explicit Caller(const Network& network) : network_(network) {}
   std::shared_ptr<Call> call(const Node& node, const std::vector<Range>& ranges, const Work& work);
   std::shared_ptr<Call> call_miner(const Node& miner, const std::vector<Range>& ranges);
-  std::shared_ptr<Call> call_miner(const Node& miner, const std::vector<Range>& ranges, const std::shared_ptr<Machine>& machine);
+  std::shared_ptr<Call> call_miner(const Node& miner, const std::vector<Range>& ranges,
+                                   const std::shared_ptr<Machine>& machine);
   /// Waits for one more response. Returns false if none comes before that time.
   bool next_response(double until_s);
   /// Drops the messages that it has not handled yet.
