@@ -120,7 +120,7 @@ void print_note(std::string_view line) {
   }
   const bool may_have_status_line =
       report::ProgressStyle::detect(STDERR_FILENO).form == report::ProgressStyle::Form::bar;
-  if (may_have_status_line) clear_terminal_line();
+  if (may_have_status_line) (void)write_unfiltered(STDERR_FILENO, "\r\x1b[K");
   (void)std::fputs((printable(line) + '\n').c_str(), stderr);
 }
 
