@@ -9,6 +9,8 @@
 namespace reference {
 namespace {
 
+constexpr double kSameTime_s = 1e-10;
+
 class ChunkRound {
  public:
   ChunkRound(const Network& network, std::size_t round)
@@ -33,11 +35,13 @@ class ChunkRound {
       const auto notice = std::ranges::min_element(notices_, {}, &Notice::time_s);
       const double due_s = overdue == open_.end() ? kNever : overdue->due_s;
       const double notice_s = notice == notices_.end() ? kNever : notice->time_s;
-      if (caller_.next_response(std::min(due_s, notice_s))) {
-        take_response();
-      } else if (due_s <= notice_s) {
+      if (!has_response()) caller_.next_response(std::min(due_s, notice_s));
+      // The turns of a busy coordinator can end exactly at a deadline. Such a response is late.
+      if (due_s <= now_s() + kSameTime_s) {
         give_up(*overdue->worker);
-      } else {
+      } else if (has_response()) {
+        take_response();
+      } else if (notice_s <= now_s() + kSameTime_s) {
         take_notice(notice);
       }
     }
@@ -79,6 +83,9 @@ class ChunkRound {
     const auto bits = static_cast<double>(8 * (bytes_of(network_, {shards}) + network_.update_bytes));
     const double compute_s = flop_of_busiest_core(network_, {shards}, worker.machine->cores) / miner.speed_flops;
     return 2 * miner.latency_s + bits / miner.bandwidth_bps + compute_s >= network_.deadline_s;
+  }
+  [[nodiscard]] bool has_response() const {
+    return std::ranges::any_of(open_, [](const Copy& copy) { return copy.call->arrived_s != kNever; });
   }
   [[nodiscard]] bool awaits_a_return() const {
     return std::ranges::any_of(notices_, [](const Notice& notice) { return notice.miner->down_s <= now_s(); });
@@ -177,6 +184,7 @@ class ChunkRound {
     const Chunk* first = nullptr;
     open_.remove_if([&](const Copy& copy) {
       if (copy.worker != &worker || copy.call->sent_s >= before_s) return false;
+      copy.call->arrived_s = kNever;
       time_out(*copy.call);
       if (copy.chunk == nullptr) return true;
       if (copy.chunk->has_arrived && copy.call->outcome == "late") copy.call->outcome = "not_needed";
