@@ -33,13 +33,19 @@ class Checks(unittest.TestCase):
         self.assertEqual(run.column("miners", "reward")[4:], [0, 0])
         self.assertAlmostEqual(run.summary["round_s"], 1.04 + 1 + 1.04)
 
-    def test_a_miner_that_fails_a_last_retry_gets_no_other(self):
-        miners = [{"stake": 1}, {"stake": 1, "behavior": "free_rider"}, {"stake": 40, "behavior": "free_rider"}]
-        protocol = {"dispatch": {"steal": False}, "verification": {"type": "audit", "probability": 0.3, "retries": 1}}
-        changes = {"rounds": 1, "task": TASK | {"shards": 42}, "miners": miners, "protocol": protocol}
-        run = WholeRun(PROGRAM, BASE | changes)
-        self.assertEqual(run.column("miners", "shards")[1], 2)  # its own, which is not audited, and one retry
-        self.assertAlmostEqual(run.summary["lost_share"], 1 / 42)
+    def test_a_miner_that_fails_a_retry_gets_none_of_the_next_wave(self):
+        def run(retries):
+            miners = [{"stake": 1}, {"stake": 1, "behavior": "free_rider"}, {"stake": 40, "behavior": "free_rider"}]
+            audits = {"type": "audit", "probability": 0.3, "retries": retries}
+            protocol = {"dispatch": {"steal": False}, "verification": audits}
+            changes = {"rounds": 1, "task": TASK | {"shards": 42}, "miners": miners, "protocol": protocol}
+            return WholeRun(PROGRAM, BASE | changes)
+
+        once, twice = run(1), run(2)
+        failed = once.column("miners", "shards")[1] - 1  # Its own shard is not audited.
+        self.assertGreater(failed, 0)
+        self.assertAlmostEqual(once.summary["lost_share"], failed / 42)
+        self.assertEqual((twice.column("miners", "shards")[1], twice.summary["lost_share"]), (1 + failed, 0))
 
     def test_probes_are_not_advised_for_rejected_shards(self):
         miners = [{"count": 5}, {"count": 1, "behavior": "free_rider"}]

@@ -131,6 +131,7 @@ CheckedRun::CheckedRun(const experiment::ExperimentConfig& its_config, const Run
   std::ranges::stable_sort(rows, {}, message_key);
   for (const HistoryRow& row : rows)
     if (row.outcome == Outcome::rejected) first_rejection[row.miner] = std::min(first_rejection[row.miner], row.round);
+  if (!rows.empty() && rows.front().round > 1) std::ranges::fill(first_rejection, 0U);  // Earlier rows may be missing.
   assignments = assignments_of(*this);
   if (updates_wait) std::ranges::stable_sort(assignments, {}, &Assignment::sent_s);
   rounds = rounds_of(*this);
