@@ -70,7 +70,7 @@ bool NodeFaults::excuses_lateness(const Wait& wait) const {
   if (begins >= wait.ended) return false;
   const VirtualTime done =
       nodes_ != nullptr ? nodes_->after_pauses(wait.node, begins, alone.computing) : later(begins, alone.computing);
-  return passes(network::Direction::to_hub, done, alone.upload) < wait.ended;
+  return (alone.upload ? passes(network::Direction::to_hub, done, *alone.upload) : done) < wait.ended;
 }
 
 AssignmentRecord NodeFaults::judge_own_hop(const Wait& wait) const {

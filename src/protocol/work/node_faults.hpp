@@ -25,7 +25,8 @@ struct WorkTimes {
 /// How long a node would have needed for its usual work, alone on its link and without pauses.
 struct TimesAlone {
   VirtualTime from{};  ///< when its time began
-  Duration download{}, computing{}, upload{};
+  Duration download{}, computing{};
+  std::optional<Duration> upload{};  ///< absent: the deadline ends with the computing, as in a ring
 };
 
 /// A request to one node, at the end of the wait for it.

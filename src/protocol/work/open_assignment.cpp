@@ -24,10 +24,11 @@ TimesAlone times_alone(const WorkExchange& exchange, MinerIndex miner, const Usu
                           .shards = usual.shards.count,
                           .share = usual.share,
                           .is_on_one_core = usual.is_on_one_core};
+  const Duration upload = on_link({.from_node = static_cast<double>(workload.update_message_bytes())});
   return {.from = usual.from,
           .download = on_link({.to_node = model + shards}),
           .computing = duration_from_seconds(exchange.effort_of(work, usual.round).compute_s),
-          .upload = on_link({.from_node = static_cast<double>(workload.update_message_bytes())})};
+          .upload = engine::responses_travel(setup.travelling) ? std::optional{upload} : std::nullopt};
 }
 
 }  // namespace
@@ -46,12 +47,12 @@ void OpenAssignment::serve(const WorkExchange& exchange, const AssignedWork& wor
   times = exchange.setup().faults->work(work.miner, start.sent, start.begins, duration_from_seconds(effort.compute_s));
 }
 
-// A miner with a clock of its own may begin before it is asked, so no time alone can be given for it.
+// A miner that needs no request may begin before it is asked, so no time alone can be given for it.
 EndedAssignment OpenAssignment::judge(const WorkExchange& exchange, Wait wait, const UsualWork& usual) const {
   const WorkExchange::Setup& setup = exchange.setup();
   wait.times = times;
   const bool may_be_late = wait.arrived == kNever && (wait.otherwise == WorkOutcome::late || setup.tree != nullptr);
-  if (may_be_late && setup.clocks == nullptr) wait.alone = times_alone(exchange, wait.node, usual);
+  if (may_be_late && engine::requests_travel(setup.travelling)) wait.alone = times_alone(exchange, wait.node, usual);
   const AssignmentRecord record = setup.faults->judge(wait);
   return {record, effort, setup.faults->share_done(record, effort.compute_s)};
 }
