@@ -293,7 +293,7 @@ class Votes(unittest.TestCase):
         fields |= {"validators": [{"count": 100}], "network": {"hub": {"bandwidth": "10 Mbit/s"}}}
         result = run(protocol={"mode": "asynchronous", "asynchronous": {"buffer": 4}}, **fields)
         self.assertLess(8 * result.summary["bytes"] / end_s(result), 10e6)
-        self.assertTrue(4.5 < end_s(result) < end_s(run(**fields)), end_s(result))  # The votes have about 6 MB.
+        self.assertAlmostEqual(end_s(result), end_s(run(**fields)), delta=0.01)
 
 
 class UnequalShards(unittest.TestCase):

@@ -75,9 +75,13 @@ double failure_of_leader_s(const CheckedRun& run, const CheckedRound& round) {
 double possible_failure_s(const CheckedRun& run, const CheckedRound& round) {
   if (!round.is_void || !round.leader) return kNoTime;
   const double silent_s = round.virtual_time_s - run.leader_timeout_s;
-  const bool may_be_silent =
-      run.outages.empty() || round.rows.empty() || !run.config.faults.partitions.empty() ||
-      run.outages[run.population.size() + *round.leader].paused.length_s(round.began_s, round.virtual_time_s) > 0;
+  const auto was_out = [&](const MinerOutages& leader) {
+    const bool knows_crash = run.is_simulated && !run.has_own_clocks;
+    return leader.paused.length_s(round.began_s, round.virtual_time_s) > 0 ||
+           (!knows_crash && leader.failed.length_s(round.began_s, round.virtual_time_s) > 0);
+  };
+  const bool may_be_silent = run.outages.empty() || round.rows.empty() || !run.config.faults.partitions.empty() ||
+                             was_out(run.outages[run.population.size() + *round.leader]);
   const double crash_s = round.leader_fails_s <= round.virtual_time_s ? round.leader_fails_s : kNoTime;
   if (!may_be_silent) return crash_s;
   return run.is_simulated ? std::min(crash_s, silent_s) : round.began_s;

@@ -98,7 +98,8 @@ void check_overdue_miner(const ChunkRound& chunks, const Chunks& own, double wai
   const Assignment* overdue = nullptr;  // the last chunk that it has missed
   std::uint64_t missed = 0, largest_delivered = 0;
   for (const Assignment* work : own) {
-    if (overdue != nullptr && work->sent_s < overdue->ended_s) continue;  // It was prefetched.
+    // It was prefetched, or taken back at once.
+    if ((overdue != nullptr && work->sent_s < overdue->ended_s) || work->ended_s == work->sent_s) continue;
     // A miner that comes back announces itself.
     if (missed > 0 && may_have_failed(run, work->miner, overdue->sent_s, work->sent_s)) missed = 0;
     law.expect(missed < patience_of(run), "a miner that misses too many chunks gets no more", *work);

@@ -211,9 +211,9 @@ class ChunkRound {
 
   void take_notice(std::list<Notice>::iterator due) {
     const Notice notice = *due;
-    for (const Copy& copy : open_)
-      if (copy.call->node == notice.miner && copy.call->handled_s > now_s())
-        due->time_s = std::max(due->time_s, copy.call->handled_s + 1e-9);
+    for (const auto& call : calls_)
+      if (call->node == notice.miner && call->handled_s > now_s())
+        due->time_s = std::max(due->time_s, call->handled_s + 1e-9);
     if (due->time_s > notice.time_s) return;
     notices_.erase(due);
     for (Worker& worker : workers_) {
