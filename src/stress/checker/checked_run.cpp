@@ -56,7 +56,8 @@ std::vector<Assignment> assignments_of(const CheckedRun& run) {
 
 bool is_dropped_by_leader(const CheckedRun& run, const HistoryRow& row) {
   if (!run.has_leaders() || row.arrived_s == kNoTime) return false;
-  if (row.outcome == Outcome::lost) return !run.tables.rounds[row.round - 1].is_committed;
+  // Secure aggregation also loses updates that have arrived, if it gives up the round.
+  if (row.outcome == Outcome::lost) return !run.is_secure && !run.tables.rounds[row.round - 1].is_committed;
   const std::string& name = run.population.groups[run.population.group[row.miner]].name;
   return row.outcome == Outcome::late &&
          std::ranges::any_of(run.config.validators, [&](const experiment::ValidatorGroupConfig& group) {

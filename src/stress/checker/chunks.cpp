@@ -37,7 +37,9 @@ bool is_known_to_be_down(const CheckedRun& run, const Assignment& work) {
 void check_end_of_chunk(const ChunkRound& chunks, const Assignment& work, const LawCheck& law) {
   const CheckedRun& run = chunks.run;
   const double deadline_s = latest_deadline_s(chunks, work);
-  if (run.is_simulated)
+  // A response that finds no leader stays open until the leader is given up.
+  const bool finds_no_leader = work.done_s != kNoTime && chunks.round.leader_may_fail_s <= deadline_s;
+  if (run.is_simulated && !finds_no_leader)
     law.expect(not_after(work.ended_s, deadline_s), "a chunk ends by its deadline", work, deadline_s);
   if (work.arrived_s != kNoTime) {
     law.expect(same_time(work.ended_s, work.arrived_s), "a chunk ends with its response", work);
