@@ -56,7 +56,8 @@ std::vector<Assignment> assignments_of(const CheckedRun& run) {
 
 bool is_dropped_by_leader(const CheckedRun& run, const HistoryRow& row) {
   if (!run.has_leaders() || row.arrived_s == kNoTime) return false;
-  if (row.outcome == Outcome::lost) return !run.tables.rounds[row.round - 1].is_committed;
+  // Secure aggregation also loses updates that have arrived, if it gives up the round.
+  if (row.outcome == Outcome::lost) return !run.is_secure && !run.tables.rounds[row.round - 1].is_committed;
   const std::string& name = run.population.groups[run.population.group[row.miner]].name;
   return row.outcome == Outcome::late &&
          std::ranges::any_of(run.config.validators, [&](const experiment::ValidatorGroupConfig& group) {
@@ -75,9 +76,13 @@ double failure_of_leader_s(const CheckedRun& run, const CheckedRound& round) {
 double possible_failure_s(const CheckedRun& run, const CheckedRound& round) {
   if (!round.is_void || !round.leader) return kNoTime;
   const double silent_s = round.virtual_time_s - run.leader_timeout_s;
-  const bool may_be_silent =
-      run.outages.empty() || round.rows.empty() || !run.config.faults.partitions.empty() ||
-      run.outages[run.population.size() + *round.leader].paused.length_s(round.began_s, round.virtual_time_s) > 0;
+  const auto was_out = [&](const MinerOutages& leader) {
+    const bool knows_crash = run.is_simulated && !run.has_own_clocks;
+    return leader.paused.length_s(round.began_s, round.virtual_time_s) > 0 ||
+           (!knows_crash && leader.failed.length_s(round.began_s, round.virtual_time_s) > 0);
+  };
+  const bool may_be_silent = run.outages.empty() || round.rows.empty() || !run.config.faults.partitions.empty() ||
+                             was_out(run.outages[run.population.size() + *round.leader]);
   const double crash_s = round.leader_fails_s <= round.virtual_time_s ? round.leader_fails_s : kNoTime;
   if (!may_be_silent) return crash_s;
   return run.is_simulated ? std::min(crash_s, silent_s) : round.began_s;
