@@ -110,7 +110,7 @@ class MonotoneQueue {
     }
   }
   void clear() {
-    for (std::size_t word = 0; word < occupied_.size(); ++word)
+    for (std::size_t word = 0; word < (buckets_.empty() ? 0 : occupied_.size()); ++word)
       for (std::uint64_t& bits = occupied_[word]; bits != 0; bits &= bits - 1)
         buckets_[64 * word + static_cast<std::size_t>(std::countr_zero(bits))] = std::vector<Entry>();
     for (std::vector<Entry>* list : {&in_order_, &near_, &below_limit_}) list->clear();

@@ -33,6 +33,14 @@ DispatchDesign probing() {
   return {.variants = {change}, .relieves = change};
 }
 
+// Without it, all cores of a miner wait for the slowest shard of their chunk.
+DispatchDesign fetching_by_core() {
+  static const config::FieldOptions kPerCore{.relief =
+                                                 config::becomes("true", "the wait for each chunk's slowest shard")};
+  const Candidates change{Candidate{.path = {"protocol", "dispatch", "per_core"}, .field = &kPerCore}};
+  return {.variants = {change}, .relieves = change};
+}
+
 // The size of a chunk at which the mean miner gets at least so many, if there are enough shards.
 double chunk_for_turns(const experiment::ExperimentConfig& config, double shards, double turns) {
   double cores = 0;
@@ -76,6 +84,8 @@ std::vector<DispatchDesign> dispatch_designs(const experiment::ExperimentConfig&
   add("chunk", smaller, imbalance);
   if (!rules) return designs;
 
+  const auto has_cores = [](const experiment::MinerGroup& group) { return group.cores > 1; };
+  if (!rules->per_core && std::ranges::any_of(config.miners, has_cores)) designs.push_back(fetching_by_core());
   if (!rules->steal) add("steal", {0}, imbalance);
   if (rules->backups == 0) add("backups", {1}, of_limit(reliefs, kSlowMiners));
   for (const double turns : {64.0, 16.0, 4.0, 2.0, 1.0, 0.25})

@@ -186,6 +186,14 @@ class Copies(unittest.TestCase):
         result = run(task=shards(200, 1), miners=[{"count": 9}, {"speed": 1e11}], protocol=protocol)
         self.assertAlmostEqual(len(rows_of(result, 9)), 20 + 20, delta=13)
 
+    def test_fast_accomplices_check_each_other_only_by_chance(self):
+        """Two of ten take nearly all chunks. The other one is among the next two checkers in 2 of 9 cases."""
+        miners = [{"count": 8}, {"count": 2, "speed": 1e12, "behavior": "sign_flip"}]
+        for dispatch in ({}, {"backups": 1}):
+            protocol = {"dispatch": dispatch, "verification": {"type": "majority", "copies": 3}}
+            totals = run(task=shards(2000, 1), miners=miners, protocol=protocol).tables["rounds"][0]
+            self.assertAlmostEqual(int(totals["accepted_wrong"]) / 2000, 2 / 9, delta=0.04)
+
     def test_replicas_are_chunks(self):
         protocol = {"dispatch": {}, "replication": {"copies": 2}}
         result = run(task=shards(40, 1), miners=[{"count": 4}], protocol=protocol)
@@ -313,6 +321,10 @@ class UnequalShards(unittest.TestCase):
         miners = [{"stake": 1e6}, {"count": 3}]
         result = run(rounds=100, task=shards(2, 1), miners=miners, protocol={"dispatch": {"queue": "shared"}})
         self.assertAlmostEqual(len(rows_of(result, 0)), 50, delta=15)
+
+    def test_a_shared_queue_is_named_as_the_cause_of_moved_work(self):
+        result = run(task=shards(40, 1), miners=[{}, {"speed": 3e9}], protocol={"dispatch": {"queue": "shared"}})
+        self.assertIn("With `dispatch`, 25.0 % of the work", result.findings)
 
     def test_cores_wait_for_the_slowest_shard_of_a_chunk(self):
         for protocol, expected_s in (({}, 3), ({"dispatch": {}}, 4), ({"dispatch": {"per_core": True}}, 3)):

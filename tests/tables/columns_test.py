@@ -260,6 +260,16 @@ class Traces(Files):
             config, _ = self.run_file("time,event,host\n{},add,x7\n{},add,x3\n{},remove,x7\n".format(*times))
             self.assertEqual((config["miners"], self.summary()["digest"]), (plain["miners"], expected))
 
+    def test_dates_need_no_seconds(self):
+        self.run_file("time_s,event,miner\n0,add,0\n60,add,1\n120,remove,0\n")
+        expected = self.summary()["digest"]
+        self.run_file("time,event,miner\n2024-03-01,add,0\n2024-03-01 00:01,add,1\n2024-03-01T00:02Z,remove,0\n")
+        self.assertEqual(self.summary()["digest"], expected)
+
+    def test_events_of_outages_that_may_overlap_get_a_warning(self):
+        _, said = self.run_file("time_s,event,miner\n0,add,1\n10,remove,0\n20,remove,0\n30,add,0\n40,add,0\n")
+        self.assertIn("taken to be up from line 5 on", said)
+
 
 class Leaks(InFolder):
     def test_a_column_that_tells_one_of_three_classes_is_ignored(self):

@@ -218,6 +218,7 @@ std::string missing_tcp_warning(const Network& network, const NetworkRun& run, c
   const double tcp_s = round.time_s(&usual_tcp, usual_rest_s(network, workload, base_s));
   const double change = (tcp_s - plain_s) / base_s;
   if (plain_s == 0 || tcp_s == 0 || !std::isfinite(change) || std::abs(change) <= kNotableChange) return {};
+  if (change < 0 && is_asynchronous && config.consensus) return {};  // The estimate omits the validators' messages.
   const std::string amount =
       change >= 1 ? fmt::format("{:.1f} times as long", 1 + change)
                   : fmt::format("{:.0f} % {}", 100 * std::abs(change), change > 0 ? "longer" : "less time");

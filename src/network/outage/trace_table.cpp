@@ -2,6 +2,7 @@
 #include "network/outage/trace_table.hpp"
 
 #include "stakemine/core/ids.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
 #include "config/table/column_roles.hpp"
@@ -69,7 +70,7 @@ std::optional<TraceColumns> columns_of_events(const config::TableReader& table, 
 }
 
 // "2024-03-31T14:05:00Z", also with a space, a fraction or a zone, as seconds since 1970.
-std::optional<double> seconds_of_date(std::string_view text) {
+std::optional<double> seconds_of_full_date(std::string_view text) {
   const auto number = [&](std::size_t begin, std::size_t digits) {
     double value = -1;
     return begin + digits <= text.size() && config::parse_number(text.substr(begin, digits), value) && value >= 0 &&
@@ -95,6 +96,17 @@ std::optional<double> seconds_of_date(std::string_view text) {
   const double days = 365 * years + std::floor(years / 4) - std::floor(years / 100) + std::floor(years / 400) +
                       std::floor((153 * months + 2) / 5) + day - kDaysUntil1970;
   return ((days * 24 + hour) * 60 + minute) * 60 + second - ahead_s;
+}
+
+// The same, also without the seconds or without the time of day.
+std::optional<double> seconds_of_date(std::string_view text) {
+  constexpr std::size_t kDayEnds = 10, kMinuteEnds = 16;
+  if (text.size() < kDayEnds || text[4] != '-') return {};
+  std::string full{text};
+  if (full.size() == kDayEnds) full += "T00:00";
+  if (full.size() == kMinuteEnds || (full.size() > kMinuteEnds && full[kMinuteEnds] != ':'))
+    full.insert(kMinuteEnds, ":00");
+  return seconds_of_full_date(full);
 }
 
 // Finds a miner by its name, or else by its index.
@@ -152,10 +164,12 @@ double read_trace_time(const config::TableReader& table, config::QuantityCells& 
   const std::string_view text = table.text(cells.column());
   const std::optional<double> date_s = seconds_of_date(text), time_s = date_s ? date_s : cells.value();
   if (time_s && (options.shift_times == true || (!date_s && *time_s >= 0))) return *time_s;
-  throw table.error(cells.column(),
-                    fmt::format(R"("{}" is invalid; expected a time ≥ 0 since the start of the run, in seconds or )"
-                                "with a unit{}",
-                                config::shown_text(text), date_s ? R"(; for dates, add "shift_times": true)" : ""));
+  throw table.error(
+      cells.column(),
+      fmt::format(R"("{}" is invalid; expected a time ≥ 0 since the start of the run, in seconds or )"
+                  "with a unit{}",
+                  config::shown_text(text),
+                  date_s ? R"(; for dates, add "shift_times": true)" : ", or a date such as 2024-03-31 14:05"));
 }
 
 std::vector<TraceRow> read_trace_rows(config::TableReader& table, const TraceColumns& columns,
@@ -204,6 +218,17 @@ std::vector<TracedOutage> outages_of_events(const std::vector<TraceRow>& rows, d
   return outages;
 }
 
+// Two failures and two returns may be repeated reports of one outage, or two outages that overlap.
+void warn_of_nested_events(const std::string& path, const std::vector<TraceRow>& rows) {
+  for (std::size_t last = 3; last < rows.size(); ++last) {
+    const auto four = rows.begin() + static_cast<std::ptrdiff_t>(last - 3);
+    if (four[0].node != four[3].node || four[0].is_up || four[1].is_up || !four[2].is_up || !four[3].is_up) continue;
+    return warn_of_input(path, fmt::format("a miner goes down twice and comes back twice. It is taken to be up from "
+                                           "line {} on; if the outages overlap, remove that line",
+                                           four[2].line));
+  }
+}
+
 std::vector<TracedOutage> listed_outages(const std::string& path, const std::vector<TraceRow>& rows, double start_s) {
   std::vector<TracedOutage> outages;
   for (const TraceRow& row : rows) {
@@ -237,7 +262,7 @@ TraceColumns trace_columns(const config::TableReader& table) {
     (void)table.column_index(!has(ColumnRole::miner) ? "miner" : (has(ColumnRole::up_at) ? "down_from" : "up_at"));
   throw UserError(fmt::format(
       R"({}:1: is no trace; expected the columns "miner", "down_from" and "up_at", or "time", "miner" and an "event" )"
-      "that is add or remove; its columns are {}",
+      "whose cells say add or remove; its columns are {}",
       table.path(), quoted_list(std::vector<std::string_view>(table.header().begin(), table.header().end()))));
 }
 
@@ -248,6 +273,7 @@ Trace read_trace(const TraceOutages::Options& options) {
   Trace trace;
   const std::vector<TraceRow> rows = read_trace_rows(table, columns, options, trace);
   const double start_s = options.shift_times == true ? trace.first_s : 0;
+  if (columns.event) warn_of_nested_events(table.path(), rows);
   trace.outages = columns.event ? outages_of_events(rows, start_s) : listed_outages(table.path(), rows, start_s);
   return trace;
 }

@@ -155,7 +155,7 @@ void VerifyUpdates::add_idle_miners(const RoundState& round, std::span<const std
 std::optional<Request> VerifyUpdates::request_copies(RoundState& round, std::span<const std::size_t> open_ranges,
                                                      VirtualTime now) {
   if (parts_.dispatcher != nullptr)
-    return dispatched_.request(round, ranges_, open_ranges, {.have_worked = available_, .caught = caught_}, now);
+    return dispatched_.request(round, ranges_, open_ranges, caught_, now);
   parts_.presence.keep_working(available_, now);
   if (!parts_.setup.protocol.is_asynchronous()) add_idle_miners(round, open_ranges, now);
   if (!assign_copies(round, open_ranges)) {

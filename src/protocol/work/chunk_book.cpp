@@ -22,7 +22,8 @@ ChunkBook::ChunkBook(RunParts& parts, RoundState& round, const Shape& shape)
       reuses_places_(parts.setup.protocol.reassign > 0 || shape.depth > 1),
       depth_(shape.depth),
       slots_(std::size_t{shape.workers} * shape.depth),
-      miners_(parts.population.size()),
+      miners_(shape.places),
+      last_work_(shape.depth > 1 ? shape.workers : 0, {VirtualTime{}, VirtualTime{}}),
       model_arrives_(has_one_slot_each() ? 0 : miners_.size()) {
   parts.exchange.begin_round(round);
 }
@@ -73,8 +74,9 @@ std::size_t ChunkBook::add_to_plan(MinerIndex miner, ShardRange shards) {
   return update;
 }
 
-Errand ChunkBook::open(std::uint32_t slot, MinerIndex miner, ShardRange shards, VirtualTime now) {
-  Miner& own = miners_[miner];
+Errand ChunkBook::open(std::uint32_t slot, Recipient recipient, ShardRange shards, VirtualTime now) {
+  const auto [miner, place] = recipient;
+  Miner& own = miners_[place];
   if (own.chunks++ > 0 && parts_.faults.fails_at(miner, own.last_sent) < now) own.model = Model::none;
   own.last_sent = now;
   Slot& chunk = slots_[slot];
@@ -84,12 +86,13 @@ Errand ChunkBook::open(std::uint32_t slot, MinerIndex miner, ShardRange shards, 
            .sent = now,
            .update = add_to_plan(miner, shards),
            .miner = miner,
+           .place = place,
            .found = own.model,
            .is_open = true};
   chunk.bytes = parts_.workload.assignment_bytes(shards) - parts_.workload.assignment_bytes({}) + model_bytes(chunk);
   if (chunk.carries_model()) {
     own.model = Model::under_way;
-    if (!model_arrives_.empty()) model_arrives_[miner] = kNever;
+    if (!model_arrives_.empty()) model_arrives_[place] = kNever;
   }
   parts_.exchange.count_assigned(miner, shards.count);
   return {.id = errands_++,
@@ -101,12 +104,12 @@ Errand ChunkBook::open(std::uint32_t slot, MinerIndex miner, ShardRange shards, 
           .is_served_by_node = has_one_slot_each()};
 }
 
-Errand ChunkBook::probe(std::uint32_t slot, MinerIndex miner, Duration timeout, VirtualTime now) {
+Errand ChunkBook::probe(std::uint32_t slot, Recipient recipient, Duration timeout, VirtualTime now) {
   slots_[slot].sent = now;
   return {.id = errands_++,
-          .target = actor_of(miner),
+          .target = actor_of(recipient.miner),
           .slot = slot,
-          .tag = next_tag(miners_[miner]),
+          .tag = next_tag(miners_[recipient.place]),
           .timeout = timeout,
           .kind = MessageKind::probe,
           .is_served_by_node = has_one_slot_each()};
@@ -133,14 +136,16 @@ bool ChunkBook::is_too_slow(std::uint32_t slot) const {
 
 void ChunkBook::prefetch(std::uint32_t slot) const {
   __builtin_prefetch(&slots_[slot]);
+  __builtin_prefetch(&slots_[slot].shards);
   __builtin_prefetch(&slots_[slot].is_open);
+  if (has_one_slot_each()) __builtin_prefetch(&miners_[slot]);
 }
 
 // A chunk waits for the worker's earlier ones, and for the model. If it has overtaken the model, that needs at most as
 // long again as it would alone on the miner's link.
 VirtualTime ChunkBook::can_begin(std::uint32_t slot, VirtualTime arrival) {
   const Slot& chunk = slots_[slot];
-  VirtualTime& model = model_arrives_[chunk.miner];
+  VirtualTime& model = model_arrives_[chunk.place];
   if (chunk.carries_model()) model = arrival;
   VirtualTime begins = std::max(arrival, model);
   if (model == kNever) {
@@ -162,6 +167,22 @@ std::optional<Duration> ChunkBook::serve(const Errand& errand, VirtualTime arriv
   if (begins == kNever) return std::nullopt;
   chunk.work.serve(parts_.exchange, work_of(chunk), round_.number, {.sent = chunk.sent, .begins = begins});
   return busy_time(chunk.work.times, arrival);
+}
+
+// A thread computes a worker's chunks one after another, and may take longer for each than the config says.
+void ChunkBook::note_real_end(std::uint32_t slot, VirtualTime done) {
+  WorkTimes& times = slots_[slot].work.times;
+  times.done = done;
+  if (depth_ == 1 || times.began == kNever) return;
+  WorkTimes& last = last_work_[slot / depth_];
+  if (times.began < last.began) {  // A later chunk has overtaken its response.
+    times.done = std::min(times.done, last.began);
+    return;
+  }
+  times.began = std::min(times.done, std::max(times.began, last.done));
+  if (times.done != kNever) last = times;
+  for (Slot& other : std::span{slots_}.subspan(slot - slot % depth_, depth_))
+    if (times.done == kNever && other.is_open && other.tag > slots_[slot].tag) other.work.times.began = kNever;
 }
 
 // The books have the time of the whole machine, of which a core is a part.
@@ -193,7 +214,7 @@ void ChunkBook::arrive(std::uint32_t slot, WorkOutcome outcome, VirtualTime now)
   enter(chunk, ended);
   show(chunk, {.began = ended.record.began, .done = ended.record.done, .arrived = now, .ended = now},
        WorkOutcome::late);
-  Miner& own = miners_[chunk.miner];
+  Miner& own = miners_[chunk.place];
   own.compute_s += ended.effort.compute_s;
   own.transfer_s = (has_one_slot_each() ? own.transfer_s : 0) + transfers_s(chunk);  // Otherwise, transfers overlap.
   if (outcome != WorkOutcome::counted) return;
@@ -211,7 +232,7 @@ void ChunkBook::stop_waiting(std::uint32_t slot, WorkOutcome otherwise, VirtualT
 
 void ChunkBook::enter(const Slot& chunk, const EndedAssignment& ended) {
   const AssignmentRecord& record = ended.record;
-  if (Model& model = miners_[chunk.miner].model; chunk.carries_model() && model == Model::under_way)
+  if (Model& model = miners_[chunk.place].model; chunk.carries_model() && model == Model::under_way)
     model = record.began != kNever ? Model::present : chunk.found;
   if (record.done != kNever && record.outcome != WorkOutcome::counted && !reuses_places_)
     in_vain_.push_back(chunk.update);
@@ -232,7 +253,7 @@ void ChunkBook::show(const Slot& chunk, EndedWork work, WorkOutcome otherwise) c
   work.bytes = chunk.bytes;
   work.sent = chunk.sent;
   // The end of the round may cut a spare copy off at once. The chunk before it tells more about the miner's speed.
-  const bool is_cut_off = otherwise == WorkOutcome::not_needed && miners_[chunk.miner].chunks > 1;
+  const bool is_cut_off = otherwise == WorkOutcome::not_needed && miners_[chunk.place].chunks > 1;
   const WorkObserver* const skipped = is_cut_off && parts_.speeds ? &*parts_.speeds : nullptr;
   // A trace can become full in the middle of a round.
   for (WorkObserver* observer : parts_.exchange.observers())

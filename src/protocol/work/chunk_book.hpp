@@ -19,7 +19,11 @@ namespace stakemine::protocol {
 class ChunkBook {
  public:
   struct Shape {
-    std::uint32_t workers = 0, depth = 1;
+    std::uint32_t places = 0, workers = 0, depth = 1;  ///< the first workers are those of the places, in their order
+  };
+  struct Recipient {
+    MinerIndex miner = 0;
+    std::uint32_t place = 0;
   };
 
   /// \param parts, round must outlive this.
@@ -28,9 +32,9 @@ class ChunkBook {
   /// The next chunks follow the updates that the plan has now. \param most_chunks that the plan will keep.
   void begin(std::uint64_t most_chunks, VirtualTime now);
   /// Adds a chunk to the round's plan, and returns its message, which has no timeout yet.
-  [[nodiscard]] Errand open(std::uint32_t slot, MinerIndex miner, ShardRange shards, VirtualTime now);
+  [[nodiscard]] Errand open(std::uint32_t slot, Recipient recipient, ShardRange shards, VirtualTime now);
   /// Returns a message that asks whether the miner is there.
-  [[nodiscard]] Errand probe(std::uint32_t slot, MinerIndex miner, Duration timeout, VirtualTime now);
+  [[nodiscard]] Errand probe(std::uint32_t slot, Recipient recipient, Duration timeout, VirtualTime now);
 
   [[nodiscard]] bool is_open(std::uint32_t slot) const { return slots_[slot].is_open; }
   [[nodiscard]] VirtualTime sent(std::uint32_t slot) const { return slots_[slot].sent; }
@@ -46,7 +50,7 @@ class ChunkBook {
   [[nodiscard]] std::optional<Duration> serve(const Errand& errand, VirtualTime arrival);
   /// As Errand::really_done.
   void note_end(std::uint32_t slot, std::optional<VirtualTime> really_done) {
-    if (really_done) slots_[slot].work.times.done = *really_done;
+    if (really_done) note_real_end(slot, *really_done);
   }
 
   /// \param outcome `counted` or `not_needed`.
@@ -66,6 +70,7 @@ class ChunkBook {
     VirtualTime sent{};
     std::size_t update = 0;
     MinerIndex miner = 0;
+    std::uint32_t place = 0;
     Model found = Model::none;  // when it was sent
     bool is_open = false;
 
@@ -83,6 +88,7 @@ class ChunkBook {
   [[nodiscard]] AssignedWork work_of(const Slot& chunk) const;
   [[nodiscard]] double transfers_s(const Slot& chunk) const;
   [[nodiscard]] VirtualTime can_begin(std::uint32_t slot, VirtualTime arrival);
+  void note_real_end(std::uint32_t slot, VirtualTime done);
   [[nodiscard]] std::uint64_t next_tag(Miner& own);
   [[nodiscard]] std::size_t add_to_plan(MinerIndex miner, ShardRange shards);
   [[nodiscard]] EndedAssignment judge(Slot& chunk, Wait wait) const;
@@ -96,8 +102,9 @@ class ChunkBook {
   bool per_core_, reuses_places_;
   std::uint32_t depth_;
   std::vector<Slot> slots_;
-  std::vector<Miner> miners_;
-  std::vector<VirtualTime> model_arrives_;  // [miners] kNever: not known yet; empty with one slot each
+  std::vector<Miner> miners_;         // [places]
+  std::vector<WorkTimes> last_work_;  // [workers] with prefetching: of the latest chunk that has ended on a real thread
+  std::vector<VirtualTime> model_arrives_;  // [places] kNever: not known yet; empty with one slot each
 
   // These members describe the chunks since begin().
   std::size_t first_update_ = 0, end_of_updates_ = 0;

@@ -117,7 +117,8 @@ WorkQueue::Offer ChunkQueues::choose(const Taker& taker, std::uint64_t most) {
   if (const auto queue = open_queue()) {
     if (!is_shared()) return cut(*queue, most, *queue < places_ ? Source::stolen : Source::returned);
     std::uint64_t& allowed = queues_[taker.place].shards.count;
-    const Offer offer = cut(*queue, most, *queue == places_ ? Source::own : Source::returned);
+    Offer offer = cut(*queue, most, *queue == places_ ? Source::own : Source::returned);
+    if (offer.source == Source::own && allowed == 0) offer.source = Source::stolen;
     allowed -= std::min(allowed, offer.shards.count);
     return offer;
   }

@@ -81,7 +81,7 @@ class ChunkQueues final : public WorkQueue {
   std::uint8_t replicas_;  // of each chunk, besides its first copy
   std::size_t places_;
   // Those of the miners, then the shared one if there is one, and then one for each chunk that has returned. With a
-  // shared queue, that of a miner only says how many shards it may take if it is not trusted.
+  // shared queue, that of a miner only counts what is left of its allocation.
   std::vector<Queue> queues_;
   std::priority_queue<Length> lengths_;  // of the queues that others may take from, unless there is a shared one
   std::size_t first_returned_ = 0;       // With a shared queue, the returned ones before this are empty.

@@ -25,7 +25,7 @@ CopyQueue::CopyQueue(const ProtocolConfig& protocol, std::vector<Wanted> wanted,
       copies_.push_back({.wanted = index, .awaited = 1});
     }
   unsettled_ = copies_.size();
-  deal_to_any(deal(entries, [](const Place& place) { return place.has_worked; }));
+  deal_to_any(entries);
   for (Place& place : places_) std::ranges::reverse(place.queue);
 }
 
@@ -68,9 +68,9 @@ std::vector<CopyQueue::Entry> CopyQueue::deal(std::span<const Entry> entries, co
       shuffle(std::span{deck}, random_);
       next = deck.begin();
     }
-    const auto found = std::find_if(next, deck.end(), [&](std::uint32_t place) { return may_check(place, entry); });
-    if (found != deck.end()) {
-      std::iter_swap(next, found);
+    // A miner that has the shards loses its turn. Otherwise, one with many chunks would get most of the others' copies.
+    next = std::find_if(next, deck.end(), [&](std::uint32_t place) { return may_check(place, entry); });
+    if (next != deck.end()) {
       give(*next++, entry);
     } else if (const auto place = draw(entry, pool)) {
       give(*place, entry);

@@ -30,7 +30,6 @@ class CopyQueue final : public WorkQueue {
   struct Checker {
     double weight = 0;  ///< 0: it checks nothing
     bool is_available = false;
-    bool has_worked = false;  ///< the others are drawn only if these do not suffice
   };
 
   /// Draws the checkers. \param checkers [places]. \param how Checkers::stake draws each by the weights. Otherwise the
@@ -99,7 +98,7 @@ class CopyQueue final : public WorkQueue {
   std::vector<Entry> undrawn_;       // They wait for the first miner to come that may take them.
   std::vector<std::uint32_t> called_;
   std::vector<std::uint32_t> with_queue_;  // all places whose queue is not empty, and perhaps others
-  bool has_news_ = true;                   // a chunk has ended since the last replacement
+  bool has_news_ = false;                  // a chunk has ended since the last replacement
   std::size_t queued_ = 0, unsettled_ = 0;
   std::uint64_t sent_shards_ = 0;
   std::size_t oldest_ = 0;  // No earlier copy can get a backup.

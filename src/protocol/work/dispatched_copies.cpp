@@ -11,22 +11,22 @@
 
 namespace stakemine::protocol {
 
-std::vector<CopyQueue::Checker> DispatchedCopies::checkers(const Miners& miners, VirtualTime now) const {
+// Miners without an update are drawn too, since fast cheats may have taken all chunks.
+std::vector<CopyQueue::Checker> DispatchedCopies::checkers(std::span<const MinerIndex> caught, VirtualTime now) const {
   const Dispatcher& dispatcher = *parts_.dispatcher;
   const bool is_by_stake = parts_.setup.verification->checkers() == Checkers::stake;
   std::vector<CopyQueue::Checker> all;
   for (std::uint32_t place = 0; place < dispatcher.miners().size(); ++place) {
     const MinerIndex miner = dispatcher.miners()[place];
     const double weight = is_by_stake ? static_cast<double>(parts_.payroll.effective_stakes()[miner]) : 1;
-    all.push_back({.weight = std::ranges::binary_search(miners.caught, miner) ? 0 : weight,
-                   .is_available = dispatcher.is_available(place, now),
-                   .has_worked = std::ranges::binary_search(miners.have_worked, miner)});
+    all.push_back({.weight = std::ranges::binary_search(caught, miner) ? 0 : weight,
+                   .is_available = dispatcher.is_available(place, now)});
   }
   return all;
 }
 
 std::optional<Request> DispatchedCopies::request(RoundState& round, std::span<RangeToVerify> ranges,
-                                                 std::span<const std::size_t> open, const Miners& miners,
+                                                 std::span<const std::size_t> open, std::span<const MinerIndex> caught,
                                                  VirtualTime now) {
   constexpr std::uint64_t kCopiesNode = std::uint64_t{1} << 37U;  // No miner's own draws use this key.
   if (open.empty()) return std::nullopt;
@@ -48,7 +48,7 @@ std::optional<Request> DispatchedCopies::request(RoundState& round, std::span<Ra
     range.miners_asked += next.copies;
     range_of_shard_[next.shards.first] = index;
   }
-  queue_.emplace(parts_.setup.protocol, std::move(wanted), checkers(miners, now), rule.checkers(),
+  queue_.emplace(parts_.setup.protocol, std::move(wanted), checkers(caught, now), rule.checkers(),
                  KeyedRandom{parts_.setup.seed, Purpose::allocation_order, kCopiesNode + requests_++, round.number});
   sent_ = now;
   return parts_.dispatcher->hand_out(*queue_, queue_->most_chunks(), now);

@@ -31,21 +31,16 @@ class DispatchedCopies {
   /// \param parts must outlive this.
   explicit DispatchedCopies(RunParts& parts) : parts_(parts) {}
 
-  /// Both are ascending.
-  struct Miners {
-    std::span<const MinerIndex> have_worked;  ///< the checkers are drawn among these, as long as they suffice
-    std::span<const MinerIndex> caught;       ///< they check nothing
-  };
-
-  /// Returns the request for the next copies of the open ranges; nothing if there are none.
+  /// Returns the request for the next copies of the open ranges; nothing if there are none. \param caught
+  /// ascending; these miners check nothing.
   [[nodiscard]] std::optional<Request> request(RoundState& round, std::span<RangeToVerify> ranges,
-                                               std::span<const std::size_t> open, const Miners& miners,
+                                               std::span<const std::size_t> open, std::span<const MinerIndex> caught,
                                                VirtualTime now);
   /// Call it when that request has ended. Adds the copies that have arrived to their ranges.
   void collect(RoundState& round, std::span<RangeToVerify> ranges, engine::Context& context);
 
  private:
-  [[nodiscard]] std::vector<CopyQueue::Checker> checkers(const Miners& miners, VirtualTime now) const;
+  [[nodiscard]] std::vector<CopyQueue::Checker> checkers(std::span<const MinerIndex> caught, VirtualTime now) const;
 
   RunParts& parts_;
   std::optional<CopyQueue> queue_;

@@ -33,7 +33,10 @@ Dispatcher::Dispatcher(RunParts& parts, RoundState& round, DispatchTotals& total
       deadline_(parts.setup.protocol.deadline()),
       depth_(1 + rules_.prefetch),
       miners_(std::move(miners)),
-      book_(parts, round, {.workers = count_workers(parts, miners_), .depth = depth_}) {
+      book_(parts, round,
+            {.places = static_cast<std::uint32_t>(miners_.size()),
+             .workers = count_workers(parts, miners_),
+             .depth = depth_}) {
   const Reputations* const reputations = parts.reputations_for(AppliesTo::allocation);
   std::vector<std::uint32_t> latest;  // the worker of each miner that gets a further one
   for (std::uint32_t place = 0; place < miners_.size(); ++place) {
@@ -127,14 +130,14 @@ void Dispatcher::check_end() {
 
 void Dispatcher::end(Post& post, VirtualTime now) {
   const bool has_leader = enter(post, now);
-  for (std::uint32_t slot = 0; slot < offers_.size(); ++slot) {
-    Worker& worker = workers_[slot / depth_];
-    if (!book_.is_open(slot) && !std::exchange(worker.is_probed, false)) continue;
-    const std::optional<VirtualTime> really_done = post.cancel(*this, slot);
-    if (!book_.is_open(slot)) continue;
-    book_.note_end(slot, really_done);
-    book_.stop_waiting(slot, WorkOutcome::not_needed, now);
-    worker.open = 0;
+  for (std::uint32_t index = 0; index < workers_.size(); ++index) {
+    Worker& worker = workers_[index];
+    if (std::exchange(worker.is_probed, false)) (void)post.cancel(*this, index * depth_);
+    for (; worker.open > 0; --worker.open) {
+      const std::uint32_t slot = oldest_slot(index);
+      book_.note_end(slot, post.cancel(*this, slot));
+      book_.stop_waiting(slot, WorkOutcome::not_needed, now);
+    }
   }
   Shortfalls& shortfalls = parts_.exchange.shortfalls();
   shortfalls.waited_for_leavers_s += seconds(waited_for_leaver_);
@@ -174,7 +177,7 @@ void Dispatcher::send_chunk(std::uint32_t index) {
   if (offer.source == backup) totals_.backup_shards += offer.shards.count;
   if (offer.source == returned) round_.record.metrics.add(kReassignedShards, offer.shards.count);
 
-  Errand errand = book_.open(slot, worker.miner, offer.shards, now_);
+  Errand errand = book_.open(slot, {worker.miner, worker.place}, offer.shards, now_);
   // Stake is the first right to work: a miner takes its own shards before another one steals at the same moment.
   errand.rank = worker.place + (has_own_shards(worker) ? 0 : miners_.size());
   errand.may_be_cancelled = depth_ > 1;

@@ -146,7 +146,7 @@ void Dispatcher::send_probe(std::uint32_t index) {
   const int doublings = std::max(0, worker.missed_probes + 1 - static_cast<int>(patience()));
   if (doublings == 0) ++awaited_;
   if (awaited_ == 0) return;
-  Errand errand = book_.probe(index * depth_, worker.miner,
+  Errand errand = book_.probe(index * depth_, {worker.miner, worker.place},
                               duration_from_seconds(std::ldexp(seconds(*deadline_), doublings)), now_);
   errand.rank = worker.place + 2 * miners_.size();
   worker.is_probed = true;

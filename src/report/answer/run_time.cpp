@@ -129,7 +129,8 @@ Clause losses_line(const JudgedRun& run, const protocol::OutcomeShards& outcomes
     if (outcomes[outcome] > 0)
       parts.push_back(say("{} {}", run.count(fmt::format("outcomes/{}", name), "shard"), words));
   }
-  if (has_other_cause && run.summary.dispatch) parts.emplace_back("others were never sent, because no miner was left");
+  if (has_other_cause && run.summary.dispatch)
+    parts.emplace_back("others were not needed for a quorum, or were never sent because no miner was left");
   return join_clauses(parts, "; ");
 }
 

@@ -135,7 +135,7 @@ class CurveFindings {
         all_, [&](const ScaleSize& size) { return reaching_runs(size) > 0 && !size.always_reaches_target(); });
     if (const std::optional<ScaleSize> best = soonest_size(report_)) {
       const ScaleSizes tied = quickest(always, *best, kTargetColumn);
-      answer(say(has_tie_           ? "{} {} soonest and tie, at about {}."
+      answer(say(has_tie_           ? "{} {} soonest and tie, as far as these runs can tell; the shortest time is {}."
                  : all_.size() == 1 ? "{} {} in {}."
                                     : "{} {} soonest, in {}.",
                  nodes_that(tied, "reaches", "reach"), target, time(*best, kTargetColumn)));

@@ -47,7 +47,7 @@ Inspection propose_tasks(const InspectOptions& options) {
       {{"rounds", "1"},
        {"task", fmt::format(R"({{"type": "synthetic", "shard_time": {}, "shard_size": "1 kB", "result_size": "1 kB"}})",
                             config::to_json(times))},
-       {"protocol", R"({"dispatch": {"chunk": 1, "queue": "shared"}})"},
+       {"protocol", R"({"dispatch": {"chunk": 1, "per_core": true, "queue": "shared"}})"},
        {"miners", fmt::format(R"([{{"count": {}}}])", std::min(kMiners, seconds.size()))}});
 }
 
