@@ -18,7 +18,7 @@ class Answers(InFolder):
     def limit(self, config):
         Path("c.json").write_text(json.dumps(config))
         done = self.command("scale", "c.json", "--nodes=4", "--repetitions=1", "--out=scale", "--force")
-        return " ".join(done.stdout.split()).split(". With")[0]
+        return " ".join(done.stdout.split("\n\n")[2].split()).split(". With")[0]
 
     def test_a_link_without_a_bandwidth_is_not_blamed_as_a_fact(self):
         config = {**TIMING, "miners": [{"count": 40}], "network": {"type": "graph", "topology": {"path": "net"}}}
