@@ -55,7 +55,13 @@ class Names(unittest.TestCase):
                     load.write_text(json.dumps(json.loads(load.read_text()) | {"duration": "2 s"}))
                 for folder in sorted({name.partition("/")[0] for name in listed(release, "columns")}):
                     write_folders.write_folder(PROGRAM, pathlib.Path(scratch), folder)
-                self.check("columns", names.columns(pathlib.Path(scratch)), [release])
+                offered = names.columns(pathlib.Path(scratch))
+                # Some keys are written only if a round ends without an update.
+                faults = pathlib.Path(scratch, "faults.json")
+                faults.write_text(json.dumps(json.loads(faults.read_text()) | {"faults": {"loss": {"rate": "90 %"}}}))
+                shutil.rmtree(pathlib.Path(scratch, "run"))
+                write_folders.write_folder(PROGRAM, pathlib.Path(scratch), "run")
+                self.check("columns", offered | names.columns(pathlib.Path(scratch)), [release])
 
     def test_headers(self):
         self.check("headers", names.headers(SOURCE))

@@ -154,8 +154,8 @@ void VerifyUpdates::add_idle_miners(const RoundState& round, std::span<const std
 
 std::optional<Request> VerifyUpdates::request_copies(RoundState& round, std::span<const std::size_t> open_ranges,
                                                      VirtualTime now) {
-  if (parts_.dispatcher != nullptr)
-    return dispatched_.request(round, ranges_, open_ranges, caught_, now);
+  if (parts_.dispatcher != nullptr) return dispatched_.request(round, ranges_, open_ranges, caught_, now);
+  if (now >= parts_.faults.leader_fails()) return std::nullopt;  // Nobody is left to send a copy.
   parts_.presence.keep_working(available_, now);
   if (!parts_.setup.protocol.is_asynchronous()) add_idle_miners(round, open_ranges, now);
   if (!assign_copies(round, open_ranges)) {

@@ -110,7 +110,8 @@ AssignmentRecord NodeFaults::judge_own_hop(const Wait& wait) const {
       record.is_missed = true;
     }
   }
-  if (messages_->hub_fails_at(wait.sent) < wait.ended) record.is_missed = false;
+  const VirtualTime hub_fails = messages_->hub_fails_at(wait.sent);
+  if (hub_fails < wait.ended || hub_fails == wait.sent) record.is_missed = false;
   if (messages_->leader_hinders(wait.node, {wait.sent, wait.ended})) record.is_missed = false;
   return record;
 }

@@ -69,7 +69,10 @@ bool is_dropped_by_leader(const CheckedRun& run, const HistoryRow& row) {
 double failure_of_leader_s(const CheckedRun& run, const CheckedRound& round) {
   if (!round.leader || round.rows.empty() || run.outages.empty()) return kNoTime;
   const Periods& failed = run.outages[run.population.size() + *round.leader].failed;
-  const double first_s = std::max(round.began_s, round.rows.front().sent_s);
+  // With own clocks, a peer may begin the round long before it has a leader.
+  const double sent_s =
+      run.has_own_clocks ? std::ranges::max(round.rows, {}, &HistoryRow::sent_s).sent_s : round.rows.front().sent_s;
+  const double first_s = std::max(round.began_s, sent_s);
   return failed.first_s(run.has_own_clocks || !run.is_simulated ? failed.end_s(first_s) : first_s);
 }
 

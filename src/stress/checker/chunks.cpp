@@ -65,7 +65,7 @@ void check_outcome_of_chunk(const ChunkRound& chunks, const Assignment& work, co
   } else {
     law.expect(work.arrived_s == kNoTime, "a chunk that arrives in time is taken", work);
   }
-  if (work.outcome == Outcome::late)
+  if (work.outcome == Outcome::late && work.arrived_s == kNoTime)  // A leader may also drop a chunk that has arrived.
     law.expect(not_after(work.ended_s, first_s), "a chunk is not late after a copy has arrived", work, first_s);
 }
 
