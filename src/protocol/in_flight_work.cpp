@@ -176,12 +176,9 @@ void InFlightWork::enter_ended(RoundState& round) {
 void InFlightWork::end_run(RoundState& round, VirtualTime now) {
   for (MinerIndex miner = 0; miner < miners_.size(); ++miner) {
     if (of(miner).tag == 0) continue;
-    const VirtualTime ended = std::min(now, parts_.presence.given_up_at(miner, of(miner).sent));
-    AssignmentRecord& record = ended_.emplace_back(end_assignment({.node = miner, .ended = ended})).record;
-    if (ended == now) {
-      record.outcome = WorkOutcome::not_needed;
-      record.is_missed = false;
-    }
+    AssignmentRecord& record = ended_.emplace_back(end_assignment({.node = miner, .ended = now})).record;
+    record.outcome = WorkOutcome::not_needed;
+    record.is_missed = false;
     enter_ended(round);
   }
   for (const WorkPiece::Copy* copy : owed_.held_copies())

@@ -7,6 +7,7 @@
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <limits>
 
 namespace stakemine::protocol {
@@ -16,7 +17,7 @@ namespace {
 struct RatingBody {
   std::uint64_t tag = 0;
   VirtualTime latest_arrival = kNever;  // of this message, for a response in time; kNever if that does not matter
-  float busy_s = -1;                    // negative: there is no response
+  std::uint32_t busy_bits = std::bit_cast<std::uint32_t>(-1.0F);  // of a float, in seconds; negative: no response
   std::uint32_t response_bytes = 0;
 };
 
@@ -42,7 +43,7 @@ engine::Responses RatingTraffic::ask(RoundStage& stage) {
     const VirtualTime asked = carry(network::Direction::to_node, round_.request_sent,
                                     {.to_node = static_cast<double>(request.bytes[target])});
     if (const auto busy = asked != kNever ? stage.respond(round_, target, asked) : std::nullopt) {
-      body.busy_s = static_cast<float>(seconds(*busy));
+      body.busy_bits = std::bit_cast<std::uint32_t>(static_cast<float>(seconds(*busy)));
       const VirtualTime arrival =
           carry(network::Direction::to_hub, later(asked, *busy), {.from_node = static_cast<double>(response_bytes)});
       if (arrival < due) {
@@ -66,11 +67,12 @@ engine::Responses RatingTraffic::ask(RoundStage& stage) {
 
 std::optional<Duration> RatingTraffic::serve(const Errand& errand, VirtualTime arrival) {
   const auto body = errand.body.as<RatingBody>();
-  const bool responds = body.busy_s >= 0;
+  const auto busy_s = std::bit_cast<float>(body.busy_bits);
+  const bool responds = busy_s >= 0;
   round_.record.metrics.add(kMessages, responds ? 2 : 1);
   round_.record.metrics.add(kBytes, errand.bytes + (responds ? body.response_bytes : 0));
   if (arrival > body.latest_arrival) ++parts_.exchange.shortfalls().late_ratings;
-  return responds ? std::optional{duration_from_seconds(body.busy_s)} : std::nullopt;
+  return responds ? std::optional{duration_from_seconds(busy_s)} : std::nullopt;
 }
 
 std::uint64_t RatingTraffic::response_bytes(const Errand& errand) const {

@@ -83,6 +83,7 @@ class VirtualPost final : public Post {
   struct Body {
     engine::ScatterItem item;
     std::uint32_t slot = 0;
+    std::uint32_t unused = 0;  // A body has no padding, so that equal values have equal bytes.
   };
 
   // The `key` of an errand's timer is its slot. If it names a node, the node's response departs; else it is overdue.

@@ -48,7 +48,8 @@ Dispatcher::Dispatcher(RunParts& parts, RoundState& round, DispatchTotals& total
   for (std::uint64_t core = 1; !latest.empty(); ++core) {
     std::erase_if(latest, [&](std::uint32_t index) { return workers_of_miner(parts, workers_[index].miner) == core; });
     for (std::uint32_t& index : latest) {
-      workers_.push_back(Worker{workers_[index]});
+      const Worker same_miner = workers_[index];
+      workers_.push_back(same_miner);
       const auto added = static_cast<std::uint32_t>(workers_.size() - 1);
       workers_[std::exchange(index, added)].next_of_miner = added;
     }

@@ -53,6 +53,8 @@ void check_absent_get_no_work(const CheckedRun& run, const Assignment& work, con
 // A notice can wait for a busy coordinator, or for the end of a partition.
 void check_notice(const CheckedRun& run, const Assignment& work, const LawCheck& law) {
   if (!run.is_simulated || !run.is_star || run.message_s > 0 || run.config.faults.concern_messages()) return;
+  // A notice that arrives during the last vote is never read, like a response or a time limit.
+  if (run.is_asynchronous && run.updates_wait && work.outcome == Outcome::not_needed) return;
   const double notice_s = notice_of_leave_s(run, work);
   if (notice_s < run.rounds[work.round - 1].leader_may_fail_s)
     law.expect(not_after(work.ended_s, notice_s), "work ends one latency after its miner has left", work, notice_s);
