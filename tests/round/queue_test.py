@@ -57,6 +57,43 @@ def share_of_last_round(result, miner):
     return sum(row["miner"] == str(miner) for row in last) / len(last)
 
 
+class ReplicatedChunks(unittest.TestCase):
+    def test_a_backup_does_not_add_a_paid_copy(self):
+        result = run(
+            seed=34825,
+            rounds=4,
+            task={"type": "synthetic", "shards": 12, "shard_work": 500, "shard_size": 60, "result_size": 200},
+            miners=[
+                {
+                    "count": 7,
+                    "cores": 2,
+                    "stake": {"type": "uniform", "minimum": 1, "maximum": 5},
+                    "speed": {"type": "uniform", "minimum": 150, "maximum": 1200},
+                    "slowdown": {"type": "lognormal", "sigma": 0.5},
+                    "name": "a",
+                }
+            ],
+            network={"hub": {"bandwidth": "8 kbit/s"}},
+            faults=churn({"from": 10, "until": 17.3, "effect": "pause", "share": 0.4}),
+            protocol={"replication": {"copies": 2}, "dispatch": {"backups": 2, "per_core": True, "prefetch": 2}},
+        )
+        counted = [row for row in result.tables["history"] if row["outcome"] == "counted"]
+        self.assertEqual(max(Counter((row["round"], row["first_shard"]) for row in counted).values()), 2)
+
+    def test_a_prefetched_chunk_that_had_no_time_costs_no_stake(self):
+        dispatch = {"chunk": 2, "steal": False, "backups": 1, "prefetch": 2}
+        result = run(
+            seed=210109,
+            rounds=4,
+            task={"type": "synthetic", "shards": 11, "shard_work": 500, "shard_size": 60, "result_size": 200},
+            miners=[{"count": 7, "speed": 500}, {"count": 2, "speed": 600}],
+            network={},
+            protocol={"deadline": 10, "replication": {"copies": 3}, "message_time": 0.4, "dispatch": dispatch},
+            incentives=SLASHING,
+        )
+        self.assertEqual(slashed(result), [])
+
+
 class AbsentMiners(unittest.TestCase):
     def test_work_waits_for_the_first_miners_that_join(self):
         miners = [{"name": "first", "count": 2}, {"name": "never", "count": 2}]

@@ -225,7 +225,12 @@ void ChunkBook::arrive(std::uint32_t slot, WorkOutcome outcome, VirtualTime now)
 
 void ChunkBook::stop_waiting(std::uint32_t slot, WorkOutcome otherwise, VirtualTime now) {
   Slot& chunk = slots_[slot];
-  enter(chunk, judge(chunk, {.ended = now, .otherwise = otherwise}));
+  EndedAssignment ended = judge(chunk, {.ended = now, .otherwise = otherwise});
+  // A prefetched chunk is given up with the one before it, and may not have had its own time.
+  const std::optional<Duration> deadline = parts_.setup.protocol.deadline();
+  if (ended.record.outcome == WorkOutcome::late && deadline && now - chunk.sent < *deadline)
+    ended.record.is_missed = false;
+  enter(chunk, ended);
   show(chunk, {.ended = now}, otherwise);
   if (reuses_places_) vacant_.push_back(chunk.update);
 }

@@ -135,15 +135,18 @@ WorkQueue::Offer ChunkQueues::take(const Taker& taker, std::uint64_t most) {
   return offer;
 }
 
-// As without chunks, a replica that arrives before the round ends is paid.
+// As without chunks, a replica that arrives before the round ends is paid, unless a backup has taken its place.
 WorkOutcome ChunkQueues::deliver(const Offer& offer, std::uint32_t place) {
   holders_.erase({offer.chunk, place});
   Chunk& chunk = chunks_[offer.chunk];
-  if (!chunk.is_open())
-    return replicas_ > 0 && offer.source != Source::backup ? WorkOutcome::counted : WorkOutcome::not_needed;
-  chunk.awaited = chunk.replicas = 0;
-  --open_chunks_;
-  delivered_shards_ += chunk.shards.count;
+  if (chunk.is_open()) {
+    chunk.awaited = chunk.replicas = 0;
+    --open_chunks_;
+    delivered_shards_ += chunk.shards.count;
+  } else if (replicas_ == 0 || offer.source == Source::backup || chunk.counted > replicas_) {
+    return WorkOutcome::not_needed;
+  }
+  ++chunk.counted;
   return WorkOutcome::counted;
 }
 

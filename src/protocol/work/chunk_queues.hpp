@@ -50,6 +50,7 @@ class ChunkQueues final : public WorkQueue {
     std::uint8_t backups = 0;   // that were sent
     std::uint8_t replicas = 0;  // that wait to be sent
     std::uint8_t awaited = 1;   // copies under way; this and `replicas` are 0 once one has arrived
+    std::uint8_t counted = 0;   // copies that were paid
 
     [[nodiscard]] bool is_open() const { return awaited > 0 || replicas > 0; }
   };

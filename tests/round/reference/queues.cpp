@@ -70,7 +70,7 @@ Chunk* Queues::take(const Node& miner, std::uint64_t most_shards, std::size_t op
 }
 
 bool Queues::deliver(Chunk& chunk, const Node& miner) {
-  if (chunk.has_arrived) return network_.copies > 1 && !chunk.with_backup.contains(&miner);
+  if (chunk.has_arrived) return !chunk.with_backup.contains(&miner) && ++chunk.further_paid < network_.copies;
   chunk.has_arrived = true;
   delivered_ += chunk.shards.count;
   return true;

@@ -12,7 +12,7 @@ namespace reference {
 struct Chunk {
   Range shards;
   std::size_t returns = 0;
-  std::size_t unsent_replicas = 0, backups = 0;
+  std::size_t unsent_replicas = 0, backups = 0, further_paid = 0;
   std::set<const Node*> holders{};  ///< the miners that compute it, or have delivered it
   std::set<const Node*> with_backup{};
   bool has_arrived = false;
