@@ -92,7 +92,7 @@ struct StressCell {
   std::optional<FailedRun> failed_run{};
   std::optional<std::uint64_t> asked_messages{};  ///< if the test was to end after so many
   std::optional<double> asked_s{};                ///< if it was to end after this time
-  /// What the test has not checked, such as "rounds 5 to 100".
+  /// Lists what the test has not checked, such as "rounds 5 to 100".
   std::vector<std::string> unchecked{};
   bool is_out_of_time = false;  ///< the duration ran out before all of that was checked
   std::string rounding{};       ///< where a user's own work has repeated only within the tolerance; else empty

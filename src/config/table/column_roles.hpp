@@ -16,7 +16,7 @@
 namespace stakemine::config {
 
 enum class ColumnRole : std::uint8_t {
-  // Of nodes:
+  // These columns describe nodes.
   name,
   staker,  ///< a name beside which a plain amount is a stake
   amount,
@@ -26,23 +26,23 @@ enum class ColumnRole : std::uint8_t {
   upload,
   download,
   place,
-  // Of nodes and links:
+  // These columns describe nodes and links.
   latency,
-  // Of links:
+  // These columns describe links.
   link_bandwidth,
   length,
   measurement,  ///< a value of a pair whose name, such as "avg", does not say what was measured
-  // Of traces:
+  // These columns describe traces.
   miner,
   event_time,
   event,
   down_from,
   up_at,
-  // Of tasks:
+  // These columns describe tasks.
   task,
   task_time,
   task_state,
-  // Of rows to learn from:
+  // These columns describe rows to learn from.
   label,
 };
 

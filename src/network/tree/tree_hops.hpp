@@ -23,7 +23,7 @@ struct HopTransfers {
   VirtualTime cancelled = kNever;     ///< from this time on, they use no links
   std::vector<VirtualTime> arrivals;  ///< the result; `cancelled` or later if a transfer does not end before
 
-  /// What a transfer had carried when its sender failed.
+  /// Records how much a transfer had carried when its sender failed.
   struct Broken {
     VirtualTime start{}, end{};
     std::uint64_t bytes = 0;

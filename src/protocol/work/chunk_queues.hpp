@@ -20,7 +20,7 @@ namespace stakemine::protocol {
 /// An upper bound on the chunks and copies in a round's plan.
 [[nodiscard]] std::uint64_t most_chunks(const ProtocolConfig& protocol, std::uint64_t shards, std::uint64_t miners);
 
-/// How many workers fetch chunks for a miner with so many cores, in a round of so many shards.
+/// Returns the number of workers that fetch chunks for one miner. `shards` is the number of shards in the round.
 [[nodiscard]] std::uint64_t workers_of(const DispatchConfig& rules, double cores, std::uint64_t shards);
 
 /// The queues of one round. Each call takes O(log n), amortised.

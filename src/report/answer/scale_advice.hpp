@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What a scaling study says about the changes that it has tried.
+/// Describes the changes that a scaling study has tried.
 #pragma once
 
 #include "stakemine/report/scale_report.hpp"

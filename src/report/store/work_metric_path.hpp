@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Where results have the metrics of a user's own work.
+/// Names the places in the results that hold the metrics of a user's own work.
 #pragma once
 
 #include <string>

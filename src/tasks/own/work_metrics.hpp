@@ -11,7 +11,7 @@ namespace stakemine::tasks {
 /// Whether it has the form of a metric's name.
 [[nodiscard]] bool is_metric_name(std::string_view name);
 
-/// What `on_work_round` sets now. \throws WorkFault
+/// Calls `on_work_round` and returns the metrics that it sets. \throws WorkFault
 [[nodiscard]] std::vector<WorkMetric> metrics_of(const ShardCode& code, Round round);
 
 /// The metrics of all rounds that have applied a result.
