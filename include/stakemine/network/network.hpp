@@ -11,7 +11,9 @@
 #include "stakemine/core/time.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <span>
+#include <string>
 #include <vector>
 
 namespace stakemine::network {
@@ -110,6 +112,11 @@ class Network {
   virtual void replace_hub(const HubConfig& hub);
   /// The bytes of traffic() for each node; empty if the model does not count them.
   [[nodiscard]] virtual std::span<const std::uint64_t> bytes_of_nodes(Direction) const { return {}; }
+  /// The time from the start of a transfer to its arrival, if no other one is in transit. Absent if the model does not
+  /// tell, or if its transfers never delay each other.
+  [[nodiscard]] virtual std::optional<Duration> time_alone(const Transfer&) const { return std::nullopt; }
+  /// The name of the fullest link that the node's transfers share with others.
+  [[nodiscard]] virtual std::string fullest_link(std::uint32_t /*node*/, Direction) const { return "hub"; }
   /// Saves or restores everything that influences later results, including traffic(), so that another instance can
   /// continue. This includes the transfers in transit.
   virtual void serialize(Archive& archive) = 0;

@@ -34,6 +34,7 @@
 
 namespace stakemine::network {
 struct HubConfig;
+class Network;
 class RegionHops;
 class TreeNetwork;
 }  // namespace stakemine::network
@@ -98,6 +99,9 @@ struct ProtocolSetup {
   Recording* recording = nullptr;  ///< of a stress test; may be null
   const VirtualCarrier* carrier = nullptr;  ///< required by `protocol.dispatch` in virtual time
   const QueueTimes* queue_times = nullptr;  ///< to tell whether the coordinator has delayed a node; may be null
+  std::function<const network::Network*()> links{};  ///< once the run has begun; it may be null, or return null
+  /// The most messages that have waited for the coordinator from the last call until this time; may be null.
+  std::function<std::uint64_t(VirtualTime)> take_deepest_queue{};
 };
 
 /// Whether a stage of the run needs individual updates (it declares kReadsUpdates), so that they must be stored. Does

@@ -20,19 +20,6 @@
 
 namespace stakemine::protocol {
 
-/// A finished round: a row of rounds.csv.
-struct RoundRecord {
-  Round round = 0;                                ///< counts from 1
-  MetricRow metrics;                              ///< measured by the stages
-  std::string digest;                             ///< of all events, models and balances up to the end of this round
-  std::uint64_t first_request = 0, requests = 0;  ///< first tag and number of its requests for updates
-  STAKEMINE_OLD_ROUND_MEMBERS;                    ///< deprecated: copies of the metrics, such as `test_accuracy`
-
-  [[nodiscard]] std::optional<double> operator[](std::string_view metric) const { return metrics[metric]; }
-  void set(std::string_view metric, double value) { metrics.set(MetricId{metric}, value); }
-  void serialize(Archive& archive) { archive(round, metrics, digest, first_request, requests); }
-};
-
 /// How an assignment has ended. Only `counted` work is paid as work.
 enum class WorkOutcome : std::uint8_t {
   counted,     ///< it was accepted: for the aggregate, or as a copy that arrived in time
@@ -44,6 +31,65 @@ enum class WorkOutcome : std::uint8_t {
 };
 inline constexpr std::array<std::string_view, 6> kWorkOutcomeNames{"counted", "not_needed", "late",
                                                                    "down",    "lost",       "rejected"};
+
+/// What a round can wait for.
+enum class WaitKind : std::uint8_t {
+  queue,        ///< for the coordinator, for a thread, or for any miner to be present
+  download,     ///< what the assignment's transfer takes alone
+  compute,      ///< a miner's work, without its pauses
+  paused,       ///< a miner's pauses
+  upload,       ///< what the update's transfer takes alone, or an exchange among miners
+  shared_link,  ///< what other transfers add to these two
+  timeout,      ///< for an update that can no longer come
+  coordinator,  ///< its own work, such as audits and merges
+  votes,        ///< for validators
+};
+/// The columns of waits.csv, in the order of WaitKind.
+inline constexpr std::array<std::string_view, 9> kWaitColumns{"queue_s",   "download_s",    "compute_s",
+                                                              "paused_s",  "upload_s",      "shared_link_s",
+                                                              "timeout_s", "coordinator_s", "votes_s"};
+
+/// The time of one kind on a round's critical path.
+struct WaitPart {
+  double time_s = 0;
+  std::optional<MinerIndex> miner{};  ///< that has the most of this time; absent if most of it is no miner's
+  double miner_s = 0;                 ///< the time of that miner
+
+  void serialize(Archive& archive) { archive(time_s, miner, miner_s); }
+};
+
+/// The critical path of a round: a row of waits.csv. Its times add up to the round's `duration_s`.
+struct RoundWaits {
+  std::optional<MinerIndex> miner{};  ///< whose update, or whose absence, ended the collection
+  std::uint64_t shards = 0;           ///< of the assignments on the path, like `work_flop`
+  double work_flop = 0;
+  std::array<WaitPart, kWaitColumns.size()> parts{};
+  std::string link{};  ///< the fullest link on the way of the transfers; empty if no other transfer delayed them
+  WorkOutcome missing = WorkOutcome::counted;  ///< `down` or `lost`: why the update of the longest timeout did not come
+  double absent_s = 0;                         ///< the part of `queue_s` in which no miner could take work
+  std::uint64_t deepest_queue = 0;             ///< the most messages that waited for the coordinator
+
+  [[nodiscard]] WaitPart& operator[](WaitKind kind) { return parts[static_cast<std::size_t>(kind)]; }
+  [[nodiscard]] const WaitPart& operator[](WaitKind kind) const { return parts[static_cast<std::size_t>(kind)]; }
+  void serialize(Archive& archive) {
+    archive(miner, shards, work_flop, link, missing, absent_s, deepest_queue);
+    for (WaitPart& part : parts) archive(part);
+  }
+};
+
+/// A finished round: a row of rounds.csv.
+struct RoundRecord {
+  Round round = 0;                                ///< counts from 1
+  MetricRow metrics;                              ///< measured by the stages
+  std::string digest;                             ///< of all events, models and balances up to the end of this round
+  std::uint64_t first_request = 0, requests = 0;  ///< first tag and number of its requests for updates
+  STAKEMINE_OLD_ROUND_MEMBERS;                    ///< deprecated: copies of the metrics, such as `test_accuracy`
+  RoundWaits waits{};
+
+  [[nodiscard]] std::optional<double> operator[](std::string_view metric) const { return metrics[metric]; }
+  void set(std::string_view metric, double value) { metrics.set(MetricId{metric}, value); }
+  void serialize(Archive& archive) { archive(round, metrics, digest, first_request, requests, waits); }
+};
 
 /// A number of shards for each outcome.
 struct OutcomeShards {

@@ -21,6 +21,7 @@
 
 namespace stakemine::protocol {
 
+class CriticalPath;
 class RequestConversation;
 class RequestGate;
 struct VirtualCarrier;
@@ -60,6 +61,7 @@ struct RoundState {
   std::function<void()> before_stage;  ///< on real threads, it reads the clock; else null
   const VirtualCarrier* carrier = nullptr;  ///< of conversations in virtual time
   RequestConversation* single_messages = nullptr;  ///< for a request that the engine does not scatter
+  CriticalPath* path = nullptr;                    ///< learns what each request has waited for; may be null
 
   // Written by assign_work. collect_updates and verify_updates append reassigned work and copies, and remove updates
   // that are missing or wrong.
