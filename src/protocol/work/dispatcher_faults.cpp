@@ -110,8 +110,13 @@ void Dispatcher::learn_of_absence(std::uint32_t index) {
   const std::uint8_t open = worker.open;
   const bool has_left = parts_.presence.has_left(worker.miner, now_);
   if (has_left) queue_->abandon(worker.place);
-  lose_chunks(index, absence.back);
-  if (worker.open > 0) watch(index, absence.back);
+  // A pause may have followed the absence. What was sent during that pause still reaches the miner.
+  VirtualTime reachable = absence.back;
+  for (std::uint32_t slot = index * depth_; slot < (index + 1) * depth_; ++slot)
+    if (book_.is_open(slot) && parts_.presence.next_absence(worker.miner, book_.sent(slot)).fails > now_)
+      reachable = std::min(reachable, book_.sent(slot));
+  lose_chunks(index, reachable);
+  if (worker.open > 0) watch(index, reachable);
   if (worker.is_probed) {
     (void)post_->cancel(*this, index * depth_);
     end_probe(worker);

@@ -32,6 +32,7 @@ AssignmentRecord NodeFaults::judge_in_tree(Wait wait) const {
   using Fate = network::TreePassage::Fate;
   const network::TreePassage passage = tree_->passage_of(wait.node);
   const VirtualTime sent = wait.sent, passed_on = tree_->sent_to(wait.node);
+  const bool finds_no_leader = passage.fate == Fate::held_up && leader_fails_ <= wait.ended;
   const bool was_asked = passed_on <= passage.stopped;
   if (was_asked) {
     wait.sent = passed_on;
@@ -47,7 +48,7 @@ AssignmentRecord NodeFaults::judge_in_tree(Wait wait) const {
   if (record.outcome == WorkOutcome::down && !passage.was_taken) return record;
   if (leader_fails_ <= wait.ended) return record;
   if (!was_asked || passage.was_taken || passage.fate == Fate::failed || passage.fate == Fate::held_up) {
-    record.outcome = passage.fate == Fate::failed ? WorkOutcome::lost : wait.otherwise;
+    record.outcome = passage.fate == Fate::failed || finds_no_leader ? WorkOutcome::lost : wait.otherwise;
     record.is_missed = false;
   } else if (passage.lost_request || (passage.lost_response && record.done != kNever)) {
     record.outcome = WorkOutcome::lost;

@@ -142,8 +142,10 @@ void check_synchronous_waits(const CheckedRun& run, const CheckedRound& round, c
   if (run.is_ring) check_quorum_of_ring(run, round.waits.front(), law);
   if (!waits_like_hub(run)) {
     const auto check = run.is_tree ? check_wait_in_tree : check_wait_for_ring;
+    // A ring's deadline begins with its round, unless that has to wait for a miner to be present.
+    const double asked_s = std::max(round.began_s, round.rows.back().sent_s);
     for (const HistoryRow& row : round.rows)
-      check(run, row, (run.is_tree ? row.sent_s : round.began_s) + run.deadline_s, law);
+      check(run, row, (run.is_tree ? row.sent_s : asked_s) + run.deadline_s, law);
     return;
   }
   if (run.is_dispatched) return check_chunks(run, round, law);
