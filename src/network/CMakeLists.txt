@@ -8,7 +8,7 @@ stakemine_module(NAME network
     sharing/flow_batch.cpp sharing/lane_traffic.cpp sharing/link_tree.cpp sharing/route_filling.cpp
     sharing/shared_routes.cpp single_batch.cpp slowdown.cpp slowdown/exponential.cpp
     slowdown/lognormal.cpp slowdown/share_of_rounds.cpp star_network.cpp tcp.cpp tcp_network.cpp
-    tree/tree_hops.cpp tree/tree_network.cpp tree/tree_queues.cpp tree/tree_relay.cpp tree/tree_state.cpp
+    tree/tree_hops.cpp tree/tree_network.cpp tree/tree_path.cpp tree/tree_queues.cpp tree/tree_relay.cpp tree/tree_state.cpp
     water_filling.cpp message_queue.cpp
   SETUP_SOURCES
     exchange_pattern.cpp faults_config.cpp full_mesh.cpp graph.cpp network_model.cpp outage.cpp outage/exponential.cpp

@@ -31,6 +31,12 @@ class ChangingHub final : public Network {
   void cancel_late(Direction direction, VirtualTime at, std::uint64_t bytes) override {
     links_->cancel_late(direction, at, bytes);
   }
+  [[nodiscard]] std::optional<Duration> time_alone(const Transfer& transfer) const override {
+    return links_->time_alone(transfer);
+  }
+  [[nodiscard]] std::string fullest_link(std::uint32_t node, Direction direction) const override {
+    return links_->fullest_link(node, direction);
+  }
   [[nodiscard]] HubTraffic traffic() const override;
   [[nodiscard]] std::span<const std::uint64_t> bytes_of_nodes(Direction direction) const override;
   void serialize(Archive& archive) override;

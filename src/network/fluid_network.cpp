@@ -73,6 +73,8 @@ std::unique_ptr<Network> make_fluid_network(const Platform& platform, const Flui
 FluidNetwork::FluidNetwork(const Platform& platform, const FluidEnds& ends)
     : Network(static_cast<std::uint32_t>(ends.nodes.size())),
       capacities_(platform.capacities().begin(), platform.capacities().end()),
+      shared_links_(ends.shared_links),
+      offered_bytes_(shared_links_.size()),
       hub_link_(ends.hub_link),
       down_(routes_of(platform, ends, Direction::to_node)),
       up_(routes_of(platform, ends, Direction::to_hub)),
@@ -132,6 +134,7 @@ void FluidNetwork::do_submit(std::span<const Transfer> transfers) {
     DirectionState& state = state_of(transfer.direction);
     Flow made = flow(state, transfer.node, transfer.start, transfer.bytes);
     ++state.in_transit;
+    count_offered(state, transfer.node, transfer.bytes);
     if (made.begins == kNever) continue;  // it stays in transit forever
     if (free_.empty()) {
       free_.push_back(static_cast<std::uint32_t>(in_transit_.size()));
@@ -197,7 +200,30 @@ bool FluidNetwork::carry(const TransferBatch& batch, VirtualTime before, std::sp
                        std::ranges::all_of(batch_ended_, [&](const FlowEnd& end) { return end.time < before; });
   if (in_time) state.bytes += bytes;
   if (in_time) state.of_nodes.add(batch, arrivals);
+  for (std::size_t i = 0; in_time && i < arrivals.size(); ++i)
+    if (arrivals[i] != kNever) count_offered(state, batch.nodes[i], batch.bytes[i]);
   return in_time;
+}
+
+void FluidNetwork::count_offered(const DirectionState& state, std::uint32_t node, std::uint64_t bytes) {
+  for (const ResourceUse& use : flow(state, node, {}, bytes).activity.uses)
+    if (use.resource < offered_bytes_.size()) offered_bytes_[use.resource] += use.load * static_cast<double>(bytes);
+}
+
+std::optional<Duration> FluidNetwork::time_alone(const Transfer& transfer) const {
+  const Flow alone = flow(state_of(transfer.direction), transfer.node, {}, transfer.bytes);
+  double rate_Bps = alone.activity.bound;
+  for (const ResourceUse& use : alone.activity.uses) rate_Bps = std::min(rate_Bps, capacities_[use.resource] / use.load);
+  return duration_from_seconds(seconds(alone.begins) + alone.activity.work / rate_Bps);
+}
+
+std::string FluidNetwork::fullest_link(std::uint32_t node, Direction direction) const {
+  const auto busy_s = [&](std::uint32_t link) { return offered_bytes_[link] / capacities_[link]; };
+  std::optional<std::uint32_t> fullest;
+  for (const ResourceUse& use : flow(state_of(direction), node, {}, 0).activity.uses)
+    if (use.resource < shared_links_.size() && (!fullest || busy_s(use.resource) > busy_s(*fullest)))
+      fullest = use.resource;
+  return fullest ? shared_links_[*fullest] : Network::fullest_link(node, direction);
 }
 
 HubTraffic FluidNetwork::traffic() const {
@@ -212,7 +238,7 @@ void FluidNetwork::do_rewind() {
 
 void FluidNetwork::serialize(Archive& archive) {
   archive(down_.bytes, up_.bytes, down_.in_transit, up_.in_transit, in_transit_, free_, ended_, until_, next_);
-  archive(down_.of_nodes, up_.of_nodes);
+  archive(down_.of_nodes, up_.of_nodes, offered_bytes_);
   if (in_transit_.empty()) return;  // There have been only batches.
   singles().serialize(archive, [&](std::uint32_t handle) {
     const InTransit& transfer = in_transit_.at(handle);

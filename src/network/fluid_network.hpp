@@ -19,6 +19,7 @@ struct FluidEnds {
   Platform::Host hub = 0;
   std::vector<Platform::Host> nodes;  ///< with routes from and to the hub
   HubConfig hub_link;                 ///< the reference for the utilisation in traffic()
+  std::vector<std::string> shared_links{};  ///< the names of the first resources, which several nodes may use
 };
 
 /// A message of B bytes that starts at t flows over the links of its route from t + L on (Platform::transfer). Its
@@ -40,6 +41,9 @@ class FluidNetwork final : public Network {
     state_of(direction).of_nodes.cancel_late(at);
     state_of(direction).bytes -= static_cast<double>(bytes);
   }
+  [[nodiscard]] std::optional<Duration> time_alone(const Transfer& transfer) const override;
+  /// Compares the bytes that have been sent towards each link so far with its bandwidth.
+  [[nodiscard]] std::string fullest_link(std::uint32_t node, Direction direction) const override;
   [[nodiscard]] HubTraffic traffic() const override;
   void serialize(Archive& archive) override;
 
@@ -75,9 +79,12 @@ class FluidNetwork final : public Network {
   void do_advance(VirtualTime until, std::vector<Arrival>& arrivals) override;
   void do_rewind() override;
   void note_next();
+  void count_offered(const DirectionState& state, std::uint32_t node, std::uint64_t bytes);
   [[nodiscard]] Traffic& singles();
 
   std::vector<double> capacities_;
+  std::vector<std::string> shared_links_;
+  std::vector<double> offered_bytes_;  ///< [shared links]
   HubConfig hub_link_;
   DirectionState down_, up_;
   bool directions_independent_;

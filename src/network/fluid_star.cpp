@@ -78,6 +78,10 @@ class FluidStar::State {
   }
 
   Duration lookahead() const { return lookahead_; }
+  Duration time_alone(std::uint32_t node, std::uint64_t bytes) {
+    const double flows_ns = shares_.filling().time_alone(node, static_cast<double>(bytes));
+    return duration_from_seconds(seconds(latency_[node]) + 1e-9 * flows_ns);
+  }
   std::uint64_t total_bytes() const { return total_bytes_; }
   double busy_s() const { return static_cast<double>(total_bytes_) / capacity_Bps_; }
   void serialize(Archive& archive) { archive(shares_, clock_, until_, transfers_, joining_, submitted_, total_bytes_); }
@@ -205,6 +209,9 @@ FluidStar& FluidStar::operator=(FluidStar&&) noexcept = default;
 
 Duration FluidStar::lookahead() const {
   return state_->lookahead();
+}
+Duration FluidStar::time_alone(std::uint32_t node, std::uint64_t bytes) const {
+  return state_->time_alone(node, bytes);
 }
 std::uint64_t FluidStar::submit(const FluidBatch& batch) {
   return state_->submit(batch);

@@ -170,20 +170,24 @@ std::unique_ptr<Network> Graph::do_build(const LinkColumns& links) const {
     return platform.add_split_duplex_link(up_bps / kBitsPerByte, down_bps / kBitsPerByte, latency_s);
   };
   std::vector<Platform::Duplex> sides;  // `up` leads from `from` to `to`
+  std::vector<std::string> names;       // of the resources
   for (const GraphLinkConfig& link : graph.options.links) {
     const double usable_bps = (link.sharing == GraphSharing::fatpipe ? payload : common) * link.bandwidth_bps;
     if (link.sharing == GraphSharing::split_duplex) {
       sides.push_back(duplex(usable_bps, usable_bps, link.latency_s));
+      names.resize(platform.capacities().size(), link.name);
       continue;
     }
     const Platform::Link both =
         platform.add_link(usable_bps / kBitsPerByte, link.latency_s,
                           link.sharing == GraphSharing::shared ? LinkSharing::shared : LinkSharing::fatpipe);
     sides.push_back({both, both});
+    names.resize(platform.capacities().size(), link.name);
   }
   const HubConfig hub_link = usable_hub(options_.hub, links);
   const Platform::Duplex hub = duplex(hub_link.from_hub_bps(), hub_link.to_hub_bps(), 0);
-  FluidEnds ends{.hub = platform.add_host(1, 1), .nodes = {}, .hub_link = hub_link};
+  names.resize(platform.capacities().size(), "hub");
+  FluidEnds ends{.hub = platform.add_host(1, 1), .nodes = {}, .hub_link = hub_link, .shared_links = std::move(names)};
   for (std::size_t node = 0; node < place.size(); ++node) {
     interruption_point();
     std::vector<Platform::Link> route{hub.up};

@@ -19,11 +19,11 @@ void MessageQueue::send_all(VirtualTime due, const SendingOrder& order, std::spa
   for (VirtualTime& departure : departures.first(first)) departure = handle(due);
 }
 
-void MessageQueue::receive_all(std::span<VirtualTime> arrivals, const BlockRunner& runner) {
+void MessageQueue::receive_all(std::span<VirtualTime> arrivals, const BlockRunner& runner, QueueDepth* depth) {
   for (const KeyedIndex& next : in_order_of_time(arrivals, runner)) {
     const VirtualTime arrival{Duration{static_cast<Duration::rep>(next.key)}};
     if (arrival == kNever) break;
-    arrivals[next.index] = handle(arrival);
+    arrivals[next.index] = receive(arrival, depth);
   }
 }
 

@@ -6,6 +6,8 @@
 #include "stakemine/core/radix_sort.hpp"
 #include "stakemine/core/time.hpp"
 
+#include "network/queue_depth.hpp"
+
 #include <algorithm>
 #include <cstdint>
 #include <span>
@@ -28,10 +30,15 @@ class MessageQueue {
   [[nodiscard]] VirtualTime handle(VirtualTime due) {
     return free_ = std::min(later(std::max(free_, due), each_), kNever - Duration{1});  // kNever means no message.
   }
+  /// The same for a message that arrives. \param depth learns how long it waits; may be null.
+  [[nodiscard]] VirtualTime receive(VirtualTime arrival, QueueDepth* depth) {
+    if (depth != nullptr) depth->add(arrival, free_);
+    return handle(arrival);
+  }
   /// Sets the departures of the messages of a request.
   void send_all(VirtualTime due, const SendingOrder& order, std::span<VirtualTime> departures);
   /// Replaces each arrival but kNever by the time at which it has been handled. O(n).
-  void receive_all(std::span<VirtualTime> arrivals, const BlockRunner& runner = {});
+  void receive_all(std::span<VirtualTime> arrivals, const BlockRunner& runner = {}, QueueDepth* depth = nullptr);
   /// Drops what has not been handled by this time.
   void drop_after(VirtualTime end) { free_ = std::min(free_, end); }
 

@@ -179,13 +179,16 @@ std::unique_ptr<Network> Regions::do_build(const LinkColumns& links) const {
     return platform.add_link(bandwidth_bps / kBitsPerByte, latency_s, LinkSharing::shared);
   };
   const Platform::Link out = shared(hub.from_hub_bps(), 0), in = shared(hub.to_hub_bps(), 0);
+  std::vector<std::string> names(platform.capacities().size(), "hub");
   std::vector<std::optional<Platform::Link>> up(options_.regions.size()), down(options_.regions.size());
   for (std::size_t region = 0; region < options_.regions.size(); ++region) {
     if (options_.regions[region].uplink_bps) up[region] = shared(common * *options_.regions[region].uplink_bps, 0);
+    names.resize(platform.capacities().size(), "uplink of " + options_.regions[region].name);
     if (options_.regions[region].downlink_bps)
       down[region] = shared(common * *options_.regions[region].downlink_bps, 0);
+    names.resize(platform.capacities().size(), "downlink of " + options_.regions[region].name);
   }
-  FluidEnds ends{.hub = platform.add_host(1, 1), .nodes = {}, .hub_link = hub};
+  FluidEnds ends{.hub = platform.add_host(1, 1), .nodes = {}, .hub_link = hub, .shared_links = std::move(names)};
   std::vector<Platform::Link> route;
   const auto border = [&](std::size_t from, std::size_t to) {
     if (from == to) return;

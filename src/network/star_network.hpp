@@ -25,6 +25,10 @@ class StarNetwork final : public Network {
   void cancel_late(Direction direction, VirtualTime, std::uint64_t bytes) override {
     state_of(direction).carried_bytes -= static_cast<double>(bytes);
   }
+  [[nodiscard]] std::optional<Duration> time_alone(const Transfer& transfer) const override {
+    const FluidStar& links = transfer.direction == Direction::to_hub && uploads_ ? *uploads_ : batches_;
+    return links.time_alone(transfer.node, transfer.bytes);
+  }
   [[nodiscard]] HubTraffic traffic() const override;
   void serialize(Archive& archive) override;
 

@@ -54,6 +54,13 @@ VirtualTime TcpNetwork::delayed_start(const Transfer& transfer, double part, Fir
   return std::min(start, kNever - Duration{1});  // kNever would mean that there is no transfer.
 }
 
+std::optional<Duration> TcpNetwork::time_alone(const Transfer& transfer) const {
+  const std::optional<Duration> flows = fluid_->time_alone(transfer);
+  if (!flows) return std::nullopt;
+  FirstWindows empty{tcp_, routes_.from_hub_Bps};
+  return later(delayed_start(transfer, 1, empty), *flows) - transfer.start;
+}
+
 void TcpNetwork::do_submit(std::span<const Transfer> transfers) {
   delayed_.assign(transfers.begin(), transfers.end());
   std::ranges::sort(delayed_, [](const Transfer& a, const Transfer& b) {

@@ -300,12 +300,16 @@ void AsynchronousCoordinator::receive(const engine::Message& message, engine::Co
     context.set_timer(Duration{1}, number_of(MessageKind::ties_gathered), {});
   }
   inbox_.push_back(message);
+  if (message.origin == engine::Origin::message) ++parts_.path.waiting_updates();
+  if (is_in_stages_) parts_.path.note_depth(parts_.path.waiting_updates());
   if (may_tie) draw_place_of_last(inbox_, parts_.setup.seed);
 }
 
 void AsynchronousCoordinator::handle_inbox(engine::Context& context) {
-  for (; !inbox_.empty() && !is_in_stages_ && !is_over(round_, parts_); inbox_.pop_front())
+  for (; !inbox_.empty() && !is_in_stages_ && !is_over(round_, parts_); inbox_.pop_front()) {
+    if (inbox_.front().origin == engine::Origin::message) --parts_.path.waiting_updates();
     handle(inbox_.front(), context);
+  }
 }
 
 // The message may have waited, so its own time says when something has happened.
@@ -335,6 +339,7 @@ void AsynchronousCoordinator::take_update(const engine::Message& message, engine
                       .done = std::max(own.reached, own.open.times.done),
                       .arrived = message.time,
                       .ended = message.time});
+  work_->add_to_path(miner, message.time, context.now());
   if (work_->take(miner, message.time) == WorkOutcome::counted) {
     last_miner_ = miner;
   } else {
@@ -349,6 +354,7 @@ void AsynchronousCoordinator::time_out(const engine::Message& timer, engine::Con
   const auto item = timer.body.as<engine::ScatterItem>();
   const MinerIndex miner = miner_of_slot_[item.index];
   if (work_->of(miner).tag != item.tag) return;
+  work_->add_to_path(miner, kNever, context.now());
   if (std::string reason = work_->time_out(miner, timer.time); !reason.empty())
     return end_run(std::move(reason), context);
   if (!observers_.empty()) show_work(miner, {.ended = timer.time});
@@ -382,6 +388,7 @@ void AsynchronousCoordinator::finish_rounds(engine::Context& context) {
 // A vote cannot be saved halfway, and the next one may begin at once. So a checkpoint gets a moment between the two.
 void AsynchronousCoordinator::end_stages(engine::Context& context) {
   if (!stages_->end_wait()) return;
+  parts_.path.note_depth(parts_.path.waiting_updates());
   is_in_stages_ = false;
   last_arrival_ = context.now();  // No miner can begin on the new model before it exists.
   leave_round(context);
@@ -398,6 +405,7 @@ void AsynchronousCoordinator::go_on(engine::Context& context) {
 }
 
 bool AsynchronousCoordinator::finish_round(engine::Context& context) {
+  parts_.path.end_collection(round_, context.now());
   work_->fill(round_, runner_of(context));
   parts_.workload.accept(round_.plan);
   // An audit needs single updates, so aggregate_updates merges them after it.

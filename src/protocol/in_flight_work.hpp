@@ -74,6 +74,8 @@ class InFlightWork {
   /// Ends an assignment that is due. Returns why the run should end: after very many consecutive timeouts of all
   /// miners, it never would if no miner can respond any more. Empty: it should go on.
   [[nodiscard]] std::string time_out(MinerIndex miner, VirtualTime now);
+  /// Call it before either of the two. \param arrived kNever if the assignment is due.
+  void add_to_path(MinerIndex miner, VirtualTime arrived, VirtualTime now) const;
   /// The miner waits for work.
   void make_idle(MinerIndex miner);
 

@@ -31,6 +31,7 @@ WorkTimes MinerClocks::work(const MinerSteps& steps, VirtualTime now) {
   // A miner that has failed while it waited for the result begins with everybody.
   const bool has_failed = before.count() == 0 && faults_.fails_at(steps.miner, ended) < std::min(result, now);
   const VirtualTime free = ended == kNever || has_failed ? now : ended;
+  free_[steps.miner] = free;
   WorkTimes first{.done = free};
   if (before.count() > 0) first = faults_.work(steps.miner, std::min(free, now), free, before);
   ended = kNever;
@@ -76,9 +77,11 @@ void MinerClocks::receive_model(Round round, std::span<const engine::ActorId> ac
 VirtualTime MinerClocks::finish(Round round, std::span<const MinerIndex> miners, VirtualTime now) {
   std::vector<VirtualTime> ended(ended_.size(), kNever);
   VirtualTime first = kNever, last = std::max(now, earliest_end_);
+  last_to_end_.reset();
   for (const MinerIndex miner : miners) {
     if (ended_[miner] == kNever) continue;  // It has failed in reassigned work.
     ended[miner] = ended_[miner];
+    if (!last_to_end_ || ended_[miner] > ended_[*last_to_end_]) last_to_end_ = miner;
     first = std::min(first, ended_[miner]);
     last = std::max({last, ended_[miner], arrival(round, miner)});
   }

@@ -28,7 +28,7 @@ struct MinerSteps {
 };
 
 /// Only one exchange travels at a time. So the update of a round departs when everybody has the result of the round
-/// before, or later; that is when the coordinator sends its request (`now` below). Memory: 16 B per miner, and 8 B per
+/// before, or later; that is when the coordinator sends its request (`now` below). Memory: 24 B per miner, and 8 B per
 /// miner for each result that some miner has yet to take over.
 class MinerClocks {
  public:
@@ -37,7 +37,7 @@ class MinerClocks {
     double backward = 0;  ///< in [0, 1): share of the last step during which the update is already being sent
   };
   MinerClocks(std::size_t miners, const Options& options, const NodeFaults& faults)
-      : options_(options), faults_(faults), ended_(miners, kNever), departed_(miners, kNever) {}
+      : options_(options), faults_(faults), free_(miners, kNever), ended_(miners, kNever), departed_(miners, kNever) {}
 
   /// The miner's side, called in parallel for different miners: computes when the steps begin and end.
   [[nodiscard]] WorkTimes work(const MinerSteps& steps, VirtualTime now);
@@ -47,6 +47,8 @@ class MinerClocks {
   // The coordinator's side:
   /// Whether the miner has taken part in the last exchange, or has worked since.
   [[nodiscard]] bool has_kept_up(MinerIndex miner) const { return ended_[miner] != kNever; }
+  /// From this time on, a failure has cost the miner its latest work(); kNever if it has had none.
+  [[nodiscard]] VirtualTime free_since(MinerIndex miner) const { return free_[miner]; }
   /// When the miner's update of this round departed, ≥ now.
   [[nodiscard]] VirtualTime departure(MinerIndex miner) const { return departed_[miner]; }
   /// The miner has the result of this round's exchange. The result of round 0 is the initial model, which it needs for
@@ -65,6 +67,9 @@ class MinerClocks {
   /// Ends a round in which the updates of these miners counted; the others begin the next one with everybody. \return
   /// when all steps are done and all results have arrived, ≥ now.
   [[nodiscard]] VirtualTime finish(Round round, std::span<const MinerIndex> miners, VirtualTime now);
+  /// After that: the miner whose last step ends last, and the time at which a miner's does.
+  [[nodiscard]] std::optional<MinerIndex> last_to_end() const { return last_to_end_; }
+  [[nodiscard]] VirtualTime ended(MinerIndex miner) const { return ended_[miner]; }
 
   void serialize(Archive& archive) { archive(ended_, results_, waited_); }
 
@@ -73,11 +78,13 @@ class MinerClocks {
 
   Options options_;
   NodeFaults faults_;
+  std::vector<VirtualTime> free_;      // [miners] as free_since()
   std::vector<VirtualTime> ended_;     // [miners] end of the last step; kNever: the miner begins with the next request
   std::vector<VirtualTime> departed_;  // [miners] departure of the latest update
   /// [miners] when each miner had the result of a round. Rounds whose results nobody can still wait for have no entry.
   std::map<Round, std::vector<VirtualTime>> results_;
   VirtualTime earliest_end_{};
+  std::optional<MinerIndex> last_to_end_;
   Duration waited_{};  // between the last update of the last round and its end
 };
 

@@ -39,6 +39,7 @@ struct ProtocolRun::State {
         validators(stages, round, 1),
         single_messages(stages, round, workload) {
     round.single_messages = &single_messages;
+    round.path = &parts.path;
     if (setup.protocol.is_asynchronous()) asynchronous.emplace(parts, stages, round);
     if (setup.real_time != nullptr) {
       parts.post = &live.emplace(parts, round, asynchronous ? asynchronous->miners() : coordinator).post();
@@ -88,7 +89,7 @@ bool ProtocolRun::replay() {
 void ProtocolRun::serialize(Archive& archive) {
   State& run = *state_;
   archive.section("round");
-  archive(run.round, run.coordinator, run.parts.exchange, run.parts.book);
+  archive(run.round, run.coordinator, run.parts.exchange, run.parts.book, run.parts.path);
   if (run.parts.reputations) archive(*run.parts.reputations);
   if (run.parts.clocks) archive(*run.parts.clocks);
   for (const auto& stage : run.stages) {

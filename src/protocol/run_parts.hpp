@@ -15,6 +15,7 @@
 #include "protocol/work/miner_speeds.hpp"
 #include "protocol/work/presence.hpp"
 #include "protocol/round_aggregator.hpp"
+#include "protocol/waits/critical_path.hpp"
 #include "protocol/work_exchange.hpp"
 
 #include <optional>
@@ -46,6 +47,7 @@ struct RunParts {
   std::optional<Reputations> reputations;  ///< absent unless configured
   std::optional<DifferentialPrivacy> differential_privacy;  ///< absent unless updates are clipped
   std::optional<Leadership> leadership;                     ///< absent with one trusted coordinator
+  CriticalPath path{*this};
 
   /// The shards that the round has assigned, and on which the plan has no update.
   [[nodiscard]] std::uint64_t lost_shards(const WorkPlan& plan) const;

@@ -4,7 +4,7 @@ stakemine_module(NAME stress
           delivery_record.cpp run_load.cpp run_network.cpp load_state.cpp verdicts.cpp volleys.cpp watchdog.cpp without_simulated_time.cpp
           load/all_to_all.cpp load/questions.cpp load/scatter_gather.cpp load/timers.cpp load/volley_loads.cpp
           checker/blame.cpp checker/books.cpp checker/capacity.cpp checker/causes.cpp checker/checked_run.cpp checker/votes.cpp
-          checker/outage_table.cpp checker/outages.cpp checker/round_checker.cpp checker/shards.cpp checker/waits.cpp
+          checker/outage_table.cpp checker/outages.cpp checker/paths.cpp checker/round_checker.cpp checker/shards.cpp checker/waits.cpp
           checked_history.cpp network_trials.cpp recording_text.cpp
           own/division_check.cpp own/first_calls.cpp own/network_of_work.cpp own/race_check.cpp own/round_checks.cpp
           own/tolerance.cpp own/work_checks.cpp

@@ -2,6 +2,16 @@
 #include "stress/checked_history.hpp"
 
 namespace stakemine::stress {
+namespace {
+
+checker::PathRow path_row(const protocol::RoundWaits& waits) {
+  using enum protocol::WaitKind;
+  const auto of = [&](protocol::WaitKind kind) { return waits[kind].time_s; };
+  return {waits.miner, waits.shards,    of(queue),   of(download),    of(compute), of(paused),
+          of(upload),  of(shared_link), of(timeout), of(coordinator), of(votes)};
+}
+
+}  // namespace
 
 void CheckedHistory::assignments_ended(Round round, std::span<const protocol::AssignmentRecord> records) {
   rows_ += records.size();
@@ -44,6 +54,7 @@ void CheckedHistory::check(const experiment::ExperimentConfig& config, const exp
          static_cast<std::uint64_t>(round["lost_shards"].value_or(0)), round["commit_latency_s"].has_value()});
     if (const auto leader = round["leader"]) tables.rounds.back().leader = static_cast<std::uint32_t>(*leader);
     tables.rounds.back().bytes = round["bytes"].value_or(0);
+    tables.paths.push_back(path_row(round.waits));
   }
   const experiment::MinerTable& miners = result.miners;
   for (std::size_t miner = 0; miner < miners.size(); ++miner) {

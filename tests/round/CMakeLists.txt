@@ -13,6 +13,12 @@ endif()
 stakemine_add_counted_test(Round.RandomConfigsObeyTheLaws 100 ${round_cases}
   $<TARGET_FILE:random_rounds> --cases)
 
+# These cases have a notice during a pause, a tree that loses its leader, and a ring that waits for a miner.
+foreach(case 391 1307 3498)
+  add_test(NAME Round.RareCase${case}ObeysTheLaws COMMAND random_rounds --seed 20261228 --case ${case})
+  set_tests_properties(Round.RareCase${case}ObeysTheLaws PROPERTIES LABELS random)
+endforeach()
+
 set(round_python python3 -B ${CMAKE_CURRENT_SOURCE_DIR})
 add_test(NAME Round.ComparedRunsObeyTheLaws COMMAND ${round_python}/compared_runs_test.py $<TARGET_FILE:stakemine>)
 add_test(NAME Round.HasTheKnownAnswers COMMAND ${round_python}/known_answers_test.py $<TARGET_FILE:stakemine>)
@@ -63,6 +69,9 @@ set_tests_properties(Round.CoordinatorHasTheKnownAnswers Round.QueueHasTheKnownA
 
 add_test(NAME Round.ShardsKeepTheirLengths COMMAND ${round_python}/lengths_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.ShardsKeepTheirLengths PROPERTIES LABELS random TIMEOUT 600)
+
+add_test(NAME Round.PathsHaveTheKnownAnswers COMMAND ${round_python}/paths_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.PathsHaveTheKnownAnswers PROPERTIES LABELS random TIMEOUT 600)
 
 add_test(NAME Round.PostsAgree COMMAND ${round_python}/posts_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.PostsAgree PROPERTIES LABELS random TIMEOUT 600)

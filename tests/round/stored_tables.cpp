@@ -42,6 +42,22 @@ checker::HistoryRow history_row(const config::CsvReader& table) {
           .outcome = static_cast<checker::Outcome>(outcome - checker::kOutcomeNames.begin())};
 }
 
+checker::PathRow path_row(const config::CsvReader& table) {
+  const auto of = [&](std::string_view name) { return cell(table, name).value(); };
+  const std::optional<double> miner = cell(table, "miner");
+  return {miner ? std::optional{static_cast<std::uint32_t>(*miner)} : std::nullopt,
+          whole_cell(table, "shards"),
+          of("queue_s"),
+          of("download_s"),
+          of("compute_s"),
+          of("paused_s"),
+          of("upload_s"),
+          of("shared_link_s"),
+          of("timeout_s"),
+          of("coordinator_s"),
+          of("votes_s")};
+}
+
 }  // namespace
 
 checker::RunTables read_stored_tables(const std::string& folder) {
@@ -53,6 +69,7 @@ checker::RunTables read_stored_tables(const std::string& folder) {
     if (const auto leader = cell(table, "leader")) tables.rounds.back().leader = static_cast<std::uint32_t>(*leader);
     tables.rounds.back().bytes = cell(table, "bytes").value_or(0);
   }
+  for (config::CsvReader table{folder + "/waits.csv"}; table.next();) tables.paths.push_back(path_row(table));
   for (config::CsvReader table{folder + "/miners.csv"}; table.next();)
     tables.miners.push_back(
         {cell(table, "compute_s").value_or(0), cell(table, "reward").value_or(0), cell(table, "stake_at_end")});

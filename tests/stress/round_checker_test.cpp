@@ -58,6 +58,32 @@ TEST_F(RoundChecker, ASoundHistoryExercisesEveryLaw) {
   EXPECT_THAT(check().exercised, testing::SizeIs(7));
 }
 
+TEST_F(RoundChecker, CatchesWaitsThatDoNotFollowFromTheHistory) {
+  const PathRow sound{.miner = 2, .shards = 3, .download_s = 0.5, .compute_s = 0.5, .timeout_s = 4};
+  PathRow& path = tables_.paths.emplace_back(sound);
+  expect_sound();
+  path.timeout_s = 3;
+  expect_caught("the books, round 1", "add up");
+  path.votes_s = 1;
+  expect_caught("the books, round 1", "only validators vote");
+  path = {.miner = 2, .shards = 3, .download_s = 0.5, .compute_s = 4.5};
+  expect_caught("the books, round 1, miner 2", "has the computing");
+  path = sound;
+  path.miner = 0;
+  expect_caught("the books, round 1, miner 0", "the miner that ended each wait");
+}
+
+TEST_F(RoundChecker, CatchesWaitsThatBlameTheWrongTransfer) {
+  changes_ = {"/protocol/quorum=0.3"};
+  end_at_first_update();
+  tables_.paths = {{.miner = 0, .shards = 3, .download_s = 0.5, .compute_s = 2, .upload_s = 0.5}};
+  expect_sound();
+  tables_.paths = {{.miner = 0, .shards = 3, .download_s = 1, .compute_s = 2}};
+  expect_caught("the books, round 1, miner 0", "the download lies before");
+  tables_.paths = {{.miner = 0, .shards = 3, .queue_s = 0.01, .download_s = 0.49, .compute_s = 2, .upload_s = 0.5}};
+  expect_caught("the books, round 1, miner 0", "explain the times of the messages");
+}
+
 TEST_F(RoundChecker, CatchesAnUpdateThatArrivesBeforeItIsDone) {
   row(0).arrived_s = row(0).ended_s = 2;
   expect_caught("law 1 (cause), round 1, miner 0", "in order");

@@ -58,6 +58,8 @@ class FluidStar {
 
   /// Minimum time between start and arrival: the smallest latency, ≥ 1 ns.
   [[nodiscard]] Duration lookahead() const;
+  /// The time between start and arrival of a transfer that meets no other.
+  [[nodiscard]] Duration time_alone(std::uint32_t node, std::uint64_t bytes) const;
   /// Submits transfers and copies the columns. No transfer may reach the link (start + latency) before the last
   /// advance's `until`. \return the number of the first transfer; transfers are numbered from 0.
   std::uint64_t submit(const FluidBatch& batch);

@@ -27,6 +27,8 @@
 
 namespace stakemine::network {
 
+struct TreePath;
+
 struct TreeSetup {
   TreeOptions options{};
   HubConfig hub{};
@@ -128,6 +130,11 @@ class TreeNetwork final : public Network {
   [[nodiscard]] VirtualTime sent_to(std::uint32_t miner) const;
   /// \param miner one of the last batch.
   [[nodiscard]] TreePassage passage_of(std::uint32_t miner) const;
+  /// The index in the last batch of the miner for which the coordinator has waited longest. Absent if responses are
+  /// relayed, since their arrivals then tell that.
+  [[nodiscard]] std::optional<std::uint32_t> awaited_index() const;
+  /// The hops of that miner (src/network/tree/tree_path.hpp). Call it once, before end_round().
+  [[nodiscard]] TreePath path_of(std::uint32_t miner, VirtualTime end);
 
   /// Takes the links of the nodes that talk to the coordinator directly. They count in traffic(), lookahead() and
   /// serialize(), but the caller carries their messages.

@@ -99,9 +99,7 @@ struct ProtocolSetup {
   Recording* recording = nullptr;  ///< of a stress test; may be null
   const VirtualCarrier* carrier = nullptr;  ///< required by `protocol.dispatch` in virtual time
   const QueueTimes* queue_times = nullptr;  ///< to tell whether the coordinator has delayed a node; may be null
-  std::function<const network::Network*()> links{};  ///< once the run has begun; it may be null, or return null
-  /// The most messages that have waited for the coordinator from the last call until this time; may be null.
-  std::function<std::uint64_t(VirtualTime)> take_deepest_queue{};
+  std::function<const network::Network*()> links{};  ///< returns null under the wall clock; may be null
 };
 
 /// Whether a stage of the run needs individual updates (it declares kReadsUpdates), so that they must be stored. Does

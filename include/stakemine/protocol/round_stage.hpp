@@ -14,6 +14,7 @@
 #include "stakemine/core/time.hpp"
 #include "stakemine/engine/actor.hpp"
 #include "stakemine/protocol/round_metrics.hpp"
+#include "stakemine/protocol/round_record.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -46,6 +47,9 @@ struct Request {
   Conversation* conversation = nullptr;  ///< replaces all of the above (src/protocol/transport/post.hpp); may be null
   /// [targets] when the coordinator learns that each will not respond, or kNever; empty if it learns that of none.
   std::span<const VirtualTime> given_up{};
+  /// Without targets: the cause of the wait, where `queue` means that no miner can take work. With targets, `upload`
+  /// marks an exchange among miners.
+  WaitKind waits_for = WaitKind::coordinator;
 
   /// Whether the coordinator may go on without all responses.
   [[nodiscard]] bool may_end_early() const { return timeout || required > 0 || condition != nullptr || !given_up.empty(); }

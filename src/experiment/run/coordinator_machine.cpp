@@ -19,8 +19,8 @@ CoordinatorMachine::CoordinatorMachine(const ExperimentConfig& config, FaultyNet
   if (config.exchange.is_tree() && config.validators.empty()) return;
   carrier_.message_time = config.protocol.message_time();
   const bool can_be_late = config.protocol.deadline_s || !config.validators.empty();
-  if (carrier_.message_time > Duration{0} && can_be_late)
-    setup.queue_times = carrier_.queue_times = &times_.emplace(setup.population->latency_s.size());
+  if (carrier_.message_time > Duration{0}) carrier_.queue_times = &times_.emplace(setup.population->latency_s.size());
+  if (can_be_late) setup.queue_times = carrier_.queue_times;
   setup.carrier = &carrier_;
 }
 

@@ -26,7 +26,7 @@ class CoordinatorMachine {
   void serialize(Archive& archive) {
     if (transport_) archive(*transport_);
   }
-  /// Null if nobody can be blamed for the coordinator's queue.
+  /// Null if messages take no time.
   [[nodiscard]] protocol::QueueTimes* queue_times() const { return carrier_.queue_times; }
 
  private:

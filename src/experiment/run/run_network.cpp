@@ -313,6 +313,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   setup.history = options.history;
   setup.take_broken_bytes = [&faulty](VirtualTime now) { return faulty.take_broken_bytes(now); };
   std::shared_ptr<network::Network> links;  // The wall clock has none.
+  setup.links = [&links] { return links.get(); };
   if (config.runtime.clock == Clock::simulated)
     setup.replace_hub = [&links](const network::HubConfig& hub) { links->replace_hub(hub); };
   auto real_time = real_time_of(config, options, faulty.faults_by_request(), stop.token());

@@ -198,6 +198,39 @@ std::vector<ResourceUse> TreeHops::borders_of(const Hop& way) const {
   return borders;
 }
 
+double TreeHops::border_bps(const ResourceUse& border) const {
+  const RegionConfig& region = regions_[border.resource / 2];
+  return share_of_common_links(miners_) * *(border.resource % 2 == 0 ? region.uplink_bps : region.downlink_bps);
+}
+
+Duration TreeHops::time_alone(Direction direction, std::uint32_t parent, std::uint32_t child,
+                              std::uint64_t bytes) const {
+  HopTransfers single;
+  single.parent = parent;
+  single.children = {child};
+  const auto star = star_of(single);
+  const Network& links = direction == Direction::to_hub && star->upward ? *star->upward : *star->network;
+  Duration alone = links.time_alone({.bytes = bytes, .direction = direction}).value();
+  const Hop way = hop(direction, end_of(parent), child);
+  for (const ResourceUse& border : borders_of(way))
+    alone = std::max(
+        alone, duration_from_seconds(way.latency_s + kBitsPerByte * static_cast<double>(bytes) / border_bps(border)));
+  return alone;
+}
+
+std::string TreeHops::fullest_link(Direction direction, std::uint32_t parent, std::uint32_t child) const {
+  const ParentEnd end = end_of(parent);
+  const HubConfig own = usable_hub(end.link, miners_);
+  double least_bps = direction == Direction::to_node ? own.from_hub_bps() : own.to_hub_bps();
+  std::string name = parent == shape_.coordinator() ? "hub" : "aggregator " + std::to_string(parent);
+  for (const ResourceUse& border : borders_of(hop(direction, end, child))) {
+    if (border_bps(border) >= least_bps) continue;
+    least_bps = border_bps(border);
+    name = (border.resource % 2 == 0 ? "uplink of " : "downlink of ") + regions_[border.resource / 2].name;
+  }
+  return name;
+}
+
 TcpConnections TreeHops::connections_of(const ParentEnd& parent) const {
   return {.config = miners_.tcp.config,
           .pause_s = parent.has_miners ? miners_.tcp.pause_s : pause_s_,

@@ -60,6 +60,12 @@ class TreeHops {
   /// Sets the arrivals of the transfers of several parents, which share the borders. Cost: that of SharedLinks.
   void carry_together(Direction direction, std::span<HopTransfers> parents) const;
 
+  /// As in Network, for one hop.
+  [[nodiscard]] Duration time_alone(Direction direction, std::uint32_t parent, std::uint32_t child,
+                                    std::uint64_t bytes) const;
+  /// The name of the narrowest link that the hop shares with others.
+  [[nodiscard]] std::string fullest_link(Direction direction, std::uint32_t parent, std::uint32_t child) const;
+
  private:
   struct Hop {
     double latency_s = 0;
@@ -85,6 +91,8 @@ class TreeHops {
   [[nodiscard]] Hop hop(Direction direction, const ParentEnd& parent, std::uint32_t child) const;
   /// The uplink and the downlink that a hop uses, as far as they are limited.
   [[nodiscard]] std::vector<ResourceUse> borders_of(const Hop& way) const;
+  /// The usable bandwidth of one of these.
+  [[nodiscard]] double border_bps(const ResourceUse& border) const;
   /// The TCP connections of a parent's children, by the numbers of the miners or aggregators.
   [[nodiscard]] TcpConnections connections_of(const ParentEnd& parent) const;
   [[nodiscard]] std::unique_ptr<ParentStar> star_of(const HopTransfers& transfers) const;

@@ -24,7 +24,7 @@ void TreeNetwork::State::queue_updates(const Pass& pass, HopTransfers& transfers
                                                               : delay > (parent.gives_up - parent.received) / 2;
     was_queued[own[i]] = is_explained ? 1 : 0;
   }
-  queue.receive_all(transfers.arrivals);
+  queue.receive_all(transfers.arrivals, {}, transfers.parent == shape.coordinator() ? &hub_queue : nullptr);
 }
 
 // A response that has been handled is due to be passed on, behind those that have arrived meanwhile.
@@ -36,6 +36,7 @@ VirtualTime TreeNetwork::State::Relay::queue_uploads(std::uint32_t parent) {
   inbox.queue = tree_.queue_messages(parent, departures);
   inbox.queue.drop_after(own.gives_up);
   inbox.passed_on.assign(arrivals.size(), kNever);
+  inbox.before_queue = arrivals;
   std::deque<std::size_t> due;
   const auto pass_on_before = [&](VirtualTime time) {
     for (; !due.empty() && arrivals[due.front()] < time; due.pop_front())
@@ -53,7 +54,7 @@ VirtualTime TreeNetwork::State::Relay::queue_uploads(std::uint32_t parent) {
     }
     pass_on_before(arrivals[i]);
     MessageQueue queue = inbox.queue;
-    last = arrivals[i] = queue.handle(arrivals[i]);
+    last = arrivals[i] = queue.receive(arrivals[i], parent == tree_.shape.coordinator() ? &tree_.hub_queue : nullptr);
     if (last < own.gives_up) {
       inbox.queue = queue;
       if (index != kNotice && parent != tree_.shape.coordinator()) due.push_back(i);

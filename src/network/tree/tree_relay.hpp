@@ -20,6 +20,8 @@ class TreeNetwork::State::Relay {
   void end_at(VirtualTime end);
   /// Why the coordinator has not taken the response with this index. \param passage as far as its aggregator.
   [[nodiscard]] TreePassage::Fate fate_of(std::uint32_t index, const TreePassage& passage) const;
+  /// The message that takes this response to the parent. Valid until end_at().
+  [[nodiscard]] TreeLeg leg_up(std::uint32_t parent, std::uint32_t index) const;
 
  private:
   /// The empty message with which an aggregator says that no more responses will come.
@@ -37,7 +39,8 @@ class TreeNetwork::State::Relay {
     std::vector<Upload> uploads;  ///< like the transfers
     bool hears_from_all = true;   ///< each child sends all of its responses, or a notice
     bool gets_notice = false;
-    std::vector<VirtualTime> passed_on;  ///< like the transfers; empty unless messages take time
+    std::vector<VirtualTime> passed_on;     ///< like the transfers; empty unless messages take time
+    std::vector<VirtualTime> before_queue;  ///< the same; the arrivals before the parent has handled them
     MessageQueue queue;
   };
   /// Says where a response has stopped below the coordinator.

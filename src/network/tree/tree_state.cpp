@@ -346,6 +346,7 @@ void TreeNetwork::State::take_updates(const Pass& pass, HopTransfers& transfers)
   if (message_time > Duration{0}) queue_updates(pass, transfers);
   const VirtualTime stops = keep_first_arrivals(transfers.arrivals, wanted, parent.gives_up, round.tie_seed);
   parent.stops = stops;
+  note_awaited(transfers, ends);
   count_bytes(transfers, ends);
   std::uint64_t taken = 0;
   for (std::size_t i = 0; i < own.size(); ++i) {

@@ -7,6 +7,7 @@
 
 #include "network/message_queue.hpp"
 #include "network/tree/tree_hops.hpp"
+#include "network/tree/tree_path.hpp"
 
 namespace stakemine::network {
 
@@ -22,6 +23,18 @@ class TreeNetwork::State {
   /// \param aggregator that of the miner with this index in the batch.
   [[nodiscard]] TreePassage passage_of(std::uint32_t aggregator, std::uint32_t index) const;
 
+  // tree_path.cpp has these two. The child is the number of a miner or of an aggregator.
+  [[nodiscard]] TreeLeg leg_down(std::uint32_t parent, std::uint32_t child) const;
+  [[nodiscard]] TreeLeg leg_up(std::uint32_t parent, std::uint32_t child) const;
+
+  /// The answer that has ended a parent's wait, or that was missing then.
+  struct Awaited {
+    std::optional<std::uint32_t> child{};  ///< as in `children`
+    bool is_lost = false;
+    VirtualTime passed = kNever, handled = kNever;  ///< as in TreeLeg
+    Duration delay{};                               ///< by faults
+    std::uint64_t bytes = 0;
+  };
   /// A parent in the current round.
   struct Parent {
     std::uint32_t first = 0, count = 0;  ///< its children with participants, in `children`
@@ -40,6 +53,7 @@ class TreeNetwork::State {
     VirtualTime stops = kNever;                           ///< it waits no longer
     bool needs_model = false, needs_whole_model = false;  ///< for a participant below it, as in TreeRound
     TreeTraffic traffic;
+    Awaited awaited;
   };
 
   TreeShape shape;
@@ -84,6 +98,7 @@ class TreeNetwork::State {
   std::unique_ptr<Relay> relay;                     ///< null: the responses are combined
   bool has_all_updates = false;                     ///< each child of the coordinator has sent one
   VirtualTime ends_at = kNever;                     ///< the last answer to the coordinator, if some answers are empty
+  QueueDepth hub_queue;
 
   // Of the whole run:
   std::vector<double> bytes_to_children, bytes_from_children;  ///< [parents]
@@ -130,6 +145,7 @@ class TreeNetwork::State {
   void break_uploads(const Pass& pass, HopTransfers& transfers);
   void count_bytes(const HopTransfers& transfers, std::span<const VirtualTime> ends);
   void take_updates(const Pass& pass, HopTransfers& transfers);
+  void note_awaited(const HopTransfers& transfers, std::span<const VirtualTime> ends);
   void count_late_updates(std::uint32_t aggregator);
 };
 

@@ -31,6 +31,8 @@ struct RingAttempt {
   } loss;
   /// The pieces that were lost, sent again, duplicated or reordered, with their departures.
   std::vector<std::pair<VirtualTime, network::MessageFate>> faults;
+  Duration pause{};  ///< the part of `finish` that is due to the member that pauses longest
+  MinerIndex pausing = 0;
 };
 
 /// O(n log n) for n members. With faults of messages or with slices, each of the 2 n² pieces is followed by itself.

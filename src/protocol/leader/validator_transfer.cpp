@@ -38,7 +38,8 @@ Request ValidatorTransfer::begin(std::vector<Delivery> deliveries, VirtualTime n
           .timeout = time_limit(),
           .tag = tag,
           .travelling = engine::Travelling::requests,
-          .condition = this};
+          .condition = this,
+          .waits_for = WaitKind::votes};
 }
 
 bool ValidatorTransfer::is_met_by(std::uint64_t index) {

@@ -140,9 +140,10 @@ void LiveNetwork::respond(const Handle& errand, VirtualTime finished) {
 void LiveNetwork::queue_response(const Handle& errand, VirtualTime arrival) {
   const bool is_ignored = errand->is_cancelled && !parts_.setup.protocol.is_asynchronous();
   if (!has_queue() || is_ignored || !responses_travel(errand->travelling)) return hand_over(*errand, arrival);
-  if (QueueTimes* const times = parts_.setup.real_time->queue_times)
-    times->note_response(errand->node, errand->tag, arrival);
-  agenda_.at(queue_.handle(arrival), [this, errand](VirtualTime handled) { hand_over(*errand, handled); });
+  QueueTimes* const times = parts_.setup.real_time->queue_times;
+  if (times != nullptr) times->note_response(errand->node, errand->tag, arrival);
+  agenda_.at(queue_.receive(arrival, times != nullptr ? &times->depth() : nullptr),
+             [this, errand](VirtualTime handled) { hand_over(*errand, handled); });
 }
 
 void LiveNetwork::hand_over(LiveErrand& errand, VirtualTime arrival) {
@@ -201,6 +202,24 @@ void LiveNetwork::cancel(const Handle& errand) {
     recording_->witness({Recording::Kind::busy, errand->node,
                          static_cast<std::uint64_t>(errand->busy.value_or(Duration::max()).count())});
   unsettled_.push_back(errand);
+}
+
+// The simulated work goes on while the real one waits.
+void LiveNetwork::note_wait_for_thread(const LiveErrand& errand) const {
+  if (errand.node >= parts_.population.size()) return;
+  Duration wait{};
+  if (!replays() && errand.copies > 0) {
+    const Duration real{(errand.started_ns != 0 ? errand.started_ns : now_ns()) - errand.posted_ns};
+    const VirtualTime simulated = later(errand.began, errand.busy.value_or(Duration{0}));
+    wait = std::clamp(std::min(errand.done, agenda_.now()) - simulated, Duration{0},
+                      duration_from_seconds(seconds(real) / parts_.setup.real_time->factor()));
+  }
+  parts_.path.note_wait_for_thread(errand.node, wait);
+}
+
+void LiveNetwork::empty_queue() {
+  queue_.drop_after(agenda_.now());
+  if (QueueTimes* const times = parts_.setup.real_time->queue_times) times->depth().drop_after(agenda_.now());
 }
 
 void LiveNetwork::settle() {

@@ -28,7 +28,7 @@ class LiveNetwork {
   /// Sends errands that are due together. \param order in which they leave, if the coordinator needs time for each.
   void send_all(std::span<const Handle> errands, const network::SendingOrder& order);
   /// The wait of a stage has ended, so the coordinator spends no more time on its messages.
-  void empty_queue() { queue_.drop_after(agenda_.now()); }
+  void empty_queue();
 
   /// Delivers the requests that take no time. Call it after each action.
   void deliver_at_once();
@@ -36,6 +36,8 @@ class LiveNetwork {
   [[nodiscard]] bool take_reply(std::uint64_t id, VirtualTime finished);
   /// Ends the wait for an errand. Its computation stops as soon as it can, but may still run afterwards.
   void cancel(const Handle& errand);
+  /// After that, tells the critical path how much a wait for a thread has delayed the errand.
+  void note_wait_for_thread(const LiveErrand& errand) const;
   /// Waits for the computations of cancelled errands, so that the workload may change.
   void settle();
   /// Tells all computations to stop, at the end of the run. Any thread.

@@ -51,6 +51,7 @@ Errand LivePost::close(Conversation& conversation, std::uint32_t slot) {
   agenda_.cancel(ended.deadline);
   if (live.is_under_way) ++traffic_.late_messages;
   network_.cancel(ended.live);
+  network_.note_wait_for_thread(live);
   ended.errand.really_done = live.done;
   if (!live.compute) return ended.errand;
   if (live.done <= agenda_.now()) {

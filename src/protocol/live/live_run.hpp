@@ -54,6 +54,7 @@ class LiveRun final : private engine::ActorGroup, private engine::Context {
   LiveNetwork network_;
   LivePost post_;
   LiveNodes nodes_;
+  network::QueueDepth mailbox_;        // of the coordinator, in real time
   engine::Context* engine_ = nullptr;  // of the current event; null in a replay
   engine::TimerId alarm_;              // the engine's timer for the next action
   VirtualTime alarm_for_ = kNever;

@@ -26,7 +26,7 @@ std::optional<Request> AssignWork::begin(RoundState& round, engine::Context& con
   } else if (const Attendance& attendance = parts_.presence.attendance(); attendance.all_have_left) {
     round.why_no_update = "no miner is present";
     if (attendance.first_return != kNever && context.now() < parts_.faults.leader_fails())
-      return Request{.timeout = attendance.first_return - context.now()};
+      return Request{.timeout = attendance.first_return - context.now(), .waits_for = WaitKind::queue};
     round.plan.clear();
     round.assignments.restart(0);
     if (attendance.first_return == kNever && !parts_.setup.protocol.deadline_s) {  // No time would pass any more.

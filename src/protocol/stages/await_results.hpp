@@ -19,7 +19,9 @@ class AwaitResults final : public RoundStage {
   std::optional<Request> begin(RoundState& round, engine::Context& context) override {
     const Duration left = parts_.clocks->finish(round.number, exchange_members(round), context.now()) - context.now();
     if (left.count() == 0) return std::nullopt;
-    return Request{.timeout = left};
+    if (const std::optional<MinerIndex> last = parts_.clocks->last_to_end())
+      parts_.path.propose({{WaitKind::compute, parts_.clocks->ended(*last), last}});
+    return Request{.timeout = left, .waits_for = WaitKind::upload};
   }
 
  private:

@@ -65,7 +65,7 @@ std::optional<Request> CollectUpdates::reassign_lost_work(RoundState& round, Vir
   if (available.empty()) {
     const VirtualTime first = parts_.presence.first_present(now);
     awaits_miners_ = first > now && first != kNever;
-    return awaits_miners_ ? std::optional{Request{.timeout = first - now}} : std::nullopt;
+    return awaits_miners_ ? std::optional{Request{.timeout = first - now, .waits_for = WaitKind::queue}} : std::nullopt;
   }
   ++reassignments_;
   reassign(lost, available, parts_.population, parts_.workload, parts_.assigner, round.plan, round.assignments, tie_seed);

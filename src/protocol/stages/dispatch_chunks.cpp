@@ -35,7 +35,7 @@ std::optional<Request> DispatchChunks::begin(RoundState& round, engine::Context&
   round.plan.clear();
   const Request request =
       dispatcher_->hand_out(queues_.emplace(protocol, own), most_chunks(protocol, shards, own.size()), context.now());
-  if (shards == 0) return Request{.timeout = protocol.deadline()};
+  if (shards == 0) return Request{.timeout = protocol.deadline(), .waits_for = WaitKind::queue};
   if (own.size() < protocol.replication.copies) ++parts_.exchange.shortfalls().missing_copies;
   return request;
 }

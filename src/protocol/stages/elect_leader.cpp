@@ -30,7 +30,7 @@ std::optional<Request> ElectLeader::begin(RoundState& round, engine::Context& co
   stakes_ = scale_to_62_bits(parts_.payroll.effective_stakes().subspan(parts_.population.size()));
   if (std::ranges::max(stakes_) == 0) {
     attempts_left_ = 1;
-    return Request{.timeout = leadership_.timeout};
+    return Request{.timeout = leadership_.timeout, .waits_for = WaitKind::votes};
   }
   if (rounds_left_ == 0 || stakes_[term_leader_] == 0) {
     term_leader_ = rotation_.next(stakes_);
@@ -46,7 +46,8 @@ std::optional<Request> ElectLeader::begin(RoundState& round, engine::Context& co
 std::optional<Request> ElectLeader::try_candidate(RoundState& round, VirtualTime now) {
   const bool is_silent =
       parts_.setup.validators->group_of(candidate_).rater->voting() == consensus::VotingBehavior::silent;
-  if (is_silent || !transfer_.is_up(candidate_, now)) return Request{.timeout = leadership_.timeout};
+  if (is_silent || !transfer_.is_up(candidate_, now))
+    return Request{.timeout = leadership_.timeout, .waits_for = WaitKind::votes};
   if (leadership_.is_behind[candidate_] != 0)
     return transfer_.begin({{.validator = candidate_, .bytes = transfer_.state_bytes()}}, now);
   take_office(round, now);
@@ -61,7 +62,9 @@ std::optional<Request> ElectLeader::on_responses(RoundState& round, const engine
       leadership_.is_behind[candidate_] = 0;
       return try_candidate(round, context.now());
     }
-    if (!state.is_lost) return Request{.timeout = leadership_.timeout};  // A lost message has cost the timeout already.
+    if (!state.is_lost)
+      return Request{.timeout = leadership_.timeout,
+                     .waits_for = WaitKind::votes};  // A lost message has cost the timeout already.
   }
   ++leadership_.totals.timeouts;
   if (--attempts_left_ == 0) {

@@ -35,7 +35,8 @@ class FetchUpdates final : public RoundStage {
                    .bytes = bytes_,
                    .response_bytes = kNoBytes,
                    .timeout = parts_.setup.protocol.deadline(),
-                   .travelling = engine::Travelling::requests};
+                   .travelling = engine::Travelling::requests,
+                   .waits_for = WaitKind::upload};
   }
   std::optional<Request> on_responses(RoundState& round, const engine::Responses& responses,
                                       engine::Context& context) override {

@@ -26,7 +26,8 @@ std::optional<Request> JudgeLeader::begin(RoundState& round, engine::Context& co
   if (led.fails <= now) {
     round.last_refusal = "the leader failed";
     ++leadership_.totals.timeouts;
-    if (now < leadership_.given_up_at()) return Request{.timeout = leadership_.given_up_at() - now};
+    if (now < leadership_.given_up_at())
+      return Request{.timeout = leadership_.given_up_at() - now, .waits_for = WaitKind::timeout};
   }
   make_void(round, now);
   return std::nullopt;

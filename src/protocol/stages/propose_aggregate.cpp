@@ -39,7 +39,7 @@ std::optional<Request> ProposeAggregate::begin(RoundState& round, engine::Contex
     approvals_.emplace(stakes_);
     if (count_approval(*led_.leader)) unsent_.clear();
   }
-  if (returns > now) return Request{.timeout = returns - now};
+  if (returns > now) return Request{.timeout = returns - now, .waits_for = WaitKind::votes};
   return next_request(round, now);
 }
 
@@ -68,7 +68,8 @@ std::optional<Request> ProposeAggregate::next_request(const RoundState& round, V
 std::optional<Request> ProposeAggregate::send(const RoundState& round, VirtualTime now) {
   if (network::MessageFaults* const messages = parts_.setup.messages)
     if (const network::Outage outage = messages->leader_outage(now, {}); outage.from <= now) {
-      if (!outage.lasts(leadership_.timeout)) return Request{.timeout = outage.until - now};
+      if (!outage.lasts(leadership_.timeout))
+        return Request{.timeout = outage.until - now, .waits_for = WaitKind::votes};
       led_.fails = now;
       return std::nullopt;
     }
@@ -99,7 +100,7 @@ std::optional<Request> ProposeAggregate::on_responses(RoundState& round, const e
   const consensus::QuorumOptions votes = *parts_.setup.consensus->vote_options();
   if (!unsent_.empty() && led_.has_leader_at(context.now()) && !has_quorum_without(Opinion::none) &&
       attempts_++ < votes.attempts)
-    return Request{.timeout = duration_from_seconds(votes.timeout_s)};
+    return Request{.timeout = duration_from_seconds(votes.timeout_s), .waits_for = WaitKind::votes};
   unsent_.clear();
   return next_request(round, context.now());
 }

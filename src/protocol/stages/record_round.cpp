@@ -59,8 +59,10 @@ void RecordRound::complete_metrics(const ProtocolSetup& setup, RoundState& round
 
 std::optional<Request> RecordRound::begin(RoundState& round, engine::Context& context) {
   if (parts_.setup.real_time != nullptr) scale_times(parts_.setup.real_time->factor(), round.record.metrics);
-  complete_metrics(parts_.setup, round, context.now());
+  const VirtualTime now = context.now();
+  complete_metrics(parts_.setup, round, now);
   RoundRecord& record = round.record;
+  record.waits = parts_.path.end_round(round, now);
   // The digest covers all events up to the beginning of the engine's current time window, the model and the balances.
   // Later events are part of the next round's digest.
   // A round that takes no time lies in the window of the round before. If the run was resumed between the two, the

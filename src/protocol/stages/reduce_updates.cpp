@@ -94,19 +94,21 @@ RingAttempt ReduceUpdates::attempt(std::span<const Member> members, RingStart st
   if (parts_.setup.availability == nullptr || tried.loss.departure != kNever) return tried;
   std::vector<VirtualTime>& finish = tried.finish;
   const VirtualTime all_ready = std::ranges::max(members, {}, &Member::ready).ready;
-  Duration delay{};  // The member that pauses longest decides.
   for (std::size_t i = 0; i < members.size(); ++i) {
     if (finish[i] <= all_ready) continue;
     const VirtualTime end = parts_.setup.availability->after_pauses(start.miners[i], all_ready, finish[i] - all_ready);
-    if (end != kNever) delay = std::max(delay, end - finish[i]);
+    if (end == kNever || end - finish[i] <= tried.pause) continue;
+    tried.pause = end - finish[i];
+    tried.pausing = start.miners[i];
   }
-  for (VirtualTime& time : finish) time = later(time, delay);
+  for (VirtualTime& time : finish) time = later(time, tried.pause);
   return tried;
 }
 
 std::vector<ReduceUpdates::Member> ReduceUpdates::exchange_in_ring(RoundState& round, std::vector<Member> members,
                                                                    std::span<const double> other_crossings) {
   RingStart start{.origin = first_, .other_crossings = other_crossings, .round = round.number};
+  waits_.clear();
   for (; !members.empty(); ++start.attempt) {
     const RingAttempt tried = attempt(members, start);
     const std::vector<VirtualTime>& finish = tried.finish;
@@ -121,11 +123,32 @@ std::vector<ReduceUpdates::Member> ReduceUpdates::exchange_in_ring(RoundState& r
         parts_.clocks->receive(round.number, members[i].miner, finish[i]);
         parts_.book.revise(round, members[i].update, {WorkOutcome::counted, finish[i], finish[i]});
       }
+      note_completion(members, tried);
       break;
     }
+    waits_.push_back({WaitKind::upload, breaks});
     start_again(round, members, breaks < tried.loss.departure ? RingAttempt::Loss{} : tried.loss);
   }
+  parts_.path.propose(waits_);
   return members;
+}
+
+// A ring is as fast as its slowest link, so the exchange is the time of that member, if no other one is as slow.
+void ReduceUpdates::note_completion(std::span<const Member> members, const RingAttempt& tried) {
+  const double pieces = pattern_.rules.adds_up ? static_cast<double>(members.size()) : 1;
+  const double bytes = static_cast<double>(parts_.workload.update_message_bytes()) / pieces;
+  std::optional<MinerIndex> slowest;
+  double slowest_s = 0;
+  for (const Member& member : members) {
+    const double step_s =
+        2 * parts_.population.latency_s[member.miner] + parts_.population.transmission_s(member.miner, {bytes, bytes});
+    if (step_s >= slowest_s) slowest = step_s > slowest_s ? std::optional{member.miner} : std::nullopt;
+    slowest_s = std::max(slowest_s, step_s);
+  }
+  if (parts_.setup.region_hops != nullptr) slowest.reset();  // A hop between regions may be slower still.
+  const VirtualTime end = std::ranges::max(tried.finish);
+  waits_.push_back({WaitKind::upload, end - tried.pause, slowest});
+  waits_.push_back({WaitKind::paused, end, tried.pausing});
 }
 
 void ReduceUpdates::start_again(RoundState& round, std::vector<Member>& members, const RingAttempt::Loss& loss) {
@@ -143,8 +166,10 @@ void ReduceUpdates::start_again(RoundState& round, std::vector<Member>& members,
     if (member.noticed == again) {
       const bool is_down = parts_.faults.fails_at(member.miner, member.fails) <= again;
       parts_.book.revise(round, member.update, {is_down ? WorkOutcome::down : WorkOutcome::late, kNever, again});
+      waits_.push_back({is_down ? WaitKind::timeout : WaitKind::paused, again, member.miner, WorkOutcome::down});
     } else if (loss_noticed == again && is_unreachable(member.miner)) {
       parts_.book.revise(round, member.update, {WorkOutcome::lost, kNever, again});
+      waits_.push_back({WaitKind::timeout, again, member.miner, WorkOutcome::lost});
     } else {
       remaining.push_back(member);
     }

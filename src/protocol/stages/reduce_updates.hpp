@@ -45,6 +45,7 @@ class ReduceUpdates final : public RoundStage {
   /// Returns the members that complete the exchange.
   [[nodiscard]] std::vector<Member> exchange_in_ring(RoundState& round, std::vector<Member> members,
                                                      std::span<const double> other_crossings);
+  void note_completion(std::span<const Member> members, const RingAttempt& tried);
   /// Removes the members that the others give up first. \param loss has no time unless it has broken the ring.
   void start_again(RoundState& round, std::vector<Member>& members, const RingAttempt::Loss& loss);
   /// Counts the messages, bytes and faults until the ring breaks.
@@ -53,6 +54,7 @@ class ReduceUpdates final : public RoundStage {
 
   RunParts& parts_;
   VirtualTime first_{};  // when the first miner of the round is ready
+  std::vector<Stretch> waits_;  // of the current ring
   RingPattern pattern_;
   std::optional<network::GossipRounds> gossip_;  // absent: all miners are in one ring
 };

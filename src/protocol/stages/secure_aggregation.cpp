@@ -38,8 +38,8 @@ std::optional<Request> SecureAggregation::begin(RoundState& round, engine::Conte
   // Without a wait, all further rounds would be given up at this moment, before any miner can come back.
   const Attendance& attendance = parts_.presence.attendance();
   if (attendance.some_have_left && parts_.setup.protocol.deadline_s)
-    return Request{.timeout = parts_.setup.protocol.deadline()};
-  if (attendance.first_return != kNever) return Request{.timeout = attendance.first_return - context.now()};
+    return Request{.timeout = parts_.setup.protocol.deadline(), .waits_for = WaitKind::queue};
+  if (attendance.first_return != kNever) return Request{.timeout = attendance.first_return - context.now(), .waits_for = WaitKind::queue};
   return finish(round);
 }
 

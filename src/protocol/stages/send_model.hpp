@@ -20,7 +20,8 @@ class SendModel final : public RoundStage {
                    .bytes = round.assignments.bytes,
                    .response_bytes = kNoBytes,
                    .timeout = parts_.setup.protocol.deadline(),
-                   .travelling = engine::Travelling::requests};
+                   .travelling = engine::Travelling::requests,
+                   .waits_for = WaitKind::queue};
   }
   std::optional<Request> on_responses(RoundState& round, const engine::Responses& responses,
                                       engine::Context& context) override {

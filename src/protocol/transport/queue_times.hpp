@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Remembers how the coordinator's own queue has delayed the latest request to each node, so that no node is blamed
-/// for that.
+/// for that, and so that the critical path can show it.
 #pragma once
 
 #include "stakemine/core/archive.hpp"
 #include "stakemine/core/time.hpp"
 
+#include "network/queue_depth.hpp"
+
 #include <cstdint>
+#include <map>
+#include <utility>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -15,11 +19,28 @@ class QueueTimes {
  public:
   explicit QueueTimes(std::size_t nodes) : latest_(nodes) {}
 
-  void note_request(std::uint32_t node, std::uint64_t tag, Duration delay) { latest_[node] = {tag, delay, kNever}; }
+  void note_request(std::uint32_t node, std::uint64_t tag, Duration delay) {
+    latest_[node] = {tag, delay, kNever};
+    if (keeps_all_) untaken_[{node, tag}] = latest_[node];
+  }
   /// The response has passed the links at this time, and waits to be handled.
   void note_response(std::uint32_t node, std::uint64_t tag, VirtualTime time) {
     if (latest_[node].tag == tag) latest_[node].reached = time;
+    if (const auto found = untaken_.find({node, tag}); found != untaken_.end()) found->second.reached = time;
   }
+
+  /// Keeps each request until take(), for nodes that get several at once. It forgets those that it has kept so far.
+  void keep_all() {
+    keeps_all_ = true;
+    untaken_.clear();
+  }
+  /// Returns the delay of a request, and the time of note_response() or kNever.
+  [[nodiscard]] std::pair<Duration, VirtualTime> take(std::uint32_t node, std::uint64_t tag) {
+    if (const auto kept = untaken_.extract({node, tag})) return {kept.mapped().delay, kept.mapped().reached};
+    return {delay(node, tag), latest_[node].tag == tag ? latest_[node].reached : kNever};
+  }
+  /// The responses that wait.
+  [[nodiscard]] network::QueueDepth& depth() { return depth_; }
 
   /// The time from when the request was due until it departed.
   [[nodiscard]] Duration delay(std::uint32_t node, std::uint64_t tag) const {
@@ -36,7 +57,7 @@ class QueueTimes {
     return own.delay > (ended - sent) / 2;
   }
 
-  void serialize(Archive& archive) { archive(latest_); }
+  void serialize(Archive& archive) { archive(latest_, depth_); }
 
  private:
   struct Latest {
@@ -47,6 +68,9 @@ class QueueTimes {
     void serialize(Archive& archive) { archive(tag, delay, reached); }
   };
   std::vector<Latest> latest_;  // [nodes]
+  bool keeps_all_ = false;
+  std::map<std::pair<std::uint32_t, std::uint64_t>, Latest> untaken_;  // by node and tag
+  network::QueueDepth depth_;
 };
 
 }  // namespace stakemine::protocol

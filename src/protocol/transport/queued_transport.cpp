@@ -21,7 +21,7 @@ bool are_of_one_request(const engine::Message& first, const engine::Message& oth
 
 void QueuedTransport::queue_responses(VirtualTime latest) {
   for (; !reached_.empty() && reached_.front().time <= latest; reached_.pop_front())
-    queued_.emplace_back(reached_.front()).time = queue_.handle(reached_.front().time);
+    queued_.emplace_back(reached_.front()).time = queue_.receive(reached_.front().time, depth());
 }
 
 void QueuedTransport::queue_request(std::span<engine::Message> messages) {
@@ -99,7 +99,7 @@ bool QueuedTransport::carry_responses(const engine::Batch& batch, std::span<Virt
     times_->note_request(node, batch.tag, times_->delay(node, batch.tag));  // Not every request travels.
     times_->note_response(node, batch.tag, arrivals[i]);
   }
-  queue_.receive_all(arrivals, batch.runner);
+  queue_.receive_all(arrivals, batch.runner, depth());
   return true;
 }
 
@@ -119,6 +119,7 @@ void QueuedTransport::begin_request(std::uint64_t tie_seed) {
 engine::CutTransfers QueuedTransport::end_request(VirtualTime end) {
   tie_seed_ = 0;
   queue_.drop_after(end);
+  if (times_ != nullptr) times_->depth().drop_after(end);
   return inner_.end_request(end);
 }
 

@@ -42,6 +42,7 @@ class QueuedTransport final : public engine::Transport {
   void serialize(Archive& archive);
 
  private:
+  [[nodiscard]] network::QueueDepth* depth() const { return times_ != nullptr ? &times_->depth() : nullptr; }
   /// Gives their turns to the responses that have passed the links up to this time.
   void queue_responses(VirtualTime latest);
   /// Delays messages of the coordinator that are due together.

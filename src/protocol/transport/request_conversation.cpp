@@ -4,6 +4,7 @@
 #include "core/tie_rank.hpp"
 #include "protocol/shared_metrics.hpp"
 #include "protocol/transport/planned_updates.hpp"
+#include "protocol/waits/critical_path.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -51,6 +52,7 @@ void RequestConversation::close(std::uint32_t target, std::optional<VirtualTime>
   is_open_[target] = false;
   if (--open_ == 0) is_complete_ = true;
   if (really_done && round_.request.asks_for_updates) round_.assignments.really_done[target] = *really_done;
+  if (really_done) round_.path->note_real_end(target, *really_done);
 }
 
 void RequestConversation::on_response(const Errand& errand, Post& post, VirtualTime now) {
@@ -83,7 +85,10 @@ void RequestConversation::end(Post& post, VirtualTime /*now*/) {
 
 std::optional<Duration> RequestConversation::serve(const Errand& errand, VirtualTime arrival) {
   const std::optional<std::uint32_t> target = target_of(errand);
-  return target ? stages_[round_.stage]->respond(round_, *target, arrival) : std::nullopt;
+  if (!target) return std::nullopt;
+  const std::optional<Duration> busy = stages_[round_.stage]->respond(round_, *target, arrival);
+  round_.path->note_visit(*target, arrival, busy);
+  return busy;
 }
 
 std::uint64_t RequestConversation::response_bytes(const Errand& errand) const {

@@ -3,6 +3,7 @@
 
 #include "protocol/shared_metrics.hpp"
 #include "protocol/stopwatch.hpp"
+#include "protocol/waits/critical_path.hpp"
 
 #include <algorithm>
 
@@ -31,6 +32,7 @@ bool has_request(RoundState& round, engine::Context& context, const Step& step) 
   if (!request) return false;
   round.request = *request;
   round.request_sent = context.now();
+  if (round.path != nullptr) round.path->begin_request(round);
   return true;
 }
 
@@ -47,6 +49,7 @@ bool run_stages(RoundPipeline& stages, RoundState& round, engine::Context& conte
 bool continue_stages(RoundPipeline& stages, RoundState& round, const engine::Responses& responses,
                      engine::Context& context) {
   count_traffic(round.request, responses, round.record.metrics);
+  if (round.path != nullptr) round.path->end_request(round, responses, context.now());
   if (has_request(round, context, [&] { return stages[round.stage]->on_responses(round, responses, context); }))
     return true;
   ++round.stage;

@@ -26,6 +26,7 @@ ChunkBook::ChunkBook(RunParts& parts, RoundState& round, const Shape& shape)
       last_work_(shape.depth > 1 ? shape.workers : 0, {VirtualTime{}, VirtualTime{}}),
       model_arrives_(has_one_slot_each() ? 0 : miners_.size()) {
   parts.exchange.begin_round(round);
+  if (!has_one_slot_each()) parts.path.allow_several_trips();
 }
 
 void ChunkBook::begin(std::uint64_t most_chunks, VirtualTime now) {
@@ -144,7 +145,7 @@ void ChunkBook::prefetch(std::uint32_t slot) const {
 // A chunk waits for the worker's earlier ones, and for the model. If it has overtaken the model, that needs at most as
 // long again as it would alone on the miner's link.
 VirtualTime ChunkBook::can_begin(std::uint32_t slot, VirtualTime arrival) {
-  const Slot& chunk = slots_[slot];
+  Slot& chunk = slots_[slot];
   VirtualTime& model = model_arrives_[chunk.place];
   if (chunk.carries_model()) model = arrival;
   VirtualTime begins = std::max(arrival, model);
@@ -153,6 +154,8 @@ VirtualTime ChunkBook::can_begin(std::uint32_t slot, VirtualTime arrival) {
     const double takes_s = parts_.faults.spends_time() ? parts_.population.transmission_s(chunk.miner, {bytes}) : 0;
     begins = later(arrival, duration_from_seconds(takes_s));
   }
+  chunk.awaits_model = begins > arrival;
+  chunk.reached = begins;
   for (const Slot& other : std::span{slots_}.subspan(slot - slot % depth_, depth_))
     if (other.is_open && other.work.times.began != kNever)
       begins = std::max(begins, std::min(other.work.times.done, parts_.faults.fails_at(other.miner, other.sent)));
@@ -163,7 +166,8 @@ std::optional<Duration> ChunkBook::serve(const Errand& errand, VirtualTime arriv
   Slot& chunk = slots_[errand.slot];
   if (errand.kind == MessageKind::probe)
     return busy_time(parts_.faults.work(miner_of(errand.target), chunk.sent, arrival, {}), arrival);
-  const VirtualTime begins = has_one_slot_each() ? arrival : can_begin(errand.slot, arrival);
+  chunk.reached = arrival;
+  const VirtualTime begins = chunk.ready = has_one_slot_each() ? arrival : can_begin(errand.slot, arrival);
   if (begins == kNever) return std::nullopt;
   chunk.work.serve(parts_.exchange, work_of(chunk), round_.number, {.sent = chunk.sent, .begins = begins});
   return busy_time(chunk.work.times, arrival);
@@ -180,6 +184,7 @@ void ChunkBook::note_real_end(std::uint32_t slot, VirtualTime done) {
     return;
   }
   times.began = std::min(times.done, std::max(times.began, last.done));
+  slots_[slot].ready = last.done;
   if (times.done != kNever) last = times;
   for (Slot& other : std::span{slots_}.subspan(slot - slot % depth_, depth_))
     if (times.done == kNever && other.is_open && other.tag > slots_[slot].tag) other.work.times.began = kNever;
@@ -211,6 +216,7 @@ void ChunkBook::arrive(std::uint32_t slot, WorkOutcome outcome, VirtualTime now)
   Slot& chunk = slots_[slot];
   EndedAssignment ended = judge(chunk, {.arrived = now, .ended = now});
   ended.record.outcome = outcome;
+  add_to_path(chunk, now, now);
   enter(chunk, ended);
   show(chunk, {.began = ended.record.began, .done = ended.record.done, .arrived = now, .ended = now},
        WorkOutcome::late);
@@ -231,6 +237,7 @@ void ChunkBook::stop_waiting(std::uint32_t slot, WorkOutcome otherwise, VirtualT
   if (ended.record.outcome == WorkOutcome::late && deadline && now - chunk.sent < *deadline)
     ended.record.is_missed = false;
   enter(chunk, ended);
+  if (otherwise != WorkOutcome::not_needed || now >= parts_.faults.leader_fails()) add_to_path(chunk, kNever, now);
   show(chunk, {.ended = now}, otherwise);
   if (reuses_places_) vacant_.push_back(chunk.update);
 }
@@ -249,6 +256,21 @@ void ChunkBook::enter(const Slot& chunk, const EndedAssignment& ended) {
   } else if (record.began != kNever) {
     holders->receive(record.miner, chunk.bytes);
   }
+}
+
+void ChunkBook::add_to_path(const Slot& chunk, VirtualTime arrived, VirtualTime now) const {
+  parts_.path.add_trip({.miner = chunk.miner,
+                        .has_arrived = arrived != kNever,
+                        .tag = chunk.tag,
+                        .shards = chunk.shards,
+                        .bytes = chunk.bytes + (chunk.awaits_model ? parts_.workload.assignment_bytes({}) : 0),
+                        .response_bytes = chunk.response_bytes,
+                        .sent = chunk.sent,
+                        .reached = chunk.reached,
+                        .ready = chunk.ready,
+                        .done = chunk.work.times.done,
+                        .returned = arrived,
+                        .ended = now});
 }
 
 void ChunkBook::show(const Slot& chunk, EndedWork work, WorkOutcome otherwise) const {

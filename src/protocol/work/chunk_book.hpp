@@ -64,7 +64,8 @@ class ChunkBook {
  private:
   enum class Model : std::uint8_t { none, of_last_round, under_way, present };
   struct Slot {
-    OpenAssignment work{};  // serve() writes this
+    OpenAssignment work{};                  // serve() writes this and the next two
+    VirtualTime reached = kNever, ready{};  // as in Trip
     ShardRange shards{};
     std::uint64_t tag = 0, bytes = 0, response_bytes = 0;
     VirtualTime sent{};
@@ -73,6 +74,7 @@ class ChunkBook {
     std::uint32_t place = 0;
     Model found = Model::none;  // when it was sent
     bool is_open = false;
+    bool awaits_model = false;  // which another chunk carries
 
     [[nodiscard]] bool carries_model() const { return found == Model::none || found == Model::of_last_round; }
   };
@@ -93,6 +95,7 @@ class ChunkBook {
   [[nodiscard]] std::size_t add_to_plan(MinerIndex miner, ShardRange shards);
   [[nodiscard]] EndedAssignment judge(Slot& chunk, Wait wait) const;
   void enter(const Slot& chunk, const EndedAssignment& ended);
+  void add_to_path(const Slot& chunk, VirtualTime arrived, VirtualTime now) const;
   void show(const Slot& chunk, EndedWork work, WorkOutcome otherwise) const;
   void compute(std::vector<std::size_t> updates, engine::Context& context) const;
 

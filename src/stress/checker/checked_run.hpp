@@ -147,6 +147,7 @@ void check_waits(const CheckedRun& run, const LawCheck& law);
 void check_votes(const CheckedRun& run, const LawCheck& law);
 void check_shards(const CheckedRun& run, const LawCheck& law);
 void check_blame(const CheckedRun& run, const LawCheck& law);
+void check_paths(const CheckedRun& run, const LawCheck& law);
 void check_books(const CheckedRun& run, const LawCheck& law);
 
 }  // namespace stakemine::stress::checker

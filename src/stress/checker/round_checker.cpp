@@ -71,6 +71,7 @@ CheckReport check_rounds(const experiment::ExperimentConfig& config, const RunTa
   check_shards(run, {report, Law::shards});
   check_blame(run, {report, Law::blame});
   check_books(run, {report, Law::books});
+  check_paths(run, {report, Law::books});
   return report;
 }
 

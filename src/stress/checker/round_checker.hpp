@@ -44,6 +44,14 @@ struct RoundRow {
   double bytes = 0;
 };
 
+/// A row of waits.csv.
+struct PathRow {
+  std::optional<std::uint32_t> miner{};
+  std::uint64_t shards = 0;
+  double queue_s = 0, download_s = 0, compute_s = 0, paused_s = 0, upload_s = 0, shared_link_s = 0, timeout_s = 0;
+  double coordinator_s = 0, votes_s = 0;
+};
+
 /// A row of miners.csv.
 struct MinerRow {
   double compute_s = 0;
@@ -58,6 +66,7 @@ struct RunTables {
   std::optional<std::array<std::uint64_t, 6>> outcomes{};  ///< of the summary, by Outcome; absent: not compared
   /// If it is present, the history lacks earlier rounds. Only the rules about single rounds from this one on count.
   std::optional<std::uint64_t> first_round{};
+  std::vector<PathRow> paths{};  ///< like `rounds`; empty: not compared
 };
 
 /// The values are the numbers of the laws. `books` says that the tables follow from the history.

@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/waits/critical_path.hpp"
+
+#include "stakemine/core/now_ns.hpp"
+#include "stakemine/network/tree_network.hpp"
+#include "stakemine/protocol/messages.hpp"
+
+#include "protocol/live/real_time.hpp"
+#include "protocol/run_parts.hpp"
+#include "protocol/transport/queue_times.hpp"
+#include "protocol/transport/virtual_carrier.hpp"
+#include "protocol/waits/trip_chain.hpp"
+
+#include <tuple>
+#include <utility>
+
+namespace stakemine::protocol {
+
+void CriticalPath::enter(const RoundState& round) {
+  if (std::exchange(round_, round.number) != round.number) tally_.begin(round.began);
+}
+
+QueueTimes* CriticalPath::queue() const {
+  return parts_.setup.carrier != nullptr ? parts_.setup.carrier->queue_times : nullptr;
+}
+
+void CriticalPath::begin_request(const RoundState& round) {
+  const Request& request = round.request;
+  const ProtocolSetup& setup = parts_.setup;
+  enter(round);
+  tally_.extend({WaitKind::coordinator, round.request_sent});
+  asks_miners_ = !request.targets.empty() && miner_of(request.targets.front()) < parts_.population.size();
+  measures_visits_ = asks_miners_ && setup.real_time == nullptr && setup.links && setup.links() == nullptr;
+  if (measures_visits_) {
+    origin_ns_ = now_ns() - round.request_sent.time_since_epoch().count();
+    visits_.assign(request.targets.size(), {round.request_sent, round.request_sent});
+  } else if (asks_miners_) {
+    if (request.may_end_early()) visits_.clear();  // Otherwise, each target will write its entry.
+    visits_.resize(request.targets.size());
+  }
+}
+
+void CriticalPath::note_measured_visit(std::size_t target, std::int64_t began_ns) {
+  visits_[target] = {VirtualTime{Duration{began_ns - origin_ns_}}, VirtualTime{Duration{now_ns() - origin_ns_}}};
+}
+
+void CriticalPath::propose(std::vector<Stretch> stretches) {
+  if (stretches.empty()) return;
+  if (proposed_.empty() || stretches.back().until > proposed_.back().until) proposed_ = std::move(stretches);
+}
+
+void CriticalPath::allow_several_trips() {
+  has_several_trips_ = true;
+  if (queue() != nullptr) queue()->keep_all();
+}
+
+void CriticalPath::note_wait_for_thread(MinerIndex miner, Duration wait) {
+  waits_for_threads_.resize(parts_.population.size());
+  waits_for_threads_[miner] = wait;
+}
+
+void CriticalPath::complete(Trip& trip) {
+  trip.departed = trip.sent;
+  if (!waits_for_threads_.empty() && waits_for_threads_[trip.miner] > Duration{0}) {
+    trip.held += waits_for_threads_[trip.miner];
+    if (trip.reached == kNever) trip.reached = trip.ended - trip.held;  // No thread has taken it from the mailbox.
+  }
+  if (queue() == nullptr) return;
+  const auto [delay, returned] = queue()->take(trip.miner, trip.tag);
+  trip.departed = later(trip.sent, delay);
+  if (returned <= trip.ended) trip.returned = std::min(trip.returned, returned);
+}
+
+// If responses are missing at a deadline, it is the one that would have completed the request.
+std::size_t CriticalPath::awaited_target(const Request& request, const engine::Responses& responses,
+                                         VirtualTime now) const {
+  if (measures_visits_)
+    return static_cast<std::size_t>(std::ranges::max_element(visits_, {}, &Visit::done) - visits_.begin());
+  if (parts_.setup.tree != nullptr)
+    if (const auto index = parts_.setup.tree->awaited_index()) return *index;
+  const std::span<const VirtualTime> arrivals = responses.arrivals;
+  for (std::size_t target = arrivals.size(); target-- > 0;)
+    if (arrivals[target] == now) return target;
+
+  std::vector<std::size_t> missing;
+  std::optional<std::size_t> last;
+  for (std::size_t target = 0; target < arrivals.size(); ++target) {
+    if (arrivals[target] == kNever) {
+      missing.push_back(target);
+    } else if (!last || arrivals[target] >= arrivals[*last]) {
+      last = target;
+    }
+  }
+  const std::uint64_t required = request.required > 0 ? request.required : arrivals.size();
+  if (last && (responses.count >= required || now - arrivals[*last] <= Duration{1})) return *last;
+  if (!request.given_up.empty()) {
+    const auto given_up = [&](std::size_t target) { return std::min(now, request.given_up[target]); };
+    const VirtualTime latest = given_up(std::ranges::max(missing, {}, given_up));
+    std::erase_if(missing, [&](std::size_t target) { return given_up(target) < latest; });
+  }
+  const auto needed =
+      missing.begin() + static_cast<std::ptrdiff_t>(std::min(missing.size(), required - responses.count) - 1);
+  std::ranges::nth_element(missing, needed, {}, [&](std::size_t target) {
+    return std::tuple{visits_[target].done, visits_[target].reached, target};
+  });
+  return *needed;
+}
+
+void CriticalPath::follow_target(const RoundState& round, const engine::Responses& responses, VirtualTime now) {
+  const Request& request = round.request;
+  const std::size_t target = awaited_target(request, responses, now);
+  Trip trip{.miner = miner_of(request.targets[target]),
+            .tag = request.tag,
+            .bytes = request.bytes[target],
+            .response_bytes = request.response_bytes[request.response_bytes.size() == 1 ? 0 : target],
+            .sent = round.request_sent,
+            .reached = visits_[target].reached,
+            .done = visits_[target].done,
+            .returned = responses.arrivals[target],
+            .ended = now};
+  complete(trip);
+  if (measures_visits_) {
+    trip.departed = trip.reached;
+    trip.returned = trip.done;
+  }
+  if (request.asks_for_updates) {
+    const AssignedWork work = assigned_work(round.plan, round.assignments, target, parts_.workload);
+    tally_.add_work(work.miner, work.shards, work.flops);
+  }
+  const TripDivider::Options options{request.travelling,
+                                     request.waits_for == WaitKind::upload ? WaitKind::upload : WaitKind::download};
+  TripDivider divider{parts_, tally_, trip, options};
+  const VirtualTime until = std::min(now, parts_.faults.leader_fails());
+  if (parts_.setup.tree == nullptr) return divider.add_until(until);
+  const network::TreePath path = parts_.setup.tree->path_of(trip.miner, now);
+  note_depth(path.deepest_queue);
+  divider.add_until(until, path.steps);
+}
+
+bool CriticalPath::fills_own_link(MinerIndex miner) const {
+  const network::Network* const links = parts_.setup.links ? parts_.setup.links() : nullptr;
+  if (!has_several_trips_ || links == nullptr) return false;
+  Population::LinkBytes own, all;
+  for (const Trip& trip : trips_) {
+    const auto add_to = [&](Population::LinkBytes& bytes) {
+      bytes.to_node += static_cast<double>(trip.bytes);
+      bytes.from_node += static_cast<double>(trip.response_bytes);
+    };
+    add_to(all);
+    if (trip.miner == miner) add_to(own);
+  }
+  const network::HubTraffic hub = links->traffic();
+  return parts_.population.transmission_s(miner, own) >
+         all.to_node * hub.busy_to_nodes_s / std::max(1.0, hub.sent_bytes) +
+             all.from_node * hub.busy_to_hub_s / std::max(1.0, hub.received_bytes);
+}
+
+// If no end of a trip has allowed a sending, a miner's return has. On real threads, the coordinator may be late too.
+void CriticalPath::follow_trips() {
+  if (trips_.empty()) return;
+  const TripDivider::Options options{.fills_own_link = fills_own_link(trips_.back().miner)};
+  const bool may_be_absent = parts_.setup.real_time == nullptr || parts_.setup.availability != nullptr;
+  const VirtualTime leader_fails = parts_.faults.leader_fails();
+  for (const ChainLink& link : chain_of_last(trips_, tally_.covered())) {
+    const Trip& trip = *link.trip;
+    if (may_be_absent) tally_.extend_without_miners(trip.sent);
+    TripDivider{parts_, tally_, trip, options}.add_until(std::min(link.until, leader_fails));
+    tally_.add_work(trip.miner, trip.shards.count, parts_.workload.flops(trip.miner, trip.shards));
+  }
+  trips_.clear();
+}
+
+void CriticalPath::follow_timer(const Request& request, VirtualTime now) {
+  if (request.asks_for_updates || request.waits_for == WaitKind::queue) return tally_.extend_without_miners(now);
+  for (Stretch stretch : std::exchange(proposed_, {})) {
+    stretch.until = std::min(stretch.until, now);
+    if (request.waits_for == WaitKind::upload) tally_.extend(stretch);
+  }
+  tally_.extend({request.waits_for, now});
+}
+
+void CriticalPath::end_request(const RoundState& round, const engine::Responses& responses, VirtualTime now) {
+  const Request& request = round.request;
+  const std::uint64_t kind = request.tag & kStageTag;
+  if (request.conversation != nullptr) {
+    follow_trips();
+  } else if (asks_miners_) {
+    follow_target(round, responses, now);
+  } else if (!request.targets.empty() || kind == kVoteTag || kind == kRatingTag) {
+    tally_.extend({WaitKind::votes, now});
+  } else {
+    follow_timer(request, now);
+  }
+  tally_.extend({WaitKind::timeout, now});  // The leader has failed, or probes have found no miner.
+}
+
+void CriticalPath::end_collection(const RoundState& round, VirtualTime now) {
+  enter(round);
+  follow_trips();
+  tally_.extend({WaitKind::queue, now});
+}
+
+RoundWaits CriticalPath::end_round(const RoundState& round, VirtualTime now) {
+  enter(round);
+  tally_.extend({WaitKind::coordinator, now});
+  proposed_.clear();
+  RoundWaits waits = tally_.finish(parts_.setup.real_time != nullptr ? parts_.setup.real_time->factor() : 1);
+  if (queue() != nullptr) note_depth(queue()->depth().take(now));
+  waits.deepest_queue = std::exchange(deepest_, 0U);
+  return waits;
+}
+
+}  // namespace stakemine::protocol

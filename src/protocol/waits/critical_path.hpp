@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Records what each round waits for (waits.csv). A round is a sequence of requests. When one ends, this class finds
+/// the trips that have decided its length, and divides only these into causes.
+#pragma once
+
+#include "stakemine/protocol/round_state.hpp"
+
+#include "protocol/waits/trip.hpp"
+
+#include <algorithm>
+#include <vector>
+
+namespace stakemine::protocol {
+
+class QueueTimes;
+
+/// For the coordinator's thread, unless stated otherwise.
+class CriticalPath {
+ public:
+  /// \param parts must outlive this.
+  explicit CriticalPath(const RunParts& parts) : parts_(parts) {}
+
+  // The requests of stages:
+  void begin_request(const RoundState& round);
+  /// The request has reached a target, which works for so long. May run in parallel for different targets.
+  void note_visit(std::size_t target, VirtualTime now, std::optional<Duration> busy) {
+    if (asks_miners_) visits_[target] = {now, busy ? later(now, *busy) : kNever};
+  }
+  /// Whether nodes need only the time that their threads really take. They then call the next function instead.
+  [[nodiscard]] bool measures_visits() const { return measures_visits_; }
+  /// The target is done now. \param began_ns as from now_ns().
+  void note_measured_visit(std::size_t target, std::int64_t began_ns);
+  /// As Errand::really_done.
+  void note_real_end(std::size_t target, VirtualTime done) {
+    if (asks_miners_) visits_[target].done = done;
+  }
+  /// Proposes the causes of a wait for an exchange among miners. The proposal that ends last counts.
+  void propose(std::vector<Stretch> stretches);
+  void end_request(const RoundState& round, const engine::Responses& responses, VirtualTime now);
+
+  // Chunks and asynchronous assignments:
+  /// From now on, a miner may have several trips at once. Call it in each round.
+  void allow_several_trips();
+  /// A trip has ended. This adds the times of the coordinator's queue and of threads.
+  void add_trip(const Trip& trip) { complete(trips_.emplace_back(trip)); }
+  /// The last of these trips has completed an asynchronous round.
+  void end_collection(const RoundState& round, VirtualTime now);
+
+  // Queues beside that of `message_time`:
+  /// The miner's latest work was longer by this time, because it waited for a thread.
+  void note_wait_for_thread(MinerIndex miner, Duration wait);
+  void note_depth(std::uint64_t messages) { deepest_ = std::max(deepest_, messages); }
+  /// The number of updates in the inbox of an asynchronous coordinator, which keeps it up to date.
+  [[nodiscard]] std::uint64_t& waiting_updates() { return waiting_updates_; }
+
+  [[nodiscard]] RoundWaits end_round(const RoundState& round, VirtualTime now);
+  void serialize(Archive& archive) { archive(trips_, deepest_, waiting_updates_); }
+
+ private:
+  struct Visit {
+    VirtualTime reached = kNever, done = kNever;
+  };
+
+  void enter(const RoundState& round);
+  [[nodiscard]] QueueTimes* queue() const;
+  void complete(Trip& trip);
+  [[nodiscard]] std::size_t awaited_target(const Request& request, const engine::Responses& responses,
+                                           VirtualTime now) const;
+  void follow_target(const RoundState& round, const engine::Responses& responses, VirtualTime now);
+  void follow_trips();
+  [[nodiscard]] bool fills_own_link(MinerIndex miner) const;
+  void follow_timer(const Request& request, VirtualTime now);
+
+  const RunParts& parts_;
+  WaitTally tally_;
+  Round round_ = 0;  // of the tally
+  std::vector<Trip> trips_;
+  bool has_several_trips_ = false;
+  std::vector<Stretch> proposed_;
+  std::vector<Duration> waits_for_threads_;  // [miners]; empty in virtual time
+  std::uint64_t deepest_ = 0, waiting_updates_ = 0;
+
+  // These members describe the current request.
+  bool asks_miners_ = false, measures_visits_ = false;
+  std::int64_t origin_ns_ = 0;  // what now_ns() was at the time 0
+  std::vector<Visit> visits_;   // [targets]
+};
+
+}  // namespace stakemine::protocol

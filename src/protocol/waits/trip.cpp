@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/waits/trip.hpp"
+
+#include "protocol/run_parts.hpp"
+
+#include <algorithm>
+#include <string>
+
+namespace stakemine::protocol {
+
+// If only a part of the transfer counts, both causes have their shares of that part.
+VirtualTime TripDivider::add_own_part(const Crossing& crossing) {
+  const VirtualTime from = tally_.covered(), until = std::min(crossing.until, limit_);
+  if (until <= from) return from;
+  const Duration whole = (crossing.until == kNever ? until : crossing.until) - crossing.from;
+  const Duration alone = crossing.alone - crossing.from;
+  const Duration rounding = Duration{2} + whole / 1'000'000'000;  // This is the accuracy of the solvers.
+  const bool is_alone = alone >= whole - rounding;
+  extend(crossing.kind,
+         is_alone ? until : from + duration_from_seconds(seconds(alone) * (seconds(until - from) / seconds(whole))),
+         crossing.miner);
+  return until;
+}
+
+bool TripDivider::add_message(network::Direction direction) {
+  const bool is_request = direction == network::Direction::to_node;
+  Crossing crossing{.kind = is_request ? options_.outward : WaitKind::upload,
+                    .miner = trip_.miner,
+                    .from = is_request ? trip_.departed : trip_.done,
+                    .alone = kNever,
+                    .until = is_request ? trip_.reached : trip_.returned};
+  const bool travels = is_request ? requests_travel(options_.travelling) : responses_travel(options_.travelling);
+  if (!travels || crossing.from >= limit_ || crossing.until <= tally_.covered()) return crossing.until != kNever;
+
+  const network::Network* const links = parts_.setup.links ? parts_.setup.links() : nullptr;
+  const network::Transfer transfer{
+      .bytes = is_request ? trip_.bytes : trip_.response_bytes, .node = trip_.miner, .direction = direction};
+  const std::optional<Duration> alone = links != nullptr ? links->time_alone(transfer) : std::nullopt;
+  if (alone) crossing.alone = later(crossing.from, *alone);
+  if (network::MessageFaults* const faults = parts_.setup.messages) {
+    network::MessageFate fate = faults->fate(trip_.miner, direction, trip_.tag, crossing.from);
+    const VirtualTime arrival = faults->arrival(fate, crossing.from, alone.value_or(Duration{0}));
+    if (crossing.until == kNever && arrival == kNever) return false;
+    if (crossing.until == kNever) limit_ = std::min(limit_, faults->hub_fails_at(arrival));
+    if (alone) crossing.alone = arrival;
+    crossing.from = std::min(later(crossing.from, fate.held), crossing.until);
+    extend(WaitKind::paused, crossing.from);  // The leader pauses.
+  }
+  if (const VirtualTime until = add_own_part(crossing); until > tally_.covered()) {
+    const std::string link = links->fullest_link(trip_.miner, direction);
+    tally_.extend_on_link(options_.fills_own_link && link == "hub" ? "miner " + std::to_string(trip_.miner) : link,
+                          until);
+  }
+  return crossing.until != kNever;
+}
+
+// The order of computing and pauses does not matter for their sums.
+void TripDivider::add_work() {
+  const VirtualTime from = tally_.covered(), until = std::min(trip_.done, limit_);
+  if (until <= from) return;
+  if (const network::Availability* const outages = parts_.setup.availability)
+    extend(WaitKind::paused, from + outages->time_down(trip_.miner, network::WhenDown::pause, {from, until}),
+           trip_.miner);
+  extend(WaitKind::queue, std::min(until, later(tally_.covered(), trip_.held)));
+  extend(WaitKind::compute, until, trip_.miner);
+}
+
+VirtualTime TripDivider::failure(VirtualTime sent, VirtualTime returned) const {
+  if (parts_.setup.availability == nullptr || sent == kNever) return kNever;
+  if (parts_.clocks && !requests_travel(options_.travelling))
+    sent = std::min(sent, parts_.clocks->free_since(trip_.miner));
+  parts_.setup.availability->forget_before(trip_.miner, sent);
+  return returned != kNever ? kNever : parts_.faults.fails_at(trip_.miner, sent);
+}
+
+void TripDivider::add_until(VirtualTime until) {
+  const VirtualTime fails = failure(trip_.sent, trip_.returned);
+  limit_ = std::min(until, fails);
+  extend(WaitKind::queue, trip_.departed);
+  if (add_message(network::Direction::to_node)) {
+    add_work();
+    if (add_message(network::Direction::to_hub)) extend(WaitKind::queue, until);
+  }
+  tally_.extend({WaitKind::timeout, until, trip_.miner, fails < until ? WorkOutcome::down : WorkOutcome::lost});
+}
+
+bool TripDivider::add_leg(const network::TreeLeg& leg, WaitKind kind, std::optional<MinerIndex> miner) {
+  if (leg.departed == kNever) return false;
+  extend(leg.follows_pause ? WaitKind::paused : kind, leg.due);
+  extend(WaitKind::queue, leg.departed);
+  if (leg.is_lost) return false;
+  tally_.extend_on_link(leg.link,
+                        add_own_part({kind, miner, leg.departed, later(leg.departed, leg.alone), leg.passed}));
+  extend(WaitKind::queue, leg.handled);
+  return leg.passed != kNever;
+}
+
+void TripDivider::add_until(VirtualTime until, std::span<const network::TreeStep> steps) {
+  const network::TreeStep& step = steps.front();
+  const std::optional<MinerIndex> miner = steps.size() == 1 ? std::optional{trip_.miner} : std::nullopt;
+  const VirtualTime child_fails = step.up.passed == kNever ? step.fails : kNever;
+  const VirtualTime fails = miner ? failure(step.down.due, step.up.passed) : child_fails;
+  until = std::min(until, step.stops);
+  limit_ = std::min(until, fails);
+  if (add_leg(step.down, WaitKind::download, miner)) {
+    network::TreeLeg up = step.up;
+    if (miner) {
+      extend(WaitKind::download, trip_.reached, miner);  // Faults may delay a message beyond its time on the links.
+      add_work();
+      up.due = up.departed = trip_.done;
+    } else {
+      add_until(std::min(limit_, steps[1].up.handled), steps.subspan(1));
+      limit_ = std::min(until, fails);
+    }
+    (void)add_leg(up, WaitKind::upload, miner);
+  }
+  tally_.extend({WaitKind::timeout, until, miner, miner && fails < until ? WorkOutcome::down : WorkOutcome::lost});
+}
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The recorded times of one message to a miner and of its response, and their division into causes.
+#pragma once
+
+#include "stakemine/protocol/round_record.hpp"
+
+#include "network/tree/tree_path.hpp"
+#include "protocol/waits/wait_tally.hpp"
+
+#include <span>
+
+namespace stakemine::protocol {
+
+struct RunParts;
+
+/// A time that never came is kNever. Others may lie after `ended`.
+struct Trip {
+  MinerIndex miner = 0;
+  bool has_arrived = false;
+  std::uint64_t tag = 0;
+  ShardRange shards{};
+  std::uint64_t bytes = 0, response_bytes = 0;
+  VirtualTime sent{};
+  VirtualTime departed{};         ///< from the coordinator's queue
+  VirtualTime reached = kNever;   ///< the miner has all that it needs
+  VirtualTime ready{};            ///< it has finished the chunk before this one
+  Duration held{};                ///< how long the work then waited, for a thread or for the end of a grace
+  VirtualTime done = kNever;      ///< the response departs
+  VirtualTime returned = kNever;  ///< it has passed the links
+  VirtualTime ended{};            ///< the coordinator has handled it, or waits no longer
+
+  void serialize(Archive& archive) {
+    archive(miner, has_arrived, tag, shards, bytes, response_bytes, sent, departed, reached, ready, held, done);
+    archive(returned, ended);
+  }
+};
+
+/// Adds one trip to a tally, as far as it lies after the time that is covered.
+class TripDivider {
+ public:
+  struct Options {
+    engine::Travelling travelling = engine::Travelling::both;
+    WaitKind outward = WaitKind::download;  ///< of the message to the miner
+    bool fills_own_link = false;            ///< its own chunks load its link more than all chunks load the hub's
+  };
+
+  /// All arguments must outlive this.
+  TripDivider(const RunParts& parts, WaitTally& tally, const Trip& trip, const Options& options)
+      : parts_(parts), tally_(tally), trip_(trip), options_(options) {}
+
+  /// For a miner that talks to the coordinator.
+  void add_until(VirtualTime until);
+  /// For a miner below these hops of a tree.
+  void add_until(VirtualTime until, std::span<const network::TreeStep> steps);
+
+ private:
+  struct Crossing {
+    WaitKind kind = WaitKind::download;
+    std::optional<MinerIndex> miner{};
+    VirtualTime from{}, alone{}, until{};  ///< `alone` is its end without other transfers
+  };
+
+  void extend(WaitKind kind, VirtualTime until, std::optional<MinerIndex> miner = {}) {
+    tally_.extend({kind, std::min(until, limit_), miner});
+  }
+  /// Adds the part of a transfer that it would need alone. Returns until when other transfers have delayed it.
+  [[nodiscard]] VirtualTime add_own_part(const Crossing& crossing);
+  /// These two return false if the message never arrives.
+  [[nodiscard]] bool add_message(network::Direction direction);
+  [[nodiscard]] bool add_leg(const network::TreeLeg& leg, WaitKind kind, std::optional<MinerIndex> miner);
+  void add_work();
+  /// The time from which the update can no longer come because its miner is down.
+  [[nodiscard]] VirtualTime failure(VirtualTime sent, VirtualTime returned) const;
+
+  const RunParts& parts_;
+  WaitTally& tally_;
+  const Trip& trip_;
+  const Options& options_;
+  VirtualTime limit_{};
+};
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/waits/wait_tally.hpp"
+
+#include <array>
+#include <span>
+
+namespace stakemine::protocol {
+
+void WaitTally::begin(VirtualTime now) {
+  covered_ = now;
+  waits_ = {};
+  shares_.clear();
+  links_.clear();
+  absent_ = longest_timeout_ = {};
+}
+
+void WaitTally::extend(const Stretch& stretch) {
+  if (stretch.until <= covered_) return;
+  const Share share{{stretch.kind, stretch.miner}, stretch.until - std::exchange(covered_, stretch.until)};
+  if (stretch.kind == WaitKind::timeout && share.time > longest_timeout_) {
+    longest_timeout_ = share.time;
+    waits_.missing = stretch.missing;
+  }
+  // A path often stays with one miner for many chunks.
+  const auto recent = std::span{shares_}.last(std::min(shares_.size(), kWaitColumns.size()));
+  if (const auto same = std::ranges::find(recent, share.cause, &Share::cause); same != recent.end()) {
+    same->time += share.time;
+  } else {
+    shares_.push_back(share);
+  }
+}
+
+void WaitTally::extend_without_miners(VirtualTime until) {
+  if (until > covered_) absent_ += until - covered_;
+  extend({WaitKind::queue, until});
+}
+
+void WaitTally::extend_on_link(std::string link, VirtualTime until) {
+  if (until <= covered_) return;
+  const auto known = std::ranges::find_if(links_, [&](const auto& one) { return one.first == link; });
+  (known != links_.end() ? *known : links_.emplace_back(std::move(link), Duration{})).second += until - covered_;
+  extend({WaitKind::shared_link, until});
+}
+
+void WaitTally::add_work(MinerIndex miner, std::uint64_t shards, double flop) {
+  waits_.miner = miner;
+  waits_.shards += shards;
+  waits_.work_flop += flop;
+}
+
+RoundWaits WaitTally::finish(double factor) {
+  std::array<Duration, kWaitColumns.size()> sums{}, largest{};
+  std::ranges::sort(shares_, {}, &Share::cause);
+  for (auto next = shares_.begin(); next != shares_.end();) {
+    const auto cause = next->cause;
+    Duration time{};
+    for (; next != shares_.end() && next->cause == cause; ++next) time += next->time;
+    const auto kind = static_cast<std::size_t>(cause.first);
+    WaitPart& part = waits_.parts[kind];
+    part.time_s = factor * seconds(sums[kind] += time);
+    if (time <= largest[kind]) continue;
+    largest[kind] = time;
+    part.miner = cause.second;
+    part.miner_s = part.miner ? factor * seconds(time) : 0;
+  }
+  waits_.absent_s = factor * seconds(absent_);
+  if (!links_.empty())
+    waits_.link = std::ranges::max_element(links_, {}, [](const auto& one) { return one.second; })->first;
+  return std::exchange(waits_, {});
+}
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Divides the time of a round among its causes, from its beginning onwards. Each moment gets exactly one cause.
+#pragma once
+
+#include "stakemine/protocol/round_record.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// Says what a round waits for until some time.
+struct Stretch {
+  WaitKind kind = WaitKind::coordinator;
+  VirtualTime until{};
+  std::optional<MinerIndex> miner{};
+  WorkOutcome missing = WorkOutcome::lost;  ///< the cause of a timeout
+};
+
+class WaitTally {
+ public:
+  void begin(VirtualTime now);
+  /// All time before this has its cause.
+  [[nodiscard]] VirtualTime covered() const { return covered_; }
+
+  /// Adds the part of the stretch that lies after covered().
+  void extend(const Stretch& stretch);
+  /// The same for a time in which no miner can take work.
+  void extend_without_miners(VirtualTime until);
+  /// The same for the time that other transfers add on this link.
+  void extend_on_link(std::string link, VirtualTime until);
+  /// Adds an assignment to the path. The last one has ended the collection.
+  void add_work(MinerIndex miner, std::uint64_t shards, double flop);
+
+  /// \param factor multiplies all times.
+  [[nodiscard]] RoundWaits finish(double factor);
+
+ private:
+  struct Share {
+    std::pair<WaitKind, std::optional<MinerIndex>> cause;
+    Duration time;
+  };
+
+  VirtualTime covered_{};
+  RoundWaits waits_;
+  std::vector<Share> shares_;
+  std::vector<std::pair<std::string, Duration>> links_;
+  Duration absent_{}, longest_timeout_{};
+};
+
+}  // namespace stakemine::protocol
