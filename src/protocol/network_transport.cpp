@@ -34,8 +34,11 @@ void NetworkTransport::send(std::span<const engine::Message> departures) {
 void NetworkTransport::advance(VirtualTime until, std::vector<engine::Message>& arrivals) {
   arrived_.clear();
   network_.advance(until, arrived_);
+  std::size_t next = arrivals.size();
+  // In a loop of their own, the cache misses overlap.
+  for (const network::Arrival& arrival : arrived_) arrivals.push_back(in_transit_[arrival.id]);
   for (const network::Arrival& arrival : arrived_) {
-    engine::Message& message = arrivals.emplace_back(in_transit_[arrival.id]);
+    engine::Message& message = arrivals[next++];
     if (is_in_request_) remember(message, arrival.time);
     message.time = arrival.time;
     free_.push_back(static_cast<std::uint32_t>(arrival.id));

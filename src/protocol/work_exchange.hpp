@@ -75,6 +75,11 @@ class WorkExchange {
 
   /// Counts these shards as assigned to the miner.
   void count_assigned(MinerIndex miner, std::uint64_t shards) { shards_assigned_[miner] += shards; }
+  /// Only for speed: loads the miner's sums, also those of the book.
+  [[gnu::always_inline]] void prefetch(MinerIndex miner) const {
+    __builtin_prefetch(&shards_assigned_[miner]);
+    setup_.book->prefetch(miner);
+  }
   /// Counts the work that was done for the round's accepted updates. Call it before the updates of a miner are merged;
   /// further calls in the same round do nothing.
   void count_accepted(const RoundState& round);

@@ -84,6 +84,8 @@ class Conversation {
   [[nodiscard]] virtual std::uint64_t tie_seed() const { return 0; }
   /// Only for speed: a call for this slot will follow soon.
   virtual void prefetch(std::uint32_t /*slot*/) const {}
+  /// Follows that a little later, and loads what the slot refers to. \param kind of the message that arrives.
+  virtual void prefetch_rest(std::uint32_t /*slot*/, MessageKind /*kind*/) const {}
 
   // On real threads, the nodes compute their updates themselves.
 

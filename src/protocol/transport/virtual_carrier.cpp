@@ -49,9 +49,10 @@ class VirtualPost final : public Post {
       if (next == kNever) return kNever;
       const VirtualTime until = later(next, transport_.lookahead());
       advance(until);
-      for (const engine::Message& message : arriving_) fetch(slot_of(message));
       order_simultaneous_responses();
+      for (std::size_t index = 0; index < kFetchedAhead; ++index) fetch(index);
       for (; delivered_ < arriving_.size(); ++delivered_) {
+        fetch(delivered_ + kFetchedAhead);
         expire(arriving_[delivered_].time);
         deliver(arriving_[delivered_]);
       }
@@ -150,8 +151,14 @@ class VirtualPost final : public Post {
     transport_.advance(until, arriving_);
   }
 
-  // With many nodes, these cache misses overlap.
-  [[gnu::always_inline]] void fetch(std::uint32_t slot) const {
+  // With many nodes, these cache misses overlap with the work on earlier messages.
+  static constexpr std::size_t kFetchedAhead = 4;
+  [[gnu::always_inline]] void fetch(std::size_t index) const {
+    if (const std::size_t nearer = index - kFetchedAhead / 2; nearer < arriving_.size())
+      conversation_.prefetch_rest(slot_of(arriving_[nearer]), static_cast<MessageKind>(arriving_[nearer].kind));
+    if (index >= arriving_.size()) return;
+    const std::uint32_t slot = slot_of(arriving_[index]);
+    __builtin_prefetch(&slots_[slot].errand.body);
     __builtin_prefetch(&slots_[slot]);
     __builtin_prefetch(&slots_[slot].is_open);
     conversation_.prefetch(slot);

@@ -41,6 +41,7 @@ class CriticalPath {
   // Chunks and asynchronous assignments:
   /// From now on, a miner may have several trips at once. Call it in each round.
   void allow_several_trips();
+  void expect_trips(std::size_t count) { trips_.reserve(count); }
   /// A trip has ended. This adds the times of the coordinator's queue and of threads.
   void add_trip(const Trip& trip) { complete(trips_.emplace_back(trip)); }
   /// The last of these trips has completed an asynchronous round.

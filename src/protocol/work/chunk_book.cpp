@@ -38,6 +38,7 @@ void ChunkBook::begin(std::uint64_t most_chunks, VirtualTime now) {
   in_vain_.clear();
   vacant_.clear();
   errands_ = 0;
+  parts_.path.expect_trips(most_chunks);
   last_counted_ = now;
 }
 
@@ -139,7 +140,19 @@ void ChunkBook::prefetch(std::uint32_t slot) const {
   __builtin_prefetch(&slots_[slot]);
   __builtin_prefetch(&slots_[slot].shards);
   __builtin_prefetch(&slots_[slot].is_open);
-  if (has_one_slot_each()) __builtin_prefetch(&miners_[slot]);
+}
+
+void ChunkBook::prefetch_entries(std::uint32_t slot) const {
+  const Slot& chunk = slots_[slot];
+  const Population& population = parts_.population;
+  __builtin_prefetch(&miners_[chunk.place]);
+  __builtin_prefetch(&miners_[chunk.place].model);
+  __builtin_prefetch(&population.group[chunk.miner]);
+  __builtin_prefetch(&population.latency_s[chunk.miner]);
+  __builtin_prefetch(&population.bandwidth_bps[chunk.miner]);
+  if (chunk.update < counted_at_.size()) __builtin_prefetch(&counted_at_[chunk.update]);
+  if (!round_.accepted_work.empty()) __builtin_prefetch(&round_.accepted_work[chunk.miner]);
+  parts_.exchange.prefetch(chunk.miner);
 }
 
 // A chunk waits for the worker's earlier ones, and for the model. If it has overtaken the model, that needs at most as

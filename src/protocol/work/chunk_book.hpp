@@ -46,6 +46,8 @@ class ChunkBook {
   [[nodiscard]] bool is_too_slow(std::uint32_t slot) const;
 
   void prefetch(std::uint32_t slot) const;
+  /// Loads what arrive() will need of the slot's miner.
+  void prefetch_entries(std::uint32_t slot) const;
   /// As Conversation::serve().
   [[nodiscard]] std::optional<Duration> serve(const Errand& errand, VirtualTime arrival);
   /// As Errand::really_done.

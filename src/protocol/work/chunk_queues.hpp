@@ -35,6 +35,10 @@ class ChunkQueues final : public WorkQueue {
   [[nodiscard]] WorkOutcome deliver(const Offer& offer, std::uint32_t place) override;
   void give_up(const Offer& offer, std::uint32_t place, Retry retry) override;
   [[nodiscard]] bool is_open(const Offer& offer) const override { return chunks_[offer.chunk].is_open(); }
+  void prefetch(const Offer& offer, std::uint32_t place) const override {
+    __builtin_prefetch(&queues_[place]);
+    if (offer.chunk < chunks_.size()) __builtin_prefetch(&chunks_[offer.chunk].awaited);
+  }
   void abandon(std::uint32_t place) override;
   [[nodiscard]] bool is_settled() const override {
     return (waiting_shards_ == 0 && open_chunks_ == 0) || delivered_shards_ >= needed_shards_;

@@ -262,6 +262,14 @@ void Dispatcher::prefetch(std::uint32_t slot) const {
   book_.prefetch(slot);
 }
 
+void Dispatcher::prefetch_rest(std::uint32_t slot, MessageKind kind) const {
+  const Worker& worker = workers_[slot / depth_];
+  __builtin_prefetch(&parts_.population.speed_flops[worker.miner]);
+  if (kind != MessageKind::response) return;
+  queue_->prefetch(offers_[slot], worker.place);
+  book_.prefetch_entries(slot);
+}
+
 Conversation::Computation Dispatcher::computation(const Errand& errand) {
   if (errand.kind == MessageKind::probe) return nullptr;
   return compute_planned(parts_.workload, round_.plan, book_.updates(errand.slot));

@@ -76,6 +76,7 @@ class Dispatcher final : private Conversation {
   [[nodiscard]] std::optional<Duration> serve(const Errand& errand, VirtualTime arrival) override;
   [[nodiscard]] std::uint64_t response_bytes(const Errand& errand) const override;
   void prefetch(std::uint32_t slot) const override;
+  void prefetch_rest(std::uint32_t slot, MessageKind kind) const override;
   [[nodiscard]] Computation computation(const Errand& errand) override;
   void take_values(const Errand& errand, std::vector<double>& values) override;
 

@@ -39,6 +39,12 @@ class WorkBook {
     if (!idle_cores_s_.empty()) idle_cores_s_[miner] += share_done * effort.compute_s * effort.idle_cores;
     if (share_done == 1) ++results_[miner];
   }
+  /// Only for speed: that call will follow soon.
+  [[gnu::always_inline]] void prefetch(MinerIndex miner) const {
+    __builtin_prefetch(&compute_s_[miner]);
+    __builtin_prefetch(&shards_done_[miner]);
+    __builtin_prefetch(&results_[miner]);
+  }
   /// Call it before the first round if miners have several cores.
   void count_idle_cores() { idle_cores_s_.resize(results_.size()); }
   [[nodiscard]] UsefulTally& useful() { return useful_; }

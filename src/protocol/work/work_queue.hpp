@@ -45,6 +45,8 @@ class WorkQueue {
   virtual void give_up(const Offer& offer, std::uint32_t place, Retry retry) = 0;
   /// Whether an update of that chunk is still wanted.
   [[nodiscard]] virtual bool is_open(const Offer& offer) const = 0;
+  /// Only for speed: deliver() may follow soon.
+  virtual void prefetch(const Offer& /*offer*/, std::uint32_t /*place*/) const {}
 
   /// The miner is overdue or absent. From now on, others may get its work.
   virtual void abandon(std::uint32_t place) = 0;
