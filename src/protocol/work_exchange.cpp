@@ -275,6 +275,9 @@ void WorkExchange::enter_assignment(RoundState& round, std::size_t assignment, W
   } else if (holders_ && assignment < responses.cut.message_ends.size()) {
     received_share = network::carried_share(wait.sent, responses.cut.message_ends[assignment], wait.ended);
   }
+  // The miner drops work that was given up, so the exchange must not wait for its end.
+  if (setup_.clocks != nullptr && engine::requests_travel(setup_.travelling) && work.times.done < record.done)
+    setup_.clocks->set(wait.node, wait.ended);
   work.times.done = record.done;
   if (record.arrived == kNever) record.ended = wait.ended;  // An aggregator may have stopped the miner earlier.
   ended.enter(*setup_.book, round, ranges);

@@ -133,6 +133,12 @@ class Exchanges(PathTest):
         )
         self.expect(path, miner=1, download=0.1, compute=0.4, timeout=7.5, upload=1)
 
+    def test_peers_do_not_wait_for_a_retry_that_was_given_up(self):
+        miners = [{}, {"stake": 19, "speed": 1e8}]
+        protocol = {"deadline": 5, "reassign": 1}
+        (path,) = self.paths(task=shards(20), miners=miners, exchange="all_gather", protocol=protocol)
+        self.expect(path, download=0.2, compute=9.8, upload=0.1)
+
     def test_a_ring_is_upload_until_it_breaks(self):
         ring = {"task": STEPS, "miners": [*PAIR, {}], "exchange": "all_reduce", "protocol": {"deadline": 5}}
         self.expect(self.paths(**ring)[0], compute=1, upload=0.8)

@@ -19,12 +19,18 @@ class AwaitResults final : public RoundStage {
   std::optional<Request> begin(RoundState& round, engine::Context& context) override {
     const Duration left = parts_.clocks->finish(round.number, exchange_members(round), context.now()) - context.now();
     if (left.count() == 0) return std::nullopt;
-    if (const std::optional<MinerIndex> last = parts_.clocks->last_to_end())
-      parts_.path.propose({{WaitKind::compute, parts_.clocks->ended(*last), last}});
+    if (const std::optional<MinerIndex> last = parts_.clocks->last_to_end()) propose_steps_of(*last, context.now());
     return Request{.timeout = left, .waits_for = WaitKind::upload};
   }
 
  private:
+  void propose_steps_of(MinerIndex miner, VirtualTime now) const {
+    const VirtualTime ended = std::max(now, parts_.clocks->ended(miner));
+    const network::Availability* const outages = parts_.setup.availability;
+    const Duration paused = outages != nullptr ? outages->time_down(miner, network::WhenDown::pause, {now, ended}) : Duration{};
+    parts_.path.propose({{WaitKind::paused, now + paused, miner}, {WaitKind::compute, ended, miner}});
+  }
+
   RunParts& parts_;
 };
 

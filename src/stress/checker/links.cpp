@@ -131,8 +131,8 @@ void check_link_of_hub(const CheckedRun& run, const LawCheck& law) {
   loads.to_miners.check(hub.from_hub_bps(), "assignments are no faster than the hub's link", law);
   if (run.is_tree) return;  // Aggregators combine updates.
   loads.from_miners.check(hub.to_hub_bps(), "updates are no faster than the hub's link", law);
-  // A lost message counts as traffic, but uses no link.
-  if (run.has_own_clocks || run.config.faults.can_lose_messages()) return;
+  // A lost message counts as traffic, but uses no link. The pieces of a ring do not pass the hub.
+  if (run.has_own_clocks || run.is_ring || run.config.faults.can_lose_messages()) return;
   if (!run.is_asynchronous || run.costs.knows_sizes())
     check_all_traffic(run, hub.from_hub_bps() + hub.to_hub_bps(), law);
 }
