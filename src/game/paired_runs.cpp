@@ -4,15 +4,14 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/free_memory.hpp"
-#include "stakemine/core/interruption.hpp"
 #include "stakemine/core/random.hpp"
 #include "stakemine/core/tree_sum.hpp"
-#include "stakemine/engine/workers.hpp"
 #include "stakemine/experiment/memory.hpp"
 #include "stakemine/experiment/population.hpp"
 
 #include "game/members.hpp"
 #include "incentive/token.hpp"
+#include "study/batch/batch.hpp"
 
 #include <algorithm>
 
@@ -110,13 +109,9 @@ PairedRuns::PairedRuns(const experiment::ExperimentConfig& config, Options optio
   owners_ = config.miner_count() + config.validator_count();
   const auto task = config.task.make();
   experiment::refuse_if_too_large(config, *task);
-  double bytes = 0;
-  for (const tasks::MemoryNeed& need : experiment::memory_needs(config, task->needs())) bytes += need.bytes;
-  const double limit = config.runtime.memory_limit_bytes.value_or(usable_memory_bytes());
-  if (bytes * options_.threads > limit) {
-    run_threads_ = options_.threads;
-    options_.threads = 1;
-  }
+  for (const tasks::MemoryNeed& need : experiment::memory_needs(config, task->needs())) run_bytes_ += need.bytes;
+  memory_limit_bytes_ = config.runtime.memory_limit_bytes.value_or(usable_memory_bytes());
+  width_ = study::batch_width(options_.threads);
   if (options_.data != nullptr) options_.data->share_losses();
   simulate_ = {.stop = options_.stop, .data = options_.data.get(), .needs_curves = false};
   if (options_.journal != nullptr) stored_ = options_.journal->records();
@@ -192,9 +187,9 @@ void PairedRuns::restore(Job& job, std::vector<Bundle>& done) const {
   });
 }
 
-PairedRuns::Honest PairedRuns::run_honest(const Setting& setting, experiment::SeedRuns& runs) const {
+PairedRuns::Honest PairedRuns::run_honest(const Setting& setting, experiment::SeedRuns& runs, unsigned threads) {
   experiment::ExperimentConfig config = setting.config;
-  config.runtime.threads = run_threads_;
+  config.runtime.threads = threads;
   // The network of the config must run. Other rules and strategies may stop it, and that is a result.
   std::string failure;
   const auto run = setting.id == 0 ? runs.run(config, "honest") : try_run(runs, config, failure);
@@ -224,8 +219,14 @@ PairedRuns::Honest PairedRuns::run_honest(const Setting& setting, experiment::Se
 }
 
 void PairedRuns::run_bundle(const Job& job, experiment::SeedRuns& runs, Bundle& bundle) const {
+  if (!job.honest->failure.empty()) {
+    bundle.pairs.assign(bundle.deviations.size(),
+                        {.seed = job.seed, .test_accuracy = {}, .failure = job.honest->failure});
+    bundle.digest = joined_digest("", "");
+    return;
+  }
   experiment::ExperimentConfig config = job.setting->config;
-  config.runtime.threads = run_threads_;
+  config.runtime.threads = job.threads;
   std::vector<std::vector<std::uint64_t>> members;
   std::vector<double> weights;
   std::map<std::string, std::set<std::uint64_t>> taken;
@@ -297,24 +298,6 @@ void PairedRuns::run_separately(const Job& job, experiment::SeedRuns& runs, Bund
   }
 }
 
-void PairedRuns::run_job(Job& job) const {
-  experiment::SeedRuns runs{job.setting->config, job.seed, simulate_};
-  if (job.honest == nullptr) job.honest = std::make_shared<const Honest>(run_honest(*job.setting, runs));
-  if (job.paying == nullptr)
-    job.paying = job.setting->honest == nullptr
-                     ? job.honest
-                     : std::make_shared<const Honest>(run_honest(*job.setting->honest, runs));
-  for (Bundle& bundle : job.bundles) {
-    if (job.honest->failure.empty()) {
-      run_bundle(job, runs, bundle);
-    } else {
-      bundle.pairs.assign(bundle.deviations.size(),
-                          {.seed = job.seed, .test_accuracy = {}, .failure = job.honest->failure});
-      bundle.digest = joined_digest("", "");
-    }
-  }
-}
-
 void PairedRuns::store(const Bundle& bundle) {
   if (options_.journal == nullptr) return;
   for (std::size_t i = 0; i < bundle.pairs.size(); ++i)
@@ -334,14 +317,7 @@ std::vector<std::shared_ptr<const PairedRuns::Honest>> PairedRuns::honest_runs(c
     honest_runs_.insert(key);
     if (!honest_.contains(key)) jobs.push_back({.setting = &setting, .seed = key.second});
   }
-  const bool is_done =
-      engine::run_jobs(jobs.size(), options_.threads, options_.stop, [&](std::uint64_t index) -> std::function<void()> {
-        Job& job = jobs[index];
-        experiment::SeedRuns runs{setting.config, job.seed, simulate_};
-        job.honest = std::make_shared<const Honest>(run_honest(setting, runs));
-        return [&] { honest_[{setting.id, job.seed}] = job.honest; };
-      });
-  if (!is_done) throw Interrupted{};
+  run_jobs(jobs, [](const Job& /*job*/) {});
   std::vector<std::shared_ptr<const Honest>> found;
   for (std::uint64_t number = first; number < last; ++number)
     found.push_back(honest_.at({setting.id, seed_of(number)}));
@@ -409,7 +385,6 @@ std::vector<std::vector<Pair>> PairedRuns::run(std::span<const Deviation> deviat
   std::vector<std::vector<Pair>> found(deviations.size(), std::vector<Pair>(last - first));
   forget_settings_except(deviations);
   std::vector<Job> jobs;
-  std::vector<std::uint64_t> numbers;  // [jobs] of their seeds
   const auto take = [&](const Bundle& bundle, std::uint64_t number) {
     for (std::size_t i = 0; i < bundle.pairs.size(); ++i)
       found[static_cast<std::size_t>(bundle.deviations[i] - deviations.data())][number - first] = bundle.pairs[i];
@@ -421,26 +396,19 @@ std::vector<std::vector<Pair>> PairedRuns::run(std::span<const Deviation> deviat
       restore(job, done);
       for (const Bundle& bundle : done) take(bundle, number);
       if (job.bundles.empty()) continue;
+      job.seed_number = number;
       jobs.push_back(std::move(job));
-      numbers.push_back(number);
     }
   for (const Job& job : jobs) unfinished_runs_ += job.deviating_runs();
-  const bool is_done =
-      engine::run_jobs(jobs.size(), options_.threads, options_.stop, [&](std::uint64_t index) -> std::function<void()> {
-        run_job(jobs[index]);
-        return [&, index] {
-          const Job& job = jobs[index];
-          honest_[{job.setting->id, job.seed}] = job.honest;
-          if (job.setting->honest != nullptr) honest_[{job.setting->honest->id, job.seed}] = job.paying;
-          for (const Bundle& bundle : job.bundles) {
-            store(bundle);
-            take(bundle, numbers[index]);
-          }
-          unfinished_runs_ -= job.deviating_runs();
-          if (options_.progress) options_.progress(count());
-        };
-      });
-  if (!is_done) throw Interrupted{};
+  jobs = widened(std::move(jobs));
+  run_jobs(jobs, [&](const Job& job) {
+    for (const Bundle& bundle : job.bundles) {
+      store(bundle);
+      take(bundle, job.seed_number);
+    }
+    unfinished_runs_ -= job.deviating_runs();
+    if (options_.progress) options_.progress(count());
+  });
   for (std::size_t i = 0; i < deviations.size(); ++i)
     for (const Pair& pair : found[i])
       rows_.push_back({.network = deviations[i].setting->id,

@@ -3,6 +3,7 @@
 /// by what follows from the deviation.
 #pragma once
 
+#include "stakemine/core/archive.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/experiment/variants.hpp"
 #include "stakemine/game/report.hpp"
@@ -76,6 +77,8 @@ struct Pair {
   std::optional<double> test_accuracy;     ///< without the deviation
   std::string failure;                     ///< why a run was impossible; empty if both were possible
   double mean_pay = 0, deviating_pay = 0;  ///< see PairRow
+
+  void serialize(Archive& archive);
 };
 
 /// Not thread-safe.
@@ -89,6 +92,7 @@ class PairedRuns {
     std::function<void(std::uint64_t runs)> progress;  ///< called after each pair; may be empty
     std::shared_ptr<tasks::LoadedData> data = std::make_shared<tasks::LoadedData>();
   };
+  /// Collective (study/batch/batch.hpp), as are the functions that make runs.
   /// \param config determines how many runs fit into memory side by side. \throws UserError if not even one fits.
   PairedRuns(const experiment::ExperimentConfig& config, Options options);
 
@@ -142,6 +146,8 @@ class PairedRuns {
  private:
   struct Columns {
     std::vector<double> pay, profit, stake, updates;  // [owners of the group]
+
+    void serialize(Archive& archive) { archive(pay, profit, stake, updates); }
   };
   /// The run without a deviation.
   struct Honest {
@@ -152,6 +158,8 @@ class PairedRuns {
     std::string digest{};
     std::string early_end{};
     std::string failure{};  // why the run was impossible; all other members are then empty
+
+    void serialize(Archive& archive);
   };
   using HonestKey = std::pair<std::uint64_t, std::uint64_t>;  // setting, seed
   /// Deviations that share a run, each of other members.
@@ -162,13 +170,15 @@ class PairedRuns {
     std::vector<Pair> pairs{};  // [deviations]
     std::string digest{};
   };
-  /// All runs of a setting under one seed.
+  /// Runs of a setting under one seed. They share its data.
   struct Job {
     const Setting* setting = nullptr;
     std::uint64_t seed = 0;
     std::shared_ptr<const Honest> honest{};  // the setting's own run
     std::shared_ptr<const Honest> paying{};  // the run that determines honest pay
     std::vector<Bundle> bundles{};
+    std::uint64_t seed_number = 0;
+    unsigned threads = 1;  // of each run
 
     [[nodiscard]] std::uint64_t deviating_runs() const {
       return static_cast<std::uint64_t>(
@@ -185,8 +195,16 @@ class PairedRuns {
   [[nodiscard]] std::vector<Job> plan(std::span<const Deviation> deviations, std::uint64_t seed);
   /// Restores the pairs of bundles that the journal contains, and removes these bundles from the job.
   void restore(Job& job, std::vector<Bundle>& done) const;
-  void run_job(Job& job) const;
-  [[nodiscard]] Honest run_honest(const Setting& setting, experiment::SeedRuns& runs) const;
+  /// Divides the bundles among more jobs if there are too few for all threads.
+  [[nodiscard]] std::vector<Job> widened(std::vector<Job> jobs) const;
+  /// Keeps the runs without a deviation, and calls `ended` for each job. \throws Interrupted
+  void run_jobs(std::vector<Job>& jobs, const std::function<void(const Job&)>& ended);
+  /// Writes the honest runs that the job lacks, and the results of its bundles.
+  void run_job(Job job, unsigned threads, Archive& result) const;
+  void read_job(Job& job, Archive& result);
+  using HonestSource = std::function<std::shared_ptr<const Honest>(const Setting&)>;
+  static void complete_honest_runs(Job& job, const HonestSource& source);
+  [[nodiscard]] static Honest run_honest(const Setting& setting, experiment::SeedRuns& runs, unsigned threads);
   void run_bundle(const Job& job, experiment::SeedRuns& runs, Bundle& bundle) const;
   /// Runs each deviation of the bundle alone, so that an impossible one does not hide the others.
   void run_separately(const Job& job, experiment::SeedRuns& runs, Bundle& bundle) const;
@@ -195,7 +213,8 @@ class PairedRuns {
   Options options_;
   experiment::SimulateOptions simulate_;
   std::uint64_t owners_ = 0;  // of all groups
-  unsigned run_threads_ = 1;  // threads of a single run
+  std::size_t width_ = 1;     // as study::batch_width()
+  double run_bytes_ = 0, memory_limit_bytes_ = 0;
   std::map<HonestKey, std::shared_ptr<const Honest>> honest_;
   std::set<HonestKey> honest_runs_;
   std::vector<study::TrialRecord> stored_;  // ascending by trial

@@ -121,6 +121,7 @@ stakemine_module(NAME report
     job/incentives_job.cpp
     job/scale_job.cpp
     job/study_session.cpp
+    job/same_ranks.cpp
     job/sweep_job.cpp
     job/whatif_job.cpp
     answer/plan.cpp

@@ -9,4 +9,5 @@ stakemine_module(NAME study
           useful_work.cpp
           dispatch_designs.cpp
           sweep_check.cpp
+          batch/batch.cpp batch/run_queue.cpp batch/study_ranks.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

@@ -149,6 +149,15 @@ void ChangeJudge::prepare(std::span<const Candidates> changes) {
   probes_.prepare(batch);
 }
 
+void ChangeJudge::prepare_factors(std::span<const Candidates> changes) {
+  if (screens()) return whole_->prepare_factors(changes);
+  if (is_stalled()) return;
+  std::vector<ProbeRequest> batch;
+  for (const Candidates& change : changes)
+    for (std::uint64_t seed = 0; seed < seeds_; ++seed) batch.push_back(request(change, seed));
+  probes_.prepare(batch);
+}
+
 ChangeJudge::Pairs ChangeJudge::pairs(const Candidates& change, std::uint64_t first, std::uint64_t last) {
   std::vector<ProbeRequest> batch;
   for (std::uint64_t seed = first; seed <= last; ++seed)

@@ -26,6 +26,8 @@ class ChangeJudge {
   [[nodiscard]] bool screens() const { return whole_ != nullptr; }
   /// Simulates these changes together, under the first seed. It only saves time: gain() alone gives the same.
   void prepare(std::span<const Candidates> changes);
+  /// The same under all seeds, for factor().
+  void prepare_factors(std::span<const Candidates> changes);
 
   /// Whether the unchanged network does no useful work. Gains then only compare changes with each other.
   [[nodiscard]] bool is_stalled() const { return base_.work <= 0; }

@@ -44,8 +44,7 @@ class DesignRuns::Batch final : public Study, public TrialObserver {
     if (trials_.empty()) return;
     StudyOptions options = runs_->options_;
     options.observer = this;
-    Journal own = Journal::in_memory();
-    (void)run_study(*this, estimate_cells(*this), own, options);
+    (void)run_search_step(*this, estimate_cells(*this), options, runs_->data_);
   }
 
   [[nodiscard]] std::uint64_t cell_count() const override { return wanted_.size(); }

@@ -4,6 +4,7 @@
 
 #include "stakemine/study/journal.hpp"
 #include "stakemine/study/sweep.hpp"
+#include "stakemine/tasks/loaded_data.hpp"
 
 #include "study/goal.hpp"
 
@@ -41,6 +42,7 @@ class DesignRuns {
   const Sweep* sweep_;
   std::map<std::uint64_t, TrialRecord> records_;  // by their numbers
   Journal* journal_ = nullptr;
+  tasks::LoadedData data_;
   Measure measure_;
   StudyOptions options_;
 };

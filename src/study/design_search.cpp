@@ -9,6 +9,10 @@
 #include <array>
 #include <cmath>
 #include <limits>
+#include <map>
+#include <span>
+#include <string>
+#include <utility>
 
 namespace stakemine::study {
 namespace {
@@ -29,12 +33,14 @@ class DesignSearch {
  public:
   DesignSearch(const experiment::ExperimentConfig& config, ChangeJudge& judge, ReliefSearch& reliefs)
       : config_(config), judge_(judge), reliefs_(reliefs) {
+    prepare_limits();
     add_settings();
     add_servers();
     add_tree();
     add_wait();
     add_compression();
     add_quorum();
+    add_reassignment();
   }
 
   std::vector<Change> run() {
@@ -42,6 +48,9 @@ class DesignSearch {
     std::size_t best = 0, best_option = 0;
     // Of two changes that gain about the same, the one that loses less is combined with others.
     const auto merit = [&](const Change& one) { return one.gain * (1 - judge_.lost_share(one.moderate)); };
+    std::vector<DesignOption> promising = options_;
+    std::erase_if(promising, [this](const DesignOption& option) { return !may_help(option); });
+    prepare(promising, {}, 1);
     for (std::size_t index = 0; index < options_.size(); ++index) {
       const std::optional<Change> alone = try_alone(options_[index]);
       if (!alone) continue;
@@ -59,27 +68,42 @@ class DesignSearch {
 
   // Chunks do the job of several other changes. They are not combined with those, so that both ways are advised.
   void try_chunks(double most_chunks, std::vector<Change>& found) {
+    std::vector<DesignOption> options;
     for (const auto& [variants, relieves] :
-         dispatch_designs(config_, joined_changes(reliefs_.limits()), judge_, most_chunks)) {
-      const DesignOption option{.variants = variants};
-      if (const Candidates* const chosen = judge_.gain(relieves) >= kLeastGain ? choose(option, {}, 1) : nullptr)
-        found.push_back({relieves, *chosen, judge_.gain(*chosen), AdviceKind::design, relieves.front().limit()});
-    }
+         dispatch_designs(config_, joined_changes(reliefs_.limits()), judge_, most_chunks))
+      if (judge_.gain(relieves) >= kLeastGain) options.push_back({.variants = variants, .relieves = relieves});
+    prepare(options, {}, 1);
+    for (const DesignOption& one : options)
+      if (const Candidates* const chosen = choose(one, {}, 1))
+        found.push_back(
+            {one.relieves, *chosen, judge_.gain(*chosen), AdviceKind::design, one.relieves.front().limit()});
   }
 
  private:
-  [[nodiscard]] bool is_legal(const Candidates& change) const {
+  // Reading a config takes as long as a small run, and no other thread helps with it. So each answer is kept.
+  [[nodiscard]] bool is_legal(const Candidates& change) {
+    const std::vector<config::Override> set = overrides_of(change);
+    const auto [known, is_new] = is_legal_.try_emplace(text_of_changes(set), true);
     try {
-      (void)with_overrides(config_, overrides_of(change));
-      return true;
+      if (is_new) (void)with_overrides(config_, set);
     } catch (const UserError&) {
-      return false;
+      known->second = false;
     }
+    return known->second;
   }
   [[nodiscard]] double gain_of(const Candidates& change) { return is_legal(change) ? judge_.gain(change) : 0; }
 
   [[nodiscard]] Candidates limit_named(std::string_view name) const {
     return of_limit(joined_changes(reliefs_.limits()), name);
+  }
+
+  // The options depend on the gains of these limits.
+  void prepare_limits() {
+    std::vector<Candidates> limits = reliefs_.limits();
+    std::erase_if(limits, [](const Candidates& one) {
+      return advice_kind_of(one) != AdviceKind::design && one.front().field->dimension != config::Dimension::bandwidth;
+    });
+    judge_.prepare(limits);
   }
 
   void add_settings() {
@@ -185,18 +209,46 @@ class DesignSearch {
     options_.push_back(std::move(option));
   }
 
+  // It makes a round longer, so it gains only if that adds more work than time, or if a target needs the lost work.
+  void add_reassignment() {
+    constexpr std::string_view kLimit = "lost work";
+    static const std::array kTimes{config::FieldOptions{.relief = config::becomes("1", kLimit)},
+                                   config::FieldOptions{.relief = config::becomes("3", kLimit)}};
+    if (config_.protocol.reassign > 0 || judge_.base().lost_share == 0 || judge_.is_stalled()) return;
+    DesignOption option{.variants = {}, .sample = 0};
+    for (const config::FieldOptions& times : kTimes)
+      option.variants.push_back({Candidate{.path = {"protocol", "reassign"}, .field = &times}});
+    options_.push_back(std::move(option));
+  }
+
+  bool may_help(const DesignOption& option) {
+    return option.relieves.empty() || judge_.is_stalled() || judge_.gain(option.relieves) >= kLeastGain;
+  }
+
+  // A sample without any gain may only have gone too far.
+  bool fails_in_sample(const DesignOption& option, const Candidates& change, double gain) {
+    const double sampled = option.sample ? gain_of(with_addition(change, option.variants[*option.sample])) : 0;
+    return sampled > 0 && sampled < kLeastGain * gain;
+  }
+
+  // Makes the runs that choose() needs for these options in two batches: the samples, and all others.
+  void prepare(std::span<const DesignOption> options, const Candidates& change, double gain) {
+    std::vector<Candidates> batch;
+    const auto add = [&](const Candidates& variant) {
+      if (Candidates both = with_addition(change, variant); is_legal(both)) batch.push_back(std::move(both));
+    };
+    for (const DesignOption& option : options) add(option.variants[option.sample.value_or(0)]);
+    judge_.prepare(std::exchange(batch, {}));
+    for (const DesignOption& option : options)
+      if (!fails_in_sample(option, change, gain)) std::ranges::for_each(option.variants, add);
+    judge_.prepare(batch);
+  }
+
   // Returns the variant to add to a change, which has this gain; null if none helps.
   const Candidates* choose(const DesignOption& option, const Candidates& change, double gain) {
     constexpr double kKeptByMilder = 0.9;
     const auto gain_with = [&](const Candidates& variant) { return gain_of(with_addition(change, variant)); };
-    // A sample without any gain may only have gone too far.
-    if (option.sample)
-      if (const double sampled = gain_with(option.variants[*option.sample]); sampled > 0 && sampled < kLeastGain * gain)
-        return nullptr;
-    std::vector<Candidates> legal;
-    for (const Candidates& variant : option.variants)
-      if (Candidates both = with_addition(change, variant); is_legal(both)) legal.push_back(std::move(both));
-    judge_.prepare(legal);
+    if (fails_in_sample(option, change, gain)) return nullptr;
     std::vector<double> gains;
     for (const Candidates& variant : option.variants) gains.push_back(gain_with(variant));
     const double wanted = std::max(kLeastGain * gain, part_of_gain(std::ranges::max(gains), kKeptByMilder));
@@ -213,9 +265,8 @@ class DesignSearch {
 
   std::optional<Change> try_alone(DesignOption& option) {
     constexpr std::size_t kFewVariants = 3;
-    const bool may_help = option.relieves.empty() || judge_.is_stalled() || judge_.gain(option.relieves) >= kLeastGain;
     std::optional<Change> alone;
-    if (const Candidates* const chosen = may_help ? choose(option, {}, 1) : nullptr) {
+    if (const Candidates* const chosen = may_help(option) ? choose(option, {}, 1) : nullptr) {
       const Candidates& complete = is_own_limit(*chosen, option.relieves) ? *chosen : option.relieves;
       alone = Change{complete, *chosen, judge_.gain(*chosen), AdviceKind::design, complete.front().limit()};
     }
@@ -232,6 +283,7 @@ class DesignSearch {
     auto best_option = options_.end();
     Candidates best;
     double best_gain = kWorthAnotherChange * together.gain;
+    prepare(options_, together.moderate, together.gain);
     for (auto option = options_.begin(); option != options_.end(); ++option) {
       const Candidates* const chosen = choose(*option, together.moderate, together.gain);
       if (chosen == nullptr) continue;
@@ -252,6 +304,7 @@ class DesignSearch {
   ChangeJudge& judge_;
   ReliefSearch& reliefs_;
   std::vector<DesignOption> options_;
+  std::map<std::string, bool> is_legal_;
 };
 
 }  // namespace

@@ -183,7 +183,7 @@ std::optional<std::vector<Change>> confirmed_advice(ChangeJudge& judge, std::vec
   }
   std::vector<Candidates> changes;
   for (const Change& change : screened) changes.push_back(change.moderate);
-  judge.prepare(changes);
+  judge.prepare_factors(changes);
   std::vector<Change> advice;
   for (Change& change : screened) {
     const double promised = std::exchange(change.gain, judge.gain(change.moderate));

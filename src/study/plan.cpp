@@ -9,6 +9,7 @@
 
 #include "config/upper_limit.hpp"
 #include "config/value_like.hpp"
+#include "study/batch/batch.hpp"
 #include "study/goal.hpp"
 #include "study/plan_endings.hpp"
 #include "study/search_trials.hpp"
@@ -19,6 +20,7 @@
 #include <limits>
 #include <map>
 #include <set>
+#include <utility>
 
 #include <fmt/core.h>
 
@@ -79,6 +81,26 @@ bool rises_and_falls(std::span<const PlanAttempt> attempts) {
       falls = falls || -change > least;
     }
   return rises && falls;
+}
+
+bool ends_bisection(const PlanConfig& plan, double one, double other) {
+  return std::abs(one - other) <= (plan.whole ? 1 : kPlanTolerance * std::min(std::abs(one), std::abs(other)));
+}
+
+// The values that the bisection may try after the next one, for as many whole steps as have at most `most` values.
+std::vector<config::Value> later_middles(const PlanConfig& plan, const PlanResult& so_far, std::size_t most) {
+  using Ends = std::pair<config::Value, config::Value>;
+  std::vector<config::Value> middles;
+  std::vector<Ends> step{{so_far.meets->value, so_far.wanted.front()}, {so_far.wanted.front(), so_far.fails->value}};
+  while (!step.empty() && middles.size() + step.size() <= most)
+    for (const auto& [meets, fails] : std::exchange(step, {})) {
+      const std::optional<config::Value> middle = config::halfway(axis_of_plan(plan), meets, fails);
+      if (!middle || ends_bisection(plan, config::number_in_base_unit(meets), config::number_in_base_unit(fails)))
+        continue;
+      middles.push_back(*middle);
+      step.insert(step.end(), {Ends{meets, *middle}, Ends{*middle, fails}});
+    }
+  return middles;
 }
 
 class PlanSearch {
@@ -214,8 +236,7 @@ class PlanSearch {
   }
 
   [[nodiscard]] bool are_close(const PlanAttempt& one, const PlanAttempt& other) const {
-    const double gap = std::abs(one.number - other.number);
-    return gap <= (plan_.whole ? 1 : kPlanTolerance * std::min(std::abs(one.number), std::abs(other.number)));
+    return ends_bisection(plan_, one.number, other.number);
   }
 
   // None of the first values meets the conditions. Some may still do so between two neighbours that fail for different
@@ -317,33 +338,54 @@ class PlanRuns final : public Study {
   std::vector<Trial> trials_;
 };
 
-// Stores each run under its number in the plan.
+// Stores each run under its number in the plan. A run that was made ahead counts only when the search wants it, so the
+// journal has the same runs for any number of threads.
 class PlanRecorder final : public TrialObserver {
  public:
   PlanRecorder(const PlanConfig& plan, Journal& journal, TrialObserver* observer)
-      : seeds_(static_cast<double>(plan.seeds)), journal_(journal), observer_(observer), records_(journal.records()) {
+      : seeds_(plan.seeds), journal_(journal), observer_(observer), records_(journal.records()) {
     std::erase_if(records_, [](const TrialRecord& record) { return !record.failure.empty(); });
   }
 
   [[nodiscard]] std::span<const TrialRecord> records() const { return records_; }
-  void watch(const PlanRuns& runs) { runs_ = &runs; }
+  // The cells from `wanted` on are made ahead.
+  void watch(const PlanRuns& runs, std::size_t wanted) {
+    runs_ = &runs;
+    wanted_ = wanted;
+  }
+
+  // Returns whether there were such runs.
+  bool keep_runs_made_ahead(const config::Value& value) {
+    const std::size_t before = records_.size();
+    for (std::uint64_t repetition = 0; repetition < seeds_; ++repetition)
+      if (const auto made = ahead_.extract(plan_trial_number(value, repetition))) keep(made.mapped());
+    return records_.size() > before;
+  }
 
   void trial_finished(const TrialRecord& record, double /*share*/) override {
-    records_.push_back(record);
-    records_.back().trial = runs_->number_in_plan(record.trial);
-    journal_.append(records_.back());
-    // The number of values is not known in advance, so the share approaches 1 without reaching it.
-    constexpr double kUsualValues = 15;
-    const double values = static_cast<double>(records_.size()) / seeds_;
-    if (observer_ != nullptr) observer_->trial_finished(records_.back(), values / std::max(kUsualValues, values + 1));
+    TrialRecord numbered = record;
+    numbered.trial = runs_->number_in_plan(record.trial);
+    if (runs_->trial(record.trial).cell < wanted_) return keep(numbered);
+    ahead_[numbered.trial] = numbered;
   }
 
  private:
-  double seeds_;
+  void keep(const TrialRecord& record) {
+    records_.push_back(record);
+    journal_.append(records_.back());
+    // The number of values is not known in advance, so the share approaches 1 without reaching it.
+    constexpr double kUsualValues = 15;
+    const double values = static_cast<double>(records_.size()) / static_cast<double>(seeds_);
+    if (observer_ != nullptr) observer_->trial_finished(records_.back(), values / std::max(kUsualValues, values + 1));
+  }
+
+  std::uint64_t seeds_;
   Journal& journal_;
   TrialObserver* observer_;
   std::vector<TrialRecord> records_;
   const PlanRuns* runs_ = nullptr;
+  std::size_t wanted_ = 0;
+  std::map<std::uint64_t, TrialRecord> ahead_;
 };
 
 }  // namespace
@@ -416,13 +458,18 @@ PlanResult run_plan(const PlanConfig& plan, const config::Condition& condition, 
   StudyOptions recorded = options;
   recorded.observer = &recorder;
   PlanResult result = follow_plan(plan, condition, recorder.records());
-  for (bool goes_on = true; goes_on && !result.wanted.empty();) {
+  tasks::LoadedData data;
+  const std::size_t values_at_once = batch_width(options.threads) / plan.seeds;
+  for (bool goes_on = true; goes_on && !result.wanted.empty();
+       result = follow_plan(plan, condition, recorder.records())) {
+    if (recorder.keep_runs_made_ahead(result.wanted.front())) continue;
     const bool is_check = result.meets && config::number_in_base_unit(result.wanted.front()) == result.meets->number;
-    const PlanRuns runs{plan, subject, result.wanted, recorder.records(), is_check ? plan.seeds : 0};
-    recorder.watch(runs);
-    Journal own = Journal::in_memory();
-    goes_on = run_study(runs, estimate_cells(runs), own, recorded);
-    result = follow_plan(plan, condition, recorder.records());
+    std::vector<config::Value> values = result.wanted;
+    if (!is_check && result.meets && result.fails && values_at_once > 1)
+      for (config::Value& later : later_middles(plan, result, values_at_once - 1)) values.push_back(std::move(later));
+    const PlanRuns runs{plan, subject, std::move(values), recorder.records(), is_check ? plan.seeds : 0};
+    recorder.watch(runs, result.wanted.size());
+    goes_on = run_search_step(runs, estimate_cells(runs), recorded, data);
   }
   journal.sync();
   return result;

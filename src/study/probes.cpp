@@ -10,6 +10,7 @@
 #include "experiment/summary/coordinator_load.hpp"
 #include "experiment/summary/equal_miners.hpp"
 #include "experiment/summary/lost_work.hpp"
+#include "study/batch/study_ranks.hpp"
 #include "study/candidates.hpp"
 #include "study/graph_candidates.hpp"
 #include "study/own_work_trials.hpp"
@@ -53,30 +54,28 @@ enum ProbeValue : std::size_t {
 };
 
 std::uint64_t probe_number(std::uint64_t nodes, std::uint64_t repetition, const std::vector<config::Override>& set) {
-  std::string text = fmt::format("{} {}", nodes, repetition);
-  for (const config::Override& change : set)
-    text += fmt::format(" {}={}", config::pointer_of(change.path), config::to_json(change.value));
-  return search_trial_number(text);
+  return search_trial_number(fmt::format("{} {}{}", nodes, repetition, text_of_changes(set)));
 }
 
 // Independent runs, with the measures of a scaling study. It passes on the record of each under the run's own number.
 class ProbeBatch final : public Study, public TrialObserver {
  public:
   struct Run {
-    std::uint64_t number = 0, repetition = 0;
-    experiment::ExperimentConfig config;
+    std::uint64_t number = 0, repetition = 0, cell = 0;
   };
   using Store = std::function<void(TrialRecord record, std::uint64_t nodes)>;
 
-  ProbeBatch(const ScaleStudy& study, std::vector<Run> runs, Store store)
-      : study_(study), runs_(std::move(runs)), store_(std::move(store)) {}
+  ProbeBatch(const ScaleStudy& study, std::vector<experiment::ExperimentConfig> cells, std::vector<Run> runs,
+             Store store)
+      : study_(study), cells_(std::move(cells)), runs_(std::move(runs)), store_(std::move(store)) {}
 
-  [[nodiscard]] std::uint64_t cell_count() const override { return runs_.size(); }
+  [[nodiscard]] std::uint64_t cell_count() const override { return cells_.size(); }
   [[nodiscard]] std::uint64_t trial_count() const override { return runs_.size(); }
   [[nodiscard]] Trial trial(std::uint64_t index) const override {
-    return {index, runs_[index].repetition, runs_[index].config.seed + runs_[index].repetition};
+    const Run& one = runs_[index];
+    return {one.cell, one.repetition, cells_[one.cell].seed + one.repetition};
   }
-  [[nodiscard]] experiment::ExperimentConfig config(std::uint64_t cell) const override { return runs_[cell].config; }
+  [[nodiscard]] experiment::ExperimentConfig config(std::uint64_t cell) const override { return cells_[cell]; }
   [[nodiscard]] std::vector<std::optional<double>> measure(const Trial& trial,
                                                            const experiment::ExperimentConfig& config,
                                                            const experiment::RunResult& result) const override {
@@ -91,18 +90,18 @@ class ProbeBatch final : public Study, public TrialObserver {
     }
     TrialRecord numbered = record;
     numbered.trial = runs_[record.trial].number;
-    store_(std::move(numbered), runs_[record.trial].config.miner_count());
+    store_(std::move(numbered), cells_[runs_[record.trial].cell].miner_count());
   }
 
-  void run(StudyOptions options) {
+  void run(StudyOptions options, tasks::LoadedData& data) {
     options.observer = this;
-    if (runs_.size() == 1) options.order = StudyOptions::Order::one_at_a_time;  // It then has all threads.
+    const bool may_overlap =
+        runs_.size() > 1 && (options.order == StudyOptions::Order::concurrent || ranks_of_study().count() > 1);
+    std::vector<CellEstimate> estimates =
+        may_overlap ? estimate_cells(*this) : std::vector<CellEstimate>(cells_.size());
     // These runs are not timed, so they need no warming up, which a short estimate would cause.
-    const std::vector<CellEstimate> estimates = options.order == StudyOptions::Order::one_at_a_time
-                                                    ? std::vector<CellEstimate>(runs_.size(), {.seconds = 1})
-                                                    : estimate_cells(*this);
-    Journal unstored = Journal::in_memory();
-    (void)run_study(*this, estimates, unstored, options);
+    for (CellEstimate& estimate : estimates) estimate.seconds = 1;
+    (void)run_search_step(*this, estimates, options, data);
     if (lacks_memory_) throw RunError(kLackOfMemory);
   }
 
@@ -110,6 +109,7 @@ class ProbeBatch final : public Study, public TrialObserver {
   static constexpr const char* kLackOfMemory = "out of memory";
 
   const ScaleStudy& study_;
+  std::vector<experiment::ExperimentConfig> cells_;
   std::vector<Run> runs_;
   Store store_;
   bool lacks_memory_ = false;
@@ -134,6 +134,13 @@ void append_target_values(const experiment::RunResult& result, const ScaleStudy&
 }
 
 }  // namespace
+
+std::string text_of_changes(const std::vector<config::Override>& set) {
+  std::string text;
+  for (const config::Override& change : set)
+    text += fmt::format(" {}={}", config::pointer_of(change.path), config::to_json(change.value));
+  return text;
+}
 
 // A `stop_when` on time, bytes or faults only ends the run.
 std::optional<config::Condition> target_of(const ScaleStudy& study) {
@@ -254,21 +261,28 @@ Probes::Probes(const ScaleStudy& study, std::span<const TrialRecord> records, co
 void Probes::prepare(std::span<const ProbeRequest> batch) {
   if (simulator_ == nullptr || simulator_->options.stop.stop_requested()) return;
   std::vector<ProbeBatch::Run> runs;
+  std::vector<experiment::ExperimentConfig> cells;
+  std::map<std::uint64_t, std::size_t> cell_of;  // by the number under the first seed
   for (const auto& [nodes, repetition, set] : batch) {
     const std::uint64_t number = probe_number(nodes, repetition, set);
     if (known_.contains(number) || std::ranges::count(runs, number, &ProbeBatch::Run::number) > 0) continue;
     try {
-      runs.push_back({number, repetition, with_overrides(base_of_size(study_, nodes), set)});
-      runs.back().config.runtime.threads = study_.threads().back();
-      skip_work(runs.back().config, study_.work_outline());
+      const std::uint64_t key = probe_number(nodes, 0, set);
+      if (!cell_of.contains(key)) {
+        cells.push_back(with_overrides(base_of_size(study_, nodes), set));
+        cells.back().runtime.threads = study_.threads().back();
+        skip_work(cells.back(), study_.work_outline());
+        cell_of[key] = cells.size() - 1;
+      }
+      runs.push_back({number, repetition, cell_of[key]});
     } catch (const UserError& error) {
       store({.trial = number, .failure = error.lines().front(), .digest = {}, .values = {}, .cost = {}}, nodes);
     }
   }
   if (runs.empty()) return;
-  ProbeBatch together{study_, std::move(runs),
+  ProbeBatch together{study_, std::move(cells), std::move(runs),
                       [this](TrialRecord record, std::uint64_t nodes) { store(std::move(record), nodes); }};
-  together.run(simulator_->options);
+  together.run(simulator_->options, data_);
 }
 
 std::optional<Probe> Probes::run(const ProbeRequest& request) {

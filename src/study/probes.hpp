@@ -3,11 +3,13 @@
 #pragma once
 
 #include "stakemine/study/limit_search.hpp"
+#include "stakemine/tasks/loaded_data.hpp"
 
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <span>
+#include <string>
 #include <vector>
 
 namespace stakemine::study {
@@ -55,6 +57,9 @@ struct ProbeRequest {
   std::vector<config::Override> set{};
 };
 
+/// Equal changes have equal texts.
+[[nodiscard]] std::string text_of_changes(const std::vector<config::Override>& set);
+
 class Probes {
  public:
   struct Simulator {
@@ -81,6 +86,7 @@ class Probes {
   const Simulator* simulator_;
   std::map<std::uint64_t, std::optional<Probe>> known_;  ///< by the number of the trial
   std::map<std::uint64_t, std::optional<Probe>> curve_;  ///< by size
+  tasks::LoadedData data_;
   std::uint64_t missing_ = 0;
   double simulated_nodes_ = 0;
 };

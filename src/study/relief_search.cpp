@@ -91,12 +91,15 @@ Candidates ReliefSearch::work_by_speed() const {
 
 std::vector<LimitGain> ReliefSearch::measure_limits() {
   const std::vector<Limit> released = limits_of(config_);
+  std::vector<Candidates> others = limits_;
+  std::erase_if(others, [&](const Candidates& limit) {
+    return std::ranges::any_of(released, [&](Limit one) { return name_of(one) == limit.front().limit(); });
+  });
+  judge_.prepare_factors(others);
   std::vector<LimitGain> gains;
-  for (const Candidates& limit : limits_) {
-    const std::string_view name = limit.front().limit();
-    if (std::ranges::any_of(released, [&](Limit other) { return name_of(other) == name; })) continue;
-    if (const auto factor = judge_.factor(limit)) gains.push_back({std::string{name}, *factor, overrides_of(limit)});
-  }
+  for (const Candidates& limit : others)
+    if (const auto factor = judge_.factor(limit))
+      gains.push_back({std::string{limit.front().limit()}, *factor, overrides_of(limit)});
   return gains;
 }
 

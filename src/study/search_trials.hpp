@@ -5,6 +5,7 @@
 #include "stakemine/core/digest.hpp"
 #include "stakemine/experiment/judgement.hpp"
 #include "stakemine/study/study.hpp"
+#include "stakemine/tasks/loaded_data.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -34,5 +35,9 @@ template <class Enum>
 /// As check_cells(), but it refuses nothing. If a cell is invalid or too large, the runs take place one at a time, and
 /// the records of those that fail say why.
 [[nodiscard]] std::vector<CellEstimate> estimate_cells(const Study& study);
+
+/// As run_study(), for one step of a search. Only the observer gets the records. \param data is shared by all steps.
+[[nodiscard]] bool run_search_step(const Study& step, const std::vector<CellEstimate>& estimates,
+                                   const StudyOptions& options, tasks::LoadedData& data);
 
 }  // namespace stakemine::study

@@ -4,18 +4,20 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/free_memory.hpp"
-#include "stakemine/engine/workers.hpp"
+#include "stakemine/core/interruption.hpp"
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/study/journal.hpp"
 #include "stakemine/tasks/loaded_data.hpp"
 
+#include "study/batch/batch.hpp"
+#include "study/batch/study_ranks.hpp"
 #include "study/own_work_trials.hpp"
 #include "study/process_meter.hpp"
+#include "study/search_trials.hpp"
 
 #include <algorithm>
 #include <charconv>
 #include <chrono>
-#include <functional>
 #include <new>
 #include <utility>
 
@@ -29,24 +31,32 @@ using SteadyClock = std::chrono::steady_clock;
 class StudyLoop {
  public:
   StudyLoop(const Study& study, const std::vector<CellEstimate>& estimates, Journal& journal,
-            const StudyOptions& options)
+            const StudyOptions& options, tasks::LoadedData& data)
       : study_(study),
         estimates_(estimates),
         journal_(journal),
         options_(options),
-        workers_(engine::worker_count(options.threads)),
-        memory_bytes_(options.memory_limit_bytes.value_or(usable_memory_bytes())) {
+        workers_(batch_threads(options.threads)),
+        memory_bytes_(options.memory_limit_bytes.value_or(usable_memory_bytes())),
+        data_(data) {
     STAKEMINE_ASSERT(estimates.size() == study.cell_count());
   }
 
   bool run() {
     const std::vector<std::uint64_t> pending = pending_trials();
     warm_up(pending);
-    std::vector<std::uint64_t> small, large;
-    for (const std::uint64_t trial : pending) (fits_beside_others(trial) ? small : large).push_back(trial);
-    const bool is_complete = run_all(small, workers_) && run_all(large, 1);
+    const RunBatch batch{.count = pending.size(),
+                         .needs = [&](std::size_t place) { return needs_of(pending[place]); },
+                         .run =
+                             [&](const RunGrant& grant, Archive& result) {
+                               std::optional<TrialRecord> record = run_trial(pending[grant.index], grant);
+                               if (!record) throw Interrupted{};
+                               serialize_record(*record, result);
+                             },
+                         .store = [this](std::size_t /*place*/, Archive& result) { store(result); }};
+    const bool is_complete = run_batch(batch, {workers_, memory_bytes_, options_.stop});
     journal_.sync();
-    return is_complete && !interrupted_;
+    return is_complete;
   }
 
  private:
@@ -71,25 +81,33 @@ class StudyLoop {
     if (options_.order != StudyOptions::Order::one_at_a_time || pending.empty()) return;
     // The estimate does not know what a user's own work costs.
     if (simulated_work_of(study_.config(study_.trial(pending.front()).cell)) != nullptr) return;
-    if (seconds_of(pending.front()) < kCheapS) (void)run_trial(pending.front(), 1);
+    if (seconds_of(pending.front()) < kCheapS) (void)run_trial(pending.front(), {.threads = workers_, .is_alone = true});
   }
 
   double seconds_of(std::uint64_t trial) const { return estimates_[study_.trial(trial).cell].seconds; }
 
-  bool fits_beside_others(std::uint64_t trial) const {
-    if (options_.order == StudyOptions::Order::one_at_a_time) return false;
-    return estimates_[study_.trial(trial).cell].memory_bytes * workers_ <= memory_bytes_;
+  RunNeeds needs_of(std::uint64_t trial) const {
+    const std::uint64_t cell = study_.trial(trial).cell;
+    RunNeeds needs{.memory_bytes = estimates_[cell].memory_bytes};
+    if (options_.order != StudyOptions::Order::one_at_a_time) return needs;
+    needs.isolation = RunNeeds::Isolation::process;
+    if (ranks_of_study().count() == 1) return needs;
+    // Other ranks would distort the rounds of the wall clock, and take the cores of further threads.
+    const auto runtime = study_.config(cell).runtime;
+    if (runtime.clock == experiment::Clock::wall || runtime.threads > workers_)
+      needs.isolation = RunNeeds::Isolation::machine;
+    return needs;
   }
 
-  bool run_all(const std::vector<std::uint64_t>& trials, unsigned threads) {
-    return engine::run_jobs(trials.size(), threads, options_.stop, [&](std::uint64_t place) -> std::function<void()> {
-      auto record = run_trial(trials[place], threads);
-      return [this, record = std::move(record)] { store(record); };
-    });
+  static std::uint32_t threads_of(const experiment::ExperimentConfig& config, const RunGrant& grant) {
+    const std::uint32_t wanted = config.runtime.threads == 0 ? grant.threads : config.runtime.threads;
+    if (grant.is_alone) return wanted;
+    // On the wall clock, the size of the batch must not change a result.
+    return config.runtime.clock == experiment::Clock::wall ? 1 : std::min(wanted, grant.threads);
   }
 
-  // Returns nullopt if the trial was interrupted. `concurrent_trials` is the number of trials that run at once.
-  std::optional<TrialRecord> run_trial(std::uint64_t index, unsigned concurrent_trials) const {
+  // Returns nullopt if the trial was interrupted.
+  std::optional<TrialRecord> run_trial(std::uint64_t index, const RunGrant& grant) const {
     const Trial trial = study_.trial(index);
     TrialRecord record;
     record.trial = index;
@@ -102,11 +120,9 @@ class StudyLoop {
       config.seed = trial.seed;
       if (options_.asks_only_times) skip_measured_work(config);
       if (!config.runtime.memory_limit_bytes) config.runtime.memory_limit_bytes = memory_bytes_;
-      if (concurrent_trials > 1) config.runtime.threads = 1;
-      // A run must not take all cores of a machine on which the study was given only some.
-      if (!is_measured && config.runtime.threads == 0) config.runtime.threads = workers_;
+      config.runtime.threads = threads_of(config, grant);
       std::optional<ProcessMeter> meter;
-      if (concurrent_trials == 1) meter.emplace();
+      if (grant.is_alone) meter.emplace();
       const experiment::RunResult result = experiment::simulate(config, {.stop = options_.stop,
                                                                          .wanted_rounds = study_.wanted_rounds(),
                                                                          .target_accuracy = options_.target_accuracy,
@@ -136,15 +152,13 @@ class StudyLoop {
     return record;
   }
 
-  void store(const std::optional<TrialRecord>& record) {
-    if (!record) {
-      interrupted_ = true;
-      return;
-    }
-    journal_.append(*record);
-    done_s_ += seconds_of(record->trial);
+  void store(Archive& result) {
+    TrialRecord record;
+    serialize_record(record, result);
+    journal_.append(record);
+    done_s_ += seconds_of(record.trial);
     if (options_.observer != nullptr)
-      options_.observer->trial_finished(*record, std::min(1.0, work_s_ > 0 ? done_s_ / work_s_ : 1.0));
+      options_.observer->trial_finished(record, std::min(1.0, work_s_ > 0 ? done_s_ / work_s_ : 1.0));
   }
 
   const Study& study_;
@@ -153,9 +167,8 @@ class StudyLoop {
   const StudyOptions& options_;
   unsigned workers_;
   double memory_bytes_;
-  mutable tasks::LoadedData data_;
+  tasks::LoadedData& data_;
   double work_s_ = 0, done_s_ = 0;
-  bool interrupted_ = false;
 };
 
 }  // namespace
@@ -181,7 +194,14 @@ bool contains(const Part& part, const Study& study, std::uint64_t trial) {
 
 bool run_study(const Study& study, const std::vector<CellEstimate>& estimates, Journal& journal,
                const StudyOptions& options) {
-  return StudyLoop{study, estimates, journal, options}.run();
+  tasks::LoadedData data;
+  return StudyLoop{study, estimates, journal, options, data}.run();
+}
+
+bool run_search_step(const Study& step, const std::vector<CellEstimate>& estimates, const StudyOptions& options,
+                     tasks::LoadedData& data) {
+  Journal unstored = Journal::in_memory();
+  return StudyLoop{step, estimates, unstored, options, data}.run();
 }
 
 }  // namespace stakemine::study

@@ -234,6 +234,13 @@ class Ranks(InFolder):
         self.assertIn("round 2, miner 2", self.call(*command, mistake="compute", status=1))
         self.assertEqual(len(self.stored("state")), 1)
 
+    def test_a_study_on_two_ranks_equals_that_of_one(self) -> None:
+        study = (TRIAL, "scale", "network.json", "--nodes", "2,8", "--repetitions", 2, "--out")
+        self.call(*study, "alone")
+        self.call(*on_ranks(2), *study, "out")
+        for name in ("scale.csv", "limits.csv"):
+            self.assertEqual((self.folder / "out" / name).read_text(), (self.folder / "alone" / name).read_text())
+
 
 class Installed(InFolder):
     def test_the_tutorial(self) -> None:

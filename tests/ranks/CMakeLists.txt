@@ -17,3 +17,10 @@ endforeach()
 # Every shipped config in 60 ways, and 20 kills: ctest -C long -R Ranks.Long
 add_test(NAME Ranks.Long COMMAND ${ranks_test} Long CONFIGURATIONS long)
 set_tests_properties(Ranks.Long PROPERTIES LABELS long TIMEOUT 7200)
+
+stakemine_add_test_with_tools(NAME Ranks.Studies TOOLS open-mpi
+  COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/studies_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Ranks.Studies PROPERTIES TIMEOUT 300)
+add_test(NAME Ranks.Slurm CONFIGURATIONS slurm
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/with_slurm python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/slurm_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Ranks.Slurm PROPERTIES LABELS slurm TIMEOUT 900 SKIP_RETURN_CODE 77)

@@ -54,7 +54,8 @@ stakemine_test(NAME soak_test
   LIBRARIES stakemine_test_program
   LONG_LABEL soak)
 # Needs root and the Debian packages slurm-wlm and munge. Run it with: ctest -C slurm -L slurm
-add_test(NAME SlurmSweep COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/slurm_sweep.sh $<TARGET_FILE:stakemine>
+add_test(NAME SlurmSweep COMMAND ${PROJECT_SOURCE_DIR}/tests/ranks/with_slurm
+  ${CMAKE_CURRENT_SOURCE_DIR}/slurm_sweep.sh $<TARGET_FILE:stakemine>
   ${PROJECT_SOURCE_DIR}/tools/slurm/sweep.sbatch CONFIGURATIONS slurm)
 set_tests_properties(SlurmSweep PROPERTIES LABELS slurm SKIP_RETURN_CODE 77 TIMEOUT 600)
 if(NOT STAKEMINE_SANITIZE)

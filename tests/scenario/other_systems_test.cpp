@@ -207,10 +207,9 @@ TEST_F(OtherSystem, CopiesThatWouldAllDoTheSameWorkAreRefused) {
   };
   const std::string srun = "SLURM_STEP_NUM_TASKS=4";
   expect_refusal(run({}, {srun}), "--mpi=pmix");
-  for (const std::string& launcher : Words{srun, "OMPI_COMM_WORLD_SIZE=4", "PMI_SIZE=4"}) {
-    expect_refusal(start({"sweep", sweep, "--out", out}, {launcher}), "--part K/4");
-    expect_refusal(start({"scale", network, "--nodes", "2,4", "--out", out}, {launcher}), "start one");
-  }
+  expect_refusal(start({"sweep", sweep, "--out", out}, {srun}), "--mpi=pmix");
+  for (const std::string& launcher : Words{srun, "OMPI_COMM_WORLD_SIZE=4", "PMI_SIZE=4"})
+    expect_refusal(start({"stress", network, "--out", out}, {launcher}), "start one");
   expect_done(run({}, {srun, "STAKEMINE_MPI=off"}));
   expect_done(run({"--force"}, {"SLURM_NTASKS=4", "SLURM_PROCID=0"}));  // a batch script, without srun
   fs::remove_all(out);

@@ -4,7 +4,7 @@ stakemine_test(NAME study_test
           limit_search_test.cpp relief_test.cpp tree_advice_test.cpp tree_runs_test.cpp
   LIBRARIES stakemine::study fmt::fmt)
 # Whole studies on several threads, by themselves: ThreadSanitizer watches these.
-stakemine_test(NAME study_threads_test SOURCES study_test.cpp LIBRARIES stakemine::study fmt::fmt)
+stakemine_test(NAME study_threads_test SOURCES batch_test.cpp study_test.cpp LIBRARIES stakemine::study fmt::fmt)
 if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the program.
   foreach(script folders answers scaling brute_force)
     add_test(NAME study.${script} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${script}_test.py $<TARGET_FILE:stakemine>)

@@ -63,6 +63,18 @@ class Case(StudyCase):
 
 
 class Curve(Case):
+    def test_a_target_may_be_a_percentage(self):
+        share, percentage = (self.scale(LEARNING, "2", "--no-advice", "--target", x, out=x) for x in ("0.57", "57%"))
+        self.assertEqual(share.split("Page:")[0], percentage.split("Page:")[0])
+        self.assertEqual(self.read("0.57/scale.json"), self.read("57%/scale.json"))
+        share, percentage = (self.plain(LEARNING, "--target", x)["time_to_target_s"] for x in ("0.57", "57 %"))
+        self.assertEqual(share, percentage)
+
+    def test_lost_work_is_reassigned_if_that_is_quick(self):
+        # The round waits 10 s for the deadline in any case, and the lost half of the work takes 0.1 s.
+        lost = BUSY | {"protocol": {"deadline": 10}, "miners": [{"count": 50}, {"count": 50, "speed": 1}]}
+        self.assertIn("/protocol/reassign=1", self.scale(lost, "100", "--verbose"))
+
     def test_a_fixed_job_names_its_fastest_size(self):
         text = self.scale(BUSY, "10,100,1000", "--no-advice")
         self.assertRegex(text, "^100 nodes are fastest: a round takes 203 ms. More nodes are slower: with 1,000, a ")

@@ -35,7 +35,7 @@ add_library(stakemine_commands STATIC
   sweep_command.cpp terminal.cpp validate_command.cpp calc/examples.cpp incentives_command.cpp inspect_command.cpp predict_command.cpp
   profile_command.cpp
   whatif_command.cpp help_command.cpp hub_command.cpp
-  ranks/cost_estimate.cpp ranks/launched_ranks.cpp ranks/watchdog.cpp plan_command.cpp)
+  ranks/cost_estimate.cpp ranks/launched_ranks.cpp ranks/launched_study.cpp ranks/watchdog.cpp plan_command.cpp)
 target_include_directories(stakemine_commands PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(stakemine_commands PUBLIC stakemine::report
   PRIVATE stakemine_calc stakemine_figures stakemine_hub $<BUILD_INTERFACE:CLI11::CLI11> fmt::fmt)

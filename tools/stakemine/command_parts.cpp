@@ -102,12 +102,20 @@ double parse_seconds(const std::string& text, std::string_view option, double le
   return duration_s;
 }
 
+double parse_target(const std::string& text) {
+  if (double number = 0; config::parse_number(text, number)) return number;
+  if (const std::optional<double> share = config::parse_quantity(text, config::Dimension::share)) return *share;
+  throw UserError(
+      fmt::format("--target: \"{}\" is not legal; expected a test accuracy from 0 to 1, such as 0.93 or 93%", text));
+}
+
 StudyTerminal::StudyTerminal(const StudyArguments& arguments, std::FILE* results)
     : style_(arguments.quiet ? report::ProgressStyle{.form = report::ProgressStyle::Form::silent}
                              : report::ProgressStyle::detect(STDERR_FILENO)),
-      status_(style_, 0) {
+      status_(style_, 0),
+      stop_(arguments.stop) {
   if (arguments.resume && arguments.force) throw UserError("--resume and --force: expected one of the two");
-  options_.out = arguments.out;
+  if (arguments.reports) options_.out = arguments.out;
   options_.start = arguments.resume  ? report::StudyStart::resume
                    : arguments.force ? report::StudyStart::replace
                                      : report::StudyStart::fresh;

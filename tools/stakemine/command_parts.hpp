@@ -48,6 +48,9 @@ void print_error(const std::exception& error);
 /// Parses seconds or a duration with a unit, such as "2 min". \throws UserError that names the option.
 [[nodiscard]] double parse_seconds(const std::string& text, std::string_view option, double least_s);
 
+/// Parses a test accuracy, such as 0.93 or 93%. \throws UserError
+[[nodiscard]] double parse_target(const std::string& text);
+
 /// Connects the job of a study (report/study_job.hpp) with the terminal: its options, its messages and Ctrl-C.
 class StudyTerminal {
  public:
@@ -61,9 +64,9 @@ class StudyTerminal {
   /// Runs the job until it ends or the user presses Ctrl-C, and returns its result.
   template <class Job>
   [[nodiscard]] auto run(Job& job) {
-    if (!handler_) handler_.emplace(interrupt_);
+    if (!handler_ && !stop_) handler_.emplace(interrupt_);
     const StatusLine::Timer timer{status_};
-    return job.run(interrupt_.get_token());
+    return job.run(stop_.value_or(interrupt_.get_token()));
   }
 
  private:
@@ -72,6 +75,7 @@ class StudyTerminal {
   report::ProgressStyle style_;
   StatusLine status_;
   report::StudyJobOptions options_;
+  std::optional<std::stop_token> stop_;
   std::stop_source interrupt_;
   std::optional<engine::InterruptHandler> handler_;
 };

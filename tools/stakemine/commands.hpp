@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,10 @@ struct StudyArguments {
   std::string out;
   bool resume = false, force = false, quiet = false;
   std::vector<std::string> command_line;
+  std::string watchdog = "10 s";
+  std::string part{};                     ///< of a sweep, such as "3/16"; empty: everything
+  bool reports = true;                    ///< false on a rank that leaves files and results to the first one
+  std::optional<std::stop_token> stop{};  ///< absent: the command handles Ctrl-C itself
 };
 
 struct ScaleArguments {
@@ -58,7 +63,6 @@ struct SweepArguments {
   std::vector<std::string> sets;
   std::optional<std::uint32_t> threads;
   std::optional<double> target;
-  std::string part;  ///< such as "3/16"; empty: everything
   StudyArguments study;
 };
 int sweep_command(const SweepArguments& arguments);

@@ -21,7 +21,7 @@ int incentives_command(const IncentivesArguments& arguments) {
   if (!arguments.study.quiet) advise_profile(arguments.config, arguments.sets);
 
   const report::IncentivesJobResult done = terminal.run(job);
-  if (done.report && arguments.json)
+  if (done.report && arguments.json && arguments.study.reports)
     print_json([&](std::ostream& out) { report::write_incentives_json(out, *done.report); });
   if (done.report && !arguments.study.quiet)
     fmt::print(stderr, "  tried        {} in {}, {} on {}\n  report       {}/report.html\n",

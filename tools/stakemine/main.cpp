@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/command_parts.hpp"
 #include "stakemine/commands.hpp"
-#include "stakemine/config/csv.hpp"
 #include "stakemine/config/shipped_configs.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/input_notes.hpp"
 #include "stakemine/help_command.hpp"
 #include "stakemine/profile_command.hpp"
 #include "stakemine/ranks/launched_ranks.hpp"
+#include "stakemine/ranks/launched_study.hpp"
 #include "stakemine/shard_work.hpp"
 #include "stakemine/terminal.hpp"
 
@@ -30,6 +30,7 @@
 #include <string_view>
 
 #include <CLI/CLI.hpp>
+#include <fmt/core.h>
 
 namespace stakemine::tools {
 namespace {
@@ -54,13 +55,10 @@ CLI::Option* add_number(CLI::App& app, const std::string& name, Target& number, 
   return app.add_option(name, read, help)->type_name("UINT");
 }
 
-// CLI11 alone would also accept hexadecimal numbers.
 template <class Target>
 CLI::Option* add_target(CLI::App& app, Target& accuracy, const std::string& help) {
-  return app.add_option("--target", accuracy, help)->each([](const std::string& text) {
-    if (double number = 0; !config::parse_number(text, number))
-      throw UserError("--target: \"" + text + "\" is not legal; expected a test accuracy from 0 to 1");
-  });
+  const auto read = [&accuracy](const std::string& text) { accuracy = parse_target(text); };
+  return app.add_option_function<std::string>("--target", read, help)->type_name("FLOAT");
 }
 
 void add_run(CLI::App& app, RunArguments& arguments) {
@@ -100,6 +98,8 @@ void add_run(CLI::App& app, RunArguments& arguments) {
 void add_study(CLI::App& app, StudyArguments& arguments, const std::string& name) {
   app.add_option("--out", arguments.out, "The folder of the study (default: runs/" + name + "-<k>)")->type_name("DIR");
   app.add_flag("--resume", arguments.resume, "Continue an interrupted run of the same study");
+  app.add_option("--watchdog", arguments.watchdog, "Under mpirun or srun: how long a rank may be silent (default: 10 s)")
+      ->type_name("SECONDS");
   app.add_flag("--force", arguments.force, "Start the study again if its folder exists");
   app.add_flag("--quiet", arguments.quiet, "Print no progress and no summary");
 }
@@ -143,7 +143,7 @@ void add_sweep(CLI::App& app, SweepArguments& arguments) {
              "Report when the test accuracy reaches this value, instead of the sweep file's target");
   sweep
       .add_option(
-          "--part", arguments.part,
+          "--part", arguments.study.part,
           "Run only this part of the sweep. All parts share --out, at once or one after another, on any machine; "
           "then join them with `stakemine report DIR`")
       ->type_name("K/N");
@@ -183,7 +183,7 @@ void add_whatif(CLI::App& app, WhatIfArguments& arguments) {
       ->required()
       ->type_name("/POINTER=V1,V2,...")
       ->allow_extra_args(false);
-  add_target(whatif, arguments.target, "The test accuracy to reach")->capture_default_str();
+  add_target(whatif, arguments.target, "The test accuracy to reach")->default_str(fmt::format("{}", arguments.target));
   add_number(whatif, "--seeds", arguments.seeds, "Number of seeds for each combination")
       ->default_str(std::to_string(arguments.seeds));
   whatif.add_option("--set", arguments.sets, "Set one value of the config (null: its default); may be repeated")
@@ -399,9 +399,7 @@ int print_schema(const SchemaArguments& schema) {
 
 bool simulates_in_one_process(const CLI::App& command) {
   const std::string& name = command.get_name();
-  if (name == "sweep") return command.count("--part") == 0;
-  return name == "scale" || name == "plan" || name == "incentives" || name == "whatif" || name == "stress" ||
-         name == "hub" || name == "profile";
+  return name == "whatif" || name == "stress" || name == "hub" || name == "profile";
 }
 
 int dispatch(int argc, char** argv) {
@@ -420,10 +418,10 @@ int dispatch(int argc, char** argv) {
   };
   const std::vector<std::string> command_line(argv, argv + argc);
   add(add_run, run_command).command_line = command_line;
-  add(add_scale, scale_command).study.command_line = command_line;
-  add(add_sweep, sweep_command).study.command_line = command_line;
-  add(add_plan, plan_command).study.command_line = command_line;
-  add(add_incentives, incentives_command).study.command_line = command_line;
+  add(add_scale, on_launched_ranks(scale_command)).study.command_line = command_line;
+  add(add_sweep, on_launched_ranks(sweep_command)).study.command_line = command_line;
+  add(add_plan, on_launched_ranks(plan_command)).study.command_line = command_line;
+  add(add_incentives, on_launched_ranks(incentives_command)).study.command_line = command_line;
   add(add_whatif, whatif_command).command_line = command_line;
   add(add_hub, hub_command);
   add(add_stress, stress_command).command_line = command_line;

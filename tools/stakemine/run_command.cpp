@@ -138,10 +138,9 @@ int run_and_print(const RunArguments& arguments, const experiment::ExperimentCon
 }  // namespace
 
 int run_command(const RunArguments& arguments) {
-  constexpr double kShortestWatchdog_s = 0.5;
-  const double watchdog_s = parse_seconds(arguments.watchdog, "--watchdog", kShortestWatchdog_s);
+  const double watchdog_s = parse_watchdog(arguments.watchdog);
   const std::stop_source interrupt;
-  MessagePort* const port = open_port_if_launched();
+  MessagePort* const port = open_port_if_launched(Polling::yields_core);
   if (port == nullptr) {
     const experiment::ExperimentConfig config = config_of(arguments);
     if (config.runtime.threads == 1) platform::use_single_heap();

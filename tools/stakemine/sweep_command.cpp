@@ -18,7 +18,7 @@ int sweep_command(const SweepArguments& arguments) {
   if (arguments.target) overrides.push_back({{"target"}, *arguments.target});
   report::SweepOptions how;
   how.threads = arguments.threads.value_or(0);
-  if (!arguments.part.empty()) how.part = study::Part::parse(arguments.part);
+  if (!arguments.study.part.empty()) how.part = study::Part::parse(arguments.study.part);
   StudyTerminal terminal{arguments.study};
   report::SweepJob job{study::read_sweep_config(arguments.sweep, overrides), how, terminal.options()};
   if (!arguments.study.quiet) std::fputs(job.plan().c_str(), stderr);

@@ -102,6 +102,11 @@ std::optional<std::string>& held_notes() {
   return lines;
 }
 
+bool& drops_notes() {
+  static bool drops = false;
+  return drops;
+}
+
 }  // namespace
 
 // The C library of GNU lets a program assign to its standard streams.
@@ -113,7 +118,12 @@ void filter_standard_streams() {
   std::clog.rdbuf(&filtered_errors());
 }
 
+void drop_notes() {
+  drops_notes() = true;
+}
+
 void print_note(std::string_view line) {
+  if (drops_notes()) return;
   if (held_notes()) {
     *held_notes() += printable(line) + '\n';
     return;

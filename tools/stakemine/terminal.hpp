@@ -14,6 +14,8 @@ void filter_standard_streams();
 
 /// Prints one line to standard error, in place of a status line. A line break within it becomes `?`.
 void print_note(std::string_view line);
+/// From here on, print_note() prints nothing. This is for a rank whose notes the first rank prints too.
+void drop_notes();
 
 /// While it lives, print_note() keeps its lines back. They are printed at its end. There is one at a time.
 class HeldNotes {

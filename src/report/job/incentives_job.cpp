@@ -2,7 +2,6 @@
 #include "stakemine/report/incentives_job.hpp"
 
 #include "stakemine/core/interruption.hpp"
-#include "stakemine/engine/workers.hpp"
 #include "stakemine/game/play.hpp"
 #include "stakemine/report/advice.hpp"
 #include "stakemine/report/incentives_report.hpp"
@@ -12,6 +11,7 @@
 #include "report/job/study_session.hpp"
 #include "report/text/incentives_words.hpp"
 #include "report/text/labelled_lines.hpp"
+#include "study/batch/batch.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -155,7 +155,7 @@ IncentivesJob::IncentivesJob(experiment::ExperimentConfig config, std::optional<
                              StudyJobOptions options)
     : config_(std::move(config)),
       options_(std::move(options)),
-      threads_(engine::worker_count(threads.value_or(config_.runtime.threads))),
+      threads_(study::batch_threads(threads.value_or(config_.runtime.threads))),
       inputs_(config_.files) {
   game::check_changes(config_);
 }

@@ -2,9 +2,7 @@
 #include "stakemine/report/run_job.hpp"
 
 #include "stakemine/config/input_files.hpp"
-#include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/platform.hpp"
 #include "stakemine/core/versions.hpp"
 #include "stakemine/engine/ticker.hpp"
 #include "stakemine/experiment/checkpoints.hpp"
@@ -19,6 +17,7 @@
 #include "experiment/run/slow_parts.hpp"
 #include "experiment/run/wall_run.hpp"
 #include "report/job/failed_write.hpp"
+#include "report/job/same_ranks.hpp"
 #include "report/store/history_file.hpp"
 #include "report/store/library_command.hpp"
 #include "tasks/own/started_work.hpp"
@@ -68,19 +67,7 @@ void check_ranks(Ranks& ranks, const experiment::ExperimentConfig& config, const
   if (config.runtime.clock == experiment::Clock::wall)
     throw UserError(
         fmt::format("{}: /runtime/clock: several ranks need simulated time; expected \"virtual\"", config.file));
-  std::vector<NamedHash> own = parse_hashes(run_identity(config, manifest));
-  own.push_back({"program file", hash_file(platform::program_file())});
-  own.push_back({"processor", fmt::format("{:016x}", hash_text(platform::processor_model()))});
-  own.push_back({"C library", fmt::format("{:016x}", hash_text(platform::c_library_version()))});
-  ranks.share([&](std::size_t rank, Archive& archive) {
-    std::string identity = join_hashes(own);
-    archive(identity);
-    if (const std::string part = changed_part(parse_hashes(identity), own); !part.empty())
-      throw UserError(
-          fmt::format("rank {} has another {} than rank {}; all ranks of a run need the same program, processor, "
-                      "config and data. For independent runs, set STAKEMINE_MPI=off",
-                      rank, part, ranks.own()));
-  });
+  check_same_ranks(ranks, parse_hashes(run_identity(config, manifest)));
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include "report/job/study_session.hpp"
 #include "report/store/summary_pointer.hpp"
 #include "report/text/scale_terminal.hpp"
+#include "study/batch/study_ranks.hpp"
 #include "tasks/own/own_work_task.hpp"
 
 #include <algorithm>
@@ -60,10 +61,12 @@ study::ScaleOptions checked_options(study::ScaleOptions scale, const experiment:
     scale.cost = [](const experiment::Summary& summary) {
       return find_number(summary_document(summary), "cost/total").value;
     };
-  if (!job.out || job.start != StudyStart::resume) return scale;
-  return with_stored_sizes(
-      std::move(scale), config,
-      job.out->empty() ? numbered_directory("runs", name_of_scale_folder(config), job.start) : *job.out);
+  if (job.out && job.start == StudyStart::resume)
+    scale = with_stored_sizes(
+        std::move(scale), config,
+        job.out->empty() ? numbered_directory("runs", name_of_scale_folder(config), job.start) : *job.out);
+  study::copy_from_first_rank(scale.nodes);
+  return scale;
 }
 
 // The trials of the grid, which come first in a scaling study.

@@ -5,6 +5,8 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/job/failed_write.hpp"
+#include "report/job/same_ranks.hpp"
+#include "study/batch/study_ranks.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -33,9 +35,13 @@ StudyDirectory checked_study_folder(const StudyJobOptions& options, const StudyP
   return directory;
 }
 
-study::Journal open_journal(StudyDirectory& directory, const StudyPlace& place, std::vector<NamedHash> identity,
-                            const config::InputFiles& inputs) {
+std::vector<NamedHash> agreed_identity(std::vector<NamedHash> identity, const config::InputFiles& inputs) {
   for (NamedHash& file : inputs.hashes()) identity.push_back(std::move(file));
+  if (Ranks& ranks = study::ranks_of_study(); ranks.count() > 1) check_same_ranks(ranks, identity);
+  return identity;
+}
+
+study::Journal open_journal(StudyDirectory& directory, const StudyPlace& place, std::vector<NamedHash> identity) {
   if (place.prepare) place.prepare(directory, identity);
   return directory.open(std::move(identity));
 }
@@ -46,8 +52,10 @@ StudySession::StudySession(const StudyJobOptions& options, const StudyPlace& pla
                            const config::InputFiles& inputs)
     : options_(&options),
       manifest_(begin_manifest(options.command_line)),
+      identity_(agreed_identity(std::move(identity), inputs)),
       directory_(checked_study_folder(options, place)),
-      journal_(open_journal(directory_, place, std::move(identity), inputs)) {
+      journal_(open_journal(directory_, place, identity_)) {
+  if (study::ranks_of_study().count() > 1) study::copy_journal_from_first_rank(journal_);
   manifest_.python_code = options.python_code;
   manifest_.inputs = inputs.hashes();
   if (options.notify && !directory_.set_aside().empty()) options.notify(directory_.set_aside());
@@ -63,6 +71,16 @@ void StudySession::check_journal_of_search() const {
   if (const std::uint64_t damaged = journal_.damaged().count; damaged > 0 && options_->notify)
     options_->notify(fmt::format("{}: {} damaged; the search repeats the runs that it lacks",
                                  (directory_.path() / kJournalName).string(), plural(damaged, "line")));
+}
+
+std::filesystem::path StudySession::shared_folder() const {
+  std::string folder = directory_.path().string();
+  study::copy_from_first_rank(folder);
+  if (!study::ranks_of_study().is_first() && !has_journal(folder))
+    throw UserError(fmt::format(
+        R"({}: this rank does not see the folder; name an --out that all machines share, or set "keep_runs" to "none")",
+        folder));
+  return folder;
 }
 
 void StudySession::end_work() {

@@ -11,6 +11,7 @@
 #include "report/store/replacing.hpp"
 
 #include <cstdint>
+#include <filesystem>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -27,6 +28,7 @@ struct StudyPlace {
   std::function<void(const StudyDirectory&, const std::vector<NamedHash>& identity)> prepare{};
 };
 
+/// With several ranks, only the first has a folder. The others get a copy of its journal in memory.
 class StudySession {
  public:
   /// Locks the folder, and creates or continues the journal. \param options must outlive the session. \param identity
@@ -43,6 +45,9 @@ class StudySession {
   void check_journal(const study::Study& study) const;
   /// Tells the user of damaged lines, for a search whose trials are not known in advance.
   void check_journal_of_search() const;
+  /// Collective: the first rank's folder, into which all ranks write the runs that they keep. \throws UserError if this
+  /// rank does not see it.
+  [[nodiscard]] std::filesystem::path shared_folder() const;
   /// Syncs the journal and notes the time in the manifest. Call it before the files are written.
   void end_work();
   /// Fills `directory` and `files` of the result. Call it after the files are written.
@@ -51,6 +56,7 @@ class StudySession {
  private:
   const StudyJobOptions* options_;
   Manifest manifest_;
+  std::vector<NamedHash> identity_;
   StudyDirectory directory_;
   study::Journal journal_;
 };

@@ -15,6 +15,7 @@
 #include "report/job/sweep_advice.hpp"
 #include "report/job/work_metric_names.hpp"
 #include "report/page_data/learning_curves.hpp"
+#include "study/batch/study_ranks.hpp"
 #include "study/search_trials.hpp"
 #include "study/sweep_check.hpp"
 #include "tasks/own/started_work.hpp"
@@ -289,7 +290,8 @@ SweepJobResult SweepJob::run(std::stop_token stop) try {
   StudyPlace place{FolderKind::sweep, std::filesystem::path{definition.file}.stem().string(), {}};
   if (options_.out && options_.start == StudyStart::replace) place.files = files_of_cells(sweep_);
   if (how_.part) check_names_of_cells(kept_runs_);
-  StudySession session{options_, place, options_.out ? sweep_.identity() : std::vector<NamedHash>{}, inputs_};
+  const bool needs_identity = options_.out || study::ranks_of_study().count() > 1;
+  StudySession session{options_, place, needs_identity ? sweep_.identity() : std::vector<NamedHash>{}, inputs_};
   session.check_journal(sweep_);
   const StudyDirectory& directory = session.directory();
   if (options_.out) {
@@ -298,8 +300,9 @@ SweepJobResult SweepJob::run(std::stop_token stop) try {
     // With its definition, a killed sweep can be opened.
     if (how_.part || !directory.has("sweep.json")) write_definition(directory, sweep_, session.manifest());
   }
-  const study::Meter meter =
-      meter_of(metrics_, definition.keep_runs, how_.part ? kept_runs_ : directory.path(), session.manifest());
+  const bool keeps_runs_here = !how_.part && definition.keep_runs != study::KeepRuns::none;
+  const study::Meter meter = meter_of(metrics_, definition.keep_runs,
+                                      keeps_runs_here ? session.shared_folder() : kept_runs_, session.manifest());
   sweep_.measure_by(keeps_curves(sweep_) ? with_curves(meter) : meter);
 
   study::StudyOptions trials;
@@ -323,7 +326,7 @@ SweepJobResult SweepJob::run(std::stop_token stop) try {
     return record.failure.empty() || sweep_.skips(sweep_.trial(record.trial).cell);
   });
   note_failures(failed, how_.part ? "" : ": see failures.csv", result);
-  if (!how_.part) {
+  if (!how_.part && study::ranks_of_study().is_first()) {
     if (definition.base.path.empty()) sweep_.set_base_file(kOwnBase);  // The page's commands need a name.
     result.report = make_sweep_report(sweep_, metrics_.names(), session.journal().records());
     session.manifest().seed = sweep_.first_seed();

@@ -5,6 +5,7 @@
 #include "stakemine/commands.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/free_memory.hpp"
 #include "stakemine/core/interruption.hpp"
 #include "stakemine/core/platform.hpp"
 
@@ -16,6 +17,7 @@
 
 #include <dlfcn.h>
 #include <fmt/core.h>
+#include <sys/utsname.h>
 
 namespace stakemine::tools {
 namespace {
@@ -41,14 +43,23 @@ bool launcher_connects_ranks() {
          !environment("PMIX_RANK").empty();
 }
 
+std::string machine_name() {
+  utsname names{};
+  return ::uname(&names) == 0 ? names.nodename : "";
+}
+
 }  // namespace
 
 void refuse_launched_copies(std::string_view command) {
   const std::string_view count = launched_copies();
   if (count.empty()) return;
-  throw UserError(fmt::format(
-      "{}: a launcher has started {} copies, and each would do all the work; start one{}. {}", command, count,
-      command == "sweep" ? ", or give each its own --part K/" + std::string{count} : "", kIndependentCopies));
+  throw UserError(fmt::format("{}: a launcher has started {} copies, and each would do all the work; start one. {}",
+                              command, count, kIndependentCopies));
+}
+
+double parse_watchdog(const std::string& text) {
+  constexpr double kShortest_s = 0.5;
+  return parse_seconds(text, "--watchdog", kShortest_s);
 }
 
 std::string& further_plug_in() {
@@ -56,11 +67,11 @@ std::string& further_plug_in() {
   return file;
 }
 
-MessagePort* open_port_if_launched() {
+MessagePort* open_port_if_launched(Polling polling) {
   if (launched_copies().empty()) return nullptr;
   if (!launcher_connects_ranks())
     throw UserError(fmt::format(
-        "srun has started {} tasks without MPI, and each would make the whole run; add --mpi=pmix to srun. {}",
+        "srun has started {} tasks without MPI, and each would do all the work; add --mpi=pmix to srun. {}",
         launched_copies(), kIndependentCopies));
   const std::filesystem::path folder = std::filesystem::read_symlink(platform::program_file()).parent_path();
   std::filesystem::path file = folder / "stakemine_mpi.so";
@@ -73,6 +84,7 @@ MessagePort* open_port_if_launched() {
         fmt::format("several ranks need the MPI plug-in ({}); install Open MPI and build with -DSTAKEMINE_MPI=ON, or "
                     "start a single process",
                     ::dlerror()));
+  ::setenv("OMPI_MCA_mpi_yield_when_idle", polling == Polling::yields_core ? "1" : "0", 0);
   MessagePort* const port = reinterpret_cast<decltype(&stakemine_open_port)>(open)();
   if (port->place().ranks == 1)
     throw UserError(
@@ -81,7 +93,10 @@ MessagePort* open_port_if_launched() {
 }
 
 LaunchedRanks::LaunchedRanks(MessagePort& port, double watchdog_s, std::stop_source stop)
-    : Ranks(port.place().rank, port.place().ranks), port_(port), watchdog_(port, watchdog_s, std::move(stop)) {
+    : StudyRanks(port.place().rank, port.place().ranks),
+      port_(port),
+      machine_{machine_name(), usable_memory_bytes()},
+      watchdog_(port, watchdog_s, std::move(stop)) {
   if (const std::string_view seed = environment("STAKEMINE_RANK_DELAYS"); !seed.empty())
     delays_.emplace(hash_text(seed) + own(), Purpose::test);
 }
@@ -102,6 +117,19 @@ int LaunchedRanks::run(const std::function<int()>& work) {
   status = watchdog_.end(status);
   if (status == kDone) port_.close();
   return status;
+}
+
+void LaunchedRanks::send(std::size_t rank, std::string message) {
+  port_.send(rank, Channel::results, std::make_shared<const std::string>(std::move(message)));
+  (void)port_.is_sending(Channel::results);  // This frees the messages that have left.
+}
+
+std::optional<std::string> LaunchedRanks::receive(std::size_t rank) {
+  // Open MPI fetches new messages only after it has looked for one, so a second look may find it.
+  for (int look = 0; look < 2; ++look)
+    if (std::optional<std::string> message = port_.receive(rank, Channel::results)) return message;
+  watchdog_.check();
+  return std::nullopt;
 }
 
 std::uint32_t LaunchedRanks::cores() const {

@@ -3,7 +3,6 @@
 #include "stakemine/ranks/message_port.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 #include <map>
 #include <mutex>
 #include <set>
@@ -21,8 +20,6 @@ constexpr std::size_t kPieceBytes = std::size_t{4} << 20;
 class MpiPort final : public MessagePort {
  public:
   MpiPort() {
-    // Otherwise a waiting rank takes the core from a working one, if there are more ranks than cores.
-    ::setenv("OMPI_MCA_mpi_yield_when_idle", "1", 0);
     int thread_level = 0, rank = 0, ranks = 0, ranks_on_machine = 0;
     MPI_Init_thread(nullptr, nullptr, MPI_THREAD_SERIALIZED, &thread_level);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);

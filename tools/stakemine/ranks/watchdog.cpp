@@ -25,8 +25,9 @@ struct Watchdog::Notice {
   std::optional<int> status{};  // set if the sender has ended
   std::string error{};
   std::optional<std::size_t> lost_rank{};  // the sender cannot reach it
+  bool confirms_end = false;               // the sender knows the status of rank 0
 
-  void serialize(Archive& archive) { archive(wants_to_stop, status, error, lost_rank); }
+  void serialize(Archive& archive) { archive(wants_to_stop, status, error, lost_rank, confirms_end); }
 };
 
 Watchdog::Watchdog(MessagePort& port, double timeout_s, std::stop_source stop)
@@ -66,6 +67,7 @@ void Watchdog::take(std::size_t rank, const Notice& notice) {
   if (!notice.status) return;
   const std::scoped_lock lock{mutex_};
   if (rank == 0) {
+    send({.confirms_end = true});
     if (*notice.status != kDone) ::_exit(*notice.status);  // This rank has nothing to save.
     final_status_ = notice.status;
     failure_ = std::make_exception_ptr(Interrupted{});
@@ -80,9 +82,8 @@ void Watchdog::take(std::size_t rank, const Notice& notice) {
 void Watchdog::give_up(std::size_t rank, const std::string& reason) {
   const std::size_t own = port_.place().rank;
   if (own <= 1) {
-    fmt::print(stderr,
-               "stakemine: rank {} {}; continue from the last checkpoint with --resume, on any number of ranks\n", rank,
-               reason);
+    fmt::print(stderr, "stakemine: rank {} {}; continue from what was saved with --resume, on any number of ranks\n",
+               rank, reason);
     // The launcher has a connection of its own to each machine, which a rank cannot end.
     if (port_.place().ranks_on_machine < port_.place().ranks)
       fmt::print(stderr,
@@ -104,10 +105,29 @@ void Watchdog::report_failure(int status, const std::string& text) {
   send({.status = status, .error = text});
 }
 
+// If this process ended at once, TCP could drop its last message, and the others would report it as dead.
+void Watchdog::wait_for_confirmations() {
+  const auto has_confirmed = [this](std::size_t rank) {
+    while (const auto bytes = port_.receive(rank, Channel::watchdog)) {
+      Notice notice;
+      Archive{*bytes}(notice);
+      if (notice.confirms_end) return true;
+    }
+    return false;
+  };
+  constexpr int kMostPauses = 1000;  // A confirmation can be dropped in the same way.
+  for (int pause = 0; pause < kMostPauses && !watched_.empty(); ++pause) {
+    std::this_thread::sleep_for(std::chrono::milliseconds{1});
+    std::erase_if(watched_, has_confirmed);
+  }
+}
+
 int Watchdog::end(int status) {
   if (port_.place().rank == 0) {
     ticker_.reset();
+    tick();  // The launcher may have asked for this end because a rank has died.
     send({.status = status});
+    wait_for_confirmations();
     return status;
   }
   for (std::unique_lock lock{mutex_}; !final_status_; lock.lock()) {

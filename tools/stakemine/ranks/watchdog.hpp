@@ -34,6 +34,7 @@ class Watchdog {
   void tick();
   void send(Notice notice);
   void take(std::size_t rank, const Notice& notice);
+  void wait_for_confirmations();
   [[noreturn]] void give_up(std::size_t rank, const std::string& reason);
 
   MessagePort& port_;

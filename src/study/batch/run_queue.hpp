@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Decides which run of a batch a process starts next, and with how many threads.
+#pragma once
+
+#include "study/batch/batch.hpp"
+
+#include <cstddef>
+#include <limits>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace stakemine::study {
+
+struct RankResources {
+  unsigned threads = 1;
+  double memory_bytes = 0;
+  std::string machine{};
+  double machine_bytes = std::numeric_limits<double>::infinity();  ///< for all ranks of that machine
+
+  void serialize(Archive& archive) { archive(threads, memory_bytes, machine, machine_bytes); }
+};
+
+/// A run takes at least as large a share of its rank's threads as of its memory, so the runs of a rank fit together.
+/// If there are fewer runs than threads, each gets several. Runs start in their order, but those that need more than
+/// one thread come last. A run that exceeds the memory starts when it is alone. Not thread-safe.
+class RunQueue {
+ public:
+  RunQueue(std::vector<RunNeeds> runs, std::vector<RankResources> ranks);
+
+  /// Returns the next run if the rank has room for it. While many runs are left, the ranks after the first get two for
+  /// each thread, so that they do not wait for a message between runs.
+  [[nodiscard]] std::optional<RunGrant> take(std::size_t rank);
+  /// Frees what a run has taken.
+  void end(std::size_t rank, const RunGrant& grant);
+
+  [[nodiscard]] bool has_waiting_runs() const { return taken_ < order_.size(); }
+  [[nodiscard]] bool is_busy(std::size_t rank) const { return rank_use_[rank].runs > 0; }
+
+ private:
+  struct RankUse {
+    unsigned runs = 0, threads = 0;
+  };
+  struct MachineUse {
+    std::size_t runs = 0;
+    double memory_share = 0;
+  };
+  [[nodiscard]] unsigned least_threads(std::size_t run, std::size_t rank) const;
+  [[nodiscard]] double share_of_machine(std::size_t run, std::size_t rank) const;
+
+  std::vector<RunNeeds> runs_;
+  std::vector<RankResources> ranks_;
+  std::vector<std::size_t> order_;
+  std::size_t taken_ = 0, all_threads_ = 0;
+  std::vector<RankUse> rank_use_;
+  std::map<std::string, MachineUse> machine_use_;
+};
+
+}  // namespace stakemine::study
