@@ -25,7 +25,7 @@ STUDIES = {
     "plan": "plan sizing/homes --set /miners/0/count=60000 --least '/network/hub/bandwidth=1 Gbit/s,10 Tbit/s' "
     "--require 'round_s <= 10 min'",
     "incentives": "incentives incentives/audits --set /game/repairs=[] --set /game/dynamics=false --set /game/pairs=64 "
-    "--set /game/coalitions=false",
+    "--set /game/coalitions=false --set /rounds=5",
 }
 MPIRUN = shlex.split("mpirun --allow-run-as-root --oversubscribe --bind-to none --mca pml ob1 --mca btl self,vader")
 
