@@ -30,6 +30,8 @@ stakemine_module(NAME experiment
     run/region_tally.cpp
     run/round_spool.cpp
     run/round_times.cpp
+    run/wait_totals.cpp
+    summary/wait_causes.cpp
     run/run_keeper.cpp
     run/run_network.cpp
     run/simulate.cpp

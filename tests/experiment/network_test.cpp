@@ -145,8 +145,8 @@ TEST(Network, PartsOfTheRoundTimeAddUp) {
   EXPECT_LE(time.first_s, time.half_s);
   ASSERT_TRUE(result.timeline);
   EXPECT_EQ(result.timeline->rows.size(), 6U);
-  EXPECT_EQ(result.timeline->round, 20U);
-  EXPECT_NEAR(result.timeline->arrivals_s.back(), *result.rounds.back()["duration_s"], 1e-9);
+  EXPECT_EQ(result.rounds.at(result.timeline->round - 1)["duration_s"], result.summary.longest_round_s);
+  EXPECT_NEAR(result.timeline->arrivals_s.back(), *result.summary.longest_round_s, 1e-9);
 }
 
 TEST(Network, FaultBaselinesDifferOnlyInTheFaults) {

@@ -13,6 +13,7 @@
 #include "stakemine/experiment/region_report.hpp"
 #include "stakemine/experiment/stop_report.hpp"
 #include "stakemine/experiment/tree_report.hpp"
+#include "stakemine/experiment/wait_report.hpp"
 #include "stakemine/incentive/fairness.hpp"
 #include "stakemine/incentive/payroll.hpp"
 #include "stakemine/learning/classifier_scores.hpp"
@@ -277,9 +278,11 @@ struct RoundTimeReport {
   /// Time from the beginning of the round until the first, half, 90 % and all of the arriving updates are there; means
   /// over the rounds.
   double first_s = 0, half_s = 0, nine_tenths_s = 0, last_s = 0;
+  double paused_s = 0;  ///< before 0.7.0, this was a part of `compute_s`
 
   void serialize(Archive& archive) {
     archive(rounds, assignment_s, compute_s, result_s, waiting_s, lost_s, first_s, half_s, nine_tenths_s, last_s);
+    archive(paused_s);
   }
 };
 
@@ -288,15 +291,16 @@ struct RoundTimeReport {
 struct TimelineRow {
   MinerIndex miner = 0;
   std::optional<double> began_s, done_s, arrived_s;
+  std::optional<double> paused_s{};  ///< while it had work to compute; absent without a pause
 
-  void serialize(Archive& archive) { archive(miner, began_s, done_s, arrived_s); }
+  void serialize(Archive& archive) { archive(miner, began_s, done_s, arrived_s, paused_s); }
 };
 
-/// The first request of the last round in the sample.
+/// The first request of the slowest round.
 struct Timeline {
   Round round = 0;
   double duration_s = 0;
-  std::vector<TimelineRow> rows;   ///< at most 40 miners, evenly spaced
+  std::vector<TimelineRow> rows;   ///< at most 40 evenly spaced miners, and those that the round waited for
   std::vector<double> arrivals_s;  ///< arrival times of at most 200 updates, evenly spaced among all, ascending
   std::uint64_t asked = 0, arrived = 0;
 
@@ -455,6 +459,7 @@ struct Summary {
   std::optional<LengthReport> lengths{};           ///< if the shards differ in work
   std::optional<double> useful_flop{};             ///< the work in `useful_shards`; absent before 0.7.0
   AssumedValues assumed{};
+  std::optional<WaitReport> waits{};  ///< absent without a round, and before 0.7.0
 };
 
 /// The simulator's real time in one phase of the run.
@@ -474,7 +479,7 @@ struct RunResult {
   MinerTable miners;
   HolderTable holders;
   std::vector<Phase> phases;
-  std::optional<Timeline> timeline;             ///< present if summary.round_time is
+  std::optional<Timeline> timeline;             ///< synchronous runs in virtual time, up to 100,000 miners
   std::vector<double> parameters;               ///< the final model; empty if the task does not learn
   std::optional<learning::TrainedModel> model;  ///< the same with its description: model.json
   std::optional<protocol::Leakage> leakage;     ///< if it was measured

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Stores the rounds of a long run on the disk until rounds.csv is written from them.
+/// Stores the rounds of a long run on the disk until rounds.csv and waits.csv are written from them.
 #pragma once
 
 #include "stakemine/core/archive.hpp"
@@ -16,7 +16,7 @@ namespace stakemine::experiment {
 
 /// The file lies in the folder of the run's checkpoints. A checkpoint contains the file's length at that time, and a
 /// resumed run truncates the file to it. If no checkpoint was written, the destructor removes the file. Each round has
-/// a checksum and takes about 360 bytes. Not thread-safe.
+/// a checksum and takes about 600 bytes. Not thread-safe.
 class RoundSpool final : public protocol::RoundObserver {
  public:
   /// The first round creates the file. \param checkpoints must outlive this. \param run the run's name in them.

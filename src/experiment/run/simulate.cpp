@@ -18,6 +18,7 @@
 #include "experiment/run/tested_model.hpp"
 #include "experiment/summary/assumed_values.hpp"
 #include "experiment/summary/places.hpp"
+#include "experiment/summary/wait_causes.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -111,6 +112,7 @@ RunResult run_once(const Network& network, const SimulateOptions& options, const
   const auto began = SteadyClock::now();
   RoundTimes times{network.config};
   SimulateOptions watched = options;
+  watched.observers.insert(watched.observers.begin(), &times);  // Another observer may end the run.
   if (options.progress != nullptr) watched.observers.push_back(options.progress);
   if (network.config.runtime.clock == Clock::simulated) watched.work_observers.push_back(&times);
   RegionTally regions{network};
@@ -134,6 +136,7 @@ RunResult run_once(const Network& network, const SimulateOptions& options, const
   }
   if (options.spool != nullptr) result.all_rounds = rounds_of(*options.spool, run.faults_by_request);
   result.timeline = times.take(result.summary);
+  result.summary.waits = report_waits(times.waits(), network, run, result);
   result.summary.assumed = assumed_values_of_run(network.config, result.summary);
   return result;
 }

@@ -121,9 +121,11 @@ void add_assumed_graph(const network::WholeGraph& graph, std::map<std::string, s
 }
 
 std::string assumed_time_of_messages(const ExperimentConfig& config, const Summary& summary) {
-  if (!summary.round_time || summary.messages == 0) return {};
+  if (!summary.waits || !summary.hub || summary.messages == 0) return {};
   const auto model = config.network.make();
-  const double one_way_s = (summary.round_time->assignment_s + summary.round_time->result_s) / 2;
+  const auto messages = std::ranges::find(summary.waits->causes, "messages", &WaitCause::name);
+  if (messages == summary.waits->causes.end() || config.protocol.is_asynchronous()) return {};
+  const double one_way_s = messages->time_s / static_cast<double>(2 * summary.rounds);
   const double message_bits = 8 * static_cast<double>(summary.bytes) / static_cast<double>(summary.messages);
   if (const auto link = assumed_bandwidth(config, model->link());
       link && link->is_for_all && 2 * message_bits / link->value > one_way_s)

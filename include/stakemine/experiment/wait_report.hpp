@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+/// What the rounds of a run waited for: the totals of waits.csv, and the causes behind them.
+#pragma once
+
+#include "stakemine/core/ids.hpp"
+#include "stakemine/protocol/round_record.hpp"
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace stakemine::experiment {
+
+/// Seconds for each of protocol::kWaitColumns.
+using WaitTimes = std::array<double, protocol::kWaitColumns.size()>;
+
+/// One reason for waiting, in a round or in a whole run.
+struct WaitCause {
+  std::string name;  ///< such as "slow_miner"; docs/waits.md lists them
+  double time_s = 0;
+  double share = 0;        ///< of the time of the round or run
+  bool has_miner = false;  ///< whether one miner is behind most of this time
+  MinerIndex miner = 0;
+  std::string link{};  ///< of "shared_link", if one link is behind most of this time
+  /// Of "slow_miner" and "much_work": the miner's speed and its work in a round, divided by the means of all miners.
+  std::optional<double> relative_speed{}, relative_work{};
+};
+
+/// The first of the longest rounds.
+struct SlowestRound {
+  Round round = 0;
+  bool has_miner = false;
+  MinerIndex miner = 0;  ///< that ended its collection
+  WaitTimes times_s{};
+  std::optional<double> others_s{};  ///< the mean duration of the other rounds; absent if there are none
+  std::optional<WaitCause> cause{};  ///< that exceeds its mean in the other rounds most; absent if none does
+};
+
+struct WaitReport {
+  WaitTimes times_s{};  ///< over all rounds
+  double absent_s = 0;  ///< the part of `queue_s` in which no miner could take work
+  double hub_s = 0;     ///< the part of `shared_link_s` whose link is the coordinator's
+  std::uint64_t deepest_queue = 0;
+  std::vector<WaitCause> causes{};  ///< the longest first; their shares add up to 1
+  SlowestRound slowest{};
+};
+
+}  // namespace stakemine::experiment

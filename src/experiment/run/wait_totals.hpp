@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Adds up the critical paths of any number of rounds, in bounded memory.
+#pragma once
+
+#include "stakemine/core/archive.hpp"
+#include "stakemine/experiment/wait_report.hpp"
+#include "stakemine/protocol/round_record.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace stakemine::experiment {
+
+/// The name of the coordinator's link in waits.csv.
+inline constexpr std::string_view kHubLink = "hub";
+
+/// Finds the miner or link with the most time, by the algorithm Space-Saving (Metwally, Agrawal and El Abbadi 2005).
+/// With more than kPlaces keys, an entry may lack up to 1 / kPlaces of the total time.
+template <class Key>
+class LongestWaits {
+ public:
+  struct Entry {
+    Key key{};
+    double inherited_s = 0;  ///< of the keys that had this place before
+    double time_s = 0, work_flop = 0, rounds = 0;
+
+    void serialize(Archive& archive) { archive(key, inherited_s, time_s, work_flop, rounds); }
+  };
+
+  void add(const Key& key, double time_s, double work_flop) {
+    auto entry = std::ranges::find(entries_, key, &Entry::key);
+    if (entry == entries_.end()) {
+      if (entries_.size() < kPlaces) entries_.emplace_back();
+      entry = std::ranges::min_element(entries_, {}, [](const Entry& one) { return one.inherited_s + one.time_s; });
+      *entry = {.key = key, .inherited_s = entry->inherited_s + entry->time_s};
+    }
+    entry->time_s += time_s;
+    entry->work_flop += work_flop;
+    ++entry->rounds;
+  }
+  /// The entry with more than half of this time; null if there is none.
+  [[nodiscard]] const Entry* with_most_of(double total_s) const {
+    const auto entry = std::ranges::find_if(entries_, [&](const Entry& one) { return 2 * one.time_s > total_s; });
+    return entry == entries_.end() ? nullptr : &*entry;
+  }
+  void serialize(Archive& archive) { archive(entries_); }
+
+ private:
+  static constexpr std::size_t kPlaces = 16;
+  std::vector<Entry> entries_;
+};
+
+/// The times of waits.csv, divided by what a user would have to change.
+enum class WaitSource : std::uint8_t {
+  computing,
+  messages,
+  pause,
+  crash,
+  loss,
+  shared_link,
+  queue,
+  absence,
+  coordinator,
+  votes
+};
+inline constexpr std::array<std::string_view, 10> kWaitSourceNames{
+    "computing", "messages", "pause", "crash", "loss", "shared_link", "queue", "absence", "coordinator", "votes"};
+
+struct WaitTotals {
+  struct OfSource {
+    double time_s = 0;
+    LongestWaits<MinerIndex> miners;
+
+    void serialize(Archive& archive) { archive(time_s, miners); }
+  };
+
+  Round rounds = 0;
+  WaitTimes times_s{};
+  double hub_s = 0;
+  std::uint64_t deepest_queue = 0;
+  std::array<OfSource, kWaitSourceNames.size()> sources{};
+  LongestWaits<std::string> links;
+  Round slowest_round = 0;
+  double slowest_s = 0;
+  protocol::RoundWaits slowest;
+
+  /// Adds the next round.
+  void add(const protocol::RoundWaits& waits, double duration_s);
+  [[nodiscard]] const OfSource& operator[](WaitSource source) const {
+    return sources.at(static_cast<std::size_t>(source));
+  }
+  void serialize(Archive& archive);
+};
+
+}  // namespace stakemine::experiment

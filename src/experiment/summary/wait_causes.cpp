@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/summary/wait_causes.hpp"
+
+#include "stakemine/experiment/judgement.hpp"
+
+#include "experiment/run/wall_run.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <numeric>
+#include <string>
+
+namespace stakemine::experiment {
+namespace {
+
+// Some miner is the last one even if all are equal. It is a cause only if it differs from the mean by this factor.
+constexpr double kUnusualMiner = 1.25;
+
+// A lost shard counts with the mean work of the others.
+double assigned_flop(const NetworkRun& run, const Summary& summary) {
+  const double accepted = 1 - lost_share(summary);
+  return accepted > 0 ? run.work_flops / accepted : 0;
+}
+
+class WaitCauses {
+ public:
+  WaitCauses(const Network& network, const NetworkRun& run, const RunResult& result)
+      : network_(network),
+        miners_(result.miners),
+        participations_(std::max(1.0, result.totals["participants"].sum.value())),
+        mean_work_flop_(assigned_flop(run, result.summary) / participations_),
+        message_bits_(8 * result.totals["bytes"].sum.value() / std::max(1.0, result.totals["messages"].sum.value())) {}
+
+  // Requires that the source has some time.
+  [[nodiscard]] WaitCause of(const WaitTotals& totals, WaitSource source) const {
+    const double time_s = totals[source].time_s;
+    const double whole_s = std::accumulate(totals.times_s.begin(), totals.times_s.end(), 0.0);
+    WaitCause cause{.name = std::string{kWaitSourceNames.at(static_cast<std::size_t>(source))},
+                    .time_s = time_s,
+                    .share = std::min(1.0, time_s / whole_s)};
+    if (const auto* const link = totals.links.with_most_of(time_s);
+        link != nullptr && source == WaitSource::shared_link)
+      cause.link = link->key;
+    if (source == WaitSource::queue && network_.config.runtime.clock == Clock::wall) cause.name = "threads";
+    if (source == WaitSource::messages && network_.config.exchange.is_direct()) {
+      cause.name = "exchange";
+      return cause;
+    }
+    const Miner* const miner = totals[source].miners.with_most_of(time_s);
+    if (miner == nullptr) return cause;
+    cause.miner = miner->key;
+    cause.has_miner = true;
+    if (source == WaitSource::computing) judge_computing(*miner, cause);
+    if (source == WaitSource::messages) judge_messages(*miner, cause);
+    return cause;
+  }
+
+ private:
+  using Miner = LongestWaits<MinerIndex>::Entry;
+
+  template <class Value>
+  [[nodiscard]] double mean_of_miners(const Value& value_of) const {
+    double sum = 0;
+    for (std::size_t miner = 0; miner < miners_.size(); ++miner) sum += value_of(miner);
+    return sum / static_cast<double>(miners_.size());
+  }
+
+  [[nodiscard]] double relative_work(const Miner& miner) const {
+    return mean_work_flop_ > 0 ? miner.work_flop / miner.rounds / mean_work_flop_ : 1;
+  }
+
+  // Without delay_scale, the wall clock ignores the speeds and links of the config.
+  [[nodiscard]] bool has_simulated_times() const {
+    return network_.config.runtime.clock == Clock::simulated || network_.config.runtime.delay_scale > 0;
+  }
+
+  void judge_computing(const Miner& miner, WaitCause& cause) const {
+    const double mean_s = std::accumulate(miners_.compute_s.begin(), miners_.compute_s.end(), 0.0) / participations_;
+    const double factor = real_time_factor(network_.config);
+    cause.has_miner = has_simulated_times() && miner.time_s / miner.rounds >= kUnusualMiner * factor * mean_s;
+    if (!cause.has_miner) return;
+    const auto speed_of = [&](std::size_t index) {
+      return network_.population.nominal_speed_flops(static_cast<MinerIndex>(index));
+    };
+    const double speed = speed_of(miner.key) / mean_of_miners(speed_of), work = relative_work(miner);
+    if (std::max(work, 1 / speed) < kUnusualMiner) return;  // It was slowed down only in these rounds.
+    cause.name = work > 1 / speed ? "much_work" : "slow_miner";
+    cause.relative_speed = speed;
+    cause.relative_work = work;
+  }
+
+  void judge_messages(const Miner& miner, WaitCause& cause) const {
+    const auto& latency_s = miners_.path_latency_s.empty() ? miners_.latency_s : miners_.path_latency_s;
+    const auto& upload_bps = miners_.upload_bps.empty() ? miners_.bandwidth_bps : miners_.upload_bps;
+    const auto round_trip_s = [&](std::size_t index) {
+      return 2 * latency_s[index] + message_bits_ / miners_.bandwidth_bps[index] + message_bits_ / upload_bps[index];
+    };
+    const double waited_s = miner.time_s / miner.rounds;
+    const double on_mean_link_s = waited_s - round_trip_s(miner.key) + mean_of_miners(round_trip_s);
+    const bool is_slow =
+        network_.config.runtime.clock == Clock::simulated && waited_s >= kUnusualMiner * on_mean_link_s;
+    if (is_slow) cause.name = "slow_link";
+    cause.has_miner = is_slow || relative_work(miner) >= kUnusualMiner;
+  }
+
+  const Network& network_;
+  const MinerTable& miners_;
+  double participations_;  // the miners with work, summed over the rounds
+  double mean_work_flop_, message_bits_;
+};
+
+SlowestRound report_slowest_round(const WaitTotals& totals, double run_s, const WaitCauses& causes) {
+  constexpr double kRoundingS = 1e-9;
+  WaitTotals own;
+  own.add(totals.slowest, totals.slowest_s);
+  SlowestRound slowest{.round = totals.slowest_round,
+                       .has_miner = totals.slowest.miner.has_value(),
+                       .miner = totals.slowest.miner.value_or(0),
+                       .times_s = own.times_s};
+  if (totals.rounds == 1) return slowest;
+  const auto others = static_cast<double>(totals.rounds - 1);
+  slowest.others_s = std::max(0.0, run_s - totals.slowest_s) / others;
+  std::optional<WaitSource> most;
+  double most_s = kRoundingS;
+  for (std::size_t index = 0; index < own.sources.size(); ++index) {
+    const auto source = static_cast<WaitSource>(index);
+    const double excess_s = own[source].time_s - (totals[source].time_s - own[source].time_s) / others;
+    if (excess_s <= most_s) continue;
+    most = source;
+    most_s = excess_s;
+  }
+  if (most) slowest.cause = causes.of(own, *most);
+  return slowest;
+}
+
+}  // namespace
+
+std::optional<WaitReport> report_waits(const WaitTotals& totals, const Network& network, const NetworkRun& run,
+                                       const RunResult& result) {
+  if (totals.rounds == 0) return std::nullopt;
+  const WaitCauses causes{network, run, result};
+  WaitReport report{.times_s = totals.times_s,
+                    .absent_s = totals[WaitSource::absence].time_s,
+                    .hub_s = totals.hub_s,
+                    .deepest_queue = totals.deepest_queue,
+                    .slowest = report_slowest_round(totals, result.totals["duration_s"].sum.value(), causes)};
+  for (std::size_t index = 0; index < totals.sources.size(); ++index)
+    if (totals.sources.at(index).time_s > 0) report.causes.push_back(causes.of(totals, static_cast<WaitSource>(index)));
+  std::ranges::stable_sort(report.causes, std::greater{}, &WaitCause::time_s);
+  return report;
+}
+
+}  // namespace stakemine::experiment

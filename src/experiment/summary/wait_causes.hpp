@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Names the causes behind the times that the rounds of a run waited.
+#pragma once
+
+#include "stakemine/experiment/result.hpp"
+
+#include "experiment/run/network_run.hpp"
+#include "experiment/run/wait_totals.hpp"
+
+#include <optional>
+
+namespace stakemine::experiment {
+
+/// Absent without a round. \param result with its miners, totals and traffic.
+[[nodiscard]] std::optional<WaitReport> report_waits(const WaitTotals& totals, const Network& network,
+                                                     const NetworkRun& run, const RunResult& result);
+
+}  // namespace stakemine::experiment
