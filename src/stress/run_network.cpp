@@ -30,10 +30,12 @@ class RoundClock final : public protocol::RoundObserver {
     const double duration_s = round["duration_s"].value_or(0);
     latencies_.record(0, duration_from_seconds(duration_s).count());
     total_s_ += duration_s;
+    deepest_queue_ = std::max(deepest_queue_.value_or(0), round.waits.deepest_queue);
     messages_ += static_cast<std::uint64_t>(round["messages"].value_or(0));
   }
   [[nodiscard]] std::uint64_t messages() const { return messages_; }
   void report(StressCell& cell) const {
+    cell.deepest_queue = deepest_queue_;
     if (total_s_ > 0) cell.messages_a_second = static_cast<double>(messages_) / total_s_;
     const Histogram measured = latencies_.sum();
     cell.latencies = measured.count();
@@ -49,6 +51,7 @@ class RoundClock final : public protocol::RoundObserver {
  private:
   LatencyRecorder latencies_{1};
   double total_s_ = 0;
+  std::optional<std::uint64_t> deepest_queue_;
   std::atomic<std::uint64_t> messages_{0};
 };
 

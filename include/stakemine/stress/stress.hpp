@@ -98,7 +98,11 @@ struct StressCell {
   std::string rounding{};       ///< where a user's own work has repeated only within the tolerance; else empty
   /// Empty for a single test. Otherwise the rate and the percentiles above are their medians, and counts their sums.
   std::vector<Repetition> repetitions{};
+  /// Of a network: the most messages that waited for its coordinator, in the measured runs.
+  std::optional<std::uint64_t> deepest_queue{};
 
+  /// That figure, or for a load the most messages in one mailbox.
+  [[nodiscard]] std::optional<std::uint64_t> deepest() const { return queues ? queues->deepest : deepest_queue; }
   [[nodiscard]] bool clean() const;
 };
 

@@ -40,6 +40,8 @@ constexpr std::array kStressFigures{
                  [](const StressCell& cell) { return std::optional{cell.messages_a_second}; }},
     StressFigure{"memory", config::Dimension::size,
                  [](const StressCell& cell) { return std::optional{cell.peak_memory_bytes}; }},
+    StressFigure{"deepest", config::Dimension::none,
+                 [](const StressCell& cell) { return std::optional<double>{cell.deepest()}; }},
 };
 
 std::string stress_figure_text(const StressFigure& figure, double value) {

@@ -20,6 +20,7 @@ void add_repetition(stress::StressCell& all, const stress::StressCell& test) {
   all.cpu_s += test.cpu_s;
   all.longest_wait_s = std::max(all.longest_wait_s, test.longest_wait_s);
   all.peak_memory_bytes = std::max(all.peak_memory_bytes, test.peak_memory_bytes);
+  all.deepest_queue = std::max(all.deepest_queue, test.deepest_queue);
   if (test.moves) all.moves = all.moves.value_or(0) + *test.moves;
   if (test.queues && test.queues->bounds && test.queues->deepest > all.queues->deepest) all.queues = test.queues;
   if (test.coverage) all.coverage = sum_of_coverage(all.coverage.value_or(stress::NetworkCoverage{}), *test.coverage);

@@ -108,6 +108,7 @@ void write_cell(JsonTextWriter& json, const StressCell& cell) {
   members.numbers("latency_s", measured(cell.latency_s));
   members.numbers("corrected_latency_s", measured(cell.corrected_s));
   if (cell.latencies > 0) members.number("longest_wait_s", cell.longest_wait_s);
+  if (cell.deepest_queue) members.count("deepest_queue", *cell.deepest_queue);
   if (cell.queues) {
     json.key("mailboxes");
     json.begin_object();
@@ -211,7 +212,7 @@ std::string stress_table_line(const StressCell& cell) {
   };
   return fmt::format("{:>9} {:>7} {:>13} {:>13} {:>9} {:>9} {:>9} {:>9} {:>8}  {}\n", format_count(cell.nodes),
                      cell.threads, format_count(cell.messages), rounded(cell.messages_a_second), latency(0), latency(2),
-                     latency(4), cell.queues ? format_count(cell.queues->deepest) : kNotMeasured,
+                     latency(4), cell.deepest() ? format_count(*cell.deepest()) : kNotMeasured,
                      cell.moves ? format_count(*cell.moves) : kNotMeasured,
                      !cell.clean()         ? "BROKEN"
                      : cell.interrupted    ? "interrupted"
@@ -301,8 +302,9 @@ void write_stress_csv(std::ostream& out, const StressReport& report) {
     const auto queue = [&](std::uint64_t stress::QueueFigures::*figure) {
       return cell.queues ? std::optional{static_cast<double>((*cell.queues).*figure)} : std::nullopt;
     };
+    csv.cell(std::optional<double>{cell.deepest()});
     for (const auto figure :
-         {&stress::QueueFigures::deepest, &stress::QueueFigures::blocked, &stress::QueueFigures::refused,
+         {&stress::QueueFigures::blocked, &stress::QueueFigures::refused,
           &stress::QueueFigures::dropped, &stress::QueueFigures::overflowed})
       csv.cell(queue(figure));
     csv.cell(cell.moves ? std::optional{static_cast<double>(*cell.moves)} : std::nullopt);

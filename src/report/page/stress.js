@@ -77,7 +77,7 @@ function addTables() {
     column('p99, uncorrected', (cell) => cell.latency_s[quantiles.indexOf(0.99)], duration)]}));
   byId(id).append(sortableTable({caption: 'Mailboxes, threads and memory', rows: cells, columns: [
     ...test, column('Nodes', (cell) => cell.nodes, count, false), column('Threads', (cell) => cell.threads, count, false),
-    column('Longest mailbox queue', (cell) => cell.mailboxes?.deepest, count, false), column('Median of the longest queues', (cell) => cell.mailboxes?.median_deepest, count), column('Sends that waited', (cell) => cell.mailboxes?.blocked, count),
+    column('Longest mailbox queue', (cell) => cell.mailboxes?.deepest ?? cell.deepest_queue, count, false), column('Median of the longest queues', (cell) => cell.mailboxes?.median_deepest, count), column('Sends that waited', (cell) => cell.mailboxes?.blocked, count),
     column('Messages refused', (cell) => cell.mailboxes?.refused, count), column('Messages dropped', (cell) => cell.mailboxes?.dropped, count), column('Messages above capacity', (cell) => cell.mailboxes?.overflowed, count),
     column('Most for one actor', (cell) => cell.mailboxes?.most_for_one_actor, count), column('Bound for one actor', (cell) => cell.mailboxes?.actor_bound, count),
     column('Bound for a mailbox', (cell) => cell.mailboxes?.mailbox_bound, count),
