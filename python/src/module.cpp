@@ -131,6 +131,7 @@ py::dict describe(report::RunJobResult&& job, const experiment::ExperimentConfig
                 "config"_a = experiment::resolved_text(config),
                 "summary"_a = text_of([&](auto& out) { report::write_summary_json(out, kept->summary); }),
                 "rounds"_a = text_of([&](auto& out) { report::write_rounds_csv(out, kept->rounds); }),
+                "waits"_a = text_of([&](auto& out) { report::write_waits_csv(out, *kept); }),
                 "validators"_a = text_of([&](auto& out) { report::write_validators_csv(out, kept->validators); }),
                 "parameters"_a = view_of(std::span<const double>{kept->parameters}, owner)};
   made["parameters"].attr("setflags")("write"_a = false);

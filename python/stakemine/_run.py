@@ -29,6 +29,7 @@ class Run:
     findings    the content of findings.json; empty after pickling
     config      the config with all defaults
     rounds      a DataFrame with the columns of rounds.csv, and the metrics of a TorchModel
+    waits       a DataFrame with the columns of waits.csv; None for a run of a release before 0.7.0
     miners      a DataFrame with the columns of miners.csv
     validators  a DataFrame with the columns of validators.csv; without rows if the network has no validators
     history     a DataFrame with the columns of history.csv; None unless the run was asked for it
@@ -42,6 +43,7 @@ class Run:
     # Runs that earlier releases pickled have none of these.
     model, buffers, _metrics = None, types.MappingProxyType({}), ""
     _validators = ""
+    _waits = None  # the text of waits.csv
     state = None
     _history = None  # the text of history.csv, or its path
     _page = None  # a function that returns the text of the page; it is not pickled
@@ -66,6 +68,14 @@ class Run:
     def rounds(self):
         rounds = _read_csv(self._rounds, "round")
         return rounds.assign(**_read_csv(self._metrics, "round").astype(float)) if self._metrics else rounds
+
+    @functools.cached_property
+    def waits(self):
+        if self._waits is None:
+            return None
+        frame = _read_csv(self._waits, "round")
+        reals = {name: float for name in frame if name.endswith(("_s", "_flop"))}
+        return frame.astype({"miner": "Int64", **reals})
 
     @functools.cached_property
     def miners(self):
@@ -127,7 +137,7 @@ class Run:
         return frame(self._page and self._page())
 
     def __getstate__(self):
-        left_out = ("config", "rounds", "miners", "validators", "history", "_page", "_page_data")
+        left_out = ("config", "rounds", "waits", "miners", "validators", "history", "_page", "_page_data")
         return {key: value for key, value in self.__dict__.items() if key not in left_out}
 
     def __repr__(self):
@@ -162,7 +172,7 @@ def _history_in(folder: "str | pathlib.Path") -> "pathlib.Path | None":
 def _read_csv(text, index):
     import pandas
 
-    texts = {"name": text_of_cell, "group": text_of_cell, "place": text_of_cell, "digest": str}  # They stay texts, even "NA" or "007".
+    texts = {"name": text_of_cell, "group": text_of_cell, "place": text_of_cell, "link": text_of_cell, "digest": str}  # They stay texts, even "NA" or "007".
     return pandas.read_csv(io.StringIO(text), index_col=index, float_precision="round_trip", converters=texts)
 
 
@@ -218,9 +228,11 @@ def execute(request, *, out=None, start="fresh", show=None, on_round=None, code=
     else:
         if made["directory"]:  # has all rounds, however many there are
             made["rounds"] = pathlib.Path(made["directory"], "rounds.csv").read_text()
+            made["waits"] = pathlib.Path(made["directory"], "waits.csv").read_text(encoding="utf-8")
         parts = ("summary", "config", "rounds", "miners", "validators", "parameters", "results")
         result = Run(**{key: made[key] for key in parts})
         result._page = made["page"]
+        result._waits = made["waits"]
         result.state = made["state"]
         result._history = _history_in(made["directory"]) if made["directory"] else made.get("history")
         if working:
@@ -283,6 +295,8 @@ def open(directory):
     )
     if "own_work" in run.summary:
         run.state = json.loads(read("state.json"))
+    if "waits" in run.summary and (folder / "waits.csv").exists():
+        run._waits = read("waits.csv")
     run._history = _history_in(folder)
     page = folder.absolute() / "report.html"
     run._page = lambda: page.read_text(encoding="utf-8", errors="replace") if page.is_file() else None

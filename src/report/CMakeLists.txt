@@ -134,6 +134,12 @@ stakemine_module(NAME report
     store/joining_columns.cpp
     text/joining_words.cpp
     store/history_file.cpp
+    store/waits_file.cpp
+    answer/run_waits.cpp
+    answer/scale_waits.cpp
+    page_data/waits_data.cpp
+    job/show.cpp
+    job/stored_history.cpp
     answer/run_graph.cpp
     job/topology_proposal.cpp
     store/graph_files.cpp

@@ -49,7 +49,8 @@ enum ProbeValue : std::size_t {
   kProbeTargetRounds,
   kProbeTargetFigure,
   kProbeSharedLink,
-  kProbeEnd
+  kProbeWaits,
+  kProbeEnd = kProbeWaits + kProbeWaitColumns.size()
 };
 
 std::uint64_t probe_number(std::uint64_t nodes, std::uint64_t repetition, const std::vector<config::Override>& set) {
@@ -172,7 +173,8 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
                .time_to_target_s = values[kProbeTargetTime],
                .rounds_to_target = values[kProbeTargetRounds],
                .target_figure = values[kProbeTargetFigure],
-               .shares_a_link = values[kProbeSharedLink] == 1.0};
+               .shares_a_link = values[kProbeSharedLink] == 1.0,
+               .waits_s = {values.begin() + kProbeWaits, values.end()}};
 }
 
 void append_probe_values(const experiment::RunResult& result, const ScaleStudy& study,
@@ -207,6 +209,10 @@ void append_probe_values(const experiment::RunResult& result, const ScaleStudy& 
   values[kProbeUsefulFlop] = work.useful_flop;
   values[kProbeSharedLink] = experiment::shares_a_link(summary) ? 1 : 0;
   append_target_values(result, study, values);
+  if (!summary.waits) return;
+  std::size_t place = kProbeWaits;
+  for (const double time_s : summary.waits->times_s) values[place++] = time_s / rounds;
+  for (const double time_s : {summary.waits->absent_s, summary.waits->hub_s}) values[place++] = time_s / rounds;
 }
 
 bool has_probe_values(const TrialRecord& record) {

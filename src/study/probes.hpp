@@ -4,6 +4,7 @@
 
 #include "stakemine/study/limit_search.hpp"
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -11,6 +12,11 @@
 #include <vector>
 
 namespace stakemine::study {
+
+/// The columns of scale.csv for the times of experiment::WaitReport, in their order.
+inline constexpr std::array kProbeWaitColumns{
+    "wait_queue_s",   "wait_download_s",    "wait_compute_s", "wait_paused_s", "wait_upload_s", "wait_shared_link_s",
+    "wait_timeout_s", "wait_coordinator_s", "wait_votes_s",   "wait_absent_s", "wait_hub_s"};
 
 /// The search keeps these figures of a finished run.
 struct Probe {
@@ -34,6 +40,7 @@ struct Probe {
   std::optional<double> time_to_target_s{}, rounds_to_target{};    ///< absent unless it has reached a target
   std::optional<double> target_figure{};                           ///< the last value of the target's column
   bool shares_a_link = false;                                      ///< as experiment::shares_a_link()
+  std::vector<std::optional<double>> waits_s{};                    ///< [kProbeWaitColumns] means of a round
 };
 
 /// The quality of the model by whose time the study ranks, as a condition on a column of rounds.csv.

@@ -42,6 +42,7 @@ NAME = f"a{RED}\nbroken"
 READERS = {
     "whatif": [["network.json", "--vary", "/rounds=1,2", "--seeds", "1", "--out", f"{NAME}.html"]],
     "report": [[NAME], [NAME, "result"], [f"no {NAME}"]],
+    "show": [[NAME], ["result", "--miner", "0"], [f"no {NAME}"]],
     "diff": [[NAME, "result"], [f"no {NAME}", "result"]],
     "validate": [["network.json", f"{NAME}.json"], ["network.json", "--set", f"/{NAME}=1"]],
     "explain": [["network.json"]],

@@ -41,6 +41,8 @@ class Runs(unittest.TestCase):
         for threads in (1, 3):
             run = sm.run("quickstart", threads=threads)
             self.assertEqual(run.digest, stored.digest)
+            pd.testing.assert_frame_equal(run.waits, stored.waits, check_exact=True)
+            np.testing.assert_allclose(run.waits.filter(regex="_s$").sum(axis=1), run.rounds["duration_s"])
             self.assertEqual(run.parameters.tolist(), stored.parameters.tolist())
             pd.testing.assert_frame_equal(run.rounds, stored.rounds)
             pd.testing.assert_frame_equal(run.miners, stored.miners)

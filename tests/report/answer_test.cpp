@@ -241,8 +241,7 @@ TEST(ScaleAnswer, NamesTheBottleneckAndWhatItsRemovalBrings) {
 
 TEST(ScaleAnswer, NamesNoneIfThereIsNone) {
   EXPECT_THAT(answer_of(scale_report(R"([{"count": 10, "speed": "100 Mflop/s"}])")).text,
-              StartsWith("A round of 10 nodes takes 10.1 s. No single limit holds this network back: with 10 nodes, "
-                         "computing takes 99 % of each round"));
+              StartsWith("A round of 10 nodes takes 10.1 s. No single limit holds this network back."));
 }
 
 // A sweep over rules and hub bandwidths; `accuracy` gives the metric of (rule, hub, repetition).

@@ -26,15 +26,15 @@ std::string all_sentences(const std::string& keys) {
   return answer.text + " " + answer.basis;
 }
 
-TEST(SimulatedAnswer, NamesThePartOfARoundThatTakesLongerThanComputing) {
+TEST(SimulatedAnswer, NamesWhatRoundsWaitFor) {
   const auto answer = [](const std::string& rest) {
     const std::string config = R"({"seed": 1, "rounds": 2, "allocation": "largest_remainder",
         "task": {"type": "synthetic", "shards": 10, "shard_work": "100 Gflop"}, "miners": )";
     return answer_of(experiment::simulate(experiment::read_config_text(config + rest + "}", "net.json"), {})).text;
   };
-  EXPECT_THAT(answer(R"([{"count": 100}])"), HasSubstr("more of it goes to rounds in which they get no work."));
+  EXPECT_THAT(answer(R"([{"count": 100}])"), HasSubstr("in a round, most of them get no work."));
   EXPECT_THAT(answer(R"([{"count": 2}, {"count": 8, "latency": "500 s"}], "protocol": {"deadline": "200 s"})"),
-              HasSubstr("more of it goes to updates that do not arrive."));
+              HasSubstr("Rounds wait 100 % of the time for messages."));
   // Miners compute for 110 s on average, wait for 90 s, and their messages take 80 s.
   EXPECT_THAT(answer(R"([{"count": 9, "latency": "40 s"}, {"latency": "40 s", "speed": "500 Mflop/s"}])"),
               HasSubstr("Miners compute 39.3 % of the time."));

@@ -100,7 +100,7 @@ TEST(Trace, MatchesTheResultsOfTheRun) {
   const Traced run = traced(kPlain);
   EXPECT_EQ(run.left_out, "");
   const Lanes lanes = lanes_of(run.trace);
-  ASSERT_EQ(lanes.size(), 6U);  // five miners and the rounds
+  ASSERT_EQ(lanes.size(), 7U);  // five miners, the rounds and their waits
   const auto rounds = named(lanes.at("rounds"), "round");
   ASSERT_EQ(rounds.size(), 3U);
   for (std::size_t i = 0; i < 3; ++i)
@@ -123,7 +123,7 @@ TEST(Trace, ShowsEachMinerInAnAsynchronousRun) {
       R"(, "protocol": {"mode": "asynchronous", "deadline": "1 s", "asynchronous": {"buffer": 2}}})";
   const Traced run = traced(config.c_str());
   const Lanes lanes = lanes_of(run.trace);
-  ASSERT_EQ(lanes.size(), 6U);
+  ASSERT_EQ(lanes.size(), 7U);
   std::uint64_t results = 0;
   for (const auto& [lane, slices] : lanes) {
     if (!lane.starts_with("miner ")) continue;
@@ -172,7 +172,7 @@ TEST(Trace, DoesNotChangeTheRun) {
 
 TEST(Trace, HasALaneForEachGroupOfManyMiners) {
   const Lanes lanes = lanes_of(traced(kPlain, {.lanes = 4}).trace);
-  ASSERT_EQ(lanes.size(), 3U);
+  ASSERT_EQ(lanes.size(), 4U);
   for (const char* lane : {"fast (3 miners)", "slow (2 miners)"}) {
     const auto& slices = lanes.at(lane);
     for (std::size_t i = 1; i < slices.size(); ++i) EXPECT_EQ(slices[i].from, slices[i - 1].until) << lane;
@@ -189,6 +189,18 @@ TEST(Trace, StatesWhatItLeavesOut) {
   EXPECT_GT(named(lanes.at("rounds"), "round").size(), 1U);
   const Traced groups = traced(kFaulty, {.lanes = 1});
   EXPECT_EQ(groups.left_out, "groups of miners after the first 1 of 2");
+}
+
+TEST(Trace, HasTheSlowestRoundBeyondItsLimit) {
+  constexpr const char* kLatePause = R"({"seed": 1, "rounds": 30, "miners": [{"count": 2}, {"name": "odd"}],
+    "task": {"type": "timing", "parameters": 25000, "step_time": "1 s"},
+    "faults": {"churn": [{"type": "window", "from": 21.5, "until": 25.5, "groups": ["odd"], "effect": "pause"}]}})";
+  const Traced run = traced(kLatePause, {.events = 100});
+  EXPECT_TRUE(run.left_out.ends_with("the slowest, round 21")) << run.left_out;
+  EXPECT_LE(run.trace["traceEvents"].size(), 100U);
+  const auto pauses = named(lanes_of(run.trace).at("waits"), "pause: miner 2");
+  ASSERT_EQ(pauses.size(), 1U);
+  EXPECT_EQ(pauses.front().until - pauses.front().from, 4'000'000'000);
 }
 
 }  // namespace

@@ -157,7 +157,7 @@ class Asynchronous(unittest.TestCase):
             resumed = subprocess.run([*command, killed, "--resume"], check=True, capture_output=True, text=True)
             self.assertEqual(process.returncode, -9, "it was killed after a checkpoint")
             self.assertNotIn("again", resumed.stderr)
-            for name in ("history.csv", "rounds.csv", "miners.csv"):
+            for name in ("history.csv", "rounds.csv", "waits.csv", "miners.csv"):
                 self.assertTrue((whole / name).read_bytes() == (killed / name).read_bytes(), name)
 
 

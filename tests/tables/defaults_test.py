@@ -23,16 +23,16 @@ class Answers(InFolder):
     def test_a_link_without_a_bandwidth_is_not_blamed_as_a_fact(self):
         config = {**TIMING, "miners": [{"count": 40}], "network": {"type": "graph", "topology": {"path": "net"}}}
         Path("net").write_text("from,to,latency,bandwidth_mbps\na,b,5,\n")
-        self.assertIn("limits the round, at the default of 1 Gbit/s for links whose bandwidth", self.answer(config))
+        self.assertIn('a–b\\", at the default of 1 Gbit/s for links whose bandwidth', self.answer(config))
         Path("net").write_text("from,to,latency,bandwidth_mbps\na,b,5,1000\n")
-        self.assertIn("limits the round: it is full", self.answer(config))
+        self.assertRegex(self.answer(config), r'for the link ."a–b."(?!, at)')
 
     def test_the_hub_and_messages_name_their_defaults(self):
         crowd, few = {**TIMING, "miners": [{"count": 500}]}, {**TIMING, "miners": [{"count": 2}]}
-        self.assertRegex(self.answer(crowd), "receives for [0-9.]+ %, at the default of 10 Gbit/s")
-        self.assertNotIn("default", self.answer({**crowd, "network": {"type": "star", "hub": {"bandwidth": "5 Gbit/s"}}}))
-        self.assertIn("goes to messages, at the default of 100 Mbit/s", self.answer(few))
-        self.assertIn("goes to messages.", self.answer({**few, "miners": [{"count": 2, "bandwidth": "90 Mbit/s"}]}))
+        self.assertRegex(self.answer(crowd), "for the coordinator's link, at the default of 10 Gbit/s")
+        self.assertNotIn("link, at", self.answer({**crowd, "network": {"type": "star", "hub": {"bandwidth": "5 Gbit/s"}}}))
+        self.assertIn("for messages, at the default of 100 Mbit/s", self.answer(few))
+        self.assertIn("for messages, and", self.answer({**few, "miners": [{"count": 2, "bandwidth": "90 Mbit/s"}]}))
 
     def test_scale_names_a_default_beside_its_limit(self):
         task = {"type": "timing", "parameters": 10, "step_time": "1 ms"}

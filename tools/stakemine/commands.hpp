@@ -8,6 +8,10 @@
 #include <string>
 #include <vector>
 
+namespace CLI {
+class App;
+}
+
 namespace stakemine::tools {
 
 enum ExitStatus { kDone = 0, kFailed = 1, kBadInput = 2, kInterrupted = 130 };
@@ -117,6 +121,13 @@ struct DiffArguments {
   bool without_events = false;
 };
 int diff_command(const DiffArguments& arguments);
+
+struct ShowArguments {
+  std::string run;
+  std::optional<std::uint64_t> round, miner;
+};
+void add_show(CLI::App& app, ShowArguments& arguments);
+int show_command(const ShowArguments& arguments);
 
 struct ValidateArguments {
   std::vector<std::string> configs, sets;

@@ -429,6 +429,7 @@ int dispatch(int argc, char** argv) {
   add(add_stress, stress_command).command_line = command_line;
   add(add_profile, profile_command);
   add(add_report, report_command).command_line = command_line;
+  add(add_show, show_command);
   add(add_diff, diff_command);
   add(add_new, new_command);
   add(add_validate, validate_command);

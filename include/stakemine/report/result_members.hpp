@@ -13,6 +13,7 @@
 #include "stakemine/report/own_work_members.hpp"
 #include "stakemine/report/test_rows_members.hpp"
 #include "stakemine/report/tree_members.hpp"
+#include "stakemine/report/wait_members.hpp"
 
 namespace stakemine::report {
 
@@ -158,6 +159,7 @@ void members_of(Io& io, typename Io::template Of<experiment::RoundTimeReport>& t
   io("half_s", time.half_s);
   io("nine_tenths_s", time.nine_tenths_s);
   io("last_s", time.last_s);
+  io("paused_s", time.paused_s);
 }
 
 template <class Io>
@@ -427,6 +429,7 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
   io("longest_round_s", summary.longest_round_s);
   io("useful_shards", summary.useful_shards);
   io("useful_flop", summary.useful_flop);
+  io("waits", summary.waits);
 }
 
 template <class Io>
@@ -435,6 +438,7 @@ void members_of(Io& io, typename Io::template Of<experiment::TimelineRow>& row) 
   io("began_s", row.began_s);
   io("done_s", row.done_s);
   io("arrived_s", row.arrived_s);
+  io("paused_s", row.paused_s);
 }
 
 template <class Io>

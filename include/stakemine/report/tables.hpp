@@ -26,6 +26,9 @@ void write_rounds_csv(std::ostream& out, const experiment::RoundSource& rounds);
 /// All rounds of a run. If the task's results are a table of rounds, its columns stand before `digest`.
 void write_rounds_csv(std::ostream& out, const experiment::RunResult& result);
 
+/// waits.csv: the critical path of each round.
+void write_waits_csv(std::ostream& out, const experiment::RunResult& result);
+
 /// A column of miners.csv: a view of the table's memory.
 struct MinerColumn {
   std::string_view name;

@@ -2,7 +2,8 @@
 /// trace.json: a timeline of a run in simulated time, as Chrome trace events (for Perfetto or chrome://tracing). It has
 /// a lane for the rounds, one for faults of the network, and one for each miner. With more than 200 miners there is one
 /// lane for each of the first 200 groups instead, with the times of the group's median miner; in asynchronous runs, one
-/// for each of the first 200 miners.
+/// for each of the first 200 miners. The lane `waits` has each round's row of waits.csv, and a counter its deepest
+/// queue.
 #pragma once
 
 #include "stakemine/protocol/round_record.hpp"

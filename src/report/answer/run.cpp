@@ -25,10 +25,11 @@ void find_other_pay(const JudgedRun& run, Findings& findings) {
 
 // The most important topic is first.
 constexpr std::array kTopics{find_outcome, find_failed_votes,   find_leading_pay,  find_model,        find_leaders,
-                             find_round_time, find_privacy,
+                             find_round_time, find_leading_waits, find_privacy,
                              find_warnings,  find_joining,      find_predictions,  find_leakage,    find_attack,
                              find_checks,    find_traffic,      find_coordinator,  find_cost,       find_work,
-                             find_other_pay, find_unearned_pay, find_busiest_link, find_basis,      find_cards};
+                             find_other_pay, find_unearned_pay, find_other_waits,  find_busiest_link,
+                             find_basis,     find_cards};
 
 }  // namespace
 

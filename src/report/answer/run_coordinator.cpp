@@ -28,13 +28,9 @@ Clause chunks_line(const JudgedRun& run, const experiment::DispatchReport& dispa
 
 void find_coordinator(const JudgedRun& run, Findings& findings) {
   using enum FindingRank;
-  constexpr double kMostly = 0.5;
   const experiment::Summary& summary = run.summary;
-  if (summary.coordinator && summary.coordinator->utilisation > 0) {
-    const Clause busy = say("busy with messages {} of the time", run.at("coordinator/utilisation"));
-    const bool limits = summary.coordinator->utilisation >= kMostly;
-    findings.add("coordinator", limits ? answer : line, limits ? say("The coordinator is {}.", busy) : busy);
-  }
+  if (summary.coordinator && summary.coordinator->utilisation > 0)
+    findings.add("coordinator", line, say("busy with messages {} of the time", run.at("coordinator/utilisation")));
   if (!summary.dispatch) return;
   if (run.judgement.is_usable()) findings.add("dispatch", answer, price_of_dispatch(run, *summary.dispatch));
   findings.add("dispatch", line, chunks_line(run, *summary.dispatch));

@@ -18,8 +18,10 @@ void find_busiest_link(const JudgedRun& run, Findings& findings) {
   const std::string name = config::shown_text(link.name);
   const Clause load = say("full for {} of the time in one direction and {} in the other",
                           run.at("graph/links/0/busy_forward"), run.at("graph/links/0/busy_back"));
-  const bool limits = busy >= kLimiting && busy >= summary.hub->utilisation_to_nodes + summary.hub->utilisation_to_hub;
-  if (limits && !run.has_model() && !run.is_about_pay()) {
+  // The waits name a link only if it is shared. It may also be too slow for a single transfer.
+  const auto causes = run.main_causes();
+  const bool waits_for_messages = !causes.empty() && (causes[0]->name == "messages" || causes[0]->name == "slow_link");
+  if (waits_for_messages && busy >= kLimiting && run.is_about_time()) {
     findings.add(
         "links", FindingRank::answer,
         say(R"(The link "{}" limits the round{}: it is {}.)", name, at_assumed(summary.assumed.busiest_link), load));

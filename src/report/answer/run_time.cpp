@@ -18,49 +18,11 @@ Clause time_of_a_round(const JudgedRun& run) {
   const experiment::Summary& summary = run.summary;
   Clause sentence = say("A round takes {}{} for {}", run.at("round_s"), summary.clock == "wall" ? " of real time" : "",
                         run.count("miners", "miner"));
-  if (summary.longest_round_s > kNotablyLonger * experiment::round_s(summary).value_or(0))
+  if (!run.has_slow_round() && summary.longest_round_s > kNotablyLonger * experiment::round_s(summary).value_or(0))
     sentence += say(" (the longest: {})", run.at("longest_round_s"));
   sentence += run.loss();
   if (run.buffer() > 0) sentence += say("; it is asynchronous and has {}", plural(run.buffer(), "update"));
   return sentence += ".";
-}
-
-// Names the longest other part of the miners' time; empty if computing takes longer.
-std::string_view longer_than_computing(const JudgedRun& run) {
-  const auto& time = run.summary.round_time;
-  if (!time || time->rounds == 0) return {};
-  // These times are those of one request, and of the miners that have work.
-  const double messages_s = time->assignment_s + time->result_s;
-  const double request_s = messages_s + time->compute_s + time->waiting_s + time->lost_s;
-  const double whole_s = std::max(request_s, experiment::round_s(run.summary).value_or(0));
-  // Lost shards are reassigned by further requests, for which the other miners wait.
-  const bool reassigns = run.summary.faults && run.summary.faults->reassigned_shards > 0;
-  const double waiting_s = time->waiting_s + (reassigns ? whole_s - request_s : 0);
-  const auto miners = static_cast<double>(run.summary.miners);
-  const double with_work = std::min(1.0, run.result.totals["participants"].mean().value_or(miners) / miners);
-  const auto [share, name] = std::max<std::pair<double, std::string_view>>({
-      {with_work * messages_s / whole_s, "messages"},
-      {with_work * waiting_s / whole_s, "waiting for other miners"},
-      {with_work * time->lost_s / whole_s, "updates that do not arrive"},
-      {1 - with_work, "rounds in which they get no work"},
-  });
-  return share > run.summary.compute_utilisation ? name : "";
-}
-
-// Names the part of a round that takes longest.
-Clause use_of_a_round(const JudgedRun& run) {
-  const experiment::Summary& summary = run.summary;
-  if (!summary.compute_utilisation) return {};
-  const Clause computing = say("Miners compute {} of the time", run.at("compute_utilisation"));
-  constexpr double kBusy = 0.5;
-  if (*summary.compute_utilisation >= kBusy) return say("{}.", computing);
-  if (const auto& hub = summary.hub; hub && hub->utilisation_to_nodes + hub->utilisation_to_hub >= kBusy)
-    return say("{}; the coordinator's link sends for {} of it and receives for {}{}.", computing,
-               run.at("hub/utilisation_to_nodes"), run.at("hub/utilisation_to_hub"), at_assumed(summary.assumed.hub));
-  const std::string_view other = longer_than_computing(run);
-  if (other.empty()) return say("{}.", computing);
-  return say("{}; more of it goes to {}{}.", computing, other,
-             other == "messages" ? at_assumed(summary.assumed.messages) : "");
 }
 
 Clause traffic_line(const JudgedRun& run) {
@@ -146,15 +108,13 @@ Clause cost_of_faults(const JudgedRun& run) {
 void find_round_time(const JudgedRun& run, Findings& findings) {
   if (run.has_model() || run.judgement.outcome == experiment::Outcome::no_updates) return;
   findings.add("time", FindingRank::answer, time_of_a_round(run));
-  if (!run.is_about_pay()) findings.add("time", FindingRank::answer, use_of_a_round(run));
 }
 
 void find_traffic(const JudgedRun& run, Findings& findings) {
   using enum FindingRank;
   const experiment::Summary& summary = run.summary;
-  const bool is_about_time = !run.has_model() && !run.is_about_pay();
   if (run.has_model()) findings.add("time", answer, cost_of_faults(run));
-  findings.add("traffic", is_about_time || summary.lost_messages > 0 ? line : detail, traffic_line(run));
+  findings.add("traffic", run.is_about_time() || summary.lost_messages > 0 ? line : detail, traffic_line(run));
   if (!run.has_model() && summary.speed_up > 0.0)
     findings.add("speed-up", detail, say("{}, over one miner of median speed that never waits", run.at("speed_up")));
   if (summary.tree) findings.add("tree", line, tree_line(run, *summary.tree));

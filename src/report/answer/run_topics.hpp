@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace stakemine::report {
 
@@ -33,6 +34,11 @@ class JudgedRun {
   [[nodiscard]] bool has_model() const { return judgement.measure != experiment::Measure::time; }
   /// Whether the config is about who is paid, more than about its model or its time.
   [[nodiscard]] bool is_about_pay() const;
+  [[nodiscard]] bool is_about_time() const { return !has_model() && !is_about_pay(); }
+  /// The causes of waiting that are worth naming, the longest first.
+  [[nodiscard]] std::vector<const experiment::WaitCause*> main_causes() const;
+  /// Whether one round is much slower than the others.
+  [[nodiscard]] bool has_slow_round() const;
   /// The number of updates that form a round of the asynchronous mode; 0 in the other mode.
   [[nodiscard]] std::uint64_t buffer() const;
 
@@ -51,6 +57,8 @@ void find_pay(const JudgedRun& run, Findings& findings);
 void find_unearned_pay(const JudgedRun& run, Findings& findings);
 void find_model(const JudgedRun& run, Findings& findings);
 void find_round_time(const JudgedRun& run, Findings& findings);
+void find_leading_waits(const JudgedRun& run, Findings& findings);
+void find_other_waits(const JudgedRun& run, Findings& findings);
 void find_busiest_link(const JudgedRun& run, Findings& findings);
 void find_privacy(const JudgedRun& run, Findings& findings);
 void find_warnings(const JudgedRun& run, Findings& findings);

@@ -18,6 +18,9 @@ Clause work_of_largest_holder(const JudgedRun& run) {
   if (run.summary.stake.gini <= kUnequal || miners.stake.empty() || miners.shards.size() != miners.stake.size())
     return {};
   const auto largest = static_cast<std::size_t>(std::ranges::max_element(miners.stake) - miners.stake.begin());
+  // Beside the miner that the rounds wait for, another one would mislead.
+  for (const experiment::WaitCause* cause : run.main_causes())
+    if (cause->has_miner && cause->miner != largest) return {};
   const config::Value row = config::Value::make_object({{"miner", std::to_string(largest)}});
   const ShownFigure shards = figure_in_table("miners.csv", "shards", row, static_cast<double>(miners.shards[largest]),
                                              format_count(miners.shards[largest]));

@@ -123,11 +123,7 @@ std::string limit_sentence(const ScaleReport& report, const RankedRemedy& first)
       !std::ranges::find(report.search.sizes, first.nodes, &SizeLimits::nodes)->only_faster_miners_help)
     return holds_back(first.remedy->limits) + assumed_among(report, first.remedy->limits) + ".";
   if (!limit_by_long_shard(report).empty()) return "";  // The curve names that limit.
-  const ScaleSize size = size_with(report, first.nodes);
-  const double round_s = size.mean("round_time_s").value_or(0);
-  const double computing = round_s > 0 ? std::min(1.0, size.mean("compute_s").value_or(0) / round_s) : 0;
-  return fmt::format("No single limit holds this network back: with {}, computing takes {:.0f} % of each round's time.",
-                     plural(first.nodes, "node"), 100 * computing);
+  return "No single limit holds this network back.";
 }
 
 std::string why_no_advice(const SizeLimits& size) {

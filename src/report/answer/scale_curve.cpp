@@ -8,6 +8,7 @@
 #include "report/answer/choice.hpp"
 #include "report/answer/long_shard.hpp"
 #include "report/answer/sweep_ranking.hpp"
+#include "report/answer/wait_words.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/limit_words.hpp"
 
@@ -339,6 +340,7 @@ std::string mean_time_text(const ScaleReport& report, const study::MeasureSummar
 Findings curve_findings(const ScaleReport& report) {
   Findings findings = CurveFindings{report}.find();
   findings.add("long shard", FindingRank::answer, limit_by_long_shard(report));
+  findings.add("waits", FindingRank::basis, waits_of_largest_size(report));
   if (report.assumes_work) findings.qualify_answer(kAssumedWork);
   return findings;
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/folder_diff.hpp"
 
-#include "stakemine/config/input_files.hpp"
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/first_event.hpp"
@@ -12,6 +11,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/stress_comparison.hpp"
+#include "report/job/stored_history.hpp"
 #include "report/page_data/scale_comparison.hpp"
 #include "report/store/replacing.hpp"
 
@@ -30,16 +30,6 @@ std::string text_or_absent(const std::string& text) {
 
 std::string number_or_absent(const std::optional<double>& number) {
   return number ? fmt::format("{}", *number) : "(absent)";
-}
-
-// \throws UserError if an input file of the run has changed since.
-experiment::ExperimentConfig repeatable_config(const StoredRun& run) {
-  experiment::ExperimentConfig config = experiment::read_config(run.directory / "config.json");
-  const std::vector<NamedHash> current = config::InputFiles{config.files}.hashes();
-  for (const NamedHash& file : run.manifest.inputs)
-    if (std::ranges::find(current, file.hash, &NamedHash::hash) == current.end())
-      throw UserError(fmt::format("{}: was changed after the run", file.name));
-  return config;
 }
 
 // Finds the differences, and writes each as soon as it is known.

@@ -12,6 +12,7 @@
 #include "report/answer/rules.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/store/graph_files.hpp"
+#include "report/store/waits_file.hpp"
 
 #include <functional>
 #include <utility>
@@ -81,6 +82,10 @@ void RunDirectory::write(const experiment::RunResult& result, std::string_view r
     if (index < complete.files.size()) complete.files[index] = written;
     return [] {};
   });
+  // It has the same source as rounds.csv, which only one thread may read at a time.
+  if (result.summary.waits)
+    complete.files.push_back(
+        write_file(partial() / kWaitsName, [&](std::ostream& out) { write_waits_csv(out, result); }));
   write_file(partial() / "manifest.json", [&](std::ostream& out) { write_manifest(out, complete); });
 }
 

@@ -118,6 +118,7 @@ void add_figures_of_whole_runs(const ScaleStudy& study, StudyResult& result) {
   names.insert(names.end(), {"rounds", "virtual_time_s", "time_to_target_s"});
   names.insert(names.end(), qualities.begin(), qualities.end());
   names.insert(names.end(), {"rounds_to_target", "lost_share", "useful_shards", "useful_flop"});
+  names.insert(names.end(), study::kProbeWaitColumns.begin(), study::kProbeWaitColumns.end());
   for (TrialRecord& record : result.records) {
     const std::optional<study::Probe> run = study::probe_of(record);
     std::vector<std::optional<double>>& values = record.values;
@@ -129,6 +130,7 @@ void add_figures_of_whole_runs(const ScaleStudy& study, StudyResult& result) {
         values.push_back(is_judged ? run->quality : column == of_target ? run->target_figure : std::nullopt);
       }
       values.insert(values.end(), {run->rounds_to_target, run->lost_share, run->useful_shards, run->useful_flop});
+      values.insert(values.end(), run->waits_s.begin(), run->waits_s.end());
     }
     values.resize(names.size());
   }

@@ -8,7 +8,7 @@ const kDashes = {solid: [], dashed: [7, 4], dotted: [2, 3], mixed: [9, 3, 2, 3],
 function palette() {
   const style = getComputedStyle(document.documentElement);
   const colours = {};
-  for (const name of ['paper', 'ink', 'soft', 'line', 'panel', 'run', 'bad', 'good', 'third', 'fourth', 'fifth']) {
+  for (const name of ['paper', 'ink', 'soft', 'line', 'panel', 'run', 'bad', 'good', 'third', 'fourth', 'fifth', 'sixth', 'seventh', 'eighth']) {
     colours[name] = style.getPropertyValue(`--${name}`).trim();
   }
   colours.label = colours.soft;

@@ -119,14 +119,19 @@ function addNetwork() {
   addHub(causes);
 }
 
+// The parts of a round: [measure, name, colour]. A study of an earlier release has only three.
+function partsOfRound() {
+  const waits = kWaitKinds.map(([key, ...rest]) => [`wait_${key}`, ...rest]).filter(([measure]) => network[measure]?.mean.some((time) => time > 0));
+  return waits.length ? waits : [['compute_s', 'computing', 'run'], ['transfer_s', 'the miner’s link', 'good'], ['hub_s', 'the rest', 'bad']];
+}
+
 function addParts(id) {
-  const parts = [['computing', 'compute_s', 'run'], ['the miner’s link', 'transfer_s', 'good'], ['the rest, such as shared links, validators and time limits', 'hub_s', 'bad']]
-      .map(([name, measure, colour]) => ({name, colour, symbol: 'rect', times: nodes.map((_, i) => network[measure].mean[i] || 0)}));
+  const parts = partsOfRound().map(([measure, name, colour]) => ({name, colour, symbol: 'rect', times: nodes.map((_, i) => network[measure].mean[i] || 0)}));
   const whole = nodes.map((_, i) => parts.reduce((sum, part) => sum + part.times[i], 0) || 1);
   for (const part of parts) part.values = part.times.map((t, i) => t / whole[i]);
   const last = nodes.length - 1;
   const most = parts.reduce((a, b) => (a.values[last] >= b.values[last] ? a : b));
-  addChart(id, {title: 'What takes the time of a round', quantity: 'share of a round', key: parts, gist: `For the miner whose update arrived last. With ${nodeCount(largest)}, the largest part is ${most.name.split(',')[0]}: ${percent(most.values[last])}.`,
+  addChart(id, {title: 'What takes the time of a round', quantity: 'share of a round', key: parts, gist: `With ${nodeCount(largest)}, the largest part is “${most.name}”: ${percent(most.values[last])}.`,
     option: (colours) => stackOption(colours, {categories: nodes.map(axisCount), parts, xName: 'nodes', write: (i, k) => `${duration(parts[k].times[i])} (${percent(parts[k].values[i])})`})});
 }
 
@@ -183,7 +188,7 @@ function addTables() {
     ...(data.target ? [{...column('Time to the target', 'time_to_target_s', duration, false), cell: (i) => (reachesTarget(i) ? duration(at('time_to_target_s', i)) : 'not always reached')}] : []),
     ...(data.quality ? [column(capitalised(data.quality_label), data.quality, writerOfMeasure(data.quality), false)] : []),
     column('Messages', 'messages', (x) => count(Math.round(x))), column('Bytes', 'bytes', (x) => bytes(Math.round(x))), column('Participants', 'participants', (x) => count(Math.round(x))),
-    column('Computing', 'compute_s', duration), column('Miner’s link', 'transfer_s', duration), column('The rest', 'hub_s', duration)]}));
+    ...partsOfRound().map(([measure, name]) => column(capitalised(name), measure, duration))]}));
   const rows = simulator.flatMap((run) => nodes.map((_, i) => ({run, i})));
   const cost = (head, measure, write, wide = true) => ({head, number: true, wide, by: ({run, i}) => finite(run.measures[measure].mean[i]),
     cell: ({run, i}) => finite(run.measures[measure].mean[i]) === null ? '–' : write(run.measures[measure].mean[i])});

@@ -3,72 +3,38 @@
 'use strict';
 
 // The phases of a round for a miner, in order: [key, name, colour].
-const kParts = [['assignment_s', 'receiving the assignment', 'fourth'], ['compute_s', 'computing', 'run'], ['result_s', 'sending the update', 'third'],
-                ['waiting_s', 'waiting for the others', 'line'], ['lost_s', 'no update arrived', 'bad']];
+const kParts = [['assignment_s', 'receiving the assignment', 'fourth'], ['compute_s', 'computing', 'run'], ['paused_s', 'paused', 'sixth'],
+                ['result_s', 'sending the update', 'third'], ['waiting_s', 'waiting for the others', 'line'], ['lost_s', 'no update arrived', 'bad']];
 
-const factColumns = [{head: 'Quantity', cell: (row) => row[0]}, {head: 'Mean', number: true, cell: (row) => row[1]}];
+const factColumns = [{head: 'Quantity', cell: (row) => row[0]}, {head: 'Value', number: true, cell: (row) => row[1]}];
 
 function addTimeTables() {
   const tables = element('div');
   byId('time-charts').append(tables);
-  if (summary.round_time) addRoundTime(tables);
-  tables.append(table({caption: 'Traffic, and waiting for it', rows: trafficFacts(), columns: factColumns}));
+  if (summary.waits?.causes.length) tables.append(causesTable());
+  tables.append(table({caption: 'Traffic and load', rows: trafficFacts(), columns: factColumns}));
 }
 
-function addRoundTime(tables) {
-  // The stored times cover only the request for updates.
-  const request = kParts.reduce((sum, [key]) => sum + summary.round_time[key], 0);
-  const rest = summary.quorum || summary.consensus ? Math.max(0, summary.virtual_time_s / summary.rounds - request) : 0;
-  const time = {...summary.round_time, rest};
-  const whole = request + rest || 1;
-  const rows = [...kParts, ['rest', 'the rest, with the validators', 'line']].filter(([key]) => time[key] > 0);
-  tables.append(table({caption: `How a miner spends a round (mean of ${plural(time.rounds, 'round')})`, rows, columns: [
+function addRoundTime() {
+  const tables = element('div'), time = summary.round_time;
+  byId('time-charts').append(tables);
+  const rows = kParts.filter(([key]) => time[key] > 0);
+  const whole = rows.reduce((sum, [key]) => sum + time[key], 0);
+  tables.append(table({caption: `How a miner spends the collection of updates (mean of ${plural(time.rounds, 'round')})`, rows, columns: [
     {head: 'Phase', cell: ([, name]) => name}, {head: 'Time', number: true, cell: ([key]) => duration(time[key])},
     {head: 'Share', cell: ([key, , colour]) => shareBar(time[key] / whole, colour === 'line' ? 'soft' : colour)}]}));
   const marks = [['First update', time.first_s], ['Half of the updates', time.half_s], ['Nine tenths of the updates', time.nine_tenths_s], ['Last update', time.last_s]];
   const facts = marks.map(([name, at]) => [`${name} received after`, duration(at)]);
-  if (time.last_s > 0) facts.push(['Share of the time until the last update that passes after half of them arrived', percent(1 - time.half_s / time.last_s)]);
-  tables.append(table({caption: 'Arrival of updates: lost and late ones do not count', rows: facts, columns: factColumns}));
+  tables.append(table({caption: 'Mean arrival of updates: lost and late ones do not count', rows: facts, columns: factColumns}));
 }
 
 function trafficFacts() {
   const facts = [['Sent in a round', bytes(Math.round(summary.bytes / summary.rounds))]];
-  // A round lasts at least as long as the miner computes whose update arrives last. The rest of it is waiting.
-  const computed = data.metrics.find(({name}) => name === 'last_compute_s');
-  if (computed && computed.value > 0) {
-    const waited = Math.max(0, summary.virtual_time_s - computed.value);
-    facts.push(['Time that a round lost by waiting for messages', duration(waited / summary.rounds)], ['The same, as a share of the run', percent(waited / summary.virtual_time_s)]);
-  }
+  if (summary.waits?.deepest_queue > 0) facts.push(['Most messages that waited for the coordinator', count(summary.waits.deepest_queue)]);
   if (summary.compute_utilisation !== undefined) facts.push(['Utilisation of the miners: share of the run in which they computed', percent(summary.compute_utilisation)]);
   if (summary.hub && summary.hub.bytes_to_hub + summary.hub.bytes_to_nodes > 0)
     facts.push(['Utilisation of the coordinator’s link, to the miners', percent(summary.hub.utilisation_to_nodes)], ['Utilisation of the coordinator’s link, from the miners', percent(summary.hub.utilisation_to_hub)]);
   return facts;
-}
-
-// Lengths of a miner's bars in the order of kParts; they add up to the duration of the round.
-function timelineParts({began_s: began, done_s: done, arrived_s: arrived}, end) {
-  if (arrived !== undefined) return [began, done - began, arrived - done, end - arrived, 0];
-  return [began ?? 0, done === undefined ? 0 : done - began, 0, 0, end - (done ?? began ?? 0)];
-}
-
-function addTimeline() {
-  const {timeline} = data;
-  const {unit, seconds} = timeUnit(timeline.duration_s);
-  const rows = timeline.rows.map((row) => ({...row, parts: timelineParts(row, timeline.duration_s).map((x) => x / seconds)}));
-  const used = kParts.map((part, i) => ({name: part[1], colour: part[2], symbol: 'rect', i})).filter(({i}) => rows.some((row) => row.parts[i] > 0));
-  const shown = rows.length < timeline.asked ? `${count(rows.length)} of ${plural(timeline.asked, 'miner')}, evenly spaced` : `All ${plural(timeline.asked, 'miner')} with work in this round`;
-  addChart('time-charts', {
-    title: `What miners did in round ${count(timeline.round)}`, square: true,
-    gist: `${shown}. ${plural(timeline.arrived, 'update')} arrived within ${duration(timeline.duration_s)}.`, key: used,
-    option: (colours) => ({
-      ...baseOption(colours),
-      tooltip: {...baseOption(colours).tooltip, trigger: 'axis', axisPointer: {type: 'shadow'}, formatter: (bars) => hint(colours, `Miner ${rows[bars[0].dataIndex].miner}`,
-          bars.filter((p) => p.value > 0).map((p) => ({name: p.seriesName, text: duration(p.value * seconds)})))},
-      xAxis: axis(colours, {axis: {type: 'value', name: `time since the start of the round, ${unit}`, max: timeline.duration_s / seconds}, label: {formatter: (x) => significant(x, 3), showMaxLabel: false}}),
-      yAxis: axis(colours, {axis: {type: 'category', inverse: true, data: rows.map((row) => String(row.miner)), name: 'miner', ...nameOnTop(colours), nameLocation: 'start', axisTick: {show: false}}, label: {interval: 'auto'}}),
-      series: used.map(({name, colour, i}) => ({type: 'bar', stack: 'all', name, data: rows.map((row) => row.parts[i]), color: colours[colour], barCategoryGap: '18%'})),
-    }),
-  });
 }
 
 function addDurations() {
@@ -80,7 +46,7 @@ function addDurations() {
 
 function durationSeries() {
   const series = [{name: 'whole round', colour: 'run', dash: 'solid', x: rounds.round, y: rounds.duration_s}];
-  if (rounds.last_compute_s.some((x) => x > 0)) series.push({name: 'computing, by the miner whose update came last', colour: 'fourth', dash: 'dashed', x: rounds.round, y: rounds.last_compute_s});
+  if (!summary.waits && rounds.last_compute_s.some((x) => x > 0)) series.push({name: 'computing, by the miner whose update came last', colour: 'fourth', dash: 'dashed', x: rounds.round, y: rounds.last_compute_s});
   return series;
 }
 
@@ -113,9 +79,11 @@ function addFaults() {
     number('Shards lost', count(faults.lost_shards), summary.work.total ? `${percent(summary.lost_share)} of the work` : ''),
     number('Shards reassigned to other miners', count(faults.reassigned_shards), faults.reassign_s ? `which took ${duration(faults.reassign_s)}` : ''),
     number('Time spent waiting for updates that never arrived', duration(faults.idle_wait_s), summary.virtual_time_s ? `${percent(faults.idle_wait_s / summary.virtual_time_s)} of the run` : ''),
+    number('Time spent waiting for paused miners', duration(summary.waits?.paused_s ?? 0)),
+    number('Time in which no miner could take work', duration(summary.waits?.absent_s ?? 0)),
   ].filter(([, value]) => value !== '0' && value !== '0 s');
   byId('fault-tables').append(rows.length ? table({caption: 'Faults', rows, columns: [
-    {head: 'Fault', cell: (row) => row[0]}, {head: 'Amount', number: true, cell: (row) => row[1]}, {head: 'Remark', cell: (row) => row[2], wide: true}]}) : element('p', {}, 'No faults occurred.'));
+    {head: 'Fault', cell: (row) => row[0]}, {head: 'Amount', number: true, cell: (row) => row[1]}, {head: 'Remark', cell: (row) => row[2], wide: true}]}) : element('p', {}, 'No message or shard was lost.'));
   addOutcomes();
   if (!faults.baselines || !faults.baselines.length) return;
   const own = {without: 'none (this run)', virtual_time_s: summary.virtual_time_s, train_loss: summary.train_loss, test_accuracy: summary.test_accuracy, own: true};

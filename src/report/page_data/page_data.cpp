@@ -12,6 +12,7 @@
 #include "report/page_data/joining_data.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/shares.hpp"
+#include "report/page_data/waits_data.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -313,6 +314,7 @@ std::string page_data(const RunResult& result, std::string_view resolved_config,
   write_groups(json, result.miners, groups, selection);
   write_miners(json, result.miners, shares, selection);
   write_joining_data(json, result);
+  write_waits_data(json, result);
   if (result.timeline) {
     json.key("timeline");
     write_timeline(json, *result.timeline);

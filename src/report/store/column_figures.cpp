@@ -3,6 +3,7 @@
 #include "report/store/figure_table.hpp"
 #include "report/store/graph_files.hpp"
 #include "report/store/joining_columns.hpp"
+#include "report/store/waits_file.hpp"
 
 namespace stakemine::report {
 namespace {
@@ -108,6 +109,7 @@ void add_column_figures(FigureTable& table) {
   add_miner_columns(table);
   add_joining_figures(table);
   add_graph_figures(table);
+  add_wait_figures(table);
   table.add("validators.csv/", {{"validator", "validator", FigureUnit::count, Better::neither, "Its index, from 0."}});
   table.repeat("validators.csv/", {.from = "miners.csv/", .whose = "", .remark = "for a validator"},
                {"stake", "reward"});

@@ -27,10 +27,10 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::string_view kFilesOfAllKinds[] = {"config.json", "manifest.json", "report.html"};
-constexpr std::string_view kRunFiles[] = {"summary.json", "timeline.json", "rounds.csv",     "miners.csv",
-                                          "results.csv",  "baselines.csv", "stress.csv",     "trace.json",
-                                          "model.json",   kAdviceName,     "validators.csv", kFindingsName,
-                                          "history.csv",  "links.csv",     "state.json",     "recording.csv"};
+constexpr std::string_view kRunFiles[] = {"summary.json",   "timeline.json", "rounds.csv",  "miners.csv", "results.csv",
+                                          "baselines.csv",  "stress.csv",    "trace.json",  "model.json", kAdviceName,
+                                          "validators.csv", kFindingsName,   "history.csv", "links.csv",  "state.json",
+                                          "recording.csv",  "waits.csv"};
 constexpr std::string_view kSweepFiles[] = {"sweep.json", "sweep.csv",   "summary.csv",   "times.csv",  "failures.csv",
                                             kAdviceName,  kFindingsName, kStoredBaseName, kNewSeedsName};
 constexpr std::string_view kScaleFiles[] = {"scale.json",   "scale.csv", "summary.csv",       "limits.csv",

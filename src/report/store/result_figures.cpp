@@ -195,7 +195,7 @@ std::string results_reference() {
       "- Shares and scores lie between 0 and 1; pages show shares and ratios in percent. Money is counted in units of "
       "1e-9 token. A flag counts as 0 or 1.\n";
   for (const std::string_view file :
-       {"summary.json", "rounds.csv", "miners.csv", "validators.csv", "links.csv", "baselines.csv"}) {
+       {"summary.json", "rounds.csv", "waits.csv", "miners.csv", "validators.csv", "links.csv", "baselines.csv"}) {
     text +=
         fmt::format("\n## {}\n\n| name | label | unit | better | meaning |\n| --- | --- | --- | --- | --- |\n", file);
     for (const ResultFigure& figure : result_figures()) {

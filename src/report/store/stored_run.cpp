@@ -13,6 +13,7 @@
 #include "report/store/old_formats.hpp"
 #include "report/store/stored_summary.hpp"
 #include "report/store/unfinished_run.hpp"
+#include "report/store/waits_file.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -62,6 +63,13 @@ void read_rounds(const fs::path& file, experiment::RunResult& result) {
   result.rounds = rounds.kept();
   result.totals = rounds.totals();
   if (rounds.size() > 0) result.summary.longest_round_s = result.totals["duration_s"].maximum;
+}
+
+void read_waits(const fs::path& directory, std::vector<RoundRecord>& kept) {
+  read_waits_csv(directory, [&](Round round, const protocol::RoundWaits& waits) {
+    const auto found = std::ranges::lower_bound(kept, round, {}, &RoundRecord::round);
+    if (found != kept.end() && found->round == round) found->waits = waits;
+  });
 }
 
 // Reads the groups in the order of the config, including groups without miners.
@@ -194,6 +202,7 @@ StoredRun read_run_directory(const fs::path& directory) {
   run.summary = config::parse_json_file(directory / "summary.json");
   run.result.summary = summary_from(run.summary, (directory / "summary.json").string());
   read_rounds(directory / "rounds.csv", run.result);
+  if (run.result.summary.waits) read_waits(directory, run.result.rounds);
   upgrade(run.result);
   read_groups(run.config, run.result.miners);
   read_miners(directory / "miners.csv", run.result.miners);

@@ -321,6 +321,7 @@ void add_network_figures(FigureTable& table) {
           {"rounds", "timed rounds", count, neither, "Evenly spaced rounds over which the following times are means."},
           {"assignment_s", "time of the assignment", seconds, lower, "Until a miner has its assignment."},
           {"compute_s", "computing time", seconds, lower, "While it computes."},
+          {"paused_s", "paused time", seconds, lower, "While a pause interrupts that."},
           {"result_s", "time of the update", seconds, lower, "Until its update arrives."},
           {"waiting_s", "waiting time", seconds, lower, "Until the other miners have responded."},
           {"lost_s", "lost time", seconds, lower, "Time of miners whose updates did not arrive."},

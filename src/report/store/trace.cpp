@@ -4,6 +4,7 @@
 #include "stakemine/protocol/messages.hpp"
 
 #include "report/store/trace_events.hpp"
+#include "report/store/waits_file.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -15,10 +16,12 @@ namespace stakemine::report {
 namespace {
 
 constexpr std::uint32_t kNetworkProcess = 1, kMinersProcess = 2;
-constexpr TraceLane kRounds{kNetworkProcess, 0}, kNetworkFaults{kNetworkProcess, 1};
+constexpr TraceLane kRounds{kNetworkProcess, 0}, kNetworkFaults{kNetworkProcess, 1}, kWaitsLane{kNetworkProcess, 2};
 constexpr std::string_view kTransfer = "transfer", kCompute = "compute", kIdle = "idle", kFault = "fault";
 // The largest number of slices that one request adds to a lane.
 constexpr std::uint64_t kMostSlices = 5;
+// The end of a round adds its slice, its waits and the counter.
+constexpr std::uint64_t kEventsOfRound = kLabelledWaits.size() + 2;
 
 std::uint64_t shards_of(const protocol::EndedRequest& request, std::size_t assignment) {
   std::uint64_t shards = 0;
@@ -63,6 +66,7 @@ class Trace::Picture {
     std::vector<VirtualTime> times_;
   };
 
+  void draw_round(const protocol::RoundRecord& record);
   void draw_miners(const protocol::EndedRequest& request);
   void draw_work(const protocol::EndedRequest& request, std::size_t assignment, TraceLane lane);
   void draw_groups(const protocol::EndedRequest& request);
@@ -79,6 +83,8 @@ class Trace::Picture {
   std::uint32_t lanes_ = 0;
   VirtualTime faults_drawn_{};
   std::optional<Round> first_left_out_;
+  double longest_round_s_ = 0;
+  std::optional<protocol::RoundRecord> slowest_left_out_;  // if it is the slowest of all rounds
   std::string lanes_left_out_;
   Times began_, done_, arrived_;
 };
@@ -94,6 +100,7 @@ void Trace::Picture::begin(const protocol::RunInfo& run) {
         fmt::format("{} after the first {} of {}", by_group_ ? "groups of miners" : "miners", lanes_, wanted);
   events_.name_process(kNetworkProcess, "network");
   events_.name_lane(kRounds, "rounds");
+  events_.name_lane(kWaitsLane, "waits");
   if (run.messages != nullptr) events_.name_lane(kNetworkFaults, "faults");
   events_.name_process(kMinersProcess, by_group_ ? "groups of miners (times of the median miner)" : "miners");
   for (std::uint32_t index = 0; index < lanes_; ++index) {
@@ -106,10 +113,10 @@ void Trace::Picture::begin(const protocol::RunInfo& run) {
 }
 
 // Returns whether the next request of the round fits the limit of events. From the first one that does not, all rounds
-// are left out.
+// are left out, except for the waits of the slowest.
 bool Trace::Picture::observes(Round round) {
   if (first_left_out_) return false;
-  if (events_.count() + kMostSlices * lanes_ + 2 <= limits_.events) return true;
+  if (events_.count() + kMostSlices * lanes_ + 1 + 2 * kEventsOfRound <= limits_.events) return true;
   first_left_out_ = round;
   return false;
 }
@@ -198,7 +205,7 @@ void Trace::Picture::draw_group(const protocol::EndedRequest& request, std::uint
   events_.slice(lane, {"assignment", kTransfer, request.sent, began}, {{"round", request.round}, {"requests", asked}});
   events_.slice(lane, {"compute", kCompute, began, done}, {{"began", began_.count()}, {"done", done_.count()}});
   events_.slice(lane, {"result", kTransfer, done, arrived}, {{"arrived", arrived_.count()}});
-  events_.slice(lane, {"last results", kTransfer, arrived, last});
+  events_.slice(lane, {"last results", kIdle, arrived, last});
   if (last < ended) events_.slice(lane, {"waiting", kIdle, last, ended});
 }
 
@@ -206,7 +213,7 @@ void Trace::Picture::draw_group(const protocol::EndedRequest& request, std::uint
 void Trace::Picture::draw_faults(VirtualTime until) {
   const auto draw = [&](TraceLane lane, std::string_view what, const network::Outage& outage) {
     if (outage.from < faults_drawn_ || outage.from >= until) return;
-    if (events_.count() >= limits_.events) return;
+    if (events_.count() + 2 * kEventsOfRound >= limits_.events) return;
     if (outage.until == kNever) return events_.instant(lane, fmt::format("{} until the end", what), outage.from);
     events_.slice(lane, {what, kFault, outage.from, outage.until});
   };
@@ -221,13 +228,36 @@ void Trace::Picture::draw_faults(VirtualTime until) {
 }
 
 void Trace::Picture::draw(const protocol::RoundRecord& record) {
-  if (first_left_out_) return;
+  if (!first_left_out_) draw_round(record);
+  const double duration_s = record["duration_s"].value_or(0);
+  if (first_left_out_ && duration_s > longest_round_s_) slowest_left_out_ = record;
+  longest_round_s_ = std::max(longest_round_s_, duration_s);
+}
+
+void Trace::Picture::draw_round(const protocol::RoundRecord& record) {
   const VirtualTime ended{duration_from_seconds(record["virtual_time_s"].value_or(0))};
   const VirtualTime began =
       ended - std::min(ended.time_since_epoch(), duration_from_seconds(record["duration_s"].value_or(0)));
   const auto count = [&](std::string_view metric) { return static_cast<std::uint64_t>(record[metric].value_or(0)); };
   events_.slice(kRounds, {"round", "round", began, ended},
                 {{"round", record.round}, {"results", count("results")}, {"lost_shards", count("lost_shards")}});
+  const protocol::RoundWaits& waits = record.waits;
+  events_.counter(kRounds, "deepest queue", began, {"messages", waits.deepest_queue});
+  VirtualTime from = began;
+  for (const auto& [kind, label] : kLabelledWaits) {
+    const protocol::WaitPart& part = waits[kind];
+    if (part.time_s <= 0) continue;
+    std::string name{label};
+    if (kind == protocol::WaitKind::shared_link) {
+      name += ": " + waits.link;
+    } else if (part.miner) {
+      name += fmt::format(": miner {}", *part.miner);
+    }
+    const TraceSlice slice{name, "wait", from, from + std::min(ended - from, duration_from_seconds(part.time_s))};
+    waits.miner ? events_.slice(kWaitsLane, slice, {{"round", record.round}, {"last_miner", *waits.miner}})
+                : events_.slice(kWaitsLane, slice, {{"round", record.round}});
+    from = slice.until;
+  }
 }
 
 std::string Trace::Picture::finish() {
@@ -235,6 +265,10 @@ std::string Trace::Picture::finish() {
   if (first_left_out_)
     left_out += fmt::format("{}all rounds from round {} on (the limit is {} events)", left_out.empty() ? "" : ", ",
                             *first_left_out_, limits_.events);
+  if (slowest_left_out_) {
+    draw_round(*slowest_left_out_);
+    left_out += fmt::format(", except for the waits of the slowest, round {}", slowest_left_out_->round);
+  }
   events_.finish(left_out);
   return left_out;
 }

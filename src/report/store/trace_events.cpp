@@ -83,6 +83,17 @@ void TraceEvents::instant(TraceLane lane, std::string_view name, VirtualTime at)
   end();
 }
 
+void TraceEvents::counter(TraceLane lane, std::string_view name, VirtualTime at, const TraceArgument& value) {
+  begin(lane, "C", name);
+  JsonMembers members{json_};
+  members.number("ts", microseconds(at.time_since_epoch()));
+  json_.key("args");
+  json_.begin_object();
+  members.count(value.name, value.value);
+  json_.end_object();
+  end();
+}
+
 void TraceEvents::finish(std::string_view left_out) {
   json_.end_array();
   if (!left_out.empty()) {

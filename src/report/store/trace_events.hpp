@@ -39,6 +39,8 @@ class TraceEvents {
   void name_lane(TraceLane lane, std::string_view name);
   void slice(TraceLane lane, const TraceSlice& slice, std::initializer_list<TraceArgument> arguments = {});
   void instant(TraceLane lane, std::string_view name, VirtualTime at);
+  /// Sets a counter of the lane's process from this time on.
+  void counter(TraceLane lane, std::string_view name, VirtualTime at, const TraceArgument& value);
   [[nodiscard]] std::uint64_t count() const { return count_; }
   /// Ends the document. \param left_out describes what the trace does not contain; empty if it is complete.
   void finish(std::string_view left_out);

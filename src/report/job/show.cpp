@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/job/show.hpp"
+
+#include "stakemine/config/cell_text.hpp"
+#include "stakemine/core/error.hpp"
+#include "stakemine/report/stored_files.hpp"
+#include "stakemine/report/stored_run.hpp"
+#include "stakemine/report/wording.hpp"
+
+#include "experiment/run/wait_totals.hpp"
+#include "report/answer/wait_words.hpp"
+#include "report/job/stored_history.hpp"
+#include "report/store/waits_file.hpp"
+#include "report/text/labelled_lines.hpp"
+#include "report/text/text_width.hpp"
+
+#include <algorithm>
+#include <numeric>
+#include <ostream>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+using ShownRows = std::vector<std::vector<std::string>>;
+
+// The last column has words, and the others have numbers.
+void write_shown_rows(std::ostream& out, const ShownRows& rows) {
+  std::vector<std::size_t> widths(rows.front().size() - 1);
+  for (const auto& row : rows)
+    for (std::size_t i = 0; i < widths.size(); ++i) widths[i] = std::max(widths[i], width_of_text(row[i]));
+  for (const auto& row : rows) {
+    for (std::size_t i = 0; i < widths.size(); ++i)
+      out << std::string(widths[i] - width_of_text(row[i]), ' ') << row[i] << "  ";
+    out << row.back() << '\n';
+  }
+}
+
+void write_shown_waits(std::ostream& out, const experiment::WaitTotals& waits, double whole_s) {
+  ShownRows rows{{"time", "share", "waited for"}};
+  for (const auto& [kind, label] : kLabelledWaits) {
+    const double time_s = waits.times_s.at(static_cast<std::size_t>(kind));
+    if (time_s <= 0) continue;
+    std::string words{label};
+    if (const auto* link = waits.links.with_most_of(time_s); link != nullptr && kind == protocol::WaitKind::shared_link)
+      words += ": " + config::shown_text(link->key);
+    if (kind == protocol::WaitKind::queue && waits.deepest_queue > 0)
+      words += ": up to " + plural(waits.deepest_queue, "message");
+    rows.push_back({format_duration(time_s), format_percent(time_s / whole_s), words});
+  }
+  if (rows.size() > 1) write_shown_rows(out << '\n', rows);
+}
+
+// Writes the waits of the round, or of the rounds that the miner has ended. Returns the miner that ended them.
+std::optional<MinerIndex> show_waits(const StoredRun& run, const ShowOptions& options, std::ostream& out) {
+  experiment::WaitTotals waits;
+  bool has_table = false;
+  if (run.result.summary.waits)
+    read_waits_csv(run.directory, [&](Round round, const protocol::RoundWaits& row) {
+      has_table = true;
+      if (options.round ? round == options.round : row.miner == options.miner) waits.add(row, 0);
+    });
+  const std::optional<MinerIndex> last = waits.slowest.miner;
+  const double whole_s = std::accumulate(waits.times_s.begin(), waits.times_s.end(), 0.0);
+  if (!has_table || (options.round && waits.rounds == 0)) {
+    out << "The folder does not record what was waited for.\n";
+  } else if (options.round) {
+    out << narrow_lines(fmt::format("Round {} took {}{}.", format_count(*options.round), format_duration(whole_s),
+                                    last ? ", and ended with " + miner_words(run.result.miners, *last) : ""));
+  } else {
+    out << narrow_lines(fmt::format("{} of {} ended with {}.", format_count(waits.rounds),
+                                    plural(run.result.summary.rounds, "round"),
+                                    miner_words(run.result.miners, static_cast<MinerIndex>(*options.miner))));
+  }
+  write_shown_waits(out, waits, whole_s);
+  return last;
+}
+
+// Keeps the assignments that explain most: the one that ended the round, those that failed, and the longest.
+class ShownAssignments final : public protocol::HistoryObserver {
+ public:
+  ShownAssignments(const ShowOptions& options, std::optional<MinerIndex> last_miner)
+      : options_(options), last_miner_(options.round ? last_miner : std::nullopt) {}
+
+  void assignments_ended(Round round, std::span<const protocol::AssignmentRecord> records) override {
+    constexpr std::size_t kMostOthers = 9;
+    if (options_.round.value_or(round) != round) return;
+    for (const protocol::AssignmentRecord& record : records) {
+      if (options_.miner.value_or(record.miner) != record.miner) continue;
+      ++count_;
+      std::optional<Row> row = Row{round, record};
+      if (record.miner == last_miner_ && (!last_ || record.ended > last_->record.ended)) std::swap(row, last_);
+      if (row) rows_.insert(std::ranges::upper_bound(rows_, row->rank(), std::greater{}, &Row::rank), *row);
+      if (rows_.size() > kMostOthers + (last_ ? 0 : 1)) rows_.pop_back();
+    }
+  }
+
+  void write(std::ostream& out) const {
+    std::vector<Row> shown = rows_;
+    if (last_) shown.push_back(*last_);
+    std::ranges::stable_sort(shown, {}, [](const Row& row) { return row.record.ended; });
+    const auto between = [](VirtualTime from, VirtualTime until) -> std::string {
+      return until == kNever || until < from ? "–" : format_duration(seconds(until - from));
+    };
+    ShownRows table{{"round", "miner", "shards", "sent at", "receiving", "working", "sending", "in all", "outcome"}};
+    for (const auto& [round, record] : shown)
+      table.push_back({std::to_string(round), std::to_string(record.miner), format_count(record.shards.count),
+                       between({}, record.sent), between(record.sent, record.began), between(record.began, record.done),
+                       between(record.done, record.arrived), between(record.sent, record.ended),
+                       std::string{protocol::kWorkOutcomeNames.at(static_cast<std::size_t>(record.outcome))}});
+    out << '\n';
+    if (shown.empty()) {
+      out << "No assignment has ended.\n";
+      return;
+    }
+    write_shown_rows(out, table);
+    if (count_ > shown.size())
+      out << fmt::format("These are {} of {}; failed and long ones are preferred.\n", shown.size(),
+                         plural(count_, "assignment"));
+  }
+
+ private:
+  struct Row {
+    Round round = 0;
+    protocol::AssignmentRecord record;
+
+    [[nodiscard]] std::tuple<bool, Duration> rank() const {
+      using enum protocol::WorkOutcome;
+      return {record.outcome != counted && record.outcome != not_needed, record.ended - record.sent};
+    }
+  };
+
+  const ShowOptions& options_;
+  std::optional<MinerIndex> last_miner_;
+  std::optional<Row> last_;
+  std::vector<Row> rows_;  // the others, by descending rank
+  std::uint64_t count_ = 0;
+};
+
+}  // namespace
+
+void show_run(const ShowOptions& options, std::ostream& out) {
+  const StoredRun run = read_run_directory(options.run);
+  for (const std::string& change : describe_changes(options.run)) options.notify(change);
+  const experiment::Summary& summary = run.result.summary;
+  if (run.result.rounds.empty()) throw UserError(fmt::format("{}: has no round; run it again", options.run.string()));
+  ShowOptions wanted = options;
+  if (!wanted.round && !wanted.miner) {
+    if (!summary.waits)
+      throw UserError(fmt::format("{}: does not name its slowest round; add --round or --miner", options.run.string()));
+    wanted.round = summary.waits->slowest.round;
+  }
+  if (wanted.round == 0U || wanted.round > summary.rounds)
+    throw UserError(fmt::format("--round: the run has no round {}; expected 1 to {}", *wanted.round, summary.rounds));
+  if (wanted.miner >= summary.miners)
+    throw UserError(
+        fmt::format("--miner: the run has no miner {}; expected 0 to {}", *wanted.miner, summary.miners - 1));
+  ShownAssignments assignments{wanted, show_waits(run, wanted, out)};
+  out.flush();
+  replay_history(run, wanted.round.value_or(summary.rounds), assignments, options.notify);
+  assignments.write(out);
+}
+
+}  // namespace stakemine::report
