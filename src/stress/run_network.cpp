@@ -34,8 +34,8 @@ class RoundClock final : public protocol::RoundObserver {
     messages_ += static_cast<std::uint64_t>(round["messages"].value_or(0));
   }
   [[nodiscard]] std::uint64_t messages() const { return messages_; }
+  [[nodiscard]] std::optional<std::uint64_t> deepest_queue() const { return deepest_queue_; }
   void report(StressCell& cell) const {
-    cell.deepest_queue = deepest_queue_;
     if (total_s_ > 0) cell.messages_a_second = static_cast<double>(messages_) / total_s_;
     const Histogram measured = latencies_.sum();
     cell.latencies = measured.count();
@@ -178,6 +178,7 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   }
   meter.report(cell);
   measured.report(cell);
+  cell.deepest_queue = std::max(measured.deepest_queue(), others.deepest_queue());  // A batched run has no queue.
   add_violations(of_simulations, verdicts);
   cell.outcomes = verdicts.outcomes();
   return cell;

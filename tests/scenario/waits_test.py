@@ -160,8 +160,9 @@ class Answers(InFolder):
 
     def test_stress_limits_the_queue_of_a_network(self):
         arguments = ("--messages=200", "--fail-if=deepest > 40")
-        self.start(CROWD, *arguments, command="stress")
-        printed = self.start(CROWD, *arguments, "--fail-if=deepest >= 1", command="stress", status=1)
+        busy = CROWD | {"protocol": {"message_time": "0.5 s"}, "runtime": {"delay_scale": 0.001}}
+        self.start(busy, *arguments, command="stress")
+        printed = self.start(busy, *arguments, "--fail-if=deepest >= 1", command="stress", status=1)
         (row,) = laws.read_rows(self.out / "stress.csv")
         self.assertIn(f"deepest is {row['deepest_mailbox']} with", printed)
 
@@ -174,7 +175,7 @@ class Files(InFolder):
         self.assertEqual((",".join(rows[0]), len(rows)), (HEADER, 4200))
         for name in TIMES:
             self.assertAlmostEqual(waits[name], sum(float(row[name]) for row in rows))
-        self.assertEqual((page["rounds"][1]["round"], page["rounds"][1]["paused_s"]), (2, 4))
+        self.assertEqual([(bar["round"], bar["paused_s"]) for bar in page["rounds"] if "paused_s" in bar], [(2, 4)])
         self.call("report", "out")
         self.assertEqual(self.page()["waits"], page)
 

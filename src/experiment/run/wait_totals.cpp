@@ -2,14 +2,15 @@
 #include "experiment/run/wait_totals.hpp"
 
 #include <algorithm>
+#include <string>
 
 namespace stakemine::experiment {
 namespace {
 
-protocol::WaitPart both_transfers(const protocol::WaitPart& download, const protocol::WaitPart& upload) {
-  protocol::WaitPart both = download.miner_s > upload.miner_s ? download : upload;
-  both.time_s = download.time_s + upload.time_s;
-  if (download.miner == upload.miner) both.miner_s = download.miner_s + upload.miner_s;
+protocol::WaitPart both_transfers(const protocol::WaitPart& one, const protocol::WaitPart& other) {
+  protocol::WaitPart both = one.miner_s > other.miner_s ? one : other;
+  both.time_s = one.time_s + other.time_s;
+  if (one.miner == other.miner) both.miner_s = one.miner_s + other.miner_s;
   return both;
 }
 
@@ -35,11 +36,15 @@ void WaitTotals::add(const protocol::RoundWaits& waits, double duration_s) {
     if (part.miner) total.miners.add(*part.miner, part.miner_s, waits.work_flop);
   };
   count(WaitSource::computing, waits[WaitKind::compute]);
-  count(WaitSource::messages, both_transfers(waits[WaitKind::download], waits[WaitKind::upload]));
+  // Chunks that share only their miner's own link wait for that miner.
+  const double own_s =
+      shared_s > 0 && waits.miner && waits.link == "miner " + std::to_string(*waits.miner) ? shared_s : 0;
+  const protocol::WaitPart alone = both_transfers(waits[WaitKind::download], waits[WaitKind::upload]);
+  count(WaitSource::messages, both_transfers({own_s, waits.miner, own_s}, alone));
   count(WaitSource::pause, waits[WaitKind::paused]);
   count(waits.missing == protocol::WorkOutcome::down ? WaitSource::crash : WaitSource::loss, waits[WaitKind::timeout]);
-  // A miner only suffers from the others.
-  count(WaitSource::shared_link, {shared_s});
+  // No miner is the cause of the rest.
+  count(WaitSource::shared_link, {shared_s - own_s});
   count(WaitSource::queue, {waits[WaitKind::queue].time_s - waits.absent_s});
   count(WaitSource::absence, {waits.absent_s});
   count(WaitSource::coordinator, {waits[WaitKind::coordinator].time_s});

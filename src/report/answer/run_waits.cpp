@@ -30,13 +30,13 @@ constexpr std::array<WordsOfCause, 16> kWordsOfCauses{{
     {"messages", "messages", "the messages of {}"},
     {"slow_link", "a slow link", "the slow link of {}"},
     {"exchange", "the exchange among the miners", ""},
-    {"pause", "pauses of miners", "a pause of {}"},
+    {"pause", "pauses", "a pause of {}"},
     {"crash", "miners that are down", "{} while it is down"},
-    {"loss", "lost messages", "a lost message of {}"},
+    {"loss", "lost updates", "a lost update of {}"},
     {"timeout", "updates that never come", ""},
     {"shared_link", "shared links", ""},
     {"queue", "the busy coordinator", ""},
-    {"threads", "threads and their queues", ""},
+    {"threads", "threads or the busy coordinator", ""},
     {"absence", "any miner to be present", ""},
     {"coordinator", "the coordinator's own work", ""},
     {"votes", "the validators", ""},
@@ -46,10 +46,10 @@ bool is_wait_for_fault(const WaitCause& cause) {
   return cause.name == "pause" || cause.name == "crash" || cause.name == "loss" || cause.name == "absence";
 }
 
-// Whether it is worth a sentence in an answer about a model or about pay.
+// Whether it is worth a sentence in an answer about a model or about pay. Miners differ in almost every run.
 bool is_unusual_wait(const WaitCause* cause) {
-  constexpr std::array<std::string_view, 4> kUsual{"computing", "much_work", "messages", "exchange"};
-  return is_wait_for_fault(*cause) || (2 * cause->share > 1 && std::ranges::count(kUsual, cause->name) == 0);
+  const bool is_of_design = cause->name == "shared_link" || cause->name == "queue" || cause->name == "votes";
+  return is_wait_for_fault(*cause) || (is_of_design && 2 * cause->share > 1);
 }
 
 // The figure or the default that explains a cause, to follow its time.

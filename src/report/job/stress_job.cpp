@@ -345,7 +345,7 @@ StressJobResult StressJob::run(const std::stop_token& stop) {
 std::string stress_table_legend() {
   return plural(engine::worker_count(0), "core") +
          "; \"-\": not measured; p50, p99: real time until the engine delivers a message;\n"
-         "deepest: most messages in a mailbox (of a network: the coordinator's); moves: of actors between threads\n";
+         "deepest: most messages in a mailbox; moves: of actors between threads\n";
 }
 
 std::string stress_conclusion(const StressReport& report) {
