@@ -80,7 +80,8 @@ Clause main_waits(const JudgedRun& run) {
     parts.push_back(say("{}{} for {}{}", run.at(path + "share"), parts.empty() ? " of the time" : "",
                         cause_words(*cause, run.result.miners), evidence_of_cause(run, *cause, path)));
   }
-  return join_clauses(parts, ", and ");
+  if (parts.size() > 1) parts.back() = say("and {}", parts.back());
+  return join_clauses(parts, ", ");
 }
 
 Clause slow_round_sentence(const JudgedRun& run) {
