@@ -34,7 +34,7 @@ TEST(SimulatedAnswer, NamesWhatRoundsWaitFor) {
   };
   EXPECT_THAT(answer(R"([{"count": 100}])"), HasSubstr("in a round, most of them get no work."));
   EXPECT_THAT(answer(R"([{"count": 2}, {"count": 8, "latency": "500 s"}], "protocol": {"deadline": "200 s"})"),
-              HasSubstr("Rounds wait 100 % of the time for messages."));
+              HasSubstr("Rounds wait 100 % of the time for the slow link of miner 9"));
   // Miners compute for 110 s on average, wait for 90 s, and their messages take 80 s.
   EXPECT_THAT(answer(R"([{"count": 9, "latency": "40 s"}, {"latency": "40 s", "speed": "500 Mflop/s"}])"),
               HasSubstr("Miners compute 39.3 % of the time."));
