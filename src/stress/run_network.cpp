@@ -30,9 +30,11 @@ class RoundClock final : public protocol::RoundObserver {
     const double duration_s = round["duration_s"].value_or(0);
     latencies_.record(0, duration_from_seconds(duration_s).count());
     total_s_ += duration_s;
+    deepest_queue_ = std::max(deepest_queue_.value_or(0), round.waits.deepest_queue);
     messages_ += static_cast<std::uint64_t>(round["messages"].value_or(0));
   }
   [[nodiscard]] std::uint64_t messages() const { return messages_; }
+  [[nodiscard]] std::optional<std::uint64_t> deepest_queue() const { return deepest_queue_; }
   void report(StressCell& cell) const {
     if (total_s_ > 0) cell.messages_a_second = static_cast<double>(messages_) / total_s_;
     const Histogram measured = latencies_.sum();
@@ -49,6 +51,7 @@ class RoundClock final : public protocol::RoundObserver {
  private:
   LatencyRecorder latencies_{1};
   double total_s_ = 0;
+  std::optional<std::uint64_t> deepest_queue_;
   std::atomic<std::uint64_t> messages_{0};
 };
 
@@ -175,6 +178,7 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   }
   meter.report(cell);
   measured.report(cell);
+  cell.deepest_queue = std::max(measured.deepest_queue(), others.deepest_queue());  // A batched run has no queue.
   add_violations(of_simulations, verdicts);
   cell.outcomes = verdicts.outcomes();
   return cell;
