@@ -15,13 +15,16 @@ namespace {
 
 constexpr int kDigitBits = 11;
 constexpr std::size_t kSmall = 24;  // Smaller parts are sorted faster by insertion.
-constexpr std::size_t kWorthThreads = 32'768, kSortBlocks = 8;
+constexpr std::size_t kWorthThreads = 32'768, kSortBlockEntries = 16'384, kMostSortBlocks = 128;
 constexpr std::uint64_t kSignBit = std::uint64_t{1} << 63;
 
 // Keys have the order of their numbers, but −0 comes before 0.
 std::uint64_t sort_key(double number) {
   const auto bits = std::bit_cast<std::int64_t>(number);
   return static_cast<std::uint64_t>(bits) ^ (static_cast<std::uint64_t>(bits >> 63) | kSignBit);
+}
+std::uint64_t sort_key(std::uint32_t index) {
+  return index;
 }
 std::uint64_t sort_key(const KeyedIndex& entry) {
   return entry.key;
@@ -103,15 +106,16 @@ void sort_by_digits(std::span<Entry> from, Entry* spare, Entry* to) {
 // Copies the entries to `to` in the order of their leading digits. Returns the part of `to` for each digit.
 template <class Entry>
 std::vector<std::span<Entry>> split_in_parallel(std::span<Entry> from, Entry* to, const BlockRunner& runner) {
+  const std::size_t blocks = std::min(kMostSortBlocks, from.size() / kSortBlockEntries);
   const auto entries_of = [&](std::size_t block) {
-    return from.first(from.size() * (block + 1) / kSortBlocks).subspan(from.size() * block / kSortBlocks);
+    return from.first(from.size() * (block + 1) / blocks).subspan(from.size() * block / blocks);
   };
-  std::array<KeyRange, kSortBlocks> ranges;
-  runner(kSortBlocks, [&](std::size_t block) { ranges[block] = key_range(entries_of(block)); });
+  std::vector<KeyRange> ranges(blocks);
+  runner(blocks, [&](std::size_t block) { ranges[block] = key_range(entries_of(block)); });
   for (const KeyRange range : ranges) ranges.front().include(range);
   const LeadingDigit digit{ranges.front(), kDigitBits};
-  std::vector<DigitCounts> places(kSortBlocks);
-  runner(kSortBlocks, [&](std::size_t block) {
+  std::vector<DigitCounts> places(blocks);
+  runner(blocks, [&](std::size_t block) {
     for (const Entry& entry : entries_of(block)) ++places[block][digit.of(entry)];
   });
   std::vector<std::span<Entry>> parts;
@@ -119,7 +123,7 @@ std::vector<std::span<Entry>> split_in_parallel(std::span<Entry> from, Entry* to
     for (DigitCounts& counts : places) sum += std::exchange(counts[value], sum);
     parts.emplace_back(to + places.front()[value], to + sum);
   }
-  runner(kSortBlocks, [&](std::size_t block) {
+  runner(blocks, [&](std::size_t block) {
     for (const Entry& entry : entries_of(block)) to[places[block][digit.of(entry)]++] = entry;
   });
   return parts;
@@ -155,6 +159,10 @@ void sort_entries(std::span<Entry> entries, const BlockRunner& runner) {
 
 void radix_sort(std::vector<KeyedIndex>& entries, const BlockRunner& runner) {
   sort_entries(std::span{entries}, runner);
+}
+
+void sort_indices(std::span<std::uint32_t> indices, const BlockRunner& runner) {
+  sort_entries(indices, runner);
 }
 
 void sort_numbers(std::vector<double>& numbers) {

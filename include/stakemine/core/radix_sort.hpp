@@ -19,6 +19,8 @@ struct [[gnu::packed, gnu::aligned(4)]] KeyedIndex {
 /// Art of Computer Programming 3, 5.2.5), so that the parts soon fit into the cache and can be sorted in parallel.
 /// O(n).
 void radix_sort(std::vector<KeyedIndex>& entries, const BlockRunner& runner = {});
+/// The same for plain indices.
+void sort_indices(std::span<std::uint32_t> indices, const BlockRunner& runner = {});
 
 /// Sorts numbers in ascending order. None may be NaN; −0 becomes 0.
 void sort_numbers(std::vector<double>& numbers);
