@@ -11,7 +11,7 @@ stakemine_module(NAME learning
     data/libsvm_rows.cpp
     data/line_blocks.cpp
     data/make_classification.cpp
-    data/numpy_random.cpp
+    data/numpy_random.cpp data/permute.cpp
     data/row_block.cpp
     data/stored_split.cpp
     model/classifier_scores.cpp

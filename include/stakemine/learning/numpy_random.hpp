@@ -23,6 +23,8 @@ class NumpyRandom {
   [[nodiscard]] double random_sample();
   /// `standard_normal()`: Marsaglia's polar method; the second number of a pair is kept for the next call.
   [[nodiscard]] double standard_normal();
+  /// The numbers that as many single calls would give, in less time.
+  void standard_normals(std::span<double> out);
   /// Uniform in [0, maximum]: masks each draw to the bits of `maximum` and rejects larger values. Draws nothing for
   /// maximum = 0. Equals one element of `randint(maximum + 1)`.
   [[nodiscard]] std::uint64_t interval(std::uint64_t maximum);

@@ -74,9 +74,15 @@ std::vector<std::size_t> cluster_sizes(std::size_t samples, std::size_t classes)
 
 // Fills a block of columns with standard normal numbers, row by row.
 void fill_normal(Matrix& matrix, std::size_t first_column, std::size_t count, NumpyRandom& random) {
-  for (std::size_t row = 0; row < matrix.rows; ++row) {
+  constexpr std::size_t kRowsAtOnce = 64;
+  std::vector<double> numbers;
+  for (std::size_t first = 0; first < matrix.rows; first += kRowsAtOnce) {
     interruption_point();
-    for (double& number : matrix.row(row).subspan(first_column, count)) number = random.standard_normal();
+    const std::size_t rows = std::min(kRowsAtOnce, matrix.rows - first);
+    numbers.resize(rows * count);
+    random.standard_normals(numbers);
+    for (std::size_t row = 0; row < rows; ++row)
+      for (std::size_t j = 0; j < count; ++j) matrix.row(first + row)[first_column + j] = numbers[row * count + j];
   }
 }
 
@@ -88,6 +94,15 @@ Matrix uniform_matrix(std::size_t rows, std::size_t columns, NumpyRandom& random
 
 // out = in · matrix, for one row.
 void multiply(std::span<const double> in, const Matrix& matrix, std::span<double> out) {
+  constexpr std::size_t kShortRow = 8;  // Its sums stay in registers.
+  if (out.size() <= kShortRow) {
+    for (std::size_t column = 0; column < out.size(); ++column) {
+      double sum = 0;
+      for (std::size_t k = 0; k < in.size(); ++k) sum += in[k] * matrix.row(k)[column];
+      out[column] = sum;
+    }
+    return;
+  }
   std::ranges::fill(out, 0.0);
   for (std::size_t k = 0; k < in.size(); ++k)
     for (std::size_t column = 0; column < out.size(); ++column) out[column] += in[k] * matrix.row(k)[column];
@@ -124,7 +139,7 @@ void shuffle_rows_and_columns(ClassificationData& data, NumpyRandom& random) {
   permute_rows(data.features.view(), rows);
   permute_items(std::span{data.labels}, rows);
   const auto columns = random.permutation(static_cast<std::uint32_t>(data.features.columns));
-  for (std::size_t row = 0; row < data.features.rows; ++row) permute_items(data.features.row(row), columns);
+  permute_columns(data.features.view(), columns);
 }
 
 }  // namespace

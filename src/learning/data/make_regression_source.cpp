@@ -53,7 +53,7 @@ DataSource::Raw MakeRegressionSource::do_load(const DataRequest& request) const 
   permute_rows(data.features.view(), order);
   permute_items(std::span{data.targets}, order);
   const auto column_order = random.permutation(static_cast<std::uint32_t>(columns));
-  for (std::size_t row = 0; row < rows; ++row) permute_items(data.features.row(row), column_order);
+  permute_columns(data.features.view(), column_order);
   for (std::size_t j = 0; j < columns; ++j) data.feature_names.push_back(fmt::format("x{}", j));
   return raw;
 }

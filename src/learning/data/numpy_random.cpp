@@ -1,33 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/learning/numpy_random.hpp"
 
+#include <array>
 #include <bit>
 #include <cmath>
 #include <numeric>
 
 namespace stakemine::learning {
 
-double NumpyRandom::random_sample() {
-  const auto high = static_cast<double>(bits_() >> 5);
-  const auto low = static_cast<double>(bits_() >> 6);
+[[gnu::flatten]] double NumpyRandom::random_sample() {
+  const auto high = static_cast<double>(static_cast<std::uint32_t>(bits_()) >> 5);
+  const auto low = static_cast<double>(static_cast<std::uint32_t>(bits_()) >> 6);
   return (high * 0x1p26 + low) / 0x1p53;
 }
 
 double NumpyRandom::standard_normal() {
-  if (has_kept_normal_) {
-    has_kept_normal_ = false;
-    return kept_normal_;
-  }
-  double x = 0.0, y = 0.0, square = 0.0;
-  do {
-    x = 2.0 * random_sample() - 1.0;
-    y = 2.0 * random_sample() - 1.0;
-    square = x * x + y * y;
-  } while (square >= 1.0 || square == 0.0);
-  const double factor = std::sqrt(-2.0 * std::log(square) / square);
-  kept_normal_ = factor * x;
+  if (std::exchange(has_kept_normal_, false)) return kept_normal_;
+  std::array<double, 2> pair{};
+  standard_normals(pair);
+  kept_normal_ = pair[1];
   has_kept_normal_ = true;
-  return factor * y;
+  return pair[0];
+}
+
+void NumpyRandom::standard_normals(std::span<double> out) {
+  if (has_kept_normal_ && !out.empty()) {
+    out.front() = standard_normal();
+    out = out.subspan(1);
+  }
+  // The next point overwrites a rejected one. Without a branch for that, the slow steps of several points overlap.
+  for (std::size_t i = 0; i + 1 < out.size();) {
+    const double x = out[i + 1] = 2.0 * random_sample() - 1.0;
+    const double y = out[i] = 2.0 * random_sample() - 1.0;
+    const double square = x * x + y * y;
+    i += 2 * (static_cast<std::size_t>(square < 1.0) & static_cast<std::size_t>(square > 0.0));
+  }
+  for (std::size_t i = 0; i + 1 < out.size(); i += 2) {
+    const double square = out[i + 1] * out[i + 1] + out[i] * out[i];
+    const double factor = std::sqrt(-2.0 * std::log(square) / square);
+    out[i] *= factor;
+    out[i + 1] *= factor;
+  }
+  if (out.size() % 2 == 1) out.back() = standard_normal();
 }
 
 std::uint64_t NumpyRandom::interval(std::uint64_t maximum) {

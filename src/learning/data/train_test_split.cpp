@@ -3,6 +3,7 @@
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/radix_sort.hpp"
 #include "stakemine/core/random.hpp"
 #include "stakemine/learning/numpy_random.hpp"
 
@@ -85,8 +86,8 @@ Rows largest_remainder(const Rows& counts, std::uint32_t seats) {
 }
 
 Split sorted(Split split) {
-  std::ranges::sort(split.train);
-  std::ranges::sort(split.test);
+  sort_indices(split.train);
+  sort_indices(split.test);
   return split;
 }
 

@@ -2,6 +2,7 @@
 #include "stakemine/learning/classifier_scores.hpp"
 
 #include "stakemine/core/assert.hpp"
+#include "stakemine/core/radix_sort.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -53,17 +54,19 @@ ClassFigures mean_figures(const std::vector<ClassScores>& classes) {
 
 // The Mann-Whitney statistic. A pair of rows with equal scores counts half; pairs are doubled, so that they are whole.
 std::optional<double> area_under_curve(ConstMatrix outputs, std::span<const std::uint32_t> labels, std::size_t of) {
-  std::vector<double> own;  // the scores of the rows of this class
+  std::vector<double> own, others;  // the scores of the rows of this class, and of all other rows
   for (std::size_t row = 0; row < labels.size(); ++row) {
     if (std::isnan(outputs.at(row, of))) return std::nullopt;
-    if (labels[row] == of) own.push_back(outputs.at(row, of));
+    (labels[row] == of ? own : others).push_back(outputs.at(row, of));
   }
   if (own.empty() || own.size() == labels.size()) return std::nullopt;
-  std::ranges::sort(own);
+  sort_numbers(own);
+  sort_numbers(others);
   std::uint64_t doubled_pairs = 0;
-  for (std::size_t row = 0; row < labels.size(); ++row) {
-    if (labels[row] == of) continue;
-    const auto [equal, higher] = std::equal_range(own.begin(), own.end(), outputs.at(row, of));
+  auto equal = own.begin(), higher = own.begin();
+  for (const double score : others) {
+    while (equal != own.end() && *equal < score) ++equal;
+    while (higher != own.end() && *higher <= score) ++higher;
     doubled_pairs += static_cast<std::uint64_t>((own.end() - equal) + (own.end() - higher));
   }
   return static_cast<double>(doubled_pairs) /
