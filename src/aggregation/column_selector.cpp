@@ -2,6 +2,7 @@
 #include "aggregation/column_selector.hpp"
 
 #include "stakemine/core/assert.hpp"
+#include "stakemine/core/radix_sort.hpp"
 
 #include "aggregation/ordered_key.hpp"
 
@@ -39,9 +40,13 @@ class BitSelector final : public ColumnSelector {
 
  public:
   explicit BitSelector(const Aggregator::Checked& updates)
-      : rows_(updates.rows), live_(updates.live), keys_(kColumns * updates.live.size()) {
+      : rows_(updates.rows), live_(updates.live), keys_(block_columns(updates) * updates.live.size()) {
+    weights_.reserve(live_.size());
     for (const std::size_t row : live_) weights_.push_back(updates.weights[row]);
     for (const double weight : weights_) total_ += weight;
+    const auto is_whole = [](double weight) { return std::floor(weight) == weight; };
+    uses_histogram_ = live_.size() >= kManyRows &&
+                      (!std::is_same_v<Total, double> || (total_ < 0x1p53 && std::ranges::all_of(weights_, is_whole)));
   }
 
   void load(std::size_t first, std::size_t count) override {
@@ -58,8 +63,11 @@ class BitSelector final : public ColumnSelector {
 
   void quantile(double target, std::span<double> values) const override {
     const Total wanted = to_total(target);
-    for (std::size_t group = 0; group * kLanes < count_; ++group)
-      put(quantile_in(group_keys(group), Totals{} + wanted), group, values);
+    for (std::size_t group = 0; group * kLanes < count_; ++group) {
+      const Keys found =
+          uses_histogram_ ? quantile_by_histogram(group, wanted) : quantile_in(group_keys(group), Totals{} + wanted);
+      put(found, group, values);
+    }
   }
 
   void weight(Side side, std::span<const double> values, std::span<double> weights) const override {
@@ -194,10 +202,46 @@ class BitSelector final : public ColumnSelector {
     return prefix ^ kSign;
   }
 
+  [[nodiscard]] Total total_of(std::size_t row) const {
+    return std::is_same_v<Total, double> ? static_cast<Total>(weights_[row]) : Total{1};
+  }
+
+  // Gives the result of quantile_in() in two passes. The first finds its leading bits, and the second collects the
+  // entries that have them.
+  [[nodiscard]] Keys quantile_by_histogram(std::size_t group, Total wanted) const {
+    constexpr std::size_t kKeyBits = 8 * sizeof(Key), kLeadingBits = 14, kBins = std::size_t{1} << kLeadingBits;
+    const Key* const keys = &keys_[group * live_.size() * kLanes];
+    const auto bits_of = [keys](std::size_t row, std::size_t lane) {
+      return static_cast<Bits>(keys[row * kLanes + lane] ^ std::numeric_limits<Key>::min());
+    };
+    const auto bin_of = [&](std::size_t row, std::size_t lane) {
+      return bits_of(row, lane) >> (kKeyBits - kLeadingBits);
+    };
+    std::vector<Total> histogram(kBins * kLanes);
+    for (std::size_t row = 0; row < live_.size(); ++row)
+      for (std::size_t lane = 0; lane < kLanes; ++lane) histogram[bin_of(row, lane) * kLanes + lane] += total_of(row);
+    Keys found{};
+    std::vector<KeyedIndex> candidates;
+    for (std::size_t lane = 0; lane < lanes(group); ++lane) {
+      Total below = 0;
+      std::size_t bin = 0;
+      for (; below + histogram[bin * kLanes + lane] < wanted; ++bin) below += histogram[bin * kLanes + lane];
+      candidates.clear();
+      for (std::size_t row = 0, rows = live_.size(); row < rows; ++row)
+        if (bin_of(row, lane) == bin) candidates.push_back({bits_of(row, lane), static_cast<std::uint32_t>(row)});
+      radix_sort(candidates);
+      auto entry = candidates.begin();
+      for (; below + total_of(entry->index) < wanted; ++entry) below += total_of(entry->index);
+      found[lane] = keys[entry->index * kLanes + lane];
+    }
+    return found;
+  }
+
   Rows rows_;
   std::span<const std::size_t> live_;
   std::vector<double> weights_;  // of the live rows
   double total_ = 0;
+  bool uses_histogram_ = false;
   std::size_t count_ = 0;
   std::vector<Key> keys_;  // [groups of coordinates, live rows, lanes]
 };

@@ -18,13 +18,19 @@ class ColumnSelector {
  public:
   /// Largest number of coordinates in a block.
   static constexpr std::size_t kColumns = 64;
+  /// From this number of rows on, a quantile comes from a histogram if the sums of the weights are exact.
+  static constexpr std::size_t kManyRows = 8192;
+  /// The number of coordinates in a block of these updates. Many short rows get narrow blocks, for more threads.
+  [[nodiscard]] static std::size_t block_columns(const Aggregator::Checked& updates) {
+    return updates.live.size() >= kManyRows && updates.rows.columns() <= 4 * kColumns ? kColumns / 8 : kColumns;
+  }
   /// `native` keeps the precision of the rows; replace_by_distances() needs `double_precision`.
   enum class Precision { native, double_precision };
   [[nodiscard]] static std::unique_ptr<ColumnSelector> make(const Aggregator::Checked& updates, Precision precision);
 
   virtual ~ColumnSelector() = default;
 
-  /// Loads the coordinates from `first` on; `count` ≤ kColumns. All spans below have `count` elements.
+  /// Loads the coordinates from `first` on; `count` ≤ block_columns(). All spans below have `count` elements.
   virtual void load(std::size_t first, std::size_t count) = 0;
   /// For each coordinate, finds the smallest entry at which the cumulative weight reaches `target`, or the largest
   /// entry if none does.

@@ -14,20 +14,28 @@ namespace {
 
 using Block = std::array<double, ColumnSelector::kColumns>;
 
+std::size_t column_block_count(const Aggregator::Checked& updates) {
+  const std::size_t width = ColumnSelector::block_columns(updates);
+  return (updates.rows.columns() + width - 1) / width;
+}
+
+// Creating a selector is expensive, so each one handles several blocks; there are still enough batches for all
+// threads.
+std::size_t column_batch_count(const Aggregator::Checked& updates) {
+  return updates.runner ? std::min(column_block_count(updates), kMaximumBatches) : 1;
+}
+
 }  // namespace
 
 void for_each_block(const Aggregator::Checked& updates, ColumnSelector::Precision precision, const ColumnWork& work) {
-  const std::size_t columns = updates.rows.columns();
-  const std::size_t blocks = (columns + ColumnSelector::kColumns - 1) / ColumnSelector::kColumns;
-  // Creating a selector is expensive, so each one handles several blocks; there are still enough batches for all
-  // threads.
-  const std::size_t batches = updates.runner ? std::min(blocks, kMaximumBatches) : 1;
+  const std::size_t columns = updates.rows.columns(), width = ColumnSelector::block_columns(updates);
+  const std::size_t blocks = column_block_count(updates), batches = column_batch_count(updates);
   run_blocks(updates.runner, batches, [&](std::size_t batch) {
     const auto selector = ColumnSelector::make(updates, precision);
     for (std::size_t block = batch * blocks / batches; block < (batch + 1) * blocks / batches; ++block) {
       interruption_point();
-      const std::size_t first = block * ColumnSelector::kColumns;
-      const std::size_t count = std::min(ColumnSelector::kColumns, columns - first);
+      const std::size_t first = block * width;
+      const std::size_t count = std::min(width, columns - first);
       selector->load(first, count);
       work(*selector, first, count, batch);
     }
@@ -38,7 +46,7 @@ CoordinateShares::CoordinateShares(const Aggregator::Checked& updates)
     : wanted_(updates.diagnostics == Diagnostics::used_shares),
       rows_(updates.rows.count()),
       columns_(updates.rows.columns()),
-      units_(wanted_ ? (updates.runner ? kMaximumBatches : 1) * rows_ : 0) {}
+      units_(wanted_ ? column_batch_count(updates) * rows_ : 0) {}
 
 std::vector<double> CoordinateShares::means() const {
   std::vector<double> means(wanted_ ? rows_ : 0);

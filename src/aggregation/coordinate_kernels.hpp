@@ -33,6 +33,10 @@ class CoordinateShares {
     constexpr double kUnits = 4294967296.0;
     units_[batch * rows_ + row] += static_cast<std::uint64_t>(std::clamp(share, 0.0, 1.0) * kUnits + 0.5);
   }
+  /// Adds a share of 1 for so many coordinates.
+  void add_whole(std::size_t batch, std::size_t row, std::uint64_t count) {
+    units_[batch * rows_ + row] += count << 32;
+  }
   /// [n]; empty if the shares are not wanted.
   [[nodiscard]] std::vector<double> means() const;
 

@@ -50,14 +50,15 @@ void add_shares(const Aggregator::Checked& updates, const Bounds& bounds, const 
   updates.rows.visit([&](auto rows) {
     for (const std::size_t index : updates.live) {
       const auto* const row = rows.row(index).data() + first;
+      std::uint64_t inside = 0;
       for (std::size_t column = 0; column < count; ++column) {
         const auto entry = static_cast<double>(row[column]);
-        if (entry < bounds.low[column] || entry > bounds.high[column]) continue;
-        shares.add(batch, index,
-                   entry == bounds.low[column]    ? shares_at.low[column]
-                   : entry == bounds.high[column] ? shares_at.high[column]
-                                                  : 1.0);
+        const double low = bounds.low[column], high = bounds.high[column];
+        inside += static_cast<std::uint64_t>(entry > low) & static_cast<std::uint64_t>(entry < high);
+        if (entry == low || entry == high)
+          shares.add(batch, index, (entry == low ? shares_at.low : shares_at.high)[column]);
       }
+      shares.add_whole(batch, index, inside);
     }
   });
 }
