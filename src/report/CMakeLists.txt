@@ -7,8 +7,8 @@ add_custom_target(stakemine_git_id BYPRODUCTS ${git_id}
   COMMAND ${CMAKE_COMMAND} -DSOURCE=${PROJECT_SOURCE_DIR} -DHEADER=${git_id}
     -P ${PROJECT_SOURCE_DIR}/tools/cmake/WriteGitId.cmake)
 set_source_files_properties(store/manifest.cpp PROPERTIES COMPILE_DEFINITIONS "STAKEMINE_VERSION=\"${PROJECT_VERSION}\"")
-# It writes every cell of the tables.
-set_source_files_properties(store/csv_writer.cpp PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O3>)
+# They write every cell of the tables.
+set_source_files_properties(store/csv_writer.cpp store/miners_file.cpp PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O3>)
 
 stakemine_module(NAME report
   SOURCES
@@ -70,6 +70,7 @@ stakemine_module(NAME report
     store/column_figures.cpp
     store/create_parents.cpp
     store/csv_writer.cpp
+    store/miners_file.cpp
     store/difference.cpp
     store/incentives_json.cpp
     store/manifest.cpp

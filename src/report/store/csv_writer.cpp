@@ -41,10 +41,6 @@ void CsvWriter::cell(std::string_view text) {
 }
 
 void CsvWriter::cell(double number) {
-  // A whole number gets the same text in a fraction of the time.
-  constexpr double kLargestWhole = 1e15;
-  if (number > 0 && number <= kLargestWhole && static_cast<double>(static_cast<std::int64_t>(number)) == number)
-    return integer(static_cast<std::uint64_t>(number));
   end_cell(config::write_number(begin_cell(config::kNumberTextBytes), number));
 }
 

@@ -4,13 +4,9 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/report/csv_writer.hpp"
 
-#include "core/text_stream.hpp"
-#include "report/store/joining_columns.hpp"
-
 #include <algorithm>
 #include <optional>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace stakemine::report {
@@ -18,37 +14,6 @@ namespace {
 
 using experiment::MinerTable;
 using experiment::RoundRecord;
-
-void write_holder(CsvWriter& csv, const learning::HolderScores& holder) {
-  csv.cell(holder.rows);
-  csv.cell(holder.test_rows);
-  csv.cell(holder.accuracy);
-  csv.cell(holder.rmse);
-  csv.cell(holder.loss);
-  csv.cell(holder.auc);
-}
-
-// Formats blocks of rows in parallel. Meanwhile, one thread writes the blocks before them.
-void write_rows(std::ostream& out, std::size_t count, const BlockRunner& runner, const auto& write_row) {
-  constexpr std::size_t kRows = 4096, kBlocks = 16;
-  std::vector<TextStream> texts(std::min(kBlocks, count / kRows + 1)), formatted(texts.size());
-  const auto write_formatted = [&] {
-    for (const TextStream& text : formatted) out << text.view();
-  };
-  const auto format = [&](std::size_t first, TextStream& text) {
-    text.exceptions(std::ios::badbit);
-    text.str("");
-    CsvWriter csv{text};
-    for (std::size_t row = first; row < std::min(count, first + kRows); ++row) write_row(csv, row);
-  };
-  for (std::size_t first = 0; first < count; first += texts.size() * kRows) {
-    run_blocks(count < kRows ? BlockRunner{} : runner, 1 + texts.size(), [&](std::size_t task) {
-      task == 0 ? write_formatted() : format(first + (task - 1) * kRows, texts[task - 1]);
-    });
-    texts.swap(formatted);
-  }
-  write_formatted();
-}
 
 experiment::RoundSource source_of(std::span<const RoundRecord> rounds) {
   return [rounds](const auto& see) { std::ranges::for_each(rounds, see); };
@@ -125,39 +90,6 @@ std::vector<MinerColumn> miner_columns(const MinerTable& miners) {
   if (!miners.upload_bps.empty()) columns.push_back({"upload_bps", miners.upload_bps});
   if (!miners.path_latency_s.empty()) columns.push_back({"path_latency_s", miners.path_latency_s});
   return columns;
-}
-
-void write_miners_csv(std::ostream& out, const MinerTable& miners, const BlockRunner& runner) {
-  const std::size_t count = miners.size();
-  const std::vector<MinerColumn> columns = miner_columns(miners);
-  for (const MinerColumn& column : columns)
-    STAKEMINE_ASSERT(std::visit([](const auto& values) { return values.size(); }, column.values) == count,
-                     "every column has one entry a miner");
-  CsvWriter csv{out};
-  const bool is_named = !miners.names.empty();
-  csv.cell("miner");
-  if (is_named) csv.cell("name");
-  csv.cell("group");
-  csv.cell("behavior");
-  for (const MinerColumn& column : columns) csv.cell(column.name);
-  if (!miners.holders.empty())
-    for (const char* column : {"rows", "test_rows", "test_accuracy", "test_rmse", "test_loss", "test_auc"})
-      csv.cell(column);
-  if (!miners.joining.empty()) write_joining_header(csv);
-  if (!miners.place.empty()) csv.cell("place");
-  csv.end_row();
-  write_rows(out, count, runner, [&](CsvWriter& row, std::size_t i) {
-    row.cell(i);
-    if (is_named) row.cell(miners.names[i]);
-    row.cell(miners.group_names.at(miners.group[i]));
-    row.cell(miners.behavior_names.at(miners.group[i]));
-    for (const MinerColumn& column : columns)
-      std::visit([&](const auto& values) { row.cell(values[i]); }, column.values);
-    if (!miners.holders.empty()) write_holder(row, miners.holders[i]);
-    if (!miners.joining.empty()) write_joining_cells(row, miners.joining[i]);
-    if (!miners.place.empty()) row.cell(miners.place_names[miners.place[i]]);
-    row.end_row();
-  });
 }
 
 void write_validators_csv(std::ostream& out, std::span<const experiment::ValidatorRow> validators) {
