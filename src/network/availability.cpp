@@ -57,6 +57,11 @@ bool is_in_share(const ChurnConfig& config, const OutageKey& key) {
          KeyedRandom{key.seed, Purpose::outage_share, key.node, key.stream}.uniform() < config.share;
 }
 
+// Whether the cursor has the outage at this time, or the next one after it.
+bool is_cursor_at(const auto& cursor, VirtualTime time) {
+  return cursor.begun && cursor.since <= time && time < cursor.outage.until;
+}
+
 }  // namespace
 
 Availability::Availability(const std::vector<ChurnConfig>& churn, const FaultyNodes& nodes) {
@@ -112,9 +117,9 @@ void Availability::Part::step(std::uint32_t node, Cursor& cursor) const {
   }
 }
 
-Availability::Cursor Availability::Part::find(std::uint32_t node, VirtualTime time) const {
+[[gnu::noinline]] Availability::Cursor Availability::Part::find(std::uint32_t node, VirtualTime time) const {
   Cursor cursor = cursors[node];
-  if (!concerns[node] || (cursor.begun && cursor.since <= time && time < cursor.outage.until)) return cursor;
+  if (!concerns[node] || is_cursor_at(cursor, time)) return cursor;
   const std::uint64_t period = static_cast<const PeriodicOutages&>(*process).period_at(time);
   if (period > cursor.index >> kIndexBits || time < cursor.since)
     cursor = {.outage = {}, .index = period << kIndexBits};
@@ -141,17 +146,21 @@ void Availability::walk(std::uint32_t node, WhenDown effect, VirtualTime from, V
 }
 
 void Availability::forget_before(std::uint32_t node, VirtualTime time) {
-  for (Part& part : parts_) part.at(node, time);
+  for (Part& part : parts_)
+    if (!is_cursor_at(part.cursors[node], time)) part.at(node, time);
 }
 
 VirtualTime Availability::down_at(std::uint32_t node, WhenDown effect, VirtualTime from) const {
   VirtualTime first = kNever;
-  for (const Part& part : parts_)
-    if (part.effect == effect && from != kNever) first = std::min(first, part.find(node, from).outage.from);
+  for (const Part& part : parts_) {
+    if (part.effect != effect || from == kNever) continue;
+    const Cursor& cursor = part.cursors[node];
+    first = std::min(first, is_cursor_at(cursor, from) ? cursor.outage.from : part.find(node, from).outage.from);
+  }
   return std::max(first, from);
 }
 
-VirtualTime Availability::fails_at(std::uint32_t node, VirtualTime from) const {
+[[gnu::flatten]] VirtualTime Availability::fails_at(std::uint32_t node, VirtualTime from) const {
   return std::min(down_at(node, WhenDown::crash, from), down_at(node, WhenDown::leave, from));
 }
 

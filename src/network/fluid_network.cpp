@@ -191,7 +191,7 @@ bool FluidNetwork::carry(const TransferBatch& batch, VirtualTime before, std::sp
     flows.push_back(made);
   }
   batch_ended_.clear();
-  finish_flows({capacities_, flows, batch.direction}, batch_ended_);
+  finish_flows({capacities_, flows, batch.direction, batch.runner}, batch_ended_);
   for (const FlowEnd& end : batch_ended_) arrivals[end.handle] = end.time;
   const bool in_time = batch_ended_.size() == departed &&
                        std::ranges::all_of(batch_ended_, [&](const FlowEnd& end) { return end.time < before; });

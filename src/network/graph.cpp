@@ -186,7 +186,9 @@ std::unique_ptr<Network> Graph::do_build(const LinkColumns& links) const {
   FluidEnds ends{.hub = platform.add_host(1, 1), .nodes = {}, .hub_link = hub_link};
   for (std::size_t node = 0; node < place.size(); ++node) {
     interruption_point();
-    std::vector<Platform::Link> route{hub.up};
+    std::vector<Platform::Link> route;
+    route.reserve(graph.routes[place[node]]->size() + 2);
+    route.push_back(hub.up);
     for (const GraphStep& step : *graph.routes[place[node]])
       route.push_back(step.forward ? sides[step.link].up : sides[step.link].down);
     const double up_bps = payload * links.from_nodes_bps()[node], down_bps = payload * links.bandwidth_bps[node];

@@ -29,7 +29,8 @@ class MonotoneQueue {
     std::uint32_t item;
 
     bool operator>(const Entry& other) const {
-      return key != other.key ? key > other.key : item > other.item;
+      __extension__ using Wide = unsigned __int128;  // One wide comparison needs no branch.
+      return (Wide{key} << 64 | item) > (Wide{other.key} << 64 | other.item);
     }
   };
 
@@ -91,8 +92,7 @@ class MonotoneQueue {
       near_.pop_back();
       return;
     }
-    std::pop_heap(below_limit_.begin(), below_limit_.end(), std::greater<>{});
-    below_limit_.pop_back();
+    pop_below_limit();
   }
   /// Removes all entries for which keep(entry) is false.
   template <class Keep>
@@ -147,11 +147,31 @@ class MonotoneQueue {
     return byte * kDigits + ((key >> (8 * byte)) & (kDigits - 1));
   }
 
+  [[gnu::always_inline]] void rise(Entry entry, std::size_t hole) {
+    Entry* const heap = below_limit_.data();
+    for (; hole > 0 && heap[(hole - 1) / 2] > entry; hole = (hole - 1) / 2) heap[hole] = heap[(hole - 1) / 2];
+    heap[hole] = entry;
+  }
+
+  // Unlike std::pop_heap, this chooses a child without a branch, which the processor could not predict.
+  void pop_below_limit() {
+    Entry* const heap = below_limit_.data();
+    const std::size_t last = below_limit_.size() - 1;
+    std::size_t hole = 0;
+    for (std::size_t child = 1; child < last; child = 2 * hole + 1) {
+      child += static_cast<std::size_t>(heap[child] > heap[child + 1]);
+      heap[hole] = heap[child];
+      hole = child;
+    }
+    if (hole != last) rise(heap[last], hole);
+    below_limit_.pop_back();
+  }
+
   void put(Entry entry) {
     if (buckets_.empty()) limit_ = std::max(limit_, kKey(entry));  // For few entries, buckets cost more than they save.
     if (entry.key <= limit_) {
-      below_limit_.push_back(entry);
-      std::push_heap(below_limit_.begin(), below_limit_.end(), std::greater<>{});
+      below_limit_.emplace_back();
+      rise(entry, below_limit_.size() - 1);
       if (below_limit_.size() > kMostBelowLimit && 2 * below_limit_.size() > heap_size()) redistribute();
       return;
     }

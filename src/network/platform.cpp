@@ -37,11 +37,24 @@ bool Platform::add_route(Host src, Host dst, std::span<const Link> links, Symmet
   STAKEMINE_ASSERT(!links.empty() && src < hosts_.size() && dst < hosts_.size());
   const bool adds_reverse = symmetry == Symmetry::both_ways && src != dst;
   if (has_route(src, dst) || (adds_reverse && has_route(dst, src))) return false;
-  routes_[{src, dst}].assign(links.begin(), links.end());
+  routes_[{src, dst}] = {route_links_.size(), links.size()};
+  route_links_.insert(route_links_.end(), links.begin(), links.end());
   if (!adds_reverse) return true;
-  std::vector<Link>& back = routes_[{dst, src}];
-  for (std::size_t i = links.size(); i-- > 0;) back.push_back(links_[links[i]].reverse);
+  routes_[{dst, src}] = {route_links_.size(), links.size()};
+  for (std::size_t i = links.size(); i-- > 0;) route_links_.push_back(links_[links[i]].reverse);
   return true;
+}
+
+std::size_t Platform::EndsHash::operator()(const Ends& ends) const noexcept {
+  constexpr std::size_t kLargeOddNumber = 2'654'435'761;
+  const auto [low, high] = std::minmax(ends.first, ends.second);
+  return 2 * (low * kLargeOddNumber + high) + (ends.first == low ? 0 : 1);
+}
+
+std::span<const Platform::Link> Platform::route(Host src, Host dst) const {
+  const auto found = routes_.find({src, dst});
+  if (found == routes_.end()) return {};
+  return std::span{route_links_}.subspan(found->second.first, found->second.count);
 }
 
 void Platform::load(Transfer& transfer, Link index, double share) const {
@@ -59,12 +72,13 @@ void Platform::load(Transfer& transfer, Link index, double share) const {
 }
 
 Platform::Transfer Platform::transfer(Host src, Host dst, double rate_cap_Bps) const {
-  const auto route = routes_.find({src, dst});
-  STAKEMINE_ASSERT(route != routes_.end(), "there must be a route from source to destination");
+  const std::span<const Link> links = route(src, dst);
+  STAKEMINE_ASSERT(!links.empty(), "there must be a route from source to destination");
   Transfer made;
+  made.uses.reserve(links.size());
   made.bound_Bps = rate_cap_Bps / model_.bandwidth_factor;
   double latency_s = 0, width_s = 0;
-  for (const Link index : route->second) {
+  for (const Link index : links) {
     const LinkState& link = links_[index];
     latency_s += link.latency_s;
     width_s += model_.weight_s_bytes / link.bandwidth_Bps;
@@ -74,8 +88,8 @@ Platform::Transfer Platform::transfer(Host src, Host dst, double rate_cap_Bps) c
     made.bound_Bps = std::min(made.bound_Bps, *model_.tcp_window_bytes / (2 * latency_s));
   made.latency_s = latency_s * model_.latency_factor;
   made.penalty = latency_s > 0 ? latency_s + width_s : 1;
-  if (const auto back = routes_.find({dst, src}); model_.cross_traffic && back != routes_.end())
-    for (const Link index : back->second) load(made, index, kCrossTraffic);
+  if (model_.cross_traffic)
+    for (const Link index : route(dst, src)) load(made, index, kCrossTraffic);
   return made;
 }
 

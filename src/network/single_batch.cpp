@@ -6,6 +6,7 @@
 #include "stakemine/core/radix_sort.hpp"
 #include "stakemine/core/tree_sum.hpp"
 
+#include "core/index_blocks.hpp"
 #include "network/link_clock.hpp"
 #include "network/load_bound.hpp"
 #include "network/message_queue.hpp"
@@ -16,6 +17,7 @@
 #include <array>
 #include <bit>
 #include <optional>
+#include <utility>
 #include <vector>
 
 namespace stakemine::network {
@@ -198,14 +200,17 @@ class SingleBatch {
     WaterFilling solver = links_.borrow_slots();
     LinkClock clock;
     clock.begin(join_time(0));
-    // Many transfers end at the same time. No time has all bits set.
-    std::uint64_t key = ~std::uint64_t{0};
-    VirtualTime arrival;
-    for (const KeyedIndex& finished : solver.start_together(batch_.node, batch_.bytes, batch_.runner)) {
-      if (finished.key != key) arrival = clock.at(std::bit_cast<double>(finished.key));
-      key = finished.key;
-      arrivals_[finished.index] = arrival;
-    }
+    const std::vector<KeyedIndex> finished = solver.start_together(batch_.node, batch_.bytes, batch_.runner);
+    run_index_blocks(batch_.runner, finished.size(), [&](IndexBlock block) {
+      // Many transfers end at the same time. No time has all bits set.
+      std::uint64_t key = ~std::uint64_t{0};
+      VirtualTime arrival;
+      for (std::size_t i = block.first; i < block.end; ++i) {
+        if (std::exchange(key, std::uint64_t{finished[i].key}) != finished[i].key)
+          arrival = clock.at(std::bit_cast<double>(key));
+        arrivals_[finished[i].index] = arrival;
+      }
+    });
     share_the_hub({}, NodePositions{batch_.node}, solver, clock);
   }
 

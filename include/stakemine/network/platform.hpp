@@ -7,9 +7,9 @@
 
 #include <cstdint>
 #include <limits>
-#include <map>
 #include <optional>
 #include <span>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -83,13 +83,24 @@ class Platform {
     std::uint32_t resource;  ///< for shared links
     Link reverse;            ///< itself, or the other direction of a split-duplex link
   };
+  using Ends = std::pair<Host, Host>;
+  /// The routes between a hub and consecutive hosts get consecutive values, which saves cache misses.
+  struct EndsHash {
+    [[nodiscard]] std::size_t operator()(const Ends& ends) const noexcept;
+  };
+  struct Route {
+    std::size_t first, count;  ///< in route_links_
+  };
+  /// Empty if there is no route.
+  [[nodiscard]] std::span<const Link> route(Host src, Host dst) const;
   void load(Transfer& transfer, Link link, double share) const;
 
   FluidModel model_;
   std::vector<HostState> hosts_;
   std::vector<LinkState> links_;
   std::vector<double> capacities_;
-  std::map<std::pair<Host, Host>, std::vector<Link>> routes_;
+  std::unordered_map<Ends, Route, EndsHash> routes_;
+  std::vector<Link> route_links_;
 };
 
 }  // namespace stakemine::network

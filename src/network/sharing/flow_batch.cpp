@@ -2,7 +2,9 @@
 #include "network/sharing/flow_batch.hpp"
 
 #include "stakemine/core/interruption.hpp"
+#include "stakemine/core/radix_sort.hpp"
 
+#include "core/index_blocks.hpp"
 #include "network/sharing/shared_routes.hpp"
 
 #include <algorithm>
@@ -18,22 +20,23 @@ struct BatchStart {
 };
 
 // Returns the flows in the order of their starts, and gives their streams these numbers, which saves cache misses.
-std::vector<BatchStart> number_by_start(std::span<const Flow> flows, SharedRoutes& routes) {
-  std::vector<BatchStart> starts;
-  starts.reserve(flows.size());
-  for (std::uint32_t flow = 0; flow < flows.size(); ++flow) {
-    const Activity& activity = flows[flow].activity;
-    starts.push_back({.time_s = seconds(flows[flow].begins),
-                      .stream = {.weight = 1 / activity.penalty,
-                                 .level = std::min(activity.bound, routes.narrowest[flow]) * activity.penalty,
-                                 .need = activity.work * activity.penalty},
-                      .flow = flow,
-                      .route = routes.route_of_stream[flow]});
-  }
-  if (!std::ranges::is_sorted(starts, {}, &BatchStart::time_s))
-    std::sort(starts.begin(), starts.end(), [](const BatchStart& a, const BatchStart& b) {
-      return a.time_s != b.time_s ? a.time_s < b.time_s : a.flow < b.flow;
-    });
+std::vector<BatchStart> number_by_start(const FlowBatch& batch, SharedRoutes& routes) {
+  std::vector<double> times_s(batch.flows.size());
+  std::ranges::transform(batch.flows, times_s.begin(), [](const Flow& flow) { return seconds(flow.begins); });
+  const std::vector<KeyedIndex> order = ascending_keys(times_s);
+  std::vector<BatchStart> starts(order.size());
+  run_index_blocks(batch.runner, starts.size(), [&](IndexBlock block) {
+    for (std::size_t i = block.first; i < block.end; ++i) {
+      const std::uint32_t flow = order[i].index;
+      const Activity& activity = batch.flows[flow].activity;
+      starts[i] = {.time_s = times_s[flow],
+                   .stream = {.weight = 1 / activity.penalty,
+                              .level = std::min(activity.bound, routes.narrowest[flow]) * activity.penalty,
+                              .need = activity.work * activity.penalty},
+                   .flow = flow,
+                   .route = routes.route_of_stream[flow]};
+    }
+  });
   std::ranges::transform(starts, routes.route_of_stream.begin(), &BatchStart::route);
   routes.narrowest = std::vector<double>();
   return starts;
@@ -76,12 +79,13 @@ bool finish_on_shared_links(const FlowBatch& batch, std::span<const VirtualTime>
     return StreamPath{flows[flow].activity, batch.direction};
   });
   if (!routes) return false;
-  const std::vector<BatchStart> starts = number_by_start(flows, *routes);
+  if (routes->form_tree()) routes->drop_wide_links();
+  const std::vector<BatchStart> starts = number_by_start(batch, *routes);
   std::vector<std::pair<double, SharedLinks::Id>> stops;  // the next one is last
   for (SharedLinks::Id id = 0; id < cancelled.size(); ++id) stops.emplace_back(seconds(cancelled[starts[id].flow]), id);
   std::sort(stops.rbegin(), stops.rend());
   const std::unique_ptr<SharedLinks> links = make_shared_links(*routes);
-  std::vector<VirtualTime> ends(flows.size(), kNever);
+  std::vector<VirtualTime> ends(flows.size(), kNever);  // [streams]
   for (SharedLinks::Id next = 0;;) {
     interruption_point();
     const double end_s = links->next_end_s();
@@ -92,7 +96,7 @@ bool finish_on_shared_links(const FlowBatch& batch, std::span<const VirtualTime>
     if (end_s == now_s) {
       const SharedLinks::Id id = links->first_to_end();
       links->stop(id);
-      ends[starts[id].flow] = rounded_flow_time(now_s);
+      ends[id] = rounded_flow_time(now_s);
       continue;
     }
     for (; next < starts.size() && starts[next].time_s == now_s; ++next) {
@@ -100,10 +104,12 @@ bool finish_on_shared_links(const FlowBatch& batch, std::span<const VirtualTime>
       links->start(next, starts[next].stream);
     }
     for (; !stops.empty() && stops.back().first == now_s; stops.pop_back())
-      if (const SharedLinks::Id id = stops.back().second; ends[starts[id].flow] == kNever) links->stop(id);
+      if (const SharedLinks::Id id = stops.back().second; ends[id] == kNever) links->stop(id);
   }
+  std::vector<VirtualTime> of_flows(flows.size());
+  for (std::size_t id = 0; id < ends.size(); ++id) of_flows[starts[id].flow] = ends[id];
   for (std::size_t i = 0; i < flows.size(); ++i)
-    if (ends[i] != kNever) ended.push_back({ends[i], flows[i].source, flows[i].sequence, flows[i].handle});
+    if (of_flows[i] != kNever) ended.push_back({of_flows[i], flows[i].source, flows[i].sequence, flows[i].handle});
   return true;
 }
 

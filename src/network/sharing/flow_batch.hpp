@@ -2,6 +2,7 @@
 /// The ends of flows that are all known in advance.
 #pragma once
 
+#include "stakemine/core/blocks.hpp"
 #include "stakemine/network/network.hpp"
 
 #include "network/fluid_traffic.hpp"
@@ -16,6 +17,7 @@ struct FlowBatch {
   std::span<const double> capacities;
   std::span<const Flow> flows;
   Direction direction = Direction::to_node;
+  BlockRunner runner{};
 };
 
 /// Appends the ends that SharedLinks gives, in the order of the flows.

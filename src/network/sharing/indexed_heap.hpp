@@ -4,7 +4,6 @@
 
 #include "stakemine/core/archive.hpp"
 
-#include <algorithm>
 #include <cstdint>
 #include <vector>
 
@@ -24,12 +23,12 @@ class IndexedHeap {
   [[nodiscard]] bool empty() const { return entries_.empty(); }
   [[nodiscard]] const Entry& top() const { return entries_.front(); }
 
-  void push(const Entry& entry, Positions& positions) {
+  [[gnu::always_inline]] void push(Entry entry, Positions& positions) {
     entries_.emplace_back();
-    settle(entry, entries_.size() - 1, positions);
+    put(entry, rise(entry.key, entries_.size() - 1, positions), positions);
   }
 
-  void erase(std::uint32_t slot, Positions& positions) {
+  [[gnu::always_inline]] void erase(std::uint32_t slot, Positions& positions) {
     const Entry last = entries_.back();
     entries_.pop_back();
     if (last.slot != slot) settle(last, positions[slot], positions);
@@ -43,23 +42,38 @@ class IndexedHeap {
  private:
   static constexpr std::size_t kChildren = 4;
 
-  // Moves the hole up or down until the entry fits into it.
-  void settle(const Entry& entry, std::size_t hole, Positions& positions) {
-    const auto fill = [&](const Entry& with) {
-      entries_[hole] = with;
-      positions[with.slot] = static_cast<std::uint32_t>(hole);
+  [[gnu::always_inline]] void put(Entry entry, std::size_t hole, Positions& positions) {
+    entries_[hole] = entry;
+    positions[entry.slot] = static_cast<std::uint32_t>(hole);
+  }
+
+  [[gnu::always_inline]] std::size_t rise(double key, std::size_t hole, Positions& positions) {
+    for (; hole > 0 && key < entries_[(hole - 1) / kChildren].key; hole = (hole - 1) / kChildren)
+      put(entries_[(hole - 1) / kChildren], hole, positions);
+    return hole;
+  }
+
+  // The first one at a tie. No branch depends on the keys, since the processor could not predict it.
+  [[nodiscard, gnu::always_inline]] std::size_t least_child(std::size_t first) const {
+    const auto lesser = [this](std::size_t one, std::size_t other) {
+      return one + ((other - one) & -static_cast<std::size_t>(entries_[other].key < entries_[one].key));
     };
-    for (; hole > 0 && entry.key < entries_[(hole - 1) / kChildren].key; hole = (hole - 1) / kChildren)
-      fill(entries_[(hole - 1) / kChildren]);
-    for (std::size_t first = kChildren * hole + 1; first < entries_.size(); first = kChildren * hole + 1) {
-      std::size_t least = first;
-      for (std::size_t child = first + 1; child < std::min(first + kChildren, entries_.size()); ++child)
-        if (entries_[child].key < entries_[least].key) least = child;
+    if (first + kChildren <= entries_.size()) return lesser(lesser(first, first + 1), lesser(first + 2, first + 3));
+    std::size_t least = first;
+    for (std::size_t child = first + 1; child < entries_.size(); ++child) least = lesser(least, child);
+    return least;
+  }
+
+  // Moves the hole up or down until the entry fits into it.
+  void settle(Entry entry, std::size_t hole, Positions& positions) {
+    hole = rise(entry.key, hole, positions);
+    while (kChildren * hole + 1 < entries_.size()) {
+      const std::size_t least = least_child(kChildren * hole + 1);
       if (entries_[least].key >= entry.key) break;
-      fill(entries_[least]);
+      put(entries_[least], hole, positions);
       hole = least;
     }
-    fill(entry);
+    put(entry, hole, positions);
   }
 
   std::vector<Entry> entries_;

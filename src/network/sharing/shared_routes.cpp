@@ -10,6 +10,7 @@
 #include <limits>
 #include <map>
 #include <tuple>
+#include <utility>
 
 namespace stakemine::network {
 namespace {
@@ -48,6 +49,26 @@ class RouteNumbers {
 bool SharedRoutes::form_tree() const {
   return routes.size() == capacities.size() + 1 &&
          std::ranges::all_of(routes, [](const Route& route) { return route.load == 1; });
+}
+
+void SharedRoutes::drop_wide_links() {
+  constexpr double kSafeLoad = 0.99;  // leaves room for rounding
+  std::vector<double> most_rate(routes.size());
+  for (std::size_t stream = 0; stream < narrowest.size(); ++stream)
+    most_rate[route_of_stream[stream]] += narrowest[stream];
+  for (std::size_t route = routes.size() - 1; route > 0; --route)
+    most_rate[routes[route].shorter] += std::min(most_rate[route], capacities[routes[route].link]);
+  const std::vector<Route> all = std::exchange(routes, std::vector<Route>(1));
+  const std::vector<double> all_capacities = std::exchange(capacities, {});
+  std::vector<std::uint32_t> new_number(all.size());
+  for (std::size_t route = 1; route < all.size(); ++route) {
+    new_number[route] = new_number[all[route].shorter];
+    if (most_rate[route] < kSafeLoad * all_capacities[all[route].link]) continue;
+    routes.push_back({.shorter = new_number[route], .link = static_cast<std::uint32_t>(capacities.size())});
+    capacities.push_back(all_capacities[all[route].link]);
+    new_number[route] = static_cast<std::uint32_t>(capacities.size());
+  }
+  for (std::uint32_t& route : route_of_stream) route = new_number[route];
 }
 
 std::optional<SharedRoutes> find_shared_routes(std::span<const double> capacities, std::size_t streams,

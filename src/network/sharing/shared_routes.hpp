@@ -34,6 +34,8 @@ struct SharedRoutes {
 
   /// Whether each link is reached in only one way.
   [[nodiscard]] bool form_tree() const;
+  /// Removes the links that can never be full, which changes no time. \pre form_tree()
+  void drop_wide_links();
 };
 
 struct StreamPath {
