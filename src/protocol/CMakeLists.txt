@@ -18,7 +18,7 @@ stakemine_module(NAME protocol
           stages/measure_contributions.cpp stages/propose_aggregate.cpp stages/protect_aggregate.cpp
           stages/rate_miners.cpp stages/record_round.cpp stages/reduce_updates.cpp stages/secure_aggregation.cpp
           stages/settle_payments.cpp stages/stop_when.cpp stages/take_majority.cpp stages/through_tree.cpp
-          stages/verify_updates.cpp
+          stages/verify_updates.cpp stages/verify_decisions.cpp
           transport/engine_post.cpp transport/queued_transport.cpp transport/request_conversation.cpp
           transport/stage_driver.cpp transport/virtual_carrier.cpp
           work/chunk_book.cpp work/chunk_queues.cpp work/copy_queue.cpp work/dispatch_config.cpp

@@ -4,7 +4,9 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"
+#include "stakemine/protocol/messages.hpp"
 
+#include "core/index_blocks.hpp"
 #include "protocol/nobody_can_work.hpp"
 
 #include <algorithm>
@@ -13,6 +15,15 @@
 #include <utility>
 
 namespace stakemine::protocol {
+namespace {
+
+// \param most updates that a later round may have.
+void resize_plan(std::size_t updates, std::size_t most, WorkPlan& plan, Assignments& assignments) {
+  const auto resize = [&](auto&... columns) { ((columns.reserve(most), columns.resize(updates)), ...); };
+  resize(plan.miner, plan.shards, plan.weight, assignments.actor, assignments.bytes);
+}
+
+}  // namespace
 
 Assigner::Assigner(const AssignerSetup& setup, const Workload& workload)
     : setup_(setup),
@@ -126,12 +137,12 @@ double Assigner::weight_share(MinerIndex miner) const {
   return total_weight_ == 0 ? 0 : static_cast<double>(setup_.allocation_weights[miner]) / total_weight_;
 }
 
-void Assigner::record_deviations() {
+double Assigner::largest_deviation_among(std::size_t first, std::size_t end) const {
   const auto shards = static_cast<double>(workload_.shards());
-  double largest = largest_deviation_;
-  for (MinerIndex miner = 0; miner < shards_.size(); ++miner)
+  double largest = 0;
+  for (auto miner = static_cast<MinerIndex>(first); miner < end; ++miner)
     largest = std::max(largest, std::abs(static_cast<double>(shards_[miner]) - shards * weight_share(miner)));
-  largest_deviation_ = largest;
+  return largest;
 }
 
 double Assigner::weight_of(MinerIndex miner, ShardRange range) const {
@@ -146,9 +157,13 @@ double Assigner::weight_of(MinerIndex miner, ShardRange range) const {
   STAKEMINE_ASSERT(false, "all values of WeightSource are handled");
 }
 
-void Assigner::add(MinerIndex miner, ShardRange range, WorkPlan& plan, Assignments& assignments) const {
-  plan.add(miner, range, weight_of(miner, range));
-  assignments.add(miner, workload_.assignment_bytes(range));
+void Assigner::put(std::size_t update, MinerIndex miner, ShardRange range, WorkPlan& plan,
+                   Assignments& assignments) const {
+  plan.miner[update] = miner;
+  plan.shards[update] = range;
+  plan.weight[update] = weight_of(miner, range);
+  assignments.actor[update] = actor_of(miner);
+  assignments.bytes[update] = workload_.assignment_bytes(range);
 }
 
 void Assigner::draw(Round round) {
@@ -158,12 +173,9 @@ void Assigner::draw(Round round) {
 }
 
 void Assigner::assign_by_weight(Round round, WorkPlan& plan, Assignments& assignments, const BlockRunner& runner) {
-  constexpr std::size_t kWorthAThread = 50'000;  // miners
   draw(round);
   setup_.apportionment->apportion(workload_.shards(), setup_.allocation_weights, {draw_.offset, draw_.order}, shards_);
-  // Neither task can be split, so a second thread shuffles the miners for the next round.
-  run_blocks(runner, draw_.order.size() < kWorthAThread || round >= setup_.rounds ? 1 : 2,
-             [&](std::size_t task) { task == 0 ? add_ranges(round, plan, assignments) : draw(round + 1); });
+  add_ranges(round, plan, assignments, runner);
 }
 
 void Assigner::assign_to_clients(Round round, WorkPlan& plan, Assignments& assignments, const BlockRunner& runner) {
@@ -190,19 +202,43 @@ std::vector<std::uint64_t> Assigner::draw_first_shards(Round round) const {
   return firsts;
 }
 
-[[gnu::flatten]] void Assigner::add_ranges(Round round, WorkPlan& plan, Assignments& assignments) {
-  const auto reserve = [&](auto&... columns) { (columns.reserve(std::min(shards_.size(), workload_.shards())), ...); };
-  reserve(plan.miner, plan.shards, plan.weight, assignments.actor, assignments.bytes);
+void Assigner::add_ranges(Round round, WorkPlan& plan, Assignments& assignments, const BlockRunner& runner) {
+  // Entry b has the sums over the blocks before block b.
+  struct Before {
+    std::uint64_t updates = 0, shards = 0;
+    double deviation = 0;
+  };
+  const std::size_t blocks = index_block_count(shards_.size());
+  std::vector<Before> before(blocks + 1);
+  run_index_blocks(runner, shards_.size(), [&](IndexBlock block) {
+    Before own{.deviation = largest_deviation_among(block.first, block.end)};
+    for (std::size_t miner = block.first; miner < block.end; ++miner) {
+      own.updates += shards_[miner] > 0 ? 1U : 0U;
+      own.shards += shards_[miner];
+    }
+    before[block.number + 1] = own;
+  });
+  std::partial_sum(before.begin(), before.end(), before.begin(), [](const Before& a, const Before& b) {
+    return Before{a.updates + b.updates, a.shards + b.shards, std::max(a.deviation, b.deviation)};
+  });
+  STAKEMINE_ASSERT(before.back().shards == workload_.shards(), "every shard is assigned exactly once");
+  largest_deviation_ = std::max(largest_deviation_, before.back().deviation);
+  resize_plan(before.back().updates, std::min(shards_.size(), workload_.shards()), plan, assignments);
   const auto drawn = setup_.draws_range_order ? draw_first_shards(round) : std::vector<std::uint64_t>{};
-  std::uint64_t first = 0;
-  for (MinerIndex miner = 0; miner < setup_.population->size(); ++miner) {
-    const std::uint64_t count = shards_[miner];
-    if (count == 0) continue;
-    add(miner, {drawn.empty() ? first : drawn[miner], count}, plan, assignments);
-    first += count;
-  }
-  STAKEMINE_ASSERT(first == workload_.shards(), "every shard is assigned exactly once");
-  record_deviations();
+  const auto fill = [&](IndexBlock block) {
+    Before next = before[block.number];
+    for (auto miner = static_cast<MinerIndex>(block.first); miner < block.end; ++miner) {
+      if (shards_[miner] == 0) continue;
+      put(next.updates++, miner, {drawn.empty() ? next.shards : drawn[miner], shards_[miner]}, plan, assignments);
+      next.shards += shards_[miner];
+    }
+  };
+  if (blocks == 1) return fill(index_block(0, shards_.size()));
+  // A shuffle cannot be split, so one thread shuffles the miners for the next round meanwhile.
+  run_blocks(runner, 1 + blocks, [&](std::size_t task) {
+    if (task > 0) return fill(index_block(task - 1, shards_.size()));
+    if (round < setup_.rounds) draw(round + 1);
+  });
 }
 
 bool Assigner::can_work(MinerIndex miner) const {
@@ -278,11 +314,14 @@ void Assigner::assign(Round round, WorkPlan& plan, Assignments& assignments, con
                                : assign_by_weight(round, plan, assignments, runner);
   for (const MinerIndex miner : last_clients_) shards_[miner] = 0;
   last_clients_ = clients(round);
-  for (const MinerIndex miner : last_clients_) {
-    const ShardRange own = workload_.shards_of_miners()[miner];
-    shards_[miner] = own.count;
-    add(miner, own, plan, assignments);
-  }
+  resize_plan(last_clients_.size(), last_clients_.size(), plan, assignments);
+  run_index_blocks(runner, last_clients_.size(), [&, owned = workload_.shards_of_miners()](IndexBlock block) {
+    for (std::size_t update = block.first; update < block.end; ++update) {
+      const MinerIndex miner = last_clients_[update];
+      shards_[miner] = owned[miner].count;
+      put(update, miner, owned[miner], plan, assignments);
+    }
+  });
 }
 
 }  // namespace stakemine::protocol

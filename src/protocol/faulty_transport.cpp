@@ -3,8 +3,10 @@
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/engine/scatter_gather.hpp"
+#include "stakemine/network/availability.hpp"
 #include "stakemine/protocol/messages.hpp"
 
+#include "core/index_blocks.hpp"
 #include "network/carried_bytes.hpp"
 
 #include <algorithm>
@@ -28,6 +30,22 @@ Way way_of(const engine::Message& message) {
 
 bool comes_later(const engine::Message& a, const engine::Message& b) {
   return engine::CommitOrder{}(b, a);
+}
+
+// Returns the positions of the messages to the hub whose senders fail before they have arrived, ascending.
+std::vector<std::size_t> find_broken_uploads(const network::Availability& nodes, const engine::Batch& batch,
+                                             std::span<const VirtualTime> arrivals) {
+  std::vector<std::vector<std::size_t>> of_blocks(index_block_count(arrivals.size()));
+  run_index_blocks(batch.runner, arrivals.size(), [&](IndexBlock block) {
+    for (std::size_t i = block.first; i < block.end; ++i) {
+      const VirtualTime departure = batch.departures[batch.departures.size() == 1 ? 0 : i];
+      if (arrivals[i] != kNever && arrivals[i] > nodes.fails_at(miner_of(batch.nodes[i]), departure))
+        of_blocks[block.number].push_back(i);
+    }
+  });
+  std::vector<std::size_t> broken;
+  for (const std::vector<std::size_t>& found : of_blocks) broken.insert(broken.end(), found.begin(), found.end());
+  return broken;
 }
 
 }  // namespace
@@ -190,6 +208,18 @@ void FaultyTransport::advance(VirtualTime until, std::vector<engine::Message>& a
 bool FaultyTransport::carry(const engine::Batch& batch, VirtualTime before, std::span<VirtualTime> arrivals) {
   // Faults may delay a message beyond `before`. Batches with such a limit therefore go through send() and advance().
   if (batch.hub != kCoordinator || before != kNever || !held_.empty() || !changed_.empty()) return false;
+  const bool only_nodes_fail = !faults_.concern_peers() && !faults_.leader() && faults_.hub_fails_at({}) == kNever;
+  if (only_nodes_fail) {
+    if (!inner_.carry(batch, before, arrivals)) return false;
+    if (batch.way == Way::to_nodes || nodes_ == nullptr) return true;
+    for (const std::size_t i : find_broken_uploads(*nodes_, batch, arrivals)) {
+      Changed sent =
+          depart(batch.way, batch.nodes[i], batch.tag, batch.departures[batch.departures.size() == 1 ? 0 : i]);
+      sent.bytes = batch.bytes[i];
+      arrivals[i] = arrive(batch.way, sent, batch.tag, arrivals[i]);
+    }
+    return true;
+  }
   const std::size_t count = batch.nodes.size();
   departures_.assign(batch.departures.begin(), batch.departures.end());
   bytes_.assign(batch.bytes.begin(), batch.bytes.end());

@@ -87,7 +87,7 @@ void UpdateStore::keep(std::span<const std::size_t> updates, const WorkPlan& pla
         workload_->compute(plan.miner[update], plan.shards[update], dropped);
     for (std::size_t to = 0; to < updates.size() && !pending_.empty(); ++to) pending_[to] = pending_[updates[to]];
   } else {
-    for (std::size_t to = 0; to < updates.size(); ++to)
+    for (std::size_t to = 0; to < updates.size() && updates_.columns > 0; ++to)
       if (updates[to] != to) std::ranges::copy(updates_.row(updates[to]), updates_.row(to).begin());
   }
   resize(updates.size());
@@ -155,6 +155,7 @@ aggregation::Aggregate UpdateStore::aggregate(const aggregation::Aggregator& rul
 }
 
 void keep_updates(WorkPlan& plan, UpdateStore& updates, std::span<const std::size_t> kept) {
+  if (kept.size() == plan.size()) return updates.resize(kept.size());
   updates.keep(kept, plan);
   for (std::size_t to = 0; to < kept.size(); ++to) {
     const std::size_t from = kept[to];
@@ -170,6 +171,9 @@ void keep_updates(WorkPlan& plan, UpdateStore& updates, std::span<const std::siz
 
 void merge_updates_of_miners(WorkPlan& plan, UpdateStore& updates, bool weighted_by_samples) {
   WorkPlan merged;
+  merged.miner.reserve(plan.size());
+  merged.shards.reserve(plan.size());
+  merged.weight.reserve(plan.size());
   Matrix sums;
   for_each_group(
       plan.size(), [&](std::size_t update) { return plan.miner[update]; },

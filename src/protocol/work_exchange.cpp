@@ -166,19 +166,23 @@ void WorkExchange::count_accepted(const RoundState& round) {
   if (std::exchange(counted_round_, round.number) == round.number) return;
   const Population& population = *setup_.population;
   const bool has_numbers = setup_.workload->update_size() > 0;
-  const auto is_invalid = [&](std::size_t update, MinerIndex miner) {
-    return round.updates.is_stored() && !population.behavior(miner).is_honest() &&
+  const auto is_invalid = [&](std::size_t update) {
+    return round.updates.is_stored() &&
            !std::ranges::all_of(round.updates.row(update), [](double number) { return std::isfinite(number); });
   };
+  std::size_t group = population.groups.size();
+  bool is_honest = true;  // of that group
   for (std::size_t update = 0; update < round.plan.size(); ++update) {
     const MinerIndex miner = round.plan.miner[update];
-    if (is_invalid(update, miner)) continue;
+    if (std::exchange(group, population.group[miner]) != population.group[miner])
+      is_honest = population.behavior(miner).is_honest();
+    if (!is_honest && is_invalid(update)) continue;
     const double share = round.is_paused_attacker(miner) ? 1 : population.work_share(miner);
     const UsefulTally::Work done{share * static_cast<double>(round.plan.shards[update].count),
                                  share * setup_.workload->flops(miner, round.plan.shards[update])};
     work_flops_[miner] += done.flop;
     // A miner that only saves work sends what it has computed. All other dishonest miners forge their updates.
-    if (share == 1 && !population.behavior(miner).is_honest() && !round.is_paused_attacker(miner)) continue;
+    if (!is_honest && share == 1 && !round.is_paused_attacker(miner)) continue;
     has_numbers ? setup_.book->useful().add_unless_rejected(miner, done) : setup_.book->useful().add(done);
   }
 }
@@ -252,6 +256,10 @@ void WorkExchange::enter_assignment(RoundState& round, std::size_t assignment, W
   const Assignments& assignments = round.assignments;
   OpenAssignment& work = work_[assignment];
   wait.node = miner_of(assignments.actor[assignment]);
+  if (responses.arrivals[assignment] != kNever && !holders_ && !setup_.is_live && !setup_.book->keeps_history()) {
+    setup_.book->count_effort(wait.node, work.effort, 1);  // It counts, and nobody needs its times.
+    return setup_.book->enter_counted(round, assignments.first_update_of(assignment), assignments.end_of(assignment));
+  }
   if (setup_.is_live) work.times.done = assignments.really_done[assignment];
   wait.arrived = responses.arrivals[assignment];
   if (!given_up_.empty() && wait.arrived == kNever) wait.ended = std::min(wait.ended, given_up_[assignment]);

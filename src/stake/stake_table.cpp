@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cmath>
 
 #include <fmt/core.h>
@@ -20,12 +21,12 @@ constexpr std::array<std::uint64_t, StakeTable::kMaximumDecimals + 1> kPowersOfT
 
 /// Rounds tokens · scale exactly to the nearest integer, half up. 0 ≤ tokens < 2^62.
 Uint128 scaled(double tokens, std::uint64_t scale) {
-  int exponent = 0;
-  const double mantissa = std::frexp(tokens, &exponent);
-  const Uint128 product = Uint128{static_cast<std::uint64_t>(std::ldexp(mantissa, 53))} * scale;  // below 2^83
-  const int shift = 53 - exponent;
-  if (shift <= 0) return product << -shift;
+  constexpr std::uint64_t kLeadingOne = std::uint64_t{1} << 52;
+  const auto bits = std::bit_cast<std::uint64_t>(std::abs(tokens));
+  const int shift = 1075 - static_cast<int>(bits >> 52);  // tokens = mantissa / 2^shift
   if (shift > 100) return 0;
+  const Uint128 product = Uint128{bits % kLeadingOne + kLeadingOne} * scale;  // below 2^83
+  if (shift <= 0) return product << -shift;
   return (product + (Uint128{1} << (shift - 1))) >> shift;
 }
 

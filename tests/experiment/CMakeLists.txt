@@ -11,5 +11,6 @@ stakemine_test(NAME experiment_test
 # Whole runs on several threads, by themselves: ThreadSanitizer watches these.
 stakemine_test(NAME experiment_threads_test
   SOURCES asynchronous_test.cpp quorum_test.cpp streaming_test.cpp validators_test.cpp verification_test.cpp
+          large_run_test.cpp
   LIBRARIES stakemine::experiment fmt::fmt)
 stakemine_test(NAME own_work_test SOURCES own_work_test.cpp LIBRARIES stakemine::experiment)

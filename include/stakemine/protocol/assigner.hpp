@@ -124,11 +124,13 @@ class Assigner {
   /// Makes the random draw of a round, unless it has been made in advance.
   void draw(Round round);
   /// Gives each miner a range with its number of shards.
-  void add_ranges(Round round, WorkPlan& plan, Assignments& assignments);
+  void add_ranges(Round round, WorkPlan& plan, Assignments& assignments, const BlockRunner& runner);
+  /// Sets an update that has an assignment of its own. May run in parallel for different updates.
+  void put(std::size_t update, MinerIndex miner, ShardRange range, WorkPlan& plan, Assignments& assignments) const;
   /// [n] the first shard of each miner, if the ranges follow each other in a drawn order.
   [[nodiscard]] std::vector<std::uint64_t> draw_first_shards(Round round) const;
   [[nodiscard]] bool all_are_excluded() const;
-  void record_deviations();
+  [[nodiscard]] double largest_deviation_among(std::size_t first, std::size_t end) const;
   /// Adds the present quotas for each round up to this one that has not been counted.
   void sum_quotas_until(Round round);
   [[nodiscard]] double weight_share(MinerIndex miner) const;
@@ -138,7 +140,6 @@ class Assigner {
   [[nodiscard]] learning::ClientDraw draw_among(std::span<const MinerIndex> able, Round round) const;
   /// Those that take part in the round.
   [[nodiscard]] std::vector<MinerIndex> clients(Round round);
-  void add(MinerIndex miner, ShardRange range, WorkPlan& plan, Assignments& assignments) const;
   void use_standing(const Standing& standing);
   [[nodiscard]] bool is_excluded(MinerIndex miner) const {
     return !current_.excluded.empty() && current_.excluded[miner] != 0;

@@ -50,7 +50,7 @@ void draw(std::vector<double>& column, const config::Quantity& quantity, const O
   }
   const auto distribution = quantity.make();
   const bool has_rows = quantity.distribution().options_as<config::CsvColumn::Options>() != nullptr;
-  constexpr std::uint64_t kOwnersPerJob = 65'536;
+  constexpr std::uint64_t kOwnersPerJob = 4096;
   const std::size_t before = column.size(), jobs = owners.count / kOwnersPerJob + 1;
   column.resize(before + owners.count * owners.identities);
   (void)engine::run_jobs(jobs, jobs > 1 ? engine::worker_count(owners.threads) : 1, {}, [&](std::uint64_t job) {

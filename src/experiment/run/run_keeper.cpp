@@ -13,6 +13,7 @@ namespace {
 
 constexpr int kPause = 100;  // minimum time between states in memory, as a multiple of the time to save one
 constexpr std::size_t kMostBytesInMemory = std::size_t{32} << 20;  // of a copy of the state
+constexpr std::size_t kLargeStateBytes = std::size_t{4} << 20;
 
 }  // namespace
 
@@ -75,7 +76,7 @@ void RunKeeper::save(Round finished, const engine::RunState& state) {
   if (!is_due && fits_in_memory_) {
     checkpoints_->discard_in_memory(run_);  // so that there are never two copies of the state
     std::string copy;
-    copy.reserve(state_bytes_);
+    copy.reserve(state_bytes_ + state_bytes_ / 8);  // The state may have grown.
     Archive archive{[&](std::string_view piece) {
       fits_in_memory_ = fits_in_memory_ && copy.size() + piece.size() <= kMostBytesInMemory;
       if (fits_in_memory_) copy += piece;
@@ -90,8 +91,9 @@ void RunKeeper::save(Round finished, const engine::RunState& state) {
     checkpoints_->write(run_, finished, write_state);
   }
   // The first save takes longer than the next ones, because it allocates memory and hashes the data.
-  // On the disk, every save is slow.
-  if (saved_++ > 0 || !fits_in_memory_) next_ = SteadyClock::now() + kPause * (SteadyClock::now() - asked_);
+  // With a large state, every save is slow.
+  if (saved_++ > 0 || !fits_in_memory_ || state_bytes_ > kLargeStateBytes)
+    next_ = SteadyClock::now() + kPause * (SteadyClock::now() - asked_);
   if (stop_.is_requested()) stop_.end_now();
 }
 

@@ -2,8 +2,11 @@
 #include "protocol/stages/rate_miners.hpp"
 
 #include "stakemine/core/assert.hpp"
+#include "stakemine/core/radix_sort.hpp"
 #include "stakemine/protocol/messages.hpp"
 #include "stakemine/protocol/round_state.hpp"
+
+#include "protocol/round_aggregator.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -75,7 +78,8 @@ std::optional<Request> RateMiners::begin(RoundState& round, engine::Context& con
   if (round.number % options_.rounds_per_epoch != 0) return std::nullopt;
   matches_.end_epoch(epoch_.latest());
   has_update_.assign(parts_.population.size(), 0);
-  for (const EpochUpdate& update : epoch_.latest()) has_update_[update.miner] = 1;
+  updated_.clear();
+  for (const EpochUpdate& update : epoch_.latest()) has_update_[updated_.emplace_back(update.miner)] = 1;
   ratable_.clear();
   if (std::ranges::any_of(validators_.groups, [](const ValidatorGroup& group) { return group.rater->rates_all(); }))
     for (MinerIndex miner = 0; miner < has_update_.size(); ++miner)
@@ -83,8 +87,12 @@ std::optional<Request> RateMiners::begin(RoundState& round, engine::Context& con
   std::vector<std::uint32_t> updates(epoch_.latest().size()), players(matches_.players().size());
   std::iota(updates.begin(), updates.end(), 0U);
   std::iota(players.begin(), players.end(), 0U);
-  for (std::uint32_t validator = 0; validator < validators_.size(); ++validator)
+  common_qualities_.clear();
+  for (std::uint32_t validator = 0; validator < validators_.size(); ++validator) {
     assign(validator, round.number, validators_.group_of(validator).rater->keeps_skills() ? players : updates);
+    if (const auto key = common_quality_key(validator); key && !common_qualities_.contains(*key))
+      common_qualities_[*key] = evaluate(round, validator);
+  }
   return Request{.targets = message_.targets,
                  .bytes = message_.bytes,
                  .response_bytes = message_.response_bytes,
@@ -106,7 +114,10 @@ void RateMiners::assign(std::uint32_t validator, Round round, std::vector<std::u
   }
   task.sample.assign(order.begin(), order.begin() + static_cast<std::ptrdiff_t>(wanted));
   for (std::size_t i = swapped.size(); i-- > 0;) std::swap(order[i], order[swapped[i]]);
-  std::ranges::sort(task.sample);
+  if (wanted < all) sort_indices(task.sample);
+  task.miners.clear();
+  if (wanted < all && !group.rater->rates_all())
+    for (const std::uint32_t update : task.sample) task.miners.push_back(updated_[update]);
   task.is_done = false;
 
   const std::uint64_t lag = group.rater->lag();
@@ -124,11 +135,22 @@ void RateMiners::assign(std::uint32_t validator, Round round, std::vector<std::u
   totals_.evaluated[validator] += task.evaluated;
 }
 
-std::vector<std::uint32_t> RateMiners::rated_miners(std::uint32_t validator) const {
+std::span<const MinerIndex> RateMiners::rated_miners(std::uint32_t validator) const {
   if (validators_.group_of(validator).rater->rates_all()) return ratable_;
-  std::vector<std::uint32_t> miners;
-  for (const std::uint32_t update : tasks_[validator].sample) miners.push_back(epoch_.latest()[update].miner);
-  return miners;
+  return tasks_[validator].sample.size() == updated_.size() ? updated_ : tasks_[validator].miners;
+}
+
+std::optional<RateMiners::QualityKey> RateMiners::common_quality_key(std::uint32_t validator) const {
+  const ValidatorGroup& group = validators_.group_of(validator);
+  if (!group.rater->evaluates() || group.rater->keeps_skills() || tasks_[validator].sample.size() < updated_.size() ||
+      group.evaluation == EvaluationMethod::loss_improvement)
+    return std::nullopt;
+  return QualityKey{group.evaluation, rates_whole_epoch(validator)};
+}
+
+BlockRunner RateMiners::runner_for_ratings(engine::Context& context) const {
+  constexpr std::size_t kFewRatings = 32'768;
+  return ratings_.size() * parts_.population.size() < kFewRatings ? BlockRunner{} : runner_of(context);
 }
 
 std::optional<Duration> RateMiners::respond(RoundState& round, std::size_t target, VirtualTime now) {
@@ -152,22 +174,23 @@ void RateMiners::rate(const RoundState& round, std::uint32_t validator) {
   const ValidatorGroup& group = validators_.group_of(validator);
   Task& task = tasks_[validator];
   if (std::exchange(task.is_done, true)) return;
-  const std::vector<std::uint32_t> miners = rated_miners(validator);
+  const std::span<const MinerIndex> miners = rated_miners(validator);
   std::vector<std::uint8_t> favoured;
   const std::vector<PopulationGroup>& groups = parts_.population.groups;
   if (group.favoured)
     for (const std::uint32_t miner : miners)
       favoured.push_back(groups[parts_.population.group[miner]].name == groups[*group.favoured].name ? 1 : 0);
   std::vector<double> quality;
+  const std::optional<QualityKey> common = common_quality_key(validator);
   if (group.rater->keeps_skills()) {
     matches_.play(validator, round.number, task.sample);
-  } else if (group.rater->evaluates()) {
+  } else if (group.rater->evaluates() && !common) {
     quality = evaluate(round, validator);
   }
   KeyedRandom random{parts_.setup.seed, Purpose::rating, validator, round.number};
   task.ratings.resize(miners.size());
   group.rater->rate({.miners = miners,
-                     .quality = quality,
+                     .quality = common ? common_qualities_.at(*common) : quality,
                      .favoured = favoured,
                      .published = task.published,
                      .noise = group.noise,
@@ -185,9 +208,11 @@ std::vector<double> RateMiners::evaluate(const RoundState& round, std::uint32_t 
   UpdateEvaluator evaluator{parts_, validator, round.number};
   std::vector<double> quality;
   const EvaluationMethod method = validators_.group_of(validator).evaluation;
+  const bool counts_work = rates_whole_epoch(validator);
+  quality.reserve(tasks_[validator].sample.size());
   for (const std::uint32_t index : tasks_[validator].sample) {
     const EpochUpdate& update = epoch_.latest()[index];
-    quality.push_back(evaluator.quality(update) * (rates_whole_epoch(validator) ? update.epoch_factor(method) : 1));
+    quality.push_back(evaluator.quality(update) * (counts_work ? update.epoch_factor(method) : 1));
   }
   normalise(quality);
   return quality;
@@ -199,8 +224,12 @@ std::optional<Request> RateMiners::on_responses(RoundState& round, const engine:
     archive(tasks_[validator].ratings);
     matches_.serialize_skills(validator, archive);
   });
-  store_ratings(round, responses);
-  compute_consensus_rewards(round, context.now());
+  const BlockRunner runner = runner_for_ratings(context);
+  run_blocks(runner, ratings_.size(), [&](std::size_t validator) {
+    store_ratings(round, static_cast<std::uint32_t>(validator), responses.arrivals[validator]);
+  });
+  collect_rows(context.now(), runner);
+  compute_consensus_rewards(round, runner);
   epoch_.end_epoch();
   stakes_ = {};
   excluded_rounds_.clear();
@@ -208,19 +237,18 @@ std::optional<Request> RateMiners::on_responses(RoundState& round, const engine:
 }
 
 // If a validator's new ratings have not arrived, its last ones remain valid.
-void RateMiners::store_ratings(const RoundState& round, const engine::Responses& responses) {
-  for (std::uint32_t validator = 0; validator < ratings_.size(); ++validator) {
-    Ratings& last = ratings_[validator];
-    ++last.silent_epochs;
-    if (responses.arrivals[validator] == kNever) continue;
-    last.silent_epochs = 0;
-    last.round = round.number;
-    ++totals_.arrived[validator];
-    last.miners = rated_miners(validator);
-    last.weights = tasks_[validator].ratings;
-    const ValidatorGroup& group = validators_.group_of(validator);
-    if (group.sample && !group.rater->rates_all()) add_lasting_ratings(validator, round.number);
-  }
+void RateMiners::store_ratings(const RoundState& round, std::uint32_t validator, VirtualTime arrival) {
+  Ratings& last = ratings_[validator];
+  ++last.silent_epochs;
+  if (arrival == kNever) return;
+  last.silent_epochs = 0;
+  last.round = round.number;
+  ++totals_.arrived[validator];
+  const std::span<const MinerIndex> miners = rated_miners(validator);
+  last.miners.assign(miners.begin(), miners.end());
+  last.weights = std::exchange(tasks_[validator].ratings, {});
+  const ValidatorGroup& group = validators_.group_of(validator);
+  if (group.sample && !group.rater->rates_all()) add_lasting_ratings(validator, round.number);
 }
 
 void RateMiners::add_lasting_ratings(std::size_t validator, Round round) {
@@ -296,23 +324,39 @@ std::vector<std::uint8_t> RateMiners::outdated_ratings() const {
   return mask;
 }
 
-void RateMiners::compute_consensus_rewards(RoundState& round, VirtualTime now) {
+void RateMiners::collect_rows(VirtualTime now, const BlockRunner& runner) {
+  // The old ratings of a late validator do not pay miners that have since left or lost their admission.
+  std::vector<std::vector<MinerIndex>> unpaid(ratings_.size());
+  run_blocks(runner, updated_.size() == has_update_.size() ? 0 : ratings_.size(), [&](std::size_t validator) {
+    std::ranges::copy_if(ratings_[validator].miners, std::back_inserter(unpaid[validator]),
+                         [&](MinerIndex miner) { return has_update_[miner] == 0; });
+  });
+  rows_.row_begin.assign(1, 0);
+  for (std::size_t validator = 0; validator < ratings_.size(); ++validator) {
+    std::erase_if(unpaid[validator], [&](MinerIndex miner) { return parts_.presence.may_work(miner, now); });
+    rows_.row_begin.push_back(rows_.row_begin.back() + ratings_[validator].miners.size() - unpaid[validator].size());
+  }
+  rows_.column.resize(rows_.row_begin.back());
+  rows_.weight.resize(rows_.row_begin.back());
+  run_blocks(runner, ratings_.size(), [&](std::size_t validator) {
+    const Ratings& row = ratings_[validator];
+    // Rounds without admission have no work anyway.
+    const bool counts_work = rates_whole_epoch(static_cast<std::uint32_t>(validator));
+    std::span<const MinerIndex> skipped = unpaid[validator];
+    for (std::size_t i = 0, next = rows_.row_begin[validator]; i < row.miners.size(); ++i) {
+      if (!skipped.empty() && skipped.front() == row.miners[i]) {
+        skipped = skipped.subspan(1);
+        continue;
+      }
+      rows_.column[next] = row.miners[i];
+      rows_.weight[next++] = row.weights[i] * (counts_work ? 1 : admitted_share(row.miners[i]));
+    }
+  });
+}
+
+void RateMiners::compute_consensus_rewards(RoundState& round, const BlockRunner& runner) {
   const std::vector<std::uint64_t> stakes = stakes_.weights();
   STAKEMINE_ASSERT(stakes.size() == ratings_.size(), "one stake for each validator");
-  std::vector<std::uint64_t> row_begin{0};
-  std::vector<std::uint32_t> column;
-  std::vector<double> weight;
-  for (std::uint32_t validator = 0; validator < ratings_.size(); ++validator) {
-    const Ratings& row = ratings_[validator];
-    const bool counts_work = rates_whole_epoch(validator);  // Rounds without admission have no work anyway.
-    for (std::size_t i = 0; i < row.miners.size(); ++i) {
-      // The old ratings of a late validator do not pay miners that have since left or lost their admission.
-      if (has_update_[row.miners[i]] == 0 && !parts_.presence.may_work(row.miners[i], now)) continue;
-      column.push_back(row.miners[i]);
-      weight.push_back(row.weights[i] * (counts_work ? 1 : admitted_share(row.miners[i])));
-    }
-    row_begin.push_back(column.size());
-  }
   const std::vector<double> stake(stakes.begin(), stakes.end());
   const std::vector<std::uint8_t> has_permit = select_largest_stakes(stakes, options_.permits.value_or(stakes.size()));
   std::vector<std::uint8_t> is_active;
@@ -323,7 +367,7 @@ void RateMiners::compute_consensus_rewards(RoundState& round, VirtualTime now) {
   new_identities_.erase(repeated.begin(), repeated.end());
   const std::vector<std::uint8_t> mask = outdated_ratings();
   consensus::YumaEpoch epoch{.stake = stake,
-                             .weights = consensus::SparseRows{row_begin, column, weight},
+                             .weights = consensus::SparseRows{rows_.row_begin, rows_.column, rows_.weight},
                              .active = is_active,
                              .permits = has_permit,
                              .reset_bonds = new_identities_,
@@ -331,7 +375,7 @@ void RateMiners::compute_consensus_rewards(RoundState& round, VirtualTime now) {
                              .clears_bonds_without_permit = true};
   if (!mask.empty())
     epoch.registered_after = {mask.data(), ratings_.size(), parts_.population.size() + ratings_.size()};
-  consensus::YumaOutcome outcome = yuma_.step(epoch);
+  consensus::YumaOutcome outcome = yuma_.step(epoch, runner ? runner : consensus::run_sequentially);
   new_identities_.clear();
   const std::span<double> incentives = parts_.aggregator.ratings();
   std::copy_n(outcome.incentive.begin(), incentives.size(), incentives.begin());

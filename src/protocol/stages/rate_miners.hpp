@@ -15,7 +15,9 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <span>
+#include <utility>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -41,6 +43,7 @@ class RateMiners final : public RoundStage {
   struct Task {
     /// Indices into the epoch's updates, or into its players if the validator keeps skills; ascending.
     std::vector<std::uint32_t> sample;
+    std::vector<MinerIndex> miners;      ///< of the sample; empty if it has all updates
     std::size_t evaluated = 0;           ///< number of updates that it receives and evaluates
     bool is_done = false;                ///< a request that arrives twice must not change skills twice
     std::vector<double> ratings;         ///< [rated_miners()]
@@ -62,6 +65,13 @@ class RateMiners final : public RoundStage {
     Round round = 0;
     void serialize(Archive& archive) { archive(miner, weight, round); }
   };
+  using QualityKey = std::pair<EvaluationMethod, bool>;  ///< with rates_whole_epoch()
+  /// The ratings that count, as consensus::SparseRows has them.
+  struct RatingRows {
+    std::vector<std::uint64_t> row_begin;
+    std::vector<std::uint32_t> column;
+    std::vector<double> weight;
+  };
   struct Message {
     std::vector<engine::ActorId> targets;
     std::vector<std::uint64_t> bytes, response_bytes;  ///< [targets]
@@ -70,13 +80,18 @@ class RateMiners final : public RoundStage {
   /// unchanged afterwards.
   void assign(std::uint32_t validator, Round round, std::vector<std::uint32_t>& order);
   /// The miners that the validator rates in this epoch, ascending.
-  [[nodiscard]] std::vector<std::uint32_t> rated_miners(std::uint32_t validator) const;
+  [[nodiscard]] std::span<const MinerIndex> rated_miners(std::uint32_t validator) const;
   [[nodiscard]] Division validators_of_ranks() const;
   void rate(const RoundState& round, std::uint32_t validator);
   /// Whether the validator's ratings grow with the work that a miner has done in the epoch.
   [[nodiscard]] bool rates_whole_epoch(std::uint32_t validator) const;
   [[nodiscard]] std::vector<double> evaluate(const RoundState& round, std::uint32_t validator) const;
-  void store_ratings(const RoundState& round, const engine::Responses& responses);
+  /// Validators that evaluate all updates without test rows of their own find the same qualities. Returns a key of
+  /// these.
+  [[nodiscard]] std::optional<QualityKey> common_quality_key(std::uint32_t validator) const;
+  /// Empty if there are too few ratings for threads.
+  [[nodiscard]] BlockRunner runner_for_ratings(engine::Context& context) const;
+  void store_ratings(const RoundState& round, std::uint32_t validator, VirtualTime arrival);
   /// Adds the validator's earlier ratings of this epoch's miners to its new ones, and remembers these.
   void add_lasting_ratings(std::size_t validator, Round round);
   /// Counts the round for the validators' stakes, and against the miners that are not admitted in it.
@@ -85,8 +100,9 @@ class RateMiners final : public RoundStage {
   void record_new_identities(const RoundState& round);
   /// [validators, nodes] 1: the validator's last ratings are older than the miner's identity. Empty if there are none.
   [[nodiscard]] std::vector<std::uint8_t> outdated_ratings() const;
+  void collect_rows(VirtualTime now, const BlockRunner& runner);
   /// Computes the rewards of the epoch from the latest ratings.
-  void compute_consensus_rewards(RoundState& round, VirtualTime now);
+  void compute_consensus_rewards(RoundState& round, const BlockRunner& runner);
 
   RunParts& parts_;
   const ValidatorPopulation& validators_;
@@ -97,6 +113,9 @@ class RateMiners final : public RoundStage {
   std::vector<Ratings> ratings_;  // [validators]
   EpochUpdates epoch_;
   Matches matches_;
+  RatingRows rows_;
+  std::map<QualityKey, std::vector<double>> common_qualities_;  // [updates] of this epoch
+  std::vector<MinerIndex> updated_;  // the miners of the epoch's updates
   std::vector<MinerIndex> ratable_;  // miners that have an update or may work; empty unless a validator rates all
   std::vector<std::uint8_t> has_update_;             // [miners] in the epoch that is being rated
   std::vector<std::vector<LastingRating>> lasting_;  // [validators] in the order of the miners; empty without a sample

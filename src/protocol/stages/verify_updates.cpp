@@ -2,10 +2,12 @@
 #include "protocol/stages/verify_updates.hpp"
 
 #include "stakemine/core/assert.hpp"
+#include "stakemine/core/radix_sort.hpp"
 #include "stakemine/core/random.hpp"
 #include "stakemine/protocol/messages.hpp"
 #include "stakemine/protocol/run_outcome.hpp"
 
+#include "core/index_blocks.hpp"
 #include "protocol/work/recomputation.hpp"
 #include "protocol/shared_metrics.hpp"
 #include "protocol/stake_lottery.hpp"
@@ -17,9 +19,6 @@
 
 namespace stakemine::protocol {
 namespace {
-
-const MetricId kAcceptedResults{"accepted_results"}, kAcceptedWrong{"accepted_wrong"}, kCheckedShards{"checked_shards"},
-    kRightRejected{"right_rejected"}, kWrongCaught{"wrong_caught"}, kWrongResults{"wrong_results"};
 
 // Keys of Purpose::allocation_order that no miner's own draws use.
 constexpr std::uint64_t kMinersNode = std::uint64_t{1} << 40, kRangeNode = std::uint64_t{1} << 41,
@@ -38,24 +37,15 @@ std::optional<Request> VerifyUpdates::begin(RoundState& round, engine::Context& 
   times_assigned_ = 0;
   audited_flops_ = 0;
   is_auditing_ = false;
-  ranges_.clear();
+  runner_ = runner_of(context);
+  authors_.clear();
   caught_.clear();
   shards_to_verify_ = round.plan.shard_count();
-  const std::size_t updates = round.plan.size();
-  std::vector<double> draws;
-  for (std::size_t update = 0; update < updates; ++update) {
-    KeyedRandom random{parts_.setup.seed, Purpose::allocation_order, kRangeNode + round.plan.shards[update].first,
-                       round.number};
-    draws.push_back(random.uniform());
-  }
-  if (const Reputations* reputations = parts_.reputations_for(AppliesTo::audit_rate))
-    reputations->weigh_draws(round.plan.miner, draws, rule_.audit_rate());
-  for (std::size_t update = 0; update < updates; ++update)
-    ranges_.push_back({.updates = {update}, .draw = draws[update], .accepted = std::nullopt});
-  range_of_update_.resize(updates);
+  make_ranges(round);
+  range_of_update_.resize(round.plan.size());
   std::iota(range_of_update_.begin(), range_of_update_.end(), std::size_t{0});
   available_ = round.plan.miner;
-  std::ranges::sort(available_);
+  sort_indices(available_, runner_);
   const auto repeated = std::ranges::unique(available_);
   available_.erase(repeated.begin(), repeated.end());
   for (const MetricId metric :
@@ -65,6 +55,26 @@ std::optional<Request> VerifyUpdates::begin(RoundState& round, engine::Context& 
   if (!round.gathered.empty()) take_gathered_copies(round);
   if (const auto request = fetch_residuals(round)) return request;
   return next_request(round, context);
+}
+
+void VerifyUpdates::make_ranges(const RoundState& round) {
+  std::vector<double> draws(round.plan.size());
+  run_index_blocks(runner_, draws.size(), [&](IndexBlock block) {
+    for (std::size_t update = block.first; update < block.end; ++update) {
+      const std::uint64_t node = kRangeNode + round.plan.shards[update].first;
+      draws[update] = KeyedRandom{parts_.setup.seed, Purpose::allocation_order, node, round.number}.uniform();
+    }
+  });
+  if (const Reputations* reputations = parts_.reputations_for(AppliesTo::audit_rate))
+    reputations->weigh_draws(round.plan.miner, draws, rule_.audit_rate());
+  if (ranges_.capacity() < draws.size()) ranges_.reserve(draws.size() + draws.size() / 8);  // Rounds differ a little.
+  ranges_.resize(draws.size());
+  run_index_blocks(runner_, draws.size(), [&](IndexBlock block) {
+    for (std::size_t update = block.first; update < block.end; ++update) {
+      ranges_[update] = {.updates = {}, .draw = draws[update], .accepted = std::nullopt};
+      ranges_[update].updates.push_back(update);
+    }
+  });
 }
 
 std::optional<Request> VerifyUpdates::fetch_residuals(RoundState& round) {
@@ -91,7 +101,8 @@ void VerifyUpdates::take_gathered_copies(RoundState& round) {
   available_.clear();
   shards_to_verify_ = 0;
   for (const GatheredCopies& copies : round.gathered) {
-    ranges_.push_back({.updates = copies.updates, .draw = copies.draw, .accepted = std::nullopt});
+    ranges_.emplace_back().draw = copies.draw;
+    for (const std::size_t update : copies.updates) ranges_.back().updates.push_back(update);
     shards_to_verify_ += round.plan.shards[copies.updates.front()].count;
   }
   round.record.metrics.add(kCheckedShards, round.plan.shard_count() - shards_to_verify_);
@@ -117,6 +128,7 @@ void VerifyUpdates::compare_updates(const RoundState& round) {
 
 std::optional<Request> VerifyUpdates::on_responses(RoundState& round, const engine::Responses& responses,
                                                    engine::Context& context) {
+  runner_ = runner_of(context);
   if (residuals_) {
     take_residuals(round, responses, context.now());
     return next_request(round, context);
@@ -130,7 +142,7 @@ std::optional<Request> VerifyUpdates::on_responses(RoundState& round, const engi
   }
   // Attackers must replace their updates in each batch at once, because the rule's next decisions depend on them.
   const auto merge = [this](WorkPlan& plan, UpdateStore& updates) { parts_.aggregator.merge_miners(plan, updates); };
-  parts_.aggregator.apply_attacks(round, round.assignments.first_update, runner_of(context), merge);
+  parts_.aggregator.apply_attacks(round, round.assignments.first_update, runner_, merge);
   return next_request(round, context);
 }
 
@@ -168,56 +180,13 @@ std::optional<Request> VerifyUpdates::request_copies(RoundState& round, std::spa
                                  {.timeout = parts_.setup.protocol.deadline()}, now);
 }
 
-void VerifyUpdates::recompute(RoundState& round, RangeToVerify& range) {
-  Recomputation recomputation{round, parts_.population, parts_.workload};
-  if (!std::exchange(range.is_checked, true)) {  // A retry is compared with the result of the first audit.
-    const ShardRange shards = round.plan.shards[range.updates.front()];
-    round.record.metrics.add(kCheckedShards, shards.count);
-    audited_flops_ += parts_.workload.flops(round.plan.miner[range.updates.front()], shards);
-  }
-  for (const std::size_t update : range.updates)
-    if (!range.accepted && recomputation.confirms(update)) range.accepted = update;
-}
-
-bool VerifyUpdates::wants_more(RoundState& round, RangeToVerify& range) {
-  const UpdateComparison comparison{round, parts_.population};
-  std::vector<UpdateCopy> copies;
-  for (const std::size_t update : range.updates) {
-    const auto first =
-        std::ranges::find_if(range.updates, [&](std::size_t other) { return comparison.agree(update, other); });
-    copies.push_back({.value = *first, .passed = round.checks_passed[round.plan.miner[update]]});
-  }
-  const Verdict verdict = rule_.judge(copies, range.draw);
-  range.copies_needed = verdict.copies;
-  if (verdict.kind == Verdict::Kind::more) return true;
-  range.is_open = false;
-  if (verdict.kind == Verdict::Kind::recompute) {
-    recompute(round, range);
-  } else {
-    range.accepted = verdict.value;
-    range.is_checked = range.updates.size() > 1;
-    if (range.is_checked && is_lone_quorum(round, range)) ++verified_.lone_quorums;
-  }
-  return false;
-}
-
-std::vector<std::size_t> VerifyUpdates::undecided(RoundState& round) {
-  std::vector<std::size_t> open_ranges;
-  for (std::size_t index = 0; index < ranges_.size(); ++index) {
-    RangeToVerify& range = ranges_[index];
-    if (!range.is_open || !wants_more(round, range)) continue;
-    range.is_open = range.miners_asked < rule_.maximum_copies();
-    if (range.is_open) open_ranges.push_back(index);
-  }
-  return open_ranges;
-}
-
 std::vector<VerifyUpdates::Copy> VerifyUpdates::draw_uniformly(const RoundState& round,
                                                                std::span<const std::size_t> open_ranges) {
   std::vector<MinerIndex> free = available_;
   KeyedRandom random{parts_.setup.seed, Purpose::allocation_order, kMinersNode + times_assigned_, round.number};
   shuffle(std::span{free}, random);
   std::vector<Copy> copies;
+  copies.reserve(open_ranges.size());
   const auto has_copy_of = [&](std::size_t range, MinerIndex miner) {
     return std::ranges::any_of(ranges_[range].updates,
                                [&](std::size_t update) { return round.plan.miner[update] == miner; });
@@ -275,17 +244,30 @@ std::vector<VerifyUpdates::Copy> VerifyUpdates::draw_by_stake(const RoundState& 
 }
 
 bool VerifyUpdates::assign_copies(RoundState& round, std::span<const std::size_t> open_ranges) {
-  std::vector<Copy> copies =
-      rule_.checkers() == Checkers::stake ? draw_by_stake(round, open_ranges) : draw_uniformly(round, open_ranges);
+  std::vector<Copy> copies;
+  if (!open_ranges.empty())
+    copies =
+        rule_.checkers() == Checkers::stake ? draw_by_stake(round, open_ranges) : draw_uniformly(round, open_ranges);
   ++times_assigned_;
   if (copies.empty()) return false;
-  std::ranges::sort(copies);
+  // The copies ascend by range, and the sort keeps that order for each miner.
+  std::vector<KeyedIndex> by_miner(copies.size());
+  for (std::size_t i = 0; i < copies.size(); ++i) {
+    ++ranges_[copies[i].range].miners_asked;
+    by_miner[i] = {copies[i].miner, static_cast<std::uint32_t>(copies[i].range)};
+  }
+  radix_sort(by_miner, runner_);
+  std::vector<ShardRange> shards_of_copies(copies.size());
+  run_index_blocks(runner_, copies.size(), [&](IndexBlock block) {
+    for (std::size_t i = block.first; i < block.end; ++i)
+      shards_of_copies[i] = round.plan.shards[ranges_[by_miner[i].index].updates.front()];
+  });
   Assignments& assignments = round.assignments;
   assignments.restart(round.plan.size());
-  for (const auto& [miner, index] : copies) {
-    RangeToVerify& range = ranges_[index];
-    ++range.miners_asked;
-    const ShardRange shards = round.plan.shards[range.updates.front()];
+  for (std::size_t i = 0; i < copies.size(); ++i) {
+    const auto miner = static_cast<MinerIndex>(by_miner[i].key);
+    const std::size_t index = by_miner[i].index;
+    const ShardRange shards = shards_of_copies[i];
     round.record.metrics.add(kCheckedShards, shards.count);
     range_of_update_.push_back(index);
     const std::uint64_t bytes = parts_.workload.assignment_bytes(shards);
@@ -305,7 +287,9 @@ bool VerifyUpdates::assign_copies(RoundState& round, std::span<const std::size_t
 // Adds the copies that have arrived to their ranges, and removes the others from the plan.
 void VerifyUpdates::take_copies(RoundState& round, const engine::Responses& responses) {
   const std::size_t first = round.assignments.first_update;
-  std::vector<std::size_t> kept(first);
+  std::vector<std::size_t> kept;
+  kept.reserve(round.plan.size());
+  kept.resize(first);
   std::iota(kept.begin(), kept.end(), std::size_t{0});
   for (std::size_t assignment = 0; assignment < responses.arrivals.size(); ++assignment) {
     const std::size_t end = round.assignments.end_of(assignment);
@@ -317,11 +301,15 @@ void VerifyUpdates::take_copies(RoundState& round, const engine::Responses& resp
       }
       const std::size_t update = kept.size();
       range_of_update_[update] = range_of_update_[arrived];
-      ranges_[range_of_update_[update]].updates.push_back(update);
       kept.push_back(arrived);
     }
   }
   range_of_update_.resize(kept.size());
+  constexpr std::size_t kLoadedAhead = 16;
+  for (std::size_t update = first; update < kept.size(); ++update) {
+    __builtin_prefetch(&ranges_[range_of_update_[std::min(update + kLoadedAhead, kept.size() - 1)]]);
+    ranges_[range_of_update_[update]].updates.push_back(update);
+  }
   keep_updates(round.plan, round.updates, kept);
 }
 
@@ -353,75 +341,6 @@ std::optional<Request> VerifyUpdates::retry_or_finish(RoundState& round, Virtual
   }
   finish(round);
   return std::nullopt;
-}
-
-bool VerifyUpdates::is_lone_quorum(const RoundState& round, const RangeToVerify& range) const {
-  if (rule_.checkers() != Checkers::stake) return false;  // Only then can a miner be drawn twice.
-  const UpdateComparison comparison{round, parts_.population};
-  std::size_t votes = 0;
-  for (const std::size_t update : range.updates) {
-    if (!comparison.agree(update, *range.accepted)) continue;
-    if (round.plan.miner[update] != round.plan.miner[*range.accepted]) return false;
-    ++votes;
-  }
-  return votes > 1;
-}
-
-// The aggregation screens only the accepted update, so the other invalid ones must be found here.
-void VerifyUpdates::note_offence(RoundState& round, const RangeToVerify& range, std::size_t update) const {
-  using enum RoundOffence::Kind;
-  if (range.accepted == update) return;
-  const bool agrees = range.accepted && UpdateComparison{round, parts_.population}.agree(update, *range.accepted);
-  const bool has_failed = range.is_checked && !agrees, is_valid = is_valid_update(round.updates.row(update));
-  if (has_failed || !is_valid)
-    round.offences.push_back({is_valid ? wrong_update : invalid_update, round.plan.miner[update], has_failed});
-}
-
-void VerifyUpdates::finish(RoundState& round) {
-  Recomputation recomputation{round, parts_.population, parts_.workload};
-  const UpdateComparison comparison{round, parts_.population};
-  MetricRow& metrics = round.record.metrics;
-  std::vector<MinerIndex> passed, failed;  // once for each check
-  accepted_.clear();
-  for (const RangeToVerify& range : ranges_) {
-    if (range.accepted) accepted_.push_back(*range.accepted);
-    for (const std::size_t update : range.updates) {
-      const MinerIndex miner = round.plan.miner[update];
-      const bool agrees = range.accepted && comparison.agree(update, *range.accepted);
-      if (!agrees) parts_.book.revise(round, update, {.outcome = WorkOutcome::rejected});
-      if (range.is_checked) (agrees ? passed : failed).push_back(miner);
-      note_offence(round, range, update);
-      if (!recomputation.is_wrong(update)) {
-        if (range.is_checked && !agrees) metrics.add(kRightRejected, 1);
-        continue;
-      }
-      metrics.add(kWrongResults, 1);
-      if (!agrees) metrics.add(kWrongCaught, 1);
-      if (range.accepted != update) continue;
-      metrics.add(kAcceptedWrong, 1);
-      verified_.wrong_shards += static_cast<double>(round.plan.shards[update].count);
-    }
-  }
-  metrics.set(kAcceptedResults, accepted_.size());
-  // The count of a miner that has failed any check in this round starts again at 0.
-  for (const MinerIndex miner : passed) ++round.checks_passed[miner];
-  for (const MinerIndex miner : failed) {
-    round.checks_passed[miner] = 0;
-    ++failed_checks_[miner];
-  }
-  std::ranges::sort(accepted_);
-  std::ranges::sort(passed);
-  std::ranges::sort(failed);
-  if (parts_.reputations) {
-    parts_.reputations->observe(passed, failed);
-    round.new_identities = parts_.reputations->new_identities();
-  }
-  std::ranges::stable_sort(round.offences, {}, &RoundOffence::holder);
-  round.one_update_per_miner = round.one_update_per_miner && (accepted_.empty() || accepted_.back() < ranges_.size());
-  keep_updates(round.plan, round.updates, accepted_);
-  verified_.accepted_shards += static_cast<double>(round.plan.shard_count());
-  metrics.add(kLostShards, shards_to_verify_ - round.plan.shard_count());
-  if (!ranges_.empty()) round.why_no_update = "verification accepted no update";
 }
 
 void VerifyUpdates::report(const RoundState&, RunOutcome& outcome) const {

@@ -12,11 +12,11 @@
 #include "protocol/run_parts.hpp"
 #include "protocol/work/dispatched_copies.hpp"
 
-#include <compare>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <utility>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -48,6 +48,7 @@ class VerifyUpdates final : public RoundStage {
   void report(const RoundState& round, RunOutcome& outcome) const override;
 
  private:
+  void make_ranges(const RoundState& round);
   void take_gathered_copies(RoundState& round);
   /// Decides all ranges by a rule that computes nothing again.
   void compare_updates(const RoundState& round);
@@ -56,7 +57,13 @@ class VerifyUpdates final : public RoundStage {
   void take_residuals(RoundState& round, const engine::Responses& responses, VirtualTime now);
   /// Applies the rule to open ranges. Returns those for which it needs another copy.
   [[nodiscard]] std::vector<std::size_t> undecided(RoundState& round);
-  [[nodiscard]] bool wants_more(RoundState& round, RangeToVerify& range);
+  /// May run in parallel for different ranges. Leaves an audit to its caller. \param copies working memory.
+  [[nodiscard]] Verdict::Kind judge(const RoundState& round, RangeToVerify& range,
+                                    std::vector<UpdateCopy>& copies) const;
+  /// Extends `authors_` to the whole plan.
+  void note_authors(const RoundState& round);
+  /// As UpdateComparison::agree(), with fewer cache misses.
+  [[nodiscard]] bool agree(const RoundState& round, std::size_t a, std::size_t b) const;
   void recompute(RoundState& round, RangeToVerify& range);
   /// Assigns the next copies to miners that have responded in this round. Returns whether there are any.
   [[nodiscard]] bool assign_copies(RoundState& round, std::span<const std::size_t> open_ranges);
@@ -69,7 +76,6 @@ class VerifyUpdates final : public RoundStage {
   struct Copy {
     MinerIndex miner = 0;
     std::size_t range = 0;
-    friend auto operator<=>(const Copy&, const Copy&) = default;
   };
   /// Draws at most one copy for each miner, and one for each range.
   [[nodiscard]] std::vector<Copy> draw_uniformly(const RoundState& round, std::span<const std::size_t> open_ranges);
@@ -81,10 +87,27 @@ class VerifyUpdates final : public RoundStage {
   [[nodiscard]] std::optional<Request> retry_or_finish(RoundState& round, VirtualTime now);
   void note_offence(RoundState& round, const RangeToVerify& range, std::size_t update) const;
   [[nodiscard]] bool is_lone_quorum(const RoundState& round, const RangeToVerify& range) const;
+  /// What the decisions about some ranges mean for their updates and miners.
+  struct Decisions {
+    std::vector<std::uint32_t> accepted;     ///< updates
+    std::vector<MinerIndex> passed, failed;  ///< once for each check
+    /// Range and update, if the update is refused, is invalid or may be wrong.
+    std::vector<std::pair<std::size_t, std::size_t>> doubtful;
+  };
+  [[nodiscard]] Decisions decisions_of(const RoundState& round, std::size_t first_range, std::size_t end) const;
+  void enter_doubtful(RoundState& round, const Decisions& decisions);
   void finish(RoundState& round);
+
+  struct Author {
+    MinerIndex miner = 0;
+    bool is_honest = true;  ///< false also for an attacker that pauses
+    std::uint64_t checks_passed = 0;
+  };
 
   RunParts& parts_;
   const Verification& rule_;
+  BlockRunner runner_;           // valid during begin() and on_responses()
+  std::vector<Author> authors_;  // [updates]
   std::uint64_t times_assigned_ = 0;  // number of batches of copies in this round
   std::vector<RangeToVerify> ranges_;
   std::uint64_t shards_to_verify_ = 0;        // of all ranges together

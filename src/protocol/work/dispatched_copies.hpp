@@ -6,6 +6,7 @@
 
 #include "protocol/run_parts.hpp"
 #include "protocol/work/copy_queue.hpp"
+#include "protocol/work/update_list.hpp"
 
 #include <cstdint>
 #include <map>
@@ -17,7 +18,7 @@ namespace stakemine::protocol {
 
 /// A range of shards, and all updates on it.
 struct RangeToVerify {
-  std::vector<std::size_t> updates;     ///< copies that have arrived
+  UpdateList updates;                   ///< copies that have arrived
   std::uint32_t miners_asked = 1;       ///< number of miners that were asked to compute it
   std::uint32_t copies_needed = 1;      ///< number of copies to request next, if it is open
   double draw = 0;                      ///< random number in [0, 1) for the rule's decisions

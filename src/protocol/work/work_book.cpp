@@ -28,9 +28,22 @@ void WorkBook::enter(RoundState& round, const AssignmentRecord& record) {
   if (record.is_missed) downtime_->count_missed(record.miner, shards);
 }
 
-[[gnu::flatten]] void WorkBook::enter_all(RoundState& round) {
-  for (std::size_t update = round.assignments.first_update; update < round.plan.size(); ++update)
-    enter(round, {.miner = round.plan.miner[update], .shards = round.plan.shards[update]});
+void WorkBook::enter_all(RoundState& round) {
+  enter_counted(round, round.assignments.first_update, round.plan.size());
+}
+
+void WorkBook::enter_counted(RoundState& round, std::size_t first, std::size_t end) {
+  if (first < end && round.accepted_work.size() != results_.size()) round.accepted_work.resize(results_.size());
+  std::uint64_t total = 0;
+  for (std::size_t update = first; update < end; ++update) {
+    const MinerIndex miner = round.plan.miner[update];
+    const ShardRange shards = round.plan.shards[update];
+    total += shards.count;
+    round.accept_work(miner, shards.count);
+    if (paid_lengths_) paid_lengths_->accept(miner, shards);
+    if (downtime_ != nullptr) downtime_->count_asked(miner, shards.count);
+  }
+  of_round_[WorkOutcome::counted] += total;
 }
 
 void WorkBook::revise(RoundState& round, std::size_t update, const Revision& revision) {

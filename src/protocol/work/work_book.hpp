@@ -47,6 +47,8 @@ class WorkBook {
   [[nodiscard]] bool keeps_history() const { return history_ != nullptr; }
   /// Enters all updates of the last request as counted, without their times. Only without a history.
   void enter_all(RoundState& round);
+  /// The same for the updates from `first` to before `end`.
+  void enter_counted(RoundState& round, std::size_t first, std::size_t end);
 
   /// What has become of an update after it was entered as counted.
   struct Revision {

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+/// A short list of updates.
+#pragma once
+
+#include "stakemine/core/assert.hpp"
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <limits>
+#include <memory>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// Holds indices into a plan. Most ranges of shards have at most three updates, and then it allocates no memory.
+class UpdateList {
+ public:
+  void push_back(std::size_t update) {
+    STAKEMINE_ASSERT(update <= std::numeric_limits<std::uint32_t>::max(), "indices of updates have 32 bits");
+    if (size_ == few_.size()) many_ = std::make_unique<std::vector<std::uint32_t>>(few_.begin(), few_.end());
+    (size_ < few_.size() ? few_[size_] : many_->emplace_back()) = static_cast<std::uint32_t>(update);
+    ++size_;
+  }
+
+  [[nodiscard]] std::size_t size() const { return size_; }
+  [[nodiscard]] const std::uint32_t* begin() const { return many_ == nullptr ? few_.data() : many_->data(); }
+  [[nodiscard]] const std::uint32_t* end() const { return begin() + size_; }
+  [[nodiscard]] std::size_t front() const { return few_.front(); }
+  [[nodiscard]] std::size_t back() const { return begin()[size_ - 1]; }
+
+ private:
+  std::array<std::uint32_t, 3> few_{};
+  std::uint32_t size_ = 0;
+  std::unique_ptr<std::vector<std::uint32_t>> many_;  // all of them, if there are more
+};
+
+}  // namespace stakemine::protocol

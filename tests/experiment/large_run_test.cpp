@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+// A run that is large enough for threads to share the coordinator's loops, so that ThreadSanitizer sees them.
+#include "stakemine/experiment/simulate.hpp"
+
+#include <gtest/gtest.h>
+
+namespace stakemine::experiment::large_run_test {
+namespace {
+
+constexpr const char* kConfig = R"({
+  "rounds": 2,
+  "task": {"type": "learning", "placement": {"type": "coordinator", "shards": 9500},
+           "data": {"type": "make_classification", "n_samples": 12000, "n_features": 4, "test_share": 0.1}},
+  "miners": [{"count": 9000}, {"count": 500, "behavior": "sign_flip"}],
+  "validators": [{"count": 3, "evaluation": "similarity"}, {"count": 1, "evaluation": "similarity", "sample": 100}],
+  "consensus": "yuma",
+  "incentives": {"reward": "consensus"},
+  "aggregation": "trimmed_mean",
+  "protocol": {"verification": "majority", "deadline": "10 s"},
+  "faults": {"churn": [{"type": "exponential", "up": "100 s", "down": "1 s"}]},
+  "report": {"attack_baselines": false}
+})";
+
+TEST(LargeRun, DoesNotDependOnThreads) {
+  ExperimentConfig config = read_config_text(kConfig, "test.json");
+  config.runtime.threads = 1;
+  const RunResult one = simulate(config);
+  config.runtime.threads = 4;
+  const RunResult many = simulate(config);
+  EXPECT_GT(one.rounds.back()["accepted_results"].value(), 8192);
+  EXPECT_EQ(one.summary.digest, many.summary.digest);
+  EXPECT_EQ(one.summary.metrics, many.summary.metrics);
+}
+
+}  // namespace
+}  // namespace stakemine::experiment::large_run_test
