@@ -90,8 +90,10 @@ FluidNetwork::FluidNetwork(const Platform& platform, const FluidEnds& ends)
 
 FluidNetwork::DirectionState FluidNetwork::routes_of(const Platform& platform, const FluidEnds& ends,
                                                      Direction direction) {
+  constexpr std::size_t kUsualUses = 4;
   DirectionState state;
   state.routes.reserve(ends.nodes.size());
+  state.uses.reserve(kUsualUses * ends.nodes.size());
   state.of_nodes = NodeBytes{ends.nodes.size()};
   for (const Platform::Host node : ends.nodes) {
     interruption_point();

@@ -10,6 +10,7 @@
 #include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -103,18 +104,31 @@ class SharingLine {
   /// Advances to a time before the next finish, and starts all slots of that instant. If only the solver can do that,
   /// it does nothing and returns false. \pre holds()
   [[nodiscard]] bool start(double time, std::span<const Start> starts) {
-    if (starts.size() > kMostOvertaken) return false;
+    if (starts.size() > WaterFilling::kMostStartsAtOnce) return false;
     State state = state_;
     state.advance(time);
+    moved_.clear();
     for (const Start& one : starts) {
-      // The solver would move this slot across the boundary, and add its weight after those of the others.
-      if (one.rank < solver_.boundary_ && starts.size() > 1) return false;
-      state.weight += one.weight;
+      if (one.rank >= solver_.boundary_) state.weight += one.weight;
+      if (one.rank < solver_.boundary_) moved_.push_back(one);
     }
+    // The solver would move these slots across the boundary, and add their weights after those of the others.
+    if (moved_.size() > 1) std::ranges::sort(moved_, std::greater{}, &Start::rank);
+    for (const Start& one : moved_) state.weight += one.weight;
     state.level = solver_.capacity_ / state.weight.value();
     if (!allows(state)) return false;
     state_ = state;
-    for (const Start& one : starts) enter(one);
+    solver_.events_ += starts.size();
+    solver_.moves_ += moved_.size();
+    if (!moved_.empty()) solver_.boundary_ = moved_.back().rank;
+    if (starts.size() == 1) {
+      enter(entry_of(starts.front()));
+      return true;
+    }
+    together_.clear();
+    for (const Start& one : starts) together_.push_back(entry_of(one));
+    if (!is_heap_) std::ranges::sort(together_, [](const Entry& a, const Entry& b) { return ends_before(a, b); });
+    for (const Entry& entry : together_) enter(entry);
     return true;
   }
 
@@ -208,18 +222,16 @@ class SharingLine {
     return count;
   }
 
-  void enter(const Start& one) {
-    ++solver_.events_;
-    if (one.rank < solver_.boundary_) {
-      solver_.boundary_ = one.rank;
-      ++solver_.moves_;
-    }
-    if (2 * first_ > line_.size())
-      line_.erase(line_.begin(), line_.begin() + static_cast<std::ptrdiff_t>(std::exchange(first_, 0)));
+  [[nodiscard, gnu::always_inline]] Entry entry_of(const Start& one) const {
     DoubleDouble end = state_.service;
     end += one.need;
-    const Entry entry{end.high(), one.weight, static_cast<float>(end.low()), one.position};
-    if (is_heap_) {
+    return {end.high(), one.weight, static_cast<float>(end.low()), one.position};
+  }
+
+  [[gnu::always_inline]] void enter(const Entry entry) {
+    if (2 * first_ > line_.size())
+      line_.erase(line_.begin(), line_.begin() + static_cast<std::ptrdiff_t>(std::exchange(first_, 0)));
+    if (is_heap_ || !is_in_order_) {
       line_.push_back(entry);
       least_unheaped_ = std::min(least_unheaped_, entry.key);
       return;
@@ -239,6 +251,8 @@ class SharingLine {
   std::size_t first_ = 0;          // The entries before this one have finished.
   bool is_in_order_ = true;        // whether starts have overtaken only few others
   std::vector<KeyedIndex> order_;  // of a heap that was sorted; `first_` then refers to this
+  std::vector<Start> moved_;       // working memory of start(), like the next
+  std::vector<Entry> together_;
   bool is_heap_ = false;
   std::size_t heaped_ = 0;                        // The entries before this one form the heap.
   double least_unheaped_ = WaterFilling::kNever;  // the least key of the others

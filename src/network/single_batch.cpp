@@ -7,10 +7,12 @@
 #include "stakemine/core/tree_sum.hpp"
 
 #include "core/index_blocks.hpp"
+#include "network/light_load.hpp"
 #include "network/link_clock.hpp"
 #include "network/load_bound.hpp"
 #include "network/message_queue.hpp"
 #include "network/monotone_queue.hpp"
+#include "network/running_rates.hpp"
 #include "network/sharing_line.hpp"
 
 #include <algorithm>
@@ -53,6 +55,17 @@ class NodePositions {
   std::vector<Word> words_;
 };
 
+// Nothing if the transfers differ in size. Those that never start do not count.
+std::optional<double> common_size(const FluidBatch& batch) {
+  std::optional<std::uint64_t> size;
+  for (std::size_t i = 0; i < batch.bytes.size(); ++i) {
+    if (batch.bytes[i] == size || batch.start[batch.start.size() == 1 ? 0 : i] == kNever) continue;
+    if (size) return std::nullopt;
+    size = batch.bytes[i];
+  }
+  return size ? std::optional{static_cast<double>(*size)} : std::nullopt;
+}
+
 class SingleBatch {
  public:
   SingleBatch(WaterFilling& links, const Latencies& latency, const FluidBatch& batch, std::span<VirtualTime> arrivals)
@@ -60,7 +73,7 @@ class SingleBatch {
         latency_(latency),
         batch_(batch),
         arrivals_(arrivals),
-        has_one_size_(std::ranges::adjacent_find(batch.bytes, std::not_equal_to<>{}) == batch.bytes.end()) {}
+        one_size_(common_size(batch)) {}
 
   void carry() {
     const bool may_queue = batch_.equal_transfers == EqualTransfers::queue;
@@ -82,17 +95,19 @@ class SingleBatch {
   }
 
  private:
-  // Upper bounds for transfers that no other slows down.
+  // Bounds for transfers that no other slows down.
   struct Extremes {
-    double rate = 0, time_ns = 0;
+    double rate = 0, time_ns = 0, least_rate = WaterFilling::kNever;
 
-    void include(Extremes other) { *this = {std::max(rate, other.rate), std::max(time_ns, other.time_ns)}; }
+    void include(Extremes other) {
+      *this = {std::max(rate, other.rate), std::max(time_ns, other.time_ns), std::min(least_rate, other.least_rate)};
+    }
   };
 
   VirtualTime join_time(std::size_t i) const {
     return later(batch_.start[batch_.start.size() == 1 ? 0 : i], latency_[batch_.node[i]]);
   }
-  double bytes(std::size_t i) const { return static_cast<double>(batch_.bytes[has_one_size_ ? 0 : i]); }
+  double bytes(std::size_t i) const { return one_size_ ? *one_size_ : static_cast<double>(batch_.bytes[i]); }
   double own_rate(std::size_t i) const { return links_.bound(batch_.node[i]); }
   // A transfer that joins with this key would arrive no later at its own rate.
   VirtualTime latest_own_end(std::uint64_t key) const {
@@ -107,7 +122,7 @@ class SingleBatch {
     if (joins.size() % kFetchAhead != 0) return;
     for (const KeyedIndex& join : joins.first(kFetchAhead)) {
       __builtin_prefetch(&batch_.node[join.index]);
-      if (!has_one_size_) __builtin_prefetch(&batch_.bytes[join.index]);
+      if (!one_size_) __builtin_prefetch(&batch_.bytes[join.index]);
     }
     for (const KeyedIndex& join : joins.first(kFetchAhead)) solver.fetch(batch_.node[join.index]);
   }
@@ -123,7 +138,7 @@ class SingleBatch {
   double arrive_at_own_rates() {
     std::vector<double> rates(arrivals_.size() / kTransfersPerBlock + 1);
     std::vector<Extremes> of_blocks(rates.size());
-    if (has_one_size_ && !arrivals_.empty()) line_starts_.emplace(links_, batch_.node, bytes(0));
+    if (one_size_) line_starts_.emplace(links_, batch_.node, bytes(0));
     run_blocks(batch_.runner, rates.size(), [&](std::size_t block) {
       const std::size_t end = std::min(arrivals_.size(), (block + 1) * kTransfersPerBlock);
       double rate = 0;
@@ -131,7 +146,7 @@ class SingleBatch {
       for (std::size_t i = block * kTransfersPerBlock; i < end; ++i) {
         LinkClock clock;
         clock.begin(join_time(i));
-        const Extremes own{own_rate(i), links_.time_alone(batch_.node[i], bytes(i))};
+        const Extremes own{own_rate(i), links_.time_alone(batch_.node[i], bytes(i)), own_rate(i)};
         arrivals_[i] = clock.at(own.time_ns);
         rate += own.rate;
         extremes.include(own);
@@ -157,7 +172,7 @@ class SingleBatch {
   }
 
   bool are_equal() const {
-    return has_one_size_ &&
+    return std::ranges::adjacent_find(batch_.bytes, std::not_equal_to<>{}) == batch_.bytes.end() &&
            std::ranges::all_of(batch_.node, [&](std::uint32_t node) { return links_.are_alike(node, batch_.node[0]); });
   }
 
@@ -235,7 +250,7 @@ class SingleBatch {
     double delay_ns = 1;  // arrivals are rounded
     for (std::size_t next = 1, included = 0; next < joins.size(); ++next) {
       const std::uint32_t ahead = joins[std::min(next + kFetchAhead, joins.size() - 1)].index;
-      if (!has_one_size_) __builtin_prefetch(&batch_.bytes[ahead]);
+      if (!one_size_) __builtin_prefetch(&batch_.bytes[ahead]);
       delay_ns += bytes(joins[next - 1].index) * ns_per_byte;
       // Each arrival costs a cache miss, so only those are read that can matter.
       if (static_cast<double>(joins[next].key - joins[next - 1].key) <= delay_ns) continue;
@@ -269,15 +284,33 @@ class SingleBatch {
     return false;
   }
 
+  [[gnu::always_inline]] void fetch_with_arrivals(Joins joins, const WaterFilling& solver) const {
+    if (joins.size() % kFetchAhead == 0)
+      for (const KeyedIndex& ahead : joins.first(kFetchAhead)) __builtin_prefetch(&arrivals_[ahead.index]);
+    fetch_ahead(joins, solver);
+  }
+
   // Returns whether the transfers' own rates add up to more than the hub's at any time.
   bool fills_the_hub(Joins period, const WaterFilling& solver, MonotoneQueue& ends) const {
     ends.clear();
-    DoubleDouble rate;
+    // The queue is only needed once the hub is nearly full.
+    RunningRates<std::uint64_t> running{links_.capacity()};
     for (; !period.empty(); period = period.subspan(1)) {
       interruption_point();
-      if (period.size() % kFetchAhead == 0)
-        for (const KeyedIndex& ahead : period.first(kFetchAhead)) __builtin_prefetch(&arrivals_[ahead.index]);
-      fetch_ahead(period, solver);
+      fetch_with_arrivals(period, solver);
+      const KeyedIndex join = period.front();
+      if (!running.has_room(join.key - 1, own_rate(join.index))) break;
+      running.add({LinkClock::key_of(arrivals_[join.index]), own_rate(join.index), join.index});
+    }
+    if (period.empty()) return false;
+    DoubleDouble rate;
+    for (const auto& entry : running.entries()) {
+      ends.push(entry.end, entry.item);
+      rate += entry.rate;
+    }
+    for (; !period.empty(); period = period.subspan(1)) {
+      interruption_point();
+      fetch_with_arrivals(period, solver);
       const KeyedIndex join = period.front();
       ends.push(LinkClock::key_of(arrivals_[join.index]), join.index);
       for (rate += own_rate(join.index); rate.value() > links_.capacity(); ends.pop()) {
@@ -345,11 +378,39 @@ class SingleBatch {
     return period;
   }
 
+  // Does the work of share_the_hub() for as long as the hub is not full. Returns the transfers that have not joined.
+  [[gnu::noinline, gnu::flatten]] Joins carry_light_load(Joins period, const NodePositions& positions,
+                                                         WaterFilling& solver, LinkClock& clock) {
+    LightLoad load{solver, [&](std::uint32_t node, double end) { arrivals_[positions.of(node)] = clock.at(end); }};
+    while (!period.empty()) {
+      interruption_point();
+      const VirtualTime joins = LinkClock::time_of(period.front().key);
+      if (load.is_idle_at(clock.of(joins))) {
+        load.reset();
+        clock.begin(joins);
+      }
+      const Joins together = period.first(end_of_instant(period, 0));
+      if (together.size() > WaterFilling::kMostStartsAtOnce) break;
+      double rate = 0;
+      for (const KeyedIndex& join : together) rate += own_rate(join.index);
+      if (!load.advance(clock.of(joins), rate)) break;
+      for (const KeyedIndex& join : together) {
+        fetch_with_arrivals(period, solver);
+        arrivals_[join.index] = clock.at(load.start(batch_.node[join.index], bytes(join.index)));
+        period = period.subspan(1);
+      }
+    }
+    load.hand_back(period.empty() ? WaterFilling::kNever : clock.of(LinkClock::time_of(period.front().key)));
+    return period;
+  }
+
   // Replaces the arrivals of a period by those of the exact solver. If it has active slots, it needs their clock.
   void share_the_hub(Joins period, const NodePositions& positions, WaterFilling& solver, LinkClock clock = {}) {
     std::vector<Arrival> finished;
     solver.reserve(period.size());
-    bool may_try_line = false;  // once in a busy period, since it takes time to begin and to end one
+    bool may_try_line = false;  // once in each crowd, since it takes time to begin and to end one
+    // A light load takes all active transfers, so more than these must have joined since the last one.
+    std::size_t left_after_light = alone_.least_rate >= LightLoad::kLeastShare * links_.capacity() ? period.size() : 0;
     for (;;) {
       interruption_point();
       const VirtualTime joins = period.empty() ? kNever : LinkClock::time_of(period.front().key);
@@ -357,6 +418,13 @@ class SingleBatch {
       if (may_try_line && solver.active() < period.size() && SharingLine::suits(solver)) {
         may_try_line = false;
         period = share_in_line(period, solver, clock);
+        continue;
+      }
+      if (period.size() + solver.active() < left_after_light && period.size() > solver.active() &&
+          LightLoad::suits(solver)) {
+        period = carry_light_load(period, positions, solver, clock);
+        left_after_light = period.size();
+        may_try_line = true;
         continue;
       }
       // A finish between two whole nanoseconds may round up to the time of a join, but still comes first.
@@ -393,7 +461,7 @@ class SingleBatch {
   const Latencies& latency_;
   const FluidBatch& batch_;
   std::span<VirtualTime> arrivals_;
-  bool has_one_size_;  // If all transfers have the same size, only the first is read, which saves cache misses.
+  std::optional<double> one_size_;  // With it, no size is read, which saves cache misses.
   // arrive_at_own_rates() sets these.
   Extremes alone_;
   std::optional<LineStarts> line_starts_;  // only for transfers of one size

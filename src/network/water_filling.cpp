@@ -15,7 +15,7 @@
 namespace stakemine::network {
 namespace {
 
-constexpr std::uint64_t kMovesPerEvent = 4, kFreeMoves = 256, kStartsPerMove = 4096;
+constexpr std::uint64_t kMovesPerEvent = 4, kFreeMoves = 256, kStartsPerMove = WaterFilling::kMostStartsAtOnce + 1;
 constexpr std::size_t kFinishedAtOnce = 256;
 
 // A key with the same order as the numbers, which must be ≥ 0.

@@ -36,6 +36,8 @@ namespace stakemine::network {
 class WaterFilling {
  public:
   static constexpr double kNever = std::numeric_limits<double>::infinity();
+  /// If more slots start at one time, the boundary moves between their starts.
+  static constexpr std::size_t kMostStartsAtOnce = 4095;
 
   /// bound > 0 (values above the capacity are reduced to it), penalty > 0; finite.
   WaterFilling(double capacity, std::span<const double> bound, std::span<const double> penalty);
@@ -102,6 +104,7 @@ class WaterFilling {
   void serialize(Archive& archive);
 
  private:
+  friend class LightLoad;
   friend class LineStarts;
   friend class SharingLine;
 

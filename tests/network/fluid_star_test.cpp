@@ -395,6 +395,33 @@ TEST(FluidStar, CarriesUnequalTransfersThatJoinInTurnLikeSingleOnes) {
   }
 }
 
+// The transfers are so long that the last bits of the solver's times are whole nanoseconds.
+TEST(FluidStar, CarriesWavesOfLightAndFullLoadExactlyLikeSingleTransfers) {
+  for (std::uint64_t key = 0; key < 60; ++key) {
+    KeyedRandom random(key, Purpose::test);
+    Nodes nodes = random_nodes(3000, key);
+    if (key % 4 != 0) std::ranges::fill(nodes.penalty, 0.02);
+    for (double& bandwidth_Bps : nodes.bandwidth_Bps) bandwidth_Bps = 1e5 + 9e5 * random.uniform();
+    nodes.capacity_Bps = 1e7;
+    const std::uint32_t together = std::array{1U, 1U, 3U, 8U, 100U}[key % 5];
+    Transfers transfers;
+    double start_s = 1;
+    for (std::uint32_t node = 0; node < nodes.latency.size(); ++node) {
+      const double load = std::array{8.0, 0.2, 0.9, 0.1, 3.0, 0.4}[node / 500];
+      if (node % together == 0) start_s += together * 1e5 / load * random.uniform();
+      const std::uint64_t bytes = 500'000'000'000 * (key % 3 == 0 ? random.below(3) : 1);
+      transfers.add(duration_from_seconds(start_s) - nodes.latency[node], bytes, node);
+    }
+    std::vector<VirtualTime> expected(transfers.node.size()), arrivals(expected.size());
+    for (const Arrival& arrival : run(nodes.star(), transfers)) expected[arrival.id] = arrival.time;
+    FluidStar star = nodes.star();
+    for (int batch = 0; batch < 2; ++batch) {  // The first must leave all slots idle.
+      ASSERT_TRUE(star.carry(transfers.batch(), kNever, arrivals));
+      EXPECT_TRUE(arrivals == expected) << key;
+    }
+  }
+}
+
 TEST(LoadBound, CountsTransfersThatOverlapAlsoAcrossTheEndOfItsRing) {
   for (std::uint64_t begin_ns = 0; begin_ns < 300; ++begin_ns)
     for (const std::uint64_t length_ns : {9U, 10U, 40U, 1000U}) {

@@ -65,7 +65,7 @@ class IndexedHeap {
   }
 
   // Moves the hole up or down until the entry fits into it.
-  void settle(Entry entry, std::size_t hole, Positions& positions) {
+  [[gnu::noinline]] void settle(Entry entry, std::size_t hole, Positions& positions) {
     hole = rise(entry.key, hole, positions);
     while (kChildren * hole + 1 < entries_.size()) {
       const std::size_t least = least_child(kChildren * hole + 1);

@@ -35,7 +35,7 @@ class LinkTree final : public SharedLinks {
     positions_.resize(slots);
   }
 
-  void start(Id id, const Stream& stream) override {
+  [[gnu::flatten]] void start(Id id, const Stream& stream) override {
     Claim& claim = claims_[first_stream() + id];
     claim.weight = stream.weight;
     claim.level = stream.level;
@@ -44,7 +44,7 @@ class LinkTree final : public SharedLinks {
     close_path(last_link_[id]);
   }
 
-  double stop(Id id) override {
+  [[gnu::flatten]] double stop(Id id) override {
     open_path(last_link_[id]);
     const double left = detach(first_stream() + id, last_link_[id]);
     close_path(last_link_[id]);
