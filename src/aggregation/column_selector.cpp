@@ -44,9 +44,6 @@ class BitSelector final : public ColumnSelector {
     weights_.reserve(live_.size());
     for (const std::size_t row : live_) weights_.push_back(updates.weights[row]);
     for (const double weight : weights_) total_ += weight;
-    const auto is_whole = [](double weight) { return std::floor(weight) == weight; };
-    uses_histogram_ = live_.size() >= kManyRows &&
-                      (!std::is_same_v<Total, double> || (total_ < 0x1p53 && std::ranges::all_of(weights_, is_whole)));
   }
 
   void load(std::size_t first, std::size_t count) override {
@@ -64,9 +61,8 @@ class BitSelector final : public ColumnSelector {
   void quantile(double target, std::span<double> values) const override {
     const Total wanted = to_total(target);
     for (std::size_t group = 0; group * kLanes < count_; ++group) {
-      const Keys found =
-          uses_histogram_ ? quantile_by_histogram(group, wanted) : quantile_in(group_keys(group), Totals{} + wanted);
-      put(found, group, values);
+      const bool is_found = live_.size() >= kManyRows && quantile_by_histogram(group, wanted, values);
+      if (!is_found) put(quantile_in(group_keys(group), Totals{} + wanted), group, values);
     }
   }
 
@@ -206,9 +202,9 @@ class BitSelector final : public ColumnSelector {
     return std::is_same_v<Total, double> ? static_cast<Total>(weights_[row]) : Total{1};
   }
 
-  // Gives the result of quantile_in() in two passes. The first finds its leading bits, and the second collects the
-  // entries that have them.
-  [[nodiscard]] Keys quantile_by_histogram(std::size_t group, Total wanted) const {
+  // Gives the result of quantile_in(): a histogram finds its leading bits, and the entries that have them are sorted.
+  // This adds the weights in another order, so it returns false if rounding has led to another entry.
+  [[nodiscard]] bool quantile_by_histogram(std::size_t group, Total wanted, std::span<double> values) const {
     constexpr std::size_t kKeyBits = 8 * sizeof(Key), kLeadingBits = 14, kBins = std::size_t{1} << kLeadingBits;
     const Key* const keys = &keys_[group * live_.size() * kLanes];
     const auto bits_of = [keys](std::size_t row, std::size_t lane) {
@@ -225,23 +221,29 @@ class BitSelector final : public ColumnSelector {
     for (std::size_t lane = 0; lane < lanes(group); ++lane) {
       Total below = 0;
       std::size_t bin = 0;
-      for (; below + histogram[bin * kLanes + lane] < wanted; ++bin) below += histogram[bin * kLanes + lane];
+      for (; bin + 1 < kBins && below + histogram[bin * kLanes + lane] < wanted; ++bin)
+        below += histogram[bin * kLanes + lane];
       candidates.clear();
       for (std::size_t row = 0, rows = live_.size(); row < rows; ++row)
         if (bin_of(row, lane) == bin) candidates.push_back({bits_of(row, lane), static_cast<std::uint32_t>(row)});
+      if (candidates.empty()) return false;
       radix_sort(candidates);
       auto entry = candidates.begin();
-      for (; below + total_of(entry->index) < wanted; ++entry) below += total_of(entry->index);
+      for (; entry + 1 != candidates.end() && below + total_of(entry->index) < wanted; ++entry)
+        below += total_of(entry->index);
       found[lane] = keys[entry->index * kLanes + lane];
     }
-    return found;
+    const Totals before = total_below(group_keys(group), found), through = total_below(group_keys(group), found + 1);
+    for (std::size_t lane = 0; lane < lanes(group); ++lane)
+      if (before[lane] >= wanted || through[lane] < wanted) return false;
+    put(found, group, values);
+    return true;
   }
 
   Rows rows_;
   std::span<const std::size_t> live_;
   std::vector<double> weights_;  // of the live rows
   double total_ = 0;
-  bool uses_histogram_ = false;
   std::size_t count_ = 0;
   std::vector<Key> keys_;  // [groups of coordinates, live rows, lanes]
 };

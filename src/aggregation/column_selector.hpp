@@ -18,7 +18,7 @@ class ColumnSelector {
  public:
   /// Largest number of coordinates in a block.
   static constexpr std::size_t kColumns = 64;
-  /// From this number of rows on, a quantile comes from a histogram if the sums of the weights are exact.
+  /// From this number of rows on, a histogram proposes each quantile.
   static constexpr std::size_t kManyRows = 8192;
   /// The number of coordinates in a block of these updates. Many short rows get narrow blocks, for more threads.
   [[nodiscard]] static std::size_t block_columns(const Aggregator::Checked& updates) {
