@@ -173,8 +173,20 @@ void Assigner::draw(Round round) {
 }
 
 void Assigner::assign_by_weight(Round round, WorkPlan& plan, Assignments& assignments, const BlockRunner& runner) {
+  constexpr std::size_t kWorthAThread = 50'000;  // miners
   draw(round);
-  setup_.apportionment->apportion(workload_.shards(), setup_.allocation_weights, {draw_.offset, draw_.order}, shards_);
+  // Neither task can be split, so a second thread shuffles the miners for the next round.
+  const bool draws_ahead = draw_.order.size() >= kWorthAThread && round < setup_.rounds;
+  RoundDraw next{.order = std::vector<std::uint32_t>(draws_ahead ? draw_.order.size() : 0), .round = round + 1};
+  run_blocks(runner, draws_ahead ? 2 : 1, [&](std::size_t task) {
+    if (task == 0) {
+      setup_.apportionment->apportion(workload_.shards(), setup_.allocation_weights, {draw_.offset, draw_.order},
+                                      shards_);
+    } else {
+      next.offset = stake::draw_allocation(setup_.seed, round + 1, next.order).offset;
+    }
+  });
+  if (draws_ahead) draw_ = std::move(next);
   add_ranges(round, plan, assignments, runner);
 }
 
@@ -208,8 +220,7 @@ void Assigner::add_ranges(Round round, WorkPlan& plan, Assignments& assignments,
     std::uint64_t updates = 0, shards = 0;
     double deviation = 0;
   };
-  const std::size_t blocks = index_block_count(shards_.size());
-  std::vector<Before> before(blocks + 1);
+  std::vector<Before> before(index_block_count(shards_.size()) + 1);
   run_index_blocks(runner, shards_.size(), [&](IndexBlock block) {
     Before own{.deviation = largest_deviation_among(block.first, block.end)};
     for (std::size_t miner = block.first; miner < block.end; ++miner) {
@@ -225,19 +236,13 @@ void Assigner::add_ranges(Round round, WorkPlan& plan, Assignments& assignments,
   largest_deviation_ = std::max(largest_deviation_, before.back().deviation);
   resize_plan(before.back().updates, std::min(shards_.size(), workload_.shards()), plan, assignments);
   const auto drawn = setup_.draws_range_order ? draw_first_shards(round) : std::vector<std::uint64_t>{};
-  const auto fill = [&](IndexBlock block) {
+  run_index_blocks(runner, shards_.size(), [&](IndexBlock block) {
     Before next = before[block.number];
     for (auto miner = static_cast<MinerIndex>(block.first); miner < block.end; ++miner) {
       if (shards_[miner] == 0) continue;
       put(next.updates++, miner, {drawn.empty() ? next.shards : drawn[miner], shards_[miner]}, plan, assignments);
       next.shards += shards_[miner];
     }
-  };
-  if (blocks == 1) return fill(index_block(0, shards_.size()));
-  // A shuffle cannot be split, so one thread shuffles the miners for the next round meanwhile.
-  run_blocks(runner, 1 + blocks, [&](std::size_t task) {
-    if (task > 0) return fill(index_block(task - 1, shards_.size()));
-    if (round < setup_.rounds) draw(round + 1);
   });
 }
 
