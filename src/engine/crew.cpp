@@ -4,6 +4,8 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/interruption.hpp"
 
+#include "engine/parallel_meter.hpp"
+
 #include <algorithm>
 #include <chrono>
 #include <exception>
@@ -65,6 +67,10 @@ bool Crew::worth_sharing(std::size_t tasks, const Cost& cost) const {
 
 std::size_t Crew::run_alone(std::size_t count, const Task& task, Cost& cost) {
   const std::size_t slot = slot_count() - 1;
+  if (ParallelMeter* const meter = ParallelMeter::current()) {
+    meter->run(count, [&](std::size_t index) { task(index, slot); });
+    return count;
+  }
   if (threads_ == 1) {
     for (std::size_t index = 0; index < count; ++index) task(index, slot);
     return count;

@@ -5,6 +5,7 @@
 
 #include "engine/crew.hpp"
 #include "engine/job_numbers.hpp"
+#include "engine/parallel_meter.hpp"
 #include "engine/thread_count.hpp"
 
 #include <algorithm>
@@ -24,23 +25,27 @@ class Jobs {
       : count_(count), stop_(stop), job_(job), numbers_(count) {}
 
   void work() {
-    while (!stop_.stop_requested()) {
-      const std::optional<std::uint64_t> index = numbers_.take();
-      if (!index) return;
-      try {
-        const auto deliver = job_(*index);
-        const std::scoped_lock one_at_a_time{results_};
-        deliver();
-        ++done_;
-      } catch (...) {
-        const std::scoped_lock one_at_a_time{results_};
-        if (!failure_ || *index < failed_index_) {
-          failure_ = std::current_exception();
-          failed_index_ = *index;
-        }
-        numbers_.close();
+    while (run_next()) continue;
+  }
+
+  // Returns false if no further job may start.
+  bool run_next() {
+    const std::optional<std::uint64_t> index = stop_.stop_requested() ? std::nullopt : numbers_.take();
+    if (!index) return false;
+    try {
+      const auto deliver = job_(*index);
+      const std::scoped_lock one_at_a_time{results_};
+      deliver();
+      ++done_;
+    } catch (...) {
+      const std::scoped_lock one_at_a_time{results_};
+      if (!failure_ || *index < failed_index_) {
+        failure_ = std::current_exception();
+        failed_index_ = *index;
       }
+      numbers_.close();
     }
+    return true;
   }
 
   bool outcome() const {
@@ -63,7 +68,9 @@ class Jobs {
 
 bool run_jobs(std::uint64_t count, unsigned threads, const std::stop_token& stop, const Job& job) {
   Jobs jobs{count, stop, job};
-  {
+  if (ParallelMeter* const meter = ParallelMeter::current()) {
+    meter->run(count, [&jobs](std::size_t) { jobs.run_next(); });
+  } else {
     const auto others = std::min<std::uint64_t>(std::max(1U, threads) - 1, count);
     std::vector<std::jthread> team;
     for (std::uint64_t i = 0; i < others; ++i) team.emplace_back([&jobs] { jobs.work(); });
@@ -77,6 +84,7 @@ unsigned worker_count(unsigned threads) {
 }
 
 BlockRunner block_runner(unsigned threads) {
+  if (ParallelMeter* const meter = ParallelMeter::current()) return std::bind_front(&ParallelMeter::run, meter);
   if (worker_count(threads) == 1) return {};
   struct Team {
     explicit Team(unsigned threads) : crew(threads, RuntimeOptions{}.sequential_below) {}

@@ -70,6 +70,9 @@ set_tests_properties(Round.PostsAgree PROPERTIES LABELS random TIMEOUT 600)
 add_test(NAME Round.LargeNetworksKeepTheirLimits COMMAND ${round_python}/growth_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.LargeNetworksKeepTheirLimits PROPERTIES LABELS random TIMEOUT 600)
 
+add_test(NAME Round.LargeRunsShareTheirWork COMMAND ${round_python}/large_runs_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.LargeRunsShareTheirWork PROPERTIES LABELS random TIMEOUT 600)
+
 add_test(NAME Round.RunsOnRealThreads COMMAND ${round_python}/threads_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.RunsOnRealThreads PROPERTIES LABELS random TIMEOUT 600)
 add_test(NAME Stress.GivesHonestVerdicts COMMAND ${round_python}/stress_verdicts_test.py $<TARGET_FILE:stakemine>)

@@ -45,6 +45,7 @@ install(TARGETS stakemine_commands stakemine_calc stakemine_figures stakemine_hu
   ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT development)
 
 add_executable(stakemine entry.cpp huge_pages.cpp)
+target_include_directories(stakemine PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_options(stakemine PRIVATE LINKER:--wrap=_Znwm,--wrap=_Znam,--wrap=_ZnwmSt11align_val_t)  # see huge_pages.cpp
 if(STAKEMINE_ARCH STREQUAL "x86-64-v3")
   # The check must run on every processor, so this file is compiled alone, without the others' instructions.

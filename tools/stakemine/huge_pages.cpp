@@ -2,7 +2,7 @@
 // Asks Linux for huge pages for large arrays, as NumPy does. With millions of miners, page faults and the translation
 // of addresses otherwise take much of the time. The linker sends all calls of operator new here (--wrap), so that
 // sanitizers and other allocators can still replace that operator.
-#include "stakemine/core/platform.hpp"
+#include "core/platform/single_heap.hpp"
 
 #include <cstddef>
 
@@ -10,8 +10,7 @@ namespace stakemine::tools {
 namespace {
 
 void* with_huge_pages(void* memory, std::size_t bytes) {
-  constexpr std::size_t kLargeBytes = std::size_t{4} << 20;
-  if (bytes >= kLargeBytes) platform::advise_huge_pages(memory, bytes);
+  if (bytes >= platform::kLargeArrayBytes) platform::note_large_array(memory, bytes);
   return memory;
 }
 

@@ -3,6 +3,7 @@
 #include "stakemine/commands.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/engine/signals.hpp"
+#include "stakemine/engine/workers.hpp"
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/profile_command.hpp"
 #include "stakemine/ranks/cost_estimate.hpp"
@@ -13,8 +14,10 @@
 #include "stakemine/terminal.hpp"
 
 #include "core/platform/single_heap.hpp"
+#include "engine/parallel_meter.hpp"
 
 #include <cstdio>
+#include <cstdlib>
 #include <filesystem>
 #include <iostream>
 #include <optional>
@@ -135,6 +138,33 @@ int run_and_print(const RunArguments& arguments, const experiment::ExperimentCon
   return done.directory == done.target ? kDone : kFailed;
 }
 
+void prepare_heaps(const experiment::ExperimentConfig& config) {
+  constexpr std::uint64_t kLargeRunMiners = 50'000;
+  const unsigned threads = engine::worker_count(config.runtime.threads);
+  const bool is_large = config.miner_count() >= kLargeRunMiners;
+  // Two threads hardly wait for one heap, unless their loops allocate often.
+  const bool allocates_often = config.task.name() == "own" || config.exchange.pattern.name() == "tree" ||
+                               config.runtime.clock == experiment::Clock::wall;
+  if (threads > (is_large && !allocates_often ? 2 : 1)) return;
+  platform::use_single_heap();
+  if (is_large) platform::expect_large_arrays();
+}
+
+// tests/bench/cores_bench.py reads these lines.
+int run_and_measure(const RunArguments& arguments, const experiment::ExperimentConfig& config,
+                    const std::stop_source& interrupt) {
+  if (config.runtime.threads != 1 || config.runtime.clock == experiment::Clock::wall)
+    throw UserError(
+        "STAKEMINE_MEASURE_PARALLEL_WORK: measures one thread in virtual time; unset it, or add --threads 1 "
+        "and use the virtual clock");
+  engine::ParallelMeter meter;
+  const int status = run_and_print(arguments, config, interrupt, Ranks::single(), nullptr);
+  const engine::ParallelMeter::Seconds least_s = meter.least_s();
+  for (std::size_t i = 0; i < least_s.size(); ++i)
+    std::cerr << fmt::format("cores {}: at least {:.4f} s\n", engine::ParallelMeter::kCores[i], least_s[i]);
+  return status;
+}
+
 }  // namespace
 
 int run_command(const RunArguments& arguments) {
@@ -144,7 +174,8 @@ int run_command(const RunArguments& arguments) {
   MessagePort* const port = open_port_if_launched();
   if (port == nullptr) {
     const experiment::ExperimentConfig config = config_of(arguments);
-    if (config.runtime.threads == 1) platform::use_single_heap();
+    prepare_heaps(config);
+    if (std::getenv("STAKEMINE_MEASURE_PARALLEL_WORK") != nullptr) return run_and_measure(arguments, config, interrupt);
     return run_and_print(arguments, config, interrupt, Ranks::single(), nullptr);
   }
 

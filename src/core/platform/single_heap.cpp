@@ -1,12 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "core/platform/single_heap.hpp"
 
+#include "stakemine/core/platform.hpp"
+
 #include <algorithm>
+#include <atomic>
 
 #include <malloc.h>
 #include <sys/resource.h>
 
 namespace stakemine::platform {
+namespace {
+
+std::atomic<bool> heaps_grow_in_steps{false};
+constexpr int kHeapStepBytes = 64 << 20;
+
+}  // namespace
 
 void use_single_heap() {
 #ifdef __GLIBC__
@@ -16,6 +25,21 @@ void use_single_heap() {
   ::mallopt(M_MMAP_THRESHOLD, kLargestInHeapBytes);
   ::mallopt(M_TRIM_THRESHOLD, kMostKeptBytes);
 #endif
+}
+
+void expect_large_arrays() {
+#ifdef __GLIBC__
+  for (const auto resource : {RLIMIT_AS, RLIMIT_DATA})
+    if (rlimit limit{}; ::getrlimit(resource, &limit) != 0 || limit.rlim_cur != RLIM_INFINITY) return;
+  heaps_grow_in_steps = ::mallopt(M_TOP_PAD, kHeapStepBytes) == 1;
+#endif
+}
+
+void note_large_array(void* memory, std::size_t bytes) noexcept {
+  constexpr std::size_t kTwoHugePagesBytes = std::size_t{4} << 20;
+  // The allocator writes behind each array. A page can only become huge before that, so the advice looks ahead.
+  if (heaps_grow_in_steps) return advise_huge_pages(memory, bytes + kHeapStepBytes);
+  if (bytes >= kTwoHugePagesBytes) advise_huge_pages(memory, bytes);
 }
 
 void fit_heaps_to_address_limit() {

@@ -2,13 +2,23 @@
 /// Settings of the C library's allocator.
 #pragma once
 
+#include <cstddef>
+
 namespace stakemine::platform {
 
 /// From now on, new threads allocate from the heap of the main thread, and the heap keeps freed memory for a later use.
 /// Rounds then reuse the pages of the setup and of earlier rounds, which saves memory and the kernel's time. Threads
-/// that work at the same time would wait for each other, so only a program with one working thread should call this.
+/// that allocate at the same time wait for each other, so this only pays for very few threads.
 /// It does nothing without glibc.
 void use_single_heap();
+
+/// From now on, the single heap grows in large steps and uses huge pages, which saves most page faults. It does nothing
+/// under `ulimit -v` or `ulimit -d`, or without glibc.
+void expect_large_arrays();
+
+inline constexpr std::size_t kLargeArrayBytes = std::size_t{512} << 10;
+/// Asks for huge pages if they pay for this new array. \param bytes at least kLargeArrayBytes.
+void note_large_array(void* memory, std::size_t bytes) noexcept;
 
 /// The heap of each thread reserves 64 MB of addresses. Under `ulimit -v`, this lets threads share heaps, so that those
 /// take at most an eighth of the limit. Call it before threads start.
