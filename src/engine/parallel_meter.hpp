@@ -17,20 +17,20 @@ class ParallelMeter {
   static constexpr std::array<double, 5> kCores{1, 2, 16, 64, std::numeric_limits<double>::infinity()};
   using Seconds = std::array<double, kCores.size()>;
 
-  ParallelMeter() { current_ = this; }
-  ~ParallelMeter() { current_ = nullptr; }
+  ParallelMeter() { active = this; }
+  ~ParallelMeter() { active = nullptr; }
   ParallelMeter(const ParallelMeter&) = delete;
   ParallelMeter& operator=(const ParallelMeter&) = delete;
 
   /// Null if nothing is measured.
-  [[nodiscard]] static ParallelMeter* current() { return current_; }
+  [[nodiscard]] static ParallelMeter* current() { return active; }
   /// Runs the tasks in order. They may run lists of their own.
   void run(std::size_t count, const BlockWork& task);
   /// The least time that the work of the process so far needs on each number of cores. Waiting does not count.
   [[nodiscard]] Seconds least_s() const;
 
  private:
-  static inline ParallelMeter* current_ = nullptr;
+  static inline ParallelMeter* active = nullptr;
   Seconds saved_s_{};
 };
 

@@ -8,6 +8,7 @@ namespace stakemine::experiment::large_run_test {
 namespace {
 
 constexpr const char* kConfig = R"({
+  "seed": 1,
   "rounds": 2,
   "task": {"type": "learning", "placement": {"type": "coordinator", "shards": 9500},
            "data": {"type": "make_classification", "n_samples": 12000, "n_features": 4, "test_share": 0.1}},
