@@ -2,6 +2,7 @@
 #include "aggregation/column_selector.hpp"
 
 #include "stakemine/core/assert.hpp"
+#include "stakemine/core/radix_sort.hpp"
 
 #include "aggregation/ordered_key.hpp"
 
@@ -39,7 +40,8 @@ class BitSelector final : public ColumnSelector {
 
  public:
   explicit BitSelector(const Aggregator::Checked& updates)
-      : rows_(updates.rows), live_(updates.live), keys_(kColumns * updates.live.size()) {
+      : rows_(updates.rows), live_(updates.live), keys_(block_columns(updates) * updates.live.size()) {
+    weights_.reserve(live_.size());
     for (const std::size_t row : live_) weights_.push_back(updates.weights[row]);
     for (const double weight : weights_) total_ += weight;
   }
@@ -58,8 +60,10 @@ class BitSelector final : public ColumnSelector {
 
   void quantile(double target, std::span<double> values) const override {
     const Total wanted = to_total(target);
-    for (std::size_t group = 0; group * kLanes < count_; ++group)
-      put(quantile_in(group_keys(group), Totals{} + wanted), group, values);
+    for (std::size_t group = 0; group * kLanes < count_; ++group) {
+      const bool is_found = live_.size() >= kManyRows && quantile_by_histogram(group, wanted, values);
+      if (!is_found) put(quantile_in(group_keys(group), Totals{} + wanted), group, values);
+    }
   }
 
   void weight(Side side, std::span<const double> values, std::span<double> weights) const override {
@@ -192,6 +196,48 @@ class BitSelector final : public ColumnSelector {
       prefix = total_below(entries, bound ^ kSign) < wanted ? bound : prefix;
     }
     return prefix ^ kSign;
+  }
+
+  [[nodiscard]] Total total_of(std::size_t row) const {
+    return std::is_same_v<Total, double> ? static_cast<Total>(weights_[row]) : Total{1};
+  }
+
+  // Gives the result of quantile_in(): a histogram finds its leading bits, and the entries that have them are sorted.
+  // This adds the weights in another order, so it returns false if rounding has led to another entry.
+  [[nodiscard]] bool quantile_by_histogram(std::size_t group, Total wanted, std::span<double> values) const {
+    constexpr std::size_t kKeyBits = 8 * sizeof(Key), kLeadingBits = 14, kBins = std::size_t{1} << kLeadingBits;
+    const Key* const keys = &keys_[group * live_.size() * kLanes];
+    const auto bits_of = [keys](std::size_t row, std::size_t lane) {
+      return static_cast<Bits>(keys[row * kLanes + lane] ^ std::numeric_limits<Key>::min());
+    };
+    const auto bin_of = [&](std::size_t row, std::size_t lane) {
+      return bits_of(row, lane) >> (kKeyBits - kLeadingBits);
+    };
+    std::vector<Total> histogram(kBins * kLanes);
+    for (std::size_t row = 0; row < live_.size(); ++row)
+      for (std::size_t lane = 0; lane < kLanes; ++lane) histogram[bin_of(row, lane) * kLanes + lane] += total_of(row);
+    Keys found{};
+    std::vector<KeyedIndex> candidates;
+    for (std::size_t lane = 0; lane < lanes(group); ++lane) {
+      Total below = 0;
+      std::size_t bin = 0;
+      for (; bin + 1 < kBins && below + histogram[bin * kLanes + lane] < wanted; ++bin)
+        below += histogram[bin * kLanes + lane];
+      candidates.clear();
+      for (std::size_t row = 0, rows = live_.size(); row < rows; ++row)
+        if (bin_of(row, lane) == bin) candidates.push_back({bits_of(row, lane), static_cast<std::uint32_t>(row)});
+      if (candidates.empty()) return false;
+      radix_sort(candidates);
+      auto entry = candidates.begin();
+      for (; entry + 1 != candidates.end() && below + total_of(entry->index) < wanted; ++entry)
+        below += total_of(entry->index);
+      found[lane] = keys[entry->index * kLanes + lane];
+    }
+    const Totals before = total_below(group_keys(group), found), through = total_below(group_keys(group), found + 1);
+    for (std::size_t lane = 0; lane < lanes(group); ++lane)
+      if (before[lane] >= wanted || through[lane] < wanted) return false;
+    put(found, group, values);
+    return true;
   }
 
   Rows rows_;

@@ -92,8 +92,10 @@ FluidNetwork::FluidNetwork(const Platform& platform, const FluidEnds& ends)
 
 FluidNetwork::DirectionState FluidNetwork::routes_of(const Platform& platform, const FluidEnds& ends,
                                                      Direction direction) {
+  constexpr std::size_t kUsualUses = 4;
   DirectionState state;
   state.routes.reserve(ends.nodes.size());
+  state.uses.reserve(kUsualUses * ends.nodes.size());
   state.of_nodes = NodeBytes{ends.nodes.size()};
   for (const Platform::Host node : ends.nodes) {
     interruption_point();
@@ -194,7 +196,7 @@ bool FluidNetwork::carry(const TransferBatch& batch, VirtualTime before, std::sp
     flows.push_back(made);
   }
   batch_ended_.clear();
-  finish_flows({capacities_, flows, batch.direction}, batch_ended_);
+  finish_flows({capacities_, flows, batch.direction, batch.runner}, batch_ended_);
   for (const FlowEnd& end : batch_ended_) arrivals[end.handle] = end.time;
   const bool in_time = batch_ended_.size() == departed &&
                        std::ranges::all_of(batch_ended_, [&](const FlowEnd& end) { return end.time < before; });
