@@ -21,6 +21,8 @@ class EpsilonSearch {
   [[nodiscard]] double epsilon_of(const Exposure& exposure);
   /// The same for any sum of divergences. \param divergence_at takes the index of a default order.
   [[nodiscard]] double epsilon_of_sum(const std::function<double(std::size_t)>& divergence_at);
+  /// The index of the default order that has proved the last epsilon.
+  [[nodiscard]] std::size_t best_order() const { return best_; }
 
  private:
   double delta_;

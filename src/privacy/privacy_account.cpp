@@ -3,7 +3,7 @@
 
 #include "stakemine/core/assert.hpp"
 
-#include "privacy/epsilon_search.hpp"
+#include "privacy/epsilon_curve.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -33,6 +33,11 @@ std::vector<Exposure> PrivacyAccount::largest_exposures(std::uint32_t further) c
   std::map<std::pair<double, double>, double, std::greater<>> largest_share;  // by rate and number of rounds
   for (std::size_t miner = 0; miner < shares_.size(); ++miner) {
     if (shares_[miner] == 0) continue;
+    if (!largest_share.empty()) {  // Most miners are below the highest one so far, and need no entry.
+      const auto& [highest, its_share] = *largest_share.begin();
+      if (rates_[miner] <= highest.first && rounds_[miner] + further <= highest.second && shares_[miner] <= its_share)
+        continue;
+    }
     double& share = largest_share[{rates_[miner], rounds_[miner] + further}];
     share = std::max(share, shares_[miner]);
   }
@@ -74,20 +79,22 @@ PrivacyAccount::Largest PrivacyAccount::largest(std::uint32_t further) const {
 }
 
 std::vector<double> PrivacyAccount::epsilons() const {
-  const auto exposure_of = [&](MinerIndex miner) { return std::tuple{rates_[miner], rounds_[miner], shares_[miner]}; };
+  const auto exposure_of = [&](MinerIndex miner) { return std::tuple{rounds_[miner], shares_[miner], rates_[miner]}; };
   std::vector<MinerIndex> order(shares_.size());
   std::iota(order.begin(), order.end(), MinerIndex{0});
   std::ranges::sort(order, {}, exposure_of);  // so that each search begins where the last one ended
   EpsilonSearch search{delta_};
   std::vector<double> epsilons(shares_.size());
-  const MinerIndex* last = nullptr;
-  for (const MinerIndex& miner : order) {
-    if (shares_[miner] == 0) continue;
-    const bool is_known = last != nullptr && exposure_of(*last) == exposure_of(miner);  // many miners are alike
-    epsilons[miner] = is_known ? epsilons[*last]
-                               : search.epsilon_of({rates_[miner], noise_multiplier_ / shares_[miner],
-                                                    static_cast<double>(rounds_[miner]) * steps_});
-    last = &miner;
+  for (auto first = order.begin(), end = first; first != order.end(); first = end) {
+    std::vector<double> rates{rates_[*first]};  // of the miners that differ in nothing else
+    for (++end; end != order.end() && rounds_[*end] == rounds_[*first] && shares_[*end] == shares_[*first]; ++end)
+      if (rates.back() != rates_[*end]) rates.push_back(rates_[*end]);
+    if (shares_[*first] == 0) continue;
+    const std::vector<double> by_rate = epsilons_by_rate(search, published_about(*first), rates);
+    for (std::size_t index = 0; const MinerIndex miner : std::span{first, end}) {
+      if (rates[index] < rates_[miner]) ++index;
+      epsilons[miner] = by_rate[index];
+    }
   }
   return epsilons;
 }

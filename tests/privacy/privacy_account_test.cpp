@@ -31,6 +31,22 @@ TEST(PrivacyAccount, GivesEachMinerItsOwnEpsilon) {
   EXPECT_EQ(account.largest(1).epsilon, epsilon_of({0.1, 1.5, 2}, kDelta));
 }
 
+TEST(PrivacyAccount, InterpolatesAmongManyRatesToElevenDigits) {
+  KeyedRandom random{1, Purpose::test};
+  for (const double noise : {0.7, 3.0}) {
+    std::vector<double> rates(5000);
+    for (double& rate : rates) rate = std::min(1.0, 0.2 * std::exp(0.6 * random.normal()));
+    PrivacyAccount account{rates, kDelta, 5};
+    account.set_amounts(std::vector<double>(rates.size(), 1));
+    account.set_noise_multiplier(noise);
+    account.count_all();
+    const std::vector<double> epsilons = account.epsilons();
+    for (std::size_t miner = 0; miner < rates.size(); miner += 20)
+      ASSERT_NEAR(epsilons[miner] / epsilon_of({rates[miner], noise, 5}, kDelta), 1, 1e-11) << rates[miner];
+    EXPECT_EQ(std::ranges::max(epsilons), account.largest().epsilon);
+  }
+}
+
 TEST(PrivacyAccount, ComparesAllMinersWithTheLargestEpsilon) {
   KeyedRandom random{1, Purpose::test};
   for (int trial = 0; trial < 20; ++trial) {
