@@ -144,6 +144,10 @@ Matrix Yuma::bonds() const {
   return steps_->bonds();
 }
 
+void Yuma::serialize(Archive& archive) {
+  steps_->serialize(archive);
+}
+
 void Yuma::restore(ConstMatrix bonds) {
   if (bonds.rows != raters_ || bonds.columns != nodes_)
     throw UserError(

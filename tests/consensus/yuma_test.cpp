@@ -2,6 +2,7 @@
 // Compares Yuma with a slow, plain implementation (tests/reference), in both arithmetics and with all options.
 #include "stakemine/consensus/yuma.hpp"
 
+#include "stakemine/core/archive.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"
 
@@ -140,8 +141,14 @@ class WideYuma : public ::testing::TestWithParam<std::tuple<YumaVariant, YumaAri
 
 TEST_P(WideYuma, SparseAndDenseWeightsGiveIdenticalResults) {
   Yuma from_dense(options, kNodes, raters), from_sparse(options, kNodes, raters);
-  for (std::uint64_t round = 0; round < 3; ++round) {
-    const Matrix dense = weights(round);
+  for (const std::size_t rated : {0U, 70U, 1500U, 64U, 3000U}) {
+    Matrix dense = weights(rated);
+    for (double& weight : dense.row(1).subspan(3)) weight += 1;  // This row has no gaps from there on.
+    for (std::size_t i = 0; i < raters.size(); ++i) std::ranges::fill(dense.row(i).subspan(rated), 0);
+    Archive saved;
+    saved(from_sparse);
+    from_sparse = Yuma(options, kNodes, raters);
+    Archive{std::string_view{saved.bytes()}}(from_sparse);
     std::vector<std::uint64_t> begin{0};
     std::vector<std::uint32_t> column;
     Numbers weight;

@@ -20,6 +20,10 @@
 #include <variant>
 #include <vector>
 
+namespace stakemine {
+class Archive;
+}  // namespace stakemine
+
 namespace stakemine::consensus {
 
 /// How bonds are stored and paid: `yuma2` shares each column among its raters, `yuma3` averages each rating separately.
@@ -90,6 +94,7 @@ class AnySteps;
 
 /// The state between epochs (the bonds) and the computation of an epoch. Results do not depend on how a `ForEach`
 /// schedules the tasks. Not thread-safe; movable. Memory: raters × nodes × 8 bytes (`fixed`: 2), initially zero.
+/// With sparse weights, the nodes behind the last one that was ever rated need neither bonds nor time for each rater.
 class Yuma {
  public:
   /// \param nodes number of rated nodes. \param raters the node of each row of the inputs, at least one, distinct; a
@@ -110,6 +115,8 @@ class Yuma {
   /// Restores bonds that bonds() returned, exactly. \throws UserError if the shape is wrong or a value is not in [0,
   /// 1].
   void restore(ConstMatrix bonds);
+  /// Saves or restores the bonds, without a copy of them.
+  void serialize(Archive& archive);
 
  private:
   std::size_t nodes_, raters_;

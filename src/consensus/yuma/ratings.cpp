@@ -55,6 +55,15 @@ void Ratings::check_shapes(std::size_t nodes) const {
   }
 }
 
+std::size_t Ratings::end_of_rated() const {
+  if (const auto* dense = std::get_if<ConstMatrix>(&epoch_.weights)) return dense->columns;
+  const auto& sparse = std::get<SparseRows>(epoch_.weights);
+  std::size_t end = 0;
+  for (const std::uint64_t next_row : sparse.row_begin)
+    if (next_row > 0) end = std::max(end, sparse.column[next_row - 1] + std::size_t{1});
+  return end;
+}
+
 std::span<const double> Ratings::given(std::size_t row) const {
   if (const auto* dense = std::get_if<ConstMatrix>(&epoch_.weights)) return dense->row(row);
   const auto& sparse = std::get<SparseRows>(epoch_.weights);
@@ -80,11 +89,19 @@ void Ratings::copy_unmasked(std::size_t row, std::size_t first, std::span<double
     for (std::size_t j = 0; j < out.size(); ++j) out[j] = from[j] + 0.0;  // −0 becomes 0
     return;
   }
-  std::fill(out.begin(), out.end(), 0.0);
   const auto& sparse = std::get<SparseRows>(epoch_.weights);
   const auto columns = sparse.column.subspan(sparse.row_begin[row], sparse.row_begin[row + 1] - sparse.row_begin[row]);
   const auto weights = given(row);
-  auto k = static_cast<std::size_t>(std::lower_bound(columns.begin(), columns.end(), first) - columns.begin());
+  // A column is at most as far before its own number as the row has gaps, and most rows have few.
+  const std::size_t gaps = columns.empty() ? 0 : columns.back() + std::size_t{1} - columns.size();
+  const std::size_t latest = std::min(first, columns.size()), earliest = latest - std::min(latest, gaps);
+  auto k = static_cast<std::size_t>(std::lower_bound(columns.data() + earliest, columns.data() + latest, first) -
+                                    columns.data());
+  if (const std::size_t last = out.size() - 1; k + last < columns.size() && columns[k + last] == first + last) {
+    for (std::size_t j = 0; j < out.size(); ++j) out[j] = weights[k + j] + 0.0;
+    return;
+  }
+  std::fill(out.begin(), out.end(), 0.0);
   for (; k < columns.size() && columns[k] < first + out.size(); ++k) out[columns[k] - first] = weights[k] + 0.0;
 }
 

@@ -29,6 +29,8 @@ class Ratings {
   /// self-rating, registered after the rating) are 0. Thread-safe.
   void copy(std::size_t row, std::size_t first, std::span<double> out) const;
 
+  /// No row has an entry for this node or a later one. O(rows).
+  [[nodiscard]] std::size_t end_of_rated() const;
   /// The entries of a row without masks.
   [[nodiscard]] std::span<const double> given(std::size_t row) const;
   [[nodiscard]] bool has_permit(std::size_t row) const { return epoch_.permits.empty() || epoch_.permits[row] != 0; }

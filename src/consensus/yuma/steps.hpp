@@ -9,6 +9,7 @@
 #include "consensus/votes.hpp"
 #include "consensus/yuma/ratings.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -24,6 +25,7 @@ class AnySteps {
   virtual YumaOutcome step(const YumaEpoch& epoch, const ForEach& for_each) = 0;
   [[nodiscard]] virtual Matrix bonds() const = 0;
   virtual void restore(ConstMatrix bonds) = 0;
+  virtual void serialize(Archive& archive) = 0;
 };
 
 template <class Arithmetic>
@@ -34,6 +36,7 @@ class Steps final : public AnySteps {
   YumaOutcome step(const YumaEpoch& epoch, const ForEach& for_each) override;
   [[nodiscard]] Matrix bonds() const override;
   void restore(ConstMatrix bonds) override;
+  void serialize(Archive& archive) override;
 
  private:
   using Number = typename Arithmetic::Number;
@@ -51,6 +54,15 @@ class Steps final : public AnySteps {
   };
   enum class Rate { one, liquid };
 
+  /// Makes room for the bonds of the first nodes. All numbers of the other nodes are 0, so no step visits them.
+  void cover(std::size_t nodes, const ForEach& for_each);
+  [[nodiscard]] std::size_t covered() const { return std::min(nodes_, bonds_.size() * kTileColumns); }
+  [[nodiscard]] std::size_t place_in_tile(std::size_t rater, std::size_t node) const {
+    return (node % kTileColumns / kLanes * raters_.size() + rater) * kLanes + node % kLanes;
+  }
+  [[nodiscard]] Stored& bond_of(std::size_t rater, std::size_t node) {
+    return bonds_[node / kTileColumns][place_in_tile(rater, node)];
+  }
   void compute_voting_power(const YumaEpoch& epoch);
   void compute_row_totals(const Ratings& ratings, const ForEach& for_each);
   void rate(const Ratings& ratings, std::size_t task);
@@ -73,14 +85,14 @@ class Steps final : public AnySteps {
   void divide_by_column_maximum(Number* bonds) const;
   void store_parts(const LaneSums& sums, std::size_t task, std::vector<Number>& parts) const;
   [[nodiscard]] std::vector<Number> sum_parts(const std::vector<Number>& parts) const;
-  [[nodiscard]] std::size_t tasks() const { return (nodes_ + kColumnsPerTask - 1) / kColumnsPerTask; }
+  [[nodiscard]] std::size_t tasks() const { return (covered() + kColumnsPerTask - 1) / kColumnsPerTask; }
   static void normalize(std::span<Number> numbers);
 
   YumaOptions options_;
   Arithmetic arithmetic_;
   std::size_t nodes_;
   std::vector<std::uint32_t> raters_;
-  std::vector<Stored> bonds_;  // [raters, nodes]
+  std::vector<std::vector<Stored>> bonds_;  // [covered tiles], each in the order of a Tile
 
   // Data of the current epoch.
   std::vector<Number> stake_, voting_power_;  // [raters] shares of all stake; shares of the active raters with a permit

@@ -2,7 +2,9 @@
 /// Definitions of steps.hpp, included by the two files that instantiate them.
 #pragma once
 
+#include "stakemine/core/archive.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/interruption.hpp"
 
 #include "consensus/yuma/steps.hpp"
 
@@ -19,24 +21,33 @@ Steps<Arithmetic>::Steps(const YumaOptions& options, std::size_t nodes, std::vec
       arithmetic_(options),
       nodes_(nodes),
       raters_(std::move(raters)),
-      bonds_(raters_.size() * nodes),
       weight_scale_(raters_.size()),
       row_total_(raters_.size()),
-      consensus_(tasks() * kColumnsPerTask),
-      incentive_(tasks() * kColumnsPerTask),
-      trust_parts_(tasks() * raters_.size()),
-      earned_parts_(tasks() * raters_.size()) {}
+      consensus_(nodes + kTileColumns),
+      incentive_(nodes + kTileColumns) {}
+
+template <class Arithmetic>
+void Steps<Arithmetic>::cover(std::size_t nodes, const ForEach& for_each) {
+  if (nodes <= covered()) return;
+  bonds_.resize((nodes + kTileColumns - 1) / kTileColumns);
+  for_each(tasks(), [this](std::size_t task) {
+    for_tiles(task, [this](Columns columns) { bonds_[columns.first / kTileColumns].resize(raters_.size() * kTileColumns); });
+  });
+}
 
 template <class Arithmetic>
 YumaOutcome Steps<Arithmetic>::step(const YumaEpoch& epoch, const ForEach& for_each) {
   const Ratings ratings(epoch, raters_);
   ratings.check_shapes(nodes_);
+  cover(ratings.end_of_rated(), for_each);
+  trust_parts_.resize(tasks() * raters_.size());
+  earned_parts_.resize(trust_parts_.size());
   compute_voting_power(epoch);
   compute_row_totals(ratings, for_each);
   for (const std::uint32_t column : epoch.reset_bonds)
-    for (std::size_t i = 0; i < raters_.size(); ++i) bonds_[i * nodes_ + column] = Stored{};
+    for (std::size_t i = 0; column < covered() && i < raters_.size(); ++i) bond_of(i, column) = Stored{};
   for (std::size_t i = 0; epoch.clears_bonds_without_permit && i < epoch.permits.size(); ++i)
-    if (epoch.permits[i] == 0) std::fill_n(&bonds_[i * nodes_], nodes_, Stored{});
+    for (std::size_t node = 0; epoch.permits[i] == 0 && node < covered(); ++node) bond_of(i, node) = Stored{};
   for_each(tasks(), [&](std::size_t task) { rate(ratings, task); });
   normalize(incentive_);
   liquid_ = options_.liquid_alpha && std::any_of(consensus_.begin(), consensus_.end(), [](Number c) { return c != 0; });
@@ -59,14 +70,15 @@ template <class Arithmetic>
 void Steps<Arithmetic>::compute_row_totals(const Ratings& ratings, const ForEach& for_each) {
   std::vector<std::uint8_t> legal(raters_.size());
   for_each(raters_.size(), [&](std::size_t row) {
+    interruption_point();
     legal[row] = ratings.is_legal(row) ? 1 : 0;
     if (legal[row] == 0) return;
     weight_scale_[row] = arithmetic_.weight_scale(ratings.given(row));
     std::vector<Number> sums;
-    std::vector<double> weights(kTileColumns);
+    std::array<double, kTileColumns> weights{};
     std::array<Number, kLanes> lanes;
-    for (std::size_t first = 0; first < nodes_; first += kTileColumns) {
-      weights.assign(kTileColumns, 0);
+    for (std::size_t first = 0; first < covered(); first += kTileColumns) {
+      if (first + kTileColumns > nodes_) weights.fill(0);
       ratings.copy(row, first, std::span(weights).first(std::min(kTileColumns, nodes_ - first)));
       lanes.fill(0);
       for (std::size_t j = 0; j < kTileColumns; j += kLanes)
@@ -87,49 +99,40 @@ void Steps<Arithmetic>::compute_row_totals(const Ratings& ratings, const ForEach
 template <class Arithmetic>
 template <class Body>
 void Steps<Arithmetic>::for_tiles(std::size_t task, Body&& body) const {
-  const std::size_t end = std::min((task + 1) * kColumnsPerTask, nodes_);
+  const std::size_t end = std::min((task + 1) * kColumnsPerTask, covered());
   for (std::size_t first = task * kColumnsPerTask; first < end; first += kTileColumns)
     body(Columns{first, std::min(kTileColumns, end - first)});
 }
 
 template <class Arithmetic>
 void Steps<Arithmetic>::read_weights(const Ratings& ratings, Columns columns, Tile& tile) const {
+  interruption_point();
   std::array<double, kTileColumns> weights{};
+  std::array<Number, kTileColumns> shares;
   for (std::size_t i = 0; i < raters_.size(); ++i) {
-    const bool rates = row_total_[i] > 0;
-    if (rates) ratings.copy(i, columns.first, std::span(weights).first(columns.count));
-    for (std::size_t j = 0; j < kTileColumns; j += kLanes)
-      for (std::size_t lane = 0; lane < kLanes; ++lane) {
-        Number& out = tile[j * raters_.size() + i * kLanes + lane];
-        out = rates
-                  ? Arithmetic::quotient(arithmetic_.scaled_weight(weights[j + lane], weight_scale_[i]), row_total_[i])
-                  : 0;
-      }
+    if (const Number total = row_total_[i]; total > 0) {
+      ratings.copy(i, columns.first, std::span(weights).first(columns.count));
+      for (std::size_t j = 0; j < kTileColumns; ++j)
+        shares[j] = Arithmetic::quotient(arithmetic_.scaled_weight(weights[j], weight_scale_[i]), total);
+    } else {
+      shares.fill(0);
+    }
+    for (std::size_t j = 0; j < kTileColumns; j += kLanes) std::copy_n(&shares[j], kLanes, &tile[place_in_tile(i, j)]);
   }
 }
 
 template <class Arithmetic>
 void Steps<Arithmetic>::read_bonds(Columns columns, Tile& tile) const {
   const bool shared = options_.variant == YumaVariant::yuma2;
-  std::array<Stored, kTileColumns> bonds{};
-  for (std::size_t i = 0; i < raters_.size(); ++i) {
-    std::copy_n(&bonds_[i * nodes_ + columns.first], columns.count, bonds.begin());
-    for (std::size_t j = 0; j < kTileColumns; j += kLanes)
-      for (std::size_t lane = 0; lane < kLanes; ++lane)
-        tile[j * raters_.size() + i * kLanes + lane] =
-            shared ? Arithmetic::proportion(bonds[j + lane]) : Arithmetic::share_of(bonds[j + lane]);
-  }
+  std::ranges::transform(bonds_[columns.first / kTileColumns], tile.begin(), [shared](Stored bond) {
+    return shared ? Arithmetic::proportion(bond) : Arithmetic::share_of(bond);
+  });
 }
 
 template <class Arithmetic>
 void Steps<Arithmetic>::write_bonds(Columns columns, const Tile& tile) {
-  std::array<Stored, kTileColumns> bonds;
-  for (std::size_t i = 0; i < raters_.size(); ++i) {
-    for (std::size_t j = 0; j < kTileColumns; j += kLanes)
-      for (std::size_t lane = 0; lane < kLanes; ++lane)
-        bonds[j + lane] = Arithmetic::to_stored(tile[j * raters_.size() + i * kLanes + lane]);
-    std::copy_n(bonds.begin(), columns.count, &bonds_[i * nodes_ + columns.first]);
-  }
+  std::ranges::transform(tile, bonds_[columns.first / kTileColumns].begin(),
+                         [](Number bond) { return Arithmetic::to_stored(bond); });
 }
 
 template <class Arithmetic>
@@ -318,13 +321,28 @@ YumaOutcome Steps<Arithmetic>::settle(std::uint64_t emission) {
 template <class Arithmetic>
 Matrix Steps<Arithmetic>::bonds() const {
   Matrix result(raters_.size(), nodes_);
-  std::transform(bonds_.begin(), bonds_.end(), result.data.begin(), Arithmetic::share_to_double);
+  for (std::size_t i = 0; i < raters_.size(); ++i)
+    for (std::size_t node = 0; node < covered(); ++node)
+      result.row(i)[node] = Arithmetic::share_to_double(bonds_[node / kTileColumns][place_in_tile(i, node)]);
   return result;
 }
 
 template <class Arithmetic>
 void Steps<Arithmetic>::restore(ConstMatrix bonds) {
-  std::transform(bonds.data, bonds.data + bonds_.size(), bonds_.begin(), Arithmetic::from_double);
+  cover(nodes_, run_sequentially);
+  for (std::size_t i = 0; i < raters_.size(); ++i)
+    for (std::size_t node = 0; node < nodes_; ++node) bond_of(i, node) = Arithmetic::from_double(bonds.at(i, node));
+}
+
+template <class Arithmetic>
+void Steps<Arithmetic>::serialize(Archive& archive) {
+  archive(bonds_);
+  if (!archive.reads()) return;
+  for (const std::vector<Stored>& tile : bonds_)
+    if (tile.size() != raters_.size() * kTileColumns)
+      throw UserError("the saved state is invalid: it has the bonds of another number of validators");
+  std::ranges::fill(consensus_, 0);  // Fewer nodes may be covered now.
+  std::ranges::fill(incentive_, 0);
 }
 
 }  // namespace stakemine::consensus

@@ -24,6 +24,7 @@ namespace {
 // Columns of the population, the coordinator and the result, and buffers for messages.
 constexpr double kBytesPerMiner = 700;
 constexpr double kBytesPerComparedMiner = 1200;
+constexpr double kBytesPerValidator = 5000;
 constexpr double kBytesPerRound = 2000;
 constexpr double kBytesPerDelegator = 160;
 constexpr double kBytesPerRegion = 1000;
@@ -137,7 +138,9 @@ std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, cons
   const bool has_skills =
       std::ranges::any_of(config.validators, [](const auto& group) { return group.behavior.make()->keeps_skills(); });
   const double bytes_per_rating = ratings_last || has_skills ? 72 : 24;
-  if (validators > 0) needs.push_back({"/validators", bytes_per_rating * validators * (miners + validators)});
+  const double mask_bytes = protocol.reputation ? miners + validators : 0;  // of ratings for replaced identities
+  if (validators > 0)
+    needs.push_back({"/validators", validators * (kBytesPerValidator + bytes_per_rating * miners + mask_bytes)});
   // Each miner's latest update of the epoch.
   if (validators > 0 && keeps)
     needs.push_back({"/validators", std::min(miners, task.most_updates) * task.update_bytes});

@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <iterator>
 #include <limits>
 #include <utility>
 
@@ -68,6 +67,7 @@ EpochUpdates::EpochUpdates(const RunParts& parts)
       needs_samples_(somebody_evaluates_by(*parts.setup.validators, EvaluationMethod::recomputation)),
       needs_similarity_(somebody_evaluates_by(*parts.setup.validators, EvaluationMethod::similarity)),
       needs_values_(somebody_evaluates_by(*parts.setup.validators, EvaluationMethod::loss_improvement)),
+      places_(parts.population.size()),
       gains_(leaves_out_earlier_work(parts.setup) ? parts.population.size() : 0) {}
 
 // An asynchronous round merges the updates of a fast miner. Only the number of their shards is then known.
@@ -94,25 +94,35 @@ EpochUpdate EpochUpdates::describe(const RoundState& round, std::size_t update) 
   return described;
 }
 
+EpochUpdate* EpochUpdates::latest_of(MinerIndex miner) {
+  const std::uint32_t place = places_[miner];
+  return place < latest_.size() && latest_[place].miner == miner ? &latest_[place] : nullptr;
+}
+
 void EpochUpdates::add(const RoundState& round) {
-  std::vector<EpochUpdate> earlier = std::exchange(latest_, {});
-  std::erase_if(earlier, [&](const EpochUpdate& update) {
-    return std::ranges::binary_search(round.new_identities, update.miner);
-  });
-  latest_.reserve(round.rated_plan().size() + earlier.size());
-  for (std::size_t update = 0; update < round.rated_plan().size(); ++update) {
-    EpochUpdate& added = latest_.emplace_back(describe(round, update));
-    const auto before = std::ranges::lower_bound(earlier, added.miner, {}, &EpochUpdate::miner);
-    if (before == earlier.end() || before->miner != added.miner) continue;
-    added.earlier_samples = before->earlier_samples + before->samples;
-    added.earlier_updates = before->earlier_updates + 1;
+  for (const MinerIndex miner : round.new_identities) {
+    EpochUpdate* const replaced = latest_of(miner);
+    if (replaced == nullptr) continue;
+    places_[latest_.back().miner] = places_[miner];
+    std::swap(*replaced, latest_.back());
+    latest_.pop_back();
   }
-  std::erase_if(earlier, [&](const EpochUpdate& update) {
-    return std::ranges::binary_search(round.rated_plan().miner, update.miner);
-  });
-  std::ranges::move(earlier, std::back_inserter(latest_));
-  std::ranges::inplace_merge(latest_, latest_.begin() + static_cast<std::ptrdiff_t>(round.rated_plan().size()), {},
-                             &EpochUpdate::miner);
+  latest_.reserve(round.rated_plan().size());
+  for (std::size_t update = 0; update < round.rated_plan().size(); ++update) {
+    EpochUpdate added = describe(round, update);
+    if (EpochUpdate* const before = latest_of(added.miner)) {
+      added.earlier_samples = before->earlier_samples + before->samples;
+      added.earlier_updates = before->earlier_updates + 1;
+      *before = std::move(added);
+    } else {
+      places_[added.miner] = static_cast<std::uint32_t>(latest_.size());
+      latest_.push_back(std::move(added));
+    }
+  }
+  if (round.number % parts_.setup.consensus->ratings()->rounds_per_epoch != 0) return;
+  if (std::ranges::is_sorted(latest_, {}, &EpochUpdate::miner)) return;
+  std::ranges::sort(latest_, {}, &EpochUpdate::miner);
+  for (std::uint32_t place = 0; place < latest_.size(); ++place) places_[latest_[place].miner] = place;
 }
 
 // Without recomputation, all updates count as equally good here.

@@ -55,22 +55,25 @@ class EpochUpdates {
 
   /// Adds the updates of a round that has its aggregate. Forgets those of identities that the round has replaced.
   void add(const RoundState& round);
-  /// One for each miner that has delivered an update in this epoch, in the order of the miners.
+  /// One for each miner that has delivered an update in this epoch. After its last round, they ascend by miner.
   [[nodiscard]] std::span<const EpochUpdate> latest() const { return latest_; }
   void end_epoch();
   /// The share of an epoch's ratings that other miners would have got with RatedWork::epoch, summed over the epochs. A
   /// miner's gains and losses offset each other.
   [[nodiscard]] double moved_ratings() const;
-  void serialize(Archive& archive) { archive(latest_, gains_); }
+  void serialize(Archive& archive) { archive(latest_, gains_, places_); }
 
  private:
   [[nodiscard]] EpochUpdate describe(const RoundState& round, std::size_t update) const;
   [[nodiscard]] double samples_of(ShardRange shards) const;
+  /// Null if the miner has no update in this epoch.
+  [[nodiscard]] EpochUpdate* latest_of(MinerIndex miner);
 
   const RunParts& parts_;
   bool needs_samples_, needs_similarity_, needs_values_;
   std::vector<EpochUpdate> latest_;
-  std::vector<double> gains_;  // [miners] in shares of an epoch's ratings; empty if no earlier work is left out
+  std::vector<std::uint32_t> places_;  // [miners] in `latest_`; only valid if that update is the miner's
+  std::vector<double> gains_;          // [miners] in shares of an epoch's ratings; empty if no earlier work is left out
 };
 
 }  // namespace stakemine::protocol

@@ -347,11 +347,9 @@ void RateMiners::compute_consensus_rewards(RoundState& round, VirtualTime now) {
 }
 
 void RateMiners::serialize(Archive& archive) {
-  Matrix bonds = yuma_.bonds();
-  archive(bonds.data, ratings_, identity_since_, new_identities_, published_, totals_, epoch_, lasting_);
+  archive(yuma_, ratings_, identity_since_, new_identities_, published_, totals_, epoch_, lasting_);
   archive(stakes_, excluded_rounds_);
   matches_.serialize(archive);
-  if (archive.reads()) yuma_.restore(bonds.view());
 }
 
 void RateMiners::report(const RoundState&, RunOutcome& outcome) const {
