@@ -288,10 +288,12 @@ void WorkExchange::enter_assignment(RoundState& round, std::size_t assignment, W
 
 void WorkExchange::on_responses(RoundState& round, const engine::Responses& responses, engine::Context& context) {
   const VirtualTime now = context.now();
-  if (work_.empty()) setup_.book->enter_all(round);
+  const bool all_count = responses.count == work_.size() && !holders_ && !setup_.is_live && !setup_.book->keeps_history();
+  if (work_.empty() || all_count) setup_.book->enter_all(round);
   const Wait wait = Wait::of(request_, sent_at_, now);
   for (std::size_t assignment = 0; assignment < work_.size(); ++assignment)
-    enter_assignment(round, assignment, wait, responses);
+    all_count ? setup_.book->count_effort(miner_of(round.assignments.actor[assignment]), work_[assignment].effort, 1)
+              : enter_assignment(round, assignment, wait, responses);
   if (request_.may_end_early()) compute_finished(round, context);
   round.updates.complete(round.plan);
   if (releases_ != nullptr) deliver_releases(round, responses);

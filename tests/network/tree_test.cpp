@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/random.hpp"
+#include "stakemine/network/star.hpp"
 #include "stakemine/network/tree_network.hpp"
 
+#include "network/tree/tree_hops.hpp"
 #include "reference/plain_tree.hpp"
 
 #include <cmath>
@@ -47,6 +49,42 @@ TEST(TreeShape, GivesEachRegionItsOwnLowestAggregators) {
   EXPECT_THAT(of_aggregators, ElementsAre(5, 5, 5, 6, 6, 7, 7));
   EXPECT_EQ(shape.children_in(1).fewest, 1U);
   EXPECT_EQ(shape.children_in(1).most, 3U);
+}
+
+TEST(TreeHops, FreeLinksAndRepeatedBatchesHaveTheTimesOfANewStar) {
+  constexpr std::uint32_t kMiners = 100;
+  KeyedRandom random{1, Purpose::test};
+  for (const double parent_bps : {1e9, 1e12}) {
+    std::vector<double> latency_s, bandwidth_bps;
+    HopTransfers transfers;
+    for (std::uint32_t miner = 0; miner < kMiners; ++miner) {
+      latency_s.push_back(random.uniform());
+      bandwidth_bps.push_back(1e6 + 1e8 * random.uniform());
+      transfers.children.push_back(miner);
+      transfers.starts.emplace_back(duration_from_seconds(random.uniform()));
+      transfers.bytes.push_back(random.below(10'000'000'000'000));  // A nanosecond is then near the last bit.
+    }
+    const TreeSetup setup{.options = {.bandwidth_bps = parent_bps, .latency_s = 0},
+                          .miners = {.latency_s = latency_s, .bandwidth_bps = bandwidth_bps}};
+    const TreeShape shape{setup.options, std::vector<std::uint64_t>{kMiners}};
+    TreeHops hops{setup, shape, std::vector<std::uint32_t>(kMiners)};
+    Star::Options star;
+    star.hub.bandwidth_bps = parent_bps;
+    for (int round = 0; round < 12; ++round) {
+      for (VirtualTime& start : transfers.starts) start = later(start, Duration{1'234'567'890'123});
+      if (round == 3) transfers.bytes[5] /= 2;
+      if (round == 6) transfers.starts[5] += Duration{1000};
+      if (round == 9) transfers.starts[5] = kNever;
+      const TransferBatch batch{.direction = Direction::to_hub,
+                                .nodes = transfers.children,
+                                .starts = transfers.starts,
+                                .bytes = transfers.bytes};
+      std::vector<VirtualTime> expected(kMiners);
+      ASSERT_TRUE(Star{star}.build(setup.miners)->carry(batch, kNever, expected));
+      ASSERT_TRUE(hops.carry(Direction::to_hub, transfers, {}));
+      EXPECT_TRUE(transfers.arrivals == expected) << parent_bps << " bit/s, round " << round;
+    }
+  }
 }
 
 // A small tree with random links and faults, both as a TreeSetup and as plain nodes.

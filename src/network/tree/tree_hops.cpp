@@ -7,6 +7,7 @@
 #include "core/tie_rank.hpp"
 #include "network/carried_bytes.hpp"
 #include "network/fluid_units.hpp"
+#include "network/link_clock.hpp"
 #include "network/message_queue.hpp"
 #include "network/sharing/flow_batch.hpp"
 #include "network/sharing/shared_routes.hpp"
@@ -263,17 +264,44 @@ bool TreeHops::carry_relayed(HopTransfers& transfers) const {
   return arrivals.size() == started.size();
 }
 
+// It rounds as WaterFilling::time_alone() does, so that the times are those of a star. Extreme numbers are left to
+// that.
+[[gnu::flatten]] bool TreeHops::carry_at_own_rates(Direction direction, HopTransfers& transfers) const {
+  constexpr double kSurelyFree = 0.999;  // of the link, whatever the order of the sum
+  if (miners_.tcp.config != nullptr) return false;
+  const ParentEnd parent = end_of(transfers.parent);
+  double free_bps =
+      kSurelyFree * (direction == Direction::to_node ? parent.link.from_hub_bps() : parent.link.to_hub_bps());
+  transfers.arrivals.resize(transfers.children.size());
+  for (std::size_t i = 0; i < transfers.children.size(); ++i) {
+    const Hop way = hop(direction, parent, transfers.children[i]);
+    free_bps -= way.bandwidth_bps;
+    if (!(free_bps > 0 && way.bandwidth_bps >= 1 && way.latency_s >= 1e-9 && way.latency_s < kLongestLatency_s))
+      return false;
+    const VirtualTime start = transfers.starts[transfers.starts.size() == 1 ? 0 : i];
+    const double rate = way.bandwidth_bps / kBitsPerByte * 1e-9, mark = rate * way.latency_s;
+    LinkClock clock;
+    clock.begin(seconds_later(start, way.latency_s));
+    transfers.arrivals[i] = clock.at(static_cast<double>(transfers.bytes[i]) * mark / rate / mark);
+    if (transfers.arrivals[i] == kNever && start != kNever) return false;
+  }
+  return true;
+}
+
 bool TreeHops::carry(Direction direction, HopTransfers& transfers, const BlockRunner& runner) {
   if (repeats_children(transfers)) return carry_relayed(transfers);
+  if (carry_at_own_rates(direction, transfers)) return true;
   std::unique_ptr<ParentStar>& star = stars_[transfers.parent];
   if (star == nullptr || star->children != transfers.children) star = star_of(transfers);
   std::vector<std::uint32_t> nodes(transfers.children.size());
   std::iota(nodes.begin(), nodes.end(), 0U);
   transfers.arrivals.resize(nodes.size());
   Network& network = direction == Direction::to_hub && star->upward ? *star->upward : *star->network;
-  const bool ends = network.carry(
-      {.direction = direction, .nodes = nodes, .starts = transfers.starts, .bytes = transfers.bytes, .runner = runner},
-      kNever, transfers.arrivals);
+  const TransferBatch batch{
+      .direction = direction, .nodes = nodes, .starts = transfers.starts, .bytes = transfers.bytes, .runner = runner};
+  LastBatch& last = direction == Direction::to_hub ? star->last_up : star->last_down;
+  const bool ends = miners_.tcp.config != nullptr ? network.carry(batch, kNever, transfers.arrivals)
+                                                  : last.carry(network, batch, transfers.arrivals);
   if (nodes.size() < kFewestChildrenOfKeptStar) star.reset();
   return ends;
 }

@@ -5,6 +5,8 @@
 #include "stakemine/network/fluid_system.hpp"
 #include "stakemine/network/tree_network.hpp"
 
+#include "network/tree/last_batch.hpp"
+
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -71,6 +73,7 @@ class TreeHops {
     std::vector<std::uint32_t> children;
     std::unique_ptr<Network> network;
     std::unique_ptr<Network> upward;  ///< null if the latencies are the same in both directions
+    LastBatch last_down, last_up;
   };
   /// Holds the values that all hops of a parent share.
   struct ParentEnd {
@@ -88,6 +91,8 @@ class TreeHops {
   /// The TCP connections of a parent's children, by the numbers of the miners or aggregators.
   [[nodiscard]] TcpConnections connections_of(const ParentEnd& parent) const;
   [[nodiscard]] std::unique_ptr<ParentStar> star_of(const HopTransfers& transfers) const;
+  /// carry() without a star, if the parent's link has room for all children at once. Returns whether it has done so.
+  [[nodiscard]] bool carry_at_own_rates(Direction direction, HopTransfers& transfers) const;
   /// carry() for children with several transfers to the parent.
   [[nodiscard]] bool carry_relayed(HopTransfers& transfers) const;
   /// Adds the parent's link and its transfers.
