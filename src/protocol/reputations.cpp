@@ -2,6 +2,7 @@
 #include "stakemine/protocol/reputations.hpp"
 
 #include "stakemine/config/description.hpp"
+#include "stakemine/core/digest.hpp"
 #include "stakemine/core/tree_sum.hpp"
 
 #include <algorithm>
@@ -9,6 +10,11 @@
 #include <limits>
 
 namespace stakemine::protocol {
+namespace {
+
+constexpr std::size_t kKnownScores = 1024;
+
+}  // namespace
 
 using config::Description;
 using config::ReportError;
@@ -53,7 +59,16 @@ Reputations::Reputations(const ReputationConfig& config, const Population& popul
       population_(population),
       records_(population.size()),
       scores_(population.size(), rule_->score({})),
-      lost_scores_(population.size(), -1) {}
+      lost_scores_(population.size(), -1),
+      known_(kKnownScores, {.record = {}, .score = rule_->score({})}) {}
+
+// Many miners have equal records, and a quantile of the Beta distribution takes microseconds.
+double Reputations::score_of(const incentive::Record& record) {
+  KnownScore& known = known_[hash_bytes(std::as_bytes(std::span{&record, 1})) % kKnownScores];
+  if (known.record.good != record.good || known.record.bad != record.bad || known.record.streak != record.streak)
+    known = {record, rule_->score(record)};
+  return known.score;
+}
 
 bool Reputations::applies_to(AppliesTo what) const {
   return std::ranges::find(applies_to_, what) != applies_to_.end();
@@ -62,7 +77,7 @@ bool Reputations::applies_to(AppliesTo what) const {
 void Reputations::observe(std::span<const MinerIndex> passed, std::span<const MinerIndex> failed) {
   const auto take = [&](MinerIndex miner, incentive::Outcome outcome) {
     rule_->observe(records_[miner], outcome);
-    scores_[miner] = rule_->score(records_[miner]);
+    scores_[miner] = score_of(records_[miner]);
   };
   constexpr double kNearly = 0.01;  // Some rules approach their highest score, and never reach it.
   for (const MinerIndex miner : passed) {
@@ -78,7 +93,7 @@ void Reputations::observe(std::span<const MinerIndex> passed, std::span<const Mi
   for (const MinerIndex miner : failed) {
     if (miner == std::exchange(last, miner) || !population_.groups[population_.group[miner]].whitewashes) continue;
     records_[miner] = {};
-    scores_[miner] = rule_->score({});
+    scores_[miner] = score_of({});
     lost_scores_[miner] = -1;
     ++newcomers_;
     new_identities_.push_back(miner);

@@ -69,6 +69,12 @@ class Reputations {
   void serialize(Archive& archive) { archive(records_, scores_, newcomers_, lost_scores_); }
 
  private:
+  struct KnownScore {
+    incentive::Record record;
+    double score = 0;
+  };
+  [[nodiscard]] double score_of(const incentive::Record& record);
+
   std::unique_ptr<incentive::Reputation> rule_;
   std::vector<AppliesTo> applies_to_;
   double floor_;
@@ -78,6 +84,7 @@ class Reputations {
   std::vector<double> lost_scores_;  // [miners] the score before its offences; negative while it is trusted
   std::uint64_t newcomers_ = 0;
   std::vector<MinerIndex> new_identities_;
+  std::vector<KnownScore> known_;  // by a hash of the record
 };
 
 // These are the names of 0.1.0.
