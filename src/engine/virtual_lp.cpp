@@ -61,7 +61,10 @@ void VirtualLp::absorb_mail() {
   for (Chunk* chunk = mailbox().take(); chunk != nullptr;) {
     mailbox().release(chunk->weight());
     chunk->read_all([this](const Message& message) {
-      if (message.origin != Origin::slice) queue_.push(message);
+      if (message.origin == Origin::slice) return;
+      prefetch(message.target);
+      slice().group->prefetch_for(message);
+      queue_.push(message);
     });
     outbox_->cache().put(std::exchange(chunk, chunk->next));
   }

@@ -51,7 +51,7 @@ class FluidStar::State {
 
   VirtualTime next_event() {
     VirtualTime next = next_finish().second;
-    if (!joining_.empty()) next = std::min(next, LinkClock::time_of(joining_.front().key));
+    if (!joining_.empty()) next = std::min(next, next_join());
     return std::max(next, until_);
   }
 
@@ -105,7 +105,7 @@ class FluidStar::State {
     return later(batch.start[i], latency_[batch.node[i]]);
   }
   VirtualTime next_join() {
-    return LinkClock::time_of(joining_.front([&](std::uint32_t handle) { transfers_.fetch(handle); }).key);
+    return LinkClock::time_of(joining_.front([&](std::uint32_t handle) { shares_.fetch(transfers_[handle].node); }).key);
   }
 
   std::pair<NodeShares::Finish, VirtualTime> next_finish() {
@@ -116,10 +116,9 @@ class FluidStar::State {
   void arrive(const NodeShares::Finish& finish, VirtualTime time, std::vector<Arrival>& arrivals) {
     shares_.advance(finish.time);
     const std::uint32_t handle = shares_.finish(finish.node);
-    total_bytes_ += transfers_[handle].bytes;
+    transfers_.fetch(handle);
     if (arriving_from_ == kNobody) arriving_from_ = arrivals.size();
-    arrivals.push_back({time, transfers_[handle].id});
-    transfers_.remove(handle);
+    arrivals.push_back({time, handle});  // put_in_order() looks the id up, when it is in the cache.
   }
 
   // Adds all transfers that join at the same time, in an order that does not depend on the order of submission.
@@ -144,6 +143,12 @@ class FluidStar::State {
   void put_in_order(std::vector<Arrival>& arrivals) {
     if (arriving_from_ == kNobody) return;
     const auto begin = arrivals.begin() + static_cast<std::ptrdiff_t>(arriving_from_);
+    for (Arrival& arrival : std::span{arrivals}.subspan(arriving_from_)) {
+      const auto handle = static_cast<std::uint32_t>(arrival.id);
+      total_bytes_ += transfers_[handle].bytes;
+      arrival.id = transfers_[handle].id;
+      transfers_.remove(handle);
+    }
     const auto before = [](const Arrival& a, const Arrival& b) {
       return std::tie(a.time, a.id) < std::tie(b.time, b.id);
     };

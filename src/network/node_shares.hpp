@@ -37,6 +37,12 @@ class NodeShares {
   /// Finishes the node's first transfer. \return the caller's number.
   std::uint32_t finish(std::uint32_t node);
 
+  /// Loads the data of a node that will join soon.
+  [[gnu::always_inline]] void fetch(std::uint32_t node) const {
+    if (!nodes_.empty()) __builtin_prefetch(&nodes_[node]);
+    filling_.fetch(node);
+  }
+
   [[nodiscard]] bool is_idle() const { return filling_.active() == 0; }
   void reset() { filling_.reset(); }
 

@@ -5,6 +5,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"
 
+#include "core/repeated_sum.hpp"
 #include "protocol/nobody_can_work.hpp"
 
 #include <algorithm>
@@ -73,16 +74,20 @@ void Assigner::skip_quotas(Round round) {
   earlier_quota_.until = round;
 }
 
-void Assigner::count_quotas(Round round, std::span<const std::uint64_t> weights) {
+void Assigner::count_quotas(Round round, std::span<const std::uint64_t> weights, Round rounds) {
   if (earlier_quota_.until == round) return;  // It was skipped.
   skip_quotas(round);
+  earlier_quota_.until += rounds - 1;
+  const auto count = [&](MinerIndex miner, double of_round) {
+    earlier_quota_.sum[miner] = add_repeatedly(earlier_quota_.sum[miner], of_round, rounds);
+  };
   const std::span<const ShardRange> owned = workload_.shards_of_miners();
   if (owned.empty()) {
     double total = 0;
     for (const std::uint64_t weight : weights) total += static_cast<double>(weight);
     const auto shards = static_cast<double>(workload_.shards());
     for (MinerIndex miner = 0; total > 0 && miner < weights.size(); ++miner)
-      earlier_quota_.sum[miner] += shards * (static_cast<double>(weights[miner]) / total);
+      count(miner, shards * (static_cast<double>(weights[miner]) / total));
     return;
   }
   // Clients are drawn among those that are present, unless each keeps its rate.
@@ -92,8 +97,7 @@ void Assigner::count_quotas(Round round, std::span<const std::uint64_t> weights)
   if (const auto wanted = workload_.clients(); wanted && first_able_.empty() && !present.empty())
     participation =
         std::min(1.0, static_cast<double>(wanted->among(present.size())) / static_cast<double>(present.size()));
-  for (const MinerIndex miner : present)
-    earlier_quota_.sum[miner] += participation * static_cast<double>(owned[miner].count);
+  for (const MinerIndex miner : present) count(miner, participation * static_cast<double>(owned[miner].count));
 }
 
 void Assigner::serialize(Archive& archive, const Standing& standing) {

@@ -174,7 +174,7 @@ bool AsynchronousCoordinator::plan(engine::Context& context) {
     return false;
   }
   if (parts_.presence.attendance().all_have_left) drawn.clear();
-  turns_->begin(std::move(drawn), draw_);
+  turns_->begin(drawn, draw_);
   return true;
 }
 
@@ -220,14 +220,18 @@ void AsynchronousCoordinator::offer_work(MinerIndex miner, engine::Context& cont
   if (is_over(round_, parts_)) return;
   work_->make_idle(miner);
   if (work_->of(miner).is_turn) turns_->end_turn();
-  if (turns_->is_used_up() || (turns_->is_planned(miner) && parts_.presence.has_left(miner, context.now()))) {
+  turns_->end_assignment();
+  if (turns_->is_used_up() ||
+      (turns_->is_planned(miner) && parts_.presence.has_left(miner, context.now()) && turns_->ask_for_plan())) {
     ++draw_;
     if (!plan(context)) return;
     dispatch(miner, context, head_start);
     return hand_out(context);
   }
   dispatch(miner, context, head_start);
-  fill_turns(context) ? end_if_deserted(context) : allocate(context);
+  if (!fill_turns(context)) return allocate(context);
+  const bool is_due = turns_->is_outdated() && (turns_->ask_for_plan() || work_->all_are_idle());
+  is_due ? allocate(context) : end_if_deserted(context);
 }
 
 void AsynchronousCoordinator::dispatch(MinerIndex miner, engine::Context& context, Duration head_start) {
@@ -289,6 +293,19 @@ void AsynchronousCoordinator::end_grace(engine::Context& context) {
   for (const MinerIndex miner : std::exchange(waiting_, {})) offer_work(miner, context, context.now() - last_arrival_);
 }
 
+// In a large network, an event waits mostly for its miner's data. Here, the loads of a whole window overlap.
+void AsynchronousCoordinator::prefetch_for(const engine::Message& message) const noexcept {
+  const bool is_update = message.target == kCoordinator;
+  const MinerIndex miner = miner_of(is_update ? message.source : message.target);
+  if (miner >= slot_of_miner_.size()) return;
+  work_->prefetch(miner);
+  if (!is_update) return __builtin_prefetch(&parts_.population.speed_flops[miner]);
+  turns_->prefetch(miner);
+  __builtin_prefetch(&slot_of_miner_[miner]);
+  if (const auto weights = parts_.assigner.weights(); miner < weights.size()) __builtin_prefetch(&weights[miner]);
+  if (first_plan_.size() == slot_of_miner_.size()) __builtin_prefetch(&first_plan_.shards[miner]);
+}
+
 void AsynchronousCoordinator::receive(const engine::Message& message, engine::Context& context) {
   if (is_over(round_, parts_) && !is_in_stages_) return;  // The run is about to stop.
   if (message.kind == number_of(MessageKind::stages_over)) return end_stages(context);
@@ -314,7 +331,8 @@ void AsynchronousCoordinator::handle(const engine::Message& message, engine::Con
   if (message.kind == number_of(MessageKind::miner_returns)) {
     if (message.time != next_return_) return;  // An earlier return has replaced this timer.
     next_return_ = kNever;
-    return allocate(context);
+    if (turns_->ask_for_plan() || work_->all_are_idle()) allocate(context);
+    return;
   }
   if (message.origin == engine::Origin::timer) return time_out(message, context);
   take_update(message, context);
@@ -431,7 +449,8 @@ void AsynchronousCoordinator::leave_round(engine::Context& context) {
   begin_round(context.now());
   const bool has_new_speeds = measured_ > 0 && measured_ >= first_plan_.size();
   if (has_new_speeds) measured_ = 0;
-  if (parts_.payroll.stake_version() != stake_version_ || allocating_reputations() != nullptr || has_new_speeds)
+  if (parts_.payroll.stake_version() != stake_version_ || has_new_speeds ||
+      (allocating_reputations() != nullptr && turns_->ask_for_plan()))
     allocate(context);
 }
 

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/in_flight_work.hpp"
 
+#include "stakemine/core/radix_sort.hpp"
+
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>
 #include <cmath>
-#include <numeric>
 #include <utility>
 
 #include <fmt/core.h>
@@ -99,6 +100,11 @@ WorkOutcome InFlightWork::take(MinerIndex miner, VirtualTime now) {
       outcome = WorkOutcome::late;
   } else {
     outcome = WorkOutcome::rejected;  // It was admitted when it got the assignment.
+  }
+  if (outcome == WorkOutcome::counted && !owed_.is_used()) {  // No other miner will need the piece.
+    ended_.push_back(ended);
+    arrived_.push_back({miner, piece.shards, round_.finished - own.assignment.finished_rounds, std::move(own.update)});
+    return outcome;
   }
   if (outcome == WorkOutcome::counted) {
     if (piece.copies.empty()) piece.finished_rounds = own.assignment.finished_rounds;
@@ -211,13 +217,15 @@ void InFlightWork::serialize(Archive& archive) {
 void InFlightWork::fill(RoundState& round, const BlockRunner& runner) {
   complete_updates(runner);
   enter_ended(round);
-  std::vector<std::size_t> order(arrived_.size()), places(order.size());
-  std::iota(order.begin(), order.end(), std::size_t{0});
-  std::ranges::stable_sort(order, {}, [this](std::size_t index) { return arrived_[index].miner; });
+  std::vector<KeyedIndex> order(arrived_.size());
+  for (std::uint32_t index = 0; index < order.size(); ++index) order[index] = {arrived_[index].miner, index};
+  radix_sort(order);
+  std::vector<std::size_t> places(order.size());
   round.plan.clear();
   round.updates.resize(arrived_.size());
   double mean = 0, most = 0;
-  for (const std::size_t index : order) {
+  for (const KeyedIndex& next : order) {
+    const std::size_t index = next.index;
     const Arrived& arrived = arrived_[index];
     if (round.plan.size() > 0 && round.plan.miner.back() == arrived.miner) round.one_update_per_miner = false;
     places[index] = round.plan.size();

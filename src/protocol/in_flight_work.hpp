@@ -45,6 +45,13 @@ class InFlightWork {
   [[nodiscard]] const Assignment& of(MinerIndex miner) const { return miners_[miner].assignment; }
   [[nodiscard]] bool is_idle(MinerIndex miner) const { return miners_[miner].is_idle; }
   [[nodiscard]] bool all_are_idle() const { return busy_ == 0; }
+  [[gnu::always_inline]] void prefetch(MinerIndex miner) const {
+    const Miner& own = miners_[miner];
+    __builtin_prefetch(&own);
+    __builtin_prefetch(&own.assignment.open);
+    __builtin_prefetch(&own.update);
+    __builtin_prefetch(&own.is_idle);
+  }
   /// The time limit for the response to an assignment doubles after each consecutive timeout, up to "longest_retry".
   /// Otherwise, assignments that are sent again and again could fill a slow link, and none would ever arrive in time.
   [[nodiscard]] Duration time_limit(MinerIndex miner, Duration deadline) const;

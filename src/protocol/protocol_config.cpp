@@ -69,6 +69,10 @@ const config::ObjectDescription& AsynchronousConfig::description() {
                  "An update is discarded as late if more rounds than this have ended since its assignment was sent. "
                  "Default: no limit.",
                  {.range = config::between(0, 1e9)})
+          .field("reallocate_after", &AsynchronousConfig::reallocate_after,
+                 "Reputations, and miners that leave or come back, change the division of the work only after this "
+                 "share of its assignments has ended. It makes large runs much faster. Default: at once.",
+                 {.dimension = Dimension::share, .range = config::between(0, 1)})
           .field("buffer", &AsynchronousConfig::buffer,
                  "Number of updates that change the model together; they form a round.",
                  {.range = config::between(1, 1e9)});

@@ -50,13 +50,14 @@ def memory_bound(program: str, config: Config) -> float:
     return 1e9 * float(found[1])
 
 
-def print_row(program: str, name: str, sizes: list[int], limit_s: int) -> bool:
+def print_row(program: str, name: str, sizes: list[int], limit_s: int, repetitions: int) -> bool:
     """Returns whether the design has met the goals. Those of time and bytes per miner hold only for linear designs."""
     costs: list[Cost] = []
     for size in sizes:
-        costs.append(measure(program, design(name, size), limit_s=limit_s))
+        runs = [measure(program, design(name, size), limit_s=limit_s) for _ in range(repetitions)]
+        costs.append(min(runs, key=lambda cost: (cost.status == 0, cost.cpu_s)))
         if costs[-1].status != 0:
-            print(f"| {name} | status {costs[-1].status} with {size:,} miners {costs[-1].text.strip()} | | | |")
+            print(f"| {name} | status {costs[-1].status} with {size:,} miners {costs[-1].text.strip()} | | | | |")
             return False
     times = " / ".join(f"{cost.cpu_s:.2f}" for cost in costs)
     growth = costs[-1].cpu_s / costs[-2].cpu_s
@@ -64,7 +65,8 @@ def print_row(program: str, name: str, sizes: list[int], limit_s: int) -> bool:
     used = (costs[-1].peak_bytes - costs[-2].peak_bytes) / added
     bounds = [memory_bound(program, design(name, size)) for size in sizes[-2:]]
     allowed = (bounds[1] - bounds[0]) / added
-    print(f"| {name} | {times} | {growth:.0f} | {used:,.0f} | {allowed:,.0f} |", flush=True)
+    of_bound = costs[-1].peak_bytes / bounds[-1]
+    print(f"| {name} | {times} | {growth:.0f} | {used:,.0f} | {allowed:,.0f} | {of_bound:.2f} |", flush=True)
     is_linear = growth <= MOST_GROWTH / 10 * sizes[-1] / sizes[-2] and used <= MOST_BYTES_PER_MINER
     return used <= allowed and (is_linear or name in QUADRATIC)
 
@@ -75,6 +77,7 @@ def main() -> int:
     parser.add_argument("patterns", nargs="*", help="names of designs, such as 'async*'; default: all linear ones")
     parser.add_argument("--sizes", default="10000,100000", help="two or more numbers of miners")
     parser.add_argument("--limit", type=int, default=600, help="seconds of CPU time for one run")
+    parser.add_argument("--repetitions", type=int, default=1, help="of each run; the fastest counts")
     options = parser.parse_args()
     sizes = [int(size) for size in options.sizes.split(",")]
     if len(sizes) < 2:
@@ -82,9 +85,13 @@ def main() -> int:
     names = [name for pattern in options.patterns for name in fnmatch.filter(LINEAR | QUADRATIC, pattern)]
     if options.patterns and not names:
         parser.error(f"no design has such a name; expected one of {', '.join(LINEAR | QUADRATIC)}")
-    print("| design | CPU s | growth of the last step | bytes per miner | their bound |")
-    print("| --- | --- | ---: | ---: | ---: |")
-    missed = [name for name in names or LINEAR if not print_row(options.program, name, sizes, options.limit)]
+    print("| design | CPU s | growth of the last step | bytes per miner | their bound | peak / bound |")
+    print("| --- | --- | ---: | ---: | ---: | ---: |")
+    missed = [
+        name
+        for name in names or LINEAR
+        if not print_row(options.program, name, sizes, options.limit, options.repetitions)
+    ]
     if missed:
         print("\nThese miss a goal:", ", ".join(missed))
     return 1 if missed else 0

@@ -100,6 +100,9 @@ YUMA = validators("yuma") | {"incentives": {"reward": "consensus"}}
 EACH_UPDATE = asynchronous(lambda _: 1)
 BUFFER_100 = asynchronous(lambda _: 100)
 BUFFER_TENTH = asynchronous(lambda miners: miners // 10)
+KEPT_PLANS = protocol(asynchronous={"reallocate_after": "10 %"})
+DOWNTIME = {"incentives": {"slashing": {"downtime": 0.01}}}
+AUDITED = protocol(verification="audit", reputation={})
 DELEGATORS = [{"to": "miners", "commission": 0.1, "delegators": [{"count": 3, "stake": 10}]}]
 
 LINEAR: dict[str, list[Change]] = {
@@ -127,6 +130,16 @@ LINEAR: dict[str, list[Change]] = {
     "async-buffer-tenth": [shards, BUFFER_TENTH],
     "async-churn": [shards, BUFFER_100, churn("crash")],
     "async-uplinks": [shards, BUFFER_TENTH, UPLINKS],
+    "async-leave-kept": [shards, BUFFER_100, churn("leave"), KEPT_PLANS],
+    "async-reputation-kept": [shards, BUFFER_100, attackers("free_rider"), AUDITED, KEPT_PLANS],
+    "async-measured-speed": [shards, BUFFER_100, {"allocation": {"type": "systematic", "speed": "measured"}}],
+    "async-no-offence": [shards, BUFFER_100, protocol(deadline="1 h"), DOWNTIME],
+    "async-yuma-epochs": [
+        shards,
+        BUFFER_100,
+        YUMA,
+        lambda miners: {"consensus": {"type": "yuma", "rounds_per_epoch": miners // 100}},
+    ],
     "async-learn": [learning, BUFFER_100, CENTRAL_DATA, {"task": RARE_SCORES}],
     "dispatch": [shards, DISPATCH],
     "dispatch-backups": [shards, protocol(dispatch={"backups": 1})],
@@ -157,6 +170,12 @@ LINEAR: dict[str, list[Change]] = {
     "learn-quality-pay": [learning, {"incentives": {"reward": "work_times_quality"}}],
     "learn-shapley": [learning, {"incentives": {"reward": "contribution"}}],
     "learn-private": [learning, {"privacy": {"unit": "record", "clip": 1, "budget": 3, "delta": 1e-8}}],
+    "learn-private-miners": [
+        learning,
+        {"task": {"training": {"type": "federated_averaging", "clients_per_round": "10 %"}}},
+        {"task": {"training": {"client_sampling": "poisson"}}},
+        {"privacy": {"unit": "miner", "clip": 1, "noise_multiplier": 1, "noise_by": "coordinator", "delta": 1e-8}},
+    ],
     "learn-secure": [learning, {"privacy": {"unit": "miner", "clip": 1, "secure_aggregation": {}}}],
     "learn-trimmed-mean": [learning, attackers("sign_flip"), {"aggregation": "trimmed_mean"}],
     "learn-geometric-median": [learning, attackers("sign_flip"), {"aggregation": "geometric_median"}],
@@ -172,7 +191,8 @@ QUADRATIC: dict[str, list[Change]] = {
     "learn-dense-clients": [learning, clients()],
     "async-scores": [learning, EACH_UPDATE],
     "async-leave": [shards, BUFFER_100, churn("leave")],
-    "async-reputation": [shards, BUFFER_100, attackers("free_rider"), protocol(verification="audit", reputation={})],
+    "async-reputation": [shards, BUFFER_100, attackers("free_rider"), AUDITED],
+    "async-slashing": [shards, BUFFER_100, churn("crash"), DOWNTIME],
     "async-yuma": [shards, BUFFER_100, YUMA],
 }
 

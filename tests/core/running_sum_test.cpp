@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/running_sum.hpp"
 
+#include "stakemine/core/random.hpp"
+
+#include "core/repeated_sum.hpp"
+
+#include <cmath>
 #include <limits>
 
 #include <gtest/gtest.h>
@@ -40,6 +45,23 @@ TEST(RunningSum, ContinuesFromSavedState) {
   in(again);
   again.add(-1e16);
   EXPECT_EQ(again.value(), 2.0);
+}
+
+TEST(RepeatedSum, HasTheBitsOfALoop) {
+  KeyedRandom random{1, Purpose::test};
+  // Numbers with few bits give many ties.
+  const auto draw = [&] {
+    const std::uint64_t bits = random.below(std::uint64_t{2} << random.below(53));
+    return std::ldexp(static_cast<double>(bits), -static_cast<int>(random.below(56)));
+  };
+  for (int trial = 0; trial < 20'000; ++trial) {
+    const double first = draw(), term = draw();
+    const std::uint64_t times = random.below(std::uint64_t{2} << random.below(12));
+    double sum = first;
+    for (std::uint64_t i = 0; i < times; ++i) sum += term;
+    ASSERT_EQ(add_repeatedly(first, term, times), sum) << first << " + " << times << " * " << term;
+  }
+  EXPECT_EQ(add_repeatedly(0, 1, std::uint64_t{1} << 60), 0x1p53);
 }
 
 }  // namespace

@@ -95,7 +95,61 @@ class FewWorkers(unittest.TestCase):
                 self.assertAlmostEqual(float(row["reward"]), pay[miner], delta=40)
 
 
+class KeptPlans(unittest.TestCase):
+    """Each of ten equal miners needs about a second for its nine shards."""
+
+    def history(self, share: float | None, away: int, until: float) -> list[tuple[float, int, int]]:
+        absence = {"type": "window", "from": 0, "until": until, "effect": "leave", "groups": ["away"]}
+        groups = [{"name": "away", "count": away, "speed": 9}, {"name": "here", "count": 10 - away, "speed": 9}]
+        config = {
+            "rounds": 60,
+            "task": {"type": "synthetic", "shards_per_miner": 9, "shard_work": 1},
+            "miners": [group for group in groups if group["count"]],
+            "allocation": "webster",
+            "protocol": {"mode": "asynchronous", "deadline": 2, "asynchronous": {}},
+            "faults": {"churn": [absence | ({"from": 0.5} if away == 10 else {})]},
+        }
+        if share is not None:
+            config["protocol"]["asynchronous"]["reallocate_after"] = share
+        rows = run_tables(PROGRAM, config)["history"]
+        return sorted((float(row["sent_s"]), int(row["miner"]), int(row["shards"])) for row in rows)
+
+    def test_a_miner_that_comes_back_waits_for_the_share(self):
+        at_once, kept = self.history(None, 1, 0.5), self.history(0.5, 1, 0.5)
+        self.assertEqual(self.history(0, 1, 0.5), at_once)
+        self.assertEqual([shards for _, _, shards in at_once].count(10), 9)
+        self.assertIn((0.5, 0, 9), at_once)
+        # Five of the nine begin again on the old plan, and the absent one begins with the last of them.
+        on_old_plan = [sent for sent, _, shards in kept if shards == 10]
+        self.assertEqual(len(on_old_plan), 9 + 5)
+        self.assertEqual(next(sent for sent, miner, _ in kept if miner == 0), on_old_plan[-1])
+
+    def test_the_run_goes_on_after_all_have_left(self):
+        self.assertEqual(self.history(1, 10, 30)[10:20], [(30, miner, 9) for miner in range(10)])
+
+    def test_quotas_cover_all_rounds_of_a_plan(self):
+        for name in ("async-measured-speed", "async-reputation-kept"):
+            config = merged(design(name, 200), {"rounds": 500, "protocol": {"asynchronous": {"buffer": 1}}})
+            tables = run_tables(PROGRAM, config, ())
+            shards = sum(float(row["shards"]) for row in tables["rounds"])
+            self.assertAlmostEqual(sum(float(row["quota"]) for row in tables["miners"]), shards, delta=1e-6)
+
+
 class Memory(unittest.TestCase):
+    def test_validators_have_no_bonds_for_each_other(self):
+        config = design("yuma", 50) | {"rounds": 2}
+        few, many = (config | {"validators": [{"count": count}]} for count in (10, 5000))
+        costs = [measure(PROGRAM, each, "--set", "/runtime/memory_limit=60 MB") for each in (few, many)]
+        self.assertEqual([cost.status for cost in costs], [0, 0])
+        self.assertLess(costs[1].peak_bytes - costs[0].peak_bytes, 60e6)
+
+    def test_the_timers_of_a_long_deadline_count(self):
+        config = design("async-buffer-100", 100) | {"rounds": 10**5, "stop_when": "participants > 0"}
+        for deadline, status in (("20 s", 0), ("10 h", 2)):
+            flags = ["--set", f"/protocol/deadline={deadline}", "--set", "/runtime/memory_limit=200 MB"]
+            cost = measure(PROGRAM, config, *flags)
+            self.assertEqual((cost.status, "keeps a timer" in cost.text), (status, status == 2), cost.text)
+
     def test_the_bound_grows_at_least_as_fast_as_the_peak(self):
         names = "uplinks graph-shared ring-regions async-churn async-uplinks dispatch-uplinks reassign-uplinks"
         for name in names.split():
@@ -151,6 +205,7 @@ class SlowRuns(unittest.TestCase):
             ("learn-krum", 7000, "/aggregation: it compares all pairs"),
             ("async-scores", 10_000, "/task/evaluation/every: few miners work"),
             ("async-reputation", 100_000, "/protocol/reputation: it changes the allocation"),
+            ("async-leave", 100_000, "/protocol/asynchronous/reallocate_after"),
             ("async-yuma", 100_000, "/consensus: each validator"),
         ):
             with self.subTest(name):

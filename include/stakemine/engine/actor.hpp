@@ -109,6 +109,8 @@ class ActorGroup {
   /// Called for the actor (context.self()) whose scatter request has ended. A response that arrives after the deadline
   /// goes to receive() like any other message.
   virtual void on_gathered(const Responses& responses, Context& context) { answered(responses, context); }
+  /// Optional and only for speed: receive() will get this message later. It must have no effect but on the caches.
+  virtual void prefetch_for(const Message&) const noexcept {}
 
   // Deprecated: groups for 0.1.0 override these instead of guarantee(), receive_requests() and on_gathered().
   [[nodiscard]] virtual Guarantee conduct() const { return Guarantee::none; }

@@ -108,7 +108,8 @@ class Assigner {
   void reweigh(const Standing& standing, Round round);
   /// Adds the quotas of a round whose allocation was changed by absences, speeds or reputations. Call it before
   /// reweigh(), with the absences of that round. \param weights [n] by which its shards were divided. O(n).
-  void count_quotas(Round round, std::span<const std::uint64_t> weights);
+  /// \param rounds so many, from this one on, had that allocation.
+  void count_quotas(Round round, std::span<const std::uint64_t> weights, Round rounds = 1);
   /// Counts a round in which no work was divided.
   void skip_quotas(Round round);
   /// Whether every round so far had the same quotas.

@@ -40,6 +40,7 @@ class AsynchronousCoordinator final : public engine::ActorGroup {
   void start(engine::Context& context) override;
   /// Handles an update that arrives, the timeout of an assignment, or a timer of the coordinator.
   void receive(const engine::Message& message, engine::Context& context) override;
+  void prefetch_for(const engine::Message& message) const noexcept override;
 
   /// The actors of the miners.
   [[nodiscard]] engine::ActorGroup& miners();

@@ -42,6 +42,8 @@ struct AsynchronousConfig {
   double grace_s = 0;  ///< ≥ 0: miners whose updates arrive within this time of the first one begin again together
   std::optional<double> longest_retry_s{};  ///< the time limit of a repeated assignment doubles only up to this
   std::optional<std::uint64_t> max_staleness{};  ///< in rounds; an older update is discarded as late
+  /// In [0, 1]: reputations, leaves and returns change a plan only after this share of its assignments has ended.
+  std::optional<double> reallocate_after{};
   static const config::ObjectDescription& description();
 };
 

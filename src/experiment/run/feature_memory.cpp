@@ -1,15 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/run/feature_memory.hpp"
 
+#include "stakemine/core/error.hpp"
+#include "stakemine/experiment/memory.hpp"
 #include "stakemine/network/regions.hpp"
 
+#include "experiment/run/network_run.hpp"
 #include "experiment/run/streaming.hpp"
 #include "network/whole_graph.hpp"
 
 #include <algorithm>
 
+#include <fmt/core.h>
+
 namespace stakemine::experiment {
 namespace {
+
+constexpr double kTimerBytes = 250;
 
 struct RouteShape {
   double links = 0;  // that the longest route shares; 0 in a star
@@ -35,12 +42,16 @@ RouteShape route_shape(const ExperimentConfig& config) {
   return {};
 }
 
+double asynchronous_updates(const ExperimentConfig& config) {
+  const auto buffer = static_cast<double>(config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{}).buffer);
+  return buffer * static_cast<double>(config.rounds);
+}
+
 // An asynchronous assignment keeps its timer until the deadline, even if it has ended long before.
 double timers_per_miner(const ExperimentConfig& config) {
   constexpr double kUpdatesWithinDeadline = 20;
   if (!config.protocol.is_asynchronous() || !config.protocol.deadline_s) return 0;
-  const auto buffer = static_cast<double>(config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{}).buffer);
-  const double updates = buffer * static_cast<double>(config.rounds) / static_cast<double>(config.miner_count());
+  const double updates = asynchronous_updates(config) / static_cast<double>(config.miner_count());
   return 1 + std::min(updates, kUpdatesWithinDeadline);
 }
 
@@ -48,7 +59,7 @@ double timers_per_miner(const ExperimentConfig& config) {
 
 double feature_bytes_per_miner(const ExperimentConfig& config) {
   const protocol::ProtocolConfig& protocol = config.protocol;
-  double bytes = 250 * timers_per_miner(config);
+  double bytes = kTimerBytes * timers_per_miner(config);
   if (const RouteShape routes = route_shape(config); routes.links > 0) {
     bytes += 700 + 100 * routes.links;
     const bool has_single_transfers = protocol.is_asynchronous() || protocol.dispatch || routes.couples_directions;
@@ -68,6 +79,24 @@ double feature_bytes_per_miner(const ExperimentConfig& config) {
   for (const ValidatorGroupConfig& group : config.validators)
     if (!group.sample) bytes += 32 * static_cast<double>(group.count);
   return bytes + 500;
+}
+
+void check_timers(const Network& network) {
+  const ExperimentConfig& config = network.config;
+  const double miners = network.population.size(), counted = miners * timers_per_miner(config);
+  if (counted == 0 || !config.runtime.memory_limit_bytes) return;
+  double round_trips = 0;
+  for (MinerIndex miner = 0; miner < network.population.size(); ++miner)
+    round_trips += *config.protocol.deadline_s / std::max(1e-9, 2 * network.population.latency_s[miner]);
+  const double timers = std::min(round_trips, asynchronous_updates(config));
+  if (timers <= counted) return;
+  double bytes = kTimerBytes * (miners + timers - counted);
+  for (const tasks::MemoryNeed& need : memory_needs(config, network.task->needs())) bytes += need.bytes;
+  if (bytes <= *config.runtime.memory_limit_bytes) return;
+  throw UserError(fmt::format(
+      "{}: /protocol/deadline: each assignment keeps a timer for so long, so the run may need {:.3g} GB of memory, and "
+      "{:.3g} GB may be used; shorten the deadline, run fewer rounds, or raise /runtime/memory_limit",
+      config.file, bytes / 1e9, *config.runtime.memory_limit_bytes / 1e9));
 }
 
 }  // namespace stakemine::experiment

@@ -9,4 +9,9 @@ namespace stakemine::experiment {
 /// The sum over the features of the config that keep something for every miner.
 [[nodiscard]] double feature_bytes_per_miner(const ExperimentConfig& config);
 
+struct Network;
+/// That sum allows for a usual number of timers. This counts as many as the latencies allow, if there is a
+/// `memory_limit`. \throws UserError if they may not fit.
+void check_timers(const Network& network);
+
 }  // namespace stakemine::experiment

@@ -19,6 +19,7 @@
 #include "experiment/run/compared_updates.hpp"
 #include "experiment/run/coordinator_machine.hpp"
 #include "experiment/run/faulty_network.hpp"
+#include "experiment/run/feature_memory.hpp"
 #include "experiment/run/joining_run.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/run/own_work_run.hpp"
@@ -144,6 +145,7 @@ Parts build_parts(const Network& network, const SimulateOptions& options) {
   if (options.inputs != nullptr) options.inputs->check_unchanged();
   check_joining(network, *options.ranks);
   check_chunks(config, network.population, *parts.workload);
+  check_timers(network);
   check_compared_updates(network, *parts.workload);
   check_workload(config, *network.reward, parts.verification.get(), *parts.workload);
   parts.validators = choose_evaluations(config, *parts.workload, network.population.validators);

@@ -69,9 +69,9 @@ class SlowParts {
     const auto validators = static_cast<double>(config_.validator_count());
     const auto ratings = config_.consensus ? config_.consensus.make()->ratings() : std::nullopt;
     if (!ratings) return;
-    const double steps = validators * (miners_ + validators) * rounds_ / static_cast<double>(ratings->rounds_per_epoch);
+    const double steps = validators * miners_ * rounds_ / static_cast<double>(ratings->rounds_per_epoch);
     if (steps >= kManyCostlySteps && (validators >= kFewestNodes || kMinersPerWorker * updates_ <= miners_))
-      add("/consensus", "each validator has a rating and a bond for each node in each epoch", steps, "of them",
+      add("/consensus", "each validator has a rating and a bond for each miner in each epoch", steps, "of them",
           "use fewer validators, or longer epochs");
   }
 
@@ -131,17 +131,26 @@ class SlowParts {
       return group.behavior.make()->intermittence() != nullptr;
     };
     const std::string_view larger = is_asynchronous ? "use a larger buffer and fewer rounds" : "use fewer rounds";
+    // An asynchronous plan serves many rounds, unless clients are drawn for it.
+    const bool keeps_plans = is_asynchronous && !task_->clients();
+    const auto& asynchronous = config_.protocol.asynchronous;
+    const double kept_share = asynchronous ? asynchronous->reallocate_after.value_or(0) : 0;
+    const bool plans_often = !keeps_plans || kept_share * kManyCheapSteps <= updates_ * rounds_;
+    constexpr std::string_view kKeepPlans = R"(set /protocol/asynchronous/reallocate_after to "10 %")";
+    const bool is_rated = reward->reads() == incentive::Evidence::consensus;  // See check_validators().
     const Cause causes[] = {
-        {reputation && std::ranges::count(reputation->applies_to, protocol::AppliesTo::allocation) > 0,
-         "/protocol/reputation", "changes the allocation", R"(take "allocation" out of its applies_to)"},
-        {std::ranges::any_of(config_.faults.churn, leaves), "/faults/churn", "changes who is present",
-         R"(use the effect "crash")"},
-        {config_.allocation_or_default().speed != stake::SpeedSource::none, "/allocation/speed", "changes the quotas",
-         larger},
+        {plans_often && reputation && std::ranges::count(reputation->applies_to, protocol::AppliesTo::allocation) > 0,
+         "/protocol/reputation", "changes the allocation",
+         keeps_plans ? kKeepPlans : R"(take "allocation" out of its applies_to)"},
+        {plans_often && std::ranges::any_of(config_.faults.churn, leaves), "/faults/churn", "changes who is present",
+         keeps_plans ? kKeepPlans : R"(use the effect "crash")"},
+        {!keeps_plans && config_.allocation_or_default().speed != stake::SpeedSource::none, "/allocation/speed",
+         "changes the quotas", larger},
         {task_->clients() && !task_->miners_hold_data(), "/task/placement", "divides the rows anew",
          "let the miners hold the data"},
         {config_.privacy.has_value() && !is_asynchronous, "/privacy", "keeps an account for each miner", larger},
-        {reward->reads() != incentive::Evidence::work, "/incentives/reward", "is not by work alone", larger},
+        {reward->reads() != incentive::Evidence::work && !is_rated, "/incentives/reward", "is not by work alone",
+         larger},
         {pay.slashing || !pay.delegation.empty() ||
              (!is_asynchronous && (pay.compound || pay.vesting_epochs > 0 || pay.rounds_per_epoch.value_or(1) > 1)),
          "/incentives", "can change any account", larger},

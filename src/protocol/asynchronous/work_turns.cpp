@@ -19,14 +19,18 @@ WorkTurns::WorkTurns(const RunParts& parts)
     : parts_(parts),
       draws_clients_(draws_some_clients(parts)),
       are_drawn_(draws_clients_ ||
-                 (parts.workload.shards_of_miners().empty() && parts.setup.apportionment->is_random())) {}
+                 (parts.workload.shards_of_miners().empty() && parts.setup.apportionment->is_random())),
+      entries_(parts.population.size()) {}
 
-void WorkTurns::begin(WorkPlan plan, Round draw) {
+void WorkTurns::begin(const WorkPlan& plan, Round draw) {
   constexpr double kOneShard = 1 - 1e-9;
-  plan_ = std::move(plan);
-  standing_.assign(plan_.size(), Standing::steady);
+  for (const MinerIndex miner : planned_) entries_[miner] = {};
+  planned_ = plan.miner;
+  for (std::size_t index = 0; index < plan.size(); ++index)
+    entries_[plan.miner[index]] = {plan.shards[index], Standing::steady};
   line_.clear();
-  turns_ = given_ = 0;
+  turns_ = given_ = ended_ = 0;
+  is_outdated_ = false;
   if (!are_drawn_) return;
   const auto changed = parts_.presence.changed_weights();
   const auto weights = changed.empty() ? parts_.assigner.weights() : changed;
@@ -34,10 +38,9 @@ void WorkTurns::begin(WorkPlan plan, Round draw) {
   if (!draws_clients_)
     for (const std::uint64_t weight : weights) weight_of_shard += static_cast<double>(weight);
   weight_of_shard /= static_cast<double>(parts_.workload.shards());
-  for (std::size_t index = 0; index < plan_.size(); ++index) {
-    const MinerIndex miner = plan_.miner[index];
+  for (const MinerIndex miner : planned_) {
     if (!draws_clients_ && static_cast<double>(weights[miner]) >= kOneShard * weight_of_shard) continue;
-    standing_[index] = Standing::waiting;
+    entries_[miner].standing = Standing::waiting;
     line_.push_back(miner);
   }
   turns_ = line_.size();
@@ -45,16 +48,18 @@ void WorkTurns::begin(WorkPlan plan, Round draw) {
   std::ranges::sort(line_, {}, [seed](MinerIndex miner) { return tie_rank(seed, miner); });
 }
 
-std::optional<std::size_t> WorkTurns::index_of(MinerIndex miner) const {
-  const auto found = std::ranges::lower_bound(plan_.miner, miner);
-  if (found == plan_.miner.end() || *found != miner) return std::nullopt;
-  return static_cast<std::size_t>(found - plan_.miner.begin());
+bool WorkTurns::ask_for_plan() {
+  const auto& config = parts_.setup.protocol.asynchronous;
+  const double share = config ? config->reallocate_after.value_or(0) : 0;
+  is_outdated_ = static_cast<double>(ended_) < share * static_cast<double>(planned_.size());
+  return !is_outdated_;
 }
 
 std::vector<MinerIndex> WorkTurns::steady_miners() const {
   std::vector<MinerIndex> miners;
-  for (std::size_t index = 0; index < plan_.size(); ++index)
-    if (standing_[index] == Standing::steady) miners.push_back(plan_.miner[index]);
+  miners.reserve(planned_.size() - turns_);
+  for (const MinerIndex miner : planned_)
+    if (entries_[miner].standing == Standing::steady) miners.push_back(miner);
   return miners;
 }
 
@@ -66,16 +71,16 @@ std::optional<MinerIndex> WorkTurns::call_next() {
 }
 
 std::optional<WorkTurns::Offer> WorkTurns::take(MinerIndex miner) {
-  const std::optional<std::size_t> index = index_of(miner);
-  if (!index || standing_[*index] == Standing::served) return std::nullopt;
-  const bool is_turn = standing_[*index] == Standing::waiting;
+  Entry& entry = entries_[miner];
+  if (entry.standing == Standing::unplanned || entry.standing == Standing::served) return std::nullopt;
+  const bool is_turn = entry.standing == Standing::waiting;
   if (is_turn) {
     if (!has_free_turn()) return std::nullopt;
-    standing_[*index] = Standing::served;
+    entry.standing = Standing::served;
     ++in_turn_;
   }
   ++given_;
-  return Offer{plan_.shards[*index], is_turn};
+  return Offer{entry.shards, is_turn};
 }
 
 }  // namespace stakemine::protocol

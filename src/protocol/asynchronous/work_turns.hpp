@@ -21,10 +21,13 @@ class WorkTurns {
   /// Whether plans differ by chance, and not only by stakes and absences.
   [[nodiscard]] bool are_drawn() const { return are_drawn_; }
   /// \param plan has each miner at most once, ascending. \param draw its number.
-  void begin(WorkPlan plan, Round draw);
+  void begin(const WorkPlan& plan, Round draw);
   /// Whether it has given as many assignments as it has miners, so that another one should be drawn.
-  [[nodiscard]] bool is_used_up() const { return are_drawn_ && given_ >= plan_.size() && plan_.size() > 0; }
-  [[nodiscard]] bool is_planned(MinerIndex miner) const { return index_of(miner).has_value(); }
+  [[nodiscard]] bool is_used_up() const { return are_drawn_ && given_ >= planned_.size() && !planned_.empty(); }
+  /// Returns whether `reallocate_after` allows the next plan now. If not, this one is outdated from here on.
+  [[nodiscard]] bool ask_for_plan();
+  [[nodiscard]] bool is_outdated() const { return is_outdated_; }
+  [[nodiscard]] bool is_planned(MinerIndex miner) const { return entries_[miner].standing != Standing::unplanned; }
   [[nodiscard]] std::vector<MinerIndex> steady_miners() const;
   [[nodiscard]] bool has_free_turn() const { return in_turn_ < turns_; }
   /// The next miner in line for a turn; nothing if all have been called.
@@ -37,19 +40,32 @@ class WorkTurns {
   /// Returns the work of a miner that is idle; nothing if it has to wait.
   [[nodiscard]] std::optional<Offer> take(MinerIndex miner);
   void end_turn() { --in_turn_; }
+  void end_assignment() { ++ended_; }
+  [[gnu::always_inline]] void prefetch(MinerIndex miner) const {
+    __builtin_prefetch(&entries_[miner].shards);
+    __builtin_prefetch(&entries_[miner].standing);
+  }
 
-  void serialize(Archive& archive) { archive(plan_, standing_, line_, turns_, in_turn_, given_); }
+  void serialize(Archive& archive) {
+    archive(planned_, entries_, line_, turns_, in_turn_, given_, ended_, is_outdated_);
+  }
 
  private:
-  enum class Standing : std::uint8_t { steady, waiting, served };
-  [[nodiscard]] std::optional<std::size_t> index_of(MinerIndex miner) const;
+  // It is so wide that an entry has no padding, and all can be saved in one piece.
+  enum class Standing : std::uint64_t { unplanned, steady, waiting, served };
+  struct Entry {
+    ShardRange shards{};
+    Standing standing = Standing::unplanned;
+  };
 
   const RunParts& parts_;
   bool draws_clients_, are_drawn_;
-  WorkPlan plan_;
-  std::vector<Standing> standing_;  // [plan]
-  std::vector<MinerIndex> line_;    // the last one is next
-  std::size_t turns_ = 0, in_turn_ = 0, given_ = 0;
+  std::vector<MinerIndex> planned_;
+  std::vector<Entry> entries_;    // [miners]
+  std::vector<MinerIndex> line_;  // the last one is next
+  std::size_t turns_ = 0, in_turn_ = 0;
+  std::size_t given_ = 0, ended_ = 0;  // assignments since the plan was made
+  bool is_outdated_ = false;
 };
 
 }  // namespace stakemine::protocol

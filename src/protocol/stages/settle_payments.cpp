@@ -30,6 +30,7 @@ void write_fairness(MetricRow& metrics, const std::string& quantity, std::span<c
 SettlePayments::SettlePayments(RunParts& parts) : parts_(parts), miners_(parts.population.size()), offences_(parts) {}
 
 void SettlePayments::serialize(Archive& archive) {
+  parts_.presence.count_quotas();
   parts_.payroll.serialize(archive);
   parts_.assigner.serialize(archive, archive.reads() ? parts_.presence.standing() : Assigner::Standing{});
   if (parts_.downtime) archive(*parts_.downtime);
@@ -59,10 +60,11 @@ std::optional<Request> SettlePayments::begin(RoundState& round, engine::Context&
   settled.offenders = judged.offenders;
   settled.newcomers = round.new_identities;
   if (parts_.leadership) settled.void_rounds = parts_.leadership->void_in_epoch;
-  parts_.presence.count_quotas(round.number);
+  parts_.presence.end_round(round.number);
   if (!parts_.presence.somebody_is_admitted()) ++rounds_in_jail_;
   payroll.settle(settled);
   if (changes_work) clear_paid_work(round);
+  if (payroll.stake_version() != version || !parts_.setup.protocol.is_asynchronous()) parts_.presence.count_quotas();
   if (payroll.stake_version() != version) parts_.assigner.reweigh(parts_.presence.standing(), round.number);
   if (!parts_.presence.somebody_is_admitted() && !some_miner_is_jailed(round.number + 1)) {
     round.ends_run = true;
@@ -115,6 +117,7 @@ void SettlePayments::record_fairness(RoundRecord& record) const {
 }
 
 void SettlePayments::report(const RoundState& round, RunOutcome& outcome) const {
+  parts_.presence.count_quotas();
   parts_.payroll.close_window(payroll_round(round.finished));
   outcome.rounds_in_jail = rounds_in_jail_;
   const incentive::Payroll& payroll = parts_.payroll;

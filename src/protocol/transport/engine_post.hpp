@@ -32,6 +32,7 @@ class EnginePost final : public Post, public engine::ActorGroup {
 
   void start(engine::Context& context) override;
   void receive(const engine::Message& message, engine::Context& context) override;
+  void prefetch_for(const engine::Message& message) const noexcept override { coordinator_.prefetch_for(message); }
 
  private:
   void serve(const engine::Message& message);

@@ -7,13 +7,13 @@ namespace stakemine::protocol {
 
 std::vector<MinerIndex> Downtime::end_epoch() {
   std::vector<MinerIndex> down;
-  for (MinerIndex miner = 0; miner < missed_.size(); ++miner) {
-    if (missed_[miner] == 0) continue;
+  for (const MinerIndex miner : asked_) {
     if (static_cast<double>(missed_[miner]) / static_cast<double>(assigned_[miner]) > missed_share_)
       down.push_back(miner);
+    assigned_[miner] = missed_[miner] = 0;
   }
-  std::ranges::fill(assigned_, 0);
-  std::ranges::fill(missed_, 0);
+  asked_.clear();
+  std::sort(down.begin(), down.end());
   return down;
 }
 

@@ -16,7 +16,10 @@ class Downtime {
   /// \param missed_share the largest share of its shards that a miner may miss.
   Downtime(MinerIndex miners, double missed_share) : missed_share_(missed_share), assigned_(miners), missed_(miners) {}
 
-  void count_asked(MinerIndex miner, std::uint64_t shards) { assigned_[miner] += shards; }
+  void count_asked(MinerIndex miner, std::uint64_t shards) {
+    if (assigned_[miner] == 0 && shards > 0) asked_.push_back(miner);
+    assigned_[miner] += shards;
+  }
   /// Counts some of those shards as missed (AssignmentRecord::is_missed).
   void count_missed(MinerIndex miner, std::uint64_t shards) { missed_[miner] += shards; }
   /// Asynchronous: whether the miner has missed its last assignment. The next time limit may be many epochs away.
@@ -24,17 +27,18 @@ class Downtime {
     silent_.resize(missed_.size());
     silent_[miner] = is_silent ? 1 : 0;
   }
-  /// Returns the silent miners of which no assignment has ended in this epoch.
+  /// Returns the silent miners of which no assignment has ended in this epoch. O(n).
   [[nodiscard]] std::vector<MinerIndex> still_silent() const;
-  /// Returns the miners that were down, ascending, and begins the next epoch.
+  /// Returns the miners that were down, ascending, and begins the next epoch. It visits only those that were asked.
   [[nodiscard]] std::vector<MinerIndex> end_epoch();
 
-  void serialize(Archive& archive) { archive(assigned_, missed_, silent_); }
+  void serialize(Archive& archive) { archive(assigned_, missed_, silent_, asked_); }
 
  private:
   double missed_share_;
   std::vector<std::uint64_t> assigned_, missed_;  // [miners] shards of this epoch
   std::vector<std::uint8_t> silent_;              // [miners]; empty in synchronous mode
+  std::vector<MinerIndex> asked_;                 // in this epoch
 };
 
 }  // namespace stakemine::protocol

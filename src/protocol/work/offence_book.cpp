@@ -59,7 +59,8 @@ void OffenceBook::count_misses(const RoundState& round) {
 void OffenceBook::judge_downtime(Round round, Judged& judged) {
   if (!parts_.downtime) return;
   // Such a miner earns nothing for its weight, but only a missed time limit is slashed.
-  for (const MinerIndex miner : parts_.downtime->still_silent()) judged.offenders.push_back(miner);
+  if (parts_.payroll.setup().rule->reads() == incentive::Evidence::weight)
+    for (const MinerIndex miner : parts_.downtime->still_silent()) judged.offenders.push_back(miner);
   for (const MinerIndex miner : parts_.downtime->end_epoch()) {
     // An asynchronous assignment may time out after its miner has gone to jail.
     if (parts_.setup.protocol.is_asynchronous() && !parts_.presence.is_admitted(miner)) continue;

@@ -4,6 +4,7 @@
 #include "core/tie_rank.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace stakemine::protocol {
 
@@ -98,6 +99,7 @@ void Presence::take_attendance(VirtualTime now) {
 
 void Presence::assign(const Occasion& occasion, WorkPlan& plan, Assignments& assignments) {
   Assigner& assigner = *setup_.assigner;
+  count_quotas();
   take_attendance(occasion.now);
   assigner.leave_out(absent_);
   weights_.clear();
@@ -116,8 +118,14 @@ void Presence::assign(const Occasion& occasion, WorkPlan& plan, Assignments& ass
   assigner.use_weights(plain);
 }
 
-void Presence::count_quotas(Round round) const {
-  if (const auto weights = changed_weights(); !weights.empty()) setup_.assigner->count_quotas(round, weights);
+void Presence::end_round(Round round) {
+  if (changed_weights().empty()) return;
+  if (round != first_uncounted_ + uncounted_) count_quotas();
+  if (uncounted_++ == 0) first_uncounted_ = round;
+}
+
+void Presence::count_quotas() {
+  if (uncounted_ > 0) setup_.assigner->count_quotas(first_uncounted_, changed_weights(), std::exchange(uncounted_, 0U));
 }
 
 void Presence::serialize(Archive& archive) {

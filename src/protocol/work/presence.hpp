@@ -120,8 +120,10 @@ class Presence {
     return changed_weights().empty() ? setup_.assigner->weights() : changed_weights();
   }
 
-  /// Counts the quotas of a round by its last assignment. Call it at its end, before stakes change.
-  void count_quotas(Round round) const;
+  /// Notes that a round has ended with the last assignment. O(1), as one assignment may serve many rounds.
+  void end_round(Round round);
+  /// Gives the quotas of those rounds to the assigner. Call it before that is reweighed, saved or read. O(n).
+  void count_quotas();
   /// As the last call of assign() found it.
   [[nodiscard]] const Attendance& attendance() const { return attendance_; }
   /// Saves or restores the last call of assign(), which an asynchronous run uses for several rounds.
@@ -133,6 +135,7 @@ class Presence {
 
   Setup setup_;
   Attendance attendance_;
+  Round first_uncounted_ = 0, uncounted_ = 0;  // rounds whose quotas the assigner lacks
   std::optional<network::Availability> outages_;
   std::vector<std::uint8_t> excluded_;  // [miners] empty unless a miner is excluded because it has lost its stake
   std::vector<std::uint8_t> absent_;    // [miners] empty unless some have left and others have not
