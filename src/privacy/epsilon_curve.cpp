@@ -3,44 +3,47 @@
 
 #include "stakemine/core/interruption.hpp"
 
+#include "privacy/epsilon_search.hpp"
+
 #include <algorithm>
 #include <array>
 #include <cmath>
 #include <cstddef>
 #include <functional>
 #include <numbers>
+#include <utility>
 
 namespace stakemine::privacy {
 namespace {
 
-using EpsilonOfRate = std::function<double(double)>;
+using EpsilonAtPlace = std::function<double(double)>;
 
 // The polynomial that meets a curve at Chebyshev points, in Newton's form.
 class CurvePiece {
  public:
   static constexpr std::size_t kPoints = 9;
 
-  CurvePiece(const EpsilonOfRate& curve, double low, double high) : low_(low), high_(high) {
+  CurvePiece(const EpsilonAtPlace& curve, double low, double high) : low_(low), high_(high) {
     for (std::size_t i = 0; i < kPoints; ++i) {
-      rates_[i] = point(static_cast<double>(i));
-      differences_[i] = curve(rates_[i]);
+      places_[i] = point(static_cast<double>(i));
+      differences_[i] = curve(places_[i]);
       for (std::size_t j = 0; j < i; ++j)
-        differences_[i] = (differences_[i] - differences_[j]) / (rates_[i] - rates_[j]);
+        differences_[i] = (differences_[i] - differences_[j]) / (places_[i] - places_[j]);
     }
   }
 
-  [[nodiscard]] double at(double rate) const {
+  [[nodiscard]] double at(double place) const {
     double value = 0;
-    for (std::size_t i = kPoints; i-- > 0;) value = differences_[i] + (rate - rates_[i]) * value;
+    for (std::size_t i = kPoints; i-- > 0;) value = differences_[i] + (place - places_[i]) * value;
     return value;
   }
 
   // The error is largest halfway between two points.
-  [[nodiscard]] bool follows(const EpsilonOfRate& curve) const {
+  [[nodiscard]] bool follows(const EpsilonAtPlace& curve) const {
     constexpr double kTolerance = 1e-12;
     for (std::size_t i = 0; i + 1 < kPoints; ++i) {
-      const double rate = point(static_cast<double>(i) + 0.5), exact = curve(rate);
-      if (!(std::abs(at(rate) - exact) <= kTolerance * exact)) return false;
+      const double place = point(static_cast<double>(i) + 0.5), exact = curve(place);
+      if (!(std::abs(at(place) - exact) <= kTolerance * exact)) return false;
     }
     return true;
   }
@@ -51,52 +54,106 @@ class CurvePiece {
   }
 
   double low_, high_;
-  std::array<double, kPoints> rates_{}, differences_{};
+  std::array<double, kPoints> places_{}, differences_{};
 };
 
-// Halves the rates until a polynomial fits, or until it would save nothing.
-void append_epsilons(const EpsilonOfRate& curve, std::span<const double> rates, std::vector<double>& epsilons) {
-  if (rates.size() <= 4 * CurvePiece::kPoints) {
-    for (const double rate : rates) epsilons.push_back(curve(rate));
-  } else if (const CurvePiece piece{curve, rates.front(), rates.back()}; piece.follows(curve)) {
-    const double highest = curve(rates.back());
-    for (const double rate : rates) epsilons.push_back(std::clamp(piece.at(rate), 0.0, highest));
-    epsilons.back() = highest;
-  } else {
-    append_epsilons(curve, rates.first(rates.size() / 2), epsilons);
-    append_epsilons(curve, rates.subspan(rates.size() / 2), epsilons);
+// The exposures between two, on a straight line in the rate and the inverse noise. Their place is the sum of both.
+struct ExposureLine {
+  Exposure low, high;
+
+  [[nodiscard]] static double place_of(const Exposure& one) { return one.rate + 1 / one.noise_multiplier; }
+
+  [[nodiscard]] Exposure at(double place) const {
+    const double part = (place - place_of(low)) / (place_of(high) - place_of(low));
+    return {std::lerp(low.rate, high.rate, part),
+            1 / std::lerp(1 / low.noise_multiplier, 1 / high.noise_multiplier, part), low.rounds};
   }
-}
+
+  [[nodiscard]] bool rises_through(const Exposure& one) const {
+    constexpr double kRounding = 1e-13;
+    const Exposure on_line = at(place_of(one));
+    return one.rounds == low.rounds && one.noise_multiplier <= low.noise_multiplier &&
+           std::abs(on_line.rate / one.rate - 1) <= kRounding &&
+           std::abs(on_line.noise_multiplier / one.noise_multiplier - 1) <= kRounding;
+  }
+};
+
+class EpsilonList {
+ public:
+  explicit EpsilonList(double delta) : search_(delta) {}
+
+  void add_each(std::span<const Exposure> exposures) {
+    for (const Exposure& exposure : exposures) epsilons_.push_back(computed(exposure));
+  }
+
+  // Halves the exposures until they lie on a line.
+  void add_lines(std::span<const Exposure> exposures) {
+    if (exposures.size() <= kFewestOfPiece) return add_each(exposures);
+    const ExposureLine line{exposures.front(), exposures.back()};
+    if (std::ranges::all_of(exposures, [&](const Exposure& one) { return line.rises_through(one); }))
+      return add_line(exposures);
+    add_lines(exposures.first(exposures.size() / 2));
+    add_lines(exposures.subspan(exposures.size() / 2));
+  }
+
+  [[nodiscard]] std::vector<double> take() { return std::move(epsilons_); }
+
+ private:
+  static constexpr std::size_t kFewestOfPiece = 4 * CurvePiece::kPoints;  // With fewer, a polynomial saves little.
+
+  double computed(const Exposure& exposure) {
+    interruption_point();
+    return search_.epsilon_of(exposure);
+  }
+
+  // The curve has a corner wherever another order becomes the best one, so a piece ends there.
+  void add_line(std::span<const Exposure> exposures) {
+    const auto order_at = [&](std::size_t index) {
+      computed(exposures[index]);
+      return search_.best_order();
+    };
+    while (exposures.size() > kFewestOfPiece) {
+      const std::size_t order = order_at(0);
+      std::size_t last = kFewestOfPiece, end = order_at(last) == order ? exposures.size() : last;
+      while (last + 1 < end) {
+        const std::size_t next = std::min(2 * last, (last + end) / 2);
+        (order_at(next) == order ? last : end) = next;
+      }
+      add_piece(exposures.first(end));
+      exposures = exposures.subspan(end);
+    }
+    add_each(exposures);
+  }
+
+  // Halves the exposures until a polynomial fits. The highest one is always computed.
+  void add_piece(std::span<const Exposure> exposures) {
+    if (exposures.size() <= kFewestOfPiece) return add_each(exposures);
+    const ExposureLine line{exposures.front(), exposures.back()};
+    const double low = ExposureLine::place_of(line.low), high = ExposureLine::place_of(line.high);
+    if (low >= high) return add_each(exposures);
+    const EpsilonAtPlace curve = [&](double place) { return computed(line.at(place)); };
+    const CurvePiece piece{curve, low, high};
+    if (!piece.follows(curve)) {
+      add_piece(exposures.first(exposures.size() / 2));
+      return add_piece(exposures.subspan(exposures.size() / 2));
+    }
+    const double highest = computed(line.high);
+    for (const Exposure& one : exposures)
+      epsilons_.push_back(std::clamp(piece.at(ExposureLine::place_of(one)), 0.0, highest));
+    epsilons_.back() = highest;
+  }
+
+  EpsilonSearch search_;
+  std::vector<double> epsilons_;
+};
 
 }  // namespace
 
-std::vector<double> epsilons_by_rate(EpsilonSearch& search, const Exposure& common, std::span<const double> rates) {
+std::vector<double> epsilons_of_many(std::span<const Exposure> exposures, double delta) {
   constexpr std::size_t kMostComputed = 1000;
-  const EpsilonOfRate curve = [&](double rate) {
-    interruption_point();
-    return search.epsilon_of({rate, common.noise_multiplier, common.rounds});
-  };
-  std::vector<double> epsilons;
-  epsilons.reserve(rates.size());
-  if (rates.size() <= kMostComputed) {
-    for (const double rate : rates) epsilons.push_back(curve(rate));
-    return epsilons;
-  }
-  // The curve has a corner wherever another order becomes the best one, so a piece ends there.
-  const auto order_at = [&](std::size_t index) {
-    curve(rates[index]);
-    return search.best_order();
-  };
-  while (epsilons.size() < rates.size()) {
-    const std::size_t first = epsilons.size(), order = order_at(first);
-    std::size_t last = first, end = rates.size();
-    while (last + 1 < end) {
-      const std::size_t next = std::min(2 * last - first + 1, (last + end) / 2);
-      (order_at(next) == order ? last : end) = next;
-    }
-    append_epsilons(curve, rates.subspan(first, end - first), epsilons);
-  }
-  return epsilons;
+  EpsilonList list{delta};
+  exposures.size() <= kMostComputed ? list.add_each(exposures) : list.add_lines(exposures);
+  return list.take();
 }
 
 }  // namespace stakemine::privacy

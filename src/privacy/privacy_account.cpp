@@ -79,22 +79,20 @@ PrivacyAccount::Largest PrivacyAccount::largest(std::uint32_t further) const {
 }
 
 std::vector<double> PrivacyAccount::epsilons() const {
-  const auto exposure_of = [&](MinerIndex miner) { return std::tuple{rounds_[miner], shares_[miner], rates_[miner]}; };
+  const auto exposure_of = [&](MinerIndex miner) { return std::tuple{rounds_[miner], rates_[miner], shares_[miner]}; };
   std::vector<MinerIndex> order(shares_.size());
   std::iota(order.begin(), order.end(), MinerIndex{0});
   std::ranges::sort(order, {}, exposure_of);  // so that each search begins where the last one ended
-  EpsilonSearch search{delta_};
+  std::erase_if(order, [&](MinerIndex miner) { return shares_[miner] == 0; });
+  const auto is_new = [&](std::size_t i) { return i == 0 || exposure_of(order[i - 1]) != exposure_of(order[i]); };
+  std::vector<Exposure> different;  // Many miners are alike.
+  for (std::size_t i = 0; i < order.size(); ++i)
+    if (is_new(i)) different.push_back(published_about(order[i]));
+  const std::vector<double> of_different = epsilons_of_many(different, delta_);
   std::vector<double> epsilons(shares_.size());
-  for (auto first = order.begin(), end = first; first != order.end(); first = end) {
-    std::vector<double> rates{rates_[*first]};  // of the miners that differ in nothing else
-    for (++end; end != order.end() && rounds_[*end] == rounds_[*first] && shares_[*end] == shares_[*first]; ++end)
-      if (rates.back() != rates_[*end]) rates.push_back(rates_[*end]);
-    if (shares_[*first] == 0) continue;
-    const std::vector<double> by_rate = epsilons_by_rate(search, published_about(*first), rates);
-    for (std::size_t index = 0; const MinerIndex miner : std::span{first, end}) {
-      if (rates[index] < rates_[miner]) ++index;
-      epsilons[miner] = by_rate[index];
-    }
+  for (std::size_t i = 0, seen = 0; i < order.size(); ++i) {
+    if (is_new(i)) ++seen;
+    epsilons[order[i]] = of_different[seen - 1];
   }
   return epsilons;
 }

@@ -33,17 +33,18 @@ TEST(PrivacyAccount, GivesEachMinerItsOwnEpsilon) {
 
 TEST(PrivacyAccount, InterpolatesAmongManyRatesToElevenDigits) {
   KeyedRandom random{1, Purpose::test};
-  for (const double noise : {0.7, 3.0}) {
-    std::vector<double> rates(5000);
-    for (double& rate : rates) rate = std::min(1.0, 0.2 * std::exp(0.6 * random.normal()));
+  for (const double power : {0.0, 1.0, 1.001}) {
+    std::vector<double> rates(3000), amounts;
+    for (double& rate : rates) rate = std::min(1.0, 0.2 * std::exp(0.2 * random.normal()));
+    for (const double rate : rates) amounts.push_back(std::pow(rate, power));  // The last power gives no line.
     PrivacyAccount account{rates, kDelta, 5};
-    account.set_amounts(std::vector<double>(rates.size(), 1));
-    account.set_noise_multiplier(noise);
+    account.set_amounts(amounts);
+    account.set_noise_multiplier(2);
     account.count_all();
     const std::vector<double> epsilons = account.epsilons();
-    for (std::size_t miner = 0; miner < rates.size(); miner += 20)
-      ASSERT_NEAR(epsilons[miner] / epsilon_of({rates[miner], noise, 5}, kDelta), 1, 1e-11) << rates[miner];
-    EXPECT_EQ(std::ranges::max(epsilons), account.largest().epsilon);
+    for (MinerIndex miner = 0; miner < rates.size(); miner += 20)
+      ASSERT_NEAR(epsilons[miner] / epsilon_of(account.published_about(miner), kDelta), 1, 1e-11) << rates[miner];
+    EXPECT_EQ(std::ranges::max(epsilons), account.largest().epsilon) << power;
   }
 }
 
