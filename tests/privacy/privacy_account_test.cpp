@@ -31,6 +31,23 @@ TEST(PrivacyAccount, GivesEachMinerItsOwnEpsilon) {
   EXPECT_EQ(account.largest(1).epsilon, epsilon_of({0.1, 1.5, 2}, kDelta));
 }
 
+TEST(PrivacyAccount, InterpolatesAmongManyRatesToElevenDigits) {
+  KeyedRandom random{1, Purpose::test};
+  for (const double power : {0.0, 1.0, 1.001}) {
+    std::vector<double> rates(3000), amounts;
+    for (double& rate : rates) rate = std::min(1.0, 0.2 * std::exp(0.2 * random.normal()));
+    for (const double rate : rates) amounts.push_back(std::pow(rate, power));  // The last power gives no line.
+    PrivacyAccount account{rates, kDelta, 5};
+    account.set_amounts(amounts);
+    account.set_noise_multiplier(2);
+    account.count_all();
+    const std::vector<double> epsilons = account.epsilons();
+    for (MinerIndex miner = 0; miner < rates.size(); miner += 20)
+      ASSERT_NEAR(epsilons[miner] / epsilon_of(account.published_about(miner), kDelta), 1, 1e-11) << rates[miner];
+    EXPECT_EQ(std::ranges::max(epsilons), account.largest().epsilon) << power;
+  }
+}
+
 TEST(PrivacyAccount, ComparesAllMinersWithTheLargestEpsilon) {
   KeyedRandom random{1, Purpose::test};
   for (int trial = 0; trial < 20; ++trial) {
