@@ -12,7 +12,7 @@ function stackedTimes(colours, {rows, kinds, seconds, titleOf}) {
     ...baseOption(colours),
     tooltip: {...baseOption(colours).tooltip, trigger: 'axis', axisPointer: {type: 'shadow'},
               formatter: (bars) => hint(colours, titleOf(rows[bars[0].dataIndex]),
-                  bars.filter((p) => p.value > 0).map((p) => ({name: p.seriesName, text: duration(p.value * seconds)})))},
+                bars.filter((p) => p.value > 0).map((p) => ({name: p.seriesName, text: duration(p.value * seconds)})))},
     series: kinds.map(({key, name, colour}) => ({
       type: 'bar', stack: 'all', name, data: rows.map((row) => (row[key] ?? 0) / seconds), color: colours[colour],
       barCategoryGap: '18%', barMaxWidth: 60})),
@@ -80,7 +80,8 @@ function addTimeline() {
     quantity: 'time', rows: 2 + 0.6 * rows.length, gist: gist.join(' '), key: kinds,
     option: (colours) => ({
       ...stackedTimes(colours, {rows, kinds, seconds, titleOf: (row) => row.title}),
-      xAxis: axis(colours, {axis: {type: 'value', name: `time since the start of the round, ${unit}`, max: end / seconds},
+      xAxis: axis(colours, {axis: {type: 'value', name: `time since the start of the round, ${unit}`,
+                                   max: end / seconds},
                             label: {formatter: (x) => significant(x, 3), showMaxLabel: false}}),
       yAxis: axis(colours, {axis: {type: 'category', inverse: true, data: rows.map((row) => row.label),
                                    name: timeline ? 'miner' : '', ...nameOnTop(colours), nameLocation: 'start',
