@@ -229,8 +229,8 @@ void AsynchronousCoordinator::offer_work(MinerIndex miner, engine::Context& cont
     return hand_out(context);
   }
   dispatch(miner, context, head_start);
-  if (!fill_turns(context)) return allocate(context);
-  const bool is_due = turns_->is_outdated() && (turns_->ask_for_plan() || work_->all_are_idle());
+  const bool wants_plan = !fill_turns(context) || turns_->is_outdated();
+  const bool is_due = wants_plan && (turns_->ask_for_plan() || work_->all_are_idle());
   is_due ? allocate(context) : end_if_deserted(context);
 }
 

@@ -132,7 +132,7 @@ LINEAR: dict[str, list[Change]] = {
     "async-uplinks": [shards, BUFFER_TENTH, UPLINKS],
     "async-leave-kept": [shards, BUFFER_100, churn("leave"), KEPT_PLANS],
     "async-reputation-kept": [shards, BUFFER_100, attackers("free_rider"), AUDITED, KEPT_PLANS],
-    "async-measured-speed": [shards, BUFFER_100, {"allocation": {"type": "systematic", "speed": "measured"}}],
+    "async-speed-kept": [shards, BUFFER_100, {"allocation": {"type": "systematic", "speed": "measured"}}, KEPT_PLANS],
     "async-no-offence": [shards, BUFFER_100, protocol(deadline="1 h"), DOWNTIME],
     "async-yuma-epochs": [
         shards,

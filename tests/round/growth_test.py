@@ -102,6 +102,7 @@ class KeptPlans(unittest.TestCase):
         absence = {"type": "window", "from": 0, "until": until, "effect": "leave", "groups": ["away"]}
         groups = [{"name": "away", "count": away, "speed": 9}, {"name": "here", "count": 10 - away, "speed": 9}]
         config = {
+            "seed": 1,
             "rounds": 60,
             "task": {"type": "synthetic", "shards_per_miner": 9, "shard_work": 1},
             "miners": [group for group in groups if group["count"]],
@@ -128,7 +129,7 @@ class KeptPlans(unittest.TestCase):
         self.assertEqual(self.history(1, 10, 30)[10:20], [(30, miner, 9) for miner in range(10)])
 
     def test_quotas_cover_all_rounds_of_a_plan(self):
-        for name in ("async-measured-speed", "async-reputation-kept"):
+        for name in ("async-speed-kept", "async-reputation-kept"):
             config = merged(design(name, 200), {"rounds": 500, "protocol": {"asynchronous": {"buffer": 1}}})
             tables = run_tables(PROGRAM, config, ())
             shards = sum(float(row["shards"]) for row in tables["rounds"])

@@ -68,7 +68,7 @@ double feature_bytes_per_miner(const ExperimentConfig& config) {
   if (protocol.is_asynchronous()) bytes += 1200;
   if (protocol.dispatch) bytes += 2600;  // with a few chunks; check_chunks() counts more
   if (config.faults.any()) bytes += 400;
-  if (config.exchange.is_direct()) bytes += 400;
+  if (config.exchange.has_own_clocks() || config.exchange.is_direct() || config.exchange.is_tree()) bytes += 400;
   if (config.privacy || config.exchange.compressor().has_residual()) bytes += 300;
   if (config.runtime.clock == Clock::wall) bytes += 500;
   if (!config.incentives.delegation.empty()) bytes += 700;
