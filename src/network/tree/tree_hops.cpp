@@ -276,7 +276,7 @@ bool TreeHops::carry_relayed(HopTransfers& transfers) const {
   for (std::size_t i = 0; i < transfers.children.size(); ++i) {
     const Hop way = hop(direction, parent, transfers.children[i]);
     free_bps -= way.bandwidth_bps;
-    if (!(free_bps > 0 && way.bandwidth_bps >= 1 && way.latency_s >= 1e-9 && way.latency_s < kLongestLatency_s))
+    if (free_bps <= 0 || way.bandwidth_bps < 1 || way.latency_s < 1e-9 || way.latency_s >= kLongestLatency_s)
       return false;
     const VirtualTime start = transfers.starts[transfers.starts.size() == 1 ? 0 : i];
     const double rate = way.bandwidth_bps / kBitsPerByte * 1e-9, mark = rate * way.latency_s;
