@@ -4,6 +4,7 @@
 #include "stakemine/protocol/messages.hpp"
 
 #include "protocol/asynchronous/asynchronous_stages.hpp"
+#include "protocol/asynchronous/tied_updates.hpp"
 #include "protocol/in_flight_work.hpp"
 #include "protocol/intermittent_attackers.hpp"
 #include "protocol/run_parts.hpp"
@@ -39,21 +40,6 @@ constexpr std::uint32_t number_of(MessageKind kind) {
 
 bool is_over(const RoundState& round, const RunParts& parts) {
   return round.finished == parts.setup.rounds || round.ends_run;
-}
-
-// Under a bound on staleness, only the first of the updates that arrive together may count.
-bool draws_ties(const ProtocolSetup& setup) {
-  return setup.protocol.asynchronous && setup.protocol.asynchronous->max_staleness && setup.real_time == nullptr;
-}
-
-// Moves the last update to a random place among those that arrived with it. Timers of that time stay before them.
-void draw_place_of_last(std::deque<engine::Message>& inbox, std::uint64_t seed) {
-  constexpr std::uint64_t kTiesNode = std::uint64_t{1} << 38U;  // No miner's own draws use this key.
-  engine::Message& last = inbox.back();
-  const auto first = std::ranges::partition_point(
-      inbox, [&](const engine::Message& one) { return one.time < last.time || one.origin != last.origin; });
-  KeyedRandom random{seed, Purpose::allocation_order, kTiesNode, last.body.as<std::uint64_t>()};
-  std::swap(last, first[static_cast<std::ptrdiff_t>(random.below(static_cast<std::uint64_t>(inbox.end() - first)))]);
 }
 
 }  // namespace
