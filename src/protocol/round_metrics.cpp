@@ -32,8 +32,8 @@ MetricRow::MetricRow() : values_(round_metrics().size()) {
 }
 
 void MetricRow::reset() {
-  for (std::size_t i = 0; i < values_.size(); ++i)
-    values_[i] = round_metrics()[i].shown == Shown::if_present ? kAbsent : 0;
+  const std::span<const Metric> metrics = round_metrics();
+  for (std::size_t i = 0; i < values_.size(); ++i) values_[i] = metrics[i].shown == Shown::if_present ? kAbsent : 0;
 }
 
 void MetricRow::set(MetricId metric, const std::optional<double>& value) {

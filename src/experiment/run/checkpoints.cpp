@@ -85,9 +85,16 @@ UserError foreign_folder(const fs::path& folder) {
                   folder.string()));
 }
 
-}  // namespace
+// A state can have gigabytes, so it is read in one piece, and not copied.
+std::string read_whole(std::ifstream& in) {
+  std::string text(static_cast<std::size_t>(std::max<std::streamoff>(0, in.seekg(0, std::ios::end).tellg())), '\0');
+  text.resize(static_cast<std::size_t>(in.seekg(0).read(text.data(), std::ssize(text)).gcount()));
+  return text;
+}
 
-Checkpoint parse_checkpoint(std::string_view file, std::string_view identity, std::string_view run) {
+// Returns the round and the state.
+std::pair<std::uint64_t, std::string_view> check_checkpoint(std::string_view file, std::string_view identity,
+                                                            std::string_view run) {
   const std::size_t line_end = file.find('\n');
   if (!file.starts_with(kCheckpointMark)) throw UserError("not a checkpoint");
   if (line_end == std::string_view::npos) throw UserError("damaged: it ends within its first line");
@@ -108,7 +115,14 @@ Checkpoint parse_checkpoint(std::string_view file, std::string_view identity, st
     throw ForeignCheckpoint(match.reason.empty()
                                 ? "belongs to another run"
                                 : fmt::format("belongs to another run (changed since: {})", match.reason));
-  return {parse_number(round), std::string{state}};
+  return {parse_number(round), state};
+}
+
+}  // namespace
+
+Checkpoint parse_checkpoint(std::string_view file, std::string_view identity, std::string_view run) {
+  const auto [round, state] = check_checkpoint(file, identity, run);
+  return {round, std::string{state}};
 }
 
 Checkpoints::Checkpoints(fs::path folder, std::string identity, double interval_s, Warn warn)
@@ -173,11 +187,12 @@ std::optional<Checkpoint> Checkpoints::load_latest(std::string_view run) {
     std::error_code ignored;
     std::ifstream in{file(run, slot), std::ios::binary};
     if (!in || !fs::is_regular_file(file(run, slot), ignored)) continue;
-    const std::string text{std::istreambuf_iterator<char>{in}, std::istreambuf_iterator<char>{}};
+    std::string text = read_whole(in);
     try {
-      Checkpoint found = parse_checkpoint(text, identity_, run);
-      if (latest && latest->round > found.round) continue;
-      latest = std::move(found);
+      const auto [round, state] = check_checkpoint(text, identity_, run);
+      if (latest && latest->round > round) continue;
+      text.erase(0, text.size() - state.size() - kChecksumLine).resize(state.size());
+      latest = {round, std::move(text)};
       slot_.insert_or_assign(std::string{run}, (slot + 1) % kSlots);
     } catch (const OutdatedCheckpoint&) {
       throw;

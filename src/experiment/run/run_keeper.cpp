@@ -30,7 +30,7 @@ const engine::RunState* RunKeeper::begin(const Parts& parts) {
 
 void RunKeeper::restore_latest(engine::RunReport& report) {
   const Interruptible to_the_end{nullptr};
-  const engine::RunState* const state = restore(latest());
+  const engine::RunState* const state = is_as_saved_ ? &*restored_ : restore(latest());
   if (state == nullptr) return;
   report.totals = state->totals;
   report.end_time = state->time;
@@ -94,7 +94,11 @@ void RunKeeper::save(Round finished, const engine::RunState& state) {
   // With a large state, every save is slow.
   if (saved_++ > 0 || !fits_in_memory_ || state_bytes_ > kLargeStateBytes)
     next_ = SteadyClock::now() + kPause * (SteadyClock::now() - asked_);
-  if (stop_.is_requested()) stop_.end_now();
+  if (!stop_.is_requested()) return;
+  stop_.end_now();
+  // This state was taken between two windows, and the engine begins no further one.
+  is_as_saved_ = state.is_under_way && ranks_.count() == 1;
+  if (is_as_saved_) restored_ = std::move(engine_state);
 }
 
 void RunKeeper::serialize(Archive& archive, engine::RunState& state) {

@@ -69,6 +69,7 @@ class RunKeeper final : public protocol::CheckpointSink {
   std::optional<engine::RunState> restored_;
   std::uint64_t saved_ = 0;      // number of saved states
   std::size_t state_bytes_ = 0;  // expected size of the next copy in memory
+  bool is_as_saved_ = false;     // the run has ended in the state that was saved last
   bool fits_in_memory_ = true;
   SteadyClock::time_point next_{};  // when to save the next state in memory
   // The cost of a save counts from here, because an asynchronous run first computes its pending updates on one thread.
