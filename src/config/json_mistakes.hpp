@@ -26,7 +26,7 @@ namespace stakemine::config {
     for (const std::string_view value : {" literal;", "unexpected '{'", "unexpected '['"})
       if (has(message, value) && has(message, "unexpected"))
         return "a comma is missing before this key or value; add it";
-  if (token.empty() && has(message, "unexpected end of input"))
+  if (token.empty() && (has(message, "unexpected end of input") || has(message, "an empty input")))
     return "it is empty; if a command was to write it, see the error of that command";
   if (has(message, "ill-formed UTF-8")) return "a text that is not UTF-8; save the file with the encoding UTF-8";
   if (has(message, "after backslash") || has(message, "must be followed by 4 hex digits"))

@@ -5,6 +5,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/input_notes.hpp"
 #include "stakemine/help_command.hpp"
+#include "stakemine/help_layout.hpp"
 #include "stakemine/profile_command.hpp"
 #include "stakemine/ranks/launched_ranks.hpp"
 #include "stakemine/ranks/launched_study.hpp"
@@ -405,6 +406,7 @@ bool simulates_in_one_process(const CLI::App& command) {
 int dispatch(int argc, char** argv) {
   CLI::App app{"stakemine simulates networks in which miners train a model together and work in proportion to stake.",
                report::program_name()};
+  app.formatter(std::make_shared<HelpLayout>());
   app.set_version_flag("--version", std::string{"stakemine "} + STAKEMINE_VERSION);
   app.require_subcommand(1);
 

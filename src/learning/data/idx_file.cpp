@@ -73,6 +73,7 @@ class IdxFile::Stream {
       interruption_point();
       const auto wanted = static_cast<unsigned>(std::min(out.size(), kMostAtOnce));
       const int came = gzread(file_.get(), out.data(), wanted);
+      had_failed_ = has_failed();  // zlib 1.3.2 forgets a missing end at the next call.
       if (came <= 0) return false;
       out = out.subspan(static_cast<std::size_t>(came));
     }
@@ -83,11 +84,12 @@ class IdxFile::Stream {
   [[nodiscard]] bool has_failed() const {
     int status = Z_OK;
     (void)gzerror(file_.get(), &status);
-    return status != Z_OK;
+    return had_failed_ || status != Z_OK;
   }
 
  private:
   std::unique_ptr<gzFile_s, int (*)(gzFile)> file_;
+  bool had_failed_ = false;
 };
 
 IdxFile::IdxFile(const std::filesystem::path& path) : path_(path), stream_(std::make_unique<Stream>(path)) {
