@@ -146,6 +146,24 @@ class Answers(InFolder):
             self.assertIn("of the time for computing.", printed)
             self.assertNotRegex(printed, r"miner \d|Round \d")
 
+    def test_a_server_that_fails_is_no_miner(self):
+        fault = {"type": "window", "from": 1.5, "until": 9.5}
+        base = {"seed": 1, "rounds": 4, "task": TASK, "miners": [{"count": 4}], "protocol": {"deadline": 20}}
+        for effect, words in (("pause", "a pause of an aggregator"), ("crash", "an aggregator that is down")):
+            churn = [{**fault, "aggregators": [0], "effect": effect}]
+            tree = {**base, "exchange": {"type": "tree", "fan_in": 2}, "faults": {"churn": churn}}
+            self.assertIn(words, self.start(tree))
+            self.assertIn(words, self.call("show", "out"))
+        base["validators"] = [{"name": "first"}, {"name": "second"}, {"count": 2}]
+        base["consensus"] = {"type": "quorum", "leader": {}}
+        base["faults"] = {"churn": [{**fault, "groups": ["second"], "effect": "crash"}]}
+        self.assertIn("a leader that has failed", self.start(base))
+
+    def test_a_ring_waits_for_its_slowest_link(self):
+        miners = [{"count": 5}, {"name": "odd", "bandwidth": "1 Mbit/s"}]
+        printed = self.start({"seed": 1, "rounds": 2, "task": TASK, "miners": miners, "exchange": "all_reduce"})
+        self.assertIn("the slow link of miner 5 (odd)", printed)
+
     def test_much_work_is_no_slow_machine(self):
         miners = [{"count": 4, "stake": 1}, {"name": "rich", "stake": 6}]
         printed = self.start({"seed": 1, "rounds": 2, "task": {"type": "synthetic", "shards": 10}, "miners": miners})

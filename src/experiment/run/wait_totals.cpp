@@ -41,8 +41,9 @@ void WaitTotals::add(const protocol::RoundWaits& waits, double duration_s) {
       shared_s > 0 && waits.miner && waits.link == "miner " + std::to_string(*waits.miner) ? shared_s : 0;
   const protocol::WaitPart alone = both_transfers(waits[WaitKind::download], waits[WaitKind::upload]);
   count(WaitSource::messages, both_transfers({own_s, waits.miner, own_s}, alone));
-  count(WaitSource::pause, waits[WaitKind::paused]);
-  count(waits.missing == protocol::WorkOutcome::down ? WaitSource::crash : WaitSource::loss, waits[WaitKind::timeout]);
+  count(waits[WaitKind::paused].miner ? WaitSource::pause : WaitSource::server_pause, waits[WaitKind::paused]);
+  const WaitSource failure = waits[WaitKind::timeout].miner ? WaitSource::crash : WaitSource::server_failure;
+  count(waits.missing == protocol::WorkOutcome::down ? failure : WaitSource::loss, waits[WaitKind::timeout]);
   // No miner is the cause of the rest.
   count(WaitSource::shared_link, {shared_s - own_s});
   count(WaitSource::queue, {waits[WaitKind::queue].time_s - waits.absent_s});

@@ -66,10 +66,13 @@ enum class WaitSource : std::uint8_t {
   queue,
   absence,
   coordinator,
-  votes
+  votes,
+  server_pause,  ///< of a leader or an aggregator, like the next one
+  server_failure
 };
-inline constexpr std::array<std::string_view, 10> kWaitSourceNames{
-    "computing", "messages", "pause", "crash", "loss", "shared_link", "queue", "absence", "coordinator", "votes"};
+inline constexpr std::array<std::string_view, 12> kWaitSourceNames{
+    "computing", "messages", "pause",       "crash", "loss",         "shared_link",
+    "queue",     "absence",  "coordinator", "votes", "server_pause", "server_failure"};
 
 struct WaitTotals {
   struct OfSource {

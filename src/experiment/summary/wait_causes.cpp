@@ -3,6 +3,7 @@
 
 #include "stakemine/experiment/judgement.hpp"
 
+#include "experiment/config/leaders.hpp"
 #include "experiment/run/wall_run.hpp"
 
 #include <algorithm>
@@ -42,10 +43,9 @@ class WaitCauses {
         link != nullptr && source == WaitSource::shared_link)
       cause.link = link->key;
     if (source == WaitSource::queue && network_.config.runtime.clock == Clock::wall) cause.name = "threads";
-    if (source == WaitSource::messages && network_.config.exchange.is_direct()) {
-      cause.name = "exchange";
-      return cause;
-    }
+    if (source == WaitSource::messages && network_.config.exchange.is_direct()) cause.name = "exchange";
+    if (source == WaitSource::server_pause) cause.name = kind_of_server() + "_pause";
+    if (source == WaitSource::server_failure) cause.name = kind_of_server() + "_failure";
     const Miner* const miner = totals[source].miners.with_most_of(time_s);
     if (miner == nullptr) return cause;
     cause.miner = miner->key;
@@ -57,6 +57,11 @@ class WaitCauses {
 
  private:
   using Miner = LongestWaits<MinerIndex>::Entry;
+
+  [[nodiscard]] std::string kind_of_server() const {
+    if (!network_.config.exchange.is_tree()) return "leader";
+    return leader_options(network_.config) ? "server" : "aggregator";
+  }
 
   template <class Value>
   [[nodiscard]] double mean_of_miners(const Value& value_of) const {
@@ -83,6 +88,10 @@ class WaitCauses {
       return network_.population.nominal_speed_flops(static_cast<MinerIndex>(index));
     };
     const double speed = speed_of(miner.key) / mean_of_miners(speed_of), work = relative_work(miner);
+    if (network_.config.protocol.dispatch && work < 2 && 1 / speed < kUnusualMiner) {
+      cause.has_miner = false;  // Somebody has to take the last chunk.
+      return;
+    }
     if (std::max(work, 1 / speed) < kUnusualMiner) return;  // It was slowed down only in these rounds.
     cause.name = work > 1 / speed ? "much_work" : "slow_miner";
     cause.relative_speed = speed;
@@ -96,11 +105,13 @@ class WaitCauses {
       return 2 * latency_s[index] + message_bits_ / miners_.bandwidth_bps[index] + message_bits_ / upload_bps[index];
     };
     const double waited_s = miner.time_s / miner.rounds;
-    const double on_mean_link_s = waited_s - round_trip_s(miner.key) + mean_of_miners(round_trip_s);
+    const double own_s = round_trip_s(miner.key), mean_s = mean_of_miners(round_trip_s);
+    const bool is_ring = network_.config.exchange.is_direct();  // Each of its steps waits for the slowest link.
+    const double on_mean_link_s = is_ring ? waited_s * mean_s / own_s : waited_s - own_s + mean_s;
     const bool is_slow =
         network_.config.runtime.clock == Clock::simulated && waited_s >= kUnusualMiner * on_mean_link_s;
     if (is_slow) cause.name = "slow_link";
-    cause.has_miner = is_slow || relative_work(miner) >= kUnusualMiner;
+    cause.has_miner = is_slow || (!is_ring && relative_work(miner) >= kUnusualMiner);
   }
 
   const Network& network_;

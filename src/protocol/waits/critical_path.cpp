@@ -176,7 +176,7 @@ void CriticalPath::follow_timer(const Request& request, VirtualTime now) {
     stretch.until = std::min(stretch.until, now);
     if (request.waits_for == WaitKind::upload) tally_.extend(stretch);
   }
-  tally_.extend({request.waits_for, now});
+  tally_.extend({request.waits_for, now, {}, WorkOutcome::down});
 }
 
 void CriticalPath::end_request(const RoundState& round, const engine::Responses& responses, VirtualTime now) {
@@ -191,7 +191,9 @@ void CriticalPath::end_request(const RoundState& round, const engine::Responses&
   } else {
     follow_timer(request, now);
   }
-  tally_.extend({WaitKind::timeout, now});  // The leader has failed, or probes have found no miner.
+  // The leader has failed, or probes have found no miner.
+  tally_.extend(
+      {WaitKind::timeout, now, {}, now > parts_.faults.leader_fails() ? WorkOutcome::down : WorkOutcome::lost});
 }
 
 void CriticalPath::end_collection(const RoundState& round, VirtualTime now) {

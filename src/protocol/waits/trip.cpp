@@ -114,7 +114,7 @@ void TripDivider::add_until(VirtualTime until, std::span<const network::TreeStep
     }
     (void)add_leg(up, WaitKind::upload, miner);
   }
-  tally_.extend({WaitKind::timeout, until, miner, miner && fails < until ? WorkOutcome::down : WorkOutcome::lost});
+  tally_.extend({WaitKind::timeout, until, miner, fails < until ? WorkOutcome::down : WorkOutcome::lost});
 }
 
 }  // namespace stakemine::protocol

@@ -23,7 +23,7 @@ using experiment::WaitCause;
 struct WordsOfCause {
   std::string_view name, alone, with_miner;
 };
-constexpr std::array<WordsOfCause, 16> kWordsOfCauses{{
+constexpr std::array<WordsOfCause, 22> kWordsOfCauses{{
     {"computing", "computing", "the computing of {}"},
     {"slow_miner", "a slow machine", "the slow machine of {}"},
     {"much_work", "a large assignment", "the large assignment of {}"},
@@ -33,6 +33,12 @@ constexpr std::array<WordsOfCause, 16> kWordsOfCauses{{
     {"pause", "pauses", "a pause of {}"},
     {"crash", "miners that are down", "{} while it is down"},
     {"loss", "lost updates", "a lost update of {}"},
+    {"leader_pause", "a pause of the leader", ""},
+    {"leader_failure", "a leader that has failed", ""},
+    {"aggregator_pause", "a pause of an aggregator", ""},
+    {"aggregator_failure", "an aggregator that is down", ""},
+    {"server_pause", "a pause of the leader or of an aggregator", ""},
+    {"server_failure", "a leader or an aggregator that has failed", ""},
     {"timeout", "updates that never come", ""},
     {"shared_link", "shared links", ""},
     {"queue", "the busy coordinator", ""},
@@ -43,7 +49,8 @@ constexpr std::array<WordsOfCause, 16> kWordsOfCauses{{
 }};
 
 bool is_wait_for_fault(const WaitCause& cause) {
-  return cause.name == "pause" || cause.name == "crash" || cause.name == "loss" || cause.name == "absence";
+  return cause.name.ends_with("pause") || cause.name.ends_with("failure") || cause.name == "crash" ||
+         cause.name == "loss" || cause.name == "absence";
 }
 
 // Whether it is worth a sentence in an answer about a model or about pay. Miners differ in almost every run.

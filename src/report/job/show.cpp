@@ -71,6 +71,14 @@ std::optional<MinerIndex> show_waits(const StoredRun& run, const ShowOptions& op
   } else if (options.round) {
     out << narrow_lines(fmt::format("Round {} took {}{}.", format_count(*options.round), format_duration(whole_s),
                                     last ? ", and ended with " + miner_words(run.result.miners, *last) : ""));
+    // The table would suggest that this miner has paused or failed.
+    const experiment::SlowestRound& slowest = run.result.summary.waits->slowest;
+    const bool has_fault =
+        waits.slowest[protocol::WaitKind::paused].time_s + waits.slowest[protocol::WaitKind::timeout].time_s > 0;
+    if (has_fault && slowest.round == options.round && slowest.cause &&
+        !(slowest.cause->has_miner && slowest.cause->miner == last))
+      out << narrow_lines(fmt::format("It waited {} for {}.", format_duration(slowest.cause->time_s),
+                                      cause_words(*slowest.cause, run.result.miners)));
   } else {
     out << narrow_lines(fmt::format("{} of {} ended with {}.", format_count(waits.rounds),
                                     plural(run.result.summary.rounds, "round"),

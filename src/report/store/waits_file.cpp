@@ -72,7 +72,7 @@ void add_wait_figures(FigureTable& table) {
           {"queue_s", "wait in queues", seconds, lower, "For the coordinator, a thread, or any miner to be present."},
           {"download_s", "wait for downloads", seconds, lower, "What the assignments' transfers take alone."},
           {"compute_s", "wait for computing", seconds, lower, "Without pauses."},
-          {"paused_s", "wait for pauses", seconds, lower, "Of miners that had work."},
+          {"paused_s", "wait for pauses", seconds, lower, "Of miners, aggregators or the leader."},
           {"upload_s", "wait for uploads", seconds, lower, "What the updates take alone, or an exchange among miners."},
           {"shared_link_s", "wait for shared links", seconds, lower, "What other transfers add to these."},
           {"timeout_s", "wait for timeouts", seconds, lower, "For an update that could no longer come."},
