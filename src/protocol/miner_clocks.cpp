@@ -31,11 +31,12 @@ WorkTimes MinerClocks::work(const MinerSteps& steps, VirtualTime now) {
   // A miner that has failed while it waited for the result begins with everybody.
   const bool has_failed = before.count() == 0 && faults_.fails_at(steps.miner, ended) < std::min(result, now);
   const VirtualTime free = ended == kNever || has_failed ? now : ended;
-  free_[steps.miner] = free;
+  Start& start = starts_[steps.miner] = {free, std::max(free, now) - now};
   WorkTimes first{.done = free};
   if (before.count() > 0) first = faults_.work(steps.miner, std::min(free, now), free, before);
   ended = kNever;
   if (first.done == kNever) return first;
+  start.idle += std::max({first.done, now, result}) - std::max(first.done, now);
   const WorkTimes rest =
       faults_.work(steps.miner, std::min(free, now), std::max(first.done, result), steps.takes - before);
   ended = rest.done;

@@ -28,7 +28,7 @@ struct MinerSteps {
 };
 
 /// Only one exchange travels at a time. So the update of a round departs when everybody has the result of the round
-/// before, or later; that is when the coordinator sends its request (`now` below). Memory: 24 B per miner, and 8 B per
+/// before, or later; that is when the coordinator sends its request (`now` below). Memory: 32 B per miner, and 8 B per
 /// miner for each result that some miner has yet to take over.
 class MinerClocks {
  public:
@@ -37,7 +37,7 @@ class MinerClocks {
     double backward = 0;  ///< in [0, 1): share of the last step during which the update is already being sent
   };
   MinerClocks(std::size_t miners, const Options& options, const NodeFaults& faults)
-      : options_(options), faults_(faults), free_(miners, kNever), ended_(miners, kNever), departed_(miners, kNever) {}
+      : options_(options), faults_(faults), starts_(miners), ended_(miners, kNever), departed_(miners, kNever) {}
 
   /// The miner's side, called in parallel for different miners: computes when the steps begin and end.
   [[nodiscard]] WorkTimes work(const MinerSteps& steps, VirtualTime now);
@@ -47,8 +47,12 @@ class MinerClocks {
   // The coordinator's side:
   /// Whether the miner has taken part in the last exchange, or has worked since.
   [[nodiscard]] bool has_kept_up(MinerIndex miner) const { return ended_[miner] != kNever; }
-  /// From this time on, a failure has cost the miner its latest work(); kNever if it has had none.
-  [[nodiscard]] VirtualTime free_since(MinerIndex miner) const { return free_[miner]; }
+  /// How a miner's latest work() has begun.
+  struct Start {
+    VirtualTime free = kNever;  ///< from this time on, a failure costs that work
+    Duration idle{};            ///< after the request, it has waited so long for a download that was cut off or lost
+  };
+  [[nodiscard]] Start start_of(MinerIndex miner) const { return starts_[miner]; }
   /// When the miner's update of this round departed, ≥ now.
   [[nodiscard]] VirtualTime departure(MinerIndex miner) const { return departed_[miner]; }
   /// The miner has the result of this round's exchange. The result of round 0 is the initial model, which it needs for
@@ -78,7 +82,7 @@ class MinerClocks {
 
   Options options_;
   NodeFaults faults_;
-  std::vector<VirtualTime> free_;      // [miners] as free_since()
+  std::vector<Start> starts_;          // [miners]
   std::vector<VirtualTime> ended_;     // [miners] end of the last step; kNever: the miner begins with the next request
   std::vector<VirtualTime> departed_;  // [miners] departure of the latest update
   /// [miners] when each miner had the result of a round. Rounds whose results nobody can still wait for have no entry.

@@ -68,7 +68,7 @@ void TripDivider::add_work() {
 VirtualTime TripDivider::failure(VirtualTime sent, VirtualTime returned) const {
   if (parts_.setup.availability == nullptr || sent == kNever) return kNever;
   if (parts_.clocks && !requests_travel(options_.travelling))
-    sent = std::min(sent, parts_.clocks->free_since(trip_.miner));
+    sent = std::min(sent, parts_.clocks->start_of(trip_.miner).free);
   parts_.setup.availability->forget_before(trip_.miner, sent);
   return returned != kNever ? kNever : parts_.faults.fails_at(trip_.miner, sent);
 }
@@ -78,6 +78,8 @@ void TripDivider::add_until(VirtualTime until) {
   limit_ = std::min(until, fails);
   extend(WaitKind::queue, trip_.departed);
   if (add_message(network::Direction::to_node)) {
+    if (parts_.clocks && !requests_travel(options_.travelling))
+      extend(WaitKind::download, later(trip_.sent, parts_.clocks->start_of(trip_.miner).idle), trip_.miner);
     add_work();
     if (add_message(network::Direction::to_hub)) extend(WaitKind::queue, until);
   }

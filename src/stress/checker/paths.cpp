@@ -104,6 +104,10 @@ class PathCheck {
       shards = {shards.least + own_shards.least, shards.most + own_shards.most};
       pauses.least += own_pauses.least;
     }
+    if (run_.has_own_clocks) {  // Such miners already work while the round waits for a leader, or for a miner's return.
+      compute.least -= path_.votes_s + path_.queue_s;
+      pauses.least -= path_.votes_s + path_.queue_s;
+    }
     expect(static_cast<double>(path_.shards), shards, "the path has the shards of the miner that ended each wait");
     expect(path_.compute_s, compute, "the path has the computing of the miner that ended each wait");
     expect(path_.paused_s, pauses, "the path has the pauses of the miner that ended each wait");
