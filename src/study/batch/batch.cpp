@@ -136,7 +136,10 @@ class FirstRank {
 
   std::optional<RunGrant> next_own_run() {
     std::unique_lock lock{mutex_};
-    changed_.wait(lock, limits_.stop, [this] { return !own_.empty() || !queue_.has_waiting_runs() || failure_; });
+    const auto can_go_on = [this] { return !own_.empty() || !queue_.has_waiting_runs() || failure_; };
+    // A wait without a time limit needs a newer C++ library than that of Red Hat 9.
+    while (!can_go_on() && !limits_.stop.stop_requested())
+      changed_.wait_for(lock, limits_.stop, std::chrono::hours{1}, can_go_on);
     if (own_.empty() || has_given_up()) return std::nullopt;
     const RunGrant grant = own_.front();
     own_.pop_front();
