@@ -92,6 +92,9 @@ TreePath TreeNetwork::path_of(std::uint32_t miner, VirtualTime end) {
                                               : tree.leg_up(parent, child),
                   .stops = tree.parents[parent].stops,
                   .fails = level == 0 ? kNever : tree.parents[child].fails};
+    // An aggregator that has the update and sends nothing is busy, or pauses, until it falls silent.
+    if (level > 0 && step.up.departed == kNever && path.steps.front().up.handled < tree.parents[child].gives_up)
+      step.up.departed = tree.parents[child].falls_silent;
     step.down.follows_pause = ends_pause(parent, step.down.due);
     step.up.follows_pause = level > 0 && ends_pause(child, step.up.departed);
     if (step.up.departed != kNever) step.up.due = step.up.follows_pause ? step.up.departed : tree.began;

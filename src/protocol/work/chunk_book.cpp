@@ -169,9 +169,11 @@ VirtualTime ChunkBook::can_begin(std::uint32_t slot, VirtualTime arrival) {
   }
   chunk.awaits_model = begins > arrival;
   chunk.reached = begins;
-  for (const Slot& other : std::span{slots_}.subspan(slot - slot % depth_, depth_))
-    if (other.is_open && other.work.times.began != kNever)
-      begins = std::max(begins, std::min(other.work.times.done, parts_.faults.fails_at(other.miner, other.sent)));
+  for (const Slot& other : std::span{slots_}.subspan(slot - slot % depth_, depth_)) {
+    if (!other.is_open || other.work.times.began == kNever) continue;
+    begins = std::max(begins, std::min(other.work.times.done, parts_.faults.fails_at(other.miner, other.sent)));
+    chunk.reached = std::max(chunk.reached, std::min(begins, other.reached));  // That one may wait for the model.
+  }
   return begins;
 }
 
@@ -250,7 +252,6 @@ void ChunkBook::stop_waiting(std::uint32_t slot, WorkOutcome otherwise, VirtualT
   if (ended.record.outcome == WorkOutcome::late && deadline && now - chunk.sent < *deadline)
     ended.record.is_missed = false;
   enter(chunk, ended);
-  if (otherwise != WorkOutcome::not_needed || now >= parts_.faults.leader_fails()) add_to_path(chunk, kNever, now);
   show(chunk, {.ended = now}, otherwise);
   if (reuses_places_) vacant_.push_back(chunk.update);
 }

@@ -59,6 +59,8 @@ class ChunkBook {
   void arrive(std::uint32_t slot, WorkOutcome outcome, VirtualTime now);
   /// Ends the wait for a chunk whose errand has ended. \param otherwise as in Wait.
   void stop_waiting(std::uint32_t slot, WorkOutcome otherwise, VirtualTime now);
+  /// Tells the critical path that the round has waited for this chunk in vain.
+  void note_missing(std::uint32_t slot, VirtualTime now) const { add_to_path(slots_[slot], kNever, now); }
 
   /// Computes the updates since begin(), and removes those that do not count from the round. No chunk may be open.
   void collect(engine::Context& context);

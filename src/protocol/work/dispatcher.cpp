@@ -137,6 +137,7 @@ void Dispatcher::end(Post& post, VirtualTime now) {
     for (; worker.open > 0; --worker.open) {
       const std::uint32_t slot = oldest_slot(index);
       book_.note_end(slot, post.cancel(*this, slot));
+      if (!has_leader) book_.note_missing(slot, now);
       book_.stop_waiting(slot, WorkOutcome::not_needed, now);
     }
   }

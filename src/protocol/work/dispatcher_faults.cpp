@@ -75,6 +75,7 @@ void Dispatcher::lose_chunks(std::uint32_t index, VirtualTime sent_before) {
   std::ranges::sort(slots, {}, [this](std::uint32_t slot) { return book_.tag(slot); });
   for (const std::uint32_t slot : slots) {
     book_.note_end(slot, post_->cancel(*this, slot));
+    book_.note_missing(slot, now_);
     book_.stop_waiting(slot, queue_->is_open(offers_[slot]) ? WorkOutcome::late : WorkOutcome::not_needed, now_);
     --awaited_;
     --worker.open;
