@@ -226,6 +226,7 @@ VirtualTime WorkExchange::early_departure(MinerIndex miner, VirtualTime done) co
   const VirtualTime departure = setup_.clocks->departure(miner);
   if (departure >= done) return departure;
   if (request_.timeout && done >= later(sent_at_, *request_.timeout)) return kNever;
+  if (done >= setup_.faults->leader_fails()) return done;  // The leader does not get the end of this update.
   const bool takes_first_updates = request_.required > 0 && request_.required < request_.targets.size();
   if (!takes_first_updates) return departure;
   if (!engine::responses_travel(setup_.travelling)) return done;
