@@ -186,6 +186,8 @@ void CriticalPath::end_request(const RoundState& round, const engine::Responses&
     follow_trips();
   } else if (asks_miners_) {
     follow_target(round, responses, now);
+    constexpr std::size_t kMostKeptVisits = 100'000;
+    if (visits_.size() > kMostKeptVisits) visits_ = std::vector<Visit>();  // Other stages can use this memory.
   } else if (!request.targets.empty() || kind == kVoteTag || kind == kRatingTag) {
     tally_.extend({WaitKind::votes, now});
   } else {
