@@ -19,7 +19,7 @@ class HelpLayout final : public CLI::Formatter {
       const bool is_positional = option->get_positional();
       if (is_positional) usage += " " + make_option_usage(option);
       (is_positional ? positionals : options) +=
-          row(option->get_name(is_positional, !is_positional) + make_option_opts(option), option->get_description());
+          row(option->get_name(is_positional, !is_positional) + value_of(option), option->get_description());
     }
     for (const CLI::App* command : app->get_subcommands([](const CLI::App* one) { return !one->get_group().empty(); }))
       commands += row(command->get_name(), command->get_description());
@@ -28,6 +28,14 @@ class HelpLayout final : public CLI::Formatter {
   }
 
  private:
+  std::string value_of(const CLI::Option* option) const {
+    std::string text = make_option_opts(option);
+    const std::string in_brackets = " [" + option->get_default_str() + "] ";
+    if (const std::size_t place = text.find(in_brackets); place != std::string::npos)
+      text.replace(place, in_brackets.size(), "=" + option->get_default_str());
+    return text;
+  }
+
   static std::string section(const std::string& title, const std::string& rows) {
     return rows.empty() ? "" : "\n" + title + ":\n" + rows;
   }

@@ -88,11 +88,11 @@ class WaitCauses {
       return network_.population.nominal_speed_flops(static_cast<MinerIndex>(index));
     };
     const double speed = speed_of(miner.key) / mean_of_miners(speed_of), work = relative_work(miner);
+    if (std::max(work, 1 / speed) < kUnusualMiner) return;  // It was slowed down only in these rounds.
     if (network_.config.protocol.dispatch && work < 2 && 1 / speed < kUnusualMiner) {
       cause.has_miner = false;  // Somebody has to take the last chunk.
       return;
     }
-    if (std::max(work, 1 / speed) < kUnusualMiner) return;  // It was slowed down only in these rounds.
     cause.name = work > 1 / speed ? "much_work" : "slow_miner";
     cause.relative_speed = speed;
     cause.relative_work = work;
