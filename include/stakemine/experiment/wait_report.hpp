@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What the rounds of a run waited for: the totals of waits.csv, and the causes behind them.
+/// Holds the totals of waits.csv, and the causes behind them.
 #pragma once
 
 #include "stakemine/core/ids.hpp"
@@ -24,7 +24,7 @@ struct WaitCause {
   bool has_miner = false;  ///< whether one miner is behind most of this time
   MinerIndex miner = 0;
   std::string link{};  ///< of "shared_link", if one link is behind most of this time
-  /// Of "slow_miner" and "much_work": the miner's speed and its work in a round, divided by the means of all miners.
+  /// For "slow_miner" and "much_work", these give the miner's speed and work as multiples of the mean of all miners.
   std::optional<double> relative_speed{}, relative_work{};
 };
 

@@ -32,7 +32,7 @@ enum class WorkOutcome : std::uint8_t {
 inline constexpr std::array<std::string_view, 6> kWorkOutcomeNames{"counted", "not_needed", "late",
                                                                    "down",    "lost",       "rejected"};
 
-/// What a round can wait for.
+/// Lists the causes for which a round can wait.
 enum class WaitKind : std::uint8_t {
   queue,        ///< for the coordinator, for a thread, or for any miner to be present
   download,     ///< what the assignment's transfer takes alone

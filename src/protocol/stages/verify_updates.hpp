@@ -87,7 +87,7 @@ class VerifyUpdates final : public RoundStage {
   [[nodiscard]] std::optional<Request> retry_or_finish(RoundState& round, VirtualTime now);
   void note_offence(RoundState& round, const RangeToVerify& range, std::size_t update) const;
   [[nodiscard]] bool is_lone_quorum(const RoundState& round, const RangeToVerify& range) const;
-  /// What the decisions about some ranges mean for their updates and miners.
+  /// Records what the decisions about some ranges mean for their updates and miners.
   struct Decisions {
     std::vector<std::uint32_t> accepted;     ///< updates
     std::vector<MinerIndex> passed, failed;  ///< once for each check

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What the rounds of a run wait for, and why one of them was slow.
+/// Says what the rounds of a run wait for, and why one of them was slow.
 #include "stakemine/config/cell_text.hpp"
 #include "stakemine/report/wording.hpp"
 

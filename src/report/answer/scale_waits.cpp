@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What a round of a scaling study's largest network waits for.
+/// Says what a round of a scaling study's largest network waits for.
 #include "stakemine/report/wording.hpp"
 
 #include "experiment/run/wait_totals.hpp"

@@ -40,7 +40,7 @@ struct RunBatch {
   std::function<void(std::size_t index, Archive& result)> store;
 };
 
-/// What a batch may use of this process.
+/// Limits what a batch may use of this process.
 struct BatchLimits {
   unsigned threads = 1;  ///< ≥ 1
   double memory_bytes = 0;

@@ -21,7 +21,7 @@ void refuse_launched_copies(std::string_view command);
 /// Reads the option --watchdog as seconds. \throws UserError
 [[nodiscard]] double parse_watchdog(const std::string& text);
 
-/// What a thread does if it looks for a message and finds none.
+/// Says what a thread does if it looks for a message and finds none.
 enum class Polling : std::uint8_t {
   yields_core,  ///< for ranks that spin; they would take the core from working ones if there are too few
   keeps_core,   ///< for ranks that sleep between polls; a run on the same core would delay each by milliseconds
