@@ -23,11 +23,19 @@ class SharedThreads {
   SharedThreads(const SharedThreads&) = delete;
   SharedThreads& operator=(const SharedThreads&) = delete;
 
+  // oneTBB 2021.8 reads the limit without a lock when an arena starts, so no other pool may change it meanwhile.
+  static oneapi::tbb::task_arena& started(oneapi::tbb::task_arena& arena) {
+    if (arena.is_active()) return arena;
+    const std::lock_guard lock{mutex};
+    arena.initialize();
+    return arena;
+  }
+
  private:
   using Limit = oneapi::tbb::global_control;
+  static inline std::mutex mutex;
 
   static void change(std::size_t by) {
-    static std::mutex mutex;
     static std::size_t total = 0;
     static std::unique_ptr<Limit> limit;
     const std::lock_guard lock{mutex};
@@ -53,11 +61,11 @@ Pool::Pool(unsigned threads, Callers callers) : arena_(std::make_unique<Arena>(t
 Pool::~Pool() = default;
 
 void Pool::enqueue(Job& job, std::size_t index) {
-  arena_->arena.enqueue([&job, index] { job.run(index); });
+  SharedThreads::started(arena_->arena).enqueue([&job, index] { job.run(index); });
 }
 
 void Pool::run_all(Job& job, std::size_t first, std::size_t last, const std::function<void()>& beside) {
-  arena_->arena.execute([&] {
+  SharedThreads::started(arena_->arena).execute([&] {
     oneapi::tbb::task_group group;
     group.run([&] {
       oneapi::tbb::parallel_for(

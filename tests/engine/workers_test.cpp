@@ -100,5 +100,19 @@ TEST_P(Workers, AbandonBlocksWithTheWorkOfTheirCaller) {
 
 INSTANTIATE_TEST_SUITE_P(Threads, Workers, testing::Values(1U, 2U, 7U));
 
+// ThreadSanitizer finds a race in oneTBB if one pool changes the limit of threads while another starts.
+TEST(Pools, StartAndEndAtTheSameTime) {
+  std::atomic<unsigned> blocks{0};
+  const auto open_pools = [&] {
+    EXPECT_TRUE(run_jobs(8, 4, {}, [&](std::uint64_t job) {
+      const BlockRunner runner = block_runner(2);
+      if (job % 2 == 0) runner(2, [&](std::size_t) { ++blocks; });
+      return [] {};
+    }));
+  };
+  for (int turn = 0; turn < 20; ++turn) std::jthread{open_pools}.join();
+  EXPECT_EQ(blocks, 20U * 4 * 2);
+}
+
 }  // namespace
 }  // namespace stakemine::engine::workers_test
