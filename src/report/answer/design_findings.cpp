@@ -192,8 +192,8 @@ class DesignFindings {
     const study::Design& fresh = checks.back().design;
     const std::string seeds = plural(fresh.runs.size(), "new seed");
     const std::optional<study::Criteria> figures = study::criteria_of(*goal_, fresh);
-    basis("check", figures ? say("These figures are from {}; all else is from the seeds that made the choice.", seeds)
-                           : kOwnSeeds);
+    basis("check",
+          figures ? say("These figures are from {}. All other figures are from the original runs.", seeds) : kOwnSeeds);
     if (!study::standing_of(*goal_, figures).meets())
       findings_.add("check", FindingRank::warning,
                     say("But under {}, it {}; set more `repetitions`.", seeds,

@@ -20,7 +20,7 @@ Clause leaders_cost_sentence(const JudgedRun& run, const experiment::LeaderRepor
   std::vector<Clause> costs{say("{} of the run's {}", run.at("quorum/leaders/extra_s"), run.at("virtual_time_s")),
                             say("{} of traffic", run.at("quorum/leaders/extra_bytes"))};
   if (leaders.check_cost > 0) costs.push_back(say("{} tokens for checks", run.at("quorum/leaders/check_cost")));
-  return say("Beside one trusted coordinator, leaders cost {}.", list_clauses(costs, "and"));
+  return say("Compared with a trusted coordinator, rotating leaders cost {}.", list_clauses(costs, "and"));
 }
 
 Clause censorship_sentence(const JudgedRun& run, const experiment::LeaderReport& leaders) {

@@ -98,7 +98,7 @@ class SweepFindings {
     if (ranking.in_recommendation().empty()) return;
     findings_.add(
         "check", FindingRank::basis,
-        has_figures ? "The first sentence has figures from new seeds; all else is from the seeds that made the choice."
+        has_figures ? "The recommendation was measured again with new seeds. The table shows the original runs."
                     : kOwnSeeds);
     if (!fresh) return;
     const Candidate &chosen = fresh->chosen(), &rival = fresh->ranked[ranking.in_recommendation().back()];
