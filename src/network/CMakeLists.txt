@@ -13,7 +13,7 @@ stakemine_module(NAME network
   SETUP_SOURCES
     exchange_pattern.cpp faults_config.cpp full_mesh.cpp graph.cpp network_model.cpp outage.cpp outage/exponential.cpp
     outage/lifetime.cpp outage/trace.cpp outage/trace_table.cpp outage/weibull.cpp outage/window.cpp
-    pair_table.cpp placing.cpp platform.cpp
+    outage/trace_words.cpp matrix_layout.cpp pair_table.cpp placing.cpp platform.cpp
     region_matrix.cpp regions.cpp star.cpp tree/tree.cpp
     link_attributes.cpp topology.cpp whole_graph.cpp
   DEPENDS core config

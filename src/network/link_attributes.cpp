@@ -7,6 +7,7 @@
 #include "stakemine/core/nearest_name.hpp"
 
 #include "config/table/quantity_cells.hpp"
+#include "config/table/written_number.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -37,6 +38,16 @@ std::string unit_of_attribute(std::string_view name, config::Dimension dimension
   return !words.empty() && link_value_in_unit(1, words.back(), dimension) ? words.back() : "";
 }
 
+// The column without a name in which the first link has a unit of this dimension; empty if there is none.
+std::string unnamed_attribute_of(const config::GraphFile& file, config::Dimension dimension) {
+  if (file.links.empty()) return {};
+  for (const char* const name : {"column_3", "column_4"})
+    if (const std::string unit = config::read_written_number(file.links.front().text(name)).unit;
+        !unit.empty() && config::in_base_unit(1, unit, dimension))
+      return name;
+  return {};
+}
+
 }  // namespace
 
 std::optional<double> attribute_number(std::string_view text) {
@@ -51,10 +62,12 @@ LinkAttributes::LinkAttributes(const config::GraphFile& file, const TopologyConf
     for (const auto& attribute : link.attributes) names.insert(attribute.first);
   names_.assign(names.begin(), names.end());
   find_name(bandwidth_, options.bandwidth_key, config::ColumnRole::link_bandwidth);
+  if (bandwidth_.name.empty()) bandwidth_.name = unnamed_attribute_of(file, bandwidth_.dimension);
   find_name(length_, options.length_key, config::ColumnRole::length);
   std::erase(names_, bandwidth_.name);
   std::erase(names_, length_.name);
   find_name(latency_, options.latency_key, config::ColumnRole::latency);
+  if (latency_.name.empty()) latency_.name = unnamed_attribute_of(file, latency_.dimension);
   if (latency_.name.empty() && std::ranges::count(names_, "column_3") > 0) latency_.name = "column_3";
   std::erase(names_, latency_.name);
   find_unit(bandwidth_, options.bandwidth_unit, "bit/s");

@@ -8,6 +8,7 @@
 #include "stakemine/core/nearest_name.hpp"
 
 #include "config/known_units.hpp"
+#include "network/matrix_layout.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -18,25 +19,6 @@
 
 namespace stakemine::network {
 namespace {
-
-// Whether most of the first rows have a text in this column that is no number.
-bool has_names_in(const config::TableReader& table, std::size_t column) {
-  const auto is_name = [&](const std::vector<std::string>& row) {
-    const std::string& text = row[column];
-    return !text.empty() && !config::is_usual_missing_text(text) && (text.front() < '+' || text.front() > '9');
-  };
-  return 2 * static_cast<std::size_t>(std::ranges::count_if(table.sample(), is_name)) > table.sample().size();
-}
-
-// The sources may follow empty columns, or the numbers that pandas gives the rows.
-std::size_t column_of_sources(const config::TableReader& table) {
-  std::size_t first = 0;
-  while (first + 1 < table.header().size() && table.is_empty_column(first)) ++first;
-  if (first + 1 == table.header().size() || has_names_in(table, first) || !has_names_in(table, first + 1)) return first;
-  note_input(table.path(), fmt::format(R"(the first column has no names, so the sources are read from the column "{}")",
-                                       config::shown_text(table.header()[first + 1])));
-  return first + 1;
-}
 
 // The names of a matrix's columns are regions, and state no unit.
 std::vector<config::QuantityCells> cells_from(const config::TableReader& table, std::size_t first,
@@ -49,59 +31,46 @@ std::vector<config::QuantityCells> cells_from(const config::TableReader& table, 
 
 }  // namespace
 
-bool is_matrix_without_names(const config::TableReader& table) {
-  const auto& rows = table.sample();
-  if (table.header().size() < 2 || table.header().front() != "column_1" || rows.size() < 2) return false;
-  // If only the corner of the diagonal is empty, the first row and column have names that are numbers.
-  return !has_names_in(table, 0) && rows[0][0].empty() == rows[1][1].empty();
-}
-
 PairTable::PairTable(const MatrixFile& file, const config::FieldOptions& values)
     : path_(file.path.path), values_(values), is_round_trip_(file.round_trip), fills_gaps_(file.missing.has_value()) {
   if (file.missing) stand_in_ = config::stand_in_of(*file.missing, values_);
   if (file.unit) config::check_unit(path_, *file.unit, values_.dimension);
-  config::TableReader table{path_,
-                            {.text = {.format = file.format.value_or(config::TableFormat{}),
-                                      .column = file.columns ? file.columns->back() : std::string{}}}};
+  const config::TableFormat format = file.format.value_or(config::TableFormat{});
+  config::TableReader table{
+      path_, {.text = {.format = format, .column = file.columns ? file.columns->back() : std::string{}}}};
   if (file.columns) {
     read_pairs(table, *file.columns, file.unit);
-  } else if (is_matrix_without_names(table)) {
-    read_numbered_matrix(table, file.unit.value_or(""));
+  } else if (const auto other = corrected_matrix_format(table, format)) {
+    note_input(path_, fmt::format(R"(it is read with "header_line": {}, because only that gives a square matrix)",
+                                  other->header_line.value_or(0)));
+    config::TableReader reopened{path_, {.text = {.format = *other}}};
+    read_matrix(reopened, *other, file.unit.value_or(""));
   } else {
-    read_matrix(table, file.unit.value_or(""));
+    read_matrix(table, format, file.unit.value_or(""));
   }
   const auto is_before = [](const Entry& a, const Entry& b) { return a.ends < b.ends; };
   if (!std::is_sorted(entries_.begin(), entries_.end(), is_before))
     std::stable_sort(entries_.begin(), entries_.end(), is_before);
 }
 
-void PairTable::read_matrix(config::TableReader& table, const std::string& unit) {
-  const std::size_t sources = column_of_sources(table);
+void PairTable::read_matrix(config::TableReader& table, const config::TableFormat& format, const std::string& unit) {
+  const MatrixLayout layout = matrix_layout(table, format);
   std::vector<Name> destinations;
-  for (const std::string& name : std::span{table.header()}.subspan(sources + 1))
-    destinations.push_back(add_name(name, &NameUse::is_destination));
-  std::vector<config::QuantityCells> cells = cells_from(table, sources + 1, values_.dimension, unit);
-  while (table.next()) {
-    const Name source = add_name(table.text(sources), &NameUse::is_source);
-    for (std::size_t i = 0; i < destinations.size(); ++i) add_cell(table, cells[i], {source, destinations[i]});
-  }
-}
-
-void PairTable::read_numbered_matrix(config::TableReader& table, const std::string& unit) {
-  std::vector<Name> destinations;
-  for (std::size_t i = 0; i < table.header().size(); ++i)
-    destinations.push_back(add_name(std::to_string(i), &NameUse::is_destination));
-  std::vector<config::QuantityCells> cells = cells_from(table, 0, values_.dimension, unit);
+  for (const std::string& name : layout.destinations) destinations.push_back(add_name(name, &NameUse::is_destination));
+  std::vector<config::QuantityCells> cells = cells_from(table, layout.first_value, values_.dimension, unit);
   std::size_t rows = 0;
   for (; table.next(); ++rows) {
-    const Name source = add_name(std::to_string(rows), &NameUse::is_source);
+    if (!layout.sources && rows >= destinations.size()) continue;
+    const Name source =
+        add_name(layout.sources ? table.text(*layout.sources) : layout.destinations[rows], &NameUse::is_source);
     for (std::size_t i = 0; i < destinations.size(); ++i) add_cell(table, cells[i], {source, destinations[i]});
   }
-  if (rows != destinations.size())
+  if (!layout.sources && rows != destinations.size())
     throw UserError(fmt::format(R"({}: has {} rows and {} columns without names; expected as many rows as columns, or )"
                                 R"(a header with the regions, or "columns" if each row is a pair)",
                                 path_, rows, destinations.size()));
-  note_input(path_, fmt::format(R"(the matrix has no names, so its regions are called "0" to "{}")", rows - 1));
+  if (!layout.note.empty()) note_input(path_, layout.note);
+  if (!layout.warning.empty()) warn_of_input(path_, layout.warning);
 }
 
 void PairTable::read_pairs(config::TableReader& table, std::span<const std::string> columns,

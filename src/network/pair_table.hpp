@@ -19,9 +19,6 @@
 
 namespace stakemine::network {
 
-/// Whether a matrix has only values. Its rows and columns are then named by their numbers, from 0.
-[[nodiscard]] bool is_matrix_without_names(const config::TableReader& table);
-
 /// Values by the names of source and destination, in base units. An illegal value is an error only if its pair is
 /// needed, because published tables have many more regions than a config. Immutable; thread-safe.
 class PairTable {
@@ -68,8 +65,7 @@ class PairTable {
     std::optional<Ends> zero;    ///< an entry that is 0
   };
 
-  void read_matrix(config::TableReader& table, const std::string& unit);
-  void read_numbered_matrix(config::TableReader& table, const std::string& unit);
+  void read_matrix(config::TableReader& table, const config::TableFormat& format, const std::string& unit);
   void read_pairs(config::TableReader& table, std::span<const std::string> columns,
                   const std::optional<std::string>& unit);
   /// \param role is set for the name.

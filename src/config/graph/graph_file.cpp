@@ -9,6 +9,7 @@
 
 #include "config/table/column_roles.hpp"
 #include "config/table/json_table.hpp"
+#include "config/table/quantity_cells.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -206,6 +207,9 @@ bool looks_like_edge_list(const TableReader& table) {
     return (header.size() <= kFewColumns || has_rates) && has_common_ends(table, *ends) &&
            10 * loops < std::ssize(table.sample());
   }
+  if (const auto& first = table.sample().front(); header.size() == 4 && header[0] == "column_1")
+    return is_measurement(first[2]) && is_measurement(first[3]) && !is_measurement(first[1]) &&
+           has_common_ends(table, {0, 1});
   // A first link such as "0 1 2" is taken for a header.
   if (header.size() <= 3 && (header[0] == "column_1" || table.parse(0, header[0])) &&
       has_numbered_ends(

@@ -25,7 +25,8 @@ inline constexpr std::uint64_t kMostDocumentBytes = std::uint64_t{64} << 20;
 [[nodiscard]] bool begins_like_json_table(const ByteSource& bytes);
 
 /// Makes CSV of a list of objects at any depth, of an object of objects, or of a file with one object in each line.
-/// Nested keys are joined by full stops. \param list as in TableFormat. \throws UserError unless exactly one list fits.
+/// Also reads amounts by name, lists of lists and genesis files. Nested keys are joined by full stops.
+/// \param list as in TableFormat. \throws UserError unless exactly one list fits.
 [[nodiscard]] TextFile csv_of_json(const ByteSource& bytes, const std::optional<std::string>& list);
 [[nodiscard]] TextFile csv_of_objects(const std::string& path, const Value::Array& objects);
 

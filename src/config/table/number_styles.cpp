@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/input_notes.hpp"
 
+#include "config/table/quantity_cells.hpp"
 #include "config/table/sheet.hpp"
 #include "config/table/table_layout.hpp"
 #include "config/table/written_number.hpp"
@@ -38,7 +39,8 @@ struct NumberEvidence {
     points += number.with_comma ? 0 : 1;
     commas += number.with_point ? 0 : 1;
     if (number.is_ambiguous()) (text.find('.') != std::string::npos ? has_doubtful_point : has_doubtful_comma) = true;
-    if (number.is_unit_apart) add_unit(number.unit);
+    // "30ms" has a unit, but "30s" may be a decade, and "3d" a code.
+    if (number.is_unit_apart || (number.unit.size() > 1 && is_measurement(text))) add_unit(number.unit);
   }
 
   // A number that a workbook stores says nothing about the decimal mark of texts.

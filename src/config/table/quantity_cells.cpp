@@ -7,6 +7,7 @@
 #include "config/table/written_number.hpp"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <cmath>
 #include <utility>
@@ -86,6 +87,29 @@ std::string unit_of_column(const TableReader& table, std::size_t column, Dimensi
 
 bool is_gap(std::string_view text) {
   return text.empty() || is_usual_missing_text(text);
+}
+
+bool is_address(std::string_view text) {
+  constexpr std::size_t kShortest = 32, kLongest = 132;
+  if (text.size() < kShortest || text.size() > kLongest) return false;
+  const auto digits = std::ranges::count_if(text, [](char byte) { return byte >= '0' && byte <= '9'; });
+  const auto letters = std::ranges::count_if(text, [](char byte) {
+    return (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z') || byte == '+' || byte == '/' || byte == '=';
+  });
+  return digits > 0 && letters > 0 && digits + letters == std::ssize(text);
+}
+
+bool is_measurement(std::string_view text) {
+  const WrittenNumber number = read_written_number(text);
+  return number.exists() && !number.unit.empty() &&
+         std::ranges::any_of(std::array{Dimension::duration, Dimension::bandwidth, Dimension::speed},
+                             [&](Dimension dimension) { return in_base_unit(1, number.unit, dimension).has_value(); });
+}
+
+std::optional<double> measured_number(std::string_view text) {
+  const WrittenNumber number = read_written_number(text);
+  if (!number.unit.empty() && !is_measurement(text)) return std::nullopt;
+  return number.with_point ? number.with_point : number.with_comma;
 }
 
 std::optional<double> stand_in_of(const Value& missing, const FieldOptions& cell) {

@@ -17,6 +17,12 @@ namespace stakemine::config {
 
 /// Whether a cell is empty, or has a text such as "NA".
 [[nodiscard]] bool is_gap(std::string_view text);
+/// Whether the text is as long and as mixed as an address or a public key of a chain.
+[[nodiscard]] bool is_address(std::string_view text);
+/// Whether the text is a number with a unit of time, bandwidth or speed, such as "30ms".
+[[nodiscard]] bool is_measurement(std::string_view text);
+/// The number of a text that has only this, or that is a measurement. The unit is dropped.
+[[nodiscard]] std::optional<double> measured_number(std::string_view text);
 
 inline constexpr std::string_view kMissingText =
     R"(What stands in for an empty cell or a failed measurement: a value, or "median". Default: they are refused.)";

@@ -3,6 +3,7 @@
 
 #include "stakemine/core/input_notes.hpp"
 
+#include "config/table/quantity_cells.hpp"
 #include "config/table/written_number.hpp"
 
 #include <algorithm>
@@ -70,10 +71,25 @@ bool are_numbers_names(const std::vector<double>& numbers) {
   return counts || numbers.size() >= kLongScale || std::ranges::all_of(numbers, is_year);
 }
 
+// "30ms" or an address may name a column, but not one that has more of its kind.
+bool continues_below(std::span<const HeadRecord> records, std::size_t row) {
+  if (row + 1 >= records.size()) return false;
+  const std::vector<std::string>&cells = records[row].cells, &next = records[row + 1].cells;
+  bool continues = false;
+  for (std::size_t column = 0; column < std::min(cells.size(), next.size()); ++column)
+    for (const auto is_of_kind : {is_measurement, is_address}) {
+      if (!is_of_kind(next[column]) || !is_word(cells[column])) continue;
+      if (!is_of_kind(cells[column])) return false;
+      continues = true;
+    }
+  return continues;
+}
+
 // Whether the record is like the rows below it, and so no header.
 bool looks_like_row(std::span<const HeadRecord> records, std::size_t row) {
   const std::vector<std::string>& cells = records[row].cells;
   if (has_word_above_values(records, row)) return false;
+  if (continues_below(records, row)) return true;
   std::vector<double> numbers;
   std::size_t values = 0, words = 0, repeated = 0;
   for (std::size_t column = 0; column < cells.size(); ++column) {

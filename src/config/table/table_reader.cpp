@@ -143,6 +143,10 @@ bool TableReader::is_skipped() const {
   if (first.empty() && header().size() > 1 && std::ranges::all_of(row, is_blank))
     return layout_->sheet == nullptr || !layout_->sheet->row_has(line(), CellType::formula_without_value);
   if (row.size() != header().size()) {
+    if (row.size() == 1 && first == "*") {  // Some lists of servers end with this mark.
+      note_input(path(), R"(lines that have only "*" are skipped)");
+      return true;
+    }
     if (!begins_comment(first)) return false;
     note_input(path(), fmt::format(R"(lines that begin with "{}" are skipped)", first.front()));
     return true;

@@ -7,6 +7,7 @@
 
 #include "config/table/column_roles.hpp"
 #include "config/table/quantity_cells.hpp"
+#include "network/outage/trace_words.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -22,20 +23,14 @@ namespace {
 
 using config::ColumnRole;
 
-// Whether the miner is up after an event; nothing if the text names no event.
-std::optional<bool> is_up_after(std::string_view event) {
-  const std::string key = config::name_key(event);
-  for (const std::string_view up : {"add", "added", "up", "join", "joined", "online"})
-    if (key == up) return true;
-  for (const std::string_view down : {"remove", "removed", "down", "leave", "left", "offline"})
-    if (key == down) return false;
-  return std::nullopt;
-}
-
+// A column of events may have other texts too, but only beside events of both kinds: jobs have also "failed".
 std::optional<std::size_t> column_of_events(const config::TableReader& table) {
   const auto has_events = [&](std::size_t column) {
-    const auto is_event = [&](const auto& row) { return is_up_after(row[column]).has_value(); };
-    return !table.sample().empty() && 2 * std::ranges::count_if(table.sample(), is_event) >= std::ssize(table.sample());
+    std::size_t ups = 0, downs = 0;
+    for (const auto& row : table.sample())
+      if (const std::optional<TraceWord> word = event_in_cell(row[column])) ++(word->is_up ? ups : downs);
+    const std::size_t rows = table.sample().size();
+    return rows > 0 && 2 * (ups + downs) >= rows && (ups + downs + 1 >= rows || (ups > 0 && downs > 0));
   };
   for (const config::ColumnMatch& match : config::columns_for(table.header(), ColumnRole::event))
     if (has_events(match.column)) return match.column;
@@ -55,6 +50,11 @@ std::optional<TraceColumns> columns_of_events(const config::TableReader& table, 
       if (std::erase(others, match.column) > 0) return match.column;
     return std::nullopt;
   };
+  // A state begins at its "start_time", not at its "end_time".
+  std::erase_if(others, [&](std::size_t column) {
+    const std::optional<TraceWord> word = event_in_name(table.header()[column]);
+    return word && word->is_up && word->kind == TraceWord::Kind::period;
+  });
   std::optional<std::size_t> time = take(ColumnRole::event_time), miner = take(ColumnRole::miner);
   const std::size_t unnamed = (time ? 0U : 1U) + (miner ? 0U : 1U);
   const bool has_header = table.header().front() != "column_1";
@@ -66,7 +66,15 @@ std::optional<TraceColumns> columns_of_events(const config::TableReader& table, 
   if (unnamed == 2 && !has_times(others[0]) && has_times(others[1])) std::swap(others[0], others[1]);
   if (!time) time = others[0];
   if (!miner) miner = others[unnamed - 1];
-  return TraceColumns{.miner = *miner, .time = *time, .event = event};
+  const auto stops_machine = [&](const auto& row) {
+    const std::optional<TraceWord> word = event_in_cell(row[event]);
+    return (word && !word->is_up && word->kind != TraceWord::Kind::period) ||
+           (config::name_key(row[event]).starts_with("stop") && std::ranges::none_of(table.header(), speaks_of_faults));
+  };
+  return TraceColumns{.miner = *miner,
+                      .time = *time,
+                      .event = event,
+                      .start_is_up = std::ranges::any_of(table.sample(), stops_machine)};
 }
 
 // "2024-03-31T14:05:00Z", also with a space, a fraction or a zone, as seconds since 1970.
@@ -107,6 +115,47 @@ std::optional<double> seconds_of_date(std::string_view text) {
   if (full.size() == kMinuteEnds || (full.size() > kMinuteEnds && full[kMinuteEnds] != ':'))
     full.insert(kMinuteEnds, ":00");
   return seconds_of_full_date(full);
+}
+
+std::optional<double> sampled_time(const std::string& text) {
+  const std::optional<double> date_s = seconds_of_date(text);
+  return date_s ? date_s : config::measured_number(text);
+}
+
+// Whether a column such as "state" has codes, which may tell periods of work from outages.
+bool has_coded_states(const config::TableReader& table) {
+  const std::optional<std::size_t> column = config::column_for(table.header(), ColumnRole::event);
+  const auto is_code = [&](const auto& row) { return column && (row[*column] == "0" || row[*column] == "1"); };
+  return column && std::ranges::all_of(table.sample(), is_code);
+}
+
+// Columns such as "fault_start" and "fault_end", "start" and "duration", or "joined_at" and "left_at".
+std::optional<TraceColumns> columns_of_periods(const config::TableReader& table, std::size_t miner) {
+  std::optional<std::size_t> down = config::column_for(table.header(), ColumnRole::down_from), up, length;
+  for (std::size_t column = 0; column < table.header().size(); ++column) {
+    const std::optional<TraceWord> word = event_in_name(table.header()[column]);
+    if (!word && !is_name_of_length(table.header()[column])) continue;
+    std::optional<std::size_t>& of_word = word && word->is_up ? up : down;
+    if (std::optional<std::size_t>& found = word ? of_word : length; !found) found = column;
+  }
+  if (!down || (!up && !length) || has_coded_states(table)) return std::nullopt;
+  TraceColumns columns{.miner = miner, .time = *down, .up_at = up.value_or(length.value_or(0))};
+  const std::optional<TraceWord> first = event_in_name(table.header()[*down]);
+  columns.is_named_plainly = first && first->kind == TraceWord::Kind::period;
+  if (!up) columns.period = TraceColumns::Period::start_and_length;
+  if (!up || !first || first->kind != TraceWord::Kind::state) return columns;
+  // The order of the times tells sessions from outages. Without one order, these are no periods: "repair_time" may be
+  // a length, and "up" a bandwidth.
+  std::size_t sessions = 0, outages = 0;
+  for (const auto& row : table.sample())
+    if (const auto from = sampled_time(row[columns.time]), until = sampled_time(row[columns.up_at]);
+        from && until && from != until)
+      ++(from < until ? outages : sessions);
+  if (sessions == 0) return columns;
+  if (outages > 0 || speaks_of_faults(table.header()[columns.time])) return std::nullopt;
+  std::swap(columns.time, columns.up_at);
+  columns.period = TraceColumns::Period::session;
+  return columns;
 }
 
 // Finds a miner by its name, or else by its index.
@@ -157,6 +206,7 @@ struct TraceRow {
   double time_s = 0;
   std::optional<double> up_at_s{};
   bool is_up = false;
+  bool is_paired = false;  // It is the start or the end of one fault, and faults may overlap.
 };
 
 double read_trace_time(const config::TableReader& table, config::QuantityCells& cells,
@@ -172,23 +222,69 @@ double read_trace_time(const config::TableReader& table, config::QuantityCells& 
                   date_s ? R"(; for dates, add "shift_times": true)" : ", or a date such as 2024-03-31 14:05"));
 }
 
+// Reads the cells of events. Each text is interpreted once.
+class EventCells {
+ public:
+  explicit EventCells(const TraceColumns& columns)
+      : column_(columns.event.value_or(0)), start_is_up_(columns.start_is_up) {}
+
+  [[nodiscard]] TraceWord of(const config::TableReader& table) {
+    const std::string_view text = table.text(column_);
+    if (const auto known = known_.find(text); known != known_.end()) return known->second;
+    std::optional<TraceWord> word = event_in_cell(text);
+    if (!word)
+      throw table.error(
+          column_,
+          fmt::format(R"("{}" is no event; expected add, up, join, remove, down, leave, fault_start or fault_end)",
+                      config::shown_text(text)));
+    if (word->kind == TraceWord::Kind::period) {
+      if (!word->is_up)
+        warn_of_input(
+            table.path(),
+            fmt::format(
+                R"(the event "{}" is taken to mean that the miner {}; if it means the opposite, call the events "up" and "down")",
+                config::shown_text(text), start_is_up_ ? "comes up" : "goes down"));
+      if (start_is_up_) word = TraceWord{.is_up = !word->is_up};
+    }
+    return known_.emplace(text, *word).first->second;
+  }
+
+ private:
+  std::size_t column_;
+  bool start_is_up_;
+  std::map<std::string, TraceWord, std::less<>> known_;
+};
+
+double read_end_of_period(const config::TableReader& table, const TraceColumns& columns, config::QuantityCells& ends,
+                          const TraceOutages::Options& options, double start_s) {
+  const bool is_length = columns.period == TraceColumns::Period::start_and_length;
+  const double end_s = read_trace_time(table, ends, options) + (is_length ? start_s : 0);
+  if (end_s >= start_s) return end_s;
+  throw table.error(columns.up_at, is_length
+                                       ? "is negative; expected the length of the outage"
+                                       : "must be later than " + config::shown_text(table.header()[columns.time]));
+}
+
 std::vector<TraceRow> read_trace_rows(config::TableReader& table, const TraceColumns& columns,
                                       const TraceOutages::Options& options, Trace& trace) {
   TracedMiners miners{options};
   config::QuantityCells times{table, columns.time, config::Dimension::duration, options.unit};
+  // A length such as "duration_min" keeps its own unit beside a timestamp.
+  const bool has_own_unit = columns.period == TraceColumns::Period::start_and_length &&
+                            !config::QuantityCells{table, columns.up_at, config::Dimension::duration}.unit().empty();
   config::QuantityCells ends{table, columns.event ? columns.time : columns.up_at, config::Dimension::duration,
-                             options.unit};
+                             has_own_unit ? std::nullopt : options.unit};
+  EventCells events{columns};
   std::vector<TraceRow> rows;
   while (table.next()) {
     const std::vector<std::uint64_t> named = miners.of(table, columns.miner);
     TraceRow row{.line = table.line(), .time_s = read_trace_time(table, times, options)};
     if (columns.event) {
-      const std::optional<bool> is_up = is_up_after(table.text(*columns.event));
-      if (!is_up) throw table.error(*columns.event, "is no event; expected add, up, join, remove, down or leave");
-      row.is_up = *is_up;
+      const TraceWord word = events.of(table);
+      row.is_up = word.is_up;
+      row.is_paired = word.kind != TraceWord::Kind::state;
     } else if (!table.text(columns.up_at).empty()) {
-      row.up_at_s = read_trace_time(table, ends, options);
-      if (*row.up_at_s <= row.time_s) throw table.error(columns.up_at, "must be later than down_from");
+      row.up_at_s = read_end_of_period(table, columns, ends, options, row.time_s);
     }
     trace.first_s = trace.rows++ == 0 ? row.time_s : std::min(trace.first_s, row.time_s);
     trace.last_s = std::max(trace.last_s, row.up_at_s.value_or(row.time_s));
@@ -218,6 +314,47 @@ std::vector<TracedOutage> outages_of_events(const std::vector<TraceRow>& rows, d
   return outages;
 }
 
+// A miner is up again when the last of its faults ends. If some end is missing, each end brings it back.
+std::vector<TraceRow> without_inner_ends(const std::string& path, const std::vector<TraceRow>& rows) {
+  std::vector<TraceRow> kept;
+  for (auto first = rows.begin(); first != rows.end();) {
+    const auto end = std::find_if(first, rows.end(), [&](const TraceRow& row) { return row.node != first->node; });
+    const std::size_t before = kept.size();
+    std::size_t open = 0;
+    for (auto row = first; row != end; ++row) {
+      if (row->is_up) open = row->is_paired && open > 0 ? open - 1 : 0;
+      if (open == 0) kept.push_back(*row);
+      if (!row->is_up && row->is_paired) ++open;
+    }
+    if (open > 0 && (end - 1)->is_up) {
+      warn_of_input(path,
+                    "a miner has more starts of faults than ends, so each of its ends brings it back; if its faults "
+                    "overlap, add the missing ends");
+      kept.resize(before);
+      kept.insert(kept.end(), first, end);
+    }
+    first = end;
+  }
+  return kept;
+}
+
+// A miner is down before, between and after its sessions.
+std::vector<TracedOutage> outages_of_sessions(const std::vector<TraceRow>& rows, double start_s) {
+  std::vector<TracedOutage> outages;
+  for (auto row = rows.begin(); row != rows.end();) {
+    const std::uint64_t node = row->node;
+    VirtualTime down_since{};
+    for (; row != rows.end() && row->node == node; ++row) {
+      const VirtualTime joins = time_of_run(row->time_s, start_s);
+      if (down_since < joins) outages.push_back({node, row->line, {down_since, joins}});
+      const std::optional<double> leaves_s = row->up_at_s;
+      down_since = std::max(down_since, leaves_s ? time_of_run(*leaves_s, start_s) : kNever);
+    }
+    if (down_since != kNever) outages.push_back({node, 0, {down_since, kNever}});
+  }
+  return outages;
+}
+
 // Two failures and two returns may be repeated reports of one outage, or two outages that overlap.
 void warn_of_nested_events(const std::string& path, const std::vector<TraceRow>& rows) {
   for (std::size_t last = 3; last < rows.size(); ++last) {
@@ -231,17 +368,27 @@ void warn_of_nested_events(const std::string& path, const std::vector<TraceRow>&
 
 std::vector<TracedOutage> listed_outages(const std::string& path, const std::vector<TraceRow>& rows, double start_s) {
   std::vector<TracedOutage> outages;
+  config::LineList empty, overlapping;
   for (const TraceRow& row : rows) {
+    if (row.up_at_s == row.time_s) {
+      empty.add(row.line);
+      continue;
+    }
     const Outage outage{time_of_run(row.time_s, start_s), row.up_at_s ? time_of_run(*row.up_at_s, start_s) : kNever};
     if (outage.until <= outage.from)
       throw UserError(
           fmt::format("{}:{}: the outage is too short or too late for the clock; remove it", path, row.line));
-    if (!outages.empty() && outages.back().node == row.node && outage.from < outages.back().outage.until)
-      throw UserError(
-          fmt::format("{}:{}: miner {} is already down according to line {}; expected outages that do not overlap",
-                      path, row.line, row.node, outages.back().line));
-    outages.push_back({row.node, row.line, outage});
+    if (!outages.empty() && outages.back().node == row.node && outage.from < outages.back().outage.until) {
+      outages.back().outage.until = std::max(outages.back().outage.until, outage.until);
+      overlapping.add(row.line);
+    } else {
+      outages.push_back({row.node, row.line, outage});
+    }
   }
+  if (empty.size() > 0) warn_of_input(path, "outages that last no time have no effect: " + empty.text());
+  if (overlapping.size() > 0)
+    warn_of_input(path,
+                  "outages of one miner overlap, so it is down until the last of them ends: " + overlapping.text());
   return outages;
 }
 
@@ -252,7 +399,16 @@ std::optional<TraceColumns> find_trace_columns(const config::TableReader& table)
   const auto miner = column(ColumnRole::miner), from = column(ColumnRole::down_from), until = column(ColumnRole::up_at);
   if (miner && from && until) return TraceColumns{.miner = *miner, .time = *from, .up_at = *until};
   const std::optional<std::size_t> event = column_of_events(table);
-  return event ? columns_of_events(table, *event) : std::nullopt;
+  const std::optional<TraceColumns> periods = miner ? columns_of_periods(table, *miner) : std::nullopt;
+  if (!event) return periods;
+  // Beside periods, "crash" is a cause and "resolved" a status. Only both kinds together are states.
+  const auto has = [&, events = *event](bool is_up) {
+    return std::ranges::any_of(table.sample(), [&](const auto& row) {
+      const std::optional<TraceWord> word = event_in_cell(row[events]);
+      return word && word->is_up == is_up;
+    });
+  };
+  return periods && !(has(true) && has(false)) ? periods : columns_of_events(table, *event);
 }
 
 TraceColumns trace_columns(const config::TableReader& table) {
@@ -272,9 +428,25 @@ Trace read_trace(const TraceOutages::Options& options) {
   const TraceColumns columns = trace_columns(table);
   Trace trace;
   const std::vector<TraceRow> rows = read_trace_rows(table, columns, options, trace);
+  trace.begins_empty = true;
+  for (std::size_t i = 0; i < rows.size() && columns.period != TraceColumns::Period::session; ++i)
+    if (!rows[i].is_up && (i == 0 || rows[i - 1].node != rows[i].node)) trace.begins_empty = false;
   const double start_s = options.shift_times == true ? trace.first_s : 0;
-  if (columns.event) warn_of_nested_events(table.path(), rows);
-  trace.outages = columns.event ? outages_of_events(rows, start_s) : listed_outages(table.path(), rows, start_s);
+  if (columns.event) {
+    const std::vector<TraceRow> events = without_inner_ends(table.path(), rows);
+    warn_of_nested_events(table.path(), events);
+    trace.outages = outages_of_events(events, start_s);
+  } else if (columns.period == TraceColumns::Period::session) {
+    trace.outages = outages_of_sessions(rows, start_s);
+  } else {
+    if (columns.is_named_plainly)
+      warn_of_input(
+          table.path(),
+          fmt::format(
+              R"(each row is taken for an outage from "{}" on; if the miner is up in these periods, give them the columns "joined_at" and "left_at")",
+              config::shown_text(table.header()[columns.time])));
+    trace.outages = listed_outages(table.path(), rows, start_s);
+  }
   return trace;
 }
 

@@ -17,6 +17,11 @@ struct TraceColumns {
   std::size_t time = 0;                ///< of the event, or the beginning of the outage
   std::optional<std::size_t> event{};  ///< absent: each row is an outage
   std::size_t up_at = 0;               ///< only of outages
+  /// What a row without an event has in the columns `time` and `up_at`.
+  enum class Period : std::uint8_t { outage, start_and_length, session };
+  Period period = Period::outage;
+  bool is_named_plainly = false;  ///< the columns have names such as "start", which other tables also have
+  bool start_is_up = false;       ///< the events are "start" and "stop" of a machine, not those of a fault
 };
 
 /// Finds the columns by their names. Those of events are also found by their texts and their order.
@@ -34,6 +39,7 @@ struct Trace {
   std::uint64_t rows = 0;
   std::uint64_t renumbered = 0;    ///< the number of miners, with Options::renumber
   bool has_dense_indices = false;  ///< with Options::renumber: the file's own numbers are 0 to `renumbered` − 1
+  bool begins_empty = false;       ///< each miner's first row adds it
   double first_s = 0, last_s = 0;  ///< the earliest and the latest time, before they are shifted
 };
 

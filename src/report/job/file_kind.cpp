@@ -6,10 +6,12 @@
 #include "config/table/column_roles.hpp"
 #include "config/table/task_times.hpp"
 #include "network/outage/trace_table.hpp"
+#include "network/outage/trace_words.hpp"
 #include "report/job/proposal.hpp"
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include <fmt/core.h>
 
@@ -33,13 +35,37 @@ std::string names_of_kinds() {
   return names;
 }
 
+// Logs of jobs also have a "start" and an "end", and lists of nodes an "up" and a "down".
+bool looks_like_periods(const config::TableReader& table, const network::TraceColumns& columns) {
+  using enum config::ColumnRole;
+  const std::vector<std::string>& header = table.header();
+  const auto has = [&](config::ColumnRole role) { return config::column_for(header, role).has_value(); };
+  if (has(down_from) && has(up_at)) return true;
+  if (has(label) || has(task) || has(upload)) return false;
+  const std::string& path = table.path();
+  if (network::speaks_of_faults(path.substr(path.rfind('/') + 1))) return true;
+  if (config::name_key(header[columns.miner]) == "id" && header.size() > 3) return false;
+  return !columns.is_named_plainly || std::ranges::any_of(header, network::speaks_of_faults) ||
+         (header.size() == 3 && columns.period == network::TraceColumns::Period::outage);
+}
+
 // A label may also be "up" or "down".
 bool looks_like_trace(const config::TableReader& table) {
   const std::optional<network::TraceColumns> columns = network::find_trace_columns(table);
-  if (!columns || !columns->event) return columns.has_value();
+  if (!columns) return false;
+  if (!columns->event) return looks_like_periods(table, *columns);
   const auto has = [&](config::ColumnRole role) { return config::column_for(table.header(), role).has_value(); };
+  const bool has_names = has(config::ColumnRole::event_time) && has(config::ColumnRole::miner);
+  if (has_names && config::name_key(table.header()[*columns->event]).starts_with("event")) return true;
+  // A wide table with one row for each name lists patients or machines with their status.
+  constexpr std::size_t kFewColumns = 4;
+  std::set<std::string_view> miners;
+  for (const auto& row : table.sample()) miners.insert(row[columns->miner]);
+  if (table.header().size() > kFewColumns && miners.size() == table.sample().size()) return false;
   if (has(config::ColumnRole::label)) return false;
-  return (has(config::ColumnRole::event_time) && has(config::ColumnRole::miner)) ||
+  return has_names ||
+         (table.header().size() == 3 && table.header()[0] == "column_1" && miners.size() < table.sample().size() &&
+          !table.parse(columns->miner, table.sample()[0][columns->miner])) ||
          (columns->time < *columns->event && *columns->event < columns->miner);
 }
 
@@ -72,7 +98,12 @@ FileKind guess_file_kind(const InspectOptions& options) {
   if (config::is_graph_document(options.file, options.format)) return FileKind::links;
   const config::TableReader table = open_head(options.file, options.format);
   if (looks_like_trace(table)) return FileKind::trace;
-  if (config::looks_like_edge_list(table)) return looks_like_pings(options) ? FileKind::pings : FileKind::links;
+  if (config::looks_like_edge_list(table)) {
+    // A small matrix below a row of IP addresses looks like links without a header.
+    const bool may_be_matrix = table.header()[0] == "column_1" && !table.parse(0, table.sample()[0][0]);
+    const bool is_matrix = may_be_matrix && looks_like_matrix(table, options.format);
+    return is_matrix || looks_like_pings(options) ? FileKind::pings : FileKind::links;
+  }
   if (looks_like_matrix(table, options.format)) return FileKind::pings;
   if (looks_like_nodes(table)) return FileKind::nodes;
   return looks_like_tasks(table) ? FileKind::tasks : FileKind::data;

@@ -19,6 +19,9 @@ namespace {
 
 using config::ColumnRole;
 
+// In wider tables, only the names of the columns tell what they hold.
+constexpr std::size_t kMostGuessedColumns = 100;
+
 struct NodeQuantity {
   std::string_view key;
   ColumnRole role;
@@ -28,13 +31,22 @@ constexpr std::array kNodeQuantities{
     NodeQuantity{"download", ColumnRole::download}, NodeQuantity{"bandwidth", ColumnRole::bandwidth},
     NodeQuantity{"speed", ColumnRole::speed}};
 
+bool has_word_of(const std::string& name, std::initializer_list<std::string_view> keys) {
+  return std::ranges::any_of(config::words_of_name(name), [&](const std::string& word) {
+    return std::ranges::find(keys, config::name_key(word)) != keys.end();
+  });
+}
+
 // The columns of a list of nodes.
 class NodeColumns {
  public:
   explicit NodeColumns(const config::TableReader& table) : table_(table) {
     for (const NodeQuantity& quantity : kNodeQuantities) find_quantity(quantity.role);
+    find_by_units();
+    judge_bare_speed();
     find_stake();
     find_name();
+    if (!stake && quantities.empty() && table.header().size() <= kMostGuessedColumns) guess_stake();
   }
 
   // Tables to learn from also have columns such as "tokens", "speed" and "latency", but hardly one about stake.
@@ -42,6 +54,8 @@ class NodeColumns {
     constexpr std::size_t kFewColumns = 3, kSomeColumns = 8;
     const std::size_t columns = table_.header().size();
     if (config::column_for(table_.header(), ColumnRole::label)) return false;
+    if (is_stake_guessed) return name && columns <= (has_addresses_ ? kSomeColumns : 2) && is_stake_plausible_;
+    if (lacks_header() && name && !sure_.empty() && columns <= sure_.size() + 2) return true;
     if (has_sure_stake_) return name || columns <= kFewColumns;
     if (has_usual_name_ && (stake || !sure_.empty())) return true;
     const bool has_both_directions = sure_.contains(ColumnRole::upload) && sure_.contains(ColumnRole::download);
@@ -55,8 +69,28 @@ class NodeColumns {
 
   std::optional<std::size_t> name, stake;
   std::map<ColumnRole, std::size_t> quantities;
+  std::optional<std::size_t> bare_speed;  // It has no unit, so it may be that of a link or of a processor.
+  bool is_stake_guessed = false;
 
  private:
+  [[nodiscard]] bool lacks_header() const { return table_.header().front() == "column_1"; }
+
+  [[nodiscard]] bool has_bandwidth() const {
+    return quantities.contains(ColumnRole::bandwidth) || quantities.contains(ColumnRole::upload) ||
+           quantities.contains(ColumnRole::download);
+  }
+
+  [[nodiscard]] bool has_distinct_texts(std::size_t column) const {
+    std::set<std::string_view> texts;
+    for (const auto& row : table_.sample()) texts.insert(row[column]);
+    return !is_taken(column) && 10 * texts.size() >= 9 * table_.sample().size() && largest_in(column) < 0;
+  }
+
+  [[nodiscard]] bool has_addresses_in(std::size_t column) const {
+    const auto is_address = [&](const auto& row) { return config::is_address(row[column]); };
+    return 2 * std::ranges::count_if(table_.sample(), is_address) > std::ssize(table_.sample());
+  }
+
   [[nodiscard]] bool is_taken(std::size_t column) const {
     return column == stake || std::ranges::any_of(quantities, [&](const auto& one) { return one.second == column; });
   }
@@ -71,6 +105,63 @@ class NodeColumns {
       if (!cells.sample_lacks_unit() || (match.is_usual && !is_plain_word)) sure_.insert(role);
       return;
     }
+  }
+
+  // Cells such as "100 mbps" tell their quantity. A time with a name may be anything, such as an uptime.
+  void find_by_units() {
+    if (table_.header().size() > kMostGuessedColumns) return;
+    for (const ColumnRole role : {ColumnRole::bandwidth, ColumnRole::speed, ColumnRole::latency}) {
+      if (quantities.contains(role) || (role == ColumnRole::bandwidth && has_bandwidth()) ||
+          (role == ColumnRole::latency && !lacks_header()))
+        continue;
+      const std::optional<std::size_t> column = column_with_units(table_, config::dimension_of(role));
+      if (!column || is_taken(*column) ||
+          has_word_of(table_.header()[*column],
+                      {"memory", "mem", "ram", "disk", "storage", "read", "write", "used", "usage", "traffic"}))
+        continue;
+      quantities[role] = *column;
+      sure_.insert(role);
+    }
+  }
+
+  // In a list of servers that says nothing of processors, "speed" is that of the link.
+  void judge_bare_speed() {
+    constexpr double kFastestLink_bps = 1e11;
+    const auto speed = quantities.find(ColumnRole::speed);
+    if (speed == quantities.end() || sure_.contains(ColumnRole::speed) || has_bandwidth()) return;
+    const std::size_t column = speed->second;
+    const auto is_of_computing = [](const std::string& one) {
+      return has_word_of(one, {"compute", "flops", "flop", "performance", "cpu", "cpus", "gpu", "gpus", "cores"});
+    };
+    const auto is_of_servers = [](const std::string& one) {
+      return has_word_of(one, {"ping", "ip", "port", "url", "isp", "vpn", "proxy", "mirror", "traffic", "jitter"});
+    };
+    if (is_of_computing(table_.header()[column]) || largest_in(column) > kFastestLink_bps) return;
+    bare_speed = column;
+    if (std::ranges::any_of(table_.header(), is_of_computing) || std::ranges::none_of(table_.header(), is_of_servers))
+      return;
+    quantities.erase(speed);
+    quantities[ColumnRole::bandwidth] = column;
+  }
+
+  // No column is called stake, so the largest amount is taken, or else the only column of numbers.
+  void guess_stake() {
+    const std::vector<std::string>& header = table_.header();
+    std::vector<std::size_t> numbers;
+    for (std::size_t column = 0; column < header.size(); ++column) {
+      // Data to learn from may have a hash as its "id".
+      has_addresses_ = has_addresses_ || (has_addresses_in(column) && !has_word_of(header[column], {"id", "hash"}));
+      if (column == name || config::measured_number(header[column]) || largest_in(column) <= 0) continue;
+      numbers.push_back(column);
+      const bool is_amount =
+          lacks_header() || has_word_of(header[column], {"amount", "balance", "power", "weight", "shares", "coins",
+                                                         "tokens", "value", "quantity", "lamports", "wei"});
+      if (is_amount && (!stake || largest_in(column) > largest_in(*stake))) stake = column;
+    }
+    is_stake_plausible_ = stake ? has_addresses_ || has_usual_name_ || (lacks_header() && largest_in(*stake) > 1)
+                                : has_addresses_ && header.size() == 2;
+    if (!stake && numbers.size() == 1) stake = numbers.front();
+    is_stake_guessed = stake.has_value();
   }
 
   // Of several columns without a usual name, the largest is taken: the others are parts of it, shares or ranks.
@@ -102,11 +193,13 @@ class NodeColumns {
       const bool may_name = largest_in(match.column) < 0 || config::name_key(header[match.column]).ends_with("id");
       if (!name && may_name && !is_taken(match.column)) name = match.column;
     }
+    for (std::size_t column = 0; column < header.size() && !name; ++column)
+      if (has_addresses_in(column) || (lacks_header() && has_distinct_texts(column))) name = column;
   }
 
   const config::TableReader& table_;
   std::set<ColumnRole> sure_;  // Name or unit leave no doubt about these.
-  bool has_usual_name_ = false, has_sure_stake_ = false;
+  bool has_usual_name_ = false, has_sure_stake_ = false, has_addresses_ = false, is_stake_plausible_ = false;
 };
 
 // Writes the columns into the field "table" of a group, and says what it guessed.
@@ -128,6 +221,7 @@ class MinerProposal {
     for (const NodeQuantity& quantity : kNodeQuantities)
       if (!columns.quantities.contains(quantity.role)) warn_of_texts(quantity.key, quantity.role);
     if (!columns.stake) warn_of_texts("stake", ColumnRole::stake);
+    tell_of_guesses(columns);
     return std::move(made_);
   }
 
@@ -136,6 +230,27 @@ class MinerProposal {
     made_.table.set(key, value);
     used_.insert(column);
     made_.description += fmt::format("  {:<10} {}{}\n", key, printable(config::to_json(value)), remark);
+  }
+
+  void tell_of_guesses(const NodeColumns& columns) {
+    const auto name_of = [&](std::size_t column) { return printable(table_.header()[column]); };
+    if (columns.bare_speed) {
+      const auto link = columns.quantities.find(ColumnRole::bandwidth);
+      made_.description += fmt::format(
+          "Warning: \"{}\" has no unit, and is taken for the speed of {}.\n", name_of(*columns.bare_speed),
+          link != columns.quantities.end()
+              ? R"(the link; if it is that of computing, change the key to "speed" and the unit to one like "Gflop/s")"
+              : R"(computing; if it is that of the link, change the key to "bandwidth" and the unit to one like "Mbit/s")");
+    }
+    if (!columns.stake) return;
+    if (columns.is_stake_guessed)
+      made_.description += fmt::format("It is a guess that \"{}\" has stakes.\n", name_of(*columns.stake));
+    const auto& rows = table_.sample();
+    for (std::size_t column = 0; column < table_.header().size(); ++column)
+      if (has_word_of(table_.header()[column], {"status", "jailed", "delinquent"}) &&
+          std::ranges::any_of(rows, [&](const auto& row) { return row[column] != rows[0][column]; }))
+        made_.description += fmt::format(
+            "The rows differ in \"{}\", and all of them count; \"where\" chooses among them.\n", name_of(column));
   }
 
   void warn_of_texts(std::string_view key, ColumnRole role) {

@@ -7,7 +7,9 @@
 
 #include "config/graph/graph_file.hpp"
 #include "config/table/column_roles.hpp"
+#include "config/table/written_number.hpp"
 #include "core/printable.hpp"
+#include "network/matrix_layout.hpp"
 #include "network/pair_table.hpp"
 #include "report/job/proposal.hpp"
 
@@ -19,35 +21,14 @@
 namespace stakemine::report {
 namespace {
 
-std::size_t corner_of(const config::TableReader& table) {
-  std::size_t corner = 0;
-  while (corner + 1 < table.header().size() && table.is_empty_column(corner)) ++corner;
-  return corner;
-}
-
-// Whether at least three of four rows begin with another one of the destinations.
-bool has_regions_in_header(const config::TableReader& table) {
-  const std::size_t corner = corner_of(table);
-  std::set<std::string> keys;
-  for (std::size_t i = corner + 1; i < table.header().size(); ++i)
-    if (!table.is_empty_column(i)) keys.insert(config::name_key(table.header()[i]));
-  std::size_t sources = 0;
-  for (const auto& row : table.sample()) sources += keys.erase(config::name_key(row[corner]));
-  // pandas numbers the rows and the columns of any table.
-  const bool may_be_rows = sources > 0 && table.parse(corner, table.sample()[0][corner]) && !keys.empty();
-  return sources >= 2 && 4 * sources >= 3 * table.sample().size() && !may_be_rows;
-}
-
-bool is_square_of_numbers(const config::TableReader& table, const config::TableFormat& format) {
-  const auto& rows = table.sample();
-  const std::size_t size = table.header().size();
-  if (rows.size() > size) return false;
-  std::size_t zeros = 0;  // Some nodes have measured the time to themselves.
-  for (std::size_t i = 0; i < rows.size(); ++i) zeros += table.parse(i, rows[i][i]).value_or(0) == 0 ? 1 : 0;
-  if (2 * zeros <= rows.size()) return false;
-  std::size_t all_rows = 0;
-  for (config::TableReader all{table.path(), {.text = {.format = format}}}; all_rows <= size && all.next();) ++all_rows;
-  return all_rows == size;
+// The unit of the first value from this column on that is not 0; empty if it has none.
+std::string unit_of_first_value(const config::TableReader& table, std::size_t first) {
+  for (const auto& row : table.sample())
+    for (std::size_t column = first; column < row.size(); ++column)
+      if (const auto number = config::read_written_number(row[column]);
+          number.with_point > 0.0 || number.with_comma > 0.0)
+        return number.unit;
+  return {};
 }
 
 bool speaks_of_bandwidth(const std::string& title) {
@@ -69,6 +50,8 @@ struct PairColumns {
     };
     rates = first_of(link_bandwidth, config::Dimension::bandwidth);
     times = first_of(latency, config::Dimension::duration);
+    if (!rates) rates = column_with_units(table, config::Dimension::bandwidth);
+    if (!times && table.header().front() == "column_1") times = column_with_units(table, config::Dimension::duration);
     is_round_trip = times && config::is_name_of_round_trip(table.header()[*times]);
     if (times || rates) return;
     times = first_of(measurement, config::Dimension::duration);
@@ -140,11 +123,13 @@ network::MatrixFile matrix_file_of(const config::TableReader& table, const confi
 }
 
 MeasuredValues values_of_matrix(const config::TableReader& table, const config::TableFormat& format) {
-  const std::size_t corner = corner_of(table);
-  if (corner + 1 == table.header().size())
+  const network::MatrixLayout layout = network::matrix_layout(table, format);
+  if (layout.destinations.empty())
     throw UserError(fmt::format(
         R"({}: has only one column; expected a matrix, or the columns "from", "to" and "rtt_ms")", table.path()));
-  const std::string &path = table.path(), &title = table.header()[corner], &unit_of_cells = table.unit(corner + 1);
+  const std::string& path = table.path();
+  const std::string title = layout.first_value > 0 ? table.header()[layout.first_value - 1] : "";
+  const std::string unit_of_cells = unit_of_first_value(table, layout.first_value);
   const std::string file_name = path.substr(path.rfind('/') + 1);
   const bool is_bandwidth = speaks_of_bandwidth(fmt::format("{} {} {}", file_name, title, unit_of_cells));
   const auto dimension = is_bandwidth ? config::Dimension::bandwidth : config::Dimension::duration;
@@ -213,7 +198,7 @@ struct ChosenRegions {
 }  // namespace
 
 bool looks_like_matrix(const config::TableReader& table, const config::TableFormat& format) {
-  return network::is_matrix_without_names(table) ? is_square_of_numbers(table, format) : has_regions_in_header(table);
+  return network::matrix_layout(table, format).is_evident || network::corrected_matrix_format(table, format);
 }
 
 // Cables join few of all pairs, and have a capacity. Pings join many, and have a round trip.
@@ -252,10 +237,13 @@ Inspection propose_pings(const InspectOptions& options) {
   if (config::is_graph_document(options.file, options.format)) return propose_topology(options, LinksAre::paths);
   const config::TableReader head = open_head(options.file, options.format);
   const bool has_pairs = has_pairs_in_rows(head, options.format);
-  const config::TableFormat format = has_pairs ? config::format_of_pairs(options.file, options.format) : options.format;
+  const config::TableFormat format =
+      has_pairs ? config::format_of_pairs(options.file, options.format)
+                : network::corrected_matrix_format(head, options.format).value_or(options.format);
+  const config::TableReader table = open_head(options.file, format);
   std::string remarks;
-  const std::vector<MeasuredValues> all = has_pairs ? values_of_pairs(open_head(options.file, format), format, remarks)
-                                                    : std::vector{values_of_matrix(head, format)};
+  const std::vector<MeasuredValues> all =
+      has_pairs ? values_of_pairs(table, format, remarks) : std::vector{values_of_matrix(table, format)};
   ChosenRegions regions{all.front().table(), options.file};
   for (std::size_t column = 0; column < head.header().size(); ++column)
     if (head.is_empty_column(column)) std::erase(regions.omitted, head.header()[column]);

@@ -7,6 +7,8 @@
 #include "core/printable.hpp"
 #include "experiment/summary/assumed_values.hpp"
 
+#include <algorithm>
+
 #include <fmt/core.h>
 
 namespace stakemine::report {
@@ -52,6 +54,19 @@ std::string guessed_unit(double number, config::Dimension dimension) {
   if (dimension == config::Dimension::speed) return number < 1e6 ? "Gflop/s" : "flop/s";
   if (number > 0 && number < 1) return "s";
   return number < 5000 ? "ms" : "us";
+}
+
+std::optional<std::size_t> column_with_units(const config::TableReader& table, config::Dimension dimension) {
+  std::optional<std::size_t> found;
+  for (std::size_t column = 0; column < table.header().size(); ++column) {
+    const auto has_unit = [&](const auto& row) { return config::is_measurement(row[column]); };
+    if (2 * std::ranges::count_if(table.sample(), has_unit) <= std::ssize(table.sample()) ||
+        config::QuantityCells{table, column, dimension}.sample().empty())
+      continue;
+    if (found) return std::nullopt;
+    found = column;
+  }
+  return found;
 }
 
 std::string unused_columns(const config::TableReader& table, const std::set<std::size_t>& used) {

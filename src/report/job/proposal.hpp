@@ -33,7 +33,7 @@ enum class LinksAre : std::uint8_t { cables, paths };
 [[nodiscard]] Inspection propose_tasks(const InspectOptions& options);
 
 [[nodiscard]] bool looks_like_nodes(const config::TableReader& table);
-/// Whether rows and columns have the same names, or have none and form a square whose diagonal is mostly 0.
+/// Whether rows and columns have the same names, or the values form a square with a distinct diagonal.
 [[nodiscard]] bool looks_like_matrix(const config::TableReader& table, const config::TableFormat& format);
 /// Whether a table of pairs has measurements from end to end, and no cables.
 [[nodiscard]] bool looks_like_pings(const InspectOptions& options);
@@ -56,6 +56,9 @@ struct ListedMiners {
 [[nodiscard]] config::Value section_of_file(const std::string& path, const config::TableFormat& format);
 /// The likely unit of a latency, a bandwidth or a speed whose typical number is this.
 [[nodiscard]] std::string guessed_unit(double number, config::Dimension dimension);
+/// The only column whose cells have units of this dimension, such as "100 mbps".
+[[nodiscard]] std::optional<std::size_t> column_with_units(const config::TableReader& table,
+                                                           config::Dimension dimension);
 /// A line that lists the other columns; empty if there are none.
 [[nodiscard]] std::string unused_columns(const config::TableReader& table, const std::set<std::size_t>& used);
 

@@ -29,6 +29,27 @@ std::string_view guessed_unit_of_times(double first, double last) {
   return "ns";
 }
 
+// Machines do not come back within a second, so a short trace of many such outages counts in days.
+bool seems_to_count_days(const network::Trace& trace) {
+  constexpr std::size_t kManyOutages = 20;
+  constexpr double kMostDays = 2000;
+  std::vector<double> lengths;
+  for (const network::TracedOutage& one : trace.outages)
+    if (one.outage.until != kNever) lengths.push_back(seconds(one.outage.until - one.outage.from));
+  return lengths.size() >= kManyOutages && trace.last_s < kMostDays && config::median_of(lengths) < 1;
+}
+
+struct TraceLabels {
+  std::string_view row, time, third;
+};
+
+TraceLabels labels_of_trace(const network::TraceColumns& columns) {
+  using enum network::TraceColumns::Period;
+  if (columns.event) return {"event", "time", "event"};
+  if (columns.period == session) return {"session", "joins", "leaves"};
+  return {"outage", "down_from", columns.period == outage ? "up_at" : "duration"};
+}
+
 // The time with one digit that divides the trace into some hundred rounds.
 double step_for(double length_s) {
   constexpr double kRoundsOfTrace = 500;
@@ -53,32 +74,38 @@ Inspection propose_trace(const InspectOptions& options) {
   for (const config::Entry& entry : place.object()) section.set(entry.key, entry.value);
   std::string guesses;
   if (config::QuantityCells{table, columns.time, config::Dimension::duration}.sample_lacks_unit()) {
-    file.unit = guessed_unit_of_times(trace.first_s, trace.last_s);
+    file.unit = seems_to_count_days(trace) ? "d" : guessed_unit_of_times(trace.first_s, trace.last_s);
     section.set("unit", *file.unit);
     trace = network::read_trace(file);
-    guesses += fmt::format("The unit \"{}\" is a guess.\n", *file.unit);
+    guesses += fmt::format("The unit \"{}\" is a guess. A column with a name such as \"{}_hours\" states its unit.\n",
+                           *file.unit, columns.event ? "time" : "start");
+  } else if (columns.period == network::TraceColumns::Period::start_and_length &&
+             config::QuantityCells{table, columns.up_at, config::Dimension::duration}.sample_lacks_unit()) {
+    guesses +=
+        "The durations have no unit, and are read as seconds; a name such as \"duration_hours\" states another.\n";
   }
   if (!trace.has_dense_indices) {
     section.set("renumber", true);
     guesses += "The miners are numbered in the order of their first rows.\n";
   }
-  const bool shifts = trace.first_s >= kLeastDate_s || trace.first_s < 0;
+  const bool shifts = trace.first_s >= kLeastDate_s || trace.first_s < 0 || (trace.begins_empty && trace.first_s > 0);
   if (shifts) {
     section.set("shift_times", true);
     guesses += "The run starts at the earliest time of the file.\n";
   }
   const double length_s = trace.last_s - (shifts ? trace.first_s : 0), step_s = step_for(length_s);
   const std::size_t third = columns.event.value_or(columns.up_at);
+  const TraceLabels labels = labels_of_trace(columns);
   const auto line = [&](std::string_view role, std::size_t column) {
     return fmt::format("  {:<10} \"{}\"\n", role, printable(table.header()[column]));
   };
   const std::string text = fmt::format(
       "{}: a trace of {} of {}, over {}\n{}{}{}{}{}The task is an example: steps of {} on a small model. A miner that "
       "is down has left; \"effect\" can make it crash.\n",
-      printable(options.file), plural(trace.rows, columns.event ? "event" : "outage"),
-      plural(trace.renumbered, "miner"), format_duration(length_s), line("miner", columns.miner),
-      line(columns.event ? "time" : "down_from", columns.time), line(columns.event ? "event" : "up_at", third),
-      unused_columns(table, {columns.miner, columns.time, third}), guesses, format_duration(step_s));
+      printable(options.file), plural(trace.rows, labels.row), plural(trace.renumbered, "miner"),
+      format_duration(length_s), line("miner", columns.miner), line(labels.time, columns.time),
+      line(labels.third, third), unused_columns(table, {columns.miner, columns.time, third}), guesses,
+      format_duration(step_s));
   return proposal_of(
       text, {{"rounds", fmt::format("{:.0f}", std::ceil(length_s / step_s) + 1)},
              {"stop_when", fmt::format(R"("virtual_time_s > {}")", length_s)},
