@@ -50,7 +50,7 @@ bool tells_quality(const JudgedFigure& figure) {
 
 WorkMeasure::Basis basis_of_figure(const std::string& path) {
   using enum WorkMeasure::Basis;
-  if (path == "speed_up" || path.ends_with("utilisation")) return assigned;
+  if (path == "speed_up" || path == "efficiency" || path.ends_with("utilisation")) return assigned;
   const bool is_column = path.starts_with("rounds.csv/");
   const bool is_of_round = is_column ? !path.ends_with("virtual_time_s")
                                      : path.find("round") != std::string::npos || path.starts_with("regions/") ||
@@ -70,7 +70,14 @@ bool may_change_work_of_shard(const std::vector<std::string>& path) {
 bool is_decided_by_start(const experiment::RunResult& result) {
   constexpr double kMuchMore = 1.25, kNotable = 1.05;
   const protocol::RoundTotals& totals = result.totals;
-  if (totals["staleness_mean"].rounds > 0) return totals["results"].count() < 2 * result.summary.miners;
+  if (const protocol::MetricTotal& staleness = totals["staleness_mean"]; staleness.rounds > 0) {
+    // An assignment lasts as many rounds as its update is stale. Each miner ends the run with about half of one that
+    // does not count, which is 5 % of ten.
+    constexpr double kFewestTurns = 10;
+    const auto rounds = static_cast<double>(staleness.rounds);
+    return totals["results"].count() < 2 * result.summary.miners ||
+           rounds < kFewestTurns * staleness.sum.value() / rounds;
+  }
   if (result.rounds.size() < 2 || result.rounds.size() < result.summary.rounds) return false;
   const experiment::RoundRecord& first = result.rounds.front();
   const double first_s = first["duration_s"].value_or(0), first_bytes = first["bytes"].value_or(0);
@@ -210,7 +217,7 @@ std::vector<WorkMeasure> implied_measures(std::span<const JudgedFigure> figures,
   WorkMeasure::Basis basis = basis_of_figure(first->path);
   if (basis == run && has("stop_when/reached")) return {};  // The figure is then that of reaching a target.
   if (basis == run && has("rounds")) basis = round;
-  if (size == ProblemSize::varies || has("speed_up")) basis = assigned;
+  if (size == ProblemSize::varies || has("speed_up") || has("efficiency")) basis = assigned;
   std::vector<WorkMeasure> measures{
       {.basis = basis, .allows_loss = limits("lost_share"), .in_flop = size == ProblemSize::other_shards}};
   for (const JudgedFigure& one : figures) {

@@ -19,6 +19,8 @@ void judgement_members_of(Io& summary, const experiment::Summary& run) {
   };
   summary("useful_rate", rate_of(run.useful_shards));
   summary("useful_flop_rate", rate_of(run.useful_flop));
+  const auto miners = static_cast<double>(run.miners);
+  summary("efficiency", run.speed_up && miners > 0 ? std::optional{*run.speed_up / miners} : std::nullopt);
   summary.group("judgement", [&](Io& io) {
     io("outcome", std::string{name_of(judgement.outcome)});
     io.unless_empty("cause", judgement.cause);

@@ -38,6 +38,7 @@ void add_run_figures(FigureTable& table) {
            "Share of the time in which a miner's cores computed, on average."},
           {"speed_up", "speed-up", number, higher,
            "Accepted work per second, each shard once, over the speed of the median miner with its cores."},
+          {"efficiency", "efficiency", percent, higher, "`speed_up` divided by `miners`."},
           {"work/total", "assigned shards", count, neither, "Shards assigned over all rounds."},
           {"work/largest_deviation", "deviation from the quota", number, lower,
            "Most shards by which a miner's work in a round missed its quota."},
