@@ -79,6 +79,45 @@ class DesignSearch {
             {one.relieves, *chosen, judge_.gain(*chosen), AdviceKind::design, one.relieves.front().limit()});
   }
 
+  // A ring leaves the sum with the miners, so it suits only those that train a model on their own data. It has no use
+  // for servers or aggregators, and is not combined with other changes.
+  void try_ring(std::vector<Change>& found) {
+    static const config::FieldOptions kRing{
+        .relief = config::becomes("all_reduce", name_of(Limit::hub),
+                                  "Miners must reach and trust each other, and one that fails breaks the ring.")};
+    const Candidates ring{Candidate{.path = {"exchange", "type"}, .field = &kRing}};
+    // Pieces in a ring take no `message_time`, so the ring would gain that for nothing.
+    if (!tree_instead_of_hub(config_) || !config_.task.make()->miners_hold_data() ||
+        config_.protocol.message_time_s > 0)
+      return;
+    const DesignOption option{.variants = {ring}, .relieves = limit_named(name_of(Limit::hub))};
+    if (!option.relieves.empty() && may_help(option) && choose(option, {}, 1) != nullptr)
+      found.push_back({option.relieves, ring, judge_.gain(ring), AdviceKind::design, name_of(Limit::hub)});
+  }
+
+  // Under a long deadline, `reassign` alone only adds another wait, and a shorter deadline alone leaves the work lost.
+  void try_early_reassignment(std::vector<Change>& found) {
+    constexpr std::string_view kLimit = "the wait for lost work";
+    static const config::FieldOptions kDeadline{.dimension = config::Dimension::duration,
+                                                .relief = config::falls(kLimit)};
+    static const config::FieldOptions kTimes{
+        .relief = config::becomes("3", kLimit, "Fewer nodes may need a longer deadline.")};
+    const std::optional<double> deadline_s = config_.protocol.deadline_s;
+    const double lost = judge_.base().lost_share;
+    if (!deadline_s || config_.protocol.reassign > 0 || lost == 0 || judge_.is_stalled()) return;
+    DesignOption option;
+    for (const int steps : {4, 7, 10, 13, 16, 20}) {
+      Candidates both{{.path = {"protocol", "deadline"},
+                       .field = &kDeadline,
+                       .target = round_number(step_at_most(*deadline_s) - steps)},
+                      {.path = {"protocol", "reassign"}, .field = &kTimes}};
+      if (!is_legal(both) || 4 * judge_.lost_share(both) > lost) break;
+      option.variants.push_back(std::move(both));
+    }
+    if (const Candidates* const chosen = option.variants.empty() ? nullptr : choose(option, {}, 1))
+      found.push_back({*chosen, *chosen, judge_.gain(*chosen), AdviceKind::design, kLimit});
+  }
+
  private:
   // Reading a config takes as long as a small run, and no other thread helps with it. So each answer is kept.
   [[nodiscard]] bool is_legal(const Candidates& change) {
@@ -132,22 +171,51 @@ class DesignSearch {
     }
   }
 
+  // New aggregators get the link of the coordinator or of a miner, whichever is faster. With their default, a tree
+  // would hide a purchase in a slow network, and be useless in a fast one.
+  [[nodiscard]] Candidates with_present_links(Candidate tree) const {
+    static const config::FieldOptions kType{
+        .relief = config::becomes("tree", name_of(Limit::hub), "It needs further machines as trusted aggregators.")};
+    static const config::FieldOptions kLink{.dimension = config::Dimension::bandwidth,
+                                            .relief = config::balances(name_of(Limit::hub))};
+    std::map<std::string, double> of_hub;
+    for (const Candidate& one : limit_named(name_of(Limit::hub))) of_hub[one.path.back()] = one.current;
+    if (of_hub.empty()) return {std::move(tree)};
+    Candidate link{.path = {"exchange", "bandwidth"}, .field = &kLink};
+    for (const char* const way : {"upload", "download"})
+      link.target = std::max(link.target, of_hub[of_hub.contains(way) ? way : "bandwidth"]);
+    for (const Candidate& one : limit_named(name_of(Limit::links)))
+      if (one.path == std::vector<std::string>{"network", "link", "bandwidth"})
+        link.target = std::max(link.target, one.current);
+    tree.field = &kType;
+    return {std::move(tree), std::move(link)};
+  }
+
   void add_tree() {
     constexpr int kFewest = 3, kUsual = 6, kMost = 9;
     DesignOption option;
     Candidates type;
     if (const std::optional<Candidate> tree = tree_instead_of_hub(config_); tree && is_legal({*tree})) {
-      type = {*tree};
+      type = with_present_links(*tree);
       option.sample = kUsual - kFewest;
       option.relieves =
           strongest_of({name_of(Limit::hub), name_of(Limit::messages)}, joined_changes(reliefs_.limits()), judge_);
     }
-    for (const Candidate& number :
-         balanced_numbers_of(type.empty() ? config_ : with_overrides(config_, overrides_of(type))))
+    const Candidates numbers =
+        balanced_numbers_of(type.empty() ? config_ : with_overrides(config_, overrides_of(type)));
+    for (const Candidate& number : numbers)
       // Few aggregators are the mildest change, and a large fan-in gives few.
       for (int step = 0; step <= kMost - kFewest; ++step) {
         const int twelfths = number.path.back() == "fan_in" ? kMost - step : kFewest + step;
         option.variants.push_back(with_addition(type, {balanced(number, config_.miner_count(), twelfths)}));
+      }
+    // If a tree states its aggregators, a further level needs both numbers.
+    if (config_.exchange.is_tree())
+      for (const int twelfths : {kFewest + 1, kFewest}) {
+        Candidates& both = option.variants.emplace_back();
+        for (const Candidate& number : numbers)
+          both.push_back(
+              balanced(number, config_.miner_count(), number.path.back() == "fan_in" ? twelfths : 12 - twelfths));
       }
     if (!option.variants.empty()) options_.push_back(std::move(option));
   }
@@ -197,8 +265,7 @@ class DesignSearch {
 
   void add_quorum() {
     constexpr std::string_view kLimit = "the last miners";
-    constexpr std::string_view kCaution =
-        "The work of the slowest miners is lost, and so is what only their data tells.";
+    constexpr std::string_view kCaution = "The work of the slowest miners is lost, with any data that only they hold.";
     static const std::array kQuorums{config::FieldOptions{.relief = config::becomes("0.99", kLimit, kCaution)},
                                      config::FieldOptions{.relief = config::becomes("0.95", kLimit, kCaution)},
                                      config::FieldOptions{.relief = config::becomes("0.9", kLimit, kCaution)}};
@@ -320,6 +387,8 @@ std::vector<Change> search_designs(const experiment::ExperimentConfig& config, C
   DesignSearch search{config, judge, reliefs};
   std::vector<Change> found = search.run();
   search.try_chunks(most_chunks, found);
+  search.try_ring(found);
+  search.try_early_reassignment(found);
   return found;
 }
 

@@ -49,6 +49,27 @@ double chunk_for_turns(const experiment::ExperimentConfig& config, double shards
   return std::floor(round_number(step_at_most(std::clamp(shards / cores / turns, 1.0, 1e9))));
 }
 
+// Whether a round waits clearly longer for computing than it would if all miners ended together.
+bool ends_unevenly(const experiment::ExperimentConfig& config, const Probe& base) {
+  const auto* const column = std::ranges::find(kProbeWaitColumns, std::string_view{"wait_compute_s"});
+  const double even_s =
+      base.speed_up.value_or(0) * base.round_s.value_or(0) / static_cast<double>(config.miner_count());
+  return base.waits_s.at(static_cast<std::size_t>(column - kProbeWaitColumns.begin())) > kLeastGain * even_s;
+}
+
+// The limit that chunks of this size relieve. Also equal miners end unevenly, if shards differ or chunks are few.
+Candidates cause_of_imbalance(const experiment::ExperimentConfig& config, const Candidates& of_miners, double chunk,
+                              ChangeJudge& judge) {
+  static const config::FieldOptions kLarge{.relief = config::becomes("true", "large chunks")};
+  static const config::FieldOptions kFixed{.relief = config::becomes("true", "the fixed division of the work")};
+  if (!ends_unevenly(config, judge.base())) return of_miners;
+  Candidates own = dispatch_setting("chunk", chunk);
+  own.front().field = config.protocol.dispatch ? &kLarge : &kFixed;
+  const bool is_explained =
+      !of_miners.empty() && judge.gain(of_miners) >= std::max(kLeastGain, std::sqrt(judge.gain(own)));
+  return is_explained ? of_miners : own;
+}
+
 }  // namespace
 
 Candidates strongest_of(std::initializer_list<std::string_view> limits, const Candidates& reliefs, ChangeJudge& judge) {
@@ -81,13 +102,15 @@ std::vector<DispatchDesign> dispatch_designs(const experiment::ExperimentConfig&
     if (const double chunk = chunk_for_turns(config, shards, turns);
         chunk < present && shards / chunk <= affordable_chunks(config, most_chunks))
       smaller.push_back(chunk);
-  add("chunk", smaller, imbalance);
+  if (!smaller.empty()) add("chunk", smaller, cause_of_imbalance(config, imbalance, smaller.back(), judge));
   if (!rules) return designs;
 
   const auto has_cores = [](const experiment::MinerGroup& group) { return group.cores > 1; };
   if (!rules->per_core && std::ranges::any_of(config.miners, has_cores)) designs.push_back(fetching_by_core());
   if (!rules->steal) add("steal", {0}, imbalance);
   if (rules->backups == 0) add("backups", {1}, of_limit(reliefs, kSlowMiners));
+  if (rules->prefetch == 0)
+    add("prefetch", {1, 4}, strongest_of({name_of(Limit::latency), name_of(Limit::links)}, reliefs, judge));
   for (const double turns : {64.0, 16.0, 4.0, 2.0, 1.0, 0.25})
     if (const double chunk = chunk_for_turns(config, shards, turns); chunk > present) larger.push_back(chunk);
   add("chunk", larger,
@@ -99,6 +122,7 @@ std::vector<DispatchDesign> dispatch_designs(const experiment::ExperimentConfig&
 std::string effect_on_pay(const Candidates& change, const Probe& before, const Probe& after) {
   const auto is_of_dispatch = [](const Candidate& one) { return one.path.size() > 1 && one.path[1] == "dispatch"; };
   if (std::ranges::none_of(change, is_of_dispatch) || !before.pay_moved || !after.pay_moved) return {};
+  if (std::round(100 * *after.pay_moved) == std::round(100 * *before.pay_moved)) return {};
   return fmt::format("Then {:.0f} % of the pay goes to other miners than by stake; now it is {:.0f} %.",
                      100 * *after.pay_moved, 100 * *before.pay_moved);
 }

@@ -28,11 +28,24 @@ constexpr double kLargestPurchase = 10;  // times today's value
 // A run with `dispatch` may have so many chunks at the main size, and at each other one.
 constexpr double kChunksOfMainSize = 5e6, kChunksOfOtherSizes = 2e5;
 
+// Such a change is worth more than its speed, because it completes the job.
+bool repeats_lost_work(const Change& change) {
+  return std::ranges::any_of(change.moderate, [](const Candidate& one) { return one.path.back() == "reassign"; });
+}
+
 // Whether a change asks for all fields of an earlier one, and gains little more.
 bool adds_nothing_to(const Change& change, const Change& earlier) {
+  if (repeats_lost_work(change) && !repeats_lost_work(earlier)) return false;
   return change.gain < kLeastGain * earlier.gain && std::ranges::all_of(earlier.moderate, [&](const Candidate& field) {
-           return std::ranges::count(change.moderate, field.path, &Candidate::path) > 0;
+           const auto same = std::ranges::find(change.moderate, field.path, &Candidate::path);
+           // A tree and a ring are different values of one field.
+           return same != change.moderate.end() && (field.path.back() != "type" || same->field == field.field);
          });
+}
+
+// Without this field, they would get a default that may be faster than any link of the network.
+bool is_link_of_new_aggregators(const Candidate& field) {
+  return field.kind() == config::Relief::Kind::balances && field.field->dimension == config::Dimension::bandwidth;
 }
 
 // The limit of the nodes' links also covers the links between regions or in a graph. An advice names those it means.
@@ -113,7 +126,7 @@ class SizeSearch {
   void drop_idle_fields(Change& change) {
     constexpr std::size_t kMostFields = 6;
     constexpr double kKept = 0.99;
-    if (change.gain < kLeastGain) return;
+    if (change.gain < kLeastGain || repeats_lost_work(change)) return;
     const double wanted = std::max(kLeastGain, kKept * change.gain);
     const auto try_without = [&](const auto& is_dropped) {
       Candidates fewer = change.moderate;
@@ -129,7 +142,8 @@ class SizeSearch {
     for (const Candidate& field : all) limits.insert(field.limit());
     for (const std::string_view limit : limits) try_without([&](const Candidate& one) { return one.limit() == limit; });
     if (change.moderate.size() > kMostFields) return;
-    for (const Candidate& field : all) try_without([&](const Candidate& one) { return one.path == field.path; });
+    for (const Candidate& field : all)
+      if (!is_link_of_new_aggregators(field)) try_without([&](const Candidate& one) { return one.path == field.path; });
   }
 
   // Keeps the best few of each kind.
@@ -200,6 +214,9 @@ Remedy remedy_of(const experiment::ExperimentConfig& config, ChangeJudge& judge,
   remedy.kind = change.kind;
   if (!change.limit.empty()) remedy.limits = {std::string{change.limit}};
   name_links(change, config, remedy.limits);
+  if (std::ranges::count(change.moderate, std::vector<std::string>{"task", "shards"}, &Candidate::path) > 0)
+    remedy.caution.append(remedy.caution.empty() ? "" : " ")
+        .append("More shards are a larger job, so the factor compares the work in a second.");
   // A change of the design may also save time that belongs to other limits.
   if (remedy.time_share && change.kind == AdviceKind::design && !change.limit.empty())
     remedy.time_share = judge.saved_share(change.complete, change.complete);
@@ -223,17 +240,24 @@ void search_size(const ScaleStudy& study, Probes& probes, SizeRole role, SizeLim
     found.round_s_with_noise = BeforeAndAfter{*base->round_s, *noisy->round_s};
 }
 
+// A size gets no figures if the advice for another one makes it lose work, as a short deadline does.
 void measure_advice(const std::vector<config::Override>& set, std::uint64_t seeds, Probes& probes, SizeLimits& size) {
   std::vector<ProbeRequest> batch;
   for (std::uint64_t seed = 0; seed < seeds; ++seed) batch.push_back({size.nodes, seed, set});
   probes.prepare(batch);
-  double time_s = 0, work = 0;
+  double time_s = 0, work = 0, useful = 0, useful_before = 0;
   for (const ProbeRequest& request : batch) {
     const std::optional<Probe> probe = probes.run(request);
     if (!probe || !probe->round_s) return;
     time_s += *probe->round_s;
-    work += *probe->round_s * probe->speed_up.value_or(0);
+    const Probe before = probes.run({size.nodes, request.repetition}).value_or(*probe);
+    useful += probe->work;
+    useful_before += before.work;
+    // The unit stays the median miner of the unchanged network. Otherwise faster miners would lower the speed-up.
+    work += before.work > 0 ? before.round_s.value_or(0) * before.speed_up.value_or(0) * probe->work / before.work
+                            : *probe->round_s * probe->speed_up.value_or(0);
   }
+  if (shortfall_of(useful, useful_before) > kToleratedShortfall) return;
   size.advised_round_s = time_s / static_cast<double>(seeds);
   if (work > 0) size.advised_speed_up = work / time_s;
 }

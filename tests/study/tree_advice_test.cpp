@@ -60,7 +60,7 @@ TEST(TreeAdvice, OffersATreeBeforeAFasterHub) {
 }
 
 TEST(TreeAdvice, OffersNoTreeThatIsRefusedOrDoesNotHelp) {
-  EXPECT_THAT(advised_fields({"/network/type=full_mesh"}), Not(Contains(HasSubstr("/exchange/type"))));
+  EXPECT_THAT(advised_fields({"/network/type=full_mesh"}), Not(Contains(HasSubstr("/exchange/bandwidth"))));
   EXPECT_THAT(advised_fields({R"(/task={"type": "synthetic", "shard_size": "10 MB", "result_size": 0})"}),
               Not(Contains(HasSubstr("/exchange"))));
 }

@@ -75,11 +75,14 @@ function addLimits() {
 
 // The curve of the network beside that with the first advice. The other charts leave the advice out.
 function addAdvisedCharts(id) {
+  if (data.target) return;  // Shorter rounds need not reach it sooner.
+  const gist = `Each size with the first change for ${nodeCount(largest)}; smaller sizes have their own advice in the table below. ` +
+      'Where a point is missing, the change fails or loses work.';
   for (const [title, measure, key] of [['Speed-up with the advice', 'speed_up', 'speed_up'], ['Duration of a round with the advice', 'round_time_s', 'round_s']]) {
     const advised = (data.advised ?? []).filter((size) => size[key] > 0).map((size) => ({x: size.nodes, y: size[key]}));
     if (!advised.length) continue;
-    addNodeChart(id, {title, measure, gist: 'Each size with the first change of the table below.', series: [
-      {name: 'unchanged', colour: 'run', points: withLosses(measure)}, {name: 'with the advice', colour: 'good', symbol: 'rect', points: advised}]});
+    addNodeChart(id, {title, measure, gist, series: [
+      {name: 'unchanged', colour: 'run', points: withLosses(measure)}, {name: `with the advice for ${nodeCount(largest)}`, colour: 'good', symbol: 'rect', points: advised}]});
   }
 }
 
