@@ -38,6 +38,14 @@ IN_STEP = {
     "network": {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"latency": "1 ms", "bandwidth": "1 Gbit/s"}},
     "protocol": {"dispatch": {}},
 }
+# Each node adds 64 ms on the hub's link to a round of 10 s.
+MODEL = {
+    "seed": 1,
+    "rounds": 1,
+    "task": {"type": "timing", "parameters": 1_000_000, "step_time": "10 s"},
+    "miners": [{}],
+    "network": {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"latency": "10 us", "bandwidth": "1 Gbit/s"}},
+}
 NOISE = '/miners/0/slowdown={"type": "lognormal", "sigma": 0.05}'
 JOB = {"seed": 1, "rounds": 10, "task": {"type": "synthetic", "shards": 100, "shard_work": "1 Gflop"}}
 
@@ -185,6 +193,81 @@ class Advice(Case):
         network = JOB | {"rounds": 1, "task": task, "miners": [{}], "protocol": protocol}
         self.scale(network | {"faults": {"loss": {"rate": 0.05}}}, "10")
         self.assertIn({"/protocol/dispatch/probe": True}, [one["set"] for one in self.read("out/advice.json")])
+
+
+class Causes(Case):
+    def test_the_wait_that_grows_is_the_cause_and_not_the_longest(self):
+        # 100 nodes compute for 10 s, and wait 6.4 s for the hub.
+        text = self.scale(MODEL, "1,100", "--no-advice")
+        self.assertRegex(text, "mostly for computing.*falls mostly because of the wait for the coordinator's link")
+        self.assertNotIn("because", self.scale(MODEL, "1,2", "--no-advice", "--force"))
+
+    def test_faster_miners_do_not_hide_the_limit(self):
+        self.assertIn("link holds this network back, but faster computers for all gain more", self.scale(MODEL, "1,100"))
+
+    def test_too_few_shards_are_named(self):
+        text = self.scale(JOB | {"rounds": 1, "miners": [{"cores": 4}]}, "5,200")
+        self.assertRegex(text, "only 100 shards for 800 cores.*More shards are a larger job")
+
+    def test_equal_miners_that_end_unevenly_get_small_chunks(self):
+        lengths = {"shards": 400, "shard_work": {"type": "lognormal", "median": "30 Gflop", "sigma": 0.7}}
+        network = JOB | {"rounds": 1, "miners": [{}]}
+        text = self.scale(network | {"task": JOB["task"] | lengths}, "20")
+        self.assertRegex(text, "The fixed division of the work holds.*/protocol/dispatch/chunk=")
+        protocol = {"dispatch": {"queue": "shared", "chunk": 25}}
+        text = self.scale(network | {"protocol": protocol}, "20", "--force")
+        self.assertRegex(text, "Large chunks hold.*/protocol/dispatch/chunk=1")
+
+    def test_a_short_asynchronous_run_is_told_enough_rounds(self):
+        network = MODEL | {"rounds": 30, "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 2}}}
+        self.assertIn("use `--rounds 200`", self.scale(network, "20", "--no-advice"))
+        self.assertNotIn("start", self.scale(network, "20", "--no-advice", "--rounds", "200", "--force"))
+
+    def test_short_asynchronous_rounds_do_not_blame_the_upload(self):
+        miners = [{"speed": {"type": "lognormal", "median": 1e9, "sigma": 0.3}}]
+        network = JOB | {"rounds": 2000, "miners": miners, "protocol": {"mode": "asynchronous"}}
+        self.assertNotIn("for messages", self.scale(network, "100", "--no-advice"))
+
+    def test_a_plan_can_require_an_efficiency(self):
+        # 10 / (10 + 0.064 n) is at least 0.8 up to n = 39.
+        self.write("network.json", MODEL)
+        question = ("--most", "/miners/0/count=1,200", "--require", "efficiency >= 80%", "--seeds", "1")
+        self.call("plan", "network.json", *question, "--out", "out")
+        self.assertEqual(self.read("out/summary.json")["meets"]["value"], 39)
+
+
+class Designs(Case):
+    def advised(self, network, nodes):
+        self.scale(network, nodes, "--force")
+        return [one["set"] for one in self.read("out/advice.json")]
+
+    def test_aggregators_get_the_links_that_the_network_has(self):
+        for rate, step_s in (("1Gbit/s", 1), ("400Gbit/s", 0.001)):
+            links = {"hub": {"bandwidth": rate}, "link": {"bandwidth": rate, "latency": "10 us"}}
+            sets = self.advised(MODEL | {"task": MODEL["task"] | {"step_time": step_s}, "network": links}, "200")
+            self.assertEqual({one["/exchange/bandwidth"] for one in sets if "tree" in one.values()}, {rate})
+
+    def test_a_flat_tree_gets_another_level(self):
+        tree = {"type": "tree", "aggregators": 2, "bandwidth": "1 Gbit/s"}
+        sets = self.advised(MODEL | {"task": MODEL["task"] | {"step_time": 0.1}, "exchange": tree}, "256")
+        self.assertLessEqual({"/exchange/aggregators", "/exchange/fan_in"}, set(sets[0]))
+
+    def test_lost_work_is_reassigned_after_a_shorter_deadline(self):
+        lossy = {"rounds": 2, "miners": [{}], "protocol": {"deadline": 100}, "faults": {"loss": {"rate": 0.1}}}
+        self.assertEqual(set(self.advised(JOB | lossy, "50")[0]), {"/protocol/deadline", "/protocol/reassign"})
+
+    def test_a_full_hub_gets_a_ring(self):
+        self.assertIn({"/exchange/type": "all_reduce"}, self.advised(MODEL, "300"))
+
+    def test_chunks_are_fetched_ahead_over_slow_links(self):
+        task = JOB["task"] | {"shard_size": "12.5 MB"}
+        network = JOB | {"rounds": 1, "task": task, "miners": [{}], "protocol": {"dispatch": {}}}
+        self.assertIn({"/protocol/dispatch/prefetch": 1}, self.advised(network, "2"))
+
+    def test_faster_miners_raise_the_charted_speed_up(self):
+        self.scale(MODEL, "2")
+        advised = self.page_data("out")["advised"][0]
+        self.assertAlmostEqual(advised["speed_up"], 2 * 10 / advised["round_s"])
 
 
 class EqualMiners(Case):

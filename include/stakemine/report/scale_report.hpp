@@ -44,6 +44,9 @@ struct ScaleReport {
   /// By the name of a limit: its value, such as "the default of 20 ms", if neither the config nor a file has chosen it.
   std::map<std::string, std::string> assumed_values{};
   bool assumes_work = false;  ///< the time of a user's own work is neither given nor measured
+  bool is_asynchronous = false;
+  /// Of all miners of the largest network, at most 2^32 - 1; 0 if they hold the data, so that no shards are handed out.
+  std::uint32_t cores = 0;
 };
 
 [[nodiscard]] ScaleReport make_scale_report(const study::ScaleStudy& study, std::vector<study::TrialRecord> records);

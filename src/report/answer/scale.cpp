@@ -119,11 +119,18 @@ std::vector<std::string> smaller_sizes_sentences(const ScaleReport& report) {
 }
 
 std::string limit_sentence(const ScaleReport& report, const RankedRemedy& first) {
-  if (first.remedy->limits != std::vector<std::string>{"computing"} ||
-      !std::ranges::find(report.search.sizes, first.nodes, &SizeLimits::nodes)->only_faster_miners_help)
-    return holds_back(first.remedy->limits) + assumed_among(report, first.remedy->limits) + ".";
   if (!limit_by_long_shard(report).empty()) return "";  // The curve names that limit.
-  return "No single limit holds this network back.";
+  const auto buys_speed = [](const Remedy& one) { return one.limits == std::vector<std::string>{"computing"}; };
+  const auto named = [&](const Remedy& one) { return holds_back(one.limits) + assumed_among(report, one.limits); };
+  if (!buys_speed(*first.remedy)) return named(*first.remedy) + ".";
+  // Faster miners help at every size, so they do not tell why more nodes gain little.
+  const SizeLimits& size = *std::ranges::find(report.search.sizes, first.nodes, &SizeLimits::nodes);
+  const auto gain = [&](const Remedy& one) { return one.factor && !buys_speed(one) ? one.factor->value : 0; };
+  if (const Remedy& other = *std::ranges::max_element(size.remedies, {}, gain); gain(other) > 0)
+    return named(other) + (first.remedy->factor && first.remedy->factor->value > gain(other) ? ", but faster computers for all gain more." : ".");
+  if (!size.only_faster_miners_help) return named(*first.remedy) + ".";
+  return why_efficiency_falls(report).empty() ? "No single limit holds this network back."
+                                              : "Of the changes that were tried, only faster miners help.";
 }
 
 std::string why_no_advice(const SizeLimits& size) {

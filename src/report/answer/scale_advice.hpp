@@ -27,4 +27,7 @@ struct ScaleAdvice {
 };
 [[nodiscard]] ScaleAdvice advice_of(const ScaleReport& report);
 
+/// A sentence on what costs the largest size most of the efficiency of the best one. Empty if it loses little.
+[[nodiscard]] std::string why_efficiency_falls(const ScaleReport& report);
+
 }  // namespace stakemine::report

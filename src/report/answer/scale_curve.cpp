@@ -7,6 +7,7 @@
 #include "report/answer/assumed_work.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/long_shard.hpp"
+#include "report/answer/scale_advice.hpp"
 #include "report/answer/sweep_ranking.hpp"
 #include "report/answer/wait_words.hpp"
 #include "report/text/judgement_words.hpp"
@@ -237,6 +238,18 @@ class CurveFindings {
                   say("With {}, the run {}.", nodes_of(named), outcome_words(outcome_of(named))));
   }
 
+  [[nodiscard]] std::string start_warning() const {
+    constexpr double kEnoughTurns = 20;
+    const double updates = all_.empty() ? 0 : all_.back().mean("participants").value_or(0);
+    if (!report_.is_asynchronous || updates <= 0)
+      return "This answer describes only the start of the run; set more `/rounds`.";
+    const double rounds = std::ceil(kEnoughTurns * static_cast<double>(all_.back().nodes()) / updates);
+    return fmt::format(
+        "But with {}, each sends so few updates that the start of the run distorts the speed; use "
+        "`--rounds {:.0f}`.",
+        nodes_of(all_.back()), std::max(rounds, 2 * static_cast<double>(report_.rounds)));
+  }
+
   void find_warnings() {
     using enum FindingRank;
     const std::vector<study::SizeLimits>& sizes = report_.search.sizes;
@@ -245,7 +258,7 @@ class CurveFindings {
           "outcome", warning,
           say("Only {} of {} have a result.", format_count(all_.size()), plural(report_.network.cells.size(), "size")));
     if (!sizes.empty() && sizes.front().is_decided_by_start && !report_.target)
-      findings_.add("start", warning, "This answer describes only the start of the run; set more `/rounds`.");
+      findings_.add("start", warning, start_warning());
     if (report_.outgrows_trace)
       findings_.add("trace", warning, "But added miners never fail unless the trace of outages lists them.");
     if (std::ranges::any_of(sizes, &study::SizeLimits::has_untimed_messages))
@@ -341,6 +354,7 @@ Findings curve_findings(const ScaleReport& report) {
   Findings findings = CurveFindings{report}.find();
   findings.add("long shard", FindingRank::answer, limit_by_long_shard(report));
   findings.add("waits", FindingRank::basis, waits_of_largest_size(report));
+  if (limit_by_long_shard(report).empty()) findings.add("efficiency", FindingRank::basis, why_efficiency_falls(report));
   if (report.assumes_work) findings.qualify_answer(kAssumedWork);
   return findings;
 }

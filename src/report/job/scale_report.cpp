@@ -210,6 +210,13 @@ std::vector<std::uint64_t> diverged_sizes(const ScaleStudy& study, const std::ve
   return {diverged.begin(), diverged.end()};
 }
 
+std::uint32_t cores_for_shards(const experiment::ExperimentConfig& config) {
+  if (config.task.make()->miners_hold_data()) return 0;
+  std::uint64_t cores = 0;
+  for (const experiment::MinerGroup& group : config.miners) cores += group.nodes() * group.cores;
+  return static_cast<std::uint32_t>(std::min<std::uint64_t>(cores, UINT32_MAX));
+}
+
 class FitRows {
  public:
   explicit FitRows(CsvWriter& csv, std::string_view law, double relative_error)
@@ -260,6 +267,8 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   const experiment::ExperimentConfig largest_config = study::base_of_size(study, study.sizes().back());
   for (std::size_t i = 0; i < report.gains.size(); ++i)
     report.limits[i].set = study::changes_without(report.gains[i].limit, largest_config);
+  report.is_asynchronous = largest_config.protocol.is_asynchronous();
+  report.cores = cores_for_shards(largest_config);
   const auto is_trace = [](const network::ChurnConfig& churn) { return churn.process.name() == "trace"; };
   if (const auto& prices = study.base().prices) report.currency = prices->currency;
   report.outgrows_trace =
