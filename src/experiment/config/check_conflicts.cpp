@@ -36,9 +36,8 @@ std::vector<FoundConflict> find_conflicts(const ExperimentConfig& config, std::o
   FeatureFacts facts{.config = config, .task = *task};
   std::vector<FoundConflict> found;
   std::set<std::pair<std::string, std::string_view>> places;
-  ConflictStep step = ConflictStep::reading;
   for (const Conflict& row : conflicts()) {
-    if (row.step != ConflictStep::otherwise) step = row.step;
+    const ConflictStep step = row.step;
     if ((only ? step != *only : step == ConflictStep::model) || !row.with->is_on(facts)) continue;
     for (const Feature* const refused : row.refused)
       for (facts.item = 0; facts.item < (refused->items != nullptr ? refused->items(config) : 1); ++facts.item) {

@@ -36,8 +36,7 @@ enum class ConflictStep {
   allocation,
   tree,
   sections,
-  model,      ///< before the task is built; Python has then put in its model
-  otherwise,  ///< in the step of the row above
+  model,  ///< before the task is built; Python has then put in its model
 };
 
 enum class ConflictKind {
