@@ -5,6 +5,7 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/protocol/model_workload.hpp"
 
+#include "protocol/as_model_workload.hpp"
 #include "protocol/grouped_updates.hpp"
 
 #include <algorithm>
@@ -14,7 +15,7 @@ namespace stakemine::protocol {
 namespace {
 
 void compute_together(Workload& workload, const std::function<void()>& computations) {
-  auto* const model = dynamic_cast<ModelWorkload*>(&workload);
+  auto* const model = as_model_workload(workload);
   model != nullptr ? model->compute_together(computations) : computations();
 }
 

@@ -10,6 +10,7 @@
 #include "experiment/run/joining_rows.hpp"
 #include "experiment/run/pooled_training.hpp"
 #include "experiment/run/run_stop.hpp"
+#include "protocol/as_model_workload.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -34,7 +35,7 @@ class LoneTraining {
   LoneTraining(tasks::LearningTask task, const ExperimentConfig& config)
       : task_(std::move(task)),
         workload_(task_.build({.file = config.file, .seed = config.seed, .stakes = {}})),
-        model_(dynamic_cast<protocol::ModelWorkload*>(workload_.get())),
+        model_(protocol::as_model_workload(*workload_)),
         update_(workload_->update_size()),
         first_(workload_->parameters().begin(), workload_->parameters().end()) {
     plan_.add(0, workload_->shards_of_miners().front(), 1);

@@ -7,6 +7,7 @@
 #include "experiment/summary/equal_miners.hpp"
 #include "experiment/summary/round_warnings.hpp"
 #include "experiment/summary/validator_warnings.hpp"
+#include "protocol/as_model_workload.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -96,7 +97,7 @@ std::string tie_at_last_permit(const Network& network) {
 }
 
 std::string last_round_without_scores(const NetworkRun& run, const protocol::Workload& workload) {
-  const auto* const model = dynamic_cast<const protocol::ModelWorkload*>(&workload);
+  const auto* const model = protocol::as_model_workload(workload);
   if (model == nullptr || model->evaluation_interval() == 1) return {};
   if (run.parameters.empty() || run.rounds.empty() || run.rounds.back()["parameter_norm"]) return {};
   if (!run.report.interrupted()) {

@@ -11,6 +11,7 @@
 #include "experiment/summary/offence_warnings.hpp"
 #include "experiment/summary/privacy_warnings.hpp"
 #include "experiment/summary/tcp_effect.hpp"
+#include "protocol/as_model_workload.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -125,7 +126,7 @@ bool may_overfill_buffers(const ExperimentConfig& config, const NetworkRun& run,
 
 std::string drifting_control_variates(const Network& network, const NetworkRun& run,
                                       const protocol::Workload& workload) {
-  const auto* const model = dynamic_cast<const protocol::ModelWorkload*>(&workload);
+  const auto* const model = protocol::as_model_workload(workload);
   if (model == nullptr || !model->has_control_variates()) return {};
   std::string_view cause = changer_of_updates(network.config, run);
   if (cause.empty() && may_overfill_buffers(network.config, run, workload))

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/asynchronous/pending_updates.hpp"
 
+#include "protocol/as_model_workload.hpp"
+
 #include <algorithm>
 
 namespace stakemine::protocol {
@@ -27,7 +29,7 @@ UpdateHandle PendingUpdates::order(MinerIndex miner, ShardRange shards) {
 }
 
 Conversation::Computation PendingUpdates::hand_over_last() {
-  auto* const model = dynamic_cast<ModelWorkload*>(&parts_.workload);
+  auto* const model = as_model_workload(parts_.workload);
   if (model == nullptr || parts_.workload.computes_in_order()) return nullptr;
   if (snapshot_ == nullptr) snapshot_ = model->snapshot();
   if (snapshot_ == nullptr) return nullptr;

@@ -5,6 +5,8 @@
 #include "stakemine/network/gossip_groups.hpp"
 #include "stakemine/protocol/model_workload.hpp"
 
+#include "protocol/as_model_workload.hpp"
+
 #include <map>
 #include <vector>
 
@@ -27,7 +29,7 @@ class GossipModels {
 
 /// Null if the miners have no such models.
 [[nodiscard]] inline GossipModels* gossip_models_of(Workload& workload) {
-  auto* const model = dynamic_cast<ModelWorkload*>(&workload);
+  auto* const model = as_model_workload(workload);
   return model != nullptr ? model->gossip_models() : nullptr;
 }
 

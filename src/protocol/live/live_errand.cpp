@@ -5,6 +5,8 @@
 #include "stakemine/core/now_ns.hpp"
 #include "stakemine/protocol/model_workload.hpp"
 
+#include "protocol/as_model_workload.hpp"
+
 namespace stakemine::protocol {
 
 void LiveErrand::enter(State next) {
@@ -31,7 +33,7 @@ void LiveErrand::run(Workload& workload, const std::function<void(Step)>& on_ste
 }
 
 void LiveErrand::save_memory(Workload& workload) {
-  auto* const model = dynamic_cast<ModelWorkload*>(&workload);
+  auto* const model = as_model_workload(workload);
   if (Archive saved; workload.compute_has_effects() && model != nullptr && model->serialize_miner(node, saved))
     memory_before = std::move(saved).bytes();
 }
@@ -39,7 +41,7 @@ void LiveErrand::save_memory(Workload& workload) {
 void LiveErrand::undo(Workload& workload) const {
   if (!memory_before) return;
   Archive saved{std::string_view{*memory_before}};
-  dynamic_cast<ModelWorkload&>(workload).serialize_miner(node, saved);
+  as_model_workload(workload)->serialize_miner(node, saved);
 }
 
 void LiveErrand::compute_again(Workload& workload) {

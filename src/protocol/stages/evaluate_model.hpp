@@ -6,6 +6,7 @@
 #include "stakemine/protocol/model_workload.hpp"
 #include "stakemine/protocol/round_stage.hpp"
 
+#include "protocol/as_model_workload.hpp"
 #include "protocol/run_parts.hpp"
 
 namespace stakemine::protocol {
@@ -23,7 +24,7 @@ class EvaluateModel final : public RoundStage {
   };
 
   /// \param parts must outlive this.
-  explicit EvaluateModel(RunParts& parts) : parts_(parts), model_(dynamic_cast<ModelWorkload*>(&parts.workload)) {}
+  explicit EvaluateModel(RunParts& parts) : parts_(parts), model_(as_model_workload(parts.workload)) {}
 
   [[nodiscard]] std::string_view name() const override { return "evaluate_model"; }
   std::optional<Request> begin(RoundState& round, engine::Context& context) override;

@@ -3,6 +3,8 @@
 
 #include "stakemine/protocol/model_workload.hpp"
 
+#include "protocol/as_model_workload.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <limits>
@@ -80,7 +82,7 @@ void Matches::end_epoch(std::span<const EpochUpdate> updates) {
 double Matches::gain_on_own_rows(std::uint32_t validator, Round round, const EpochUpdate& update) const {
   constexpr int kValidatorBits = 32;  // Keys below 2^32 belong to the validators' test rows.
   const std::uint64_t node = validator + ((std::uint64_t{update.miner} + 1) << kValidatorBits);
-  const auto* const model = dynamic_cast<const ModelWorkload*>(&parts_.workload);
+  const auto* const model = as_model_workload(parts_.workload);
   if (model == nullptr) return kNoGain;
   auto rows = model->own_rows(shards_[update.miner], parts_.setup.validators->group_of(validator).rows,
                               KeyedRandom{parts_.setup.seed, Purpose::held_out, node, round});
