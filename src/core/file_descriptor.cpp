@@ -4,6 +4,8 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/platform.hpp"
 
+#include "core/write_error.hpp"
+
 #include <cerrno>
 #include <cstring>
 
@@ -13,10 +15,21 @@
 #include <unistd.h>
 
 namespace stakemine {
+namespace {
+
+std::string describe_errno(std::string_view action, const std::filesystem::path& path) {
+  const int reason = errno;
+  return fmt::format("cannot {} {}: {}", action, path.string(), std::strerror(reason));
+}
+
+}  // namespace
 
 void throw_errno(std::string_view action, const std::filesystem::path& path) {
-  const int reason = errno;
-  throw RunError(fmt::format("cannot {} {}: {}", action, path.string(), std::strerror(reason)));
+  throw RunError(describe_errno(action, path));
+}
+
+void throw_write_error(std::string_view action, const std::filesystem::path& path) {
+  throw WriteError(describe_errno(action, path));
 }
 
 FileDescriptor FileDescriptor::try_open(const std::filesystem::path& path, int flags) {
@@ -48,7 +61,7 @@ void FileDescriptor::write(std::string_view text) const {
   while (!text.empty()) {
     const ssize_t written = ::write(number_, text.data(), text.size());
     if (written < 0 && errno == EINTR) continue;
-    if (written < 0) throw_errno("write", path_);
+    if (written < 0) throw_write_error("write", path_);
     text.remove_prefix(static_cast<std::size_t>(written));
   }
   // The disk starts to write now, so that sync() waits less. This is only a hint; sync() reports the errors.
@@ -56,7 +69,7 @@ void FileDescriptor::write(std::string_view text) const {
 }
 
 void FileDescriptor::sync() const {
-  if (!platform::sync_content(number_)) throw_errno("sync", path_);
+  if (!platform::sync_content(number_)) throw_write_error("sync", path_);
 }
 
 bool FileDescriptor::try_lock() const {

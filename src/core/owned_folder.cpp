@@ -4,6 +4,7 @@
 #include "stakemine/core/file_owner.hpp"
 
 #include "core/lock_file.hpp"
+#include "core/write_error.hpp"
 
 #include <cerrno>
 #include <system_error>
@@ -44,7 +45,7 @@ bool is_named(int folder, const char* name, const FileDescriptor& file) {
 
 void sync_folder(const FileDescriptor& folder) {
   // Some file systems cannot sync a folder and report these errors.
-  if (::fsync(folder.number()) != 0 && errno != EINVAL && errno != ENOTSUP) throw_errno("sync", folder.path());
+  if (::fsync(folder.number()) != 0 && errno != EINVAL && errno != ENOTSUP) throw_write_error("sync", folder.path());
 }
 
 void clear_sticky_bit(const FileDescriptor& folder) {

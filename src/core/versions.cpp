@@ -91,10 +91,13 @@ IdentityMatch match_identity(std::string_view stored, std::string_view current) 
   using Kind = IdentityMatch::Kind;
   if (stored == current) return {};
   const std::vector<NamedHash> before = parse_hashes(stored), now = parse_hashes(current);
-  if (hash_of_part(now, kResultsPart).empty()) return {Kind::other_input, changed_part(before, now)};
+  const auto other_input = [](const std::string& part) {
+    return IdentityMatch{.kind = Kind::other_input, .reason = part, .has_other_config = part == kConfigPart};
+  };
+  if (hash_of_part(now, kResultsPart).empty()) return other_input(changed_part(before, now));
   if (std::string reason = describe_other_results(results_version_of(before)); !reason.empty())
     return {Kind::other_results, std::move(reason)};
-  std::string changed = changed_part(input_parts(before), input_parts(now));
+  const std::string changed = changed_part(input_parts(before), input_parts(now));
   if (const std::string math = hash_of_part(before, kMathPart);
       changed.empty() && !math.empty() && math != hash_of_part(now, kMathPart))
     return {Kind::other_results, "they were computed with another math library or processor, whose last digits differ"};
@@ -102,7 +105,7 @@ IdentityMatch match_identity(std::string_view stored, std::string_view current) 
   if (changed == kConfigPart && hash_of_part(before, kBuildPart) != hash_of_part(now, kBuildPart))
     return {Kind::other_results,
             "another build of stakemine computed them, with a config that may differ from this one"};
-  return {Kind::other_input, std::move(changed)};
+  return other_input(changed);
 }
 
 }  // namespace stakemine

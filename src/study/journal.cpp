@@ -7,6 +7,7 @@
 #include "stakemine/core/now_ns.hpp"
 #include "stakemine/core/versions.hpp"
 
+#include "core/write_error.hpp"
 #include "study/old_formats.hpp"
 
 #include <cerrno>
@@ -188,7 +189,7 @@ void overwrite_lines(const std::filesystem::path& path, const std::vector<Conten
   for (const auto& [begin, count] : lines) {
     const std::string overwritten(count, kOverwritten);
     if (::pwrite(file.number(), overwritten.data(), count, static_cast<off_t>(begin)) != static_cast<ssize_t>(count))
-      throw_errno("write", path);
+      throw_write_error("write", path);
   }
   file.sync();
 }

@@ -52,6 +52,7 @@ struct IdentityMatch {
   };
   Kind kind = Kind::same;
   std::string reason = {};  ///< other_input: the changed part, if it is known. other_results: a clause that says why.
+  bool has_other_config = false;  ///< other_input: whether the config is the changed part
 };
 
 /// Compares two identities, each as one word (join_hashes). The stored one may come from any release.

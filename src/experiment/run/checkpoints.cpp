@@ -28,6 +28,16 @@ namespace {
 
 namespace fs = std::filesystem;
 
+class CheckpointOfOtherConfig final : public ForeignCheckpoint {
+ public:
+  using ForeignCheckpoint::ForeignCheckpoint;
+};
+
+[[noreturn]] void refuse_foreign(const fs::path& file, const ForeignCheckpoint& error, std::string_view more = "") {
+  throw UserError(fmt::format("{}: {}; undo the change, name another --out, or start again with --force{}",
+                              file.string(), error.what(), more));
+}
+
 constexpr std::string_view kCheckpointMark = "stakemine-checkpoint";
 constexpr std::string_view kExtension = ".checkpoint";
 constexpr std::size_t kChecksumLine = 17;  // 16 digits and the end of the line
@@ -111,6 +121,7 @@ std::pair<std::uint64_t, std::string_view> check_checkpoint(std::string_view fil
   if (rest.substr(bytes) != checksum_line(head, state)) throw UserError("damaged: its checksum is wrong");
   const IdentityMatch match = match_identity(stored_identity, identity);
   if (const std::string reason = outdated_because(format, match); !reason.empty()) throw OutdatedCheckpoint(reason);
+  if (match.has_other_config) throw CheckpointOfOtherConfig("belongs to another run (changed since: config)");
   if (match.kind == IdentityMatch::Kind::other_input || name != run)
     throw ForeignCheckpoint(match.reason.empty()
                                 ? "belongs to another run"
@@ -200,11 +211,10 @@ std::optional<Checkpoint> Checkpoints::load_latest(std::string_view run) {
       newer_slot = slot;
       newer_format = format_of(text);
       damaged.push_back(fmt::format("{}: damaged: its first line is invalid", file(run, slot).string()));
+    } catch (const CheckpointOfOtherConfig& error) {
+      refuse_foreign(file(run, slot), error, ". To add rounds to a trained model, see /task/start_from");
     } catch (const ForeignCheckpoint& error) {
-      const bool has_other_config = std::string_view{error.what()}.ends_with(": config)");
-      throw UserError(fmt::format("{}: {}; undo the change, name another --out, or start again with --force{}",
-                                  file(run, slot).string(), error.what(),
-                                  has_other_config ? ". To add rounds to a trained model, see /task/start_from" : ""));
+      refuse_foreign(file(run, slot), error);
     } catch (const UserError& error) {
       damaged.push_back(fmt::format("{}: {}", file(run, slot).string(), error.what()));
     }

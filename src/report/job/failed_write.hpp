@@ -2,24 +2,22 @@
 /// After a full disk, the user must learn whether the work is lost, and how to go on.
 #pragma once
 
-#include "stakemine/core/error.hpp"
+#include "core/write_error.hpp"
 
 #include <cstddef>
 #include <string>
-#include <string_view>
 
 namespace stakemine::report {
 
 [[nodiscard]] inline bool is_failed_write(const RunError& error) {
-  const std::string_view text = error.what();
-  return text.starts_with("cannot write") || text.starts_with("cannot sync");
+  return dynamic_cast<const WriteError*>(&error) != nullptr;
 }
 
 /// An error with advice. The advice of a study replaces that of a run inside it.
-class FailedWrite final : public RunError {
+class FailedWrite final : public WriteError {
  public:
   FailedWrite(const RunError& error, const std::string& advice)
-      : RunError(cause_of(error) + "; " + advice), cause_size_(cause_of(error).size()) {}
+      : WriteError(cause_of(error) + "; " + advice), cause_size_(cause_of(error).size()) {}
 
  private:
   static std::string cause_of(const RunError& error) {

@@ -4,6 +4,8 @@
 #include "stakemine/core/content_hash.hpp"
 #include "stakemine/core/file_descriptor.hpp"
 
+#include "core/write_error.hpp"
+
 #include <cerrno>
 #include <cstring>
 #include <streambuf>
@@ -94,7 +96,7 @@ std::string OutputFile::hash() const {
 void sync_directory(const std::filesystem::path& directory) {
   const FileDescriptor folder{directory, O_RDONLY | O_DIRECTORY};
   // Some file systems cannot sync a folder and report these errors.
-  if (::fsync(folder.number()) != 0 && errno != EINVAL && errno != ENOTSUP) throw_errno("sync", directory);
+  if (::fsync(folder.number()) != 0 && errno != EINVAL && errno != ENOTSUP) throw_write_error("sync", directory);
 }
 
 }  // namespace stakemine::report
