@@ -60,6 +60,8 @@ struct Metric {
   MetricGroup group = MetricGroup::other;
   Shown shown = Shown::if_present;
   std::string_view old_name = {};  ///< of an earlier release; rounds.csv has the column under both names
+  /// With these two, reports derive the column's description from this row.
+  std::string_view label = {}, meaning = {};
 
   [[nodiscard]] bool is_named(std::string_view text) const {
     return !text.empty() && (text == name || text == old_name);

@@ -39,7 +39,6 @@ void add_round_columns(FigureTable& table) {
           {"last_transfer_s", "transfer time of the last miner", seconds, lower,
            "What its messages take on its own link."},
           {"shards", "assigned shards", count, neither, "In this round."},
-          {"participants", "participants", count, neither, "Miners that got work."},
           {"mismatch_s", "time lost by weights", seconds, lower,
            "Because shares of work and nominal speeds differ; by a formula."},
           {"results", "arrived updates", count, neither, "Including copies."},

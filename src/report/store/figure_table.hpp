@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The table of result figures (result_figures.hpp). A new figure gets a row in summary_figures.cpp, in
-/// money_figures.cpp or, if it is a column of a CSV file, in column_figures.cpp.
+/// money_figures.cpp or, if it is a column of a CSV file, in column_figures.cpp. A stage may instead describe its
+/// column in its own row (protocol::Metric).
 #pragma once
 
 #include "stakemine/report/result_figures.hpp"

@@ -32,9 +32,19 @@ std::string_view combination_of(protocol::Combine combine) {
   STAKEMINE_ASSERT(false, "all values of Combine are handled");
 }
 
+FigureUnit figure_unit_of(const protocol::Metric& metric) {
+  if (metric.unit.empty()) return FigureUnit::signed_number;
+  if (metric.unit == "s") return FigureUnit::seconds;
+  return metric.unit == "bytes" ? FigureUnit::bytes : FigureUnit::count;
+}
+
 // Describes a column of rounds.csv under its old name too, and its value for the whole run in summary.json.
 void derive_from_column(const protocol::Metric& metric, std::vector<ResultFigure>& figures) {
-  const auto found = std::ranges::find(figures, fmt::format("{}{}", kRoundColumns, metric.name), &ResultFigure::path);
+  const std::string path = fmt::format("{}{}", kRoundColumns, metric.name);
+  if (!metric.label.empty())
+    figures.push_back(
+        {path, std::string{metric.label}, figure_unit_of(metric), Better::neither, std::string{metric.meaning}});
+  const auto found = std::ranges::find(figures, path, &ResultFigure::path);
   if (found == figures.end()) return;
   ResultFigure column = *found, combined = *found;
   combined.path = fmt::format("{}{}", kCombinedColumns, metric.name);
