@@ -139,14 +139,15 @@ int run_and_print(const RunArguments& arguments, const experiment::ExperimentCon
 }
 
 void prepare_heaps(const experiment::ExperimentConfig& config) {
-  constexpr std::uint64_t kLargeRunMiners = 50'000;
+  constexpr std::uint64_t kLargeRunMiners = 15'000, kSingleHeapMiners = 50'000;
   const unsigned threads = engine::worker_count(config.runtime.threads);
   const bool is_large = config.miner_count() >= kLargeRunMiners;
   // Two threads hardly wait for one heap, unless their loops allocate often.
   const bool allocates_often = config.task.name() == "own" || config.exchange.pattern.name() == "tree" ||
                                config.runtime.clock == experiment::Clock::wall;
-  if (threads > (is_large && !allocates_often ? 2 : 1)) return;
-  platform::use_single_heap();
+  if (threads > (is_large ? 2 : 1)) return;
+  if (threads == 1 || (config.miner_count() >= kSingleHeapMiners && !allocates_often)) platform::use_single_heap();
+  platform::keep_freed_memory();
   if (is_large) platform::expect_large_arrays();
 }
 

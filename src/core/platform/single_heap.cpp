@@ -19,9 +19,14 @@ constexpr int kHeapStepBytes = 64 << 20;
 
 void use_single_heap() {
 #ifdef __GLIBC__
+  ::mallopt(M_ARENA_MAX, 1);
+#endif
+}
+
+void keep_freed_memory() {
+#ifdef __GLIBC__
   constexpr int kLargestInHeapBytes = 32 << 20;  // glibc accepts no more
   constexpr int kMostKeptBytes = 256 << 20;
-  ::mallopt(M_ARENA_MAX, 1);
   ::mallopt(M_MMAP_THRESHOLD, kLargestInHeapBytes);
   ::mallopt(M_TRIM_THRESHOLD, kMostKeptBytes);
 #endif

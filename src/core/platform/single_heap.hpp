@@ -6,14 +6,16 @@
 
 namespace stakemine::platform {
 
-/// From now on, new threads allocate from the heap of the main thread, and the heap keeps freed memory for a later use.
-/// Rounds then reuse the pages of the setup and of earlier rounds, which saves memory and the kernel's time. Threads
-/// that allocate at the same time wait for each other, so this only pays for very few threads.
-/// It does nothing without glibc.
+/// From now on, new threads allocate from the heap of the main thread, so rounds reuse the pages of the setup. Threads
+/// that allocate at the same time wait for each other, so this only pays for very few threads. Like the next two
+/// functions, it does nothing without glibc.
 void use_single_heap();
 
-/// From now on, the single heap grows in large steps and uses huge pages, which saves most page faults. It does nothing
-/// under `ulimit -v` or `ulimit -d`, or without glibc.
+/// From now on, heaps keep freed memory for later rounds, which saves the kernel's time.
+void keep_freed_memory();
+
+/// From now on, heaps grow in large steps and use huge pages, which saves most page faults. It does nothing under
+/// `ulimit -v` or `ulimit -d`.
 void expect_large_arrays();
 
 inline constexpr std::size_t kLargeArrayBytes = std::size_t{512} << 10;
