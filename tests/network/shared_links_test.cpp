@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
+#include <deque>
 #include <memory>
 #include <vector>
 
@@ -108,6 +109,31 @@ TEST_P(SharedLinksOf, ABatchHasTheTimesOfTheGeneralSolver) {
     std::vector<FlowEnd> found;
     ASSERT_TRUE(finish_on_shared_links({random.capacities, random.flows, random.direction()}, {}, found));
     random.expect_times_of_general_solver(found);
+  }
+}
+
+TEST(LargeBatch, HasInEachBranchTheTimesOfThatBranchAlone) {
+  constexpr std::uint32_t kTrees = 90, kFlowsOfTree = 100;
+  std::deque<RandomFlows> trees;
+  std::deque<std::vector<ResourceUse>> routes;
+  std::vector<double> capacities;
+  std::vector<Flow> flows;
+  for (std::uint64_t tree = 0; tree < kTrees; ++tree) {
+    trees.emplace_back(3 * tree + 1, Shape::tree, 200).add_flows(kFlowsOfTree, 200);
+    for (Flow flow : trees.back().flows) {
+      for (ResourceUse& use : routes.emplace_back(flow.activity.uses.begin(), flow.activity.uses.end()))
+        use.resource += static_cast<std::uint32_t>(capacities.size());
+      flow.activity.uses = routes.back();
+      flows.push_back(flow);
+    }
+    capacities.insert(capacities.end(), trees.back().capacities.begin(), trees.back().capacities.end());
+  }
+  std::vector<FlowEnd> found;
+  ASSERT_TRUE(finish_on_shared_links({capacities, flows}, {}, found));
+  ASSERT_EQ(found.size(), flows.size());
+  for (auto first = found.begin(); const RandomFlows& tree : trees) {
+    tree.expect_times_of_general_solver({first, first + kFlowsOfTree});
+    first += kFlowsOfTree;
   }
 }
 

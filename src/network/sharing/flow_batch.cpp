@@ -20,26 +20,61 @@ struct BatchStart {
 };
 
 // Returns the flows in the order of their starts, and gives their streams these numbers, which saves cache misses.
-std::vector<BatchStart> number_by_start(const FlowBatch& batch, SharedRoutes& routes) {
-  std::vector<double> times_s(batch.flows.size());
-  std::ranges::transform(batch.flows, times_s.begin(), [](const Flow& flow) { return seconds(flow.begins); });
+std::vector<BatchStart> number_by_start(const FlowBatch& batch, RouteBranch& branch) {
+  SharedRoutes& routes = branch.routes;
+  std::vector<double> times_s(branch.streams.size());
+  std::ranges::transform(branch.streams, times_s.begin(),
+                         [&](std::uint32_t flow) { return seconds(batch.flows[flow].begins); });
   const std::vector<KeyedIndex> order = ascending_keys(times_s);
   std::vector<BatchStart> starts(order.size());
   run_index_blocks(batch.runner, starts.size(), [&](IndexBlock block) {
     for (std::size_t i = block.first; i < block.end; ++i) {
-      const std::uint32_t flow = order[i].index;
+      const std::uint32_t stream = order[i].index, flow = branch.streams[stream];
       const Activity& activity = batch.flows[flow].activity;
-      starts[i] = {.time_s = times_s[flow],
+      starts[i] = {.time_s = times_s[stream],
                    .stream = {.weight = 1 / activity.penalty,
-                              .level = std::min(activity.bound, routes.narrowest[flow]) * activity.penalty,
+                              .level = std::min(activity.bound, routes.narrowest[stream]) * activity.penalty,
                               .need = activity.work * activity.penalty},
                    .flow = flow,
-                   .route = routes.route_of_stream[flow]};
+                   .route = routes.route_of_stream[stream]};
     }
   });
   std::ranges::transform(starts, routes.route_of_stream.begin(), &BatchStart::route);
   routes.narrowest = std::vector<double>();
   return starts;
+}
+
+// Writes the ends of the branch's flows to `of_flows`.
+void finish_branch(const FlowBatch& batch, RouteBranch branch, std::span<const VirtualTime> cancelled,
+                   std::span<VirtualTime> of_flows) {
+  const std::vector<BatchStart> starts = number_by_start(batch, branch);
+  std::vector<std::pair<double, SharedLinks::Id>> stops;  // the next one is last
+  for (SharedLinks::Id id = 0; !cancelled.empty() && id < starts.size(); ++id)
+    stops.emplace_back(seconds(cancelled[starts[id].flow]), id);
+  std::sort(stops.rbegin(), stops.rend());
+  const std::unique_ptr<SharedLinks> links = make_shared_links(branch.routes);
+  std::vector<VirtualTime> ends(starts.size(), kNever);  // [streams]
+  for (SharedLinks::Id next = 0;;) {
+    interruption_point();
+    const double end_s = links->next_end_s();
+    const double now_s = std::min({end_s, next < starts.size() ? starts[next].time_s : kLastFlowTime_s,
+                                   stops.empty() ? kLastFlowTime_s : stops.back().first});
+    if (now_s >= kLastFlowTime_s) break;
+    links->advance(now_s);
+    if (end_s == now_s) {
+      const SharedLinks::Id id = links->first_to_end();
+      links->stop(id);
+      ends[id] = rounded_flow_time(now_s);
+      continue;
+    }
+    for (; next < starts.size() && starts[next].time_s == now_s; ++next) {
+      interruption_point();
+      links->start(next, starts[next].stream);
+    }
+    for (; !stops.empty() && stops.back().first == now_s; stops.pop_back())
+      if (const SharedLinks::Id id = stops.back().second; ends[id] == kNever) links->stop(id);
+  }
+  for (std::size_t id = 0; id < ends.size(); ++id) of_flows[starts[id].flow] = ends[id];
 }
 
 void finish_with_all_resources(const FlowBatch& batch, std::vector<FlowEnd>& ended) {
@@ -80,34 +115,15 @@ bool finish_on_shared_links(const FlowBatch& batch, std::span<const VirtualTime>
   });
   if (!routes) return false;
   if (routes->form_tree()) routes->drop_wide_links();
-  const std::vector<BatchStart> starts = number_by_start(batch, *routes);
-  std::vector<std::pair<double, SharedLinks::Id>> stops;  // the next one is last
-  for (SharedLinks::Id id = 0; id < cancelled.size(); ++id) stops.emplace_back(seconds(cancelled[starts[id].flow]), id);
-  std::sort(stops.rbegin(), stops.rend());
-  const std::unique_ptr<SharedLinks> links = make_shared_links(*routes);
-  std::vector<VirtualTime> ends(flows.size(), kNever);  // [streams]
-  for (SharedLinks::Id next = 0;;) {
-    interruption_point();
-    const double end_s = links->next_end_s();
-    const double now_s = std::min({end_s, next < starts.size() ? starts[next].time_s : kLastFlowTime_s,
-                                   stops.empty() ? kLastFlowTime_s : stops.back().first});
-    if (now_s >= kLastFlowTime_s) break;
-    links->advance(now_s);
-    if (end_s == now_s) {
-      const SharedLinks::Id id = links->first_to_end();
-      links->stop(id);
-      ends[id] = rounded_flow_time(now_s);
-      continue;
-    }
-    for (; next < starts.size() && starts[next].time_s == now_s; ++next) {
-      interruption_point();
-      links->start(next, starts[next].stream);
-    }
-    for (; !stops.empty() && stops.back().first == now_s; stops.pop_back())
-      if (const SharedLinks::Id id = stops.back().second; ends[id] == kNever) links->stop(id);
-  }
+  std::vector<RouteBranch> branches = independent_branches(std::move(*routes), index_block_count(flows.size()));
   std::vector<VirtualTime> of_flows(flows.size());
-  for (std::size_t id = 0; id < ends.size(); ++id) of_flows[starts[id].flow] = ends[id];
+  if (branches.size() == 1) {
+    finish_branch(batch, std::move(branches.front()), cancelled, of_flows);
+  } else {
+    run_blocks(batch.runner, branches.size(), [&](std::size_t branch) {
+      finish_branch({batch.capacities, flows, batch.direction}, std::move(branches[branch]), cancelled, of_flows);
+    });
+  }
   for (std::size_t i = 0; i < flows.size(); ++i)
     if (of_flows[i] != kNever) ended.push_back({of_flows[i], flows[i].source, flows[i].sequence, flows[i].handle});
   return true;

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <limits>
 #include <map>
+#include <numeric>
 #include <tuple>
 #include <utility>
 
@@ -69,6 +70,36 @@ void SharedRoutes::drop_wide_links() {
     new_number[route] = static_cast<std::uint32_t>(capacities.size());
   }
   for (std::uint32_t& route : route_of_stream) route = new_number[route];
+}
+
+std::vector<RouteBranch> independent_branches(SharedRoutes all, std::size_t most) {
+  const std::size_t streams = all.route_of_stream.size();
+  std::vector<RouteBranch> branches(all.form_tree() ? most : 1);
+  if (branches.size() == 1) {
+    branches.front() = {std::move(all), std::vector<std::uint32_t>(streams)};
+    std::iota(branches.front().streams.begin(), branches.front().streams.end(), 0U);
+    return branches;
+  }
+  std::vector<std::size_t> branch_of(all.routes.size());
+  std::vector<std::uint32_t> new_number(all.routes.size());
+  for (std::size_t route = 1, tops = 0; route < all.routes.size(); ++route) {
+    const std::uint32_t shorter = all.routes[route].shorter;
+    branch_of[route] = shorter == 0 ? tops++ % most : branch_of[shorter];
+    SharedRoutes& own = branches[branch_of[route]].routes;
+    own.routes.push_back({.shorter = new_number[shorter], .link = static_cast<std::uint32_t>(own.capacities.size())});
+    own.capacities.push_back(all.capacities[all.routes[route].link]);
+    new_number[route] = static_cast<std::uint32_t>(own.capacities.size());
+  }
+  for (std::uint32_t stream = 0; stream < streams; ++stream) {
+    const std::uint32_t route = all.route_of_stream[stream];
+    // A stream without shared links may be in any branch.
+    RouteBranch& branch = branches[route == 0 ? stream * most / streams : branch_of[route]];
+    branch.streams.push_back(stream);
+    branch.routes.route_of_stream.push_back(new_number[route]);
+    branch.routes.narrowest.push_back(all.narrowest[stream]);
+  }
+  std::erase_if(branches, [](const RouteBranch& branch) { return branch.streams.empty(); });
+  return branches;
 }
 
 std::optional<SharedRoutes> find_shared_routes(std::span<const double> capacities, std::size_t streams,

@@ -38,6 +38,14 @@ struct SharedRoutes {
   void drop_wide_links();
 };
 
+/// Streams that share no link with any other streams.
+struct RouteBranch {
+  SharedRoutes routes;
+  std::vector<std::uint32_t> streams;  ///< their numbers among all streams, ascending
+};
+/// Divides a tree at its root into at most `most` branches. Other routes stay one branch.
+[[nodiscard]] std::vector<RouteBranch> independent_branches(SharedRoutes all, std::size_t most);
+
 struct StreamPath {
   Activity activity;  ///< its uses are in the order in which it passes them
   Direction direction = Direction::to_node;
