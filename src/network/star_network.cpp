@@ -128,7 +128,10 @@ void StarNetwork::do_advance(VirtualTime until, std::vector<Arrival>& arrivals) 
     in_order_.push_back({arrival.time, in_transit_[arrival.id]});
     free_.push_back(static_cast<std::uint32_t>(arrival.id));
   }
-  std::ranges::sort(in_order_, std::less<>{});
+  // Each direction is in order already, unless some of its transfers arrive at the same time.
+  const auto second = std::is_sorted_until(in_order_.begin(), in_order_.end());
+  if (!std::is_sorted(second, in_order_.end())) std::sort(second, in_order_.end());
+  std::inplace_merge(in_order_.begin(), second, in_order_.end());
   for (const Arriving& arriving : in_order_) arrivals.push_back({arriving.time, arriving.transfer.id});
 }
 

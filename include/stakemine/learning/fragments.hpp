@@ -29,6 +29,7 @@ struct ModelSharing {
   /// The fragment that a round exchanges: number p = (round − 1) mod P of N parameters, from ⌊p N / P⌋ up to, not
   /// including, ⌊(p + 1) N / P⌋. \param round from 1.
   [[nodiscard]] ParameterRange fragment(Round round, std::uint64_t parameters) const {
+    if (fragments == 1) return {0, parameters};  // This saves five divisions for each miner.
     const std::uint64_t number = (round - 1) % fragments;
     return {first_of(number, parameters), first_of(number + 1, parameters)};
   }

@@ -23,7 +23,7 @@ class CriticalPath {
   // The requests of stages:
   void begin_request(const RoundState& round);
   /// The request has reached a target, which works for so long. May run in parallel for different targets.
-  void note_visit(std::size_t target, VirtualTime now, std::optional<Duration> busy) {
+  void note_visit(std::size_t target, VirtualTime now, const std::optional<Duration>& busy) {
     if (asks_miners_) visits_[target] = {now, busy ? later(now, *busy) : kNever};
   }
   /// Whether nodes need only the time that their threads really take. They then call the next function instead.

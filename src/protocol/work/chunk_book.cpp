@@ -153,6 +153,7 @@ void ChunkBook::prefetch_entries(std::uint32_t slot) const {
   if (chunk.update < counted_at_.size()) __builtin_prefetch(&counted_at_[chunk.update]);
   if (!round_.accepted_work.empty()) __builtin_prefetch(&round_.accepted_work[chunk.miner]);
   parts_.exchange.prefetch(chunk.miner);
+  asm volatile("");  // Without it, g++ removes the calls of a function that only prefetches.
 }
 
 // A chunk waits for the worker's earlier ones, and for the model. If it has overtaken the model, that needs at most as
