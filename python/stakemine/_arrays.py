@@ -23,7 +23,7 @@ class Arrays:
            matched by name
     y      integers [n] are the indices of classes; other targets go to the loss of a TorchModel as they are
     test   the pair (x, y) of the test rows; default: there are none
-    miner  [n] names the holder of each row: the k-th miner gets the rows with the k-th smallest name
+    miner  [n] names the holder of each row: the miner with that name, or else miners in the order of the names
     """
 
     def __init__(self, x: Any, y: Any, *, test: tuple[Any, Any] | None = None, miner: Any = None) -> None:

@@ -11,6 +11,7 @@
 #include "tasks/check_fragments.hpp"
 #include "tasks/external_state.hpp"
 #include "tasks/known_losses.hpp"
+#include "tasks/named_holders.hpp"
 #include "tasks/task_classes.hpp"
 #include "tasks/task_settings.hpp"
 #include "tasks/test_outputs.hpp"
@@ -164,6 +165,7 @@ void LearningTask::load(const TaskRequest& request) {
   } catch (const UserError& error) {  // The error names the option. Adds its place in the config.
     throw UserError(fmt::format("{}: /task/placement/{}", request.file, error.what()));
   }
+  if (request.population != nullptr) give_rows_by_name(*request.population, data, partition_);
   if (placement->is_miner_held()) skew_ = learning::measure_skew(data, partition_);
   const DividedData divided = divide_data(*request.ranks, data, partition_, request.work_weights);
   train_rows_of_ranks_ = divided.train;

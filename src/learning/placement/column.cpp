@@ -70,8 +70,8 @@ const config::ObjectDescription& ColumnPlacement::Options::description() {
   static const auto described =
       config::Description<Options>("column_placement", "A column of the data determines which miner holds a row.")
           .field("column", &Options::column,
-                 "The column, which is then not a feature. The k-th miner that holds data gets the rows with the k-th "
-                 "smallest value.",
+                 "The column, which is then not a feature. A miner or group that is named like a value gets its rows. "
+                 "The other values go to the other miners in ascending order.",
                  {.required = true});
   return described;
 }
