@@ -9,6 +9,8 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
+#include <charconv>
 #include <cmath>
 #include <map>
 #include <optional>
@@ -364,11 +366,38 @@ std::string doubt_of_repeated_identifier(const config::TableReader& table, std::
                      config::shown_text(named.name), values.size(), rows);
 }
 
+namespace {
+
+// Many numbers with gaps between them are hardly the codes of classes.
+std::string doubt_of_amounts_as_classes(const std::string& label, const std::vector<std::string>& classes) {
+  constexpr std::size_t kManyClasses = 20;
+  constexpr double kHighestGrade = 4;
+  std::set<double> numbers;
+  for (const std::string& text : classes) {
+    double number = 0;
+    const std::size_t digit = text.find_first_of("-0123456789");
+    const bool has_letter = std::ranges::any_of(text, [](unsigned char byte) { return std::isalpha(byte) != 0; });
+    if (digit == std::string::npos || has_letter || text.find('-', 1) != std::string::npos) return {};
+    std::from_chars(text.data() + digit, text.data() + text.size(), number);
+    numbers.insert(number);
+  }
+  if (numbers.size() <= 2) return {};
+  const bool are_codes = *numbers.rbegin() - *numbers.begin() + 1 == static_cast<double>(classes.size());
+  const bool is_named = *numbers.rbegin() > kHighestGrade && is_name_of_amount(label);
+  if (!is_named && (classes.size() <= kManyClasses || are_codes)) return {};
+  return fmt::format(R"(column "{}" looks like amounts, but the model takes its {} values for unrelated classes; to )"
+                     R"(predict a number, set /task/model to "linear_regression")",
+                     config::shown_text(label), classes.size());
+}
+
+}  // namespace
+
 void warn_of_doubts(const std::string& file, const std::vector<std::string>& header, const CsvColumns& columns,
                     const Matrix& fields, const CsvRows& rows) {
   constexpr std::size_t kMostShown = 20;
+  const std::string amounts = doubt_of_amounts_as_classes(header[columns.label], rows.classes.index.names());
   std::vector<std::string> doubts{doubt_of_spellings(header[columns.label], rows.classes.index.names()),
-                                  doubt_of_single_rows(header[columns.label], rows.classes),
+                                  amounts.empty() ? doubt_of_single_rows(header[columns.label], rows.classes) : amounts,
                                   doubt_of_unknown_class(header[columns.label], rows.classes.index.names())};
   const std::vector<Leak> leaks = find_leaks(columns, fields, rows);
   if (!tells_whole_label(leaks)) doubts.push_back(doubt_of_spread_label(header, columns, fields, rows));

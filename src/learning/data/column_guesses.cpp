@@ -79,7 +79,9 @@ int likeness_to_holder(const ColumnProfile& column) {
   if (last.ends_with("id")) last.remove_suffix(2);
   if (!is_listed_in(kHolderWords, last)) return 0;
   if (column.kind == FieldKind::text) return words.size() == 1 ? 2 : 1;
-  return words.size() == 1 && column.has_whole_numbers ? 2 : 0;
+  // Wards have numbers such as 2.1, too. But "days_in_hospital" names nobody.
+  if (!column.has_whole_numbers && (last != "ward" || !column.has_repeated_values)) return 0;
+  return words.size() == 1 || has_name_of_holder(column) ? 2 : 0;
 }
 
 // Such as "patientunitstayid" and "subjectnumber". Words such as "uricacid" and "lipid" end with "id", too.
@@ -174,15 +176,34 @@ std::size_t label_by_place(const CsvProfile& profile, std::span<const LabelCandi
   if (last_pair) return *last_pair;
   const ColumnProfile& last = profile.columns[describing.back()];
   if (holds_quantity(last) && !is_listed_in(kNoLabelNames, config::name_key(last.name))) return describing.back();
+  if (!last_likely && likeness_to_holder(profile.columns[candidates.back().column]) > 0) return describing.back();
   return last_likely.value_or(candidates.back().column);
 }
 
 }  // namespace
 
+bool is_name_of_amount(std::string_view name) {
+  constexpr std::array<std::string_view, 22> kAmounts{
+      "amount", "charge", "fee", "bill", "salary", "income", "revenue", "sales",  "spend", "expenses", "payment",
+      "kosten", "preis",  "eur", "usd",  "gbp",    "chf",    "days",    "nights", "hours", "minutes",  "duration"};
+  constexpr std::array<std::string_view, 20> kClasses{
+      "class", "category", "cat", "range",  "band",   "bracket", "level",  "tier",    "group",    "grade",
+      "type",  "code",     "id",  "status", "center", "centre",  "method", "outcome", "quartile", "label"};
+  bool has_amount = false;
+  for (const std::string& written : config::words_of_name(name)) {
+    const std::string word = config::spelling_key(written);
+    if (is_listed_in(kClasses, word)) return false;
+    has_amount = has_amount || is_listed_in(kAmountWords, word) || is_listed_in(kAmounts, word);
+  }
+  return has_amount;
+}
+
 bool holds_quantity(const ColumnProfile& column) {
   constexpr std::size_t kMostGrades = 10, kFewValues = 4;
   const std::size_t values = column.values.size();
   if (column.kind != FieldKind::number) return false;
+  // Tariffs and days repeat as classes do. But a "cost" of 1, 2 or 3 is a grade.
+  if (values > 2 && column.greatest > kFewValues && is_name_of_amount(column.name)) return true;
   // Grades may have fractions, but some of them would repeat.
   if (values <= kMostGrades) return values > kFewValues && !column.has_whole_numbers && !column.has_repeated_values;
   // A small table cannot have many different numbers. But classes would be whole numbers, and would repeat. Counts such
@@ -281,6 +302,12 @@ bool may_be_time_until(const ColumnProfile& column, const ColumnProfile& label) 
   return (event.mentions_any(kFates) || event.mentions_any(kEvents)) && !holds_quantity(label) &&
          (holds_quantity(column) || column.kind == FieldKind::date) &&
          (ends_interval || is_listed_in(kTimes, time.key) || time.mentions_any(kTimeParts));
+}
+
+bool has_name_of_holder(const ColumnProfile& column) {
+  return has_word_of(column, kHolderWords) && std::ranges::all_of(plain_words(column), [](const std::string& word) {
+           return is_listed_in(kHolderWords, word) || is_listed_in(kIdentifierWords, word);
+         });
 }
 
 std::optional<std::size_t> guess_holder(const CsvProfile& profile, std::size_t label) {

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string_view>
 
 namespace stakemine::learning {
 
@@ -14,6 +15,9 @@ namespace stakemine::learning {
 [[nodiscard]] bool marks_test_rows(const ColumnProfile& column);
 /// The same, or another column that only says how the rows were divided for training, such as "is_train" or "fold".
 [[nodiscard]] bool divides_rows(const ColumnProfile& column);
+
+/// Such as "total_cost" and "days"; not "price_range".
+[[nodiscard]] bool is_name_of_amount(std::string_view name);
 
 /// Whether its numbers are measured, and do not stand for classes.
 [[nodiscard]] bool holds_quantity(const ColumnProfile& column);
@@ -27,6 +31,9 @@ namespace stakemine::learning {
 
 /// Whether its name has one of the words by which guess_label() finds an outcome.
 [[nodiscard]] bool has_name_of_label(const ColumnProfile& column);
+
+/// Such as "Ward" and "hospital_id".
+[[nodiscard]] bool has_name_of_holder(const ColumnProfile& column);
 
 /// The column that says who holds a row, such as "hospital" or "site_id"; not "hospital_days".
 [[nodiscard]] std::optional<std::size_t> guess_holder(const CsvProfile& profile, std::size_t label);

@@ -3,6 +3,7 @@
 
 #include "stakemine/core/error.hpp"
 
+#include "learning/data/column_guesses.hpp"
 #include "learning/data/csv_problems.hpp"
 #include "learning/data/csv_rows.hpp"
 #include "learning/data/dates.hpp"
@@ -102,7 +103,9 @@ void choose_kind(const Readings& readings, const FieldFormat& format, ColumnProf
   // Measurements have a few texts such as "<5". Codes such as those of ICD-9 have many.
   const bool has_few_texts = 5 * readings.others.size() <= column.values.size();
   const double part = column.values.size() > kMostCategories && has_few_texts ? kHalf : kNearlyAll;
-  if (readings.are_mostly(readings.numbers, part)) {
+  // Among numbered wards, "ICU" is one more, and no missing number.
+  const bool has_named_holder = !readings.others.empty() && has_name_of_holder(column);
+  if (!has_named_holder && readings.are_mostly(readings.numbers, part)) {
     column.kind = FieldKind::number;
     merge_equal_numbers(readings, column);
   } else if (readings.are_mostly(readings.dates.dates_in(format.date_order), part)) {

@@ -75,6 +75,11 @@ std::string describe_doubts(const CsvProposal& proposal, const InspectOptions& o
     text += fmt::format("\nIt is a guess that \"{}\" is to be predicted; --label names another column.\n",
                         printable(columns[proposal.label].name));
   if (proposal.is_label_by_place) text += "Its name does not speak for it, and a guess by place is often wrong.\n";
+  if (const ColumnProfile& label = columns[proposal.label];
+      label.kind == FieldKind::number && label.values.size() > 2 && has_classes(label))
+    text += fmt::format("The numbers of \"{}\" are taken for {}.\n", printable(label.name),
+                        proposal.predicts_number ? R"(amounts; for classes, set "model" to "softmax_regression")"
+                                                 : R"(classes; for amounts, set "model" to "linear_regression")");
   if (options.miners.empty() && proposal.holder)
     text += fmt::format("It is a guess that \"{}\" says who holds a row; --miners names another column.\n",
                         printable(columns[*proposal.holder].name));
