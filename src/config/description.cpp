@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/description.hpp"
 
+#include "stakemine/config/family.hpp"
 #include "stakemine/config/quantity.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
 #include "config/old_names.hpp"
 #include "config/required_text.hpp"
+#include "config/synonyms.hpp"
 #include "config/unit_hints.hpp"
 
 #include <algorithm>
@@ -25,7 +27,12 @@ void find_key_below(const ObjectDescription& section, const std::string& pointer
   for (const auto& field : section.fields()) {
     if (field->options().is_deprecated) continue;
     const std::string place = pointer + "/" + field->name();
-    if (depth == 0 && field->name() == key) places.push_back(place);
+    if (depth == 0 && field->name() == key && std::ranges::count(places, place) == 0) places.push_back(place);
+    // The keys of small families, such as distributions, would fit in too many places.
+    if (const FamilyBase* family = field->family();
+        depth > 0 && family != nullptr && is_listed(field->name(), {"task", "data", "model", "training", "network"}))
+      for (std::size_t member = 0; member < family->size(); ++member)
+        find_key_below(*family->info(member).options, place, key, depth - 1, places);
     if (depth > 0 && field->nested() != nullptr)
       find_key_below(*field->nested(), field->streamable() ? place + "/0" : place, key, depth - 1, places);
   }
@@ -44,8 +51,15 @@ void refuse_key(const Entry& entry, Reader& reader, const std::vector<std::strin
   constexpr std::size_t kMostSuggestions = 50;  // finding them takes long, and the reader shows no more errors
   if (reader.error_count() >= kMostSuggestions) return reader.error(entry.value, "unknown key");
   const auto meaning_of = [&](std::string_view key) {
-    const auto near = nearest_name(key, legal);
-    const std::string places = section != nullptr ? places_of_key(*section, reader.pointer(), key) : "";
+    const auto places_of = [&](std::string_view name) {
+      return section != nullptr ? places_of_key(*section, reader.pointer(), name) : "";
+    };
+    const std::vector<std::string> synonyms = synonyms_of(key);
+    const auto same = std::ranges::find_if(synonyms, [&](const std::string& name) { return is_listed(name, legal); });
+    const auto near = same != synonyms.end() ? std::optional<std::string_view>{*same} : nearest_name(key, legal);
+    std::string places = places_of(key);
+    for (const std::string& name : synonyms)
+      if (!near && places.empty()) places = places_of(name);
     return near ? fmt::format("\"{}\"{}{}", *near, places.empty() ? "" : ", or ", places) : places;
   };
   std::string meant;

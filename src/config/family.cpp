@@ -6,6 +6,7 @@
 
 #include "config/quoted.hpp"
 #include "config/required_text.hpp"
+#include "config/synonyms.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -24,7 +25,9 @@ std::optional<std::size_t> read_member(const FamilyBase& family, const Value& va
     return fmt::format("_{}_", name).find(fmt::format("_{}_", value.string())) != std::string::npos;
   };
   if (!value.is_string() || family.index_of(value.string()) < family.size()) return read_name(value, names, reader);
-  const auto meant = std::ranges::find_if(names, has_word);
+  const std::vector<std::string> synonyms = synonyms_of(value.string());
+  auto meant = std::find_first_of(names.begin(), names.end(), synonyms.begin(), synonyms.end());
+  if (meant == names.end()) meant = std::ranges::find_if(names, has_word);
   if (meant == names.end()) return read_name(value, names, reader);
   reader.error(value, fmt::format("{} is not legal; expected {} (did you mean \"{}\"?)", config::quoted(value.string()),
                                   quoted_list(names), *meant));

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "config/synonyms.hpp"
+
+#include "stakemine/config/cell_text.hpp"
+
+#include <array>
+
+#include <fmt/core.h>
+
+namespace stakemine::config {
+namespace {
+
+struct Synonyms {
+  std::string_view name;
+  std::string_view others;  // as name_key() writes them, between spaces
+};
+constexpr std::array kSynonyms{
+    Synonyms{"miners", "nodes workers clients peers participants hospitals clinics sites machines devices hosts"},
+    Synonyms{"count", "n num number size instances replicas quantity nodes workers clients miners validators"},
+    Synonyms{"validators", "verifiers evaluators"},
+    Synonyms{"local_epochs", "epochs"},
+    Synonyms{"local_steps", "steps innersteps"},
+    Synonyms{"rounds", "iterations epochs steps duration maxrounds"},
+    Synonyms{"seed", "randomseed randomstate rngseed"},
+    Synonyms{"name", "id label title"},
+    Synonyms{"description", "name title comment notes"},
+    Synonyms{"task", "workload job work"},
+    Synonyms{"data", "dataset source input"},
+    Synonyms{"path", "file filename filepath csv"},
+    Synonyms{"label", "target targetcolumn labelcolumn outcome y"},
+    Synonyms{"ignore", "drop exclude dropcolumns ignorecolumns skip"},
+    Synonyms{"test_share", "testsize testfraction testsplit testratio holdout validationsplit split"},
+    Synonyms{"standardize", "normalize normalise scale"},
+    Synonyms{"placement", "partition partitioning partitioner split splitby sharding distribution"},
+    Synonyms{"column", "by field key"},
+    Synonyms{"training", "algorithm optimizer strategy trainer"},
+    Synonyms{"learning_rate", "lr stepsize eta"},
+    Synonyms{"batch_size", "batch minibatch"},
+    Synonyms{"clients_per_round", "fractionfit clientfraction participation"},
+    Synonyms{"hidden", "layers hiddenlayers hiddenunits hiddenlayersizes"},
+    Synonyms{"l2", "regularization weightdecay lambda"},
+    Synonyms{"parameters", "params modelsize weights"},
+    Synonyms{"shards", "tasks jobs chunks"},
+    Synonyms{"stake", "tokens balance deposit weight bond collateral"},
+    Synonyms{"speed", "flops compute power cpu gpu performance computespeed"},
+    Synonyms{"cores", "cpus threads gpus"},
+    Synonyms{"latency", "delay ping rtt lag"},
+    Synonyms{"bandwidth", "bw throughput bitrate linkspeed speed capacity"},
+    Synonyms{"upload", "uplink up upstream egress uploadspeed uploadbandwidth"},
+    Synonyms{"download", "downlink down downstream ingress downloadspeed downloadbandwidth"},
+    Synonyms{"uplink", "upload up upstream egress bandwidth"},
+    Synonyms{"downlink", "download down downstream ingress"},
+    Synonyms{"behavior", "attack strategy role malicious byzantine adversary honest type"},
+    Synonyms{"work_cost", "cost costs"},
+    Synonyms{"network", "topology net"},
+    Synonyms{"hub", "server coordinator master"},
+    Synonyms{"faults", "failures outages"},
+    Synonyms{"churn", "dropout dropouts crashes failures outages availability uptime offline"},
+    Synonyms{"loss", "packetloss drop droprate"},
+    Synonyms{"deadline", "timeout roundtimeout timelimit"},
+    Synonyms{"aggregation", "aggregator defence defense strategy"},
+    Synonyms{"verification", "audit audits"},
+    Synonyms{"privacy", "dp differentialprivacy"},
+    Synonyms{"budget", "epsilon eps"},
+    Synonyms{"clip", "clipnorm clipping maxgradnorm maxnorm"},
+    Synonyms{"noise_multiplier", "noise sigma"},
+    Synonyms{"incentives", "rewards pay payment payments payout economics tokenomics"},
+    Synonyms{"reward", "pay payment payout rule"},
+    Synonyms{"emission_per_epoch", "emission emissions blockreward issuance budget"},
+    Synonyms{"rounds_per_epoch", "tempo epoch epochlength"},
+    Synonyms{"slashing", "slash penalty penalties"},
+    Synonyms{"commission", "take fee"},
+    Synonyms{"registration_cost", "registrationfee fee burn cost"},
+    Synonyms{"prices", "cost costs pricing"},
+    Synonyms{"stop_when", "earlystopping stop until target"},
+    Synonyms{"share", "fraction ratio percent percentage proportion"},
+    Synonyms{"rate", "probability prob p chance"},
+    Synonyms{"probability", "rate prob p chance share fraction"},
+    Synonyms{"sigma", "std stddev stdev sd"},
+    Synonyms{"minimum", "low lower"},
+    Synonyms{"maximum", "high upper"},
+    Synonyms{"from", "start begin source"},
+    Synonyms{"until", "end stop to"},
+    Synonyms{"type", "kind method rule algorithm distribution"},
+    Synonyms{"base", "config network"},
+    Synonyms{"axes", "parameters params grid vary"},
+    Synonyms{"pointer", "path key field parameter param"},
+    Synonyms{"repetitions", "seeds repeats runs trials replicates"},
+    Synonyms{"federated_averaging", "fedavg fedprox localsgd"},
+    Synonyms{"distributed_gradient", "fedsgd sgd"},
+    Synonyms{"softmax_regression", "logistic logisticregression logreg classification"},
+    Synonyms{"linear_regression", "regression ridge ols"},
+    Synonyms{"multilayer_perceptron", "mlp neuralnetwork nn"},
+    Synonyms{"mean", "average avg fedavg mu"},
+    Synonyms{"normal", "gaussian"},
+    Synonyms{"all_reduce", "ring ringallreduce"},
+};
+
+// "numRounds" gives "rounds", and "min_stake" gives "minimum_stake".
+std::string in_style_of_keys(std::string_view name) {
+  std::string key;
+  for (const std::string& written : words_of_name(name)) {
+    const std::string word = name_key(written);
+    if (word == "n" || word == "num" || word == "number" || word == "of" || word == "total" || word == "count")
+      continue;
+    key += fmt::format("{}{}{}", key.empty() ? "" : "_", word, word == "min" || word == "max" ? "imum" : "");
+  }
+  return key.empty() ? std::string{name} : key;
+}
+
+}  // namespace
+
+std::vector<std::string> synonyms_of(std::string_view name) {
+  const std::string styled = in_style_of_keys(name);
+  std::vector<std::string> names;
+  if (styled != name) names.push_back(styled);
+  for (const Synonyms& row : kSynonyms) {
+    const auto lists = [&](std::string_view word) {
+      return fmt::format(" {} ", row.others).find(fmt::format(" {} ", name_key(word))) != std::string::npos;
+    };
+    if (lists(name) || lists(styled)) names.emplace_back(row.name);
+  }
+  return names;
+}
+
+}  // namespace stakemine::config

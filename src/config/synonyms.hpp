@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The words that other programs and papers use for keys and members. They only serve the hints of errors.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace stakemine::config {
+
+/// The names that may be meant by an unknown one, the likeliest first. Not all of them need exist.
+[[nodiscard]] std::vector<std::string> synonyms_of(std::string_view name);
+
+}  // namespace stakemine::config
