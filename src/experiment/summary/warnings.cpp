@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Finds settings that are legal, but do not do in this run what their users expect.
+#include "stakemine/config/cell_text.hpp"
 #include "stakemine/experiment/config_warnings.hpp"
 #include "stakemine/learning/client_sampling.hpp"
 #include "stakemine/protocol/model_workload.hpp"
@@ -138,11 +139,36 @@ std::string drifting_control_variates(const Network& network, const NetworkRun& 
       cause);
 }
 
+// Refusing the identities of attackers, or of an owner that splits its stake, is the purpose of these rules.
+std::string refused_honest_miners(const Network& network) {
+  const protocol::Population& miners = network.population;
+  std::uint64_t refused = 0;
+  std::vector<std::string_view> groups;
+  for (MinerIndex miner = 0; miner < miners.refused.size(); ++miner) {
+    if (miners.refused[miner] == 0 || !miners.behavior(miner).is_honest()) continue;
+    const MinerGroup& group = network.config.miners[miners.group[miner]];
+    if (group.identities > 1) continue;
+    ++refused;
+    if (groups.empty() || groups.back() != group.name) groups.emplace_back(group.name);
+  }
+  if (refused == 0) return {};
+  const IdentityConfig& rules = network.config.identity;
+  return fmt::format(
+      "/identity/{}{} shuts out {} honest miner{} in {}: no work, no pay, and the stake is lost; if that is not "
+      "meant, lower it or raise the stakes",
+      rules.minimum_stake > 0 ? "minimum_stake" : "registration_cost",
+      rules.minimum_stake > 0 && rules.registration_cost > 0 ? ", after the registration_cost," : "", refused,
+      refused == 1 ? "" : "s",
+      groups.size() == 1 ? fmt::format("\"{}\"", config::shown_text(groups[0]))
+                         : fmt::format("{} groups", groups.size()));
+}
+
 }  // namespace
 
 std::vector<std::string> find_warnings(const Network& network, const NetworkRun& run,
                                        const protocol::Workload& workload) {
   std::vector<std::string> warnings = config_warnings(network.config, run.totals.rounds());
+  warnings.push_back(refused_honest_miners(network));
   warnings.push_back(shard_beyond_deadline(network, run, workload.lengths()));
   add_privacy_warnings(network, run, workload, warnings);
   add_aggregation_warnings(network, run, workload, warnings);

@@ -243,6 +243,18 @@ Clause unpaid_honest_miners(const JudgedRun& run, const experiment::ConsensusRep
   return citing(lottery + ".", {unpaid});
 }
 
+Clause honest_miners_without_work(const experiment::MinerTable& miners) {
+  std::uint64_t honest = 0, idle = 0;
+  for (std::size_t i = 0; i < std::min(miners.shards.size(), miners.reward.size()); ++i) {
+    if (miners.behavior_names[miners.group[i]] != "honest") continue;
+    ++honest;
+    if (miners.shards[i] == 0 && miners.reward[i] == 0) ++idle;
+  }
+  if (10 * idle <= honest) return {};
+  return say("{} of the honest miners got no work and no pay; the count of unpaid miners leaves them out.",
+             2 * idle > honest ? "Most" : "Over a tenth");
+}
+
 void find_who_is_paid(const JudgedRun& run, Findings& findings) {
   using enum FindingRank;
   const experiment::Summary& summary = run.summary;
@@ -256,6 +268,7 @@ void find_who_is_paid(const JudgedRun& run, Findings& findings) {
     findings.add("pay", answer,
                  say("Honest miners and validators keep {} of all pay.", run.at("consensus/honest_share")));
   findings.add("pay", warning, unpaid_honest_miners(run, *summary.consensus));
+  findings.add("pay", warning, honest_miners_without_work(run.result.miners));
 }
 
 }  // namespace

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/sweep_caveats.hpp"
 
+#include "stakemine/experiment/population.hpp"
+#include "stakemine/report/wording.hpp"
+
 #include "report/answer/sweep_figures.hpp"
 #include "study/goal.hpp"
 
@@ -97,6 +100,31 @@ std::string failing_values(const config::Axis& axis, const std::set<std::size_t>
   return points.size() <= kMostNamed ? ", all with " + list_clauses(settings, "or").text : "";
 }
 
+// Many figures improve if small miners cannot take part.
+Clause price_in_miners(const SweepReport& report, const AxisRanking& ranking) {
+  const study::Sweep& sweep = *report.sweep;
+  const auto is_of_identity = [&](std::size_t axis) {
+    return std::ranges::any_of(sweep.axes()[axis].points.front().changes,
+                               [](const config::Override& change) { return change.path.front() == "identity"; });
+  };
+  const Candidate& chosen = ranking.chosen();
+  if (std::ranges::none_of(ranking.axes, is_of_identity)) return {};
+  for (const std::uint64_t row : chosen.rows) {
+    const study::Trial trial = sweep.trial(report.result.records[row].trial);
+    experiment::ExperimentConfig config = sweep.config(trial.cell);
+    config.seed = trial.seed;
+    const protocol::Population miners = experiment::build_population(config, config.network.make()->link());
+    std::uint64_t refused = 0;
+    for (MinerIndex miner = 0; miner < miners.refused.size(); ++miner)
+      if (miners.behavior(miner).is_honest() && config.miners[miners.group[miner]].identities == 1)
+        refused += miners.refused[miner];
+    if (refused > 0)
+      return say("But `{}` shuts out honest miners, who get no work and no pay: {} of {} in one of its runs.",
+                 chosen.name, format_count(refused), plural(miners.size(), "miner"));
+  }
+  return {};
+}
+
 }  // namespace
 
 Clause exception_sentence(const SweepReport& report, const JudgedSweep& judged, const AxisRanking& ranking) {
@@ -123,6 +151,7 @@ Clause exception_sentence(const SweepReport& report, const JudgedSweep& judged, 
 }
 
 Clause price_sentence(const SweepReport& report, const JudgedSweep& judged, const AxisRanking& ranking) {
+  if (Clause sentence = price_in_miners(report, ranking); !sentence.empty()) return sentence;
   // A sweep without a list of metrics has all numbers of the summary, and the user has chosen none of them.
   constexpr std::size_t kMostChosenMetrics = 10;
   const std::size_t metrics = std::min(judged.sweep().sweep_config().metrics.size(), report.result.measures.size());

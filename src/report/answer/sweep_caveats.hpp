@@ -11,7 +11,7 @@ namespace stakemine::report {
 /// Names the cell in which another option is most clearly better than the chosen one.
 [[nodiscard]] Clause exception_sentence(const SweepReport& report, const JudgedSweep& judged,
                                         const AxisRanking& ranking);
-/// Names the first further metric by which another option is clearly better than the chosen one.
+/// Says that the chosen option shuts out miners, or names the first further metric by which another is clearly better.
 [[nodiscard]] Clause price_sentence(const SweepReport& report, const JudgedSweep& judged, const AxisRanking& ranking);
 /// Such as ", all with `attackers = 20`", to follow the number of the candidate's failed runs.
 [[nodiscard]] std::string where_it_fails(const JudgedSweep& judged, const AxisRanking& ranking,
