@@ -43,7 +43,7 @@ std::optional<RunPair> pair_of(const JudgedSweep& judged, std::uint64_t from, st
 }
 
 // Returns the first pair in which the chosen value does better. A pair with finite numbers is preferred, and then one
-// that starts from the value of the baseline.
+// that starts from the value of the baseline, and then one that has its other values too.
 std::optional<RunPair> telling_pair(const JudgedSweep& judged, const AxisRanking& ranking) {
   const study::Sweep& sweep = judged.sweep();
   const std::vector<std::uint64_t> cells = first_cells_of(sweep, ranking.axes);
@@ -53,7 +53,7 @@ std::optional<RunPair> telling_pair(const JudgedSweep& judged, const AxisRanking
     if (one.is_clearly_worse) rejected.push_back(one.cell);
   const std::uint64_t own = cell_on_axes(sweep, sweep.baseline_cell(), ranking.axes);
   std::optional<RunPair> best;
-  std::tuple<bool, bool, bool> best_merit;
+  std::tuple<bool, bool, bool, bool> best_merit;
   for (const std::uint64_t cell : rejected) {
     for (std::uint64_t trial = 0; trial < cells.size() * judged.repetitions(); ++trial) {
       const std::uint64_t first = cells[trial / judged.repetitions()], repetition = trial % judged.repetitions();
@@ -63,7 +63,8 @@ std::optional<RunPair> telling_pair(const JudgedSweep& judged, const AxisRanking
                                &better = judged.trial(pair->to, repetition);
       const bool gains =
           judged.figure().better == Better::higher ? better.value > worse.value : better.value < worse.value;
-      const std::tuple merit{worse.is_failed || gains, std::isfinite(pair->before), cell == own};
+      const std::tuple merit{worse.is_failed || gains, std::isfinite(pair->before), cell == own,
+                             first + own == sweep.baseline_cell()};
       if (best && merit <= best_merit) continue;
       best = std::move(pair);
       best_merit = merit;
