@@ -10,7 +10,11 @@ Clause price_of_dispatch(const JudgedRun& run, const experiment::DispatchReport&
   if (dispatch.work_moved == 0 && dispatch.pay_moved == 0) return "Work and pay are in proportion to stake.";
   // Too few shards for the miners, or another weighting, can move much more work than stealing does.
   const double stolen = static_cast<double>(dispatch.stolen_shards) / static_cast<double>(run.summary.work_total);
-  if (2 * stolen < *dispatch.work_moved)
+  // The number of stolen shards does not tell their work if their lengths differ.
+  if (run.summary.lengths && dispatch.stolen_shards == 0)
+    return say("The shards differ in length, and {} of the work goes to other miners than by stake.",
+               run.at("dispatch/work_moved"));
+  if (!run.summary.lengths && 2 * stolen < *dispatch.work_moved)
     return say("The division of the shards, more than `dispatch`, gives {} of the work to other miners than by stake.",
                run.at("dispatch/work_moved"));
   return say("With `dispatch`, {} of the work {} to other miners than by stake.", run.at("dispatch/work_moved"),
@@ -18,7 +22,7 @@ Clause price_of_dispatch(const JudgedRun& run, const experiment::DispatchReport&
 }
 
 Clause chunks_line(const JudgedRun& run, const experiment::DispatchReport& dispatch) {
-  Clause line = say("{}; {} taken from other queues", run.count("dispatch/chunks", "chunk"),
+  Clause line = say("{}; {} taken beyond a miner's own share", run.count("dispatch/chunks", "chunk"),
                     run.count("dispatch/stolen_shards", "shard"));
   if (dispatch.backup_shards > 0) line += say("; {} sent as backups", run.count("dispatch/backup_shards", "shard"));
   return line;
