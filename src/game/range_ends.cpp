@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "game/range_ends.hpp"
 
+#include "stakemine/game/report.hpp"
+
 #include <algorithm>
 #include <cstdint>
 
@@ -65,6 +67,13 @@ std::optional<std::vector<config::AxisPoint>> beyond_end(const Option& option, s
   single.values = {*next};
   points[axis] = config::make_axis(single, "").points.front();
   return points;
+}
+
+bool has_most_identities(const StrategyReport& strategy) {
+  return std::ranges::any_of(strategy.parameters, [](const auto& parameter) {
+    const auto& [pointer, value] = parameter;
+    return pointer.ends_with("/identities") && value.is_number() && value.number() == kWidestNumber;
+  });
 }
 
 }  // namespace stakemine::game

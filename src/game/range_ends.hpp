@@ -12,6 +12,10 @@ namespace stakemine::game {
 
 inline constexpr std::uint64_t kWidestNumber = 512;
 
+struct StrategyReport;
+/// Whether the strategy splits into kWidestNumber identities.
+[[nodiscard]] bool has_most_identities(const StrategyReport& strategy);
+
 /// Returns the points with the next value outside the range of one axis. Absent if the present value lies inside the
 /// range, if the user has chosen the range, or if the next value would be above 512 or a share below 1 %.
 [[nodiscard]] std::optional<std::vector<config::AxisPoint>> beyond_end(const Option& option,

@@ -7,6 +7,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "core/printable.hpp"
+#include "game/range_ends.hpp"
 #include "report/answer/finding.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/labelled_lines.hpp"
@@ -352,8 +353,8 @@ std::string describe_limits(const game::RepairReport& repair, const game::Report
   }
   if (changes_rule(repair, "registration_cost"))
     text += "Registration is paid once, so an owner that stays for more rounds may gain again. ";
-  const auto is_at_edge = [](const GainRow& row) { return row.strategy.text().ends_with("identities 512)"); };
-  if (std::ranges::any_of(report.tried, is_at_edge)) text += "The search for more identities ended at 512. ";
+  if (std::ranges::any_of(report.tried, game::has_most_identities, &GainRow::strategy))
+    text += fmt::format("The search for more identities ended at {}. ", game::kWidestNumber);
   return text + coalitions_after_text(repair);
 }
 
