@@ -145,6 +145,7 @@ stakemine_module(NAME report
     answer/run_graph.cpp
     job/topology_proposal.cpp
     store/graph_files.cpp
+    job/comparison_text.cpp
     job/conclusions.cpp
     job/old_conclusions.cpp
     job/stored_base.cpp

@@ -68,7 +68,8 @@ TEST_F(Compare, ReportComparesSeveralRuns) {
   EXPECT_EQ(outcome.out, page + "\n");
   const std::string text = read_file(page);
   for (const char* part :
-       {R"("name":"type trimmed_mean, rounding floor")", R"("name":"type mean")", R"("link":"a/report.html")",
+       {R"("name":"aggregation trimmed_mean, rounding floor")", R"("name":"aggregation mean")",
+        R"("link":"a/report.html")",
         R"("pointer":"/aggregation/type","values":["\"trimmed_mean\"","\"mean\""])"})
     EXPECT_NE(text.find(part), std::string::npos) << part;
 }

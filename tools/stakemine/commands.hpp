@@ -129,6 +129,7 @@ int diff_command(const DiffArguments& arguments);
 struct ShowArguments {
   std::string run;
   std::optional<std::uint64_t> round, miner;
+  std::string miner_name;
 };
 void add_show(CLI::App& app, ShowArguments& arguments);
 int show_command(const ShowArguments& arguments);

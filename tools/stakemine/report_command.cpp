@@ -6,6 +6,7 @@
 #include "stakemine/terminal.hpp"
 
 #include "core/printable.hpp"
+#include "report/job/comparison_text.hpp"
 
 #include <iostream>
 #include <optional>
@@ -20,6 +21,8 @@ int report_command(const ReportArguments& arguments) {
                                                                 .command_line = arguments.command_line,
                                                                 .notify = print_note,
                                                                 .runs_scripts = figures.has_value()});
+  // Scripts read the path from the standard output.
+  if (arguments.directories.size() > 1) std::cerr << report::comparison_text(page);
   std::cout << printable(page.string()) << '\n';
   if (!figures) return kDone;
   std::stop_source interrupt;

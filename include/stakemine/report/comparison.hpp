@@ -12,7 +12,7 @@
 
 namespace stakemine::report {
 
-/// Names for the runs: the values of the fields in which their configs differ, such as "type webster, count 200". If
+/// Names for the runs: the values of the fields in which their configs differ, such as "allocation webster". If
 /// the configs are equal or differ in more than three fields, the names of the folders.
 [[nodiscard]] std::vector<std::string> names_of(const std::vector<StoredRun>& runs);
 

@@ -3,6 +3,7 @@
 
 #include "stakemine/config/cell_text.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/nearest_name.hpp"
 #include "stakemine/report/stored_files.hpp"
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/wording.hpp"
@@ -149,6 +150,26 @@ class ShownAssignments final : public protocol::HistoryObserver {
   std::uint64_t count_ = 0;
 };
 
+std::uint64_t miner_with_name(const experiment::MinerTable& miners, const std::string& name) {
+  std::vector<std::uint64_t> found;
+  for (std::size_t miner = 0; miner < miners.names.size(); ++miner)
+    if (miners.names[miner] == name) found.push_back(miner);
+  if (found.empty())
+    for (std::size_t miner = 0; miner < miners.size(); ++miner)
+      if (miners.group_names[miners.group[miner]] == name) found.push_back(miner);
+  if (found.size() == 1) return found.front();
+  if (!found.empty())
+    throw UserError(fmt::format(R"(--miner: "{}" names {} miners; expected the number of one, such as {} or {})",
+                                config::shown_text(name), found.size(), found.front(), found.back()));
+  std::vector<std::string_view> legal(miners.names.begin(), miners.names.end());
+  legal.insert(legal.end(), miners.group_names.begin(), miners.group_names.end());
+  std::erase(legal, "");
+  const auto near = nearest_name(name, legal);
+  throw UserError(fmt::format(R"(--miner: the run has no miner "{}"; {})", config::shown_text(name),
+                              near ? fmt::format(R"(did you mean "{}"?)", config::shown_text(*near))
+                                   : "expected a number or a name from miners.csv"));
+}
+
 }  // namespace
 
 void show_run(const ShowOptions& options, std::ostream& out) {
@@ -157,6 +178,7 @@ void show_run(const ShowOptions& options, std::ostream& out) {
   const experiment::Summary& summary = run.result.summary;
   if (run.result.rounds.empty()) throw UserError(fmt::format("{}: has no round; run it again", options.run.string()));
   ShowOptions wanted = options;
+  if (!options.miner_name.empty()) wanted.miner = miner_with_name(run.result.miners, options.miner_name);
   if (!wanted.round && !wanted.miner) {
     if (!summary.waits)
       throw UserError(fmt::format("{}: does not name its slowest round; add --round or --miner", options.run.string()));

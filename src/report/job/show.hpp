@@ -15,6 +15,7 @@ struct ShowOptions {
   std::filesystem::path run;
   std::optional<std::uint64_t> round{}, miner{};  ///< without both: the slowest round
   std::function<void(const std::string& line)> notify = [](const std::string&) {};
+  std::string miner_name{};  ///< instead of `miner`: its name, or that of its group
 };
 
 /// Writes the waits, and then the assignments. \throws UserError if the run lacks the round or the miner, or, after the

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/comparison.hpp"
 
+#include "stakemine/config/changes.hpp"
 #include "stakemine/config/json.hpp"
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/report/answer.hpp"
@@ -17,9 +18,11 @@
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
+#include <array>
 #include <fstream>
 #include <set>
 #include <system_error>
+#include <utility>
 
 #include <fmt/core.h>
 
@@ -46,10 +49,35 @@ std::string plain(const std::string& json) {
 std::vector<std::string> folder_names(const std::vector<StoredRun>& runs) {
   std::vector<std::string> names;
   for (const StoredRun& run : runs)
-    names.push_back(std::filesystem::absolute(run.directory).lexically_normal().filename().string());
+    names.push_back(std::filesystem::absolute(run.directory / "").lexically_normal().parent_path().filename().string());
   if (std::set<std::string>(names.begin(), names.end()).size() == names.size()) return names;
   for (std::size_t i = 0; i < runs.size(); ++i) names[i] = runs[i].directory.string();
   return names;
+}
+
+// The last key of a field, and before it what tells it from others: "aggregation", "hub bandwidth", "sybils count".
+std::string name_of_field(const config::Value& config, const std::string& pointer) {
+  constexpr std::array<std::string_view, 18> kVagueKeys{
+      "count", "share", "rate", "value", "values", "bandwidth", "upload", "download", "latency", "weighting",
+      "alpha", "sigma", "mean", "median", "minimum", "maximum", "probability", "path"};
+  std::string element, parent, key;
+  const config::Value* value = &config;
+  for (const std::string& token : config::pointer_tokens(pointer)) {
+    if (value->is_array()) {
+      const bool has_others = value->array().size() > 1;
+      value = &value->array().at(std::stoul(token));
+      const config::Value* name = value->is_object() ? value->find("name") : nullptr;
+      if (has_others)
+        element = key = name != nullptr && name->is_string() ? name->string() : fmt::format("{}/{}", key, token);
+    } else {
+      value = value->is_object() ? value->find(token) : nullptr;
+      if (value == nullptr) return pointer;
+      if (token != "type") parent = std::exchange(key, token);
+    }
+  }
+  if (key == element) return key;
+  if (parent != element && std::ranges::count(kVagueKeys, key) > 0) key = parent + " " + key;
+  return element.empty() ? key : element + " " + key;
 }
 
 void write_rounds(JsonTextWriter& json, const StoredRun& run, std::size_t most) {
@@ -107,9 +135,11 @@ std::vector<std::string> names_of(const std::vector<StoredRun>& runs) {
       if (!difference.values[i].empty())
         names[i] +=
             fmt::format("{}{} {}", names[i].empty() ? "" : ", ",
-                        difference.pointer.substr(difference.pointer.rfind('/') + 1), plain(difference.values[i]));
-  const std::string& first = differences.front().pointer;
-  std::ranges::replace(names, std::string{}, "no " + first.substr(first.rfind('/') + 1));
+                        name_of_field(runs[i].config, difference.pointer), plain(difference.values[i]));
+  const ConfigDifference& first = differences.front();
+  for (std::size_t i = 0; i < runs.size(); ++i)
+    if (!first.values[i].empty())
+      std::ranges::replace(names, std::string{}, "no " + name_of_field(runs[i].config, first.pointer));
   return std::set<std::string>(names.begin(), names.end()).size() == names.size() ? names : folders;
 }
 

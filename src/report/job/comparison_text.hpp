@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The answer of a comparison, for a terminal.
+#pragma once
+
+#include <filesystem>
+#include <string>
+
+namespace stakemine::report {
+
+/// Returns the answer of a page that was just written, and the folder of each run that it calls by another name.
+[[nodiscard]] std::string comparison_text(const std::filesystem::path& page);
+
+}  // namespace stakemine::report
