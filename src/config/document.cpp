@@ -6,6 +6,7 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "config/stress_file.hpp"
 #include "core/text_stream.hpp"
 
 #include <algorithm>
@@ -112,6 +113,7 @@ class WithoutLines final : public ElementSink {
 
 void read_rest(Value document, const ListReader& lists, const std::vector<Override>& overrides,
                const ObjectDescription& description, void* object, Reader& reader) {
+  if (description.find("load") == nullptr && !reader.was_read("miners")) refuse_stress_file(document, reader.file());
   lists.finish(document);
   for (const Override& change : overrides)
     if (!reader.was_read(change.path.front())) apply_override(document, change);

@@ -7,6 +7,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
+#include "config/stress_file.hpp"
 #include "config/value_like.hpp"
 
 #include <algorithm>
@@ -49,6 +50,7 @@ Sweep::Sweep(SweepConfig config, config::Value base, CellMaker make_cell)
     : config_(std::move(config)), base_(std::move(base)), make_cell_(std::move(make_cell)) {
   if (!base_.is_object())
     throw UserError(fmt::format("{}: found {}; expected an object", config_.base.path, base_.kind()));
+  config::refuse_stress_file(base_, config_.base.path);
   if (!config_.set.list.empty()) unchanged_base_ = base_;
   for (const config::Override& change : config_.set.list) config::apply_override(base_, change);
   std::set<std::string> names;

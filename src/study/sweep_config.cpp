@@ -6,6 +6,7 @@
 #include "stakemine/config/shipped_configs.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "config/stress_file.hpp"
 #include "core/platform/code_file.hpp"
 
 #include <algorithm>
@@ -147,6 +148,7 @@ SweepConfig read_sweep_config(const std::filesystem::path& file, const std::vect
   sweep.file = file.string();
   config::Reader reader{sweep.file, file.parent_path()};
   config::Value document = config::parse_json_file(file);
+  config::refuse_stress_file(document, sweep.file);
   for (const config::Override& change : overrides) config::apply_override(document, change);
   resolve_shipped_base(document, file.parent_path());
   SweepConfig::description().read(&sweep, document, reader);
