@@ -3,6 +3,8 @@
 
 #include "stakemine/core/digest.hpp"
 
+#include "stress/time_limit.hpp"
+
 #include <algorithm>
 #include <array>
 #include <span>
@@ -25,6 +27,12 @@ std::int64_t now_of(const engine::Context& context) {
   return context.now().time_since_epoch().count();
 }
 
+// The last round gets most of the extra time of a test. The rest is for emptying the mailboxes.
+Duration time_for_last_round(Duration duration) {
+  constexpr double kShare = 0.6;
+  return duration_from_seconds(kShare * (TimeLimit::longest_s(seconds(duration)) - seconds(duration)));
+}
+
 }  // namespace
 
 LoadState::LoadState(const LoadRequest& request, std::vector<Channel> channels)
@@ -34,8 +42,23 @@ LoadState::LoadState(const LoadRequest& request, std::vector<Channel> channels)
       waiting_(request.actors),
       latencies_(request.actors),
       state_(request.actors),
-      received_(request.actors) {
+      received_(request.actors),
+      cut_after_ns_(time_for_last_round(request.duration).count()) {
   for (ActorState& actor : state_) actor.stake = kStakeOfEach;
+}
+
+Duration LoadState::time_for_timers(std::int64_t now_ns) const noexcept {
+  if (request_.duration == Duration::max()) return Duration::max();
+  return std::max(Duration{}, request_.duration + std::chrono::milliseconds{100} - Duration{now_ns});
+}
+
+bool LoadState::cuts_round(std::int64_t now_ns) noexcept {
+  if (now_ns - request_.duration.count() < cut_after_ns_) return false;
+  if (!is_cut_.load() && !is_cut_.exchange(true)) {
+    const std::uint64_t woken = woken_;  // In so short a part of a round, these messages would distort the rate.
+    rate_before_cut_ = static_cast<double>(latencies_.count() - woken) / seconds(Duration{now_ns});
+  }
+  return true;
 }
 
 bool LoadState::post(std::uint32_t channel, Kind kind, engine::Context& context, std::int64_t now_ns) {
@@ -58,6 +81,7 @@ const Stamp* LoadState::receive(const engine::Message& message, std::int64_t now
   waiting_.received(message.target);
   state_[message.target].stake += stamp.amount;
   latencies_.record(message.target, now_ns - stamp.sent_ns);
+  if (message.kind == kWake) ++woken_;
   const std::array<std::uint32_t, 2> which{stamp.channel, stamp.number};
   fold(message.target, hash_bytes(std::as_bytes(std::span{which})));
   return &stamp;

@@ -11,6 +11,7 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <vector>
 
 namespace stakemine::stress {
@@ -40,6 +41,13 @@ class LoadState {
   [[nodiscard]] bool may_begin(std::uint64_t round, std::int64_t now_ns) const noexcept {
     return round == 1 || ((request_.rounds == 0 || round <= request_.rounds) && now_ns < request_.duration.count());
   }
+  /// The time until a moment shortly after the duration, by which the last timers should expire.
+  [[nodiscard]] Duration time_for_timers(std::int64_t now_ns) const noexcept;
+  /// Whether the last round has outlasted the duration so far that the caller must leave out its work or its messages.
+  /// Those under way are still delivered and checked.
+  [[nodiscard]] bool cuts_round(std::int64_t now_ns) noexcept;
+  /// Messages per second until then; absent if nothing was left out. To be called after the run.
+  [[nodiscard]] std::optional<double> rate_before_cut() const noexcept { return rate_before_cut_; }
   /// Adds a value to the result of an actor. The order of the values does not matter.
   void fold(std::uint32_t actor, std::uint64_t value) noexcept { state_[actor].fold += value; }
 
@@ -70,6 +78,10 @@ class LoadState {
   LatencyRecorder latencies_;
   std::vector<ActorState> state_;
   std::vector<Stamp> received_;  ///< for each actor, the stamp of the message that it is handling
+  std::int64_t cut_after_ns_;    ///< since the end of the duration
+  std::atomic<std::uint64_t> woken_{0};
+  std::atomic<bool> is_cut_{false};
+  std::optional<double> rate_before_cut_;
 };
 
 /// Base class for the actors of loads. It records the begin and end of each call and reads the clock once per call.
@@ -106,6 +118,7 @@ class BasicLoadRun : public LoadRun {
   [[nodiscard]] std::uint64_t moves() const final { return load_state_.moves(); }
   [[nodiscard]] std::uint64_t senders() const override { return load_state_.request().actors; }
   [[nodiscard]] Waiting waiting() const final { return load_state_.waiting().result(); }
+  [[nodiscard]] std::optional<double> rate_before_cut() const { return load_state_.rate_before_cut(); }
 
  protected:
   [[nodiscard]] LoadState& load_state() noexcept { return load_state_; }

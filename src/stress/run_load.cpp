@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/error.hpp"
 #include "stakemine/engine/runtime.hpp"
+#include "stakemine/stress/loads.hpp"
 #include "stakemine/stress/stress.hpp"
 
 #include "stress/engine_checks.hpp"
+#include "stress/load_state.hpp"
 #include "stress/result_checks.hpp"
+#include "stress/time_limit.hpp"
 #include "stress/usage.hpp"
 #include "stress/watchdog.hpp"
 
 #include <algorithm>
 #include <memory>
+#include <utility>
 
 namespace stakemine::stress {
 namespace {
@@ -89,13 +93,44 @@ void report_latencies(const LoadRun& load_run, StressCell& cell) {
   cell.longest_wait_s = 1e-9 * static_cast<double>(load_run.latencies().longest_ns());
 }
 
+template <class Options>
+void limit_option(config::Choice<Load>& load, auto Options::*option, auto most) {
+  const Options* const given = load.options_as<Options>();
+  if (given == nullptr || given->*option <= most) return;
+  Options limited = *given;
+  limited.*option = most;
+  load = {Load::family().members().at(Load::family().index_of(load.name())), std::make_shared<const Options>(limited)};
+}
+
+// The same pattern with few messages and short waits, since one round of a load may take hours.
+StressConfig short_version_of(StressConfig config) {
+  constexpr std::uint64_t kMostEach = 512, kMostInRound = 100'000;
+  constexpr double kLongestWork_s = 2e-6, kLongestWait_s = 1e-3;
+  limit_option(config.load, &Burst::Options::size, kMostEach);
+  limit_option(config.load, &SlowConsumer::Options::size, kMostEach);
+  limit_option(config.load, &SlowConsumer::Options::work_s, kLongestWork_s);
+  limit_option(config.load, &FullMailbox::Options::size, kMostEach);
+  limit_option(config.load, &FullMailbox::Options::gap_s, kLongestWait_s);
+  limit_option(config.load, &Churn::Options::size, kMostEach);
+  limit_option(config.load, &Churn::Options::stay_s, kLongestWait_s);
+  limit_option(config.load, &Timers::Options::each, kMostEach);
+  limit_option(config.load, &Timers::Options::spread_s, kLongestWait_s);
+  const auto load = config.load.make();
+  while (config.actors >= 4 && load->messages_a_round(static_cast<std::uint32_t>(config.actors)) > kMostInRound)
+    config.actors /= 2;
+  return config;
+}
+
 // Runs the same few rounds under both clocks and compares the results.
-void compare_clocks(const StressConfig& config, const Load& load, const StressOptions& options, Verdicts& verdicts) {
+void compare_clocks(const StressConfig& config, const StressOptions& options, Verdicts& verdicts) {
+  constexpr std::uint64_t kMostRounds = 100;
+  const auto load = config.load.make();
   LoadRequest request = request_of(config);
   if (request.losses != Losses::none || config.runtime.mailbox.when_full != experiment::WhenFull::block) return;
   request.rounds =
-      rounds_for(load, std::min(config.messages.value_or(kComparisonMessages), kComparisonMessages), config.actors);
-  const auto simulated = load.build(request), real = load.build(request);
+      rounds_for(*load, std::min(config.messages.value_or(kComparisonMessages), kComparisonMessages), config.actors);
+  request.rounds = std::min(request.rounds, kMostRounds);
+  const auto simulated = load->build(request), real = load->build(request);
   const engine::ConstantDelay delay{std::chrono::microseconds{10}};
   (void)engine::make_virtual_runtime(runtime_of(config, options.stop), delay)->run(simulated->program());
   const Watchdog watchdog{options, verdicts, [&] { return real->latencies().count(); }};
@@ -112,6 +147,30 @@ void close_interrupted(LoadRun& load_run, StressCell& cell) {
   cell.unchecked = {"lost messages", "the sum of the stakes", "the bounds of mailboxes", "the end of the run"};
 }
 
+// Stops a run that outlasts its time. It does so only while messages arrive, since it would else hide a stuck engine.
+std::function<void(std::uint64_t, double)> tick_until_limit(const StressOptions& options, double duration_s,
+                                                            std::stop_source stop) {
+  return [&options, duration_s, stop = std::move(stop), began_ns = now_ns(), seen = std::uint64_t{0}](
+             std::uint64_t messages, double ticked_s) mutable {
+    const double elapsed_s = seconds(Duration{now_ns() - began_ns}), longest_s = TimeLimit::longest_s(duration_s);
+    // The speed of a round that was cut is not that of the load.
+    if (options.tick && elapsed_s < (duration_s + longest_s) / 2) options.tick(messages, ticked_s);
+    if (std::exchange(seen, messages) != messages && elapsed_s > longest_s) stop.request_stop();
+  };
+}
+
+void report_cut(const StressConfig& config, const LoadRun& load_run, StressCell& cell) {
+  const auto* const basic = dynamic_cast<const BasicLoadRun*>(&load_run);
+  if (const std::optional<double> rate = basic != nullptr ? basic->rate_before_cut() : std::nullopt) {
+    // After the cut, a slow consumer no longer works on its messages.
+    if (config.load.options_as<SlowConsumer::Options>() != nullptr) cell.messages_a_second = *rate;
+    cell.is_out_of_time = !cell.interrupted;
+  }
+  if (cell.is_out_of_time)
+    cell.unchecked.emplace_back(
+        "the rest of the last round, so the true latencies may be longer (`--messages` runs whole rounds)");
+}
+
 }  // namespace
 
 bool StressCell::clean() const {
@@ -119,20 +178,26 @@ bool StressCell::clean() const {
 }
 
 StressCell run_load(const StressConfig& config, const StressOptions& options) {
+  const std::int64_t began_ns = now_ns();
   const auto load = config.load.make();
   LoadRequest request = request_of(config);
   if (config.messages) request.rounds = rounds_for(*load, *config.messages, config.actors);
   if (config.duration_s || !config.messages)
     request.duration = duration_from_seconds(config.duration_s.value_or(kUsualDurationS));
   const auto load_run = load->build(request);
-  compare_clocks(config, *load, options, load_run->verdicts());
+  compare_clocks(short_version_of(config), options, load_run->verdicts());
 
   StressCell cell;
   cell.nodes = config.actors;
   cell.asked_messages = config.messages;
   cell.asked_s = config.duration_s;
   const UsageMeter meter;
-  const Watchdog watchdog{options, load_run->verdicts(), [&] { return load_run->latencies().count(); }};
+  std::stop_source stop;
+  const std::stop_callback forward{options.stop, [&stop] { stop.request_stop(); }};
+  StressOptions limited = options;
+  limited.stop = stop.get_token();
+  limited.tick = tick_until_limit(options, seconds(request.duration), stop);
+  const Watchdog watchdog{limited, load_run->verdicts(), [&] { return load_run->latencies().count(); }};
   const engine::RuntimeOptions runtime = runtime_of(config, watchdog.stop());
   const engine::RunReport report = wall_runtime(runtime, options)->run(load_run->program());
   meter.report(cell);
@@ -140,9 +205,12 @@ StressCell run_load(const StressConfig& config, const StressOptions& options) {
   cell.elapsed_s = seconds(report.end_time);
   cell.messages = report.totals.delivered + report.totals.timers;
   cell.messages_a_second = static_cast<double>(cell.messages) / cell.elapsed_s;
-  cell.interrupted = report.interrupted() && !watchdog.stuck();
+  const bool is_stopped = report.interrupted() && !watchdog.stuck();
+  cell.interrupted = is_stopped && options.stop.stop_requested();
+  cell.is_out_of_time = is_stopped && !cell.interrupted;
+  if (cell.interrupted) cell.elapsed_s = seconds(Duration{now_ns() - began_ns});
   cell.queues = figures_of(report);
-  if (cell.interrupted) {
+  if (is_stopped) {
     close_interrupted(*load_run, cell);
   } else {
     compare_books(report, *load_run);
@@ -150,6 +218,7 @@ StressCell run_load(const StressConfig& config, const StressOptions& options) {
   }
   cell.moves = load_run->moves();
   report_latencies(*load_run, cell);
+  report_cut(config, *load_run, cell);
   cell.outcomes = load_run->verdicts().outcomes();
   return cell;
 }

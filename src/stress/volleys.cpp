@@ -3,6 +3,7 @@
 
 #include "stakemine/core/random.hpp"
 
+#include <algorithm>
 #include <chrono>
 
 namespace stakemine::stress {
@@ -71,7 +72,7 @@ class Volleys final : public LoadActors {
       case kWake:
         if (message.origin == engine::Origin::timer) return wake_rest(context, now_ns);
         if (load_state().receive(message, now_ns) == nullptr) return;
-        if (plan_.stay) schedule_presence_change(context);
+        if (plan_.stay) schedule_presence_change(context, now_ns);
         return next_volley(context, now_ns);
       case kTick:
         return next_volley(context, now_ns);
@@ -79,7 +80,7 @@ class Volleys final : public LoadActors {
         return send_rest(context, now_ns);
       case kPresenceChange:
         state_[message.target].away = !state_[message.target].away;
-        return schedule_presence_change(context);
+        return schedule_presence_change(context, now_ns);
       default:
         return receive_from_peer(message, context, now_ns);
     }
@@ -90,7 +91,7 @@ class Volleys final : public LoadActors {
     if (stamp == nullptr) return;
     State& state = state_[message.target];
     if (message.kind == kData) {
-      work_for(plan_.work);
+      if (plan_.work.count() > 0 && !load_state().cuts_round(now_ns)) work_for(plan_.work);
       const bool last = stamp->number % plan_.size == 0;
       if (plan_.stay) {
         load_state().post(stamp->channel + 1, state.away ? kReturned : kAcknowledged, context, now_ns);
@@ -118,19 +119,21 @@ class Volleys final : public LoadActors {
   // If the mailbox refuses a message, the rest is sent a little later.
   void send_rest(engine::Context& context, std::int64_t now_ns) {
     State& state = state_[context.self()];
+    if (load_state().cuts_round(now_ns)) return;
     for (; state.to_send > 0; --state.to_send) {
       if (load_state().post(2 * context.self(), kData, context, now_ns)) continue;
       context.set_timer(Duration{kRetryAfterNs}, kRetry, {});
       return;
     }
-    if (plan_.gap) context.set_timer(*plan_.gap, kTick, {});
+    if (plan_.gap) context.set_timer(std::min(*plan_.gap, load_state().time_for_timers(now_ns)), kTick, {});
   }
 
-  void schedule_presence_change(engine::Context& context) {
+  void schedule_presence_change(engine::Context& context, std::int64_t now_ns) {
     State& state = state_[context.self()];
     if (state.done) return;
     KeyedRandom random{load_state().request().seed, kStressDraws, context.self(), state.draws++};
-    context.set_timer(duration_from_seconds(seconds(*plan_.stay) * random.exponential()), kPresenceChange, {});
+    const Duration stay = duration_from_seconds(seconds(*plan_.stay) * random.exponential());
+    if (stay < load_state().time_for_timers(now_ns)) context.set_timer(stay, kPresenceChange, {});
   }
 
   static constexpr std::uint32_t kPresenceChange = kRetry + 1;

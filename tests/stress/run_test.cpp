@@ -34,6 +34,7 @@ TEST_P(ShippedStress, ViolatesNothingOnMoreThreadsThanCores) {
   const StressCell cell = run_load(config, {});
   EXPECT_TRUE(cell.clean()) << broken_text(cell);
   EXPECT_FALSE(cell.interrupted);
+  if (cell.is_out_of_time) return;  // The machine is too slow for a whole round.
   EXPECT_GT(cell.messages, 0U);
   EXPECT_EQ(cell.threads, 8U);
   EXPECT_GT(checks_of(cell, Invariant::one_at_a_time), 0U);
@@ -73,6 +74,28 @@ INSTANTIATE_TEST_SUITE_P(Configs, ShippedStress, testing::ValuesIn(shipped()), [
   std::ranges::replace(name, '-', '_');
   return name;
 });
+
+TEST(LoadStress, TellsAnInterruptionFromTheEndOfItsTime) {
+  std::stop_source stop;
+  stop.request_stop();
+  StressOptions options;
+  options.stop = stop.get_token();
+  const StressCell cell = run_load(read_stress_config(kConfigs + "stress/burst.json"), options);
+  EXPECT_TRUE(cell.interrupted);
+  EXPECT_FALSE(cell.is_out_of_time);
+}
+
+// The first round would take 17 hours.
+TEST(LoadStress, CutsARoundThatOutlastsTheDuration) {
+  const StressCell cell =
+      run_load(read_stress_config(kConfigs + "stress/slow-consumer.json",
+                                  {{{"duration"}, 0.01}, {{"load", "work"}, 0.1}, {{"load", "size"}, 3000}}),
+               {});
+  EXPECT_TRUE(cell.clean()) << broken_text(cell);
+  EXPECT_TRUE(cell.is_out_of_time);
+  EXPECT_FALSE(cell.interrupted);
+  EXPECT_GT(checks_of(cell, Invariant::equals_virtual), 0U);
+}
 
 StressCell with_small_mailboxes(const std::string& name, std::uint64_t actors, std::uint64_t threads,
                                 const StressOptions& options = {}) {

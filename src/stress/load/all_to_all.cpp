@@ -39,7 +39,7 @@ class Everybody final : public LoadActors {
 
   void begin(engine::Context& context, std::int64_t now_ns) {
     State& state = state_[context.self()];
-    if (!load_state().may_begin(state.phase + 1, now_ns)) return;
+    if (!load_state().may_begin(state.phase + 1, now_ns) || load_state().cuts_round(now_ns)) return;
     ++state.phase;
     for (std::uint32_t step = 1; step < actors_; ++step)
       load_state().post(context.self() * actors_ + (context.self() + step) % actors_, kData, context, now_ns);

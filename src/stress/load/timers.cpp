@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <optional>
 #include <span>
+#include <utility>
 #include <vector>
 
 namespace stakemine::stress {
@@ -37,6 +38,7 @@ class TimerGroup final : public LoadActors {
   struct State {
     std::uint64_t settled = 0;  ///< timers that have fired or were cancelled
     std::uint64_t fired = 0;
+    bool has_end_timer = false;
   };
   struct Slot {
     std::uint32_t number = 0;
@@ -50,9 +52,11 @@ class TimerGroup final : public LoadActors {
 
   void on_message(const engine::Message& message, engine::Context& context, std::int64_t now_ns) override {
     if (message.origin == engine::Origin::message) {
+      if (load_state().cuts_round(now_ns)) return;
       for (std::uint32_t slot = 0; slot < each_; ++slot) set(slot, context, now_ns);
       return;
     }
+    if (message.kind == kEnd) return cancel_rest(context);
     const auto name = message.body.as<TimerName>();
     if (state_[context.self()].fired++ % each_ == 0) count_expired(context.self(), now_ns);
     book_.fired(context.self() * each_ + name.slot, name.number, now_ns);
@@ -78,6 +82,15 @@ class TimerGroup final : public LoadActors {
     settle(other, context, now_ns, 0);
   }
 
+  void cancel_rest(engine::Context& context) {
+    for (std::uint64_t index = context.self() * each_; index < (context.self() + 1) * each_; ++index) {
+      Slot& slot = slots_[index];
+      if (!slot.pending || !context.cancel(slot.id)) continue;
+      slot.pending = false;
+      book_.cancelled(index, slot.number);
+    }
+  }
+
   void settle(std::uint32_t slot, engine::Context& context, std::int64_t now_ns, std::int64_t late_ns) {
     State& state = state_[context.self()];
     slots_[context.self() * each_ + slot].pending = false;
@@ -96,8 +109,13 @@ class TimerGroup final : public LoadActors {
     const Duration after = duration_from_seconds(spread_s_ * random.uniform());
     book_.set(context.self() * each_ + slot, timer.number, now_ns + after.count());
     timer.id = context.set_timer(after, kTick, engine::Body::of(TimerName{slot, timer.number}));
+    const Duration left = load_state().time_for_timers(now_ns);
+    if (after > std::max(left, kShortDelay) && !std::exchange(state_[context.self()].has_end_timer, true))
+      context.set_timer(left, kEnd, {});
   }
 
+  static constexpr std::uint32_t kEnd = kRetry + 1;  // cancels the timers that would outlast the test
+  static constexpr Duration kShortDelay = std::chrono::milliseconds{100};
   TimerBook& book_;
   std::uint64_t each_;
   double spread_s_;
