@@ -4,7 +4,7 @@ stakemine_module(NAME core
           file_owner.cpp lock_file.cpp math_library.cpp platform/control_groups.cpp platform/free_memory.cpp platform/linux.cpp input_notes.cpp
           platform/code_file.cpp platform/single_heap.cpp special_functions.cpp
           decimal_share.cpp
-          platform/busy_time.cpp platform/child_process.cpp platform/interleaving.cpp
+          platform/busy_time.cpp platform/child_process.cpp platform/crash_catcher.cpp platform/interleaving.cpp
           shell_words.cpp
   LIBRARIES fmt::fmt
   PRIVATE_LIBRARIES Boost::headers)

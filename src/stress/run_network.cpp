@@ -7,6 +7,7 @@
 #include "stress/delivery_record.hpp"
 #include "stress/early_ends.hpp"
 #include "stress/network_trials.hpp"
+#include "stress/own/work_guard.hpp"
 #include "stress/random_faults.hpp"
 #include "stress/time_limit.hpp"
 #include "stress/usage.hpp"
@@ -137,17 +138,24 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   cell.left_out = left_out_of(network.config);
   cell.asked_messages = network.messages;
   cell.asked_s = network.duration_s;
-  if (!cell.left_out.empty()) check_first_rounds(whole, {.stop = limited.stop, .data = &trials.data()}, of_simulations);
+  // On threads, such a network has another queue than its config describes.
+  const bool simulates_queue =
+      !cell.left_out.empty() || (whole.protocol.message_time_s > 0 && whole.runtime.delay_scale == 0);
+  RoundClock first_rounds;
+  if (simulates_queue)
+    check_first_rounds(whole, {.stop = limited.stop, .observers = {&first_rounds}, .data = &trials.data()}, of_simulations);
   preparing.reset();
 
-  RoundClock measured, others, simulated;
-  const auto messages = [&] { return measured.messages() + others.messages(); };
+  RoundClock measured, disturbed, others, simulated;
+  const auto messages = [&] { return measured.messages() + disturbed.messages() + others.messages(); };
   const UsageMeter meter;
   const double simulation_s = trials.simulated().summary.wall_time_s;
   StressOptions patient = limited;  // A round may take as long as the whole simulation did.
   patient.patience += duration_from_seconds(4 * simulation_s);
   const Watchdog watchdog{patient, verdicts, messages, [&, seen = std::uint64_t{0}]() mutable {
-                            return trials.is_alive() || std::exchange(seen, simulated.messages()) != simulated.messages();
+                            // A WorkGuard judges the calls of a user's code.
+                            return trials.is_alive() || has_running_call(whole.task) ||
+                                   std::exchange(seen, simulated.messages()) != simulated.messages();
                           }};
   if (network.replay.empty())
     check_early_ends(whole.runtime.threads, watchdog.stop(), verdicts);
@@ -156,10 +164,11 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   if (!network.replay.empty()) trials.replay(network.replay, {.stop = watchdog.stop()}, cell);
   for (std::uint64_t run = 0; network.replay.empty() && verdicts.clean() && !watchdog.stop().stop_requested(); ++run) {
     const RunVariation variation = trials.variation(run);
-    const bool is_measured = trials.is_measured(variation);
+    RoundClock& unmeasured = variation.fault_seed || variation.pause_seed ? disturbed : others;
+    RoundClock& clock = trials.is_measured(variation) ? measured : unmeasured;
     const double longest_s = network.duration_s ? (limit.left_s() - kSimulationsPerCheck * simulation_s) / 2
                                                 : until_s - began_s;
-    trials.run(variation, {.stop = watchdog.stop(), .observers = {is_measured ? &measured : &others}, .chaos = options.chaos},
+    trials.run(variation, {.stop = watchdog.stop(), .observers = {&clock}, .chaos = options.chaos},
                longest_s, cell);
     if (!watchdog.stop().stop_requested() || watchdog.stuck()) cell.messages = messages();  // Only these were checked.
     if (variation.fault_seed)
@@ -172,6 +181,7 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   // The new folder may replace the one that had the recording.
   if (!network.replay.empty() && !verdicts.clean()) cell.failed_run = FailedRun{network.replay, {}};
   cell.interrupted = options.stop.stop_requested() && !watchdog.stuck();
+  if (cell.interrupted) cell.elapsed_s += began_s;
   if (network.replay.empty() && verdicts.clean()) {
     cell.unchecked = trials.unchecked();
     cell.is_out_of_time = !cell.interrupted && trials.lacked_time();
@@ -179,6 +189,7 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   meter.report(cell);
   measured.report(cell);
   cell.deepest_queue = std::max(measured.deepest_queue(), others.deepest_queue());  // A batched run has no queue.
+  if (simulates_queue) cell.deepest_queue = first_rounds.deepest_queue();
   add_violations(of_simulations, verdicts);
   cell.outcomes = verdicts.outcomes();
   return cell;

@@ -12,6 +12,7 @@ std::string_view invariant_name(Invariant invariant) {
   if (invariant == Invariant::work_repeats) return "your compute repeats";
   if (invariant == Invariant::work_divides) return "your merge equals one compute";
   if (invariant == Invariant::work_returns) return "your code throws nothing";
+  if (invariant == Invariant::work_ends) return "your code neither crashes nor hangs";
   static constexpr std::array<std::string_view, kInvariants> kNames{
       "no message lost",     "no message duplicated", "no message invented", "no message torn",
       "messages in order",   "one message at a time", "mailbox bounds held", "books agree",

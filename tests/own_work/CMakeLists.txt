@@ -4,7 +4,7 @@ if(STAKEMINE_SANITIZE)  # These builds have no command line. tests/experiment ha
   return()
 endif()
 foreach(source ${PROJECT_SOURCE_DIR}/docs/examples/word_count.cpp ${PROJECT_SOURCE_DIR}/docs/examples/k_means.cpp trial_works.cpp
-    option_work.cpp threaded_works.cpp)
+    option_work.cpp threaded_works.cpp failing_works.cpp)
   get_filename_component(name ${source} NAME_WE)
   add_executable(${name} ${source})
   target_link_libraries(${name} PRIVATE stakemine::stakemine stakemine_test_options)
@@ -15,7 +15,7 @@ target_link_libraries(threaded_works PRIVATE TBB::tbb $<TARGET_NAME_IF_EXISTS:Op
 
 set(script python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/own_work_test.py ${PROJECT_BINARY_DIR})
 add_test(NAME OwnWork COMMAND ${script} Results Commands Mistakes)
-foreach(name Options Costs Threads Verdicts)
+foreach(name Options Costs Threads Verdicts Failures)
   add_test(NAME OwnWork.${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/measured_work_test.py ${PROJECT_BINARY_DIR} ${name})
   set_tests_properties(OwnWork.${name} PROPERTIES TIMEOUT 300)
 endforeach()

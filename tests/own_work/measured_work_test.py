@@ -4,6 +4,7 @@
 import csv
 import json
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 from own_work_test import BUILD, PLAIN, THREE, TRIAL, InFolder
 
@@ -221,6 +222,33 @@ class Verdicts(InFolder):
         printed = self.stress("waiting", "--duration", 0.01)
         self.assertRegex(printed, "^The time ran out.*Not checked: your .* to 50.*your compute repeats: held")
         self.assertNotIn("passed", printed)
+
+
+class Failures(InFolder):
+    def expect(self, how, where, words):
+        out = self.folder / f"{how}-{where}"
+        flags = ("--chaos", 1, "--duration", 100) if where == "missing" else ("--messages", 1)
+        if where in ("first", "merge"):
+            flags = ("--duration", 0.01 if where == "first" else 100)
+        program = BUILD / "tests/own_work/failing_works"
+        printed = self.call(program, "stress", "network.json", "--out", out, *flags, status=1, mistake=how, work=where)
+        self.assertRegex(printed, f"^The fault is (most likely )?in your code.*{words}")
+        self.assertFalse(json.loads((out / "summary.json").read_text())["clean"])
+
+    def test_a_crash_gets_a_verdict(self):
+        self.expect("crash", "first", "`compute` of shards .* a segmentation fault, after 0 calls")
+        self.expect("abort", "later", "`compute` .* an abort, after 1 call of")
+        self.expect("crash", "merge", "`merge` crashed")
+        self.expect("abort", "missing", "`apply` crashed.*missing shards")
+
+    def test_a_hang_gets_a_verdict(self):
+        with ThreadPoolExecutor() as pool:
+            places = ("first", "later", "overlap", "missing")
+            list(pool.map(lambda where: self.expect("hang", where, "did not return.*deadlock"), places))
+
+    def test_an_exception_keeps_its_text(self):
+        self.expect("throw", "missing", "`apply` threw an exception in round .: planted.*missing shards")
+        self.expect("throw", "overlap", "While other miners computed, your `compute` threw .*: planted")
 
 
 if __name__ == "__main__":

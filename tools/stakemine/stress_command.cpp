@@ -55,16 +55,19 @@ int stress_command(const StressArguments& arguments) {
     options.progress = [&](const std::string& line) {
       if (now_ns() >= first_ns) progress.note(line);
     };
+  const auto show = [&](const report::StressJobResult& done) {
+    progress.finish();
+    if (shows_table) std::cout << report::stress_conclusion(done.report) << std::flush;
+    if (arguments.json) print_json([&](std::ostream& out) { report::write_stress_json(out, done.report); });
+    if (!arguments.quiet) print_note("report  " + (done.directory / "report.html").string());
+    for (const std::string& failure : done.report.failed_limits) fmt::print(stderr, "failed  {}\n", failure);
+  };
+  options.before_exit = show;
   report::StressJob job{input, std::move(options)};
   std::stop_source interrupt;
   const engine::InterruptHandler handler{interrupt};
   const report::StressJobResult done = job.run(interrupt.get_token());
-  progress.finish();
-
-  if (shows_table) std::cout << report::stress_conclusion(done.report) << std::flush;
-  if (arguments.json) print_json([&](std::ostream& out) { report::write_stress_json(out, done.report); });
-  if (!arguments.quiet) print_note("report  " + (done.directory / "report.html").string());
-  for (const std::string& failure : done.report.failed_limits) fmt::print(stderr, "failed  {}\n", failure);
+  show(done);
   if (!done.passed() || done.directory != done.target) return kFailed;
   return interrupt.stop_requested() ? kInterrupted : kDone;
 }

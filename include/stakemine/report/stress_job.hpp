@@ -21,6 +21,8 @@ inline constexpr std::uint64_t kMostStressThreads = 1024;
 inline constexpr std::uint64_t kMostStressRepetitions = 1000;
 inline constexpr double kShortestStress_s = 1e-3;
 
+struct StressJobResult;
+
 struct StressJobOptions {
   /// When each test ends. Either of them replaces both values of a stress file.
   std::optional<double> duration_s{};
@@ -38,6 +40,9 @@ struct StressJobOptions {
   std::function<void(const std::string& line)> notify{};  ///< receives messages for the user
   std::filesystem::path replay{};  ///< the recording.csv of a failed test of a network, to replay only that run
   std::uint64_t repetitions = 1;   ///< of each test, to show how much its rate and its percentiles vary
+  /// If a user's own C++ work crashes or hangs, run() cannot return. It writes the folder, calls this on another
+  /// thread, and ends the process with status 1. Empty: the conclusion goes to the standard error stream.
+  std::function<void(const StressJobResult& result)> before_exit{};
 };
 
 struct StressJobResult {

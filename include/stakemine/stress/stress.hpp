@@ -98,7 +98,8 @@ struct StressCell {
   std::string rounding{};       ///< where a user's own work has repeated only within the tolerance; else empty
   /// Empty for a single test. Otherwise the rate and the percentiles above are their medians, and counts their sums.
   std::vector<Repetition> repetitions{};
-  /// Of a network: the most messages that waited for its coordinator, in the measured runs.
+  /// Of a network: the most messages that waited for its coordinator, in the runs without random faults or pauses.
+  /// It is simulated if the threads leave out a part of the network, or its time for a message.
   std::optional<std::uint64_t> deepest_queue{};
 
   /// That figure, or for a load the most messages in one mailbox.
@@ -121,7 +122,8 @@ struct StressOptions {
 };
 
 /// Runs a load with `config.actors` actors on `config.runtime.threads` threads. Before that, it runs a short version
-/// under both clocks, whose results must be equal.
+/// under both clocks, whose results must be equal. A round that outlasts the duration is cut short
+/// (StressCell::is_out_of_time).
 [[nodiscard]] StressCell run_load(const StressConfig& config, const StressOptions& options);
 
 /// Runs a whole network repeatedly until `messages` or `duration_s` is reached (default: kUsualDurationS), and compares

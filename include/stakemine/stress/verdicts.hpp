@@ -35,6 +35,7 @@ enum class Invariant : std::uint8_t {
   work_repeats = 128,  ///< `compute` gives the same result in every call, also beside other calls
   work_divides,        ///< merged results equal one `compute` of all shards
   work_returns,        ///< no function throws an exception
+  work_ends,           ///< no function crashes or hangs; it has a row only if it is broken
 };
 inline constexpr std::size_t kInvariants = 15;
 

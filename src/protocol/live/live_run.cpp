@@ -75,8 +75,10 @@ void LiveRun::receive(const engine::Message& message, engine::Context& context) 
   } else {
     const auto reply = message.body.as<LiveNodes::Reply>();
     event = {Recording::Kind::reply, reply.errand, recorded_value(from_real(reply.finished))};
-    mailbox_.add(reply.finished, context.now());
-    parts_.path.note_depth(mailbox_.take(reply.finished));
+    if (parts_.setup.real_time->pace == 0) {  // Otherwise the response has yet to cross its link.
+      mailbox_.add(reply.finished, context.now());
+      parts_.path.note_depth(mailbox_.take(reply.finished));
+    }
   }
   if (recording_ != nullptr) {
     recording_->entries.push_back(event);

@@ -25,6 +25,8 @@ std::string fault_of_users_code(const StressReport& report) {
   std::erase_if(broken, [](const stress::Outcome& outcome) { return outcome.broken == 0; });
   if (!report.runs_users_code || broken.empty() || broken.front().examples.empty()) return {};
   const std::string& example = broken.front().examples.front();
+  if (broken.front().invariant == stress::Invariant::work_ends)
+    return fmt::format("The fault is most likely in your code. {}.", example);
   if (broken.front().invariant >= stress::Invariant::work_repeats) return fmt::format("The fault is in your code. {}.", example);
   const stress::Invariant first = broken.front().invariant;
   if (broken.size() > 1 || (first != stress::Invariant::equals_virtual && first != stress::Invariant::equals_replay)) return {};
@@ -125,7 +127,7 @@ void add_undelivered_findings(const StressReport& report, Findings& findings) {
     findings.add("mailboxes", FindingRank::answer,
                  say("Full mailboxes {} {}{} {}, as their policy allows.", key, report.cells.size() > 1 ? "up to " : "",
                      count_of_cell(report, *most, fmt::format("mailboxes/{}", key), static_cast<double>(count(*most))),
-                     report.cells.size() > 1 ? "messages in a run" : "messages"));
+                     report.cells.size() > 1 ? "messages in a test" : "messages"));
   };
   add("dropped", &stress::QueueFigures::dropped);
   add("refused", &stress::QueueFigures::refused);

@@ -21,9 +21,13 @@
 #include "report/text/labelled_lines.hpp"
 #include "report/text/stress_words.hpp"
 #include "stress/own/work_checks.hpp"
+#include "stress/own/work_guard.hpp"
 #include "tasks/own/own_work_task.hpp"
 
+#include <atomic>
 #include <cmath>
+#include <cstdio>
+#include <cstdlib>
 #include <map>
 #include <utility>
 
@@ -44,6 +48,8 @@ class StressSubject {
   [[nodiscard]] virtual stress::StressCell run(const stress::StressOptions& options) = 0;
   [[nodiscard]] virtual std::string resolved() const = 0;
   [[nodiscard]] virtual StressReport empty_report() const = 0;
+
+  std::function<void(stress::StressCell)> end_process;  ///< as for stress::WorkGuard
 };
 
 class LoadSubject final : public StressSubject {
@@ -105,12 +111,15 @@ class NetworkSubject final : public StressSubject {
   void resize(std::uint64_t nodes, std::uint32_t threads) override {
     if (nodes != this->nodes()) study::rescale(network_.config, nodes);
     network_.config.runtime.threads = threads;
+    stress::watch_calls(network_.config.task);
   }
   void prepare(const stress::StressOptions& options) override {
+    const stress::WorkGuard guard{network_, options, end_process};
     if (tasks::own_work_of(network_.config.task) != nullptr) checks_[nodes()] = stress::check_work(network_, options);
   }
   [[nodiscard]] stress::StressCell run(const stress::StressOptions& options) override {
     if (tasks::own_work_of(network_.config.task) == nullptr) return stress::run_network(network_, options);
+    const stress::WorkGuard guard{network_, options, end_process};
     stress::WorkCheck& check = checks_[nodes()];
     stress::StressCell cell = stress::run_network_of_work(network_, check, options);
     // Only the first test of this size counts the checks of the work, and their time.
@@ -238,12 +247,17 @@ struct StressJob::State {
   std::vector<StressLimit> limits{};
   std::optional<RunPlace> place{};
   StressJobResult result{};
+  std::vector<std::vector<stress::StressCell>> finished{};  // [cells that have begun, repetitions]
+  std::size_t current_cell = 0;
+  std::atomic<bool> is_ending{false};
 
   [[nodiscard]] stress::StressOptions options_of_test(std::uint64_t repetition, const std::stop_token& stop) const {
     stress::StressOptions test;
     test.stop = stop;
     if (options.chaos_seed) test.chaos = engine::ChaosOptions{.seed = *options.chaos_seed + repetition};
-    test.show_check = options.progress;
+    test.show_check = [this](const std::string& line) {
+      if (options.progress && !is_ending) options.progress(line);
+    };
     return test;
   }
 
@@ -253,7 +267,7 @@ struct StressJob::State {
     SpeedCourse course;
     test.tick = [&](std::uint64_t messages, double elapsed_s) {
       course.add(messages, elapsed_s);
-      if (!options.progress) return;
+      if (!options.progress || is_ending) return;
       const double rate = elapsed_s > 0 ? static_cast<double>(messages) / elapsed_s : 0;
       options.progress(fmt::format("{} on {}: {} messages, {} per second", plural(nodes, "node"),
                                    plural(engine::worker_count(static_cast<unsigned>(threads)), "thread"),
@@ -266,26 +280,25 @@ struct StressJob::State {
   }
 
   // The cells take turns, so that a change in the machine's load meets all of them. The first test starts even after a
-  // stop, and then ends at once, so that a report always has a cell. \return [cells that have begun, repetitions]
-  [[nodiscard]] std::vector<std::vector<stress::StressCell>> run_tests(const std::stop_token& stop) const {
+  // stop, and then ends at once, so that a report always has a cell.
+  void run_tests(const std::stop_token& stop) {
     for (const std::uint64_t nodes : options.nodes) {
       subject->resize(nodes, static_cast<std::uint32_t>(options.threads.front()));
       subject->prepare(options_of_test(0, stop));
     }
-    std::vector<std::vector<stress::StressCell>> tests;
     const std::size_t cells = options.nodes.size() * options.threads.size();
     for (std::uint64_t index = 0; index < cells * options.repetitions; ++index) {
       if (index > 0 && stop.stop_requested()) {
-        tests[(index - 1) % cells].back().interrupted = true;
-        tests.front().front().unchecked.emplace_back("the tests that had not begun");
+        finished[(index - 1) % cells].back().interrupted = true;
+        finished.front().front().unchecked.emplace_back("the tests that had not begun");
         break;
       }
-      std::vector<stress::StressCell>& own = index < cells ? tests.emplace_back() : tests[index % cells];
+      current_cell = index % cells;
+      std::vector<stress::StressCell>& own = index < cells ? finished.emplace_back() : finished[current_cell];
       if (!own.empty() && !own.back().clean()) continue;
       own.push_back(run_test(options.nodes[index % cells / options.threads.size()],
                              options.threads[index % options.threads.size()], options_of_test(index / cells, stop)));
     }
-    return tests;
   }
 
   void add_cell(std::span<const stress::StressCell> tests) {
@@ -295,6 +308,45 @@ struct StressJob::State {
       StressLimit::Verdict verdict = limit.judge(tests);
       (verdict.fails ? report.failed_limits : report.kept_limits).push_back(std::move(verdict.line));
     }
+  }
+
+  void finish() {
+    for (const std::vector<stress::StressCell>& tests : finished)
+      if (!tests.empty()) add_cell(tests);
+    result.manifest.seed = result.report.seed;
+    result.manifest.threads = result.report.cells.back().threads;
+    result.manifest.finished = current_time_utc();
+    if (place) {
+      if (const stress::StressCell* const cell = first_recorded_cell(result.report)) {
+        const std::filesystem::path& folder = place->target;
+        result.report.replay_command =
+            shell_command({options.command_line.empty() ? "stakemine" : options.command_line.front(), "stress",
+                           (folder / "config.json").string(), "--nodes", std::to_string(cell->nodes), "--replay",
+                           (folder / "recording.csv").string()});
+      }
+      write_stress_files(*place->directory, result);
+      result.target = place->target;
+      result.directory = publish(*place, options.notify);
+    }
+  }
+
+  // The thread of run() cannot leave its test meanwhile, because it would wait for the guard that calls this.
+  [[noreturn]] void end_process(stress::StressCell failed) {
+    is_ending = true;
+    try {
+      (finished.empty() ? finished.emplace_back() : finished[current_cell]).push_back(std::move(failed));
+      finish();
+      if (options.before_exit) {
+        options.before_exit(result);
+      } else {
+        std::fputs(stress_conclusion(result.report).c_str(), stderr);
+      }
+    } catch (const std::exception& error) {
+      fmt::print(stderr, "{}stakemine: {}\n", stress_conclusion(result.report), error.what());
+    }
+    std::fflush(stdout);
+    std::fflush(stderr);
+    std::_Exit(1);
   }
 };
 
@@ -323,22 +375,9 @@ StressJobResult StressJob::run(const std::stop_token& stop) {
   State& state = *state_;
   StressJobResult& result = state.result;
   result.manifest = begin_manifest(state.options.command_line);
-  for (const std::vector<stress::StressCell>& tests : state.run_tests(stop)) state.add_cell(tests);
-  result.manifest.seed = result.report.seed;
-  result.manifest.threads = result.report.cells.back().threads;
-  result.manifest.finished = current_time_utc();
-  if (state.place) {
-    if (const stress::StressCell* const cell = first_recorded_cell(result.report)) {
-      const std::filesystem::path& folder = state.place->target;
-      result.report.replay_command =
-          shell_command({state.options.command_line.empty() ? "stakemine" : state.options.command_line.front(),
-                         "stress", (folder / "config.json").string(), "--nodes", std::to_string(cell->nodes),
-                         "--replay", (folder / "recording.csv").string()});
-    }
-    write_stress_files(*state.place->directory, result);
-    result.target = state.place->target;
-    result.directory = publish(*state.place, state.options.notify);
-  }
+  state.subject->end_process = [&state](stress::StressCell failed) { state.end_process(std::move(failed)); };
+  state.run_tests(stop);
+  state.finish();
   return std::move(result);
 }
 
@@ -352,9 +391,13 @@ std::string stress_conclusion(const StressReport& report) {
   std::string text = terminal_text(answer_of(report));
   if (!report.cells.empty()) text += stress_table_head();
   for (const stress::StressCell& cell : report.cells) text += stress_table_line(cell);
-  text += report.load != "network"
-              ? stress_table_legend() + "\n"
-              : plural(report.cores, "core") + "; \"-\": not measured; p50, p99: real time of a round\n\n";
+  text +=
+      report.load != "network"
+          ? stress_table_legend() + "\n"
+          : plural(report.cores, "core") +
+                "; \"-\": not measured; p50, p99: real time of a round;\n"
+                "deepest: most messages that waited for the coordinator; simulated if the threads leave out a part\n"
+                "of the network, or if it has a message_time but no delay_scale\n\n";
   for (const std::string& line : report.kept_limits) text += indented_lines(0, "Did not fail on " + line + ".");
   for (const std::string& line : report.failed_limits) text += indented_lines(0, "Failed on " + line + ".");
   if (const stress::StressCell* const cell = fullest_cell(report)) text += indented_lines(0, describe_waiting(*cell));

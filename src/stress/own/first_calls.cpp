@@ -24,11 +24,11 @@ void meet_other_callers(std::atomic<unsigned>& arrived) {
   for (++arrived; arrived < kFirstCallers && now_ns() - began_ns < kLongestWait_ns;) std::this_thread::yield();
 }
 
-std::optional<std::string> bytes_unless_thrown(const DividedRound& round, std::size_t index) {
+OverlappedResults::value_type result_or_exception(const DividedRound& round, std::size_t index) {
   try {
-    return round.code->result_bytes(compute_part(*round.code, round.number, round.parts[index]));
-  } catch (const tasks::WorkFault&) {
-    return std::nullopt;
+    return {index, round.code->result_bytes(compute_part(*round.code, round.number, round.parts[index])), ""};
+  } catch (const tasks::WorkFault& fault) {
+    return {index, "", fault.what()};
   }
 }
 
@@ -72,7 +72,7 @@ OverlappedResults overlap_first_calls(const DividedRound& round, unsigned attemp
     for (std::size_t call = 0; call == 0 || finished < arrived; ++call) {
       const std::size_t index = (first + call) % round.parts.size();
       if (call == 0) notes.begin_call(round.number, round.parts[index]);  // Later ones would hide a call that hangs.
-      std::pair result{index, bytes_unless_thrown(round, index)};
+      auto result = result_or_exception(round, index);
       if (call == 0) ++finished;
       if (own.size() < kMostKept && std::ranges::find(own, result) == own.end()) own.push_back(std::move(result));
     }
@@ -91,18 +91,30 @@ std::vector<std::string> serial_results(const DividedRound& round, CheckNotes& n
   return results;
 }
 
+std::string exception_beside_others(const std::string& fault) {
+  return fmt::format(
+      "While other miners computed, {}. The same call had passed alone, so look for a data race, or for something that "
+      "fails only at times",
+      fault);
+}
+
+std::string wrong_result_at(const std::string& place) {
+  return race_at(place, "gave a wrong result");
+}
+
 std::string first_wrong_result(const DividedRound& round, const OverlappedResults& results,
-                               const std::vector<std::string>& serial, CheckNotes& notes) {
+                               const std::vector<std::string>& serial, CheckNotes& notes,
+                               decltype(&wrong_result_at) sentence_at) {
   const tasks::ShardCode& code = *round.code;
-  for (const auto& [index, bytes] : results) {
+  for (const auto& [index, bytes, fault] : results) {
+    if (!fault.empty()) return exception_beside_others(fault);
     if (bytes == serial[index]) continue;
     const protocol::MinerShards& part = round.parts[index];
-    if (!bytes) return tasks::place_of_work(round.number, part);
     notes.begin_call(round.number, part);
     const ValueDifference difference =
-        ResultComparison{code, round.number, {part}}.compare(code.read_result(*bytes), code.read_result(serial[index]));
+        ResultComparison{code, round.number, {part}}.compare(code.read_result(bytes), code.read_result(serial[index]));
     notes.note_rounding("compute", difference);
-    if (difference.is_real()) return tasks::place_of_work(round.number, part);
+    if (difference.is_real()) return sentence_at(tasks::place_of_work(round.number, part));
   }
   return {};
 }

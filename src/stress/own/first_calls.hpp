@@ -4,6 +4,8 @@
 
 #include "stress/own/round_checks.hpp"
 
+#include <tuple>
+
 namespace stakemine::stress {
 
 /// At most 16 of the parts, with the first, the last and the longest.
@@ -17,8 +19,8 @@ struct FirstRound {
   std::vector<protocol::MinerShards> parts;
 };
 
-/// Indices of parts, each with the bytes of a result. Nothing stands for an exception.
-using OverlappedResults = std::vector<std::pair<std::size_t, std::optional<std::string>>>;
+/// Indices of parts, each with the bytes of a result, and with a clause on its exception if it has thrown one.
+using OverlappedResults = std::vector<std::tuple<std::size_t, std::string, std::string>>;
 
 /// Lets several threads begin their calls together, and take turns every few microseconds. Sets `notes.overlaps`.
 /// \param attempt varies the parts and the turns.
@@ -27,8 +29,13 @@ using OverlappedResults = std::vector<std::pair<std::size_t, std::optional<std::
 /// [parts] the bytes of their results, computed one after another. \throws WorkFault
 [[nodiscard]] std::vector<std::string> serial_results(const DividedRound& round, CheckNotes& notes);
 
-/// The place of the first result that differs from the serial one by more than rounding; empty if none does.
+/// The sentence on an exception of `compute` that the same call has not thrown alone.
+[[nodiscard]] std::string exception_beside_others(const std::string& fault);
+[[nodiscard]] std::string wrong_result_at(const std::string& place);
+
+/// A sentence on the first result that differs from the serial one by more than rounding; empty if none does.
 [[nodiscard]] std::string first_wrong_result(const DividedRound& round, const OverlappedResults& results,
-                                             const std::vector<std::string>& serial, CheckNotes& notes);
+                                             const std::vector<std::string>& serial, CheckNotes& notes,
+                                             decltype(&wrong_result_at) sentence_at = wrong_result_at);
 
 }  // namespace stakemine::stress

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The runs of a network are compared by hashes, which rounding would change. So a result's hash here is that of its
 // range, unless it really differs from the first result of that range and state.
+#include "stakemine/core/error.hpp"
 #include "stakemine/engine/workers.hpp"
 
 #include "stress/own/round_checks.hpp"
 #include "stress/own/work_checks.hpp"
+#include "stress/own/work_guard.hpp"
 #include "stress/time_limit.hpp"
 #include "tasks/own/started_work.hpp"
 
@@ -82,30 +84,75 @@ config::Choice<tasks::Task> task_for_threads(tasks::OwnWorkTask::Options task, c
   return tasks::OwnWorkTask::choose(std::move(task));
 }
 
+// The first exception of the user's code ends the test. The runs that it cuts short say nothing about the engine.
+StressCell run_until_exception(NetworkStress network, StressOptions options, std::string& mistake) {
+  const std::int64_t began_ns = now_ns();
+  std::stop_source stop;
+  const std::stop_callback forward{options.stop, [&stop] { stop.request_stop(); }};
+  options.stop = stop.get_token();
+  tasks::OwnWorkTask::Options task = *tasks::own_work_of(network.config.task);
+  std::atomic<bool> has_thrown = false;
+  task.notice_fault = [&](const std::string& fault) {
+    if (has_thrown.exchange(true)) return;
+    mistake = "A run of the network ended, because " + fault + note_on_exception(network.config.task);
+    stop.request_stop();
+  };
+  network.config.task = tasks::OwnWorkTask::choose(std::move(task));
+  try {
+    StressCell cell = run_network(network, options);
+    if (!has_thrown) return cell;
+  } catch (const RunError&) {
+    if (!has_thrown) throw;
+  }
+  StressCell cell = unchecked_cell(network);
+  cell.elapsed_s = 1e-9 * static_cast<double>(now_ns() - began_ns);
+  return cell;
+}
+
 }  // namespace
+
+StressCell unchecked_cell(const NetworkStress& network) {
+  StressCell cell;
+  cell.nodes = network.config.miner_count();
+  cell.threads = engine::worker_count(network.config.runtime.threads);
+  cell.outcomes = Verdicts{}.outcomes();
+  cell.unchecked = {kUncheckedNetwork};
+  return cell;
+}
+
+// The outcomes of several cells are added by their position, so all earlier rows must exist.
+void blame_work(StressCell& cell, Invariant invariant, const std::string& mistake) {
+  using enum Invariant;
+  std::size_t row = kInvariants;
+  for (const Invariant next : {work_repeats, work_divides, work_returns, work_ends}) {
+    if (row == cell.outcomes.size()) cell.outcomes.push_back({next, 0, 0, {}});
+    if (next == invariant) break;
+    ++row;
+  }
+  cell.outcomes.at(row) = {invariant, cell.outcomes.at(row).checks + 1, 1, {mistake}};
+}
 
 StressCell run_network_of_work(NetworkStress network, const WorkCheck& check, const StressOptions& options) {
   const std::optional<double> asked_s = network.duration_s;
   const bool has_time = !asked_s || check.elapsed_s < TimeLimit::longest_s(*asked_s);
   FirstResults first;
+  std::string exception;
   StressCell cell;
   if (!check.has_mistake() && !check.is_interrupted && has_time) {
     if (asked_s) network.duration_s = std::max(0.0, *asked_s - check.elapsed_s);
     network.config.task = task_for_threads(*tasks::own_work_of(network.config.task), check, first);
-    cell = run_network(network, options);
+    cell = run_until_exception(network, options, exception);
   } else {
-    cell.nodes = network.config.miner_count();
-    cell.threads = engine::worker_count(network.config.runtime.threads);
-    cell.outcomes = Verdicts{}.outcomes();
+    cell = unchecked_cell(network);
     cell.interrupted = check.is_interrupted;
     cell.is_out_of_time = !has_time;
-    cell.unchecked = {kUncheckedNetwork};
   }
   cell.asked_s = asked_s;
   cell.elapsed_s += check.elapsed_s;
   cell.is_out_of_time = cell.is_out_of_time || check.is_out_of_time;
   cell.rounding = check.rounding.empty() ? first.notes.rounding() : check.rounding;
   cell.outcomes.insert(cell.outcomes.end(), check.outcomes.begin(), check.outcomes.end());
+  if (!exception.empty()) blame_work(cell, Invariant::work_returns, exception);
   cell.unchecked.insert(cell.unchecked.begin(), check.unchecked.begin(), check.unchecked.end());
   return cell;
 }

@@ -3,6 +3,7 @@
 #include "stakemine/core/now_ns.hpp"
 #include "stakemine/engine/workers.hpp"
 
+#include "stress/own/first_calls.hpp"
 #include "stress/own/round_checks.hpp"
 #include "tasks/own/users_call.hpp"
 
@@ -29,9 +30,9 @@ class RaceSearch {
     for (std::size_t index = 0; index < expected_.size(); ++index)
       if (!is_right(*alone, index)) return second_result_at(place(index));
     if (!round_.code->can_race()) return {};
-    const std::uint64_t wrong = first_wrong_call();
+    std::string mistake = first_wrong_call();
     notes_.overlaps = false;
-    return wrong == kNone ? "" : race_at(place(wrong % expected_.size()), "gave a wrong result");
+    return mistake;
   }
 
  private:
@@ -52,11 +53,11 @@ class RaceSearch {
     notes_.note_rounding("compute", difference);
     return !difference.is_real();
   }
-  [[nodiscard]] bool is_right_beside_others(const tasks::ShardCode& code, std::size_t index) const {
+  [[nodiscard]] std::string mistake_beside_others(const tasks::ShardCode& code, std::size_t index) const {
     try {
-      return is_right(code, index);
-    } catch (const tasks::WorkFault&) {
-      return false;
+      return is_right(code, index) ? "" : wrong_result_at(place(index));
+    } catch (const tasks::WorkFault& fault) {
+      return exception_beside_others(fault.what());
     }
   }
 
@@ -68,32 +69,33 @@ class RaceSearch {
 
   // Half of the threads pause before each call. When they wake up, they interrupt another call at a random point, so
   // calls overlap even on a single core. On a busy machine, the search goes on until there were enough pauses.
-  [[nodiscard]] std::uint64_t first_wrong_call() const {
+  [[nodiscard]] std::string first_wrong_call() const {
     const unsigned threads = 2 * std::clamp(engine::worker_count(0), 2U, 8U);
     const auto shared = round_.code->copy();
     const std::int64_t began_ns = now_ns();
     std::atomic<std::uint64_t> pauses = 0, calls = 0;
     const std::uint64_t least_calls = 2 * std::max<std::uint64_t>(expected_.size(), threads);
     std::atomic<bool> has_failed = false;
-    std::uint64_t first_wrong = kNone;
+    std::pair first_wrong{kNone, std::string{}};
     const std::atomic<bool>* const is_abandoned = Interruptible::flag();
     (void)engine::run_jobs(threads, threads, {}, [&](std::uint64_t thread) {
       const Interruptible scope{is_abandoned};
       notes_.overlaps = true;
-      std::uint64_t wrong = kNone;
+      std::pair wrong{kNone, std::string{}};
       while (!has_failed && (calls < least_calls || !is_enough(now_ns() - began_ns, pauses))) {
         if (thread % 2 == 1) {
           std::this_thread::sleep_for(std::chrono::microseconds{1});
           ++pauses;
         }
         const std::uint64_t call = calls++;
-        if (is_right_beside_others(*shared, call % expected_.size())) continue;
-        wrong = call;
+        wrong.second = mistake_beside_others(*shared, call % expected_.size());
+        if (wrong.second.empty()) continue;
+        wrong.first = call;
         has_failed = true;
       }
       return [&first_wrong, wrong] { first_wrong = std::min(first_wrong, wrong); };
     });
-    return first_wrong;
+    return first_wrong.second;
   }
 
   const DividedRound& round_;

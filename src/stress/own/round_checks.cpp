@@ -4,6 +4,7 @@
 #include "stakemine/experiment/simulate.hpp"
 
 #include "stress/own/first_calls.hpp"
+#include "stress/own/work_guard.hpp"
 #include "tasks/own/own_work_task.hpp"
 #include "tasks/own/users_call.hpp"
 
@@ -75,9 +76,9 @@ class RoundInspector {
     const std::vector<protocol::MinerShards> parts = few_parts(round.parts);
     const OverlappedResults results = overlap_first_calls({round.number, applied_->front().get(), parts}, 0, notes_);
     const DividedRound alone{round.number, applied_->back().get(), parts};
-    const std::string place = first_wrong_result(alone, results, serial_results(alone, notes_), notes_);
+    std::string mistake = first_wrong_result(alone, results, serial_results(alone, notes_), notes_);
     notes_.overlaps = false;
-    return place.empty() ? "" : race_at(place, "gave a wrong result");
+    return mistake;
   }
 
   Round rounds_;
@@ -135,7 +136,8 @@ WorkVerdict check_rounds_of_work(experiment::ExperimentConfig config, const std:
     if (number < config.rounds && has_enough()) throw Interrupted{};
   };
   task.notice_fault = [&](const std::string& fault) {
-    verdict = {.broken = Invariant::work_returns, .mistake = "The run ended, because " + fault};
+    verdict = {.broken = Invariant::work_returns,
+               .mistake = "The run ended, because " + fault + note_on_exception(config.task)};
   };
   config.task = tasks::OwnWorkTask::choose(task);
   try {

@@ -81,13 +81,15 @@ class WorkChecker {
   enum class Calls : std::uint8_t { all, later };
 
   [[nodiscard]] double elapsed_s() const { return 1e-9 * static_cast<double>(now_ns() - began_ns_); }
-  // The first round's check for races always finishes.
+  // The first round's check for races always finishes, and so does the round in which a child has failed.
   [[nodiscard]] bool must_stop() const {
     return options_.stop.stop_requested() ||
-           (duration_s_ && notes_->repeats > 0 && elapsed_s() > TimeLimit::longest_s(*duration_s_));
+           (duration_s_ && notes_->repeats > repeats_at_failure_ && elapsed_s() > TimeLimit::longest_s(*duration_s_));
   }
   // The network needs time too.
-  [[nodiscard]] bool has_enough() const { return duration_s_ && elapsed_s() > TimeLimit::longest_s(*duration_s_) / 2; }
+  [[nodiscard]] bool has_enough() const {
+    return duration_s_ && notes_->repeats > repeats_at_failure_ && elapsed_s() > TimeLimit::longest_s(*duration_s_) / 2;
+  }
 
   void show_progress() {
     constexpr double kInterval_s = 0.1;
@@ -97,17 +99,21 @@ class WorkChecker {
                                     notes_->steps.load()));
   }
 
-  // The child is stopped if it makes no step for a long time, or for a short one without using the processor.
+  // The child is stopped if it makes no step for a long time, or for a short one without using the processor. The
+  // duration stops it only at a step, since it would otherwise hide a call that hangs.
   platform::ChildEnd in_child(const std::function<std::string()>& act) {
-    constexpr double kHung_s = 5, kSlow_s = 30, kIdle_s = 2, kLeastWork_s = 0.01, kSlowerFactor = 50, kSleepFactor = 3;
+    constexpr double kHung_s = 5, kSlow_s = 10, kIdle_s = 2, kLeastWork_s = 0.01, kSlowerFactor = 50, kSleepFactor = 3;
     notes_->overlaps = false;
     std::uint64_t steps = notes_->steps;
     platform::ChildTimes at_step, at_work;
     return platform::run_in_child(act, [&](const platform::ChildTimes& now) {
       show_progress();
-      if (const std::uint64_t latest = notes_->steps; std::exchange(steps, latest) != latest) at_step = at_work = now;
+      const std::uint64_t latest = notes_->steps;
+      const bool has_stepped = std::exchange(steps, latest) != latest;
+      if (has_stepped) at_step = at_work = now;
       if (now.cpu_s > at_work.cpu_s + kLeastWork_s) at_work = now;
-      if (must_stop()) return false;
+      is_cut_short_ = has_stepped ? must_stop() : options_.stop.stop_requested();
+      if (is_cut_short_) return false;
       if (notes_->overlaps) return now.waited_s < at_step.waited_s + kHung_s + kSlowerFactor * notes_->serial_s;
       const double pass_s = std::max(all_shards_s_, notes_->serial_s.load());
       return now.waited_s < at_step.waited_s + kSlow_s + kSlowerFactor * pass_s &&
@@ -117,8 +123,13 @@ class WorkChecker {
 
   // Absent unless the child has crashed or hung while calls overlapped.
   [[nodiscard]] std::optional<WorkVerdict> race_in(const platform::ChildEnd& end) const {
-    if (!notes_->overlaps || (end.kind != Kind::crashed && (end.kind != Kind::stopped || must_stop()))) return {};
-    return WorkVerdict{.mistake = race_at(notes_->place(), end.kind == Kind::crashed ? "crashed" : "did not return")};
+    if (!notes_->overlaps || (end.kind != Kind::crashed && (end.kind != Kind::stopped || is_cut_short_))) return {};
+    if (end.kind == Kind::crashed) return WorkVerdict{.mistake = race_at(notes_->place(), "crashed")};
+    return WorkVerdict{
+        .mistake = fmt::format(
+            "In round {}, your `compute` did not return while other miners computed, but it did alone. That is a "
+            "deadlock or a data race: look at the order of its locks, and at what its calls share",
+            notes_->round())};
   }
 
   // It meets the same timers as the overlapping calls. Absent if the code does not run in a child.
@@ -149,12 +160,13 @@ class WorkChecker {
 
   // \param results makes those that are compared with the serial ones. The answer is first_wrong_result().
   platform::ChildEnd compare_in_child(const SerialRound& serial,
-                                      const std::function<OverlappedResults(const DividedRound&)>& results) {
+                                      const std::function<OverlappedResults(const DividedRound&)>& results,
+                                      decltype(&wrong_result_at) sentence_at = wrong_result_at) {
     return in_child([&] {
       const auto code = tasks::start_work(*tasks::own_work_of(config_.task), config_.seed, config_.file).code;
       const std::vector<protocol::MinerShards> parts = serial.ranges();
       const DividedRound round{1, code.get(), parts};
-      return first_wrong_result(round, results(round), serial.results, *notes_);
+      return first_wrong_result(round, results(round), serial.results, *notes_, sentence_at);
     });
   }
 
@@ -176,13 +188,17 @@ class WorkChecker {
   }
 
   // A result may also depend on the time, or on a seed from the system.
-  std::string cause_of_wrong_result(const SerialRound& serial, const std::string& place) {
-    const platform::ChildEnd again = compare_in_child(serial, [this](const DividedRound& round) {
-      OverlappedResults results;
-      for (std::string& bytes : serial_results(round, *notes_)) results.emplace_back(results.size(), std::move(bytes));
-      return results;
-    });
-    return again.answer.empty() ? race_at(place, "gave a wrong result") : second_result_at(again.answer);
+  std::string cause_of_wrong_result(const SerialRound& serial, const std::string& race) {
+    const platform::ChildEnd again = compare_in_child(
+        serial,
+        [this](const DividedRound& round) {
+          OverlappedResults results;
+          for (std::string& bytes : serial_results(round, *notes_))
+            results.emplace_back(results.size(), std::move(bytes), "");
+          return results;
+        },
+        second_result_at);
+    return again.answer.empty() ? race : again.answer;
   }
 
   std::optional<WorkVerdict> rounds_in_child() {
@@ -190,7 +206,9 @@ class WorkChecker {
       return bytes_for_parent(check_rounds_of_work(
           config_, {}, [this] { return has_enough(); }, *notes_));
     });
-    return end.kind == Kind::returned ? std::optional{answer_of_child<WorkVerdict>(end)} : race_in(end);
+    if (end.kind == Kind::returned) return answer_of_child<WorkVerdict>(end);
+    if (!is_cut_short_) repeats_at_failure_ = notes_->repeats;
+    return race_in(end);
   }
 
   WorkVerdict check_in_this_process(Calls calls) {
@@ -200,8 +218,7 @@ class WorkChecker {
                                   show_progress();
                                   if (must_stop()) stop_.request_stop();
                                 }};
-    if (const std::string place = calls == Calls::all ? wrong_first_call() : ""; !place.empty())
-      return {.mistake = race_at(place, "gave a wrong result")};
+    if (const std::string race = calls == Calls::all ? wrong_first_call() : ""; !race.empty()) return {.mistake = race};
     return check_rounds_of_work(
         config_, stop_.get_token(), [this] { return has_enough(); }, *notes_);
   }
@@ -250,6 +267,8 @@ class WorkChecker {
   std::shared_ptr<CheckNotes> notes_ = platform::share_with_children<CheckNotes>();
   std::int64_t began_ns_ = now_ns();
   double shown_s_ = 0, all_shards_s_ = 0;
+  std::uint64_t repeats_at_failure_ = 0;
+  bool is_cut_short_ = false;  // whether the latest child was stopped through no fault of its own
 };
 
 }  // namespace

@@ -23,6 +23,11 @@ struct WorkCheck {
 /// copies of the process, and so leaves it as it was, unless the code cannot run there.
 [[nodiscard]] WorkCheck check_work(const NetworkStress& network, const StressOptions& options);
 
+/// The result of a test whose network was not checked.
+[[nodiscard]] StressCell unchecked_cell(const NetworkStress& network);
+/// Adds a violation of an invariant of the user's work. \param mistake a sentence without its full stop.
+void blame_work(StressCell& cell, Invariant invariant, const std::string& mistake);
+
 /// run_network() for the same task, in the time that the check has left; the cell gets the check's outcomes. It is left
 /// out after a mistake. Results that differ only by rounding count as equal.
 [[nodiscard]] StressCell run_network_of_work(NetworkStress network, const WorkCheck& check,
