@@ -50,6 +50,33 @@ class StressVerdicts(unittest.TestCase):
         text = self.said("stress", *LOAD, "--fail-if", "p99 > 1 h", "--fail-if", "rate > 0", status=1)
         self.assertRegex(text, r"Did not fail on p99 > 1 h: p99 is \d.*Failed on rate > 0: rate is \d")
 
+    def test_a_rate_may_have_its_unit(self):
+        for rate in ("1e15/s", "1,000,000,000,000 messages per second"):
+            self.assertIn("Failed on", self.said("stress", *LOAD, "--fail-if", f"rate < {rate}", status=1))
+        for condition in ("rate < 1,5/s", "rate < 5/h", "deepest > 5/s"):
+            self.said("stress", *LOAD, "--fail-if", condition, status=2)
+
+    def test_other_commands_name_the_one_for_a_stress_file(self):
+        for command in ("run", "sweep"):
+            self.assertRegex(self.said(command, "stress/burst", status=2), "is a stress file.*the command `stress`")
+
+    def test_a_comparison_shows_dropped_messages(self):
+        load = ("stress/drop-oldest", *LOAD[1:], "--threads", "1")
+        self.said("stress", *load, "--set", "/runtime/mailbox/when_full=block", "--out", "a")
+        self.said("stress", *load, "--out", "b")
+        dropped = f"{self.summary('b')['cells'][0]['mailboxes']['dropped']:,}"
+        self.assertRegex(self.said("diff", "a", "b", status=1), f"`b` dropped {dropped} mess.* dropped 0 {dropped} ")
+
+    def test_the_deepest_queue_is_that_of_the_config(self):
+        busy = {"protocol": {"message_time": "1 s"}}
+        tree = busy | {"exchange": {"type": "tree", "aggregators": 2}}
+        for sections in (busy, tree, {"runtime": {"delay_scale": 0.01}}):
+            network = self.network(miners=[{"count": 40}], **sections)
+            self.said("run", network, "--out", "run", "--force")
+            self.said("stress", network, "--messages", "1", "--out", "out", "--force")
+            deepest = self.summary("run")["waits"]["deepest_queue"]
+            self.assertEqual(self.summary("out")["cells"][0]["deepest_queue"], deepest)
+
     def test_two_tests_are_compared_by_their_spread(self):
         self.said("stress", *LOAD, "--repetitions", "3", "--out", "a")
         self.said("stress", *LOAD, "--repetitions", "3", "--out", "b")

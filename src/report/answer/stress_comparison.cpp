@@ -10,6 +10,7 @@
 #include "report/text/stress_words.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 
 #include <fmt/core.h>
@@ -52,6 +53,33 @@ std::string name_of_stored_cell(const config::Value& cell) {
   return plural(count("nodes"), "node") + " on " + plural(count("threads"), "thread");
 }
 
+constexpr std::array<std::string_view, 2> kUndeliveredFigures{"dropped", "refused"};
+
+bool counts_undelivered(const StressChange& change) {
+  return std::ranges::find(kUndeliveredFigures, change.figure) != kUndeliveredFigures.end();
+}
+
+// The mean of the repetitions, rounded up.
+double undelivered_in(const config::Value& cell, std::string_view figure) {
+  const config::Value* const mailboxes = cell.find("mailboxes");
+  const config::Value* const count = mailboxes != nullptr ? mailboxes->find(figure) : nullptr;
+  if (count == nullptr || !count->is_number()) return 0;
+  const auto repetitions = static_cast<double>(repeated_figure_of(cell, {}).size());
+  return std::ceil(std::clamp(count->number(), 0.0, 1e15) / std::max(1.0, repetitions));
+}
+
+// A test may be faster only because it has dropped messages.
+void add_sentences_on_undelivered(const StoredStress& test, std::vector<std::string>& sentences) {
+  for (const std::string_view figure : kUndeliveredFigures) {
+    double most = 0;
+    for (const config::Value& cell : test.cells()) most = std::max(most, undelivered_in(cell, figure));
+    if (most > 0)
+      sentences.push_back(fmt::format("`{}` {} {}{} in a run.", test.name, figure,
+                                      test.cells().size() > 1 ? "up to " : "",
+                                      plural(static_cast<std::uint64_t>(most), "message")));
+  }
+}
+
 // The largest change of a rate, and a clear one before others.
 std::string sentence_on_rates(const StoredStress& first, const StoredStress& other) {
   std::vector<StressChange> changes = stress_changes(first, other);
@@ -91,16 +119,19 @@ std::string StoredStress::verdict() const {
 }
 
 std::string StressChange::text_of(double value) const {
+  if (counts_undelivered(*this)) return format_count(static_cast<std::uint64_t>(value));
   return figure == "rate" ? format_count(static_cast<std::uint64_t>(std::llround(value))) + "/s"
                           : format_duration(value);
 }
 
 std::string StressChange::change() const {
+  if (before == 0) return "+" + text_of(after);
   return fmt::format("{:+.1f} %", 100 * (after / before - 1));
 }
 
 std::string_view StressChange::certainty() const {
   if (!is_clear) return "spread unknown";
+  if (counts_undelivered(*this)) return "only in one test";
   return *is_clear ? "beyond the spread" : "within the spread";
 }
 
@@ -121,6 +152,11 @@ std::vector<StressChange> stress_changes(const StoredStress& before, const Store
             {cell, figure, from, to,
              differ_beyond_spread(repeated_figure_of(first, quantile), repeated_figure_of(*second, quantile))});
     }
+    for (const std::string_view figure : kUndeliveredFigures) {
+      const double from = undelivered_in(first, figure), to = undelivered_in(*second, figure);
+      if (from + to > 0)
+        changes.push_back({cell, std::string{figure}, from, to, from * to == 0 ? std::optional{true} : std::nullopt});
+    }
   }
   return changes;
 }
@@ -131,6 +167,7 @@ Answer answer_of(std::span<const StoredStress> tests) {
     if (const std::string verdict = test.verdict(); verdict != "passed")
       sentences.push_back(fmt::format("`{}` {}{}.", test.name, verdict == "failed" ? "" : "was ", verdict));
   const bool have_passed = sentences.empty();
+  for (const StoredStress& test : tests) add_sentences_on_undelivered(test, sentences);
   for (const StoredStress& other : tests.subspan(1)) sentences.push_back(sentence_on_rates(tests.front(), other));
   return fit_headline(sentences, have_passed ? "Each of these tests has passed." : "");
 }

@@ -28,7 +28,7 @@ struct StoredStress {
 /// A figure of a cell that two tests have.
 struct StressChange {
   std::string cell;    ///< such as "100 nodes on 2 threads"
-  std::string figure;  ///< "rate", "p50" or "p99"
+  std::string figure;  ///< "rate", "p50", "p99", or the messages that were "dropped" or "refused" in a repetition
   double before = 0, after = 0;
   std::optional<bool> is_clear;  ///< beyond the spread of the repetitions; absent if a test has none
 

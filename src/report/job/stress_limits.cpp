@@ -50,12 +50,28 @@ std::string stress_figure_text(const StressFigure& figure, double value) {
                                                          : format_count(static_cast<std::uint64_t>(value));
 }
 
+// A count may be written as the answers show it, such as "15,000/s".
+std::string without_unit_of_count(std::string text, const StressFigure& figure) {
+  if (figure.dimension != config::Dimension::none) return text;
+  const auto remove_one_of = [&](std::initializer_list<std::string_view> endings) {
+    while (text.ends_with(' ')) text.pop_back();
+    const auto* const found = std::ranges::find_if(endings, [&](std::string_view end) { return text.ends_with(end); });
+    if (found != endings.end()) text.resize(text.size() - found->size());
+  };
+  if (figure.name == "rate") remove_one_of({"/s", "/ s", "/sec", "/second", "per second", "Hz"});
+  remove_one_of({"messages", "msgs", "msg"});
+  for (std::size_t comma = text.find(','); comma != std::string::npos; comma = text.find(',', comma + 1))
+    if (std::min(text.find_first_not_of("0123456789", comma + 1), text.size()) == comma + 4) text.erase(comma, 1);
+  return text;
+}
+
 }  // namespace
 
 StressLimit::StressLimit(std::string text) : text_(std::move(text)) {
   const auto figure = std::ranges::find(kStressFigures, config::figure_of_condition(text_), &StressFigure::name);
-  const auto condition =
-      figure != kStressFigures.end() ? config::parse_condition(text_, figure->dimension) : std::nullopt;
+  const auto condition = figure != kStressFigures.end()
+                             ? config::parse_condition(without_unit_of_count(text_, *figure), figure->dimension)
+                             : std::nullopt;
   if (!condition || condition->limit < 0) {
     std::vector<std::string_view> names;
     for (const StressFigure& one : kStressFigures) names.push_back(one.name);
@@ -76,10 +92,13 @@ StressLimit::Verdict StressLimit::judge(std::span<const StressCell> tests) const
   for (const StressCell& test : tests)
     if (const std::optional<double> value = figure.of(test); value && (!worst || (*value > *worst) == is_upper_limit))
       worst = value;
+  const bool is_too_low = figure.dimension == config::Dimension::duration && tests.front().queues &&
+                          std::ranges::any_of(tests, &StressCell::is_out_of_time);
   return {.fails = !worst || condition_.holds(*worst),
           .line = fmt::format(
               "{}: {} with {} on {}{}", text_,
-              worst ? fmt::format("{} is {}", name, stress_figure_text(figure, *worst)) : name + " was not measured",
+              worst ? fmt::format("{} is {}{}", name, is_too_low ? "at least " : "", stress_figure_text(figure, *worst))
+                    : name + " was not measured",
               plural(tests.front().nodes, "node"), plural(tests.front().threads, "thread"),
               tests.size() > 1 ? fmt::format(", in the worst of {} repetitions", tests.size()) : "")};
 }

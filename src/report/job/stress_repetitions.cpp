@@ -11,6 +11,14 @@
 namespace stakemine::report {
 namespace {
 
+stress::QueueFigures sum_of_queues(const stress::QueueFigures& a, const stress::QueueFigures& b) {
+  using Figures = stress::QueueFigures;
+  Figures sum = b.bounds && b.deepest > a.deepest ? b : a;
+  for (const auto count : {&Figures::blocked, &Figures::refused, &Figures::dropped, &Figures::overflowed})
+    sum.*count = a.*count + b.*count;
+  return sum;
+}
+
 void add_repetition(stress::StressCell& all, const stress::StressCell& test) {
   all.elapsed_s += test.elapsed_s;
   all.messages += test.messages;
@@ -22,12 +30,16 @@ void add_repetition(stress::StressCell& all, const stress::StressCell& test) {
   all.peak_memory_bytes = std::max(all.peak_memory_bytes, test.peak_memory_bytes);
   all.deepest_queue = std::max(all.deepest_queue, test.deepest_queue);
   if (test.moves) all.moves = all.moves.value_or(0) + *test.moves;
-  if (test.queues && test.queues->bounds && test.queues->deepest > all.queues->deepest) all.queues = test.queues;
+  if (test.queues && all.queues) all.queues = sum_of_queues(*all.queues, *test.queues);
   if (test.coverage) all.coverage = sum_of_coverage(all.coverage.value_or(stress::NetworkCoverage{}), *test.coverage);
   if (!all.failed_run) all.failed_run = test.failed_run;
   if (all.rounding.empty()) all.rounding = test.rounding;
   if (all.asked_messages) *all.asked_messages += test.asked_messages.value_or(0);
   if (all.asked_s) *all.asked_s += test.asked_s.value_or(0);
+  if (test.queues && test.is_out_of_time && !all.is_out_of_time) {  // Its figures are part of the medians.
+    all.is_out_of_time = true;
+    all.unchecked.insert(all.unchecked.end(), test.unchecked.begin(), test.unchecked.end());
+  }
   all.interrupted = all.interrupted || test.interrupted;
   if (test.interrupted) all.unchecked.emplace_back("the rest of the last repetition");
 }
