@@ -59,6 +59,22 @@ class Turns(unittest.TestCase):
         self.assertEqual(dead.column("rounds", "leader"), [1, 1, 2, 3] * 2)
         self.assertAlmostEqual(dead.summary["virtual_time_s"] - alive.summary["virtual_time_s"], 8 * TIMEOUT_S / 4, 3)
 
+    def test_the_successor_finishes_the_term(self) -> None:
+        for changes, first, timeouts in (
+            ({"faults": outage(0)}, 1, 1),
+            ({"faults": outage(0.5)}, 0, 1),
+            ({"validators": [FORGER, {"count": 3}]}, 0, 0),
+        ):
+            with self.subTest(changes):
+                result = run({"term": 4}, rounds=9, **changes)
+                self.assertEqual(result.column("rounds", "leader"), [first] + [1] * 7 + [2])
+                self.assertEqual(result.summary["quorum"]["leaders"]["timeouts"], timeouts)
+
+    def test_the_wait_for_a_dead_leader_is_no_wait_for_votes(self) -> None:
+        result = run({}, rounds=1, faults=outage(0))
+        self.assertAlmostEqual(result.summary["waits"]["timeout_s"], TIMEOUT_S)
+        self.assertIn("a leader that has failed", result.findings)
+
     def test_without_a_leader_nobody_works(self) -> None:
         result = run({}, rounds=2, validators=[{"name": "x"}], faults=outage(0, 49))
         self.assertEqual(result.column("rounds", "shards"), [0, 5])

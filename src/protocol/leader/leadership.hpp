@@ -30,6 +30,7 @@ struct LedRound {
   std::vector<double> last_aggregate{};   ///< of the round before, if the leader forges
   Duration extra{};                       ///< time so far that a trusted coordinator would not have needed
   WorkPlan accepted{};                    ///< the workload learns of it with the commit
+  std::uint32_t successor = 0;            ///< finishes the term if the leader fails or is caught forging
   bool is_forged = false;
   bool is_refuted = false;  ///< the stake that objects leaves no quorum
   bool is_committed = false;
@@ -65,6 +66,7 @@ struct Leadership {
   consensus::LeaderOptions options;
   Duration timeout;
   LedRound round;
+  std::uint32_t term_leader = 0;  ///< is tried first in the next round of the term; ElectLeader saves it
   CommittedState committed;
   std::vector<std::uint8_t> is_behind;  ///< [validators] 1: it lacks a committed aggregate
   std::uint64_t void_in_epoch = 0;      ///< rounds

@@ -30,15 +30,16 @@ std::optional<Request> ElectLeader::begin(RoundState& round, engine::Context& co
   stakes_ = scale_to_62_bits(parts_.payroll.effective_stakes().subspan(parts_.population.size()));
   if (std::ranges::max(stakes_) == 0) {
     attempts_left_ = 1;
+    candidate_ = leadership_.term_leader;
     return Request{.timeout = leadership_.timeout, .waits_for = WaitKind::votes};
   }
-  if (rounds_left_ == 0 || stakes_[term_leader_] == 0) {
-    term_leader_ = rotation_.next(stakes_);
+  if (rounds_left_ == 0 || stakes_[leadership_.term_leader] == 0) {
+    leadership_.term_leader = rotation_.next(stakes_);
     rounds_left_ = leadership_.options.term;
   }
   --rounds_left_;
   retries_ = rotation_;
-  candidate_ = term_leader_;
+  candidate_ = leadership_.term_leader;
   attempts_left_ = parts_.setup.consensus->vote_options()->attempts;
   return try_candidate(round, context.now());
 }
@@ -47,7 +48,7 @@ std::optional<Request> ElectLeader::try_candidate(RoundState& round, VirtualTime
   const bool is_silent =
       parts_.setup.validators->group_of(candidate_).rater->voting() == consensus::VotingBehavior::silent;
   if (is_silent || !transfer_.is_up(candidate_, now))
-    return Request{.timeout = leadership_.timeout, .waits_for = WaitKind::votes};
+    return Request{.timeout = leadership_.timeout, .waits_for = WaitKind::timeout};
   if (leadership_.is_behind[candidate_] != 0)
     return transfer_.begin({{.validator = candidate_, .bytes = transfer_.state_bytes()}}, now);
   take_office(round, now);
@@ -64,21 +65,30 @@ std::optional<Request> ElectLeader::on_responses(RoundState& round, const engine
     }
     if (!state.is_lost)
       return Request{.timeout = leadership_.timeout,
-                     .waits_for = WaitKind::votes};  // A lost message has cost the timeout already.
+                     .waits_for = WaitKind::timeout};  // A lost message has cost the timeout already.
   }
   ++leadership_.totals.timeouts;
   if (--attempts_left_ == 0) {
+    if (rounds_left_ > 0) leadership_.term_leader = next_other();
     leave_without_work(round);
     return std::nullopt;
   }
-  candidate_ = retries_.next(stakes_);
+  // Later in a term, the candidate may be a successor, and then the next turn is its own.
+  candidate_ = rounds_left_ + 1 == leadership_.options.term ? retries_.next(stakes_) : next_other();
   return try_candidate(round, context.now());
+}
+
+std::uint32_t ElectLeader::next_other() {
+  std::vector<std::uint64_t> others = stakes_;
+  others[candidate_] = 0;
+  return std::ranges::max(others) == 0 ? candidate_ : retries_.next(others);
 }
 
 void ElectLeader::take_office(RoundState& round, VirtualTime now) {
   static const MetricId kLeaderColumn{"leader"};
   LedRound& led = leadership_.round;
-  led.leader = candidate_;
+  led.leader = leadership_.term_leader = candidate_;
+  led.successor = rounds_left_ > 0 ? next_other() : candidate_;
   const std::uint32_t node = parts_.population.size() + candidate_;
   led.fails = parts_.faults.fails_at(node, now);
   if (network::MessageFaults* const messages = parts_.setup.messages) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Finds the validator that leads the round. Turns follow the stakes. A leader that is down costs a timeout; the next
 /// ones come from a copy of the priorities, so that later turns stay as they are (CometBFT, "Proposer selection").
+/// The one that takes over finishes the term.
 #pragma once
 
 #include "stakemine/consensus/proposer_rotation.hpp"
@@ -25,12 +26,14 @@ class ElectLeader final : public RoundStage {
   std::optional<Duration> respond(RoundState&, std::size_t target, VirtualTime now) override {
     return transfer_.respond(target, now);
   }
-  void serialize(Archive& archive) override { archive(leadership_, rotation_, term_leader_, rounds_left_); }
+  void serialize(Archive& archive) override { archive(leadership_, rotation_, leadership_.term_leader, rounds_left_); }
   void report(const RoundState& round, RunOutcome& outcome) const override;
 
  private:
   std::optional<Request> try_candidate(RoundState& round, VirtualTime now);
   void take_office(RoundState& round, VirtualTime now);
+  /// Takes the next turn that belongs to another validator than the candidate, if there is one.
+  [[nodiscard]] std::uint32_t next_other();
   void use_own_link(std::uint32_t node) const;
   void leave_without_work(RoundState& round) const;
 
@@ -38,8 +41,7 @@ class ElectLeader final : public RoundStage {
   Leadership& leadership_;
   ValidatorTransfer transfer_;
   consensus::ProposerRotation rotation_;
-  std::uint32_t term_leader_ = 0;
-  std::uint64_t rounds_left_ = 0;  // of its term
+  std::uint64_t rounds_left_ = 0;  // of the term
   // These members describe the current round.
   consensus::ProposerRotation retries_;
   std::vector<std::uint64_t> stakes_;

@@ -21,11 +21,13 @@ std::optional<Request> JudgeLeader::begin(RoundState& round, engine::Context& co
   if (std::ranges::count(led.opinions, Opinion::objects) > 0) {
     round.last_refusal = "the validators rejected a forged aggregate";
     ++leadership_.totals.forgeries_rejected;
+    leadership_.term_leader = led.successor;
     round.offences.push_back({.kind = RoundOffence::Kind::forgery, .holder = parts_.population.size() + *led.leader});
   }
   if (led.fails <= now) {
     round.last_refusal = "the leader failed";
     ++leadership_.totals.timeouts;
+    leadership_.term_leader = led.successor;
     if (now < leadership_.given_up_at())
       return Request{.timeout = leadership_.given_up_at() - now, .waits_for = WaitKind::timeout};
   }

@@ -105,8 +105,9 @@ class PathCheck {
       pauses.least += own_pauses.least;
     }
     if (run_.has_own_clocks) {  // Such miners already work while the round waits for a leader, or for a miner's return.
-      compute.least -= path_.votes_s + path_.queue_s;
-      pauses.least -= path_.votes_s + path_.queue_s;
+      const double before_s = path_.votes_s + path_.queue_s + (run_.has_leaders() ? path_.timeout_s : 0);
+      compute.least -= before_s;
+      pauses.least -= before_s;
     }
     expect(static_cast<double>(path_.shards), shards, "the path has the shards of the miner that ended each wait");
     expect(path_.compute_s, compute, "the path has the computing of the miner that ended each wait");
