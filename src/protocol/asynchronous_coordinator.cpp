@@ -375,6 +375,7 @@ void AsynchronousCoordinator::show_work(MinerIndex miner, EndedWork ended) {
   ended.shards = assignment.shards.count;
   ended.bytes = parts_.workload.assignment_bytes(assignment.shards);
   ended.sent = assignment.sent + assignment.head_start;
+  if (parts_.speeds) parts_.speeds->measure({.work = ended, .ranges = {&assignment.shards, 1}});
   for (WorkObserver* observer : observers_) observer->work_ended(ended);
 }
 

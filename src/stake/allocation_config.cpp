@@ -20,7 +20,7 @@ const config::ObjectDescription& AllocationConfig::description() {
                       config::becomes("equal", "unequal stake", "Equal work rewards miners that split their stake.")})
           .field("speed", &AllocationConfig::speed,
                  "Multiplies the weights. nominal: by speed · cores · (1 − background). measured: by the shards per "
-                 "second of a miner's latest assignment, without the time that an assignment of any size takes.",
+                 "second of a miner's latest work, without the time that an assignment of any size takes.",
                  {.relief = config::becomes("nominal", "unequal speeds",
                                             "Faster miners then get more work, and the coordinator must know their "
                                             "speeds.")});

@@ -8,6 +8,7 @@ from whole_run import WholeRun
 
 PROGRAM = sys.argv.pop(1)
 TASK = {"type": "synthetic", "shards": 100, "shard_work": 1e7, "shard_size": 0, "result_size": "10 MB"}
+UNEQUAL = TASK | {"shard_work": {"type": "explicit", "values": [1e9] * 99 + [1e12]}}
 STAKES = (40, 30, 20, 10)
 
 
@@ -35,6 +36,11 @@ class EqualMachines(unittest.TestCase):
             {"task": {"type": "learning", "data": data, "placement": placement, "training": training}},
             {"exchange": {"type": "tree", "aggregators": 2}},
             {"protocol": {"dispatch": {"steal": False, "chunk": 25}}},
+            {"machine": {"cores": 4}, "protocol": {"dispatch": {"steal": False, "chunk": 4, "per_core": True}}},
+            {"task": UNEQUAL},
+            {"task": UNEQUAL, "machine": {"cores": 4}},
+            {"task": UNEQUAL, "protocol": {"dispatch": {"steal": False}}},
+            {"task": UNEQUAL, "protocol": {"deadline": 100}},
         ):
             with self.subTest(changes):
                 self.assertEqual(shards(**changes), [10 * stake for stake in STAKES])
@@ -49,6 +55,21 @@ class UnequalMachines(unittest.TestCase):
         task = TASK | {"shard_work": 1e9, "shard_size": "1 MB"}
         miners = [{"bandwidth": 8e6}, {"bandwidth": 8e6 / 7}]  # A shard takes 1 + 1 s, or 1 + 7 s.
         self.assertEqual(shards(rounds=2, task=task, miners=miners), [50 + 80, 50 + 20])
+
+    def test_cores_that_fetch_their_own_chunks_add_up(self):
+        protocol = {"dispatch": {"steal": False, "chunk": 5, "per_core": True}}
+        self.assertEqual(shards(rounds=2, miners=[{"cores": 4}, {}], protocol=protocol), [50 + 80, 50 + 20])
+
+    def test_all_chunks_of_a_round_count(self):
+        task = TASK | {"shard_work": 1e9, "result_size": 0}
+        pause = {"churn": [{"groups": ["x"], "effect": "pause", "from": 0.5, "until": 150.5}]}
+        same = {"rounds": 2, "task": task, "miners": [{}, {"name": "x"}], "faults": pause}
+        self.assertEqual(shards(protocol={"dispatch": {"steal": False}}, **same), [50 + 80, 50 + 20])
+
+    def test_a_miner_that_leaves_at_once_does_not_look_fast(self):
+        leave = {"churn": [{"groups": ["x"], "effect": "leave", "from": 0.5, "until": 2}]}
+        same = {"rounds": 2, "task": TASK | {"shard_work": 1e9}, "miners": [{}, {"name": "x"}], "faults": leave}
+        self.assertEqual(shards(protocol={"dispatch": {"steal": False, "chunk": 50}}, **same)[0], 50 + 50)
 
 
 if __name__ == "__main__":

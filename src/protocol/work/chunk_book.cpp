@@ -7,6 +7,7 @@
 
 #include "protocol/shared_metrics.hpp"
 #include "protocol/work/result_merger.hpp"
+#include "protocol/work/shard_lengths.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -131,6 +132,9 @@ double ChunkBook::transfers_s(const Slot& chunk) const {
 }
 
 bool ChunkBook::is_too_slow(std::uint32_t slot) const {
+  // If shards differ, the next chunk may be shorter.
+  if (const ShardLengths* const lengths = parts_.workload.lengths(); lengths != nullptr && !lengths->are_equal())
+    return false;
   const Slot& chunk = slots_[slot];
   return parts_.faults.spends_time() &&
          parts_.exchange.effort_of(work_of(chunk), round_.number).compute_s + transfers_s(chunk) >= seconds(*deadline_);
@@ -294,12 +298,14 @@ void ChunkBook::show(const Slot& chunk, EndedWork work, WorkOutcome otherwise) c
   work.shards = chunk.shards.count;
   work.bytes = chunk.bytes;
   work.sent = chunk.sent;
-  // The end of the round may cut a spare copy off at once. The chunk before it tells more about the miner's speed.
-  const bool is_cut_off = otherwise == WorkOutcome::not_needed && miners_[chunk.place].chunks > 1;
-  const WorkObserver* const skipped = is_cut_off && parts_.speeds ? &*parts_.speeds : nullptr;
+  if (parts_.speeds)
+    parts_.speeds->add({.work = work,
+                        .ranges = {&chunk.shards, 1},
+                        .is_on_one_core = per_core_,
+                        .is_cut_off = otherwise == WorkOutcome::not_needed});
   // A trace can become full in the middle of a round.
   for (WorkObserver* observer : parts_.exchange.observers())
-    if (observer != skipped && observer->observes(round_.number)) observer->work_ended(work);
+    if (observer->observes(round_.number)) observer->work_ended(work);
 }
 
 // One thread computes all chunks of a miner, in their order.
@@ -320,6 +326,7 @@ void ChunkBook::compute(std::vector<std::size_t> updates, engine::Context& conte
 }
 
 void ChunkBook::collect(engine::Context& context) {
+  if (parts_.speeds) parts_.speeds->update_speeds();
   std::vector<std::size_t> kept(first_update_);
   std::iota(kept.begin(), kept.end(), std::size_t{0});
   kept.reserve(counted_at_.size());

@@ -42,7 +42,7 @@ class ChunkBook {
   [[nodiscard]] std::uint64_t tag(std::uint32_t slot) const { return slots_[slot].tag; }
   [[nodiscard]] std::uint64_t response_bytes(std::uint32_t slot) const { return slots_[slot].response_bytes; }
   [[nodiscard]] IndexRange updates(std::uint32_t slot) const { return {slots_[slot].update, slots_[slot].update + 1}; }
-  /// Whether the miner's own machine and link need the whole deadline for the slot's latest chunk.
+  /// Whether the miner's own machine and link need the whole deadline for every chunk like the slot's latest.
   [[nodiscard]] bool is_too_slow(std::uint32_t slot) const;
 
   void prefetch(std::uint32_t slot) const;

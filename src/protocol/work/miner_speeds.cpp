@@ -5,6 +5,8 @@
 #include "stakemine/network/tree_network.hpp"
 #include "stakemine/stake/weighting.hpp"
 
+#include "protocol/work/shard_lengths.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <utility>
@@ -36,6 +38,7 @@ MinerSpeeds::MinerSpeeds(const Population& population, const Workload& workload,
       workload_(workload),
       tree_(tree),
       measured_(source == stake::SpeedSource::measured ? population.size() : 0),
+      tallies_(measured_.size()),
       skipped_(apportionment.is_random() ? 0 : measured_.size()) {
   constexpr double kBitsPerByte = 8;
   if (measured_.empty() || !workload.shards_of_miners().empty()) return;
@@ -70,6 +73,7 @@ std::vector<double> MinerSpeeds::speeds() const {
 }
 
 void MinerSpeeds::offer_work(std::span<const std::uint64_t> weights) {
+  for (std::size_t miner = 0; miner < tallies_.size(); ++miner) tallies_[miner] = {.earlier_speed = measured_[miner]};
   for (std::size_t miner = 0; miner < skipped_.size(); ++miner)
     if (weights[miner] > 0) ++skipped_[miner];
 }
@@ -90,34 +94,89 @@ void MinerSpeeds::request_ended(const EndedRequest& request) {
       shards += request.plan.shards[update].count;
     VirtualTime arrival = request.responses.arrivals[index];
     if (tree_ != nullptr && arrival != kNever) arrival = request.sent + tree_->response_times()[index];
-    work_ended({.miner = request.plan.miner[first],
-                .shards = shards,
-                .sent = request.sent,
-                .began = assignments.began[index],
-                .done = (assignments.really_done.empty() ? assignments.done : assignments.really_done)[index],
-                .arrived = arrival,
-                .ended = request.ended});
+    const EndedWork work{.miner = request.plan.miner[first],
+                         .shards = shards,
+                         .sent = request.sent,
+                         .began = assignments.began[index],
+                         .done = (assignments.really_done.empty() ? assignments.done : assignments.really_done)[index],
+                         .arrived = arrival,
+                         .ended = request.ended};
+    add({.work = work, .ranges = std::span{request.plan.shards}.subspan(first, assignments.end_of(index) - first)});
   }
+  update_speeds();
 }
 
-double MinerSpeeds::seconds_per_shard(const EndedWork& work) const {
-  constexpr double kShortestS = 1e-9;
+double MinerSpeeds::load_of(const Assignment& assignment) const {
+  const double cores = population_.groups[population_.group[assignment.work.miner]].host.cores;
+  const double used = assignment.is_on_one_core ? 1 : cores;
+  const ShardAmounts* const lengths = unequal_work(workload_);
+  if (lengths == nullptr) return cores * std::ceil(static_cast<double>(assignment.work.shards) / used);
+  return cores *
+         (work_of_busiest_core(*lengths, assignment.ranges, static_cast<std::uint64_t>(used)) / lengths->mean());
+}
+
+MinerSpeeds::Sample MinerSpeeds::sample_of(const Assignment& assignment) const {
+  const EndedWork& work = assignment.work;
+  const auto since_sent_s = [&](VirtualTime time) { return seconds(std::max(Duration{1}, time - work.sent)); };
   const auto shards = static_cast<double>(work.shards);
-  const double cores = population_.groups[population_.group[work.miner]].host.cores;
-  double compute_s = seconds(work.done - work.began) / (cores * std::ceil(shards / cores));
+  const bool holds_data = !workload_.shards_of_miners().empty();
+  if (work.arrived == kNever) return {holds_data ? shards : load_of(assignment), 2 * since_sent_s(work.ended)};
+  if (holds_data) return {shards, since_sent_s(work.arrived)};
+  double compute_s = seconds(work.done - work.began);
   // A training with a fixed number of steps does not take longer on more shards.
-  if (!workload_.parameters().empty())
+  if (!workload_.parameters().empty() && unequal_work(workload_) == nullptr)
     if (const double flops = workload_.flops(work.miner, {0, std::min(work.shards, workload_.shards())}); flops > 0)
       compute_s *= shards * workload_.flops(work.miner, {0, 1}) / flops;
-  return std::max(kShortestS, compute_s + shard_bits_ / population_.bandwidth_bps[work.miner]);
+  return {load_of(assignment), compute_s};
 }
 
-void MinerSpeeds::work_ended(const EndedWork& work) {
-  const auto since_sent_s = [&](VirtualTime time) { return seconds(std::max(Duration{1}, time - work.sent)); };
-  const double time_s = work.arrived == kNever ? 2 * since_sent_s(work.ended) : since_sent_s(work.arrived);
-  const bool has_report = work.arrived != kNever && work.shards > 0 && workload_.shards_of_miners().empty();
-  measured_[work.miner] = has_report ? 1 / seconds_per_shard(work) : static_cast<double>(work.shards) / time_s;
-  if (!skipped_.empty()) skipped_[work.miner] = 0;
+void MinerSpeeds::add(const Assignment& assignment) {
+  if (measured_.empty()) return;
+  const Sample sample = sample_of(assignment);
+  Tally& tally = tallies_[assignment.work.miner];
+  if (!skipped_.empty()) skipped_[assignment.work.miner] = 0;
+  if (assignment.is_cut_off) {
+    if (sample.time_s > tally.cut_off.time_s) tally.cut_off = sample;
+    return;
+  }
+  Sample& sum = assignment.work.arrived == kNever ? tally.missing : tally.arrived;
+  sum.shards += sample.shards;
+  sum.time_s += sample.time_s;
+}
+
+// A missing update gives only an upper bound, which is far too high after a long shard or a short wait.
+double MinerSpeeds::speed_of(MinerIndex miner, double usual) const {
+  constexpr double kShortestS = 1e-9;
+  const auto& [arrived, missing, cut_off, earlier_speed] = tallies_[miner];
+  if (arrived.shards > 0) {
+    const double shard_s = arrived.time_s / arrived.shards + shard_bits_ / population_.bandwidth_bps[miner];
+    const double speed =
+        workload_.shards_of_miners().empty() ? 1 / std::max(kShortestS, shard_s) : arrived.shards / arrived.time_s;
+    if (missing.shards == 0) return speed;
+    return std::min(speed, (arrived.shards + missing.shards) / (arrived.shards / speed + missing.time_s));
+  }
+  const Sample& waited = missing.shards > 0 ? missing : cut_off;
+  if (waited.shards == 0) return measured_[miner];
+  const double speed = waited.shards / waited.time_s, limit = earlier_speed > 0 ? earlier_speed : usual;
+  return limit > 0 ? std::min(speed, limit) : speed;
+}
+
+void MinerSpeeds::update_speeds() {
+  std::vector<double> delivered;
+  for (MinerIndex miner = 0; miner < tallies_.size(); ++miner)
+    if (tallies_[miner].arrived.shards > 0) delivered.push_back(speed_of(miner, 0));
+  const double usual = delivered.empty() ? 0 : median_of_measured(std::move(delivered));
+  for (MinerIndex miner = 0; miner < tallies_.size(); ++miner) measured_[miner] = speed_of(miner, usual);
+}
+
+// A median for each assignment would cost too much. The limit is the speed that ignores lengths and idle cores.
+void MinerSpeeds::measure(const Assignment& assignment) {
+  if (measured_.empty()) return;
+  const MinerIndex miner = assignment.work.miner;
+  tallies_[miner] = {.earlier_speed = measured_[miner]};
+  add(assignment);
+  const double waited_s = tallies_[miner].missing.time_s;
+  measured_[miner] = speed_of(miner, waited_s > 0 ? static_cast<double>(assignment.work.shards) / waited_s : 0);
 }
 
 double mismatch_s_of_plan(const Population& population, const Workload& workload, const WorkPlan& plan) {
