@@ -71,7 +71,12 @@ void check_options(const Graph::Options& typed, const config::ReportError& repor
     return report_error("hub", fmt::format("is at \"{}\", which is not a node; expected the name of a node{}",
                                            *options.hub.node, hint_for_hub(options)));
   if (!check_names(options, report_error)) return;
-  const GraphRoutes routes = graph_routes(options, report_error);
+  bool has_routes = true;
+  const GraphRoutes routes = graph_routes(options, [&](std::string_view field, std::string_view message) {
+    has_routes = false;
+    report_error(field, message);
+  });
+  if (!has_routes) return;  // The search has stopped, so a node without a route may still be reachable.
   check_topology(typed, options, routes, report_error);
   for (std::size_t node = 0; node < routes.size(); ++node)
     if (!routes[node] && has_nodes(options.nodes[node]))

@@ -263,5 +263,12 @@ class Answers(unittest.TestCase):
         self.assertIn("More than 2 nodes can save at most 20.0 %", self.scale(job(1, 1, 1, 1, 8), "1,2"))
 
 
+class EndOfTime(unittest.TestCase):
+    def test_a_task_that_is_cut_gets_a_warning(self):
+        for work_flop, is_cut in ((1e25, True), (1e18, False)):
+            said = Command("run", NO_SIZES | {"shard_work": listed(1, work_flop)}).said
+            self.assertEqual("was cut to that length" in said, is_cut, said)
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -40,6 +40,12 @@ class Topologies(InFolder):
         self.assertRegex(said, '3 of 3 links took the default bandwidth.*cannot reach 2 of 5 nodes: "x"')
         self.assertEqual(column_of("run/miners.csv", "place"), list("abcabc"))
 
+    def test_a_chain_that_is_too_long_is_not_called_unreachable(self):
+        Path("net").write_text("".join(f"n{node} n{node + 1} 1\n" for node in range(6400)))
+        said = self.run_config(graph(topology={"path": "net"}, hub={"node": "n0"}), status=2).stderr
+        self.assertIn("join chains of links", said)
+        self.assertNotIn("cannot reach", said)
+
     def test_two_spellings_of_a_node_get_a_warning(self):
         Path("net").write_text("from,to,latency\nOslo,Lima,1\nLIMA,Pune,2\n")
         self.assertIn('"LIMA" and "Lima" count as two nodes', self.inspect("net")[1])

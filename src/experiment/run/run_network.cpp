@@ -34,6 +34,7 @@
 #include "network/changing_hub.hpp"
 
 #include <algorithm>
+#include <limits>
 
 #include <fmt/core.h>
 
@@ -232,6 +233,14 @@ void evaluate_last_round(const protocol::Workload& workload, protocol::MetricRow
   metrics.set(protocol::MetricId{"parameter_norm"}, evaluation.parameter_norm);
 }
 
+void warn_of_cut_times(NetworkRun& run) {
+  const Duration longest = duration_from_seconds(std::numeric_limits<double>::infinity());
+  if (!run.failure.empty() || run.report.end_time - VirtualTime{} < longest) return;
+  run.warnings.emplace_back(
+      "the run has reached 292 years, the limit of simulated time, and any longer task or message was cut to that "
+      "length; check the lengths of shards, the speeds and their units");
+}
+
 // Says why an unfinished run has no further rounds. A run without a single round has no result.
 void check_end(NetworkRun& run, Round rounds) {
   if (run.report.interrupted() || run.totals.rounds() == rounds) return run.failure.clear();
@@ -390,6 +399,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   run.lengths = report_lengths(population, parts.workload->lengths());
   run.warnings = find_warnings(network, run, *parts.workload);
   if (const auto warning = missing_hub_link(config, population, run)) run.warnings.push_back(*warning);
+  warn_of_cut_times(run);
   add_wall_warnings(config, waits_for_threads, run);
   finish_own_work(*parts.workload, run);
   return run;
