@@ -7,6 +7,7 @@
 #include "core/tie_rank.hpp"
 
 #include <algorithm>
+#include <functional>
 
 namespace stakemine::protocol {
 
@@ -33,8 +34,8 @@ std::optional<Request> DispatchChunks::begin(RoundState& round, engine::Context&
   parts_.dispatcher = &dispatcher_.emplace(parts_, round, totals_, draw_order(allocated, round.number, context.now()));
   for (const MinerIndex miner : dispatcher_->miners()) own.push_back(allocated[miner]);
   round.plan.clear();
-  const Request request =
-      dispatcher_->hand_out(queues_.emplace(protocol, own), most_chunks(protocol, shards, own.size()), context.now());
+  queues_.emplace(protocol, own, std::bind_front(&Dispatcher::others_can_work, parts_.dispatcher));
+  const Request request = dispatcher_->hand_out(*queues_, most_chunks(protocol, shards, own.size()), context.now());
   if (shards == 0) return Request{.timeout = protocol.deadline(), .waits_for = WaitKind::queue};
   if (own.size() < protocol.replication.copies) ++parts_.exchange.shortfalls().missing_copies;
   return request;

@@ -14,6 +14,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 #include <numeric>
 #include <utility>
 
@@ -40,6 +41,7 @@ std::optional<Request> VerifyUpdates::begin(RoundState& round, engine::Context& 
   runner_ = runner_of(context);
   authors_.clear();
   caught_.clear();
+  overdue_.clear();
   shards_to_verify_ = round.plan.shard_count();
   make_ranges(round);
   range_of_update_.resize(round.plan.size());
@@ -160,7 +162,9 @@ void VerifyUpdates::add_idle_miners(const RoundState& round, std::span<const std
   };
   if (std::ranges::none_of(open_ranges, has_no_other_miner)) return;
   for (const MinerIndex miner : parts_.presence.idle_miners(available_, now, 0))
-    if (parts_.assigner.shards()[miner] == 0 && !std::ranges::binary_search(caught_, miner)) available_.push_back(miner);
+    if (parts_.assigner.shards()[miner] == 0 && !std::ranges::binary_search(caught_, miner) &&
+        !std::ranges::binary_search(overdue_, miner))
+      available_.push_back(miner);
   std::ranges::sort(available_);
 }
 
@@ -170,7 +174,15 @@ std::optional<Request> VerifyUpdates::request_copies(RoundState& round, std::spa
   if (now >= parts_.faults.leader_fails()) return std::nullopt;  // Nobody is left to send a copy.
   parts_.presence.keep_working(available_, now);
   if (!parts_.setup.protocol.is_asynchronous()) add_idle_miners(round, open_ranges, now);
-  if (!assign_copies(round, open_ranges)) {
+  bool has_copies = assign_copies(round, open_ranges);
+  if (!has_copies && !open_ranges.empty() && !overdue_.empty()) {  // Only miners that have missed a copy are left.
+    for (const MinerIndex miner : std::exchange(overdue_, {}))
+      if (!std::ranges::binary_search(caught_, miner)) available_.push_back(miner);
+    std::ranges::sort(available_);
+    parts_.presence.keep_working(available_, now);
+    has_copies = assign_copies(round, open_ranges);
+  }
+  if (!has_copies) {
     if (!parts_.setup.protocol.is_asynchronous()) parts_.exchange.shortfalls().missing_copies += open_ranges.size();
     return std::nullopt;
   }
@@ -287,6 +299,7 @@ bool VerifyUpdates::assign_copies(RoundState& round, std::span<const std::size_t
 // Adds the copies that have arrived to their ranges, and removes the others from the plan.
 void VerifyUpdates::take_copies(RoundState& round, const engine::Responses& responses) {
   const std::size_t first = round.assignments.first_update;
+  std::vector<Copy> missing;
   std::vector<std::size_t> kept;
   kept.reserve(round.plan.size());
   kept.resize(first);
@@ -297,6 +310,7 @@ void VerifyUpdates::take_copies(RoundState& round, const engine::Responses& resp
       if (responses.arrivals[assignment] == kNever) {
         const std::uint64_t own = parts_.assigner.shards()[round.plan.miner[arrived]];
         if (round.plan.shards[arrived].count > 2 * own) ++verified_.late_large_copies;
+        missing.push_back({round.plan.miner[arrived], range_of_update_[arrived]});
         continue;
       }
       const std::size_t update = kept.size();
@@ -311,6 +325,24 @@ void VerifyUpdates::take_copies(RoundState& round, const engine::Responses& resp
     ranges_[range_of_update_[update]].updates.push_back(update);
   }
   keep_updates(round.plan, round.updates, kept);
+  if (!missing.empty()) reassign(missing);
+}
+
+// Up to `reassign` times for each range, missing copies do not count among those that the rule allows.
+void VerifyUpdates::reassign(std::span<const Copy> missing) {
+  std::map<std::size_t, std::uint32_t> of_ranges;
+  for (const Copy& copy : missing) {
+    ++of_ranges[copy.range];
+    if (overdue_.empty() || overdue_.back() != copy.miner) overdue_.push_back(copy.miner);
+  }
+  std::ranges::sort(overdue_);
+  std::erase_if(available_, [&](MinerIndex miner) { return std::ranges::binary_search(overdue_, miner); });
+  for (const auto& [index, copies] : of_ranges) {
+    RangeToVerify& range = ranges_[index];
+    if (range.reassigned >= parts_.setup.protocol.reassign) continue;
+    ++range.reassigned;
+    range.miners_asked -= copies;
+  }
 }
 
 // Audits take place one after another, when all copies have arrived.

@@ -83,6 +83,8 @@ class VerifyUpdates final : public RoundStage {
   [[nodiscard]] std::vector<Copy> draw_by_stake(const RoundState& round, std::span<const std::size_t> open_ranges);
   [[nodiscard]] std::optional<Request> next_request(RoundState& round, engine::Context& context);
   void take_copies(RoundState& round, const engine::Responses& responses);
+  /// Lets other miners replace these copies, which have not arrived.
+  void reassign(std::span<const Copy> missing);
   [[nodiscard]] std::optional<Request> conclude(RoundState& round, VirtualTime now);
   [[nodiscard]] std::optional<Request> retry_or_finish(RoundState& round, VirtualTime now);
   void note_offence(RoundState& round, const RangeToVerify& range, std::size_t update) const;
@@ -113,6 +115,7 @@ class VerifyUpdates final : public RoundStage {
   std::uint64_t shards_to_verify_ = 0;        // of all ranges together
   std::vector<std::size_t> range_of_update_;  // [updates] index into ranges_
   std::vector<MinerIndex> available_;         // miners that have responded in this round
+  std::vector<MinerIndex> overdue_;           // miners that have missed a copy since then, ascending
   std::vector<std::uint64_t> failed_checks_;  // [miners] number of updates that were found wrong, over all rounds
   std::vector<std::size_t> accepted_;         // accepted updates, ascending
   double audited_flops_ = 0;                  // work of the coordinator's audits in this round

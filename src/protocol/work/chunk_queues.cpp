@@ -20,18 +20,20 @@ std::uint64_t workers_of(const DispatchConfig& rules, double cores, std::uint64_
   return rules.per_core ? std::clamp<std::uint64_t>(shards, 1, static_cast<std::uint64_t>(cores)) : 1;
 }
 
-ChunkQueues::ChunkQueues(const ProtocolConfig& protocol, std::span<const ShardRange> own)
+ChunkQueues::ChunkQueues(const ProtocolConfig& protocol, std::span<const ShardRange> own,
+                         ReturnedChunks::OthersCanWork others_can_work)
     : rules_(*protocol.dispatch),
       most_returns_(protocol.reassign),
       replicas_(static_cast<std::uint8_t>(std::clamp<std::size_t>(own.size(), 1, protocol.replication.copies) - 1)),
-      places_(own.size()) {
+      places_(own.size()),
+      returned_(is_shared() ? ReturnedChunks::Order::oldest_first : ReturnedChunks::Order::longest_first,
+                std::move(others_can_work)) {
   for (const ShardRange& shards : own) {
     queues_.push_back({shards});
     waiting_shards_ += shards.count;
     if (rules_.steal) let_others_take(queues_.size() - 1);
   }
   if (is_shared()) queues_.push_back({{.first = 0, .count = waiting_shards_}});
-  first_returned_ = queues_.size();
   const bool has_quorum = protocol.quorum || protocol.over_provisioning > 0;
   needed_shards_ = has_quorum ? protocol.required_responses(waiting_shards_) : waiting_shards_;
 }
@@ -41,11 +43,7 @@ void ChunkQueues::let_others_take(std::size_t queue) {
 }
 
 std::optional<std::size_t> ChunkQueues::open_queue() {
-  if (is_shared()) {
-    if (waiting_shards_ == 0) return std::nullopt;
-    while (first_returned_ < queues_.size() && queues_[first_returned_].shards.count == 0) ++first_returned_;
-    return first_returned_ < queues_.size() ? first_returned_ : places_;
-  }
+  if (is_shared() && queues_[places_].shards.count > 0) return places_;
   while (!lengths_.empty()) {
     const Length longest = lengths_.top();
     if (longest.shards == queues_[longest.queue].shards.count) return longest.queue;
@@ -81,12 +79,13 @@ std::optional<std::size_t> ChunkQueues::chunk_to_back_up(std::optional<std::uint
 bool ChunkQueues::has_work_for(const Taker& taker) {
   if (has_own_work(taker.place)) return true;
   if (taker.reach == Reach::own) return false;
-  return open_queue() || chunk_to_replicate(taker.place) ||
+  return open_queue() || returned_.next_for(taker.place) != nullptr || chunk_to_replicate(taker.place) ||
          (taker.reach == Reach::everything && chunk_to_back_up(taker.place));
 }
 
 bool ChunkQueues::has_spare_work(Reach reach) {
-  return open_queue() || chunk_to_replicate({}) || (reach == Reach::everything && chunk_to_back_up({}));
+  return open_queue() || !returned_.empty() || chunk_to_replicate({}) ||
+         (reach == Reach::everything && chunk_to_back_up({}));
 }
 
 // An owner takes from the beginning of its queue, and the others from the end.
@@ -99,11 +98,31 @@ WorkQueue::Offer ChunkQueues::cut(std::size_t index, std::uint64_t most, Source 
   } else {
     shards.first += queue.shards.count;
   }
-  waiting_shards_ -= shards.count;
+  return open_chunk({shards}, source);
+}
+
+WorkQueue::Offer ChunkQueues::open_chunk(const Queue& taken, Source source) {
+  waiting_shards_ -= taken.shards.count;
   ++open_chunks_;
   if (replicas_ > 0) to_replicate_.push_back(chunks_.size());
-  chunks_.push_back({{shards, queue.returns}, 0, replicas_});
-  return {chunks_.size() - 1, shards, source};
+  chunks_.push_back({taken, 0, replicas_});
+  return {chunks_.size() - 1, taken.shards, source};
+}
+
+WorkQueue::Offer ChunkQueues::take_returned(const ReturnedChunks::Chunk& returned, std::uint64_t most) {
+  ReturnedChunks::Chunk taken = returned_.take(returned, most);
+  failed_[chunks_.size()] = std::move(taken.failed);
+  return open_chunk({taken.shards, taken.returns}, Source::returned);
+}
+
+// A chunk that has returned comes before the shared queue, and before a miner's queue that is shorter.
+std::optional<WorkQueue::Offer> ChunkQueues::take_waiting(std::uint32_t place, std::uint64_t most) {
+  const std::optional<std::size_t> queue = open_queue();
+  const ReturnedChunks::Chunk* const returned = returned_.next_for(place);
+  if (returned != nullptr && (!queue || is_shared() || returned->shards.count > queues_[*queue].shards.count))
+    return take_returned(*returned, most);
+  if (!queue) return std::nullopt;
+  return cut(*queue, most, is_shared() ? Source::own : Source::stolen);
 }
 
 // Replicas come first, so that all copies of a chunk are computed at about the same time.
@@ -114,13 +133,11 @@ WorkQueue::Offer ChunkQueues::choose(const Taker& taker, std::uint64_t most) {
     return {*chunk, chunks_[*chunk].shards, Source::replica};
   }
   if (!is_shared() && has_own_work(taker.place)) return cut(taker.place, most, Source::own);
-  if (const auto queue = open_queue()) {
-    if (!is_shared()) return cut(*queue, most, *queue < places_ ? Source::stolen : Source::returned);
+  if (std::optional<Offer> offer = take_waiting(taker.place, most)) {
     std::uint64_t& allowed = queues_[taker.place].shards.count;
-    Offer offer = cut(*queue, most, *queue == places_ ? Source::own : Source::returned);
-    if (offer.source == Source::own && allowed == 0) offer.source = Source::stolen;
-    allowed -= std::min(allowed, offer.shards.count);
-    return offer;
+    if (offer->source == Source::own && allowed == 0) offer->source = Source::stolen;
+    allowed -= std::min(allowed, offer->shards.count);
+    return *offer;
   }
   const auto chunk = chunk_to_back_up(taker.place);
   STAKEMINE_ASSERT(chunk.has_value(), "there is work for the miner");
@@ -142,6 +159,7 @@ WorkOutcome ChunkQueues::deliver(const Offer& offer, std::uint32_t place) {
   if (chunk.is_open()) {
     chunk.awaited = chunk.replicas = 0;
     --open_chunks_;
+    failed_.erase(offer.chunk);
     delivered_shards_ += chunk.shards.count;
   } else if (replicas_ == 0 || offer.source == Source::backup || chunk.counted > replicas_) {
     return WorkOutcome::not_needed;
@@ -155,13 +173,15 @@ void ChunkQueues::give_up(const Offer& offer, std::uint32_t place, Retry retry) 
   Chunk& chunk = chunks_[offer.chunk];
   if (!chunk.is_open()) return;
   --chunk.awaited;
+  if (auto& places = failed_[offer.chunk]; std::ranges::count(places, place) == 0) places.push_back(place);
   if (chunk.is_open()) return;
   --open_chunks_;
+  ReturnedChunks::Places failed = std::move(failed_[offer.chunk]);
+  failed_.erase(offer.chunk);
   const std::uint32_t returns = chunk.returns + (retry == Retry::used ? 1 : 0);
   if (returns > most_returns_) return;
-  queues_.push_back({chunk.shards, returns});
+  returned_.add({.shards = chunk.shards, .returns = returns, .failed = std::move(failed), .number = times_returned_++});
   waiting_shards_ += chunk.shards.count;
-  let_others_take(queues_.size() - 1);
 }
 
 void ChunkQueues::abandon(std::uint32_t place) {

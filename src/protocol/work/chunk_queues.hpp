@@ -4,10 +4,12 @@
 
 #include "stakemine/protocol/protocol_config.hpp"
 
+#include "protocol/work/returned_chunks.hpp"
 #include "protocol/work/work_queue.hpp"
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
 #include <queue>
 #include <set>
@@ -27,7 +29,8 @@ namespace stakemine::protocol {
 class ChunkQueues final : public WorkQueue {
  public:
   /// \param own [places] the shards of each miner. Of equally long queues, the first loses shards first.
-  ChunkQueues(const ProtocolConfig& protocol, std::span<const ShardRange> own);
+  ChunkQueues(const ProtocolConfig& protocol, std::span<const ShardRange> own,
+              ReturnedChunks::OthersCanWork others_can_work);
 
   [[nodiscard]] bool has_work_for(const Taker& taker) override;
   [[nodiscard]] bool has_spare_work(Reach reach) override;
@@ -69,7 +72,8 @@ class ChunkQueues final : public WorkQueue {
 
   [[nodiscard]] bool is_shared() const { return rules_.queue == QueueOrder::shared; }
   [[nodiscard]] bool has_own_work(std::uint32_t place) const {
-    return queues_[place].shards.count > 0 && waiting_shards_ > 0;
+    if (queues_[place].shards.count == 0) return false;
+    return !is_shared() || queues_.back().shards.count > 0 || returned_.next_for(place) != nullptr;
   }
   [[nodiscard]] bool holds(std::uint32_t place, std::size_t chunk) const { return holders_.contains({chunk, place}); }
   void let_others_take(std::size_t queue);
@@ -78,6 +82,9 @@ class ChunkQueues final : public WorkQueue {
   /// \param place absent: for any miner.
   [[nodiscard]] std::optional<std::size_t> chunk_to_replicate(std::optional<std::uint32_t> place);
   [[nodiscard]] std::optional<std::size_t> chunk_to_back_up(std::optional<std::uint32_t> place);
+  [[nodiscard]] Offer open_chunk(const Queue& taken, Source source);
+  [[nodiscard]] Offer take_returned(const ReturnedChunks::Chunk& returned, std::uint64_t most);
+  [[nodiscard]] std::optional<Offer> take_waiting(std::uint32_t place, std::uint64_t most);
   [[nodiscard]] Offer cut(std::size_t index, std::uint64_t most, Source source);
   [[nodiscard]] Offer choose(const Taker& taker, std::uint64_t most);
 
@@ -85,13 +92,15 @@ class ChunkQueues final : public WorkQueue {
   std::uint32_t most_returns_;
   std::uint8_t replicas_;  // of each chunk, besides its first copy
   std::size_t places_;
-  // Those of the miners, then the shared one if there is one, and then one for each chunk that has returned. With a
-  // shared queue, that of a miner only counts what is left of its allocation.
+  // Those of the miners, and then the shared one if there is one. With a shared queue, that of a miner only counts what
+  // is left of its allocation.
   std::vector<Queue> queues_;
   std::priority_queue<Length> lengths_;  // of the queues that others may take from, unless there is a shared one
-  std::size_t first_returned_ = 0;       // With a shared queue, the returned ones before this are empty.
   std::vector<Chunk> chunks_;            // the oldest first
   std::size_t oldest_ = 0;               // No earlier chunk can get a backup.
+  ReturnedChunks returned_;
+  std::uint64_t times_returned_ = 0;
+  std::map<std::size_t, ReturnedChunks::Places> failed_;  // by open chunk, if a miner has failed its shards
   std::deque<std::size_t> to_replicate_;
   // The chunk and the place of each copy that is under way. Empty unless a miner could be offered a second one.
   std::set<std::pair<std::size_t, std::uint32_t>> holders_;

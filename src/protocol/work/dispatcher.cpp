@@ -54,12 +54,31 @@ Dispatcher::Dispatcher(RunParts& parts, RoundState& round, DispatchTotals& total
       workers_[std::exchange(index, added)].next_of_miner = added;
     }
   }
-  trusted_ = static_cast<std::size_t>(std::ranges::count(workers_, true, &Worker::is_trusted));
+  if (rules_.per_core) machines_.resize(miners_.size());
+  for (const Worker& worker : workers_) count_change(worker);
   if (depth_ > 1 || parts.presence.miners_can_fail()) timings_.resize(workers_.size());
   offers_.resize(workers_.size() * depth_);
 }
 
+void Dispatcher::count_change(const Worker& worker) {
+  const auto count = [&worker](auto& workers) { worker.is_usable() ? ++workers : --workers; };
+  count(usable_);
+  if (worker.is_trusted) count(trusted_);
+  if (rules_.per_core) count(machines_[worker.place].usable);
+}
+
+bool Dispatcher::others_can_work(std::span<const std::uint32_t> places) const {
+  std::size_t others = trusted_ > 0 ? trusted_ : usable_;
+  for (const std::uint32_t place : places) {
+    const Worker& first = workers_[place];
+    if (trusted_ > 0 && !first.is_trusted) continue;
+    others -= rules_.per_core ? machines_[place].usable : static_cast<std::uint32_t>(first.is_usable());
+  }
+  return others > 0;
+}
+
 bool Dispatcher::is_available(std::uint32_t place, VirtualTime now) const {
+  if (rules_.per_core && machines_[place].is_silent) return false;
   for (std::uint32_t index = place; index != kNoWorker; index = workers_[index].next_of_miner)
     if (!workers_[index].is_overdue) return !parts_.presence.has_left(miners_[place], now);
   return false;
@@ -195,6 +214,10 @@ void Dispatcher::make_free(std::uint32_t index) {
   Worker& worker = workers_[index];
   change_state(worker, [](Worker& own) { own.is_overdue = own.is_away = false; });
   worker.missed_probes = 0;
+  if (rules_.per_core) {
+    machines_[worker.place].last_heard = now_;
+    machines_[worker.place].is_silent = false;
+  }
   queue_->welcome(worker.place);
   if (worker.open == 0 && !offer_work(index)) list(index);
   employ_idle_workers();
@@ -211,7 +234,7 @@ void Dispatcher::list(std::uint32_t index) {
   (worker.is_trusted ? idle_ : distrusted_)[worker.open].push_back({index, ++worker.listings});
 }
 
-// A worker is passed over if its miner has the chunk of which a further copy is wanted.
+// A worker is passed over if its miner has the chunk of which a further copy is wanted, or has failed it.
 bool Dispatcher::employ_from(std::deque<Listing>& waiting, std::uint32_t open) {
   bool has_changed = false;
   for (auto next = waiting.begin(); next != waiting.end();) {

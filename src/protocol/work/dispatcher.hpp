@@ -31,8 +31,10 @@ class Dispatcher final : private Conversation {
 
   /// [places]
   [[nodiscard]] std::span<const MinerIndex> miners() const { return miners_; }
-  /// Whether the miner is present, and has a worker that is not overdue.
+  /// Whether the miner is present, is not silent, and has a worker that is not overdue.
   [[nodiscard]] bool is_available(std::uint32_t place, VirtualTime now) const;
+  /// Whether a miner outside these distinct places may take a retry, now or after its present work.
+  [[nodiscard]] bool others_can_work(std::span<const std::uint32_t> places) const;
 
   /// Returns the request that hands out the queue's chunks. They are appended to the round's plan. \param queue must
   /// live until collect(). \param most_chunks as in ChunkBook::begin().
@@ -56,6 +58,11 @@ class Dispatcher final : private Conversation {
     bool is_probed = false;
 
     [[nodiscard]] bool is_usable() const { return !is_overdue && !is_away; }
+  };
+  struct Machine {
+    VirtualTime last_heard{};
+    std::uint32_t usable = 0;  // workers
+    bool is_silent = false;    // None of its workers has been heard of since an overdue chunk was sent.
   };
   struct Timing {
     Absence absence{};          // the next one; a reminder is set for its `known`
@@ -94,11 +101,13 @@ class Dispatcher final : private Conversation {
   void call(std::uint32_t place);
   template <class Change>
   void change_state(Worker& worker, const Change& change) {
-    if (worker.is_trusted && worker.is_usable()) --trusted_;
+    const bool was_usable = worker.is_usable();
     change(worker);
-    if (worker.is_trusted && worker.is_usable()) ++trusted_;
+    if (worker.is_usable() != was_usable) count_change(worker);
     worker.listed = 0;
   }
+  /// Counts a worker that has become usable or unusable.
+  void count_change(const Worker& worker);
   /// Begins an event. Returns false if the leader has failed, and so does not notice it.
   [[nodiscard]] bool enter(Post& post, VirtualTime now);
   void check_end();
@@ -133,7 +142,8 @@ class Dispatcher final : private Conversation {
   std::vector<Timing> timings_;  // [workers]; empty if no miner can fail and none prefetches
   std::vector<WorkQueue::Offer> offers_;  // [slots]
   ChunkBook book_;
-  std::size_t trusted_ = 0;  // workers that are usable
+  std::vector<Machine> machines_;         // [places]; empty without `per_core`
+  std::size_t usable_ = 0, trusted_ = 0;  // the usable workers, and the trusted ones among them
 
   // These members describe the current request.
   WorkQueue* queue_ = nullptr;

@@ -92,6 +92,8 @@ void Dispatcher::miss_deadline(std::uint32_t index) {
     waited_for_leaver_ = std::max(waited_for_leaver_, now_ - known);
   change_state(worker, [](Worker& own) { own.is_overdue = true; });
   ++worker.missed_chunks;
+  if (rules_.per_core && machines_[worker.place].last_heard <= book_.sent(oldest))
+    machines_[worker.place].is_silent = true;
   lose_chunks(index, kNever);
   queue_->abandon(worker.place);
   employ_idle_workers();

@@ -79,10 +79,18 @@ class ChunkRound {
     return static_cast<std::size_t>(std::ranges::count(open_, worker, &Copy::worker));
   }
   [[nodiscard]] bool is_too_slow(const Worker& worker, Range shards) const {
+    const auto differ = [](const auto& amounts) { return std::ranges::min(amounts) != std::ranges::max(amounts); };
+    if (differ(network_.shard_flops) || differ(network_.shard_bytes)) return false;
     const Node& miner = *worker.miner;
     const auto bits = static_cast<double>(8 * (bytes_of(network_, {shards}) + network_.update_bytes));
     const double compute_s = flop_of_busiest_core(network_, {shards}, worker.machine->cores) / miner.speed_flops;
     return 2 * miner.latency_s + bits / miner.bandwidth_bps + compute_s >= network_.deadline_s;
+  }
+  [[nodiscard]] std::set<const Node*> usable_miners() const {
+    std::set<const Node*> miners;
+    for (const Worker& worker : workers_)
+      if (!worker.is_overdue && !worker.is_missed) miners.insert(worker.miner);
+    return miners;
   }
   [[nodiscard]] bool has_response() const {
     return std::ranges::any_of(open_, [](const Copy& copy) { return copy.call->arrived_s != kNever; });
@@ -118,6 +126,7 @@ class ChunkRound {
   bool give_work(Worker& worker) {
     const std::size_t open = open_of(&worker);
     if (worker.is_overdue || worker.is_missed || open > network_.prefetch) return false;
+    queues_.set_usable(usable_miners());
     if (worker.miner->has_left()) {
       if (Queues{queues_}.take(*worker.miner, 1, open) != nullptr) miss(worker);
       return false;
@@ -131,14 +140,15 @@ class ChunkRound {
 
   // Those with the fewest chunks come first, and among them the one that has waited longest.
   void employ_waiting_workers() {
-    const std::size_t sent = calls_.size();
+    const std::size_t sent = calls_.size(), usable = usable_miners().size();
     for (std::size_t depth = 0; depth <= network_.prefetch; ++depth)
       for (Worker* worker : std::list{waiting_})
         if (open_of(worker) == depth && give_work(*worker)) {
           waiting_.remove(worker);
           waiting_.push_back(worker);
         }
-    if (calls_.size() > sent) employ_waiting_workers();  // A new chunk may have replicas.
+    // A new chunk may have replicas, and a retry may have lost the last miner that had not failed it.
+    if (calls_.size() > sent || usable_miners().size() < usable) employ_waiting_workers();
   }
 
   void make_free(Worker& worker) {

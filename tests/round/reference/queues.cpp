@@ -22,11 +22,16 @@ bool Queues::is_settled() const {
          (!shards_wait() && std::ranges::none_of(chunks_, &Chunk::is_open));
 }
 
+bool Queues::may_take(const Node& miner, const Queue& queue) const {
+  return queue.is_for_all && (!queue.failed.contains(&miner) || std::ranges::includes(queue.failed, usable_));
+}
+
 // A shared queue is everybody's own, but chunks that have returned come before it.
 Queues::Queue& Queues::own_queue(const Node& miner) {
   if (!network_.shares_queue) return *std::ranges::find(queues_, &miner, &Queue::miner);
-  const auto returned =
-      std::find_if(queues_.begin() + 1, queues_.end(), [](const Queue& queue) { return queue.shards.count > 0; });
+  const auto returned = std::find_if(queues_.begin() + 1, queues_.end(), [&](const Queue& queue) {
+    return queue.shards.count > 0 && may_take(miner, queue);
+  });
   return returned == queues_.end() ? queues_.front() : *returned;
 }
 
@@ -39,13 +44,14 @@ Chunk* Queues::cut(const Node& miner, std::uint64_t most_shards) {
   Queue& own = own_queue(miner);
   Queue* from = &own;
   for (Queue& other : queues_)
-    if (own.shards.count == 0 && other.is_for_all && other.shards.count > from->shards.count) from = &other;
+    if (own.shards.count == 0 && may_take(miner, other) && other.shards.count > from->shards.count) from = &other;
   const std::uint64_t count = std::min(most_shards, from->shards.count);
   if (count == 0) return nullptr;
   from->shards.count -= count;
   const bool takes_beginning = from == &own && (own.miner != nullptr || from == &queues_.front());
   chunks_.push_back(
       {{from->shards.first + (takes_beginning ? 0 : from->shards.count), count}, from->returns, network_.copies - 1});
+  chunks_.back().failed = from->failed;
   if (takes_beginning) own.shards.first += count;
   return &chunks_.back();
 }
@@ -78,9 +84,10 @@ bool Queues::deliver(Chunk& chunk, const Node& miner) {
 
 void Queues::give_up(Chunk& chunk, const Node& miner, std::size_t retries) {
   chunk.holders.erase(&miner);
+  chunk.failed.insert(&miner);
   chunk.with_backup.erase(&miner);
   if (!chunk.has_arrived && !chunk.is_open() && chunk.returns + retries <= network_.reassign)
-    queues_.push_back({nullptr, chunk.shards, chunk.returns + retries});
+    queues_.push_back({nullptr, chunk.shards, chunk.returns + retries, true, chunk.failed});
 }
 
 void Queues::abandon(const Node& miner) {

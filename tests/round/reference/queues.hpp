@@ -15,6 +15,7 @@ struct Chunk {
   std::size_t unsent_replicas = 0, backups = 0, further_paid = 0;
   std::set<const Node*> holders{};  ///< the miners that compute it, or have delivered it
   std::set<const Node*> with_backup{};
+  std::set<const Node*> failed{};
   bool has_arrived = false;
 
   [[nodiscard]] bool is_open() const { return !has_arrived && (!holders.empty() || unsent_replicas > 0); }
@@ -24,6 +25,8 @@ class Queues {
  public:
   Queues(const Network& network, std::size_t round);
 
+  /// Tells which miners have a worker that is neither overdue nor known to be away.
+  void set_usable(const std::set<const Node*>& miners) { usable_ = miners; }
   [[nodiscard]] bool has_own_shards(const Node& miner);
   /// Returns null if there is no work for the worker. \param open the number of chunks that it has.
   Chunk* take(const Node& miner, std::uint64_t most_shards, std::size_t open);
@@ -41,15 +44,18 @@ class Queues {
     Range shards;
     std::size_t returns = 0;
     bool is_for_all = true;
+    std::set<const Node*> failed{};
   };
 
   [[nodiscard]] bool shards_wait() const;
+  [[nodiscard]] bool may_take(const Node& miner, const Queue& queue) const;
   [[nodiscard]] Queue& own_queue(const Node& miner);
   [[nodiscard]] Chunk* cut(const Node& miner, std::uint64_t most_shards);
 
   const Network& network_;
   std::deque<Queue> queues_;
   std::deque<Chunk> chunks_;  // the oldest first
+  std::set<const Node*> usable_;
   std::uint64_t delivered_ = 0;
 };
 
