@@ -114,8 +114,8 @@ class Release:
                 stakemine("run", f"{name}/config.json", "--out", f"{name}-again")
                 before, now = read_rows(f"{name}/rounds.csv"), read_rows(f"{name}-again/rounds.csv")
                 if name == "run" and not self.has_same_version:
-                    # Before 0.7.0, an update could be left without a checker, as the only one of round 2 is.
-                    before[1:] = [{column: row[column] for column in ("round", "shards")} for row in before[1:]]
+                    # Before 0.7.0, a missing copy could go to the same checker again, as one of round 1 does.
+                    before = [{column: row[column] for column in ("round", "shards")} for row in before]
                 # Before 0.6.0, a slash of 0.1 could differ from a tenth by a unit of stake.
                 self.assert_same_cells(before, now, is_exact=name != "run" or self.has_same_version)
                 difference = stakemine("diff", name, f"{name}-again", status=None)

@@ -187,7 +187,9 @@ class Dispatch(unittest.TestCase):
         for effect in ("pause", "crash"):
             faults = {"churn": [{"from": 1.5, "until": 4, "effect": effect}]}
             tables = run(faults=faults, protocol=PROBING | {"deadline": 2, "reassign": 1})
-            self.assertEqual((end_s(tables), column(tables["rounds"], "lost_shards")), (4 + 9, [0]))
+            self.assertEqual(column(tables["rounds"], "lost_shards"), [0])
+            # If two miners repeat each other's chunks, that of the third waits for one of them.
+            self.assertIn(end_s(tables), (4 + 9, 4 + 10))
 
     def test_without_probes_an_overdue_miner_gets_no_more(self) -> None:
         faults = {"churn": [{"from": 1.5, "until": 4, "effect": "pause"}]}
