@@ -152,10 +152,9 @@ class SweepFindings {
     const Candidate& chosen = ranking.chosen();
     const std::vector<Candidate>& set_aside = ranking.set_aside;
     const auto failures_of = [&](const Candidate& one) {
-      const std::string text = one.failures.text();
       // The number of runs that reach a target is not that of the failed ones.
-      return say("`{}` {}{}.", one.name, text,
-                 text.starts_with("reached") ? "" : where_it_fails(judged_, ranking, one));
+      return say("`{}` {}{}.", one.name, one.failures.text(),
+                 one.failures.mostly_miss_target() ? "" : where_it_fails(judged_, ranking, one));
     };
     if (chosen.failures.failed > 0) {
       answer("failures", say("Even {}", failures_of(chosen)));

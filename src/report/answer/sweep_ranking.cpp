@@ -287,6 +287,11 @@ void FailedRuns::add(const JudgedSweep::Trial& trial) {
   ++by_outcome[trial.judgement.outcome];
 }
 
+bool FailedRuns::mostly_miss_target() const {
+  const auto usual = std::ranges::max_element(by_outcome, {}, [](const auto& entry) { return entry.second; });
+  return usual != by_outcome.end() && lossy <= usual->second && is_usable_outcome(usual->first);
+}
+
 std::string FailedRuns::text() const {
   const auto usual = std::ranges::max_element(by_outcome, {}, [](const auto& entry) { return entry.second; });
   const std::string all = plural(runs, "run");
@@ -295,7 +300,7 @@ std::string FailedRuns::text() const {
     return fmt::format("did {} useful work{} in {} of {}", shortfall == 1 ? "no" : format_loss(shortfall) + " less",
                        lossy == failed ? "" : " or failed otherwise", format_count(failed), all);
   }
-  if (is_usable_outcome(usual->first))
+  if (mostly_miss_target())
     return fmt::format("reached the target in {} of {}", format_count(runs - failed + lossy), all);
   std::string words{outcome_words(usual->first)};
   if (usual->first == experiment::Outcome::no_updates && has_model) words += " and learned nothing";

@@ -76,6 +76,8 @@ struct FailedRuns {
   void add(const JudgedSweep::Trial& trial);
   /// The mean of all runs.
   [[nodiscard]] double lost_share() const { return runs > 0 ? lost_sum / static_cast<double>(runs) : 0; }
+  /// Whether the usual failure is a usable run that misses the target.
+  [[nodiscard]] bool mostly_miss_target() const;
   /// Such as "diverged in 5 of 5 runs". Requires a failed run.
   [[nodiscard]] std::string text() const;
 };
