@@ -199,9 +199,10 @@ DamagedLines damaged_lines(const Content& content) {
 }
 
 void refuse_other_study(const std::filesystem::path& file, std::string_view stored, std::string_view identity) {
-  const auto [kind, changed] = match_identity(stored, identity);
-  if (kind == IdentityMatch::Kind::same) return;
-  if (kind == IdentityMatch::Kind::other_results)
+  const IdentityMatch match = match_identity(stored, identity);
+  const std::string& changed = match.reason;
+  if (match.kind == IdentityMatch::Kind::same) return;
+  if (match.kind == IdentityMatch::Kind::other_results)
     throw UserError(
         fmt::format("{}: its runs cannot be continued, because {}; name another --out", file.string(), changed));
   throw UserError(
