@@ -64,6 +64,12 @@ TEST(PrivacyWords, CompareOnlyWhatIsAlike) {
   EXPECT_THAT(answer_of(result).text, HasSubstr("nor time. Without protection, the model diverged, so the cost"));
 }
 
+TEST(PrivacyWords, SayThatCostsMayIncludeOutages) {
+  experiment::RunResult result = protected_result();
+  result.summary.outcomes.emplace()[protocol::WorkOutcome::down] = 1;
+  EXPECT_THAT(answer_of(result).text, HasSubstr("50 ms a round, including any outages"));
+}
+
 TEST(PrivacyWords, BlameSecureAggregationForRoundsThatItGaveUp) {
   experiment::RunResult result = protected_result();
   result.summary.rounds_without_update = result.summary.privacy->rounds_given_up = 2;

@@ -56,7 +56,12 @@ std::string costs_text(const experiment::Summary& summary, const experiment::Unp
     const double longer_s = per_round(summary.virtual_time_s, summary.rounds) - before_s;
     if (longer_s > kLeastShare * before_s) costs.push_back(fmt::format("{} a round", format_duration(longer_s)));
   }
-  return costs.empty() ? "neither bytes nor time" : listed_words(costs);
+  if (costs.empty()) return "neither bytes nor time";
+  // Outages follow the clock, so slower rounds meet other ones. The faster run may even end before the first.
+  constexpr double kClearlyLonger = 1.1;
+  const bool has_other_outages = summary.outcomes && (*summary.outcomes)[protocol::WorkOutcome::down] > 0 &&
+                                 summary.virtual_time_s > kClearlyLonger * other.virtual_time_s;
+  return listed_words(costs) + (has_other_outages ? ", including any outages that the shorter run without it escaped" : "");
 }
 
 }  // namespace
