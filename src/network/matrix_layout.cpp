@@ -111,6 +111,10 @@ std::optional<MatrixLayout> layout_of_square(const config::TableReader& table, c
     layout.note = "the columns have no names, so they are taken for the regions of the rows, in the same order";
   } else {
     layout = numbered_layout(rows.size());
+    if (table.sample().front() == layout.destinations)
+      layout.warning =
+          "the first row is taken for values; if it numbers the columns, the matrix is not square, so "
+          "begin each row with the name of its region";
   }
   layout.first_value = first;
   layout.is_evident = true;

@@ -73,6 +73,11 @@ class Matrices(Shapes):
         _, said = self.run_file(lines(map(int, row) for row in rows))
         self.assertIn("the first row and column are taken for names", said)
 
+    def test_a_matrix_that_is_not_square_gets_a_warning(self):
+        for rows in ([PLACES, *RTT[:2]], RTT[:2], [PLACES, *RTT, [30, 180, 90]]):
+            self.assertIn("make it square", self.run_file(lines(rows), "--as=pings")[1])
+        self.assertIn("not square", self.run_file("0,1,2,3\n0,200,120,30\n200,0,300,180\n120,300,0,90\n")[1])
+
     def test_json_may_have_lists_of_lists(self):
         for content in (RTT, {"rtt": [PLACES, *RTT]}):
             self.run_file(content)
@@ -95,6 +100,13 @@ class Servers(Shapes):
         _, said = self.run_file("name,cores,ping,speed\na,4,20,80\nb,2,30,40\n")
         self.assertEqual(self.miners("speed_flops"), [8e10, 4e10])
         self.assertIn("taken for the speed of computing", said)
+
+    def test_numbers_of_processors_stand_in_for_speeds(self):
+        for gpus, speeds in ((2, [8e9, 2e9]), (0, [64e9, 16e9])):
+            _, said = self.run_file(f"sn,cpu_milli,gpu,model\na,64000,8,x\nb,16000,{gpus},y\n")
+            self.assertEqual(self.miners("speed_flops"), speeds)
+            self.assertEqual(self.miners("name", str), ["a", "b"])
+            self.assertIn("as if all processors were alike", said)
 
     def test_units_in_cells_tell_the_quantity(self):
         for header in ("name,latency,speed\n", "name,delay,network\n", ""):
@@ -147,6 +159,13 @@ class Stakes(Shapes):
         ):
             self.assert_stakes(content)
 
+    def test_amounts_may_have_one_denomination(self):
+        rows = lines((address, f"{stake}uatom") for address, stake in STAKES.items())
+        for header in ("", "address,stake\n", "address,amount\n"):
+            self.assert_stakes(header + rows)
+        Path("mixed.csv").write_text("name,stake\na,5uatom\nb,7uosmo\n")
+        self.command("inspect", "mixed.csv", "--as=nodes", status=2)
+
     def test_short_names_with_amounts(self):
         for content in ("alder,500\nbirch,300\n", {"alder": 500, "birch": 300}):
             self.assertIn("It is a guess that", self.run_file(content)[1])
@@ -169,6 +188,13 @@ class Stakes(Shapes):
             self.assert_stakes({"app_state": rest | state})
 
 
+class Tasks(Shapes):
+    def test_states_beside_times_of_execution_make_a_log(self):
+        rows = "a,SUCCEED,30,1\nb,SUCCEED,20,2\na,FAILED,5,1\nb,PENDING,0,2\na,PROCESSING,9,1\n"
+        self.run_file(f"kind,request_status,exec_time_seconds,images\n{rows}")
+        self.assertEqual(sorted(self.miners("compute_s")), [5, 20, 30])
+
+
 class Traces(Shapes):
     def digest_with(self, text):
         Path("trace.csv").write_text(text)
@@ -188,12 +214,27 @@ class Traces(Shapes):
             "node,start,end\n1,2,9\n1,3,4\n1,11,11\n",
             "node,fault_start_ms,fault_end_ms,cause\n1,2000,9000,crash\n",
             "node,outage_start,duration_ms\n1,2,7000\n",
+            "node,time,is_up\n1,0,1\n1,2,0\n1,9,1\n",
+            "time,offline,host\n2,1,1\n9,0,1\n",
             "node,joined_at,left_at\n1,0,2\n1,9,\n",
             "node,start_time,end_time,state\n1,0,2,up\n1,2,9,down\n1,9,99,up\n",
         ):
             with self.subTest(text):
                 self.assertEqual(self.digest_with(text), expected)
                 self.assertIn("taken for a trace", self.inspect("trace.csv")[1])
+
+    def test_the_meaning_of_codes_is_never_guessed(self):
+        Path("a.csv").write_text("time,machine_id,event_type\n0,7,0\n5,7,1\n")
+        self.assertIn('call the column "up" if 1 means up', self.command("inspect", "a.csv", status=2).stderr)
+
+    def test_patients_with_a_coded_status_are_no_trace(self):
+        _, said = self.run_file(lines([("id", "time", "status"), *((i // 2, i % 7, i % 2) for i in range(60))]))
+        self.assertIn("taken for data", said)
+
+    def test_ids_that_never_repeat_get_a_warning(self):
+        for last, warns in (("b", True), ("a", False)):
+            _, said = self.run_file(f"id,start,end\na,2,4\n{last},6,9\n")
+            self.assertEqual('each "id" is taken for another miner' in said, warns)
 
     def test_many_faults_shorter_than_one_unit_count_in_days(self):
         rows = [(day % 3, day, day + 0.25) for day in range(1, 30)]

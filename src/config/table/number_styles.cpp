@@ -40,7 +40,8 @@ struct NumberEvidence {
     commas += number.with_point ? 0 : 1;
     if (number.is_ambiguous()) (text.find('.') != std::string::npos ? has_doubtful_point : has_doubtful_comma) = true;
     // "30ms" has a unit, but "30s" may be a decade, and "3d" a code.
-    if (number.is_unit_apart || (number.unit.size() > 1 && is_measurement(text))) add_unit(number.unit);
+    if (number.is_unit_apart || is_coin(text) || (number.unit.size() > 1 && is_measurement(text)))
+      add_unit(number.unit);
   }
 
   // A number that a workbook stores says nothing about the decimal mark of texts.

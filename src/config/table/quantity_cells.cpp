@@ -99,6 +99,18 @@ bool is_address(std::string_view text) {
   return digits > 0 && letters > 0 && digits + letters == std::ssize(text);
 }
 
+bool is_coin(std::string_view text) {
+  constexpr std::array<std::string_view, 7> kCoins{"stake", "wei", "gwei", "lamports", "lovelace", "rao", "inj"};
+  constexpr std::string_view kSmallParts = "una";  // micro, nano and atto
+  const std::size_t end = text.find_first_not_of("0123456789.");
+  if (end == 0 || end == std::string_view::npos) return false;
+  const std::string_view unit = text.substr(end);
+  if (!std::ranges::all_of(unit, [](char byte) { return byte >= 'a' && byte <= 'z'; })) return false;
+  const bool is_hexadecimal = unit.find_first_not_of("abcdef") == std::string_view::npos;
+  return std::ranges::count(kCoins, unit) > 0 ||
+         (unit.size() > 3 && kSmallParts.find(unit.front()) != std::string_view::npos && !is_hexadecimal);
+}
+
 bool is_measurement(std::string_view text) {
   const WrittenNumber number = read_written_number(text);
   return number.exists() && !number.unit.empty() &&

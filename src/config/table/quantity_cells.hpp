@@ -19,6 +19,8 @@ namespace stakemine::config {
 [[nodiscard]] bool is_gap(std::string_view text);
 /// Whether the text is as long and as mixed as an address or a public key of a chain.
 [[nodiscard]] bool is_address(std::string_view text);
+/// Whether the text is an amount with its denomination, as chains print it: "5000uatom" or "32gwei".
+[[nodiscard]] bool is_coin(std::string_view text);
 /// Whether the text is a number with a unit of time, bandwidth or speed, such as "30ms".
 [[nodiscard]] bool is_measurement(std::string_view text);
 /// The number of a text that has only this, or that is a measurement. The unit is dropped.

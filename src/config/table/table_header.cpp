@@ -77,7 +77,7 @@ bool continues_below(std::span<const HeadRecord> records, std::size_t row) {
   const std::vector<std::string>&cells = records[row].cells, &next = records[row + 1].cells;
   bool continues = false;
   for (std::size_t column = 0; column < std::min(cells.size(), next.size()); ++column)
-    for (const auto is_of_kind : {is_measurement, is_address}) {
+    for (const auto is_of_kind : {is_measurement, is_address, is_coin}) {
       if (!is_of_kind(next[column]) || !is_word(cells[column])) continue;
       if (!is_of_kind(cells[column])) return false;
       continues = true;

@@ -45,6 +45,7 @@ class TaskRows {
         job_(column_with_key(table, {"jobid", "jobidraw"})),
         state_(column_for(table.header(), ColumnRole::task_state)),
         exit_code_(column_with_key(table, {"exitval", "exitcode", "exit"})) {
+    if (!state_) state_ = task_state_column(table);
     // In a table of only steps, these are the tasks.
     if (job_ && std::ranges::all_of(table.sample(), [&](const auto& row) { return is_job_step(row[*job_]); }))
       job_.reset();
@@ -89,7 +90,8 @@ class TaskRows {
     const std::string_view time = table_.text(column_);
     if (job_ && is_job_step(table_.text(*job_))) return &steps_;
     const bool took_no_time = time.find_first_of("123456789") == std::string_view::npos;
-    if (is_in_state({"pending", "running", "suspended", "queued"}) || (took_no_time && is_in_state({"cancel"})))
+    if (is_in_state({"pending", "running", "processing", "suspended", "queued"}) ||
+        (took_no_time && is_in_state({"cancel"})))
       return &unfinished_;
     // The reader of the column knows the empty lines of a single column, and totals.
     const bool is_known = time.empty() && (table_.header().size() == 1 || table_.is_named_total());
@@ -113,6 +115,20 @@ std::size_t likely_task_time_column(const TableReader& table) {
 }
 
 }  // namespace
+
+std::optional<std::size_t> task_state_column(const TableReader& table) {
+  constexpr std::array<std::string_view, 6> kEnds{"succe", "complete", "finished", "done", "terminated", "fail"};
+  for (std::size_t column = 0; column < table.header().size(); ++column) {
+    const std::string name = name_key(table.header()[column]);
+    if (!name.ends_with("status") && !name.ends_with("state")) continue;
+    const auto has_ended = [&](const std::vector<std::string>& row) {
+      const std::string key = name_key(row[column]);
+      return std::ranges::any_of(kEnds, [&](std::string_view word) { return key.starts_with(word); });
+    };
+    if (2 * std::ranges::count_if(table.sample(), has_ended) > std::ssize(table.sample())) return column;
+  }
+  return std::nullopt;
+}
 
 std::vector<std::size_t> task_time_columns(const TableReader& table) {
   constexpr double kLeastDate_s = 5e8;  // Seconds since 1970 are no durations.

@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -129,6 +130,30 @@ bool has_coded_states(const config::TableReader& table) {
   return column && std::ranges::all_of(table.sample(), is_code);
 }
 
+std::set<std::string_view> sampled_texts(const config::TableReader& table, std::size_t column) {
+  std::set<std::string_view> texts;
+  for (const auto& row : table.sample()) texts.insert(row[column]);
+  return texts;
+}
+
+// Events that are 0 or 1. Tables of patients have such a "status" beside a "time" too, but one row for each name.
+std::optional<TraceColumns> columns_of_coded_events(const config::TableReader& table) {
+  std::optional<std::size_t> event = config::column_for(table.header(), ColumnRole::event);
+  for (std::size_t column = 0; column < table.header().size(); ++column)
+    if (event_of_code_one(table.header()[column])) event = column;
+  if (!event || sampled_texts(table, *event) != std::set<std::string_view>{"0", "1"}) return std::nullopt;
+  const std::optional<TraceColumns> columns = columns_of_events(table, *event);
+  // Beside "up", "down" is the other end of a period.
+  if (!columns || event_of_code_one(table.header()[columns->time])) return std::nullopt;
+  return sampled_texts(table, columns->miner).size() < table.sample().size() ? columns : std::nullopt;
+}
+
+// Whether an "id" never repeats, so that it may name the outages instead of the machines.
+bool may_name_rows(const config::TableReader& table, std::size_t column) {
+  return config::name_key(table.header()[column]) == "id" && table.sample().size() > 1 &&
+         sampled_texts(table, column).size() == table.sample().size();
+}
+
 // Columns such as "fault_start" and "fault_end", "start" and "duration", or "joined_at" and "left_at".
 std::optional<TraceColumns> columns_of_periods(const config::TableReader& table, std::size_t miner) {
   std::optional<std::size_t> down = config::column_for(table.header(), ColumnRole::down_from), up, length;
@@ -231,7 +256,7 @@ class EventCells {
   [[nodiscard]] TraceWord of(const config::TableReader& table) {
     const std::string_view text = table.text(column_);
     if (const auto known = known_.find(text); known != known_.end()) return known->second;
-    std::optional<TraceWord> word = event_in_cell(text);
+    std::optional<TraceWord> word = text == "0" || text == "1" ? of_code(table) : event_in_cell(text);
     if (!word)
       throw table.error(
           column_,
@@ -250,6 +275,13 @@ class EventCells {
   }
 
  private:
+  // Published traces disagree about the meaning of 1, so it is never guessed.
+  [[nodiscard]] TraceWord of_code(const config::TableReader& table) const {
+    if (const std::optional<TraceWord> one = event_of_code_one(table.header()[column_]))
+      return {.is_up = one->is_up == (table.text(column_) == "1")};
+    throw table.error(column_, R"(0 and 1 may mean either event; call the column "up" if 1 means up, or else "down")");
+  }
+
   std::size_t column_;
   bool start_is_up_;
   std::map<std::string, TraceWord, std::less<>> known_;
@@ -399,6 +431,7 @@ std::optional<TraceColumns> find_trace_columns(const config::TableReader& table)
   const auto miner = column(ColumnRole::miner), from = column(ColumnRole::down_from), until = column(ColumnRole::up_at);
   if (miner && from && until) return TraceColumns{.miner = *miner, .time = *from, .up_at = *until};
   const std::optional<std::size_t> event = column_of_events(table);
+  if (const auto coded = event ? std::nullopt : columns_of_coded_events(table)) return coded;
   const std::optional<TraceColumns> periods = miner ? columns_of_periods(table, *miner) : std::nullopt;
   if (!event) return periods;
   // Beside periods, "crash" is a cause and "resolved" a status. Only both kinds together are states.
@@ -426,6 +459,9 @@ Trace read_trace(const TraceOutages::Options& options) {
   config::TableReader table{
       options.path.path, {.text = {.format = options.format.value_or(config::TableFormat{}), .column = "down_from"}}};
   const TraceColumns columns = trace_columns(table);
+  if (may_name_rows(table, columns.miner))
+    warn_of_input(table.path(), R"(each "id" is taken for another miner; if the ids name the rows, call the column )"
+                                R"(of the machines "miner", or add one)");
   Trace trace;
   const std::vector<TraceRow> rows = read_trace_rows(table, columns, options, trace);
   trace.begins_empty = true;

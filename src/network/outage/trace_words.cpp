@@ -77,6 +77,15 @@ std::optional<TraceWord> event_in_name(std::string_view name) {
   return event_of_words(words_beside_time(name));
 }
 
+std::optional<TraceWord> event_of_code_one(std::string_view name) {
+  std::vector<std::string> words = keys_of_words(name);
+  std::erase_if(words, [](const std::string& word) { return word == "is" || is_listed_word(kMachineWords, word); });
+  if (words.size() != 1) return std::nullopt;
+  if (is_listed_word(" up online available alive reachable connected ", words[0])) return TraceWord{.is_up = true};
+  if (is_listed_word(" down offline unavailable unreachable ", words[0])) return TraceWord{.is_up = false};
+  return std::nullopt;
+}
+
 bool speaks_of_faults(std::string_view name) {
   return std::ranges::any_of(keys_of_words(name), [](const auto& word) { return is_listed_word(kFaultWords, word); });
 }

@@ -22,6 +22,8 @@ struct TraceWord {
 [[nodiscard]] std::optional<TraceWord> event_in_cell(std::string_view text);
 /// The event whose times a column such as "fault_start_ms" or "joined_at" has.
 [[nodiscard]] std::optional<TraceWord> event_in_name(std::string_view name);
+/// The event for which 1 stands in a column such as "is_up" or "offline"; nothing if the name does not tell.
+[[nodiscard]] std::optional<TraceWord> event_of_code_one(std::string_view name);
 /// Whether a name has a word such as "fault" or "outage".
 [[nodiscard]] bool speaks_of_faults(std::string_view name);
 /// Whether a name such as "duration_s" or "downtime" is that of the lengths of outages.

@@ -56,6 +56,11 @@ bool looks_like_trace(const config::TableReader& table) {
   if (!columns->event) return looks_like_periods(table, *columns);
   const auto has = [&](config::ColumnRole role) { return config::column_for(table.header(), role).has_value(); };
   const bool has_names = has(config::ColumnRole::event_time) && has(config::ColumnRole::miner);
+  // Many tables to learn from have a label of 0 or 1.
+  if (const std::string& first = table.sample()[0][*columns->event]; first == "0" || first == "1") {
+    const std::string miner = config::name_key(table.header()[columns->miner]);
+    return has_names && miner != "id" && miner != "name" && table.header().size() == 3;
+  }
   if (has_names && config::name_key(table.header()[*columns->event]).starts_with("event")) return true;
   // A wide table with one row for each name lists patients or machines with their status.
   constexpr std::size_t kFewColumns = 4;
@@ -75,6 +80,10 @@ bool looks_like_tasks(const config::TableReader& table) {
   const std::vector<std::string>& header = table.header();
   const std::vector<std::size_t> times = config::task_time_columns(table);
   if (times.empty() || !config::column_for(header, task_time) || config::column_for(header, label)) return false;
+  const std::string time = config::name_key(header[times.front()]);
+  if ((time.starts_with("exec") || time.starts_with("run") || time.starts_with("wall")) &&
+      config::task_state_column(table))
+    return true;
   const std::optional<std::size_t> of_task = config::column_for(header, task);
   if (of_task) return config::name_key(header[*of_task]) != "job" || header.size() <= 4;  // It may be a profession.
   return header.size() == 1 || (header.size() == 2 && config::column_for(header, name));

@@ -46,6 +46,7 @@ class NodeColumns {
     judge_bare_speed();
     find_stake();
     find_name();
+    if (!stake && quantities.empty()) find_processors();
     if (!stake && quantities.empty() && table.header().size() <= kMostGuessedColumns) guess_stake();
   }
 
@@ -54,6 +55,9 @@ class NodeColumns {
     constexpr std::size_t kFewColumns = 3, kSomeColumns = 8;
     const std::size_t columns = table_.header().size();
     if (config::column_for(table_.header(), ColumnRole::label)) return false;
+    if (processors)
+      return name && columns <= kSomeColumns && has_distinct_texts(*name) &&
+             has_word_of(table_.header()[*name], {"host", "hostname", "node", "nodename", "machine", "server", "sn"});
     if (is_stake_guessed) return name && columns <= (has_addresses_ ? kSomeColumns : 2) && is_stake_plausible_;
     if (lacks_header() && name && !sure_.empty() && columns <= sure_.size() + 2) return true;
     if (has_sure_stake_) return name || columns <= kFewColumns;
@@ -70,6 +74,7 @@ class NodeColumns {
   std::optional<std::size_t> name, stake;
   std::map<ColumnRole, std::size_t> quantities;
   std::optional<std::size_t> bare_speed;  // It has no unit, so it may be that of a link or of a processor.
+  std::optional<std::size_t> processors;  // Their number stands in for a speed.
   bool is_stake_guessed = false;
 
  private:
@@ -142,6 +147,24 @@ class NodeColumns {
       return;
     quantities.erase(speed);
     quantities[ColumnRole::bandwidth] = column;
+  }
+
+  // An inventory of a cluster counts processors. GPUs count only if all machines have some.
+  void find_processors() {
+    const std::vector<std::string>& header = table_.header();
+    for (const std::string_view key : {"gpus", "gpu", "numgpus", "gpucount", "cores", "cpucores", "cpus", "vcpus",
+                                       "vcpu", "cpu", "numcpus", "cpucount", "cpumilli"}) {
+      const auto column = static_cast<std::size_t>(std::ranges::find(header, key, config::name_key) - header.begin());
+      const auto has_some = [&](const auto& row) {
+        double count = 0;
+        return config::parse_number(row[column], count) && count >= 1;
+      };
+      if (column == header.size() || !std::ranges::all_of(table_.sample(), has_some)) continue;
+      processors = column;
+      quantities[ColumnRole::speed] = column;
+      if (!name && has_distinct_texts(0)) name = 0;
+      return;
+    }
   }
 
   // No column is called stake, so the largest amount is taken, or else the only column of numbers.
@@ -242,6 +265,11 @@ class MinerProposal {
               ? R"(the link; if it is that of computing, change the key to "speed" and the unit to one like "Gflop/s")"
               : R"(computing; if it is that of the link, change the key to "bandwidth" and the unit to one like "Mbit/s")");
     }
+    if (columns.processors)
+      made_.description += fmt::format(
+          "Warning: speeds follow \"{}\", as if all processors were alike; \"unit\" and "
+          "\"divide_by\" set the speed of one.\n",
+          name_of(*columns.processors));
     if (!columns.stake) return;
     if (columns.is_stake_guessed)
       made_.description += fmt::format("It is a guess that \"{}\" has stakes.\n", name_of(*columns.stake));
@@ -294,6 +322,7 @@ class MinerProposal {
       const bool is_of_shadow =
           format_.list == "nodes" && options.column.starts_with("bandwidth") && quantity.role != ColumnRole::bandwidth;
       options.unit = is_of_shadow ? "KiB/s" : guessed_unit(config::median_of(cells.sample()), dimension);
+      if (config::name_key(options.column) == "cpumilli") options.unit = "Mflop/s";
       remark = is_of_shadow ? "; the unit is that of Shadow" : "; the unit is a guess";
     }
     const bool is_latency = quantity.role == ColumnRole::latency;

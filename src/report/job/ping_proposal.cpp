@@ -162,6 +162,13 @@ std::vector<MeasuredValues> values_of_pairs(const config::TableReader& table, co
     throw UserError(fmt::format(
         R"({}: has no column of latencies or bandwidths; call one "rtt_ms" or "bandwidth_mbps")", table.path()));
   remarks = unused_columns(table, used);
+  const auto has_numbers = [&](std::size_t column) {
+    return !config::QuantityCells{table, column, config::Dimension::duration}.sample().empty();
+  };
+  if (!config::end_columns(table.header()) && has_numbers(0) && has_numbers(1))
+    remarks +=
+        "Warning: the numbers in the first two columns are taken for names of regions; if the file is a matrix, "
+        "make it square, or name its rows and columns.\n";
   return all;
 }
 
