@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <utility>
 
 #include <fmt/core.h>
 
@@ -23,6 +24,8 @@ struct AttackedRun {
   std::string name;
   std::size_t index = 0;    // among the baselines
   bool withstands = false;  // whether it may be recommended
+
+  [[nodiscard]] bool drops_defence() const { return name == "mean" && !baseline->changes.empty(); }
 
   [[nodiscard]] Clause measure() const {
     if (!judgement.value) return say("a run that {}", outcome_words(judgement.outcome));
@@ -113,12 +116,26 @@ class RuleRanking {
 
   [[nodiscard]] std::vector<Advice> advice() const {
     std::vector<Advice> all;
-    for (const AttackedRun& run : ranked_)
-      if (!run.baseline->changes.empty() && beats(run, own_) && is_recommended(run)) all.push_back(advise(run));
+    for (const AttackedRun& run : ranked_) {
+      if (run.baseline->changes.empty() || !is_recommended(run) || is_needless_risk(run)) continue;
+      if (beats(is_needless_risk(best()) ? best() : run, own_)) all.push_back(advise(run));
+    }
     return all;
   }
 
+  [[nodiscard]] Clause risk_of_mean() const {
+    const auto mean = std::ranges::find_if(ranked_, &AttackedRun::drops_defence);
+    if (mean == ranked_.end() || !is_recommended(*mean) || is_recommended(own_)) return {};
+    return "But `mean` has no defence, so it can fail under another seed or a stronger attack.";
+  }
+
  private:
+  // A tie in one run is no reason to give up all defence.
+  [[nodiscard]] bool is_needless_risk(const AttackedRun& run) const {
+    const auto defends = [&](const AttackedRun& other) { return !other.drops_defence() && is_recommended(other); };
+    return run.drops_defence() && std::ranges::any_of(ranked_, defends);
+  }
+
   [[nodiscard]] bool beats(const AttackedRun& a, const AttackedRun& b) const {
     if (!a.withstands || !b.withstands) return a.withstands;
     if (!by_success_) return is_clearly_better(a.judgement, b.judgement);
@@ -129,6 +146,7 @@ class RuleRanking {
     std::vector<Option> all;
     for (const AttackedRun& run : ranked_)
       all.push_back({.name = run.name, .value = value_of(run), .is_clearly_worse = !is_recommended(run)});
+    if (is_needless_risk(best()) && !all[1].is_clearly_worse && all.back().is_clearly_worse) std::swap(all[0], all[1]);
     return all;
   }
 
@@ -229,6 +247,7 @@ RuleComparison compare_rules(const experiment::Summary& summary) {
     if (run.baseline->byzantine_share > 0.0 && ranking.is_recommended(run) && run.name == run.baseline->aggregation)
       sentences.emplace_back(fmt::format("For this result, `{}` needs \"byzantine_share\": {:.3g}.", run.name,
                                          *run.baseline->byzantine_share));
+  sentences.push_back(ranking.risk_of_mean());
   sentences.push_back(unharmed);
   if (summary.attack->weight_share >= 0.5)
     sentences.emplace_back("Attackers have half of the weight or more, so no rule is safe.");

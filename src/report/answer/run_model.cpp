@@ -114,6 +114,24 @@ Clause wrong_risks(const JudgedRun& run, const learning::ClassifierScores& score
              predicted > observed ? "high" : "low", run.at("scores/predicted_rate"), run.at("scores/observed_rate"));
 }
 
+// Rows of the rarer class have the longer gradients, so clipping moves the risks towards the other class.
+Clause remedy_for_risks(const experiment::Summary& summary, const learning::ClassifierScores& scores) {
+  if (!summary.privacy || summary.privacy->unit != "record") return {};
+  if ((scores.predicted_rate < scores.observed_rate) != (scores.observed_rate < 0.5)) return {};
+  return "Clipping can shift the risks in this way; try a larger `/privacy/clip`.";
+}
+
+// A rule and its share may suffice only because the attackers have drawn few rows.
+Clause low_weight_of_attackers(const JudgedRun& run) {
+  constexpr double kNotablyLess = 0.9;
+  const auto& attack = run.summary.attack;
+  if (!attack || attack->weight_share <= 0 || attack->weight_share >= kNotablyLess * attack->stake_share) return {};
+  return say(
+      "Attackers have {} of the stake, but only {} of the weight in this run. If another seed gives them more, "
+      "these rules can fail; compare them with `stakemine sweep`.",
+      run.at("attack/stake_share"), run.at("attack/weight_share"));
+}
+
 // A model can order rows well although its accuracy is that of a guess.
 Clause poor_threshold(const JudgedRun& run, const learning::ClassifierScores& scores, const learning::TestRows& rows) {
   if (scores.threshold || scores.positive.empty() || !scores.figures.auc || !run.summary.test_accuracy) return {};
@@ -150,6 +168,7 @@ void find_model(const JudgedRun& run, Findings& findings) {
   if (rules.sentences.empty()) find_own_quality(run, findings);
   if (!rules.advice.empty())
     findings.add("rules", basis, say("To follow this advice, add `{}`.", set_arguments(rules.advice.front().set)));
+  if (!rules.advice.empty()) findings.add("rules", basis, low_weight_of_attackers(run));
   findings.add("rules", basis, rules.basis);
   findings.add(run.summary.test_accuracy ? "accuracy" : "model", detail, model_line(run));
   findings.add("target", line, target_line(run));
@@ -167,7 +186,9 @@ void find_predictions(const JudgedRun& run, Findings& findings) {
   if (!run.judgement.is_usable()) return;
   findings.add("threshold", answer, chosen_threshold(run, scores));
   if (!summary.test_rows || summary.test_rows->count == 0) return;
-  findings.add("risks", warning, wrong_risks(run, scores, *summary.test_rows));
+  const Clause risks = wrong_risks(run, scores, *summary.test_rows);
+  findings.add("risks", warning, risks);
+  if (!risks.empty()) findings.add("risks", warning, remedy_for_risks(summary, scores));
   findings.add("threshold", warning, poor_threshold(run, scores, *summary.test_rows));
 }
 

@@ -6,6 +6,8 @@
 #include "report/text/judgement_words.hpp"
 #include "report/text/privacy_words.hpp"
 
+#include <cmath>
+
 #include <fmt/core.h>
 
 namespace stakemine::report {
@@ -61,6 +63,13 @@ std::string clip_advice(const experiment::Summary& summary) {
   return "The training loss fell, but clipping may have made the steps too short; try a larger `/privacy/clip`.";
 }
 
+Clause weaker_guarantee_of_groups(const experiment::Summary& summary) {
+  const auto& rows = summary.test_rows;
+  if (summary.privacy->unit != "record" || !std::isfinite(summary.privacy->epsilon)) return {};
+  if (!rows || !rows->groups || *rows->groups >= static_cast<double>(rows->count)) return {};
+  return "A record is one row: k rows of one `group_column` value have up to k times this epsilon, and a larger delta.";
+}
+
 }  // namespace
 
 void find_privacy(const JudgedRun& run, Findings& findings) {
@@ -73,6 +82,7 @@ void find_privacy(const JudgedRun& run, Findings& findings) {
   std::vector<Clause> shown = costs_of_protection(run);
   shown.insert(shown.end(), {epsilon(format_significant(privacy.epsilon)), given_up.front()});
   findings.add("privacy", answer, citing(protection_sentence(summary), shown));
+  findings.add("privacy", warning, weaker_guarantee_of_groups(summary));
   findings.add("privacy", answer, unequal_comparison(run));
   findings.add("privacy", basis, clip_advice(summary));
   findings.add("privacy", basis, citing(drop_outs_sentence(summary), given_up));
