@@ -6,6 +6,7 @@
 #include "stakemine/network/regions.hpp"
 #include "stakemine/network/star.hpp"
 
+#include "experiment/config/leaders.hpp"
 #include "network/whole_graph.hpp"
 
 #include <algorithm>
@@ -80,6 +81,7 @@ const network::HubConfig* hub_among(const ExperimentConfig& config) {
 }
 
 std::string assumed_hub(const ExperimentConfig& config) {
+  if (leaders_use_own_links(config)) return "the bandwidth of the validator that leads";
   const auto* const hub = hub_among<network::Star, network::Regions, network::Graph, network::FullMesh>(config);
   const double usual_bps = network::HubConfig{}.bandwidth_bps;
   if (hub == nullptr || hub->bandwidth_bps != usual_bps || hub->upload_bps || hub->download_bps) return {};
