@@ -30,6 +30,8 @@ struct SweepReport;
 [[nodiscard]] Findings findings_of(const StressReport& report);
 [[nodiscard]] Findings findings_of(const game::Report& report);
 
+/// Such as "up to 25.0 % of the shards lost", if the seeds differ; empty if the loss is negligible.
+[[nodiscard]] std::string largest_loss_of(const study::PlanAttempt& attempt);
 /// The implied condition that a value misses, as a predicate; empty if there is none, or if its lost shards show it.
 [[nodiscard]] std::string implied_miss_of(const study::PlanAttempt& attempt);
 

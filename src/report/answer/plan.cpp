@@ -43,7 +43,8 @@ std::string loss_of_attempt(const PlanReport& report, const PlanAttempt& attempt
   const std::vector<config::Condition>& further = report.plan.further_conditions;
   const bool is_shown = report.condition.figure == "lost_share" ||
                         std::ranges::count(further, "lost_share", &config::Condition::figure) > 0;
-  return is_shown ? "" : loss_beside(attempt.lost_share());
+  const std::string loss = largest_loss_of(attempt);
+  return is_shown || loss.empty() ? "" : fmt::format(" ({})", loss);
 }
 
 // " with `lost_share` 4 %", for the further conditions.
@@ -145,6 +146,12 @@ Clause outcome_of_plan(const PlanReport& report) {
 }
 
 }  // namespace
+
+std::string largest_loss_of(const PlanAttempt& attempt) {
+  const std::string largest = loss_words(attempt.lost_share());
+  const auto loses_less = [&](const study::PlanRun& run) { return loss_words(run.lost_share) != largest; };
+  return std::ranges::any_of(attempt.runs, loses_less) ? "up to " + largest : largest;
+}
 
 std::string implied_miss_of(const PlanAttempt& attempt) {
   if (attempt.misses_stop) return "misses `stop_when`";

@@ -30,7 +30,7 @@ void write_plan_attempt(config::JsonWriter& json, const PlanReport& report, cons
   members.flag("meets", attempt.meets);
   members.text("implied", implied_miss_of(attempt));
   members.text("failure", attempt.failure());
-  members.text("loss", loss_words(attempt.lost_share()));
+  members.text("loss", largest_loss_of(attempt));
   std::vector<std::size_t> missed;  // among the further conditions
   for (std::size_t i = 0; i < attempt.further_means.size(); ++i)
     if (!report.plan.further_conditions[i].holds(attempt.further_means[i].value_or(NAN))) missed.push_back(i);
