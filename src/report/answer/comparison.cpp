@@ -7,12 +7,15 @@
 
 #include "report/answer/choice.hpp"
 #include "report/answer/compared_work.hpp"
+#include "report/answer/run_topics.hpp"
 #include "report/answer/sweep_ranking.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
 #include <functional>
 #include <numeric>
+#include <optional>
+#include <string_view>
 #include <utility>
 
 #include <fmt/core.h>
@@ -172,6 +175,44 @@ std::string by_time(const std::vector<StoredRun>& runs, const std::vector<Judgem
                      unequal_rounds(runs[fastest], runs[slowest]), set_aside);
 }
 
+// Names the runs with the least and the most of a share; empty if a run lacks it, or if all are within one point.
+template <class ShareOf>
+std::string range_of_pay(const std::vector<StoredRun>& runs, const std::vector<std::string>& names,
+                         std::string_view subject, const ShareOf& share_of) {
+  constexpr double kOnePoint = 0.01;
+  std::vector<std::pair<double, std::size_t>> shares;
+  for (const StoredRun& run : runs) {
+    const std::optional<double> share = share_of(run.result.summary);
+    if (!share) return {};
+    shares.emplace_back(*share, shares.size());
+  }
+  const auto [least, most] = std::ranges::minmax(shares);
+  if (most.first - least.first < kOnePoint) return {};
+  return fmt::format("{} is {} for `{}`, and {} for `{}`.", subject, format_percent(least.first), names[least.second],
+                     format_percent(most.first), names[most.second]);
+}
+
+// The first figure of pay in which the runs differ, if they are about pay.
+std::string by_pay(const std::vector<StoredRun>& runs, const std::vector<std::string>& names) {
+  using experiment::Summary;
+  const auto is_about_pay = [](const StoredRun& run) { return JudgedRun{run.result}.is_about_pay(); };
+  const auto is_rule_of_pay = [](const ConfigDifference& one) { return one.pointer.starts_with("/incentives"); };
+  if (std::ranges::none_of(runs, is_about_pay) && std::ranges::none_of(effective_differences(runs), is_rule_of_pay))
+    return {};
+  const auto dishonest = [](const Summary& one) { return one.attack ? one.attack->reward_share : 0; };
+  const auto honest = [](const Summary& one) {
+    return one.consensus && one.consensus->epochs > 0 ? std::optional{one.consensus->honest_share} : std::nullopt;
+  };
+  const auto validators = [](const Summary& one) { return one.consensus ? one.consensus->validators_share : 0; };
+  const auto gini = [](const Summary& one) { return one.rewards.gini; };
+  for (const std::string& text : {range_of_pay(runs, names, "Dishonest miners' share of the miners' pay", dishonest),
+                                  range_of_pay(runs, names, "Honest members' share of all pay", honest),
+                                  range_of_pay(runs, names, "Validators' share of all pay", validators),
+                                  range_of_pay(runs, names, "The Gini coefficient of the miners' pay", gini)})
+    if (!text.empty()) return text;
+  return {};
+}
+
 // Runs of different tasks have only their time in common.
 std::vector<Judgement> common_judgements(const std::vector<StoredRun>& runs) {
   std::vector<Judgement> judgements;
@@ -225,7 +266,7 @@ Answer answer_of(const std::vector<StoredRun>& runs, const std::vector<std::stri
   const auto has_own_measure = [&](const StoredRun& run) {
     return experiment::judge(run.result.summary).measure == judgements.front().measure;
   };
-  const char* const only_time =
+  const std::string only_time =
       std::ranges::all_of(runs, has_own_measure) ? "" : "Only the time is compared: the runs have no common measure.";
   if (differences.size() == 1 && differences.front().pointer == "/seed")
     return fit_headline({failed, mean_over_seeds(judgements), only_time},
@@ -235,7 +276,8 @@ Answer answer_of(const std::vector<StoredRun>& runs, const std::vector<std::stri
                              : fmt::format("The configs differ in {} fields, so this does not tell which one matters.",
                                            differences.size());
   if (judgements.front().measure == experiment::Measure::time)
-    return fit_headline({failed, by_time(runs, judgements, names), only_time, several}, "");
+    return fit_headline({failed, only_time.empty() ? by_pay(runs, names) : "", by_time(runs, judgements, names),
+                         only_time, several}, "");
   return fit_headline({failed, by_quality(judgements, names, differing_circumstance(differences)), several},
                       judgements.front().interval ? "One run of each. ± is the 95 % interval that follows from the "
                                                     "number of test rows; another seed may differ by more."

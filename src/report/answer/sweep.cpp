@@ -30,7 +30,10 @@ class SweepFindings {
       : report_(report), judged_(report), sweep_(judged_.sweep()), seeds_(judged_.repetitions()) {}
 
   Findings find() && {
-    if (const auto ranking = rank_choices(judged_)) {
+    const Clause unfit = unfit_metric_sentence(report_, judged_);
+    if (!unfit.empty()) {
+      answer("measure", unfit);
+    } else if (const auto ranking = rank_choices(judged_)) {
       find_choice(*ranking);
     } else {
       find_range();
@@ -44,7 +47,7 @@ class SweepFindings {
     if (std::ranges::any_of(report_.result.records, study::has_untimed_messages, &study::TrialRecord::values))
       findings_.add("coordinator", FindingRank::warning, experiment::kUntimedMessages);
     find_basis();
-    find_sweep_cards(report_, judged_, findings_);
+    if (unfit.empty()) find_sweep_cards(report_, judged_, findings_);
     return std::move(findings_);
   }
 

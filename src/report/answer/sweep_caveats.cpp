@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/sweep_caveats.hpp"
 
+#include "stakemine/config/json.hpp"
 #include "stakemine/experiment/population.hpp"
 #include "stakemine/report/wording.hpp"
 
@@ -11,6 +12,7 @@
 #include <cctype>
 #include <cmath>
 #include <set>
+#include <string_view>
 
 namespace stakemine::report {
 namespace {
@@ -100,8 +102,24 @@ std::string failing_values(const config::Axis& axis, const std::set<std::size_t>
   return points.size() <= kMostNamed ? ", all with " + list_clauses(settings, "or").text : "";
 }
 
+// Whether some values of an axis choose this model, and others do not.
+bool varies_use_of_model(const study::Sweep& sweep, std::string_view model) {
+  const auto names_model = [&](const config::Override& change) {
+    return change.path.front() == "task" &&
+           config::to_json(change.value).find('"' + std::string{model} + '"') != std::string::npos;
+  };
+  const auto uses_model = [&](const config::AxisPoint& point) {
+    return std::ranges::any_of(point.changes, names_model);
+  };
+  return std::ranges::any_of(sweep.axes(), [&](const config::Axis& axis) {
+    return std::ranges::any_of(axis.points, uses_model) && !std::ranges::all_of(axis.points, uses_model);
+  });
+}
+
+}  // namespace
+
 // Many figures improve if small miners cannot take part.
-Clause price_in_miners(const SweepReport& report, const AxisRanking& ranking) {
+Clause shut_out_sentence(const SweepReport& report, const AxisRanking& ranking) {
   const study::Sweep& sweep = *report.sweep;
   const auto is_of_identity = [&](std::size_t axis) {
     return std::ranges::any_of(sweep.axes()[axis].points.front().changes,
@@ -125,7 +143,22 @@ Clause price_in_miners(const SweepReport& report, const AxisRanking& ranking) {
   return {};
 }
 
-}  // namespace
+Clause unfit_metric_sentence(const SweepReport& report, const JudgedSweep& judged) {
+  const std::string_view path = judged.figure().path;
+  const bool is_loss = path.ends_with("train_loss") || path.ends_with("test_loss");
+  const bool is_quality = is_loss || path.ends_with("test_rmse") || path.ends_with("test_accuracy");
+  if (is_quality && varies_use_of_model(judged.sweep(), "linear_regression"))
+    return "These models cannot be compared: `linear_regression` predicts a number, and the others take each value of "
+           "the label for a class. Keep only the kind that fits your label.";
+  if (is_loss && varies_use_of_model(judged.sweep(), "linear_svm"))
+    return "These losses cannot be compared: `linear_svm` has another loss function than the other models. Make "
+           "`test_accuracy` the first metric.";
+  if (path != "consensus/unpaid_honest_miners") return {};
+  const std::optional<AxisRanking> ranking = rank_choices(judged);
+  const Clause shut_out = ranking ? shut_out_sentence(report, *ranking) : Clause{};
+  if (shut_out.empty()) return {};
+  return say("Nothing is recommended, because this metric counts only unpaid miners that got work. {}", shut_out);
+}
 
 Clause exception_sentence(const SweepReport& report, const JudgedSweep& judged, const AxisRanking& ranking) {
   const study::Sweep& sweep = judged.sweep();
@@ -151,7 +184,7 @@ Clause exception_sentence(const SweepReport& report, const JudgedSweep& judged, 
 }
 
 Clause price_sentence(const SweepReport& report, const JudgedSweep& judged, const AxisRanking& ranking) {
-  if (Clause sentence = price_in_miners(report, ranking); !sentence.empty()) return sentence;
+  if (Clause sentence = shut_out_sentence(report, ranking); !sentence.empty()) return sentence;
   // A sweep without a list of metrics has all numbers of the summary, and the user has chosen none of them.
   constexpr std::size_t kMostChosenMetrics = 10;
   const std::size_t metrics = std::min(judged.sweep().sweep_config().metrics.size(), report.result.measures.size());

@@ -8,6 +8,10 @@
 
 namespace stakemine::report {
 
+/// Says why the first metric cannot compare the cells, so that the sweep recommends nothing.
+[[nodiscard]] Clause unfit_metric_sentence(const SweepReport& report, const JudgedSweep& judged);
+/// Says that the chosen option shuts out honest miners.
+[[nodiscard]] Clause shut_out_sentence(const SweepReport& report, const AxisRanking& ranking);
 /// Names the cell in which another option is most clearly better than the chosen one.
 [[nodiscard]] Clause exception_sentence(const SweepReport& report, const JudgedSweep& judged,
                                         const AxisRanking& ranking);

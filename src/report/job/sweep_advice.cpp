@@ -5,6 +5,7 @@
 #include "stakemine/core/error.hpp"
 
 #include "report/answer/designs.hpp"
+#include "report/answer/sweep_caveats.hpp"
 #include "report/answer/sweep_ranking.hpp"
 
 #include <cmath>
@@ -140,12 +141,16 @@ std::optional<SweepAdvice> advise_by_goal(const DesignStudy& designs) {
   return result;
 }
 
+std::optional<AxisRanking> recommending_ranking(const SweepReport& report, const JudgedSweep& judged) {
+  return unfit_metric_sentence(report, judged).empty() ? rank_choices(judged) : std::nullopt;
+}
+
 }  // namespace
 
 std::optional<SweepAdvice> advise(const SweepReport& report) {
   if (report.sweep->sweep_config().has_goal()) return advise_by_goal(designs_of_sweep(report));
   const JudgedSweep judged{report};
-  const std::optional<AxisRanking> ranking = rank_choices(judged);
+  const std::optional<AxisRanking> ranking = recommending_ranking(report, judged);
   if (!ranking) return std::nullopt;
   const std::optional<RunPair> pair = telling_pair(judged, *ranking);
   if (!pair) return std::nullopt;
@@ -167,6 +172,8 @@ std::optional<SweepAdvice> advise(const SweepReport& report) {
                                                       {"mean", chosen.mean},
                                                       {"seeds", std::uint64_t{chosen.means.size()}}})
                               .object();
+  if (const Clause caveat = shut_out_sentence(report, *ranking); !caveat.empty())
+    result.advice.details.push_back({"caveat", caveat.text});
   return result;
 }
 
@@ -176,7 +183,7 @@ std::vector<std::uint64_t> unchecked_trials(const SweepReport& report) {
     if (const DesignStudy designs = designs_of_sweep(report); designs.is_met())
       for (const study::DesignRun& run : designs.chosen_design().runs)
         trials.insert(report.result.records[run.row].trial);
-  } else if (const std::optional<AxisRanking> ranking = rank_choices(JudgedSweep{report})) {
+  } else if (const std::optional<AxisRanking> ranking = recommending_ranking(report, JudgedSweep{report})) {
     for (const std::size_t place : ranking->in_recommendation())
       for (const std::uint64_t row : ranking->ranked[place].rows) trials.insert(report.result.records[row].trial);
   }

@@ -1,0 +1,114 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Answers and advice name what a decision depends on, and compare only what is comparable."""
+
+import json
+import random
+import unittest
+from pathlib import Path
+
+from table_files import TIMING, InFolder, write_csv
+
+SUBNET = {
+    "seed": 1,
+    "rounds": 2,
+    "task": {"type": "synthetic", "shards": 460},
+    "miners": [{"name": "small", "count": 6, "stake": 10}, {"name": "large", "count": 4, "stake": 100}],
+    "validators": [{"count": 3}],
+    "consensus": "yuma",
+    "incentives": {"reward": "consensus"},
+}
+CLASSES = {"type": "make_classification", "n_samples": 2000, "n_features": 12, "n_informative": 8, "n_classes": 4}
+
+
+def advice_in(folder):
+    return json.loads(Path(folder, "advice.json").read_text())
+
+
+def visits(**keys):
+    """Returns a config for patients with two rows each and a rare outcome."""
+    draw = random.Random(1)
+    ages = [draw.randrange(100) for _ in range(2000)]
+    rows = [[row // 2, age, int(draw.random() < 0.5 * (age / 100) ** 3)] for row, age in enumerate(ages)]
+    write_csv("rows.csv", [["patient", "age", "ill"], *rows])
+    data = {"type": "csv", "path": "rows.csv", "label": "ill", "standardize": True} | keys
+    training = {"type": "distributed_gradient", "learning_rate": 1}
+    task = {"type": "learning", "data": data, "placement": "iid", "training": training}
+    return {"seed": 1, "rounds": 40, "task": task, "miners": [{"count": 2}]}
+
+
+class Decisions(InFolder):
+    def findings(self, config):
+        self.run_config(config)
+        return Path("run/findings.json").read_text()
+
+    def sweep(self, base, pointer, values, metric):
+        Path("base.json").write_text(json.dumps(base))
+        axes = [{"pointer": pointer, "values": values}]
+        sweep = {"base": "base.json", "axes": axes, "repetitions": 2, "metrics": [metric]}
+        Path("sweep.json").write_text(json.dumps(sweep))
+        return " ".join(self.command("sweep", "sweep.json", "--out=out", "--force", "--threads=1").stdout.split())
+
+    def test_a_tie_does_not_advise_the_mean(self):
+        placement = {"type": "dirichlet", "alpha": 0.3}
+        task = {"type": "learning", "data": CLASSES | {"class_sep": 2}, "placement": placement}
+        miners = [{"count": 15}, {"count": 5, "behavior": {"type": "inner_product", "scale": 4}}]
+        found = self.findings({"seed": 3, "rounds": 30, "task": task, "miners": miners, "aggregation": "krum"})
+        self.assertIn("Choose `trimmed_mean` or `mean`", found)
+        self.assertIn("`mean` has no defence", found)
+        self.assertIn("25.0 % of the stake, but only", found)
+        (advice,) = advice_in("run")
+        self.assertIn("trimmed_mean", str(advice["set"]))
+
+    def test_different_losses_are_not_ranked(self):
+        base = visits(ignore=["patient"]) | {"rounds": 3}
+        for other in ("linear_regression", {"type": "linear_svm"}):
+            said = self.sweep(base, "/task/model", ["softmax_regression", other], "test_loss")
+            self.assertIn("cannot be compared", said)
+            self.assertEqual(advice_in("out"), [])
+        for other, metric in (("linear_svm", "test_accuracy"), ("multilayer_perceptron", "test_loss")):
+            said = self.sweep(base, "/task/model", ["softmax_regression", other], metric)
+            self.assertNotIn("cannot be compared", said)
+
+    def test_a_patient_with_several_rows_has_a_larger_epsilon(self):
+        private = {"rounds": 2, "privacy": {"unit": "record", "clip": 1, "budget": 4}}
+        self.assertIn("k times this epsilon", self.findings(visits(group_column="patient") | private))
+        self.assertNotIn("k times", self.findings(visits(ignore=["patient"]) | private))
+
+    def test_a_larger_clip_corrects_low_risks(self):
+        config, privacy = visits(ignore=["patient"]), {"unit": "record", "budget": 8}
+        self.assertRegex(self.findings(config | {"privacy": privacy | {"clip": 0.5}}), "(?s)too low.*/privacy/clip")
+        self.assertNotIn("too low", self.findings(config | {"privacy": privacy | {"clip": 5}}))
+
+    def test_the_hub_is_not_blamed_for_the_link_of_a_leader(self):
+        votes = {"type": "quorum", "timeout": "1 s", "leader": {"timeout": "100 s", "link": "own"}}
+        found = self.findings(TIMING | {"miners": [{"count": 20}], "validators": [{"count": 2}], "consensus": votes})
+        self.assertIn("the validator that leads", found)
+        self.assertNotIn("10 Gbit/s", found)
+
+    def test_a_plan_does_not_show_the_largest_loss_as_a_mean(self):
+        lossy = {"miners": [{"count": 40}], "faults": {"loss": {"rate": 0.05}}, "protocol": {"deadline": "9 s"}}
+        Path("base.json").write_text(json.dumps(TIMING | lossy))
+        done = self.command("plan", "base.json", "--most=/protocol/deadline=5s,20s", "--require=round_s <= 10 s")
+        self.assertRegex(done.stdout, r"\(up to [\d.]+ % of the shards lost\)")
+
+    def test_shutting_miners_out_does_not_count_as_paying_them(self):
+        small, large = SUBNET["miners"]
+        base = SUBNET | {"miners": [small | {"latency": "1000 s"}, large]}
+        self.sweep(base, "/identity/minimum_stake", [0, 50], "round_s")
+        self.assertIn("shuts out honest miners", advice_in("out")[0]["caveat"])
+        base["protocol"] = {"deadline": "500 s"}
+        said = self.sweep(base, "/identity/minimum_stake", [0, 50], "/consensus/unpaid_honest_miners")
+        self.assertRegex(said, "^Nothing is recommended.*6 of 10")
+        self.assertEqual(advice_in("out"), [])
+
+    def test_a_comparison_of_subnets_begins_with_pay(self):
+        miners = [{"count": 8}, {"count": 2, "behavior": "free_rider"}]
+        for behavior in ("honest", "lazy"):
+            self.run_config(SUBNET | {"miners": miners, "validators": [{"count": 3, "behavior": behavior}]})
+            Path("run").rename(behavior)
+        said = " ".join(self.command("report", "lazy", "honest").stderr.split())
+        self.assertRegex(said, r"^Dishonest miners' share .* is 0 % for `[^`]*honest[^`]*`, and 20.0 % for `[^`]*lazy")
+
+
+if __name__ == "__main__":
+    unittest.main()
