@@ -95,6 +95,29 @@ class DesignSearch {
       found.push_back({option.relieves, ring, judge_.gain(ring), AdviceKind::design, name_of(Limit::hub)});
   }
 
+  // The steps of a ring grow with its members, and the slowest link delays each of them.
+  void try_tree_instead_of_ring(std::vector<Change>& found) {
+    constexpr std::string_view kLimit = "the ring";
+    static const config::FieldOptions kType{
+        .relief = config::becomes("tree", kLimit, "It needs further machines as trusted coordinator and aggregators.")};
+    static const config::FieldOptions kLink{.dimension = config::Dimension::bandwidth,
+                                            .relief = config::balances(kLimit)};
+    if (!config_.exchange.is_all_reduce() || !config_.aggregation.make()->is_weighted_mean()) return;
+    // A ring does not use the hub's link, so the aggregators get that of the miners.
+    const config::Quantity link_bps =
+        config_.miners.front().bandwidth.value_or(config_.network.make()->link().bandwidth_bps);
+    if (!link_bps.is_constant()) return;
+    const Candidates tree{{.path = {"exchange", "type"}, .field = &kType},
+                          {.path = {"exchange", "bandwidth"}, .field = &kLink, .target = link_bps.constant()}};
+    if (!is_legal(tree)) return;
+    DesignOption option;
+    for (const Candidate& number : balanced_numbers_of(with_overrides(config_, overrides_of(tree))))
+      for (const int twelfths : {6, 4})
+        option.variants.push_back(with_addition(tree, {balanced(number, config_.miner_count(), twelfths)}));
+    if (const Candidates* const chosen = option.variants.empty() ? nullptr : choose(option, {}, 1))
+      found.push_back({*chosen, *chosen, judge_.gain(*chosen), AdviceKind::design, kLimit});
+  }
+
   // Under a long deadline, `reassign` alone only adds another wait, and a shorter deadline alone leaves the work lost.
   void try_early_reassignment(std::vector<Change>& found) {
     constexpr std::string_view kLimit = "the wait for lost work";
@@ -388,6 +411,7 @@ std::vector<Change> search_designs(const experiment::ExperimentConfig& config, C
   std::vector<Change> found = search.run();
   search.try_chunks(most_chunks, found);
   search.try_ring(found);
+  search.try_tree_instead_of_ring(found);
   search.try_early_reassignment(found);
   return found;
 }

@@ -19,6 +19,7 @@
 #include <functional>
 #include <limits>
 #include <set>
+#include <string>
 #include <utility>
 
 namespace stakemine::study {
@@ -31,6 +32,15 @@ constexpr double kChunksOfMainSize = 5e6, kChunksOfOtherSizes = 2e5;
 // Such a change is worth more than its speed, because it completes the job.
 bool repeats_lost_work(const Change& change) {
   return std::ranges::any_of(change.moderate, [](const Candidate& one) { return one.path.back() == "reassign"; });
+}
+
+// More shards of the same length keep more miners busy, but the user's own job ends no sooner.
+bool grows_job(const Change& change) {
+  return std::ranges::count(change.moderate, std::vector<std::string>{"task", "shards"}, &Candidate::path) > 0;
+}
+
+void add_caution(Remedy& remedy, std::string_view sentence) {
+  remedy.caution.append(remedy.caution.empty() ? "" : " ").append(sentence);
 }
 
 // Whether a change asks for all fields of an earlier one, and gains little more.
@@ -65,7 +75,7 @@ void name_links(const Change& change, const experiment::ExperimentConfig& config
 // If few updates arrive, many changes have a large gain. So a gain counts as clear only if the changed network also
 // turns nearly `most_useful` of its shards into useful work.
 bool gains_clearly(ChangeJudge& judge, const Change& change, double most_useful) {
-  return (judge.is_stalled() || change.gain >= kClearGain) &&
+  return !grows_job(change) && (judge.is_stalled() || change.gain >= kClearGain) &&
          shortfall_of(judge.useful_share(change.moderate), most_useful) <= kToleratedShortfall;
 }
 
@@ -80,8 +90,12 @@ void rank_advice(ChangeJudge& judge, std::vector<Change>& advice) {
   for (const Change& change : advice) most = std::max(most, judge.useful_share(change.moderate));
   auto first = std::ranges::find_if(advice, [&](const Change& change) { return gains_clearly(judge, change, most); });
   if (first == advice.end() && !judge.is_stalled())
-    first = std::ranges::find_if(advice, [](const Change& change) { return change.gain >= kClearGain; });
-  if (first == advice.end()) first = std::ranges::max_element(advice, {}, &Change::gain);
+    first = std::ranges::find_if(advice,
+                                 [](const Change& change) { return !grows_job(change) && change.gain >= kClearGain; });
+  if (first == advice.end())
+    first = std::ranges::max_element(advice, {}, [](const Change& change) {
+      return std::pair{!grows_job(change), change.gain};
+    });
   if (first != advice.end()) std::rotate(advice.begin(), first, first + 1);
 }
 
@@ -214,9 +228,8 @@ Remedy remedy_of(const experiment::ExperimentConfig& config, ChangeJudge& judge,
   remedy.kind = change.kind;
   if (!change.limit.empty()) remedy.limits = {std::string{change.limit}};
   name_links(change, config, remedy.limits);
-  if (std::ranges::count(change.moderate, std::vector<std::string>{"task", "shards"}, &Candidate::path) > 0)
-    remedy.caution.append(remedy.caution.empty() ? "" : " ")
-        .append("More shards are a larger job, so the factor compares the work in a second.");
+  if (grows_job(change))
+    add_caution(remedy, "More shards are a larger job, so the factor compares the work in a second.");
   // A change of the design may also save time that belongs to other limits.
   if (remedy.time_share && change.kind == AdviceKind::design && !change.limit.empty())
     remedy.time_share = judge.saved_share(change.complete, change.complete);
@@ -262,6 +275,20 @@ void measure_advice(const std::vector<config::Override>& set, std::uint64_t seed
   if (work > 0) size.advised_speed_up = work / time_s;
 }
 
+// Fewer miners need longer for the same job. Called from the largest size down, it names the first that loses work.
+void check_time_limits(std::vector<Remedy>& remedies, std::uint64_t nodes, const Probe& base, Probes& probes) {
+  constexpr const char* kLoses = "It loses over a tenth of the work with ";
+  const auto is_time_limit = [](const config::Override& one) {
+    return one.path.back() == "deadline" || one.path.back() == "wait";
+  };
+  for (Remedy& remedy : remedies) {
+    if (std::ranges::none_of(remedy.set, is_time_limit) || remedy.caution.find(kLoses) != std::string::npos) continue;
+    const std::optional<Probe> after = probes.run({nodes, 0, remedy.set});
+    if (after && shortfall_of(after->work, base.work) > kToleratedShortfall)
+      add_caution(remedy, kLoses + std::to_string(nodes) + (nodes == 1 ? " node." : " nodes."));
+  }
+}
+
 LimitSearch search_all_sizes(const ScaleStudy& study, std::span<const TrialRecord> records,
                              const Probes::Simulator* simulator) {
   Probes probes{study, records, simulator};
@@ -286,6 +313,7 @@ LimitSearch search_all_sizes(const ScaleStudy& study, std::span<const TrialRecor
     const bool is_main = is_largest || (has_target && !main_size);
     if (is_main) main_size = search.sizes.size() - 1;
     search_size(study, probes, is_largest ? SizeRole::largest : is_main ? SizeRole::main : SizeRole::other, found);
+    if (main_size && !is_main) check_time_limits(search.sizes[*main_size].remedies, *nodes, *base, probes);
     if (main_size && !search.sizes[*main_size].remedies.empty())
       measure_advice(search.sizes[*main_size].remedies.front().set, study.repetitions(*nodes), probes, found);
     found.is_complete = probes.missing() == missing_before;

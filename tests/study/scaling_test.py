@@ -46,6 +46,11 @@ MODEL = {
     "miners": [{}],
     "network": {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"latency": "10 us", "bandwidth": "1 Gbit/s"}},
 }
+FULL_SERVER = MODEL | {
+    "task": MODEL["task"] | {"step_time": "0.4 s"},
+    "miners": [{"speed": {"type": "lognormal", "median": 1e9, "sigma": 0.2}}],
+    "protocol": {"mode": "asynchronous"},
+}
 NOISE = '/miners/0/slowdown={"type": "lognormal", "sigma": 0.05}'
 JOB = {"seed": 1, "rounds": 10, "task": {"type": "synthetic", "shards": 100, "shard_work": "1 Gflop"}}
 
@@ -91,6 +96,21 @@ class Curve(Case):
 
     def test_sizes_within_one_percent_tie(self):
         self.assertRegex(self.scale(JOB | {"miners": [{}]}, "10,100,200", "--no-advice"), "^100 and 200 nodes .* tie")
+
+    def test_sizes_that_are_far_apart_do_not_tie(self):
+        miners = [{"stake": {"type": "pareto", "minimum": 10, "alpha": 1.5}}]
+        network = JOB | {"rounds": 1, "task": JOB["task"] | {"shards": 2048}, "miners": miners}
+        text = self.scale(network, "16,256", "--no-advice", "--repetitions", "5")
+        self.assertRegex(text, "^On average, .* with 256 nodes, and .* with 16 nodes.*more `--repetitions` than 5")
+        text = self.scale(network, "16,256", "--no-advice", "--repetitions", "40", "--force")
+        self.assertRegex(text, "^256 nodes are fastest")
+
+    def test_the_start_of_a_run_does_not_make_more_nodes_slower(self):
+        # Both sizes fill the hub's link, so they are equally fast in the long run.
+        for rounds in ("200", "1280"):
+            text = self.scale(FULL_SERVER, "32,64", "--no-advice", "--rounds", rounds, "--force")
+            self.assertNotIn("slower", text)
+            self.assertRegex(text, "^On average.*--rounds|^32 and 64 nodes are fastest and tie")
 
     def test_a_size_that_loses_the_job_is_not_the_fastest(self):
         # The single miner is of the first group. Half of ten miners miss the quorum.
@@ -187,6 +207,15 @@ class Advice(Case):
         before, after = map(float, re.fullmatch(r"([\d.]+) s to ([\d.]+) s", row["round"]).groups())
         self.assertAlmostEqual(before / after, float(row["factor"]), delta=0.1)
 
+    def test_a_deadline_that_fewer_nodes_miss_says_so(self):
+        lossy = {"miners": [{}], "protocol": {"deadline": 100, "reassign": 3}, "faults": {"loss": {"rate": 0.02}}}
+        text = self.scale(JOB | lossy, "5,10,100")
+        self.assertRegex(text, r"/protocol/deadline=\S+ It loses over a tenth of the work with 10 nodes")
+
+    def test_a_larger_job_is_not_the_first_advice(self):
+        self.scale(JOB | {"rounds": 1, "miners": [{}]}, "400")
+        self.assertNotIn("/task/shards", self.read("out/advice.json")[0]["set"])
+
     def test_miners_that_return_get_probes(self):
         protocol = {"dispatch": {"probe": False}, "reassign": 16, "deadline": "1.5 s"}
         task = JOB["task"] | {"shards": 400}
@@ -204,6 +233,13 @@ class Causes(Case):
 
     def test_faster_miners_do_not_hide_the_limit(self):
         self.assertIn("link holds this network back, but faster computers for all gain more", self.scale(MODEL, "1,100"))
+
+    def test_faster_miners_are_not_the_limit_of_a_smaller_size(self):
+        self.assertNotIn("is computing", self.scale(MODEL, "100,400", "--verbose"))
+
+    def test_an_asynchronous_study_names_the_wait_that_grows(self):
+        text = self.scale(FULL_SERVER, "2,32", "--no-advice", "--rounds", "640")
+        self.assertIn("Efficiency falls as the wait for the coordinator's link grows", text)
 
     def test_too_few_shards_are_named(self):
         text = self.scale(JOB | {"rounds": 1, "miners": [{"cores": 4}]}, "5,200")
@@ -258,6 +294,11 @@ class Designs(Case):
 
     def test_a_full_hub_gets_a_ring(self):
         self.assertIn({"/exchange/type": "all_reduce"}, self.advised(MODEL, "300"))
+
+    def test_a_long_ring_gets_a_tree(self):
+        links = {"link": {"latency": "50 ms", "bandwidth": "1 Gbit/s"}}
+        first = self.advised(MODEL | {"exchange": "all_reduce", "network": links}, "300")[0]
+        self.assertEqual((first["/exchange/type"], first["/exchange/bandwidth"]), ("tree", "1Gbit/s"))
 
     def test_chunks_are_fetched_ahead_over_slow_links(self):
         task = JOB["task"] | {"shard_size": "12.5 MB"}

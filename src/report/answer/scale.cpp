@@ -97,11 +97,15 @@ std::string seeds_sentence(const Remedy& remedy) {
   return fmt::format("These figures are from seeds that the search did not use; the factor's 95 % interval is {} to {}.", low, high);
 }
 
+bool buys_speed(const Remedy& remedy) {
+  return remedy.limits == std::vector<std::string>{"computing"};
+}
+
 // "With 10 to 1,000 nodes, the limit is unequal stake." for each range of sizes with another limit than the largest.
 std::vector<std::string> smaller_sizes_sentences(const ScaleReport& report) {
   const std::vector<SizeLimits>& sizes = report.search.sizes;
   const auto limit_of = [](const SizeLimits& size) {
-    return size.remedies.empty() || size.only_faster_miners_help ? "" : listed_words(size.remedies.front().limits);
+    return size.remedies.empty() || buys_speed(size.remedies.front()) ? "" : listed_words(size.remedies.front().limits);
   };
   std::vector<std::string> sentences;
   for (auto first = sizes.rbegin(); first != sizes.rend();) {
@@ -109,9 +113,10 @@ std::vector<std::string> smaller_sizes_sentences(const ScaleReport& report) {
     auto last = first;
     while (last + 1 != sizes.rend() && limit_of(*(last + 1)) == limit) ++last;
     if (!limit.empty() && limit != limit_of(sizes.front()))
-      sentences.push_back(fmt::format("With {}{}, the limit is {}{}.",
+      sentences.push_back(fmt::format("With {}{}, the limit{} is {}{}.",
                                       first == last ? "" : format_count(first->nodes) + " to ",
-                                      plural(last->nodes, "node"), limit,
+                                      plural(last->nodes, "node"),
+                                      size_with(report, last->nodes).runs() > 1 ? " under the first seed" : "", limit,
                                       assumed_among(report, last->remedies.front().limits)));
     first = last + 1;
   }
@@ -120,7 +125,6 @@ std::vector<std::string> smaller_sizes_sentences(const ScaleReport& report) {
 
 std::string limit_sentence(const ScaleReport& report, const RankedRemedy& first) {
   if (!limit_by_long_shard(report).empty()) return "";  // The curve names that limit.
-  const auto buys_speed = [](const Remedy& one) { return one.limits == std::vector<std::string>{"computing"}; };
   const auto named = [&](const Remedy& one) { return holds_back(one.limits) + assumed_among(report, one.limits); };
   if (!buys_speed(*first.remedy)) return named(*first.remedy) + ".";
   // Faster miners help at every size, so they do not tell why more nodes gain little.

@@ -101,9 +101,20 @@ class CurveFindings {
     return figure(size, "efficiency", efficiency_text(size.mean("efficiency").value_or(0)));
   }
 
+  // All miners of an asynchronous run begin together, and their last updates are unfinished. That can cost each of
+  // them a few turns, and a larger network has fewer turns in the same rounds.
+  [[nodiscard]] bool may_be_slower_by_start(const ScaleSize& size, const ScaleSize& other, const char* measure) const {
+    constexpr double kLostTurns = 3;
+    if (!report_.is_asynchronous || report_.target || size.nodes() <= other.nodes()) return false;
+    const double turns =
+        size.mean("participants").value_or(0) * size.mean("rounds").value_or(0) / static_cast<double>(size.nodes());
+    return turns > 0 && size.mean(measure).value_or(0) * turns / (turns + kLostTurns) < other.mean(measure).value_or(0);
+  }
+
   // One real time has no spread, so it shows no difference.
   [[nodiscard]] bool takes_longer(const ScaleSize& size, const ScaleSize& other, const char* measure) const {
-    if (!report_.is_in_real_time) return size.has_clearly_more(measure, other);
+    if (!report_.is_in_real_time)
+      return size.has_clearly_more(measure, other) && !may_be_slower_by_start(size, other, measure);
     const auto own = size.summary(measure).student, others = other.summary(measure).student;
     return own && others && own->low > others->high;
   }
@@ -113,6 +124,26 @@ class CurveFindings {
     ScaleSizes tied = sizes_where(sizes, [&](const ScaleSize& size) { return !takes_longer(size, best, measure); });
     has_tie_ = tied.size() > 1;
     return tied;
+  }
+
+  // Sizes whose means are far apart do not tie, even if the runs cannot prove the difference. Returns whether that
+  // is the answer.
+  bool answer_if_undecided(const ScaleSizes& tied, const ScaleSize& best, const char* measure,
+                           const std::string& what) {
+    const auto time_s = [&](const ScaleSize& size) { return size.mean(measure).value_or(0); };
+    const ScaleSize worst = std::ranges::max(tied, {}, time_s);
+    if (report_.is_in_real_time || time_s(worst) <= study::kLeastGain * time_s(best)) return false;
+    has_tie_ = false;
+    answer(say("On average, {} takes {}{} with {}, and {}{} with {}.", what, time(best, measure), loss(best),
+               nodes_of(best), time(worst, measure), loss(worst), nodes_of(worst)));
+    const std::string sizes = nodes_that(tied, "is", "are");
+    if (worst.has_clearly_more(measure, best)) {
+      if (!warns_of_start()) answer(say("But {} not clearly different in so short a run; use more `--rounds`.", sizes));
+    } else {
+      answer(say("But the seeds vary so much that {} not clearly different; use more `--repetitions` than {}.", sizes,
+                 format_count(std::min(best.runs(), worst.runs()))));
+    }
+    return true;
   }
 
   [[nodiscard]] std::optional<ScaleSize> best_learner() const {
@@ -137,10 +168,11 @@ class CurveFindings {
         all_, [&](const ScaleSize& size) { return reaching_runs(size) > 0 && !size.always_reaches_target(); });
     if (const std::optional<ScaleSize> best = soonest_size(report_)) {
       const ScaleSizes tied = quickest(always, *best, kTargetColumn);
-      answer(say(has_tie_           ? "{} {} soonest and tie, as far as these runs can tell; the shortest time is {}."
-                 : all_.size() == 1 ? "{} {} in {}."
-                                    : "{} {} soonest, in {}.",
-                 nodes_that(tied, "reaches", "reach"), target, time(*best, kTargetColumn)));
+      if (!answer_if_undecided(tied, *best, kTargetColumn, "reaching " + target))
+        answer(say(has_tie_           ? "{} {} soonest and tie, as far as these runs can tell; the shortest time is {}."
+                   : all_.size() == 1 ? "{} {} in {}."
+                                      : "{} {} soonest, in {}.",
+                   nodes_that(tied, "reaches", "reach"), target, time(*best, kTargetColumn)));
       if (!never.empty()) answer(say("{} not reach it in {}.", nodes_that(never, "does", "do"), rounds_of_runs()));
     } else {
       answer(
@@ -169,6 +201,15 @@ class CurveFindings {
     find_quality();
   }
 
+  // A model may need more of the shorter rounds, so they are not called faster.
+  [[nodiscard]] Clause shortest_round(const ScaleSizes& tied, const ScaleSize& best) const {
+    if (report_.quality.empty())
+      return say(has_tie_ ? "{} fastest and tie: a round takes about {}." : "{} fastest: a round takes {}.",
+                 nodes_that(tied, "is", "are"), round(best));
+    return say(has_tie_ ? "{} the shortest rounds and tie, at about {}." : "{} the shortest round, {}.",
+               nodes_that(tied, "has", "have"), round(best));
+  }
+
   // A round that loses much of the job is short for that reason.
   void find_fastest() {
     const char* const unit = working_.front().mean("useful_flop") > 0.0 ? "useful_flop" : "useful_shards";
@@ -183,14 +224,7 @@ class CurveFindings {
     const ScaleSizes whole = sizes_where(working_, does_job);
     const ScaleSize best = std::ranges::min(whole, {}, round_s);
     const ScaleSizes tied = quickest(whole, best, kRoundColumn);
-    // A model may need more of the shorter rounds, so they are not called faster.
-    if (report_.quality.empty()) {
-      answer(say(has_tie_ ? "{} fastest and tie: a round takes about {}." : "{} fastest: a round takes {}.",
-                 nodes_that(tied, "is", "are"), round(best)));
-    } else {
-      answer(say(has_tie_ ? "{} the shortest rounds and tie, at about {}." : "{} the shortest round, {}.",
-                 nodes_that(tied, "has", "have"), round(best)));
-    }
+    if (!answer_if_undecided(tied, best, kRoundColumn, "a round")) answer(shortest_round(tied, best));
     if (const ScaleSize& last = working_.back();
         last.nodes() > tied.back().nodes() && takes_longer(last, best, kRoundColumn))
       answer(say("More nodes are slower: with {}, a round takes {}.", format_count(last.nodes()), round(last)));
@@ -234,8 +268,15 @@ class CurveFindings {
     const ScaleSizes failed = sizes_where(all_, [&](const ScaleSize& size) { return has_failed(size); });
     if (failed.empty() && (all_.empty() || outcome_of(all_.back()) != experiment::Outcome::not_learned)) return;
     const ScaleSize& named = failed.empty() ? all_.back() : failed.back();
+    const bool others_work =
+        outcome_of(named) == experiment::Outcome::no_updates && named.runs() > 1 && named.mean("useful_shards") > 0.0;
     findings_.add("outcome", FindingRank::answer,
-                  say("With {}, the run {}.", nodes_of(named), outcome_words(outcome_of(named))));
+                  say("With {}, the run {}{}.", nodes_of(named), outcome_words(outcome_of(named)),
+                      others_work ? " under the first seed" : ""));
+  }
+
+  [[nodiscard]] bool warns_of_start() const {
+    return !report_.search.sizes.empty() && report_.search.sizes.front().is_decided_by_start && !report_.target;
   }
 
   [[nodiscard]] std::string start_warning() const {
@@ -257,8 +298,7 @@ class CurveFindings {
       findings_.add(
           "outcome", warning,
           say("Only {} of {} have a result.", format_count(all_.size()), plural(report_.network.cells.size(), "size")));
-    if (!sizes.empty() && sizes.front().is_decided_by_start && !report_.target)
-      findings_.add("start", warning, start_warning());
+    if (warns_of_start()) findings_.add("start", warning, start_warning());
     if (report_.outgrows_trace)
       findings_.add("trace", warning, "But added miners never fail unless the trace of outages lists them.");
     if (std::ranges::any_of(sizes, &study::SizeLimits::has_untimed_messages))
@@ -275,7 +315,8 @@ class CurveFindings {
     } else if (has_tie_) {
       findings_.add(
           "tie", basis,
-          say("Sizes tie if they differ by at most 1 %{}.", has_seeds ? ", or by less than their seeds do" : ""));
+          say("Sizes tie if they differ by at most 1 %{}{}.", has_seeds ? ", or by less than their seeds do" : "",
+              report_.is_asynchronous && !report_.target ? ", or if the start of the run can explain it" : ""));
     }
   }
 

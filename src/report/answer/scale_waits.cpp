@@ -58,12 +58,29 @@ std::string reason_of_fall(const ScaleReport& report, const ScaleSize& largest, 
                      plural(report.cores, report.cores == largest.nodes() ? "node" : "core"));
 }
 
+// An asynchronous round sees only the end of an assignment, so its waits do not divide a miner's time. They still show
+// when something shared fills up.
+std::string growth_of_shared_wait(const ScaleReport& report, const ScaleSize& best, const ScaleSize& largest) {
+  constexpr double kClearGrowth = 0.25;
+  if (!report.search.sizes.empty() && report.search.sizes.front().is_decided_by_start) return {};
+  const std::vector<WaitCause> before = waits_of_size(report, best), after = waits_of_size(report, largest);
+  for (std::size_t part = 0; part < after.size(); ++part) {
+    if (after[part].name == "computing" || after[part].name == "messages") continue;
+    const double from = before[part].time_s / best.mean("round_time_s").value_or(1);
+    const double to = after[part].time_s / largest.mean("round_time_s").value_or(1);
+    if (2 * to > 1 && to - from > kClearGrowth)
+      return fmt::format("Efficiency falls as the wait for {} grows, from {} of a round with {}.",
+                         cause_words(after[part], {}), format_percent(from), plural(best.nodes(), "node"));
+  }
+  return {};
+}
+
 }  // namespace
 
 // The longest wait need not be the one that grows with the nodes.
 std::string why_efficiency_falls(const ScaleReport& report) {
   constexpr double kNotableFall = 0.8;
-  if (report.is_in_real_time || report.is_asynchronous || report.network.cells.empty()) return {};
+  if (report.is_in_real_time || report.network.cells.empty()) return {};
   const auto efficiency = [](const ScaleSize& size) { return size.mean("efficiency").value_or(0); };
   const ScaleSize largest{report.network, report.network.cells.size() - 1};
   ScaleSize best = largest;
@@ -72,6 +89,7 @@ std::string why_efficiency_falls(const ScaleReport& report) {
   if (efficiency(largest) <= 0 || efficiency(largest) > kNotableFall * efficiency(best) ||
       !largest.mean("wait_compute_s") || !best.has_clearly_more("efficiency", largest))
     return {};
+  if (report.is_asynchronous) return growth_of_shared_wait(report, best, largest);
   std::vector<WaitCause> growth = times_per_work(report, largest);
   const std::vector<WaitCause> before = times_per_work(report, best);
   for (std::size_t part = 0; part < growth.size(); ++part) growth[part].time_s -= before[part].time_s;
