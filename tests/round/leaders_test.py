@@ -70,6 +70,14 @@ class Turns(unittest.TestCase):
                 self.assertEqual(result.column("rounds", "leader"), [first] + [1] * 7 + [2])
                 self.assertEqual(result.summary["quorum"]["leaders"]["timeouts"], timeouts)
 
+    def test_faulty_successors_do_not_keep_the_term_among_themselves(self) -> None:
+        consensus = {"type": "quorum", "attempts": 2, "leader": {"term": 20}}
+        for faulty, faults in ((FORGER, {}), ({"name": "x"}, outage(0))):
+            with self.subTest(faulty):
+                validators = [faulty | {"count": 5}, {"count": 15}]
+                result = run({}, rounds=20, validators=validators, consensus=consensus, faults=faults)
+                self.assertGreaterEqual(sum(int(row.get("leader") or 0) >= 5 for row in result.tables["rounds"]), 15)
+
     def test_the_wait_for_a_dead_leader_is_no_wait_for_votes(self) -> None:
         result = run({}, rounds=1, faults=outage(0))
         self.assertAlmostEqual(result.summary["waits"]["timeout_s"], TIMEOUT_S)

@@ -7,6 +7,7 @@
 #include "protocol/stake_lottery.hpp"
 
 #include <algorithm>
+#include <numeric>
 
 namespace stakemine::protocol {
 
@@ -28,6 +29,7 @@ std::optional<Request> ElectLeader::begin(RoundState& round, engine::Context& co
                            .checks_passed = round.checks_passed};
   parts_.faults.let_leader_fail_at(kNever);
   stakes_ = scale_to_62_bits(parts_.payroll.effective_stakes().subspan(parts_.population.size()));
+  untried_ = stakes_;
   if (std::ranges::max(stakes_) == 0) {
     attempts_left_ = 1;
     candidate_ = leadership_.term_leader;
@@ -45,6 +47,7 @@ std::optional<Request> ElectLeader::begin(RoundState& round, engine::Context& co
 }
 
 std::optional<Request> ElectLeader::try_candidate(RoundState& round, VirtualTime now) {
+  untried_[candidate_] = 0;
   const bool is_silent =
       parts_.setup.validators->group_of(candidate_).rater->voting() == consensus::VotingBehavior::silent;
   if (is_silent || !transfer_.is_up(candidate_, now))
@@ -69,26 +72,31 @@ std::optional<Request> ElectLeader::on_responses(RoundState& round, const engine
   }
   ++leadership_.totals.timeouts;
   if (--attempts_left_ == 0) {
-    if (rounds_left_ > 0) leadership_.term_leader = next_other();
+    if (rounds_left_ > 0) leadership_.term_leader = next_other(round.number);
     leave_without_work(round);
     return std::nullopt;
   }
-  // Later in a term, the candidate may be a successor, and then the next turn is its own.
-  candidate_ = rounds_left_ + 1 == leadership_.options.term ? retries_.next(stakes_) : next_other();
+  candidate_ = begins_term() ? retries_.next(stakes_) : next_other(round.number);
   return try_candidate(round, context.now());
 }
 
-std::uint32_t ElectLeader::next_other() {
-  std::vector<std::uint64_t> others = stakes_;
-  others[candidate_] = 0;
-  return std::ranges::max(others) == 0 ? candidate_ : retries_.next(others);
+// The next turns are the same in all rounds of a term, so two faulty successors would hand it back and forth.
+std::uint32_t ElectLeader::next_other(Round round) {
+  if (std::ranges::max(untried_) == 0) untried_ = stakes_;
+  untried_[candidate_] = 0;
+  if (std::ranges::max(untried_) == 0) return candidate_;
+  if (begins_term()) return retries_.next(untried_);
+  std::vector<std::uint32_t> validators(untried_.size());
+  std::iota(validators.begin(), validators.end(), 0U);
+  KeyedRandom random{parts_.tie_seed(RunParts::Tie::turn, round), Purpose::ties, attempts_left_, round};
+  return StakeLottery{validators, untried_}.draw({}, random).value_or(candidate_);
 }
 
 void ElectLeader::take_office(RoundState& round, VirtualTime now) {
   static const MetricId kLeaderColumn{"leader"};
   LedRound& led = leadership_.round;
   led.leader = leadership_.term_leader = candidate_;
-  led.successor = rounds_left_ > 0 ? next_other() : candidate_;
+  led.successor = rounds_left_ > 0 ? next_other(round.number) : candidate_;
   const std::uint32_t node = parts_.population.size() + candidate_;
   led.fails = parts_.faults.fails_at(node, now);
   if (network::MessageFaults* const messages = parts_.setup.messages) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Finds the validator that leads the round. Turns follow the stakes. A leader that is down costs a timeout; the next
 /// ones come from a copy of the priorities, so that later turns stay as they are (CometBFT, "Proposer selection").
-/// The one that takes over finishes the term.
+/// The one that takes over finishes the term. After the first round of a term, it is drawn by stake.
 #pragma once
 
 #include "stakemine/consensus/proposer_rotation.hpp"
@@ -32,8 +32,9 @@ class ElectLeader final : public RoundStage {
  private:
   std::optional<Request> try_candidate(RoundState& round, VirtualTime now);
   void take_office(RoundState& round, VirtualTime now);
-  /// Takes the next turn that belongs to another validator than the candidate, if there is one.
-  [[nodiscard]] std::uint32_t next_other();
+  [[nodiscard]] bool begins_term() const { return rounds_left_ + 1 == leadership_.options.term; }
+  /// Chooses another validator than the candidate, if there is one. Those that this round has not tried come first.
+  [[nodiscard]] std::uint32_t next_other(Round round);
   void use_own_link(std::uint32_t node) const;
   void leave_without_work(RoundState& round) const;
 
@@ -45,6 +46,7 @@ class ElectLeader final : public RoundStage {
   // These members describe the current round.
   consensus::ProposerRotation retries_;
   std::vector<std::uint64_t> stakes_;
+  std::vector<std::uint64_t> untried_;  // the stakes, with 0 for each validator that has been a candidate
   std::uint32_t candidate_ = 0;
   std::uint64_t attempts_left_ = 0;
 };
