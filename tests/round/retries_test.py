@@ -11,11 +11,15 @@ PROGRAM = sys.argv.pop(1)
 TASK = {"type": "synthetic", "shards": 8, "shard_time": 1, "shard_size": 0, "result_size": 0}
 
 
-def lost(miners, protocol, outages=(), **changes):
+def run(miners, protocol, outages=(), **changes):
     """The outages are crashes of the group "x"."""
     churn = [{"groups": ["x"], "effect": "crash", "from": start, "until": end} for start, end in outages]
     config = {"seed": 1, "rounds": 1, "task": TASK, "network": {"link": {"latency": "1 ms"}}, "miners": miners}
-    result = WholeRun(PROGRAM, config | {"protocol": protocol, "faults": {"churn": churn}} | changes)
+    return WholeRun(PROGRAM, config | {"protocol": protocol, "faults": {"churn": churn}} | changes)
+
+
+def lost(miners, protocol, outages=(), **changes):
+    result = run(miners, protocol, outages, **changes)
     return sum(int(row.get("lost_shards") or 0) for row in result.tables["rounds"])
 
 
@@ -56,7 +60,19 @@ class Copies(unittest.TestCase):
 
     def test_the_only_checker_is_asked_again(self):
         protocol = {"deadline": 5, "reassign": 1, "verification": {"type": "majority", "copies": 2}}
-        self.assertEqual(lost([{}, {"name": "x"}], protocol, [(5, 6)]), 0)
+        for mode in ({}, {"dispatch": {}}, {"dispatch": {"prefetch": 1}}):
+            with self.subTest(mode):
+                self.assertEqual(lost([{}, {"name": "x"}], protocol | mode, [(5, 6)]), 0)
+
+    def test_nobody_waits_for_a_miner_that_could_only_check_itself(self):
+        churn = [
+            {"groups": ["author"], "effect": "crash", "from": 1.5, "until": 3600},
+            {"groups": ["checker"], "effect": "crash", "from": 0},
+        ]
+        miners = [{"name": "author"}, {"name": "checker"}]
+        protocol = {"deadline": 5, "dispatch": {}, "verification": {"type": "majority", "copies": 2}}
+        result = run(miners, protocol, task=TASK | {"shards": 3}, faults={"churn": churn})
+        self.assertAlmostEqual(result.summary["virtual_time_s"], 1.002 + 5)
 
 
 if __name__ == "__main__":

@@ -81,8 +81,16 @@ std::vector<CopyQueue::Entry> CopyQueue::deal(std::span<const Entry> entries, co
   return left;
 }
 
+// If no other checker is available, those that have failed the shards may try again.
 void CopyQueue::deal_to_any(std::span<const Entry> entries) {
-  std::ranges::copy(deal(entries, [](const Place&) { return true; }), std::back_inserter(undrawn_));
+  for (const Entry& entry : deal(entries, [](const Place&) { return true; })) {
+    undrawn_.push_back(entry);
+    Wanted& wanted = wanted_[copies_[entry.copy].wanted];
+    for (const std::uint32_t place : std::exchange(wanted.failed, {})) {
+      std::erase(wanted.holders, place);
+      called_.push_back(place);
+    }
+  }
 }
 
 void CopyQueue::give(std::uint32_t place, const Entry& entry) {
@@ -159,6 +167,7 @@ void CopyQueue::give_up(const Offer& offer, std::uint32_t place, Retry retry) {
   has_news_ = true;
   count_weight(places_[place]);
   Copy& copy = copies_[offer.chunk];
+  wanted_[copy.wanted].failed.push_back(place);
   if (copy.is_settled || --copy.awaited > 0) return;
   if (retry == Retry::used && ++copy.returns > most_returns_) return settle(copy);
   copy.awaited = 1;

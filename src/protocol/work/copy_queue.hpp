@@ -26,6 +26,7 @@ class CopyQueue final : public WorkQueue {
     ShardRange shards{};
     std::uint32_t copies = 1;
     std::vector<std::uint32_t> holders{};  ///< the places that have had them; grows with each draw
+    std::vector<std::uint32_t> failed{};   ///< the holders whose copy did not arrive
   };
   struct Checker {
     double weight = 0;  ///< 0: it checks nothing

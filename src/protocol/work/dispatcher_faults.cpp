@@ -137,12 +137,14 @@ void Dispatcher::await_return(std::uint32_t index) {
   remind(Event::returns, index, timings_[index].back);
 }
 
-// Work that nobody can take now waits for a miner that is absent, if one will come back.
+// Work that nobody can take now waits for a miner that is absent, if one will come back that may take it.
 bool Dispatcher::expects_a_return() const {
   for (std::size_t index = 0; index < timings_.size(); ++index) {
     const Timing& timing = timings_[index];
-    if (workers_[index].is_away && timing.back != kNever) return true;
-    if (workers_[index].is_overdue && timing.absence.fails <= now_ && timing.absence.back != kNever) return true;
+    const Worker& worker = workers_[index];
+    const bool comes_back = (worker.is_away && timing.back != kNever) ||
+                            (worker.is_overdue && timing.absence.fails <= now_ && timing.absence.back != kNever);
+    if (comes_back && queue_->has_work_for({.place = worker.place})) return true;
   }
   return false;
 }
