@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A count of shards that crashes, hangs or throws. The variable MISTAKE says how, and WORK where.
+// With WORK=hidden, it depends on something that is not serialised.
 #include "stakemine/shard_work.hpp"
 
 #include <atomic>
@@ -13,6 +14,41 @@ namespace {
 
 constexpr std::uint64_t kShards = 100;
 
+// This is no mistake: the first call of a process computes for longer than a later call may take.
+void prepare_slowly() {
+  static const auto end = std::chrono::steady_clock::now() + std::chrono::seconds{25};
+  while (std::chrono::steady_clock::now() < end) {
+  }
+}
+
+struct PartlySaved {
+  std::uint64_t saved = 0, omitted = 0;
+
+  void serialize(stakemine::Archive& archive) { archive(saved); }
+};
+
+struct Hiding {
+  std::string how;
+  PartlySaved state{};
+  std::uint64_t member = 0;
+
+  [[nodiscard]] static std::uint64_t shards() { return kShards; }
+  [[nodiscard]] PartlySaved compute(stakemine::protocol::ShardRange range) const {
+    thread_local std::uint64_t calls = 0;
+    if (how == "calls") ++calls;
+    return {range.count * (1 + calls + member + state.omitted), range.count};
+  }
+  static void merge(PartlySaved& all, const PartlySaved& next) {
+    all.saved += next.saved;
+    all.omitted += next.omitted;
+  }
+  void apply(PartlySaved all) {
+    state.saved += how == "result" ? all.omitted : all.saved;
+    if (how == "state") ++state.omitted;
+    if (how == "member") ++member;
+  }
+};
+
 struct Failing {
   std::string how, where;
   std::uint64_t state = 0;
@@ -20,6 +56,7 @@ struct Failing {
   [[nodiscard]] static std::uint64_t shards() { return kShards; }
   [[nodiscard]] std::uint64_t compute(stakemine::protocol::ShardRange range) const {
     static std::atomic<int> running = 0;
+    if (where == "slow") prepare_slowly();
     if (where == "first" || (where == "later" && state == 1)) fail();
     if (where == "overlap") {
       const bool is_alone = ++running == 1;
@@ -54,5 +91,6 @@ std::string variable(const char* name) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  if (variable("WORK") == "hidden") return stakemine::run_main(argc, argv, Hiding{variable("MISTAKE")});
   return stakemine::run_main(argc, argv, Failing{variable("MISTAKE"), variable("WORK")});
 }

@@ -3,9 +3,13 @@
 
 import csv
 import json
+import sys
 import unittest
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+from few_cases import slow
 from own_work_test import BUILD, PLAIN, THREE, TRIAL, InFolder
 
 OPTIONS, THREADED = (BUILD / "tests/own_work" / name for name in ("option_work", "threaded_works"))
@@ -245,6 +249,22 @@ class Failures(InFolder):
         with ThreadPoolExecutor() as pool:
             places = ("first", "later", "overlap", "missing")
             list(pool.map(lambda where: self.expect("hang", where, "did not return.*deadlock"), places))
+
+    def expect_to_pass(self, work):
+        program = BUILD / "tests/own_work/failing_works"
+        printed = self.call(program, "stress", "network.json", "--messages", 1, work=work)
+        self.assertRegex(printed, "^The engine passed")
+
+    @slow
+    def test_a_long_first_call_is_no_hang(self):
+        self.expect_to_pass("slow")
+
+    def test_hidden_inputs_get_their_own_cause(self):
+        self.expect("calls", "hidden", "a second call.*earlier calls")
+        self.expect("result", "hidden", "0 and 100.*The result's `serialize`")
+        for how in ("state", "member"):
+            self.expect(how, "hidden", "In round 2.*a new copy of your work")
+        self.expect_to_pass("hidden")
 
     def test_an_exception_keeps_its_text(self):
         self.expect("throw", "missing", "`apply` threw an exception in round .: planted.*missing shards")

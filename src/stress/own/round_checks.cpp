@@ -6,6 +6,7 @@
 #include "stress/own/first_calls.hpp"
 #include "stress/own/work_guard.hpp"
 #include "tasks/own/own_work_task.hpp"
+#include "tasks/own/started_work.hpp"
 #include "tasks/own/users_call.hpp"
 
 #include <algorithm>
@@ -26,24 +27,73 @@ std::vector<protocol::MinerShards> without_gaps(std::span<const protocol::MinerS
   return parts;
 }
 
+// A run in one process never reads a result back from its bytes, but ranks do, and audits compare only these.
+std::string find_loss_in_result(const DividedRound& round, CheckNotes& notes) {
+  const protocol::MinerShards all{round.parts.front().miner, {0, round.code->shards()}};
+  notes.begin_call(round.number, all);
+  const tasks::ShardResult result = compute_part(*round.code, round.number, all);
+  const std::string bytes = round.code->result_bytes(result);
+  const auto direct = round.code->copy(), sent = round.code->copy();
+  tasks::call_users("apply", round.number, nullptr, [&] {
+    direct->apply(result, {});
+    sent->apply(sent->read_result(bytes), {});
+  });
+  const ValueDifference difference = compare_states(*sent, *direct);
+  if (!difference.is_real()) return {};
+  return fmt::format(
+      "In round {}, your `apply` gave different states for a result that was serialised and for the original: {}. The "
+      "result's `serialize` must list all its members",
+      round.number, difference.text());
+}
+
+std::string loss_in_state_at(const std::string& place) {
+  return fmt::format(
+      "In {}, your `compute` gave another result on a new copy of your work with the same `state`, as after "
+      "`--resume`. `apply` must change only `state`, and the state's `serialize` must list all its members",
+      place);
+}
+
+std::string find_loss_in_state(const DividedRound& round, const experiment::ExperimentConfig& config,
+                               CheckNotes& notes) {
+  const std::vector<protocol::MinerShards> parts = few_parts(round.parts);
+  const DividedRound original{round.number, round.code, parts};
+  const std::vector<std::string> expected = serial_results(original, notes);
+  const auto resumed = tasks::start_work(*tasks::own_work_of(config.task), config.seed, config.file).code->copy();
+  resumed->load_state(round.code->save_state().value_or(round.code->state_bytes()));
+  OverlappedResults results;
+  try {
+    for (std::string& bytes : serial_results({round.number, resumed.get(), parts}, notes))
+      results.emplace_back(results.size(), std::move(bytes), "");
+  } catch (const tasks::WorkFault& fault) {
+    return fmt::format("{}. On that copy, {}", loss_in_state_at(notes.place()), fault.what());
+  }
+  return first_wrong_result(original, results, expected, notes, loss_in_state_at);
+}
+
 class RoundInspector {
  public:
-  RoundInspector(Round rounds, CheckNotes& notes) : rounds_(rounds), notes_(notes) {}
+  RoundInspector(experiment::ExperimentConfig config, CheckNotes& notes) : config_(std::move(config)), notes_(notes) {}
 
   // A mistake ends the run with Interrupted.
   void inspect(Round number, const tasks::ShardCode& code, std::span<const protocol::MinerShards> accepted,
                const tasks::ShardResult& merged) {
     const std::vector<protocol::MinerShards> parts = without_gaps(accepted, code.shards());
     const DividedRound round{.number = number, .code = &code, .parts = parts};
-    const double overlap_s = kOverlap_s / static_cast<double>(notes_.repeats == 0 ? 1 : rounds_);
+    const double overlap_s = kOverlap_s / static_cast<double>(notes_.repeats == 0 ? 1 : config_.rounds);
     expect(Invariant::work_repeats, find_race(round, overlap_s, notes_));
     if (applied_ && notes_.repeats == 1) expect(Invariant::work_repeats, find_race_after_apply(round));
+    if (code.can_race() && notes_.repeats == 1)
+      expect(Invariant::work_repeats, find_loss_in_state(round, config_, notes_));
     notes_.repeated = number;
     ++notes_.repeats;
     expect(Invariant::work_divides, find_dependence_on_division(round, notes_));
     std::uint64_t shards = 0;
     for (const protocol::MinerShards& part : accepted) shards += part.shards.count;
-    if (code.can_race() && shards == code.shards()) expect(Invariant::work_repeats, apply_twice(round, merged));
+    if (code.can_race() && shards == code.shards()) {
+      const bool is_first = !applied_;
+      expect(Invariant::work_repeats, apply_twice(round, merged));
+      if (is_first) expect(Invariant::work_repeats, find_loss_in_result(round, notes_));
+    }
     notes_.divided = number;
     ++notes_.divides;
   }
@@ -81,7 +131,7 @@ class RoundInspector {
     return mistake;
   }
 
-  Round rounds_;
+  experiment::ExperimentConfig config_;
   CheckNotes& notes_;
   std::optional<std::array<std::shared_ptr<tasks::ShardCode>, 2>> applied_;  // with the state after the last round
 };
@@ -120,14 +170,14 @@ std::string race_at(const std::string& place, std::string_view what) {
 
 std::string second_result_at(const std::string& place) {
   return fmt::format(
-      "In {}, a second call of your `compute` gave another result. It must depend only on the range and the state; "
-      "anything that calls share is also a data race",
+      "In {}, a second call of your `compute` gave another result. It must depend only on the range and the state, not "
+      "on rand(), the time or earlier calls; anything that calls share is also a data race",
       place);
 }
 
 WorkVerdict check_rounds_of_work(experiment::ExperimentConfig config, const std::stop_token& stop,
                                  const std::function<bool()>& has_enough, CheckNotes& notes) {
-  RoundInspector inspector{config.rounds, notes};
+  RoundInspector inspector{config, notes};
   WorkVerdict& verdict = inspector.verdict;
   tasks::OwnWorkTask::Options task = *tasks::own_work_of(config.task);
   task.inspect = [&](Round number, const tasks::ShardCode& code, std::span<const protocol::MinerShards> accepted,

@@ -187,14 +187,15 @@ class WorkChecker {
     return std::nullopt;
   }
 
-  // A result may also depend on the time, or on a seed from the system.
+  // A result may also depend on the time, on a seed from the system, or on earlier calls, as with rand().
   std::string cause_of_wrong_result(const SerialRound& serial, const std::string& race) {
     const platform::ChildEnd again = compare_in_child(
         serial,
         [this](const DividedRound& round) {
           OverlappedResults results;
-          for (std::string& bytes : serial_results(round, *notes_))
-            results.emplace_back(results.size(), std::move(bytes), "");
+          for (int pass = 0; pass < 2; ++pass)
+            for (std::string& bytes : serial_results(round, *notes_))
+              results.emplace_back(results.size() % round.parts.size(), std::move(bytes), "");
           return results;
         },
         second_result_at);

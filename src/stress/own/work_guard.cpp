@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <ctime>
 #include <exception>
 #include <utility>
 
@@ -24,6 +25,7 @@ struct alignas(64) CallSlot {
   std::atomic<const char*> function{nullptr};  // null: the slot is free
   std::atomic<std::uint64_t> first{0}, count{0}, applied{0}, ticks{0}, finished_shards{0}, most_ticks{0};
   std::atomic<bool> has_missed_shards{false};
+  double first_cpu_s = 0;  // of the process, at the first tick of the call; only the ticker uses it
 
   [[nodiscard]] bool is_running() const { return function.load(kUnordered) != nullptr; }
   [[nodiscard]] std::string sentence(const std::string& event) const {
@@ -57,7 +59,8 @@ class RunningCalls {
 
   // It counts ticks instead of reading the clock, since the whole process may be suspended. Empty if no call hangs.
   std::string tick(double patience_s) {
-    constexpr double kSlowerFactor = 4;
+    constexpr double kSlowerFactor = 4, kFirstRoundFactor = 30, kLeastCpuShare = 0.05;
+    const double cpu_s = static_cast<double>(std::clock()) / CLOCKS_PER_SEC;
     double shards = 0, most_ticks = 0;
     for (const CallSlot& slot : slots_) {
       shards += static_cast<double>(slot.finished_shards);
@@ -69,7 +72,10 @@ class RunningCalls {
       if (!slot.is_running()) continue;
       const double usual_s = kGuardTick_s * std::max(most_ticks, ticks_per_shard * static_cast<double>(slot.count));
       const double waited_s = kGuardTick_s * static_cast<double>(++slot.ticks);
-      if (waited_s > patience_s + (kSlowerFactor + running) * usual_s)
+      if (waited_s <= kGuardTick_s) slot.first_cpu_s = cpu_s;
+      // Until a round has ended, nothing shows how long a call should take.
+      const bool may_be_slow = !has_applied.load(kUnordered) && cpu_s - slot.first_cpu_s > kLeastCpuShare * waited_s;
+      if (waited_s > (may_be_slow ? kFirstRoundFactor : 1) * patience_s + (kSlowerFactor + running) * usual_s)
         return slot.sentence(fmt::format("did not return within {:.0f} s", waited_s)) +
                ". Look for a deadlock or an endless loop. If the call is only slow, give ten times its time as "
                "`--duration`";
@@ -78,7 +84,7 @@ class RunningCalls {
   }
 
   std::atomic<std::uint64_t> finished_ticks{0};  // of `compute`
-  std::atomic<bool> threw_after_missing{false};
+  std::atomic<bool> threw_after_missing{false}, has_applied{false};
 
  private:
   std::vector<CallSlot> slots_ = std::vector<CallSlot>(2048);  // twice the most threads of a test
@@ -115,6 +121,7 @@ class WatchedCode final : public tasks::ShardCode {
     const Call call{*this, "apply"};
     code_->apply(all, missing);
     ++applied_;
+    calls_->has_applied.store(true, kUnordered);
   }
   [[nodiscard]] std::string result_bytes(const Result& result) const override {
     const Call call{*this, "serialize"};

@@ -17,6 +17,7 @@ void watch_calls(config::Choice<tasks::Task>& task);
 [[nodiscard]] std::string note_on_exception(const config::Choice<tasks::Task>& task);
 
 /// A call hangs if it lasts for the patience or a tenth of the duration, plus several times as long as earlier calls.
+/// In the first round, the patience is 30 times as long while the process uses the processor.
 class WorkGuard {
  public:
   /// \param end_process gets the failed test on another thread. It must not return, because a call cannot be stopped.
